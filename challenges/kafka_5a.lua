@@ -1,11 +1,10 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 5a, a log for each key, on a single node.
 --
--- The logs are in C (hearsay.log); offsets count from 0. A poll gets no more than `most` messages
--- of a key, so that a line stays short; the next poll goes on from there. With `durable` the logs
--- are on disk, and a reply waits until all that it shows is synced, so that a kill takes back
--- nothing that anybody was told. With `keep` committed messages are given up, and the disk gets its
--- space back: polls from below the first that is kept begin there.
+-- The logs are in C (hearsay.log), and offsets count from 0. A poll returns at most `most` messages
+-- of a key, which keeps lines short. With `durable` the logs are on disk, and each reply waits for
+-- a sync, so a kill loses nothing that a client has seen. With `keep` the node drops old committed
+-- messages, and polls begin at the first message that is left.
 
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
@@ -19,9 +18,12 @@ local parameters = node.parameters({
 
 local logs = log.new()
 
-local function synced(...)
-  assert(logs:sync())
-  return ...
+-- Returns a result once the logs are on disk.
+local function synced(result, err)
+  if parameters.durable then
+    assert(logs:sync())
+  end
+  return result, err
 end
 
 node.on_init(function()

@@ -74,29 +74,20 @@ void arena_free(struct arena *a)
     (void)munmap(a->base, a->reserved);
 }
 
-static size_t large_list_of(size_t *bytes)
-{
-  size_t list = ARENA_SMALL_BYTES / ARENA_STEP_BYTES, size = ARENA_SMALL_BYTES;
-  for (; size < *bytes; list++)
-    size *= 2;
-  *bytes = size;
-  return list;
-}
-
-/* The list for blocks of a size, which is rounded up to that of the blocks. */
+/* Returns the free list for a size, and rounds the size up to that of the list's blocks. */
 static inline size_t list_of(size_t *bytes)
 {
-  size_t list = (*bytes + ARENA_STEP_BYTES - 1) / ARENA_STEP_BYTES;
-  if (*bytes > ARENA_SMALL_BYTES)
-    return large_list_of(bytes);
-  *bytes = list * ARENA_STEP_BYTES;
-  return list;
+  if (*bytes <= ARENA_SMALL_BYTES) {
+    *bytes = (*bytes + ARENA_STEP_BYTES - 1) / ARENA_STEP_BYTES * ARENA_STEP_BYTES;
+    return *bytes / ARENA_STEP_BYTES;
+  }
+  const size_t bits = (size_t)(64 - __builtin_clzll(*bytes - 1));
+  *bytes = (size_t)1 << bits;
+  return ARENA_SMALL_BYTES / ARENA_STEP_BYTES + bits;
 }
 
 static inline void *take(struct arena *a, size_t bytes)
 {
-  if (a->base == NULL)
-    return malloc(bytes);
   size_t list = list_of(&bytes);
   struct arena_block *block = a->free[list];
   if (block != NULL) {
@@ -111,10 +102,6 @@ static inline void *take(struct arena *a, size_t bytes)
 
 static inline void give(struct arena *a, struct arena_block *block, size_t bytes)
 {
-  if (a->base == NULL) {
-    free(block);
-    return;
-  }
   size_t list = list_of(&bytes);
   block->next = a->free[list];
   a->free[list] = block;
@@ -123,43 +110,53 @@ static inline void give(struct arena *a, struct arena_block *block, size_t bytes
                   bytes - KEPT_BYTES, MADV_DONTNEED);
 }
 
+/* The general case of arena_allocate. */
 __attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
   size_t old_size = from, new_size = to;
-  if (a->base == NULL)
-    return realloc(block, to);
-  if (list_of(&old_size) == list_of(&new_size))
-    return block;
-  void *moved = take(a, to);
-  if (moved == NULL)
-    return NULL;
-  memcpy(moved, block, from < to ? from : to);
-  give(a, block, from);
-  return moved;
-}
-
-void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_bytes)
-{
-  struct arena *a = arena;
-  if (new_bytes == 0) {
-    if (block != NULL) {
-      a->used_bytes -= old_bytes;
-      give(a, block, old_bytes);
-    }
-    return NULL;
-  }
-  if (block == NULL)
-    old_bytes = 0;
-  if (new_bytes > old_bytes && a->used_bytes + new_bytes - old_bytes > a->most_bytes) {
+  void *moved = NULL;
+  if (to > from && a->used_bytes + to - from > a->most_bytes) {
     a->was_refused = 1;
     return NULL;
   }
-  void *made = block == NULL ? take(a, new_bytes) : resize(a, block, old_bytes, new_bytes);
-  if (made != NULL)
-    a->used_bytes += new_bytes - old_bytes;
+  if (a->base == NULL && to == 0) {
+    free(block);
+  } else if (a->base == NULL) {
+    moved = realloc(block, to);
+  } else if (to == 0) {
+    give(a, block, from);
+  } else if (list_of(&old_size) == list_of(&new_size)) {
+    moved = block;
+  } else if ((moved = take(a, to)) != NULL && block != NULL) {
+    memcpy(moved, block, from < to ? from : to);
+    give(a, block, from);
+  }
+  if (moved != NULL || to == 0)
+    a->used_bytes += to - from;
   else
     a->was_refused = 0;
-  return made;
+  return moved;
+}
+
+/* Nearly all calls reuse or free a small block, so those two cases come first. */
+void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_bytes)
+{
+  struct arena *a = arena;
+  size_t size = new_bytes;
+  if (block == NULL) {
+    if (size == 0)
+      return NULL;
+    if (size > ARENA_SMALL_BYTES || a->used_bytes + size > a->most_bytes ||
+        a->free[list_of(&size)] == NULL)
+      return resize(a, NULL, 0, new_bytes);
+    a->used_bytes += new_bytes;
+    return take(a, new_bytes);
+  }
+  if (new_bytes > 0 || old_bytes > ARENA_SMALL_BYTES || a->base == NULL)
+    return resize(a, block, old_bytes, new_bytes);
+  a->used_bytes -= old_bytes;
+  give(a, block, old_bytes);
+  return NULL;
 }
 
 size_t arena_offset(const struct arena *a, const void *address)

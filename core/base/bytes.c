@@ -1,9 +1,9 @@
 /* Growth doubles, so that appending is linear in all. Nothing here shrinks by itself. */
 #include "base/bytes.h"
 
-#include <stdint.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 int slice_compare(const void *left, const void *right)
 {
@@ -34,6 +34,16 @@ int bytes_grow(struct bytes *b, size_t extra)
   b->data = data;
   b->capacity = capacity;
   return 0;
+}
+
+int bytes_format(struct bytes *b, const char *format, ...)
+{
+  char text[512];
+  va_list args;
+  va_start(args, format);
+  (void)vsnprintf(text, sizeof text, format, args);
+  va_end(args);
+  return bytes_append_slice(b, slice_of(text));
 }
 
 void bytes_consume(struct bytes *b, size_t count)

@@ -3,7 +3,11 @@
 #define HEARSAY_BASE_BYTES_H
 
 #include <stddef.h>
+#include <stdint.h>
 #include <string.h>
+
+/* For small functions that run for every token of a message. */
+#define ALWAYS_INLINE __attribute__((always_inline)) static inline
 
 /* A view. It owns nothing and is valid as long as what it points into is. */
 struct slice {
@@ -18,9 +22,22 @@ static inline struct slice slice_of(const char *zero_terminated)
   return (struct slice){zero_terminated, strlen(zero_terminated)};
 }
 
-static inline int slice_equal(struct slice a, struct slice b)
+ALWAYS_INLINE int slice_equal(struct slice a, struct slice b)
 {
   return a.length == b.length && (a.length == 0 || memcmp(a.data, b.data, a.length) == 0);
+}
+
+/* Packs a slice of 1 to 8 bytes into a word, and repeats bytes to fill it. Slices of one length are
+ * equal if and only if their words are. */
+ALWAYS_INLINE uint64_t slice_word(struct slice s)
+{
+  const unsigned char *p = (const unsigned char *)s.data;
+  uint32_t first, last;
+  if (s.length < 4)
+    return p[0] * UINT64_C(0x0101010101010000) | (uint64_t)p[s.length / 2] << 8 | p[s.length - 1];
+  memcpy(&first, p, 4);
+  memcpy(&last, p + s.length - 4, 4);
+  return first | (uint64_t)last << 32;
 }
 
 /* Byte order, for qsort: both point to a struct slice. */
@@ -47,7 +64,7 @@ static inline int bytes_reserve(struct bytes *b, size_t extra)
 }
 
 /* Append; 0, or -1 on out of memory, and then the buffer is unchanged. */
-static inline int bytes_append(struct bytes *b, const void *data, size_t length)
+ALWAYS_INLINE int bytes_append(struct bytes *b, const void *data, size_t length)
 {
   if (bytes_reserve(b, length) != 0)
     return -1;
@@ -57,7 +74,7 @@ static inline int bytes_append(struct bytes *b, const void *data, size_t length)
   return 0;
 }
 
-static inline int bytes_append_slice(struct bytes *b, struct slice s)
+ALWAYS_INLINE int bytes_append_slice(struct bytes *b, struct slice s)
 {
   return bytes_append(b, s.data, s.length);
 }
@@ -69,6 +86,9 @@ static inline int bytes_append_byte(struct bytes *b, char c)
   b->data[b->length++] = c; // NOLINT: the same
   return 0;
 }
+
+/* Appends up to 511 bytes, formatted as by printf. Returns as bytes_append. */
+__attribute__((format(printf, 2, 3))) int bytes_format(struct bytes *b, const char *format, ...);
 
 /* Drops `count` bytes (at most the length) from the front. O(length). */
 void bytes_consume(struct bytes *b, size_t count);

@@ -1,85 +1,67 @@
+/* A pairing heap (Fredman, Sedgewick, Sleator, Tarjan, Algorithmica 1986). Each item is due before
+ * its children, which form a list. An item's `link` is the pointer that points to it. */
 #include "base/heap.h"
 
-#include <stdlib.h>
+#include <stddef.h>
 
-void heap_free(struct heap *h)
+static void attach(struct heap_item **link, struct heap_item *item)
 {
-  free(h->items);
-  *h = (struct heap){0};
+  *link = item;
+  if (item != NULL)
+    item->link = link;
 }
 
-static int before(const struct heap_item *a, const struct heap_item *b)
+/* Joins two trees, either of which may be NULL. Returns the root. */
+static struct heap_item *meld(struct heap_item *a, struct heap_item *b)
 {
-  if (a->deadline_us != b->deadline_us)
-    return a->deadline_us < b->deadline_us;
-  return a->sequence < b->sequence;
+  if (a == NULL || b == NULL)
+    return a == NULL ? b : a;
+  int is_a_first =
+    a->deadline_us != b->deadline_us ? a->deadline_us < b->deadline_us : a->sequence < b->sequence;
+  struct heap_item *root = is_a_first ? a : b, *other = is_a_first ? b : a;
+  attach(&other->next, root->child);
+  attach(&root->child, other);
+  return root;
 }
 
-static void place(struct heap *h, size_t position, struct heap_item *item)
+/* Joins a list of trees: first in pairs from the front, then the pairs from the back. */
+static struct heap_item *meld_all(struct heap_item *list)
 {
-  h->items[position - 1] = item;
-  item->position = position;
-}
-
-static void sift_up(struct heap *h, struct heap_item *item)
-{
-  size_t position = item->position;
-  while (position > 1 && before(item, h->items[position / 2 - 1])) {
-    place(h, position, h->items[position / 2 - 1]);
-    position /= 2;
+  struct heap_item *pairs = NULL, *root = NULL, *rest;
+  for (; list != NULL; list = rest) {
+    rest = list->next == NULL ? NULL : list->next->next;
+    struct heap_item *pair = meld(list, list->next);
+    pair->next = pairs;
+    pairs = pair;
   }
-  place(h, position, item);
+  for (; pairs != NULL; pairs = rest) {
+    rest = pairs->next;
+    root = meld(root, pairs);
+  }
+  return root;
 }
 
-static void sift_down(struct heap *h, struct heap_item *item)
+void heap_insert(struct heap *h, struct heap_item *item, int64_t deadline_us)
 {
-  size_t position = item->position;
-  for (;;) {
-    size_t child = position * 2;
-    if (child > h->count)
-      break;
-    if (child < h->count && before(h->items[child], h->items[child - 1]))
-      child++;
-    if (!before(h->items[child - 1], item))
-      break;
-    place(h, position, h->items[child - 1]);
-    position = child;
-  }
-  place(h, position, item);
-}
-
-int heap_insert(struct heap *h, struct heap_item *item, int64_t deadline_us)
-{
-  if (h->count == h->capacity) {
-    size_t capacity = h->capacity == 0 ? 16 : h->capacity * 2;
-    struct heap_item **items = realloc(h->items, capacity * sizeof(struct heap_item *));
-    if (items == NULL)
-      return -1;
-    h->items = items;
-    h->capacity = capacity;
-  }
-  item->deadline_us = deadline_us;
-  item->sequence = h->next_sequence++;
-  item->position = ++h->count;
-  sift_up(h, item);
-  return 0;
+  *item = (struct heap_item){.deadline_us = deadline_us, .sequence = ++h->sequence};
+  h->first = meld(h->first, item);
 }
 
 void heap_remove(struct heap *h, struct heap_item *item)
 {
-  if (item->position == 0)
+  if (item->sequence == 0)
     return;
-  size_t position = item->position;
-  struct heap_item *last = h->items[--h->count];
-  item->position = 0;
-  if (last == item)
-    return;
-  place(h, position, last);
-  sift_up(h, last);
-  sift_down(h, last);
+  item->sequence = 0;
+  if (item == h->first)
+    h->first = NULL;
+  else
+    attach(item->link, item->next);
+  h->first = meld(h->first, meld_all(item->child));
 }
 
-struct heap_item *heap_first(const struct heap *h)
+struct heap_item *heap_pop(struct heap *h)
 {
-  return h->count == 0 ? NULL : h->items[0];
+  struct heap_item *first = h->first;
+  heap_remove(h, first);
+  return first;
 }

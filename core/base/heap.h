@@ -1,35 +1,30 @@
-/* heap.h - a binary heap of deadlines. Items with the same deadline come out in the order in which
- * they went in. They are embedded in whatever waits, such as a timer. */
+/* heap.h - a priority queue of deadlines. Items with the same deadline come out in the order in
+ * which they went in. Callers embed the items in their own structs, so nothing here allocates. */
 #ifndef HEARSAY_BASE_HEAP_H
 #define HEARSAY_BASE_HEAP_H
 
-#include <stddef.h>
 #include <stdint.h>
 
+/* All zeroes is an item that is in no heap. */
 struct heap_item {
   int64_t deadline_us;
-  uint64_t sequence;
-  size_t position; /* 1-based place in the array; 0: in no heap */
+  uint64_t sequence;                      /* number of its insertion, from 1; 0: it is in no heap */
+  struct heap_item *child, *next, **link; /* private */
 };
 
-/* All zeroes is a valid empty heap. It does not own the items. */
+/* All zeroes is an empty heap. */
 struct heap {
-  struct heap_item **items;
-  size_t count;
-  size_t capacity;
-  uint64_t next_sequence;
+  struct heap_item *first; /* has the earliest deadline; NULL: the heap is empty */
+  uint64_t sequence;       /* of the latest insertion */
 };
 
-void heap_free(struct heap *h);
+/* Inserts an item that is in no heap. O(1). */
+void heap_insert(struct heap *h, struct heap_item *item, int64_t deadline_us);
 
-/* Inserts an item that is in no heap. Returns 0, or -1 on out of memory, and
- * then the heap and the item are unchanged. O(log n). */
-int heap_insert(struct heap *h, struct heap_item *item, int64_t deadline_us);
-
-/* Removes an item; one that is in no heap is left alone. O(log n). */
+/* Removes an item. Does nothing if it is in no heap. Amortised O(log n). */
 void heap_remove(struct heap *h, struct heap_item *item);
 
-/* The item with the earliest deadline, or NULL. O(1). */
-struct heap_item *heap_first(const struct heap *h);
+/* Removes and returns the first item of a heap that is not empty. */
+struct heap_item *heap_pop(struct heap *h);
 
 #endif

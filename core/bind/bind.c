@@ -1,6 +1,5 @@
 #include "bind/bind.h"
 
-#include "node/node_data.h"
 #include "script/state_data.h"
 #include "script/value.h"
 
@@ -25,8 +24,6 @@ void bind_node_modules(lua_State *L)
 #ifndef HEARSAY_NO_CJSON
   preload(L, "cjson", luaopen_cjson);
 #endif
-  if (node_of(L) != NULL)
-    bind_print(L);
 }
 
 void bind_all_modules(lua_State *L)

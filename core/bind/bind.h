@@ -23,9 +23,6 @@ int bind_seen(lua_State *L);         /* hearsay.seen */
 int bind_sweep(lua_State *L);        /* hearsay.sweep: many seeds on several threads */
 int bind_world(lua_State *L);        /* hearsay.world: the simulated cluster */
 
-/* Makes print write to the node's diagnostics: standard output is the network. Raises. */
-void bind_print(lua_State *L);
-
 /* Makes the modules that a node's script may require known to require, and in the state of
  * a node sets print. Raises. */
 void bind_node_modules(lua_State *L);

@@ -3,39 +3,49 @@
  * @module hearsay.core */
 #include "bind/bind.h"
 #include "node/message.h"
+#include "node/receive.h"
 #include "node/task.h"
 #include "node/timer.h"
 #include "script/value.h"
 
 #include <lauxlib.h>
 
-static int on(lua_State *L)
+/* --- for lua/hearsay/dispatch.lua ----------------------------------------------- */
+
+/* serve(dispatch, types): see struct node. */
+static int serve(lua_State *L)
 {
-  struct slice type = bind_check_slice(L, 1);
-  luaL_checktype(L, 2, LUA_TFUNCTION);
   lua_settop(L, 2);
-  if (slice_equal(type, SLICE("init")))
-    return luaL_error(L, "\"init\" is answered by the host; use node.on_init");
-  lua_rawgeti(L, LUA_REGISTRYINDEX, node_of(L)->handlers); // type function handlers
-  lua_insert(L, 1);                                        // handlers type function
-  if (lua_getfield(L, 1, type.data) != LUA_TNIL)
-    return luaL_error(L, "\"%s\" has a handler already", type.data);
-  lua_pop(L, 1);
-  lua_rawset(L, 1);
+  node_of(L)->types = luaL_ref(L, LUA_REGISTRYINDEX);
+  node_of(L)->dispatch = luaL_ref(L, LUA_REGISTRYINDEX);
   return 0;
 }
 
-/*** Registers a function that runs when the node gets `init` and knows its id. The node answers
- * `init` after all these functions have ended or wait. They run in the order of the calls.
- * @tparam function fn */
-static int on_init(lua_State *L)
+/* refuse(code, text): refuses the message that has just come. */
+static int refuse(lua_State *L)
 {
-  luaL_checktype(L, 1, LUA_TFUNCTION);
-  lua_rawgeti(L, LUA_REGISTRYINDEX, node_of(L)->on_init); // functions
-  lua_pushvalue(L, 1);
-  lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+  receive_refuse(node_of(L), luaL_checkinteger(L, 1), luaL_checkstring(L, 2));
   return 0;
 }
+
+/* spawn_next(fn): as node.spawn, but fn runs before any other message or timer. */
+static int spawn_next(lua_State *L)
+{
+  lua_settop(L, 1);
+  task_wait_in(task_spawn(L), &node_of(L)->urgent);
+  return 0;
+}
+
+/* set_id(id, index, count): gives the node its id and its place in the cluster, from 0. */
+static int set_id(lua_State *L)
+{
+  struct node *n = node_of(L);
+  n->index = (size_t)luaL_checkinteger(L, 2);
+  n->count = (size_t)luaL_checkinteger(L, 3);
+  return message_set_id(n, bind_check_slice(L, 1)) == 0 ? 0 : luaL_error(L, "out of memory");
+}
+
+/* --- for scripts ---------------------------------------------------------------- */
 
 /*** Sends a message, and does not wait.
  * @tparam string dest
@@ -82,10 +92,9 @@ static int rpc(lua_State *L)
   int64_t timeout_us = lua_isnoneornil(L, 3) ? DEFAULT_TIMEOUT_US : bind_check_duration_us(L, 3);
   struct task *t = task_that_may_wait(L, "node.rpc");
   struct error e;
-  luaL_checkstack(L, 8, NULL); /* for the reply */
-  if (task_request(t, L, dest, 2, timeout_us, &e) != 0)
+  if (task_request(t, dest, 2, timeout_us, &e) != 0)
     return luaL_error(L, "node.rpc: %s", e.text);
-  return lua_yieldk(L, 0, 0, task_end_request);
+  return lua_yield(L, 0);
 }
 
 /*** Waits. Other handlers run meanwhile.
@@ -94,8 +103,7 @@ static int rpc(lua_State *L)
 static int sleep_for(lua_State *L)
 {
   int64_t duration_us = bind_check_duration_us(L, 1);
-  if (task_sleep(task_that_may_wait(L, "node.sleep"), duration_us) != 0)
-    return luaL_error(L, "out of memory");
+  task_sleep(task_that_may_wait(L, "node.sleep"), duration_us);
   return lua_yield(L, 0);
 }
 
@@ -105,19 +113,11 @@ static int sleep_for(lua_State *L)
  * @raise when --max-tasks coroutines have not ended */
 static int spawn(lua_State *L)
 {
-  luaL_checktype(L, 1, LUA_TFUNCTION);
-  struct node *n = node_of(L);
-  int count = lua_gettop(L);
   struct error e;
-  if (task_check_limit(n, 1, &e) != 0)
+  luaL_checktype(L, 1, LUA_TFUNCTION);
+  if (task_check_limit(node_of(L), 1, &e) != 0)
     return luaL_error(L, "node.spawn: %s", e.text);
-  struct task *t = task_new(n, TASK_OTHER, count + 1);
-  if (t == NULL)
-    return luaL_error(L, "node.spawn: out of memory");
-  lua_pushcfunction(t->co, task_call);
-  lua_xmove(L, t->co, count);
-  if (task_defer(t, count) != 0)
-    return luaL_error(L, "node.spawn: out of memory");
+  task_sleep(task_spawn(L), 0);
   return 0;
 }
 
@@ -131,8 +131,8 @@ static int spawn(lua_State *L)
  * @treturn condition */
 static int condition(lua_State *L)
 {
-  struct task_queue *q = lua_newuserdatauv(L, sizeof *q, 0);
-  *q = (struct task_queue){0};
+  struct heap *q = lua_newuserdatauv(L, sizeof *q, 0);
+  *q = (struct heap){0};
   luaL_setmetatable(L, CONDITION_TYPE);
   return 1;
 }
@@ -141,9 +141,8 @@ static int condition(lua_State *L)
  * @raise as node.sleep */
 static int wait(lua_State *L)
 {
-  struct task_queue *q = bind_check_self(L, CONDITION_TYPE);
-  if (task_wait_in(task_that_may_wait(L, "condition:wait"), q) != 0)
-    return luaL_error(L, "out of memory");
+  struct heap *q = bind_check_self(L, CONDITION_TYPE);
+  task_wait_in(task_that_may_wait(L, "condition:wait"), q);
   return lua_yield(L, 0);
 }
 
@@ -216,33 +215,23 @@ static int print(lua_State *L)
   return 0;
 }
 
-void bind_print(lua_State *L)
-{
-  static const luaL_Reg functions[] = {{"print", print}, {NULL, NULL}};
-  lua_pushglobaltable(L);
-  luaL_setfuncs(L, functions, 0);
-  lua_pop(L, 1);
-}
-
 int bind_core(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"after", after},     {"condition", condition},
-                                       {"every", every},     {"log", print},
-                                       {"now", now},         {"on", on},
-                                       {"on_init", on_init}, {"reply", reply},
-                                       {"rpc", rpc},         {"send", send},
-                                       {"sleep", sleep_for}, {"spawn", spawn},
+  static const luaL_Reg functions[] = {{"after", after}, {"condition", condition},
+                                       {"every", every}, {"log", print},
+                                       {"now", now},     {"refuse", refuse},
+                                       {"serve", serve}, {"set_id", set_id},
+                                       {"reply", reply}, {"rpc", rpc},
+                                       {"send", send},   {"sleep", sleep_for},
+                                       {"spawn", spawn}, {"spawn_next", spawn_next},
                                        {NULL, NULL}};
   static const luaL_Reg timer_methods[] = {{"cancel", cancel}, {NULL, NULL}};
   static const luaL_Reg condition_methods[] = {{"wait", wait}, {"notify", notify}, {NULL, NULL}};
-  struct node *n = node_of(L);
-  if (n == NULL)
+  if (node_of(L) == NULL)
     return luaL_error(L, "there is no node here: run the script by ./node, or in the bench by "
                          "./sim");
   bind_new_type(L, TIMER_TYPE, NULL, timer_methods, 0);
   bind_new_type(L, CONDITION_TYPE, NULL, condition_methods, 0);
   luaL_newlib(L, functions);
-  lua_pushvalue(L, -1);
-  n->api = luaL_ref(L, LUA_REGISTRYINDEX); /* init sets id, ids and peers in it */
   return 1;
 }

@@ -297,8 +297,7 @@ static int to_string(lua_State *L)
 static int wait_for_disk(lua_State *L, struct logs *l, const char *what, lua_KContext ctx,
                          lua_KFunction next)
 {
-  if (task_wait_in(task_that_may_wait(L, what), &l->disk.waiting) != 0)
-    return luaL_error(L, "out of memory");
+  task_wait_in(task_that_may_wait(L, what), &l->disk.waiting);
   return lua_yieldk(L, 0, ctx, next);
 }
 

@@ -21,12 +21,8 @@ struct command {
 static int run(lua_State *L)
 {
   struct command *c = lua_touserdata(L, 1);
-  lua_getglobal(L, "require");
-  lua_pushstring(L, c->module);
-  lua_call(L, 1, 1); // main
-  luaL_checkstack(L, c->argc, "too many arguments");
-  for (int i = 1; i < c->argc; i++)
-    lua_pushstring(L, c->argv[i]);
+  state_require(L, c->module); // main
+  state_push_arguments(L, c->argv[0], c->argc - 1, c->argv + 1);
   lua_call(L, c->argc - 1, 1); // status
   c->status = (int)luaL_optinteger(L, -1, 0);
   return 0;

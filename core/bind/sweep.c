@@ -32,7 +32,7 @@ static int run(lua_State *L)
   luaL_checktype(L, 1, LUA_TTABLE);
   luaL_checktype(L, 2, LUA_TFUNCTION);
   lua_settop(L, 2);
-  struct sweep s = {.root = state_root(L), .open_modules = bind_all_modules};
+  struct sweep s = {.root = state_data(L)->root, .open_modules = bind_all_modules};
   s.first = (uint64_t)field(L, "first", 0);
   s.count = (uint64_t)field(L, "count", 0);
   s.threads = (int)field(L, "threads", 1);

@@ -214,8 +214,7 @@ static int after(lua_State *L)
   struct schedule *s = &b->world->schedule;
   struct callback *c = push_callback(L, b, 3);
   c->event.run = run_event;
-  if (schedule_at(s, &c->event, s->now_us + delay_us) != 0)
-    return luaL_error(L, "out of memory");
+  schedule_at(s, &c->event, s->now_us + delay_us);
   return 1;
 }
 
@@ -334,7 +333,7 @@ static int new_world(lua_State *L)
 {
   static const char *const kinds[] = {"constant", "uniform", "exponential", NULL};
   struct world_options o = {
-    .limits = limits_default, .root = state_root(L), .open_modules = bind_node_modules};
+    .limits = limits_default, .root = state_data(L)->root, .open_modules = bind_node_modules};
   luaL_checktype(L, 1, LUA_TTABLE);
   lua_getfield(L, 1, "latency_dist");
   o.network.latency.kind = (enum latency_kind)luaL_checkoption(L, lua_gettop(L), "constant", kinds);
@@ -371,7 +370,7 @@ static int find_script(lua_State *L)
 {
   struct error e;
   char found[PATH_MAX];
-  if (paths_script(state_root(L), luaL_checkstring(L, 1), found, &e) != 0)
+  if (paths_script(state_data(L)->root, luaL_checkstring(L, 1), found, &e) != 0)
     return bind_push_result(L, -1, &e);
   lua_pushstring(L, found);
   return 1;

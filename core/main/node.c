@@ -28,15 +28,7 @@ static void print_type(void *ctx, struct slice type)
 static int run_plain(lua_State *L)
 {
   const struct options *c = lua_touserdata(L, 1);
-  lua_createtable(L, c->word_count, 1);
-  for (int i = 0; i < c->word_count; i++) {
-    lua_pushstring(L, c->words[i]);
-    lua_rawseti(L, -2, i);
-  }
-  lua_setglobal(L, "arg");
-  luaL_checkstack(L, c->word_count, "too many arguments");
-  for (int i = 1; i < c->word_count; i++)
-    lua_pushstring(L, c->words[i]);
+  state_push_arguments(L, c->words[0], c->word_count - 1, c->words + 1);
   lua_call(L, c->word_count - 1, 0);
   return 0;
 }
@@ -82,9 +74,7 @@ struct trace {
 static int make_function(lua_State *L)
 {
   const struct options *o = lua_touserdata(L, 1);
-  lua_getglobal(L, "require");
-  lua_pushliteral(L, "sim.show.trace");
-  lua_call(L, 1, 1); // trace
+  state_require(L, "sim.show.trace"); // trace
   lua_getfield(L, -1, "node");
   lua_pushboolean(L, o->trace == TRACE_FULL);
   lua_pushstring(L, o->color);
@@ -114,7 +104,8 @@ static int open_trace(struct trace *t, const struct options *o, const struct sta
   int status = lua_pcall(t->L, 1, 1, 0);
   if (status != LUA_OK)
     return error_set(e, "%s", state_error_text(t->L, status));
-  node_set_trace(t->node, show, t);
+  t->node->trace = show;
+  t->node->trace_ctx = t;
   return 0;
 }
 

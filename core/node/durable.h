@@ -13,7 +13,7 @@ struct durable {
   struct log *log;
   struct bytes name; /* of the file */
   struct wal wal;
-  struct task_queue waiting; /* for news from the disk */
+  struct heap waiting; /* for news from the disk */
 };
 
 /* Reads the file with this name into the log, which must be empty, or makes the file. From here on

@@ -53,7 +53,7 @@ static enum posix_result finish(struct node *n, struct posix *p, struct lines *l
   int64_t give_up_us = p->now_us + DRAIN_US;
   int input_open = 0;
   enum posix_result result = posix_flush(p, e);
-  while (is_alive(result) && node_unfinished(n) > 0 && p->now_us < give_up_us) {
+  while (is_alive(result) && n->unfinished > 0 && p->now_us < give_up_us) {
     int64_t deadline_us = node_next_deadline_us(n);
     result = turn(n, p, lines, &input_open, deadline_us < give_up_us ? deadline_us : give_up_us, e);
   }

@@ -1,6 +1,7 @@
 /* A line is put together in the node's own buffer and handed to the platform whole. */
 #include "node/message.h"
 
+#include "wire/envelope.h"
 #include "wire/json_write.h"
 
 #include <lauxlib.h>
@@ -9,23 +10,16 @@ enum { KEPT_BYTES = 1 << 20, CHECK_BYTES = 1 << 16 };
 
 int message_set_id(struct node *n, struct slice id)
 {
-  struct bytes own = {0}, head = {0};
-  if (bytes_append_slice(&own, id) != 0 || bytes_append_slice(&head, SLICE("{\"src\":")) != 0 ||
-      json_write_string(&head, id) != 0 || bytes_append_slice(&head, SLICE(",\"dest\":")) != 0) {
-    bytes_free(&own);
-    bytes_free(&head);
+  n->id.length = n->head.length = 0;
+  if (bytes_append_slice(&n->head, SLICE("{\"src\":")) != 0 ||
+      json_write_string(&n->head, id) != 0 ||
+      bytes_append_slice(&n->head, SLICE(",\"dest\":")) != 0)
     return -1;
-  }
-  n->id = own;
-  n->head = head;
-  return 0;
+  return bytes_append_slice(&n->id, id);
 }
 
-/* Hands over the line in the buffer, which lacks its last brace. */
 static int send_line(struct node *n, struct slice dest)
 {
-  if (bytes_append(&n->out, "}\n", 2) != 0)
-    return -1;
   if (n->trace != NULL)
     n->trace(n->trace_ctx, 1, bytes_slice(&n->out));
   int result = n->platform.vtable->send(n->platform.ctx, dest, bytes_slice(&n->out));
@@ -79,36 +73,22 @@ int message_send(struct node *n, lua_State *L, struct slice dest, int body, stru
                                                    : "out of memory");
   if (value_encode_body(L, body, field, out, e) != 0)
     return -1;
-  if (field.length > 0 && add_field(out, field, value) != 0)
+  if ((field.length > 0 && add_field(out, field, value) != 0) || bytes_append(out, "}\n", 2) != 0)
     return error_set(e, "out of memory");
   if (check_pending(n, e) != 0)
     return -1;
   return send_line(n, dest) == 0 ? 0 : error_set(e, "out of memory");
 }
 
-void message_send_text(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
-                       struct slice fields)
-{
-  struct bytes *out = &n->out;
-  out->length = 0;
-  if (bytes_append_slice(out, SLICE("{\"src\":")) != 0 || json_write_string(out, src) != 0 ||
-      bytes_append_slice(out, SLICE(",\"dest\":")) != 0 || json_write_string(out, dest) != 0 ||
-      bytes_append_slice(out, SLICE(",\"body\":{\"in_reply_to\":")) != 0 ||
-      json_write_int(out, in_reply_to) != 0 || bytes_append_byte(out, ',') != 0 ||
-      bytes_append_slice(out, fields) != 0 || bytes_append_byte(out, '}') != 0 ||
-      send_line(n, dest) != 0)
-    node_log(n, SLICE("out of memory: a reply is lost"));
-}
-
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
                         int64_t code, struct slice text)
 {
-  struct bytes fields = {0};
-  if (bytes_append_slice(&fields, SLICE("\"type\":\"error\",\"code\":")) != 0 ||
-      json_write_int(&fields, code) != 0 || bytes_append_slice(&fields, SLICE(",\"text\":")) != 0 ||
-      json_write_any_string(&fields, text) != 0)
+  struct bytes body = {0};
+  n->out.length = 0;
+  if (bytes_format(&body, "{\"in_reply_to\":%lld,\"type\":\"error\",\"code\":%lld,\"text\":",
+                   (long long)in_reply_to, (long long)code) != 0 ||
+      json_write_any_string(&body, text) != 0 || bytes_append_byte(&body, '}') != 0 ||
+      envelope_write(&n->out, src, dest, bytes_slice(&body)) != 0 || send_line(n, dest) != 0)
     node_log(n, SLICE("out of memory: an error reply is lost"));
-  else
-    message_send_text(n, src, dest, in_reply_to, bytes_slice(&fields));
-  bytes_free(&fields);
+  bytes_free(&body);
 }

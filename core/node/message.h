@@ -11,11 +11,6 @@
 int message_send(struct node *n, lua_State *L, struct slice dest, int body, struct slice field,
                  int64_t value, struct error *e);
 
-/* Sends a reply whose body has these fields, as JSON text without braces. Otherwise as the next
- * one. */
-void message_send_text(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
-                       struct slice fields);
-
 /* Sends an error reply. `src` is this node, or before init the name that the sender used. Only out
  * of memory can stop it, and then the diagnostics say so. */
 void message_send_error(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,

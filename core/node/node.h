@@ -5,16 +5,7 @@
 #ifndef HEARSAY_NODE_NODE_H
 #define HEARSAY_NODE_NODE_H
 
-#include "base/bytes.h"
-#include "base/error.h"
-#include "node/platform.h"
-#include "script/state.h"
-
-#include <lua.h>
-
-#include <stdint.h>
-
-struct node;
+#include "node/node_data.h"
 
 /* A deadline that never comes. */
 #define NODE_NEVER INT64_MAX
@@ -48,20 +39,7 @@ int64_t node_next_deadline_us(const struct node *n);
 /* No more lines will come: requests fail at once, and handlers can finish. */
 void node_close_input(struct node *n);
 
-/* Handlers of messages that have not ended. */
-size_t node_unfinished(const struct node *n);
-
-/* Why the watchdog had to end a call of the script, with file and line; NULL when it had not. */
-const char *node_run_away(const struct node *n);
-
 /* Calls fn for each message type that has a handler, in byte order. */
 void node_each_type(struct node *n, void (*fn)(void *ctx, struct slice type), void *ctx);
-
-/* Writes a line of diagnostics with the time and the node's id. */
-void node_log(struct node *n, struct slice text);
-
-/* Shows each line that comes in or goes out. */
-void node_set_trace(struct node *n, void (*trace)(void *ctx, int is_out, struct slice line),
-                    void *ctx);
 
 #endif

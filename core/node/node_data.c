@@ -1,14 +1,7 @@
 #include "node/node_data.h"
 
-#include "script/state.h"
-
 #include <stdarg.h>
 #include <stdio.h>
-
-void node_read_clock(struct node *n)
-{
-  n->now_us = n->platform.vtable->monotonic_us(n->platform.ctx);
-}
 
 void node_log(struct node *n, struct slice text)
 {

@@ -2,24 +2,15 @@
 #ifndef HEARSAY_NODE_NODE_DATA_H
 #define HEARSAY_NODE_NODE_DATA_H
 
-#include "base/bytes.h"
-#include "base/error.h"
 #include "base/heap.h"
 #include "base/map.h"
-#include "node/node.h"
-#include "script/limits.h"
-
-#include <lua.h>
-
-#include <stddef.h>
-#include <stdint.h>
-
-struct task;
+#include "node/platform.h"
+#include "script/state.h"
 
 /* Something that runs at a time: first member of tasks and timers. */
 struct waiter {
   struct heap_item item;
-  void (*wake)(struct node *n, struct waiter *self);
+  void (*wake)(struct waiter *self);
 };
 
 struct node {
@@ -27,8 +18,9 @@ struct node {
   struct limits limits;
   lua_State *L;
   int64_t started_us;
-  int64_t now_us; /* read once a turn */
-  uint64_t lines; /* that have come in */
+  int64_t now_us;    /* read once a turn */
+  uint64_t lines;    /* that have come in */
+  struct slice line; /* the one that is being received; empty at other times */
 
   struct bytes id;   /* empty before init */
   struct bytes head; /* what each line that it sends begins with: {"src":"n1","dest": */
@@ -41,12 +33,10 @@ struct node {
   struct map rpcs;     /* msg_id -> the task that waits for the reply */
   int64_t next_msg_id;
   int input_is_closed;
-  int is_starting;     /* init has come, and is not answered yet */
-  int call_has_failed; /* a task_call, with an error */
 
-  struct task *current;  /* whose coroutine runs now; NULL: none */
-  struct task *answered; /* its reply has come, and it is to go on */
-  struct task *idle;     /* for the next message */
+  struct task *current; /* whose coroutine runs now; NULL: none */
+  struct heap urgent;   /* wait queue of tasks that run right after this line, with one argument */
+  struct task *idle;    /* for the next message */
   size_t idle_count;
   size_t busy_count;     /* tasks that have not ended */
   size_t unfinished;     /* those of received messages */
@@ -56,9 +46,8 @@ struct node {
   /* References in the registry, which has no keys that are addresses in the program: those differ
    * from run to run. */
   int tasks;    /* table: coroutine -> task, which keeps both alive */
-  int handlers; /* table: message type -> function */
-  int on_init;  /* array of functions */
-  int api;      /* the table that scripts know as node */
+  int dispatch; /* function that finds and calls the handler: lua/hearsay/dispatch.lua */
+  int types;    /* sorted array of the message types that have handlers */
 
   void (*trace)(void *ctx, int is_out, struct slice line); /* NULL: nobody looks */
   void *trace_ctx;
@@ -67,13 +56,11 @@ struct node {
 /* The node behind a state, or NULL in plain Lua. */
 static inline struct node *node_of(lua_State *L)
 {
-  return state_owner(L);
+  return state_data(L)->owner;
 }
 
-/* Reads the clock: a turn begins. */
-void node_read_clock(struct node *n);
-
-/* As node_log, and formats like printf. */
+/* Each writes a line of diagnostics with the time and the node's id. */
+void node_log(struct node *n, struct slice text);
 ERROR_FORMATS(2, 3)
 void node_logf(struct node *n, const char *format, ...);
 

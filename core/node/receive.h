@@ -5,11 +5,10 @@
 
 #include "node/node_data.h"
 
-/* Takes a line, without its newline. Where something is wrong with it, the diagnostics say so, and
- * the sender gets an error reply if the line says who that is. */
-void receive_line(struct node *n, struct slice line);
+/* Handles n->line. */
+void receive_line(struct node *n);
 
-/* Refuses a line: `text` says why. */
-void receive_refuse(struct node *n, struct slice line, int64_t code, const char *text);
+/* Refuses n->line: logs the reason, and sends an error reply if the line names its sender. */
+void receive_refuse(struct node *n, int64_t code, const char *text);
 
 #endif

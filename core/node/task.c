@@ -94,24 +94,22 @@ static int make(lua_State *L)
   return 0;
 }
 
-struct task *task_new(struct node *n, enum task_kind kind, int values)
+struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction function)
 {
   if (n->idle == NULL) {
     lua_pushcfunction(n->L, make);
-    if (lua_pcall(n->L, 0, 0, 0) != LUA_OK) {
+    if (lua_pcall(n->L, 0, 0, 0) != LUA_OK)
       lua_pop(n->L, 1);
-      return NULL;
-    }
   }
   struct task *t = n->idle;
-  if (t == NULL || !lua_checkstack(t->co, values))
+  if (t == NULL)
     return NULL;
   n->idle = t->next;
   n->idle_count--;
   n->busy_count++;
   n->unfinished += kind == TASK_MESSAGE;
   t->kind = kind;
-  t->next = NULL;
+  lua_pushcfunction(t->co, function);
   return t;
 }
 
@@ -122,7 +120,6 @@ static void end(struct task *t, int is_sound)
   n->busy_count--;
   n->unfinished -= t->kind == TASK_MESSAGE;
   if (is_sound && !t->is_known && n->idle_count < IDLE_MOST) {
-    lua_settop(t->co, 0);
     t->next = n->idle;
     n->idle = t;
     n->idle_count++;
@@ -215,10 +212,8 @@ static int end_call(lua_State *L, int status, lua_KContext ctx)
   (void)ctx;
   if (status == LUA_OK || status == LUA_YIELD)
     return 0;
-  struct node *n = node_of(L);
-  n->call_has_failed = 1;
   if (task_error(L, status, &text) != ERROR_CRASH)
-    node_logf(n, "error with nobody to reply to: %s", text.data);
+    node_logf(node_of(L), "error with nobody to reply to: %s", text.data);
   return 0;
 }
 
@@ -229,34 +224,40 @@ int task_call(lua_State *L)
   return end_call(L, lua_pcallk(L, lua_gettop(L) - 2, 0, 1, 0, end_call), 0);
 }
 
-/* A task starts, or goes on. */
-static void wake(struct node *n, struct waiter *self)
+void task_resume(struct task *t, int arguments)
 {
-  struct task *t = (struct task *)self;
+  struct node *n = t->node;
   struct error e;
-  int arguments = t->arguments;
-  t->arguments = 0;
   if (task_run(t, arguments, &e) != 0)
     node_logf(n, "a task has ended: %s", e.text);
 }
 
 /* --- waiting ------------------------------------------------------------------------- */
 
-static int wait_until(struct task *t, int64_t deadline_us,
-                      void (*on_wake)(struct node *, struct waiter *))
+/* A task that has not started yet has its function and arguments on the stack. */
+static void wake(struct waiter *self)
 {
-  t->waiter.wake = on_wake;
-  return heap_insert(&t->node->waiting, &t->waiter.item, deadline_us);
+  struct task *t = (struct task *)self;
+  task_resume(t, lua_status(t->co) == LUA_YIELD ? 0 : lua_gettop(t->co) - 1);
 }
 
-int task_defer(struct task *t, int arguments)
+void task_sleep(struct task *t, int64_t duration_us)
 {
-  t->arguments = arguments;
-  if (wait_until(t, t->node->now_us, wake) == 0)
-    return 0;
-  t->arguments = 0;
-  end(t, 1);
-  return -1;
+  t->waiter.wake = wake;
+  heap_insert(&t->node->waiting, &t->waiter.item, t->node->now_us + duration_us);
+}
+
+struct task *task_spawn(lua_State *L)
+{
+  struct task *t = task_new(node_of(L), TASK_OTHER, task_call);
+  if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
+    lua_xmove(L, t->co, lua_gettop(L));
+    return t;
+  }
+  if (t != NULL)
+    end(t, 0);
+  luaL_error(L, "node.spawn: out of memory");
+  return NULL;
 }
 
 struct task *task_that_may_wait(lua_State *L, const char *what)
@@ -277,111 +278,54 @@ struct task *task_that_may_wait(lua_State *L, const char *what)
   return t;
 }
 
-int task_sleep(struct task *t, int64_t duration_us)
+void task_wait_in(struct task *t, struct heap *queue)
 {
-  return wait_until(t, t->node->now_us + duration_us, wake);
+  heap_insert(queue, &t->waiter.item, 0);
 }
 
-/* It gets a place among the deadlines, so that waking it needs no memory. */
-int task_wait_in(struct task *t, struct task_queue *q)
+void task_wake_all(struct heap *queue)
 {
-  if (wait_until(t, INT64_MAX, wake) != 0)
-    return -1;
-  t->next = NULL;
-  *(q->first == NULL ? &q->first : &q->last->next) = t;
-  q->last = t;
-  return 0;
-}
-
-void task_wake_all(struct task_queue *q)
-{
-  while (q->first != NULL) {
-    struct task *t = q->first;
-    q->first = t->next;
-    heap_remove(&t->node->waiting, &t->waiter.item);
-    (void)heap_insert(&t->node->waiting, &t->waiter.item, t->node->now_us);
-  }
+  while (queue->first != NULL)
+    task_sleep((struct task *)heap_pop(queue), 0);
 }
 
 /* --- requests ------------------------------------------------------------------------- */
 
-static void time_out(struct node *n, struct waiter *self)
+static void time_out(struct waiter *self)
 {
   struct task *t = (struct task *)self;
-  (void)map_remove(&n->rpcs, (uint64_t)t->rpc_id);
-  t->failure = n->input_is_closed ? "the input has ended: no reply can come" : "no reply in time";
-  wake(n, self);
+  (void)map_remove(&t->node->rpcs, (uint64_t)t->rpc_id);
+  lua_pushnil(t->co);
+  lua_pushboolean(t->co, t->node->input_is_closed);
+  task_resume(t, 2);
 }
 
-int task_request(struct task *t, lua_State *L, struct slice dest, int index, int64_t timeout_us,
-                 struct error *e)
+int task_request(struct task *t, struct slice dest, int index, int64_t timeout_us, struct error *e)
 {
   struct node *n = t->node;
-  /* In the next turn: a script that tries again for ever must let the node end. */
-  if (n->input_is_closed)
-    return wait_until(t, n->now_us, time_out) == 0 ? 0 : error_set(e, "out of memory");
-  if (n->rpcs.count >= n->limits.rpcs)
-    return error_set(e,
-                     "%zu requests wait for a reply, and no more may (the limit is set by "
-                     "--max-rpcs)",
-                     n->rpcs.count);
-  int64_t msg_id = n->next_msg_id;
-  if (message_send(n, L, dest, index, SLICE("msg_id"), msg_id, e) != 0)
-    return -1;
-  n->next_msg_id++;
-  if (map_set(&n->rpcs, (uint64_t)msg_id, t) != 0 ||
-      wait_until(t, n->now_us + timeout_us, time_out) != 0) {
-    (void)map_remove(&n->rpcs, (uint64_t)msg_id);
-    return error_set(e, "out of memory");
+  if (!n->input_is_closed) {
+    if (n->rpcs.count >= n->limits.rpcs)
+      return error_set(e,
+                       "%zu requests wait for a reply, and no more may (the limit is set by "
+                       "--max-rpcs)",
+                       n->rpcs.count);
+    if (message_send(n, t->co, dest, index, SLICE("msg_id"), n->next_msg_id, e) != 0)
+      return -1;
+    t->rpc_id = n->next_msg_id++;
+    if (map_set(&n->rpcs, (uint64_t)t->rpc_id, t) != 0)
+      return error_set(e, "out of memory");
   }
-  t->rpc_id = msg_id;
+  task_sleep(t, n->input_is_closed ? 0 : timeout_us);
+  t->waiter.wake = time_out;
   return 0;
 }
 
-int task_end_request(lua_State *L, int status, lua_KContext ctx)
-{
-  struct task *t = node_of(L)->current;
-  (void)status;
-  (void)ctx;
-  if (t->failure == NULL) { // .. body
-    int is_error =
-      value_field(L, -1, "type") == LUA_TSTRING && strcmp(lua_tostring(L, -1), "error") == 0;
-    lua_pop(L, 1);
-    if (!is_error)
-      return 1;
-    lua_pushnil(L);
-    lua_insert(L, -2);
-    return 2;
-  }
-  lua_pushnil(L);
-  lua_createtable(L, 0, 3); // nil body
-  lua_pushliteral(L, "error");
-  lua_setfield(L, -2, "type");
-  lua_pushinteger(L, ERROR_TIMEOUT);
-  lua_setfield(L, -2, "code");
-  lua_pushstring(L, t->failure);
-  lua_setfield(L, -2, "text");
-  t->failure = NULL;
-  return 2;
-}
-
-/* Moving an item puts another one in its place, and may put one in front of that: hence the second
- * look. */
 void task_fail_requests(struct node *n)
 {
-  struct heap *h = &n->waiting;
-  int has_moved;
-  do {
-    has_moved = 0;
-    for (size_t i = 0; i < h->count;) {
-      struct waiter *w = (struct waiter *)h->items[i];
-      if (w->wake != time_out || w->item.deadline_us <= n->now_us) {
-        i++;
-        continue;
-      }
-      heap_remove(h, &w->item);
-      (void)heap_insert(h, &w->item, n->now_us); /* there is room */
-      has_moved = 1;
-    }
-  } while (has_moved);
+  struct heap old = n->waiting;
+  n->waiting.first = NULL;
+  while (old.first != NULL) {
+    struct waiter *w = (struct waiter *)heap_pop(&old);
+    heap_insert(&n->waiting, &w->item, w->wake == time_out ? n->now_us : w->item.deadline_us);
+  }
 }

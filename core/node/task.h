@@ -7,6 +7,7 @@
 #define HEARSAY_NODE_TASK_H
 
 #include "node/node_data.h"
+#include "script/value.h"
 
 enum task_kind {
   TASK_MESSAGE, /* the handler of a message: the node finishes it when no more input comes */
@@ -18,28 +19,28 @@ struct task {
   struct node *node;
   lua_State *co;
   enum task_kind kind;
-  int is_known;        /* to the script */
-  int arguments;       /* that wait on the stack for the function to start */
-  int64_t rpc_id;      /* msg_id of the request whose reply it waits for */
-  const char *failure; /* why there is none: static text */
-  struct task *next;   /* among the idle ones, or in a queue */
+  int is_known;                 /* to the script */
+  int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
+  struct value_message message; /* that it handles */
+  struct task *next;            /* the next idle task */
 };
 
 /* Replaces functions of the library coroutine, so that a script cannot resume or close a task.
  * Raises. */
 void task_open(lua_State *L);
 
-/* Makes a task with an empty stack that has room for so many values. Returns NULL when memory is
- * out. */
-struct task *task_new(struct node *n, enum task_kind kind, int values);
+/* Makes a task that will call `function`. Returns NULL on out of memory. */
+struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction function);
 
 /* Returns 0; or -1 with `e` filled when the script may not have so many more tasks. */
 int task_check_limit(const struct node *n, size_t more, struct error *e);
 
-/* Starts a task, or goes on with one that waits, with the values at the top of its stack. When it
- * starts, the first of them is a C function. Returns 0 when it waits or has ended; or -1 with `e`
- * filled when an error has ended it that Lua could not hold, which is out of memory. */
+/* Starts or resumes a task with the arguments at the top of its stack. Returns 0 when it waits or
+ * has ended; or -1 with `e` filled when it ran out of memory outside a protected call. */
 int task_run(struct task *t, int arguments, struct error *e);
+
+/* The same, and logs a failure. */
+void task_resume(struct task *t, int arguments);
 
 /* The C function for a function of the script, which is at 1 with its arguments behind it. Errors
  * go to the diagnostics. */
@@ -53,35 +54,26 @@ int task_handle_error(lua_State *L);
  * `status`. The stack keeps the text. */
 int64_t task_error(lua_State *L, int status, struct slice *text);
 
-/* The task starts with task_call and so many values in the next turn. Returns 0, or -1 on out of
- * memory. */
-int task_defer(struct task *t, int arguments);
+/* Moves the whole stack, a function and its arguments, to a new task. The caller starts it with
+ * task_sleep or task_wait_in. Raises on out of memory. */
+struct task *task_spawn(lua_State *L);
 
-/* --- waiting: each returns 0, and then the caller yields; or -1 on out of memory -------------- */
+/* --- waiting: the caller yields after each of these -------------------------------------------- */
 
-/* The running task, if it may wait here. `what` names the function that waits. Raises if it may
- * not. */
+/* Returns the running task. Raises if it cannot wait here; `what` names the function that tried. */
 struct task *task_that_may_wait(lua_State *L, const char *what);
 
-int task_sleep(struct task *t, int64_t duration_us);
+void task_sleep(struct task *t, int64_t duration_us);
 
-/* Sends the body at `index` of L, and waits for the reply. The caller yields with task_end_request,
- * which returns the reply's body; or nil and the body of an error. Returns -1 with `e` filled. */
-int task_request(struct task *t, lua_State *L, struct slice dest, int index, int64_t timeout_us,
-                 struct error *e);
-int task_end_request(lua_State *L, int status, lua_KContext ctx);
+/* Sends the body at `index` of the task's stack. The task resumes with the body of the reply; or
+ * with nil, and whether the node's input has ended. Returns 0, or -1 with `e` filled. */
+int task_request(struct task *t, struct slice dest, int index, int64_t timeout_us, struct error *e);
 
-/* Ends all requests: no reply can come any more. */
+/* Makes all open requests time out in the next turn. */
 void task_fail_requests(struct node *n);
 
-/* Tasks that wait until somebody wakes them all. All zeroes is an empty queue. */
-struct task_queue {
-  struct task *first, *last;
-};
-
-int task_wait_in(struct task *t, struct task_queue *q);
-
-/* They go on in the next turn, in the order in which they came. */
-void task_wake_all(struct task_queue *q);
+/* Puts a task into a wait queue. task_wake_all resumes them in the next turn, oldest first. */
+void task_wait_in(struct task *t, struct heap *queue);
+void task_wake_all(struct heap *queue);
 
 #endif

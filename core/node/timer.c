@@ -28,31 +28,30 @@ static void release(lua_State *L, struct timer *t)
   lua_rawsetp(L, LUA_REGISTRYINDEX, t);
 }
 
-static void fire(struct node *n, struct waiter *self)
+static void fire(struct waiter *self)
 {
   struct timer *t = (struct timer *)self;
+  struct node *n = t->node;
   struct task *task = NULL;
   struct error e;
-  lua_rawgetp(n->L, LUA_REGISTRYINDEX, t); // timer
+  if (task_check_limit(n, 1, &e) != 0) {
+    node_logf(n, "a timer's function is not called: %s", e.text);
+  } else if ((task = task_new(n, TASK_OTHER, task_call)) == NULL) {
+    node_logf(n, "a timer's function is not called: out of memory");
+  } else {
+    lua_rawgetp(task->co, LUA_REGISTRYINDEX, t); // task_call timer
+    lua_getiuservalue(task->co, -1, 1);
+    lua_replace(task->co, -2); // task_call function
+  }
   if (t->period_us == 0) {
     release(n->L, t);
   } else {
-    int64_t next_us = t->waiter.item.deadline_us + next_period(t);
-    if (next_us <= n->now_us)
-      next_us = n->now_us + next_period(t);
-    /* There is room: this timer was in the heap until now. */
-    (void)heap_insert(&n->waiting, &t->waiter.item, next_us);
+    int64_t next_us = self->item.deadline_us + next_period(t);
+    heap_insert(&n->waiting, &self->item,
+                next_us > n->now_us ? next_us : n->now_us + next_period(t));
   }
-  if (task_check_limit(n, 1, &e) == 0 && (task = task_new(n, TASK_OTHER, 2)) == NULL)
-    error_set(&e, "out of memory");
-  if (task != NULL) {
-    lua_pushcfunction(task->co, task_call);
-    lua_getiuservalue(n->L, -1, 1); // timer function
-    lua_xmove(n->L, task->co, 1);   // timer
-  }
-  lua_pop(n->L, 1);
-  if (task == NULL || task_run(task, 1, &e) != 0)
-    node_logf(n, "a timer's function is not called: %s", e.text);
+  if (task != NULL)
+    task_resume(task, 1);
 }
 
 void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64_t period_us,
@@ -71,17 +70,14 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   lua_pushvalue(L, -1); /* the registry keeps it alive while it is pending, under its address */
   lua_rawsetp(L, LUA_REGISTRYINDEX, t);
   n->timer_count++;
-  if (heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us) != 0) {
-    release(L, t);
-    luaL_error(L, "out of memory");
-  }
+  heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us);
 }
 
 void timer_cancel(lua_State *L, int index)
 {
   struct timer *t = luaL_checkudata(L, index, TIMER_TYPE);
   t->period_us = 0;
-  if (t->waiter.item.position == 0)
+  if (t->waiter.item.sequence == 0)
     return;
   heap_remove(&t->node->waiting, &t->waiter.item);
   release(L, t);

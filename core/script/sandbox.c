@@ -151,7 +151,7 @@ static int search(lua_State *L)
     return 1;
   }
   const char *place = luaL_gsub(L, name, ".", "/");
-  (void)snprintf(library, sizeof library, "%s/lua", state_root(L));
+  (void)snprintf(library, sizeof library, "%s/lua", state_data(L)->root);
   lua_pushliteral(L, "");
   if (search_folder(L, library, "lua", place))
     return 2;

@@ -12,16 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-const char *state_root(lua_State *L)
-{
-  return state_data(L)->root;
-}
-
-void *state_owner(lua_State *L)
-{
-  return state_data(L)->owner;
-}
-
 /* --- globals ---------------------------------------------------------------- */
 
 static int undeclared(lua_State *L)
@@ -153,6 +143,26 @@ int state_load_file(lua_State *L, const char *path, struct error *e)
   error_flatten(e);
   lua_pop(L, 1);
   return -1;
+}
+
+void state_require(lua_State *L, const char *module)
+{
+  lua_getglobal(L, "require");
+  lua_pushstring(L, module);
+  lua_call(L, 1, 1);
+}
+
+void state_push_arguments(lua_State *L, const char *program, int count, char *const *words)
+{
+  luaL_checkstack(L, count + 3, "too many arguments");
+  lua_createtable(L, count, 1);
+  for (int i = 0; i <= count; i++) {
+    lua_pushstring(L, i == 0 ? program : words[i - 1]);
+    lua_rawseti(L, -2, i);
+  }
+  lua_setglobal(L, "arg");
+  for (int i = 0; i < count; i++)
+    lua_pushstring(L, words[i]);
 }
 
 /* --- errors ------------------------------------------------------------------ */

@@ -6,16 +6,12 @@
 
 #include "base/error.h"
 #include "script/limits.h"
-
-#include <lua.h>
-
-#include <stddef.h>
-#include <stdint.h>
+#include "script/state_data.h"
 
 struct state_options {
   void (*open_modules)(lua_State *L); /* makes the C modules known to require; may raise */
   const char *root; /* the folder that has lua/hearsay, where require looks first */
-  void *owner;      /* state_owner returns it */
+  void *owner;      /* state_data keeps it for the caller */
   uint64_t hash_seed;
   uint64_t random_seed;
   int is_plain;                /* an ordinary Lua interpreter: math.randomseed stays */
@@ -30,9 +26,6 @@ lua_State *state_new(const struct state_options *options, struct error *e);
 
 void state_close(lua_State *L);
 
-void *state_owner(lua_State *L);
-const char *state_root(lua_State *L);
-
 /* Whether the seed of string hashes is really the caller's. A linker without --wrap cannot pin it,
  * and then the order of pairs() differs from run to run. */
 int state_hash_is_pinned(void);
@@ -43,6 +36,12 @@ void state_forbid_new_globals(lua_State *L);
 /* Pushes a file of Lua source as a function and returns 0; or returns -1 with one line in `e` that
  * names file and line. Precompiled code is refused. */
 int state_load_file(lua_State *L, const char *path, struct error *e);
+
+/* Pushes a module. Raises. */
+void state_require(lua_State *L, const char *module);
+
+/* Pushes the words, and puts them into the global `arg`, as the lua command does. Raises. */
+void state_push_arguments(lua_State *L, const char *program, int count, char *const *words);
 
 /* The text of the error at the top of the stack, which stays there and keeps it. `status` is what
  * lua_pcall or lua_resume has returned. Never raises. */

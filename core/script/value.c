@@ -34,7 +34,8 @@ void value_open(lua_State *L)
   lua_pushcclosure(L, raw_length, 0);
   lua_setfield(L, -2, "__len");
   lua_pop(L, 1);
-  for (int i = 0; i < STATE_NAMES; i++) {
+  for (int i = 0; i < STATE_NAMES;
+       i++) { /* all at once, so they are in the registry's array part */
     lua_pushboolean(L, 0);
     d->names[i].reference = luaL_ref(L, LUA_REGISTRYINDEX);
   }

@@ -20,8 +20,6 @@
 
 #include <lua.h>
 
-struct json_reader;
-
 /* First member of a userdata whose metatable has the field VALUE_SPLICE_FIELD. Appends its JSON
  * text. Returns 0, or -1 on out of memory. */
 struct value_splice {
@@ -42,20 +40,26 @@ void value_open(lua_State *L);
  * position and the reason, and returns -1. Raises only on out of memory. */
 int value_decode(lua_State *L, struct slice text, int flags, struct error *e);
 
-/* Pushes the value that a reader stands at, whose scratch is value_scratch(L), and returns 0; or
- * leaves something on the stack and returns -1, and the reader has the error. Raises only on out of
- * memory. */
-int value_read(lua_State *L, struct json_reader *r, int flags);
+struct value_id {
+  int is_there;
+  int64_t number;
+};
+
+struct value_message {
+  int src, dest, body; /* indices in the stack */
+  struct value_id msg_id, in_reply_to;
+
+  /* private */
+  int has_type;
+  const char *wrong; /* the name of an id that is not an integer */
+};
+
+/* Decodes a message, and pushes its src, dest and body in any order. The stack must be empty.
+ * Returns 0, or -1 with `e` filled. Raises only on out of memory. */
+int value_decode_message(lua_State *L, struct slice line, struct value_message *m, struct error *e);
+
+/* An empty buffer. It is valid until the next call of Lua. */
 struct bytes *value_scratch(lua_State *L);
-
-/* For an object that the caller reads itself: pushes the key that comes next and its value. The
- * table that gets them must be at the top. `keys` is 0 before the first key, and tells which keys
- * there may have been. Returns as value_read. */
-int value_read_field(lua_State *L, struct json_reader *r, struct slice key, int flags,
-                     uint64_t *keys);
-
-/* Room for so many fields is made at first. */
-enum { VALUE_USUAL_KEYS = 4 };
 
 /* Appends the JSON text of the value at `index`. Returns 0; or -1 with `e` filled, which names the
  * path to what cannot be encoded, and then `out` is as before. Raises only on out of memory, where

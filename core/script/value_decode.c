@@ -3,61 +3,97 @@
 #include "script/value.h"
 #include "wire/json_read.h"
 
-enum { SCRATCH_KEPT_BYTES = 64 << 10 };
+enum { SCRATCH_KEPT_BYTES = 64 << 10, USUAL_KEYS = 4 };
 
-/* A quick hash of a key. The usual keys of messages have different ones. */
-static size_t hash_of(struct slice key)
-{
-  if (key.length == 0)
-    return 0;
-  unsigned first = (unsigned char)key.data[0], last = (unsigned char)key.data[key.length - 1];
-  return key.length * 23 + first * 53 + last;
-}
+static const char key_twice[] = "the same key twice in one object";
 
-/* Pushes the key of an object. */
-static void push_key(lua_State *L, struct slice key, size_t hash)
+static int push_other(lua_State *L, struct json_reader *r, enum json_kind kind, int flags);
+
+/* Pushes a string, from the cache if it is short. Returns a hash of it. */
+ALWAYS_INLINE unsigned push_string(lua_State *L, struct slice s)
 {
-  struct state_name *known = &state_data(L)->names[hash % STATE_NAMES];
-  if (key.length == 0 || key.length > STATE_NAME_BYTES) {
-    lua_pushlstring(L, key.data, key.length);
-    return;
+  if (s.length == 0 || s.length > 8) {
+    lua_pushlstring(L, s.data, s.length);
+    return (unsigned)s.length;
   }
-  if (known->length == key.length && memcmp(known->text, key.data, key.length) == 0) {
-    lua_rawgeti(L, LUA_REGISTRYINDEX, known->reference);
-    return;
+  const uint64_t word = slice_word(s);
+  const unsigned slot = (unsigned)(word * 0x9e3779b97f4a7c15u >> (64 - STATE_NAME_BITS));
+  struct state_name *name = &state_data(L)->names[slot];
+  if (name->word == word && name->length == s.length) {
+    lua_rawgeti(L, LUA_REGISTRYINDEX, name->reference);
+    return slot;
   }
-  lua_pushlstring(L, key.data, key.length);
-  lua_pushvalue(L, -1);
-  lua_rawseti(L, LUA_REGISTRYINDEX, known->reference); /* is there, so it needs no memory */
-  known->length = key.length;
-  memcpy(known->text, lua_tostring(L, -1), key.length); /* a finalizer may have used the scratch */
-}
-
-int value_read_field(lua_State *L, struct json_reader *r, struct slice key, int flags,
-                     uint64_t *keys)
-{
-  const size_t hash = hash_of(key);
-  const uint64_t bit = (uint64_t)1 << hash % 64;
-  push_key(L, key, hash); // object key
-  if ((*keys & bit) != 0 && (flags & VALUE_UNIQUE_KEYS)) {
+  lua_pushlstring(L, s.data, s.length);
+  if (name->length == 0) {
     lua_pushvalue(L, -1);
-    if (lua_rawget(L, -3) != LUA_TNIL)
-      return json_fail(r, r->key, "the same key twice in one object");
-    lua_pop(L, 1);
+    lua_rawseti(L, LUA_REGISTRYINDEX, name->reference);
+    name->word = word;
+    name->length = (unsigned)s.length;
   }
-  *keys |= bit;
-  return value_read(L, r, flags); // object key value
+  return slot;
 }
 
-static int push_object(lua_State *L, struct json_reader *r, int flags)
+/* Pushes the next value, which is of this kind. If it is a number, `n` has it too. Returns 0; or -1
+ * with the error in the reader, and then it may have pushed anything. */
+ALWAYS_INLINE int push_value(lua_State *L, struct json_reader *r, enum json_kind kind, int flags,
+                             struct number *n)
+{
+  const char *begin = r->at;
+  struct slice string;
+  if (kind != JSON_STRING && kind != JSON_NUMBER)
+    return push_other(L, r, kind, flags);
+  if ((kind == JSON_STRING ? json_read_string(r, &string) : json_read_number(r, n)) != 0)
+    return -1;
+  if (kind == JSON_STRING)
+    (void)push_string(L, string);
+  else if (n->is_wide)
+    lua_pushlstring(L, begin, (size_t)(r->at - begin));
+  else if (n->is_double)
+    lua_pushnumber(L, n->real);
+  else
+    lua_pushinteger(L, n->integer);
+  return 0;
+}
+
+/* Whether the table below the top has the key at the top. */
+static int has_key(lua_State *L)
+{
+  lua_pushvalue(L, -1);
+  int type = lua_rawget(L, -3);
+  lua_pop(L, 1);
+  return type != LUA_TNIL;
+}
+
+/* If the object is the body of a message, `m` gets the fields that the host needs. */
+ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
+                              struct value_message *m)
 {
   struct slice key;
-  uint64_t keys = 0;
-  lua_createtable(L, 0, VALUE_USUAL_KEYS); // object
-  int more = json_enter(r) == 0 ? json_next_key(r, &key) : -1;
-  for (; more == 1; more = json_next_key(r, &key)) {
-    if (value_read_field(L, r, key, flags, &keys) != 0) // object key value
+  struct number n;
+  uint64_t hashes = 0; /* a bit for each key so far: most keys need no look-up to be known as new */
+  int more;
+  if (json_enter(r) != 0)
+    return -1;
+  lua_createtable(L, 0, USUAL_KEYS); // object
+  while ((more = json_next_key(r, &key)) == 1) {
+    const int is_type = m != NULL && slice_equal(key, SLICE("type"));
+    struct value_id *id = m == NULL                                ? NULL
+                          : slice_equal(key, SLICE("msg_id"))      ? &m->msg_id
+                          : slice_equal(key, SLICE("in_reply_to")) ? &m->in_reply_to
+                                                                   : NULL;
+    const uint64_t bit = (uint64_t)1 << push_string(L, key) % 64; // object key
+    if ((hashes & bit) != 0 && (flags & VALUE_UNIQUE_KEYS) && has_key(L))
+      return json_fail(r, r->key, key_twice);
+    hashes |= bit;
+    const enum json_kind kind = json_peek(r);
+    if (push_value(L, r, kind, flags, &n) != 0) // object key value
       return -1;
+    if (is_type)
+      m->has_type = kind == JSON_STRING;
+    else if (id != NULL && kind == JSON_NUMBER && !n.is_double)
+      *id = (struct value_id){1, n.integer};
+    else if (id != NULL)
+      m->wrong = id == &m->msg_id ? "msg_id" : "in_reply_to";
     lua_rawset(L, -3); // object
   }
   return more;
@@ -78,51 +114,29 @@ static int guess_items(const struct json_reader *r)
 
 static int push_array(lua_State *L, struct json_reader *r, int flags)
 {
+  struct number n;
   lua_createtable(L, guess_items(r), 0); // array
   value_mark_array(L);
-  int more = json_enter(r) == 0 ? json_next_item(r) : -1;
-  for (lua_Integer i = 1; more == 1; more = json_next_item(r), i++) {
-    if (value_read(L, r, flags) != 0) // array item
+  int more = json_enter(r) == 0 ? json_next(r, ']') : -1;
+  for (lua_Integer i = 1; more == 1; more = json_next(r, ']'), i++) {
+    if (push_value(L, r, json_peek(r), flags, &n) != 0) // array item
       return -1;
     lua_rawseti(L, -2, i); // array
   }
   return more;
 }
 
-static int push_number(lua_State *L, struct json_reader *r)
+/* Pushes any value but a string or a number. */
+static int push_other(lua_State *L, struct json_reader *r, enum json_kind kind, int flags)
 {
-  const char *begin = r->at;
-  struct number n;
-  if (json_read_number(r, &n) != 0)
-    return -1;
-  if (n.is_wide)
-    lua_pushlstring(L, begin, (size_t)(r->at - begin));
-  else if (n.is_double)
-    lua_pushnumber(L, n.real);
-  else
-    lua_pushinteger(L, n.integer);
-  return 0;
-}
-
-int value_read(lua_State *L, struct json_reader *r, int flags)
-{
-  struct slice string;
-  enum json_kind kind = json_peek(r);
   switch (kind) {
   case JSON_ERROR:
     return -1;
-  case JSON_STRING:
-    if (json_read_string(r, &string) != 0)
-      return -1;
-    lua_pushlstring(L, string.data, string.length);
-    return 0;
-  case JSON_NUMBER:
-    return push_number(L, r);
   case JSON_ARRAY:
   case JSON_OBJECT:
     if (!lua_checkstack(L, 4))
       return json_fail(r, r->at, "out of memory for the stack");
-    return kind == JSON_ARRAY ? push_array(L, r, flags) : push_object(L, r, flags);
+    return kind == JSON_ARRAY ? push_array(L, r, flags) : push_object(L, r, flags, NULL);
   case JSON_NULL:
     lua_pushlightuserdata(L, NULL);
     return json_read_word(r, kind);
@@ -143,12 +157,62 @@ struct bytes *value_scratch(lua_State *L)
 int value_decode(lua_State *L, struct slice text, int flags, struct error *e)
 {
   struct json_reader r;
+  struct number n;
   int top = lua_gettop(L);
   json_reader_init(&r, text, flags & VALUE_WIDE ? JSON_WIDE_DEPTH : JSON_MAX_DEPTH,
                    value_scratch(L));
   r.takes_wide = (flags & VALUE_WIDE) != 0;
-  if (value_read(L, &r, flags) == 0 && json_end(&r) == 0)
+  if (push_value(L, &r, json_peek(&r), flags, &n) == 0 && json_end(&r) == 0)
     return 0;
   lua_settop(L, top);
   return error_set(e, "byte %zu: %s", r.error_position, r.error);
+}
+
+/* --- messages --------------------------------------------------------------- */
+
+/* Pushes src, dest and body in the order in which they come, and skips other fields. */
+static int push_parts(lua_State *L, struct json_reader *r, struct value_message *m)
+{
+  struct slice key;
+  struct number n;
+  int top = 0, more;
+  if (json_peek(r) != JSON_OBJECT || json_enter(r) != 0)
+    return json_fail(r, r->text, "expected an object");
+  while ((more = json_next_key(r, &key)) == 1) {
+    int *index = slice_equal(key, SLICE("src"))    ? &m->src
+                 : slice_equal(key, SLICE("dest")) ? &m->dest
+                 : slice_equal(key, SLICE("body")) ? &m->body
+                                                   : NULL;
+    const enum json_kind kind = json_peek(r);
+    if (index != NULL && *index != 0)
+      return json_fail(r, r->key, key_twice);
+    if (index == &m->body && kind != JSON_OBJECT)
+      return json_fail(r, r->at, "expected \"body\" to be an object");
+    if (index == NULL || (index != &m->body && kind != JSON_STRING)) {
+      more = json_skip(r);
+    } else {
+      *index = ++top;
+      more = kind == JSON_STRING ? push_value(L, r, kind, 0, &n)
+                                 : push_object(L, r, VALUE_UNIQUE_KEYS, m);
+    }
+    if (more != 0)
+      return -1;
+  }
+  return more;
+}
+
+int value_decode_message(lua_State *L, struct slice line, struct value_message *m, struct error *e)
+{
+  struct json_reader r;
+  *m = (struct value_message){0};
+  json_reader_init(&r, line, JSON_MAX_DEPTH + 1, value_scratch(L));
+  if (push_parts(L, &r, m) != 0 || json_end(&r) != 0)
+    return error_set(e, "byte %zu: %s", r.error_position, r.error);
+  if (m->src == 0 || m->dest == 0)
+    return error_set(e, "expected \"src\" and \"dest\", strings");
+  if (m->body == 0)
+    return error_set(e, "expected \"body\", an object");
+  if (!m->has_type)
+    return error_set(e, "expected a string \"type\" in the body");
+  return m->wrong == NULL ? 0 : error_set(e, "expected \"%s\" to be an integer", m->wrong);
 }

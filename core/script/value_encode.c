@@ -22,7 +22,7 @@ struct encoder {
   int has_type;
 };
 
-static int encode(struct encoder *c, int index);
+static int encode_other(struct encoder *c, int index, int type);
 
 /* Puts a step of the path, such as ".name" or "[3]", in front of the message. Where there is no
  * room, the front of the path is left out. */
@@ -50,6 +50,31 @@ static inline int append_byte(struct encoder *c, char byte)
   return appended(c, bytes_append_byte(c->out, byte), NULL);
 }
 
+/* A table that contains one value many times takes little memory, and its text may be endless. */
+static int check_length(struct encoder *c)
+{
+  if (c->out->length <= c->data->most_text_bytes)
+    return 0;
+  return error_set(c->e, ": longer than %zu bytes (the limit is twice --max-line)",
+                   c->data->most_text_bytes);
+}
+
+/* Encodes the value at `index`. Returns its type, or -1. */
+ALWAYS_INLINE int encode(struct encoder *c, int index)
+{
+  struct slice s;
+  int type = lua_type(c->L, index), result;
+  if (type == LUA_TSTRING) {
+    s.data = lua_tolstring(c->L, index, &s.length);
+    result = appended(c, json_write_string(c->out, s), "a string that is not valid UTF-8");
+  } else if (lua_isinteger(c->L, index)) {
+    result = appended(c, json_write_int(c->out, lua_tointeger(c->L, index)), NULL);
+  } else {
+    result = encode_other(c, index, type);
+  }
+  return result != 0 || check_length(c) != 0 ? -1 : type;
+}
+
 /* One pass encodes the items and finds keys that do not belong in an array. lua_next visits items in
  * order, unless they are in the hash part of the table. */
 static int encode_array(struct encoder *c, int index)
@@ -68,7 +93,7 @@ static int encode_array(struct encoder *c, int index)
     }
     if (i > 1 && append_byte(c, ',') != 0)
       return -1;
-    if (encode(c, key + 1) != 0) {
+    if (encode(c, key + 1) < 0) {
       char step[32];
       (void)snprintf(step, sizeof step, "[%lld]", (long long)i);
       return name_step(c, step);
@@ -78,25 +103,24 @@ static int encode_array(struct encoder *c, int index)
 }
 
 /* Writes the field whose key is at `key` and whose value is behind it, at the top of the stack. */
-static int encode_field(struct encoder *c, int key)
+ALWAYS_INLINE int encode_field(struct encoder *c, int key)
 {
   lua_State *L = c->L;
   struct slice name;
   if (lua_type(L, key) != LUA_TSTRING)
     return error_set(c->e, ": object keys must be strings, and arrays must be 1..n without holes");
   name.data = lua_tolstring(L, key, &name.length);
-  if (c->reserved != NULL && c->depth == 1) {
-    if (slice_equal(name, SLICE("type")))
-      c->has_type = lua_type(L, key + 1) == LUA_TSTRING;
-    if (slice_equal(name, *c->reserved))
-      return 0; /* the host writes this field */
-  }
+  const int is_body = c->reserved != NULL && c->depth == 1;
+  if (is_body && name.length > 0 && slice_equal(name, *c->reserved))
+    return 0; /* the host writes this field */
   if (c->out->data[c->out->length - 1] != '{' && append_byte(c, ',') != 0)
     return -1;
   if (appended(c, json_write_string(c->out, name), "a key that is not valid UTF-8") != 0 ||
       append_byte(c, ':') != 0)
     return -1;
-  if (encode(c, key + 1) == 0)
+  const int type = encode(c, key + 1);
+  c->has_type |= is_body && type == LUA_TSTRING && slice_equal(name, SLICE("type"));
+  if (type >= 0)
     return 0;
   char step[64];
   (void)snprintf(step, sizeof step, ".%s", name.data);
@@ -192,29 +216,13 @@ static int encode_userdata(struct encoder *c, int index)
   return appended(c, splice->append(splice, c->out), NULL);
 }
 
-/* A table that contains one value many times takes little memory, and its text may be endless. */
-static int check_length(struct encoder *c)
-{
-  if (c->out->length <= c->data->most_text_bytes)
-    return 0;
-  return error_set(c->e, ": longer than %zu bytes (the limit is twice --max-line)",
-                   c->data->most_text_bytes);
-}
-
-static int encode(struct encoder *c, int index)
+/* Encodes any value but a string or an integer. */
+static int encode_other(struct encoder *c, int index, int type)
 {
   lua_State *L = c->L;
   struct slice s;
-  int type = lua_type(L, index);
-  if (check_length(c) != 0)
-    return -1;
   switch (type) {
-  case LUA_TSTRING:
-    s.data = lua_tolstring(L, index, &s.length);
-    return appended(c, json_write_string(c->out, s), "a string that is not valid UTF-8");
   case LUA_TNUMBER:
-    if (lua_isinteger(L, index))
-      return appended(c, json_write_int(c->out, lua_tointeger(L, index)), NULL);
     return appended(c, json_write_double(c->out, lua_tonumber(L, index)),
                     "JSON has no number for infinity or nan");
   case LUA_TBOOLEAN:
@@ -235,13 +243,13 @@ static int encode(struct encoder *c, int index)
 }
 
 /* Encodes the value at `index`. */
-static int run(struct encoder *c, int index)
+ALWAYS_INLINE int run(struct encoder *c, int index)
 {
   struct error *e = c->e;
   const size_t before = c->out->length;
   int top = lua_gettop(c->L), is_body = c->reserved != NULL;
-  index = lua_absindex(c->L, index);
-  if ((is_body ? encode_object(c, index) : encode(c, index)) == 0 && check_length(c) == 0) {
+  index = index > 0 ? index : lua_absindex(c->L, index);
+  if ((is_body ? encode_object(c, index) : encode(c, index)) >= 0 && check_length(c) == 0) {
     if (c->has_type || !is_body)
       return 0;
     error_set(e, "a body needs a string field \"type\"");

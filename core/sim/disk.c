@@ -104,8 +104,8 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
 {
   struct disk_file *f = disk_file(file);
   struct schedule *s = f->disk->schedule;
-  if (schedule_at(s, &f->event, s->now_us + f->disk->sync_us) != 0)
-    return error_set(e, "out of memory");
+  (void)e;
+  schedule_at(s, &f->event, s->now_us + f->disk->sync_us);
   f->request = request;
   f->wanted = f->content.length;
   return 0;

@@ -89,8 +89,8 @@ static void follow(struct member *m)
     deadline_us = node_next_deadline_us(v->node);
   if (deadline_us == NODE_NEVER)
     schedule_cancel(s, &v->wake);
-  else if (schedule_at(s, &v->wake, deadline_us - v->clock_offset_us) != 0)
-    world_fail(m->world, "out of memory");
+  else
+    schedule_at(s, &v->wake, deadline_us - v->clock_offset_us);
 }
 
 /* The disk has brought news, which the node looks at when it runs. */
@@ -101,12 +101,11 @@ static void synced(void *ctx)
 
 static void run(struct member *m)
 {
-  struct node *n = member_node(m);
+  struct node *n = ((struct virtual *)m)->node;
   node_advance(n);
   follow(m);
-  const char *run_away = node_run_away(n);
-  if (run_away != NULL)
-    world_fail(m->world, "%s does not come back: %s", m->name, run_away);
+  if (n->run_away.text[0] != '\0')
+    world_fail(m->world, "%s does not come back: %s", m->name, n->run_away.text);
 }
 
 static void wake(struct event *self)

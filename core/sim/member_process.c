@@ -138,7 +138,7 @@ static void read_clock(struct world *w)
  * unnoticed. */
 static int64_t find_timeout_us(struct world *w, int64_t until_us)
 {
-  const struct heap_item *first = heap_first(&w->schedule.heap);
+  const struct heap_item *first = w->schedule.heap.first;
   int64_t next_us = first != NULL && first->deadline_us < until_us ? first->deadline_us : until_us;
   int64_t timeout_us = next_us + w->real_start_us - system_clock_us(CLOCK_MONOTONIC);
   return timeout_us < LONGEST_WAIT_US ? timeout_us : LONGEST_WAIT_US;

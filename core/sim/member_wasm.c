@@ -182,8 +182,8 @@ static void follow(struct member *m)
   struct schedule *s = &m->world->schedule;
   if (m->endpoint->is_paused)
     schedule_cancel(s, &v->wake);
-  else if (schedule_at(s, &v->wake, v->wake_us) != 0)
-    world_fail(m->world, "out of memory");
+  else
+    schedule_at(s, &v->wake, v->wake_us);
 }
 
 /* Ends the open turn. Returns 0, or -1 with `e` filled. */
@@ -228,7 +228,7 @@ static void take_answer(struct event *self)
 static void begin(struct wasm *v, enum todo todo, struct slice line)
 {
   struct schedule *s = &v->member.world->schedule;
-  if (v->answer.item.position != 0)
+  if (v->answer.item.sequence != 0)
     take_answer(&v->answer);
   const int64_t wall_us = VIRTUAL_EPOCH_US + s->now_us + v->member.wall_offset_us;
   const uint64_t head[] = {todo, (uint64_t)s->now_us * 1000, (uint64_t)wall_us * 1000, v->seed};
@@ -236,9 +236,9 @@ static void begin(struct wasm *v, enum todo todo, struct slice line)
   v->turn.length = 0;
   if (bytes_append(&v->turn, head, sizeof head) != 0 ||
       (line.length > 0 && world_number_line(v->member.world, &v->turn, line) != 0) ||
-      process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0 ||
-      schedule_at(s, &v->answer, s->now_us) != 0)
+      process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0)
     world_fail(v->member.world, "out of memory");
+  schedule_at(s, &v->answer, s->now_us);
   (void)process_flush(&v->worker->pipes);
 }
 

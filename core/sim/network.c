@@ -41,10 +41,9 @@ static void drop(struct message *m)
 
 static void free_endpoint(struct endpoint *e)
 {
-  for (size_t i = 0; i < e->queue.count; i++)
-    free(e->queue.items[i]); /* a message begins with its item */
+  while (e->queue.first != NULL)
+    free(heap_pop(&e->queue)); /* a message begins with its item */
   free(e->under_way);
-  heap_free(&e->queue);
   bytes_free(&e->name);
   free(e);
 }
@@ -163,10 +162,8 @@ static void record(struct network *n, const char *what, const struct endpoint *d
  * are cut off are dropped on the way. NULL when none is left. */
 static struct message *take(struct endpoint *dest, int64_t due_us)
 {
-  struct heap_item *first;
-  while ((first = heap_first(&dest->queue)) != NULL && first->deadline_us <= due_us) {
-    struct message *m = (struct message *)first;
-    heap_remove(&dest->queue, first);
+  while (dest->queue.first != NULL && dest->queue.first->deadline_us <= due_us) {
+    struct message *m = (struct message *)heap_pop(&dest->queue);
     if (!is_cut(dest, m->src) && !dest->is_closed)
       return m;
     drop(m);
@@ -174,22 +171,21 @@ static struct message *take(struct endpoint *dest, int64_t due_us)
   return NULL;
 }
 
-/* Makes the receiver wait for its next message, if it waits for none. Returns 0, or -1 on out
- * of memory, and then it does with its next call. */
-static int wait_for_next(struct endpoint *dest)
+/* Schedules the arrival of a receiver's next message. */
+static void wait_for_next(struct endpoint *dest)
 {
   struct network *n = dest->network;
   if (dest->is_paused)
-    return 0;
+    return;
   if (!n->options.head_of_line) {
-    struct heap_item *first = heap_first(&dest->queue);
-    return first == NULL ? 0 : schedule_at(n->schedule, &dest->arrival, first->deadline_us);
+    if (dest->queue.first != NULL)
+      schedule_at(n->schedule, &dest->arrival, dest->queue.first->deadline_us);
+    return;
   }
   if (dest->under_way == NULL)
     dest->under_way = take(dest, INT64_MAX);
-  if (dest->under_way == NULL || dest->arrival.item.position != 0)
-    return 0;
-  return schedule_at(n->schedule, &dest->arrival, dest->under_way->item.deadline_us);
+  if (dest->under_way != NULL && dest->arrival.item.sequence == 0)
+    schedule_at(n->schedule, &dest->arrival, dest->under_way->item.deadline_us);
 }
 
 static void arrive(struct event *self)
@@ -209,13 +205,13 @@ static void arrive(struct event *self)
     dest->deliver(dest->ctx, line);
   }
   drop(m);
-  (void)wait_for_next(dest);
+  wait_for_next(dest);
 }
 
-int network_pause(struct endpoint *e, int is_paused)
+void network_pause(struct endpoint *e, int is_paused)
 {
   e->is_paused = is_paused;
-  return wait_for_next(e);
+  wait_for_next(e);
 }
 
 int64_t latency_draw_us(const struct latency *l, struct rng *random)
@@ -264,54 +260,36 @@ static int64_t due_us(struct network *n, struct endpoint *src)
   return arrival_us > least_us ? arrival_us : least_us;
 }
 
-/* Puts a message into the receiver's queue, which owns it from here on. Returns 0, or -1 on
- * out of memory, and then it is gone. */
-static int put(struct endpoint *dest, struct message *m, int64_t due_us)
-{
-  if (m == NULL)
-    return -1;
-  const int may_be_dropped = dest->is_closed || is_cut(dest, m->src);
-  if (heap_insert(&dest->queue, &m->item, due_us) == 0) {
-    /* When it is dropped, which may be now, nobody will know why. */
-    if (wait_for_next(dest) == 0 || may_be_dropped)
-      return 0;
-    heap_remove(&dest->queue, &m->item); /* it is there, or taken up */
-    if (dest->under_way == m)
-      dest->under_way = NULL;
-  }
-  drop(m);
-  return -1;
-}
-
-static struct message *new_message(uint64_t id, struct endpoint *src, struct slice line)
+/* Puts a copy of a line into the receiver's queue. Returns 0, or -1 on out of memory. */
+static int put(struct endpoint *src, struct endpoint *dest, struct slice line, int64_t due_us)
 {
   struct message *m = malloc(sizeof *m + line.length);
   if (m == NULL)
-    return NULL;
-  *m = (struct message){.id = id, .src = src, .length = line.length};
+    return -1;
+  *m = (struct message){.id = src->network->next_message_id, .src = src, .length = line.length};
+  memcpy(m->line, line.data, line.length);
   src->pending_bytes += sizeof *m + m->length;
   src->network->under_way++;
-  memcpy(m->line, line.data, line.length);
-  return m;
+  heap_insert(&dest->queue, &m->item, due_us);
+  wait_for_next(dest);
+  return 0;
 }
 
 int network_send(struct network *n, struct endpoint *src, struct endpoint *dest, struct slice line)
 {
   if (line.length > 0 && line.data[line.length - 1] == '\n')
     line.length--;
-  const uint64_t id = n->next_message_id;
   const int64_t now_us = n->schedule->now_us;
   const int is_clients = src->kind == ENDPOINT_CLIENT || dest->kind == ENDPOINT_CLIENT;
   const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
   if (!is_clients && line.length > n->longest.length)
     n->longest = (struct network_longest){line.length, src, dest};
   if (is_clients || !strikes(n, NETWORK_LOSS))
-    if (put(dest, new_message(id, src, line), is_clients ? now_us : due_us(n, src)) != 0)
+    if (put(src, dest, line, is_clients ? now_us : due_us(n, src)) != 0)
       return -1;
   if (is_nodes && strikes(n, NETWORK_DUPLICATE)) /* without memory: no duplicate */
-    (void)put(dest, new_message(id, src, line), due_us(n, src));
-  n->next_message_id++;
+    (void)put(src, dest, line, due_us(n, src));
   counts_for(n, src, dest)->sent++;
-  record(n, "send", dest, id, line);
+  record(n, "send", dest, n->next_message_id++, line);
   return 0;
 }

@@ -133,6 +133,6 @@ void network_heal(struct network *n);
 
 /* While paused, a receiver takes up nothing; what it waits for arrives when it goes on.
  * Returns 0, or -1 on out of memory. */
-int network_pause(struct endpoint *e, int is_paused);
+void network_pause(struct endpoint *e, int is_paused);
 
 #endif

@@ -1,5 +1,7 @@
 #include "sim/schedule.h"
 
+#include <stddef.h>
+
 enum { START_US = 1000000, LIVELOCK_EVENTS = 1000000 };
 
 void schedule_init(struct schedule *s)
@@ -7,20 +9,15 @@ void schedule_init(struct schedule *s)
   *s = (struct schedule){.now_us = START_US};
 }
 
-void schedule_free(struct schedule *s)
-{
-  heap_free(&s->heap);
-}
-
-int schedule_at(struct schedule *s, struct event *event, int64_t time_us)
+void schedule_at(struct schedule *s, struct event *event, int64_t time_us)
 {
   heap_remove(&s->heap, &event->item);
-  return heap_insert(&s->heap, &event->item, time_us < s->now_us ? s->now_us : time_us);
+  heap_insert(&s->heap, &event->item, time_us < s->now_us ? s->now_us : time_us);
 }
 
 enum schedule_result schedule_step(struct schedule *s, int64_t until_us)
 {
-  struct heap_item *first = heap_first(&s->heap);
+  struct heap_item *first = s->heap.first;
   if (first == NULL || first->deadline_us > until_us) {
     if (s->now_us < until_us)
       s->now_us = until_us;
@@ -33,8 +30,7 @@ enum schedule_result schedule_step(struct schedule *s, int64_t until_us)
   } else if (++s->events_at_once > LIVELOCK_EVENTS) {
     return SCHEDULE_LIVELOCK;
   }
-  struct event *event = (struct event *)first;
-  heap_remove(&s->heap, first);
+  struct event *event = (struct event *)heap_pop(&s->heap);
   event->run(event);
   return SCHEDULE_MORE;
 }

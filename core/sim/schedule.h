@@ -21,11 +21,10 @@ struct schedule {
 
 /* The clock starts away from zero, so that code that takes 0 for "never" shows. */
 void schedule_init(struct schedule *s);
-void schedule_free(struct schedule *s);
 
 /* Puts an event at a time, moving it if it is there already; a time in the past means now. Events
- * at the same time run in the order of these calls. Returns 0, or -1 on out of memory. */
-int schedule_at(struct schedule *s, struct event *event, int64_t time_us);
+ * at the same time run in the order of these calls. */
+void schedule_at(struct schedule *s, struct event *event, int64_t time_us);
 static inline void schedule_cancel(struct schedule *s, struct event *event)
 {
   heap_remove(&s->heap, &event->item);

@@ -36,9 +36,7 @@ struct state {
 static int make_function(lua_State *L)
 {
   const struct sweep *s = lua_touserdata(L, 1);
-  lua_getglobal(L, "require");
-  lua_pushstring(L, s->module);
-  lua_call(L, 1, 1); // module
+  state_require(L, s->module); // module
   lua_pushlstring(L, s->argument.data, s->argument.length);
   lua_call(L, 1, 1); // function
   return 1;

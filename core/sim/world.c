@@ -44,7 +44,6 @@ void world_free(struct world *w)
   }
   chunks_free(w->chunks);
   network_free(&w->network);
-  schedule_free(&w->schedule);
   envelope_free(&w->heard);
   bytes_free(&w->line);
   free(w);
@@ -236,7 +235,8 @@ int world_kill(struct member *m)
   m->is_running = 0;
   m->endpoint->is_closed = 1;
   m->vtable->kill(m);
-  return network_pause(m->endpoint, 0);
+  network_pause(m->endpoint, 0);
+  return 0;
 }
 
 int world_start(struct member *m, struct error *e)
@@ -253,8 +253,9 @@ int world_start(struct member *m, struct error *e)
 
 int world_pause(struct member *m, int is_paused)
 {
-  if (!m->is_running || network_pause(m->endpoint, is_paused) != 0)
+  if (!m->is_running)
     return -1;
+  network_pause(m->endpoint, is_paused);
   m->vtable->pause(m);
   return 0;
 }

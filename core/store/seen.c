@@ -152,8 +152,7 @@ static uint64_t slot_of(const struct value *v, size_t number)
 
 /* Where the slot of the value is, or the empty one where it would go. Inlined: then what is for
  * texts only is left out for integers. */
-__attribute__((always_inline)) static inline size_t find(const struct seen *s,
-                                                         const struct value *v)
+ALWAYS_INLINE size_t find(const struct seen *s, const struct value *v)
 {
   size_t mask = ((size_t)1 << s->bits) - 1;
   uint64_t wanted = slot_of(v, 0) & ~(uint64_t)NUMBER_MASK;

@@ -1,8 +1,7 @@
 #include "wire/json_read.h"
 
-#include "wire/utf8.h"
-
-#include <string.h>
+#include <math.h>
+#include <stdlib.h>
 
 void json_reader_init(struct json_reader *r, struct slice text, int max_depth,
                       struct bytes *scratch)
@@ -13,15 +12,6 @@ void json_reader_init(struct json_reader *r, struct slice text, int max_depth,
                             .end = data + text.length,
                             .scratch = scratch,
                             .depth_left = max_depth};
-}
-
-int json_fail(struct json_reader *r, const char *at, const char *why)
-{
-  if (r->error == NULL) {
-    r->error = why;
-    r->error_position = (size_t)(at - r->text);
-  }
-  return -1;
 }
 
 int json_read_word(struct json_reader *r, enum json_kind kind)
@@ -35,15 +25,65 @@ int json_read_word(struct json_reader *r, enum json_kind kind)
   return 0;
 }
 
+/* --- numbers -------------------------------------------------------------- */
+
+static inline int is_digit(const char *p, const char *end)
+{
+  return p < end && (unsigned)*p - '0' < 10;
+}
+
+/* Reads a number whose fraction or exponent begins at p. Not inlined, which makes integers cheaper. */
+__attribute__((noinline)) static int read_double(struct json_reader *r, const char *p, double *out)
+{
+  if (p < r->end && *p == '.') {
+    if (!is_digit(++p, r->end))
+      return json_fail(r, p, "expected a digit after '.'");
+    while (is_digit(p, r->end))
+      p++;
+  }
+  if (p < r->end && (*p == 'e' || *p == 'E')) {
+    p++;
+    if (p < r->end && (*p == '-' || *p == '+'))
+      p++;
+    if (!is_digit(p, r->end))
+      return json_fail(r, p, "expected a digit in the exponent");
+    while (is_digit(p, r->end))
+      p++;
+  }
+  r->scratch->length = 0; /* strtod needs a zero after the text */
+  if (bytes_append(r->scratch, r->at, (size_t)(p - r->at)) != 0 ||
+      bytes_append_byte(r->scratch, '\0') != 0)
+    return json_fail(r, r->at, "out of memory");
+  *out = strtod(r->scratch->data, NULL);
+  if (isinf(*out))
+    return json_fail(r, r->at, "number is too large for a double");
+  r->at = p;
+  return 0;
+}
+
 int json_read_number(struct json_reader *r, struct number *out)
 {
-  const char *begin = r->at, *why;
-  if (number_read(&r->at, r->end, out, &why) == 0)
-    return 0;
-  if (why != number_too_wide)
-    return json_fail(r, r->at, why);
-  out->is_wide = 1;
-  return r->takes_wide ? 0 : json_fail(r, begin, why);
+  const int is_negative = *r->at == '-';
+  const char *digits = r->at + is_negative, *p = digits;
+  uint64_t value = 0;
+  for (; is_digit(p, r->end); p++)
+    value = value * 10 + (unsigned char)*p - '0';
+  if (p == digits)
+    return json_fail(r, p, "expected a digit");
+  if (*digits == '0' && p - digits > 1)
+    return json_fail(r, digits, "a number does not begin with 0");
+  *out = (struct number){.integer = (int64_t)(is_negative ? 0 - value : value)};
+  if ((p < r->end && (*p == '.' || *p == 'e' || *p == 'E')) || (is_negative && *digits == '0')) {
+    out->is_double = 1;
+    return read_double(r, p, &out->real);
+  }
+  if (p - digits > 18 && (p - digits > 19 || value > (uint64_t)INT64_MAX + (uint64_t)is_negative)) {
+    if (!r->takes_wide)
+      return json_fail(r, r->at, "integer does not fit in 64 bits");
+    out->is_wide = 1;
+  }
+  r->at = p;
+  return 0;
 }
 
 /* --- strings -------------------------------------------------------------- */
@@ -96,13 +136,10 @@ static size_t decode_escape(const char **cursor, const char *end, char *out, con
   return utf8_encode(out, (uint32_t)unit);
 }
 
-/* Reads the rest of a string that has escapes or characters beyond ASCII. `p` is the first of
- * them. Not inlined: then the usual string needs no frame on the stack. */
-__attribute__((noinline)) static int read_mixed_string(struct json_reader *r, const char *p,
-                                                       struct slice *out)
+int json_read_mixed_string(struct json_reader *r, struct slice *out)
 {
   struct bytes *scratch = r->scratch;
-  const char *run = r->at + 1, *why; /* the text from here to p is not in the scratch yet */
+  const char *run = r->at + 1, *p = run, *why; /* run .. p is not in the scratch yet */
   int has_escapes = 0;
   scratch->length = 0;
   while ((p = utf8_text_end(p, r->end)) < r->end && *p == '\\') {
@@ -133,16 +170,6 @@ __attribute__((noinline)) static int read_mixed_string(struct json_reader *r, co
   return 0;
 }
 
-int json_read_string(struct json_reader *r, struct slice *out)
-{
-  const char *begin = r->at + 1, *p = utf8_plain_end(begin, r->end);
-  if (p == r->end || *p != '"')
-    return read_mixed_string(r, p, out);
-  *out = (struct slice){begin, (size_t)(p - begin)};
-  r->at = p + 1;
-  return 0;
-}
-
 /* --- arrays and objects ---------------------------------------------------- */
 
 int json_enter(struct json_reader *r)
@@ -153,46 +180,6 @@ int json_enter(struct json_reader *r)
   r->is_first = 1;
   r->at++;
   return 0;
-}
-
-/* Goes on to what comes next in an array or object. Returns 1, or 0 at its end, which is passed. */
-static inline int next(struct json_reader *r, char end, const char *expected)
-{
-  char c = json_next_byte(r);
-  if (c == end) {
-    r->depth_left++;
-    r->is_first = 0;
-    r->at++;
-    return 0;
-  }
-  if (!r->is_first) {
-    if (c != ',')
-      return json_fail(r, r->at, expected);
-    r->at++;
-  }
-  r->is_first = 0;
-  return 1;
-}
-
-int json_next_item(struct json_reader *r)
-{
-  return next(r, ']', "expected ',' or ']' after an item");
-}
-
-int json_next_key(struct json_reader *r, struct slice *key)
-{
-  int more = next(r, '}', "expected ',' or '}' after a value");
-  if (more != 1)
-    return more;
-  if (json_next_byte(r) != '"')
-    return json_fail(r, r->at, "expected a key");
-  r->key = r->at;
-  if (json_read_string(r, key) != 0)
-    return -1;
-  if (json_next_byte(r) != ':')
-    return json_fail(r, r->at, "expected ':' after a key");
-  r->at++;
-  return 1;
 }
 
 int json_skip(struct json_reader *r)
@@ -212,7 +199,7 @@ int json_skip(struct json_reader *r)
   case JSON_OBJECT:
     if (json_enter(r) != 0)
       return -1;
-    while ((more = kind == JSON_ARRAY ? json_next_item(r) : json_next_key(r, &string)) == 1)
+    while ((more = kind == JSON_ARRAY ? json_next(r, ']') : json_next_key(r, &string)) == 1)
       if (json_skip(r) != 0)
         return -1;
     return more;

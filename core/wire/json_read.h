@@ -10,9 +10,7 @@
 #define HEARSAY_WIRE_JSON_READ_H
 
 #include "base/bytes.h"
-#include "wire/number.h"
-
-#include <stddef.h>
+#include "wire/utf8.h"
 
 /* How deep a value may be nested; and in the bench, which takes what Maelstrom's parser takes. */
 enum { JSON_MAX_DEPTH = 128, JSON_WIDE_DEPTH = 1000 };
@@ -26,6 +24,14 @@ enum json_kind {
   JSON_STRING,
   JSON_ARRAY,
   JSON_OBJECT
+};
+
+/* A number without '.' and exponent is an integer, except "-0", which is the double -0.0. */
+struct number {
+  int is_double;
+  int is_wide; /* an integer of more than 64 bits; see takes_wide */
+  int64_t integer;
+  double real;
 };
 
 struct json_reader {
@@ -43,21 +49,29 @@ struct json_reader {
 void json_reader_init(struct json_reader *r, struct slice text, int max_depth,
                       struct bytes *scratch);
 
-/* Notes an error at a place in the text, unless there is one. Returns -1. */
-int json_fail(struct json_reader *r, const char *at, const char *why);
+/* Records the first error and its place in the text. Returns -1. */
+static inline int json_fail(struct json_reader *r, const char *at, const char *why)
+{
+  if (r->error == NULL) {
+    r->error = why;
+    r->error_position = (size_t)(at - r->text);
+  }
+  return -1;
+}
 
 /* Passes white space. Returns the byte that comes next, or 0 at the end. */
-static inline char json_next_byte(struct json_reader *r)
+ALWAYS_INLINE char json_next_byte(struct json_reader *r)
 {
-  const char *p = r->at, *end = r->end;
-  while (p < end && (*p == ' ' || *p == '\n' || *p == '\r' || *p == '\t'))
-    p++;
-  r->at = p;
-  return p < end ? *p : '\0';
+  for (; r->at < r->end; r->at++) {
+    const char c = *r->at;
+    if (c > ' ' || (c != ' ' && c != '\n' && c != '\r' && c != '\t'))
+      return c;
+  }
+  return '\0';
 }
 
 /* The kind of the next value, by its first byte; or JSON_ERROR. */
-static inline enum json_kind json_peek(struct json_reader *r)
+ALWAYS_INLINE enum json_kind json_peek(struct json_reader *r)
 {
   char c = json_next_byte(r);
   if (c == '"')
@@ -78,19 +92,62 @@ static inline enum json_kind json_peek(struct json_reader *r)
 
 /* Each takes a value of the kind that json_peek has said. They return 0, or -1 on an error. A
  * string is a view of the text, or of the scratch, and then valid until the next string is read. */
-int json_read_string(struct json_reader *r, struct slice *out);
 int json_read_number(struct json_reader *r, struct number *out);
 int json_read_word(struct json_reader *r, enum json_kind kind);
+int json_read_mixed_string(struct json_reader *r,
+                           struct slice *out); /* with escapes, or not ASCII */
+
+ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
+{
+  const char *begin = r->at + 1, *p = utf8_plain_end(begin, r->end);
+  if (p == r->end || *p != '"')
+    return json_read_mixed_string(r, out);
+  *out = (struct slice){begin, (size_t)(p - begin)};
+  r->at = p + 1;
+  return 0;
+}
 
 /* Goes into the array or object that comes next. Returns 0, or -1 when it is nested too deeply. */
 int json_enter(struct json_reader *r);
 
-/* Returns 1 when an item comes next; 0 at the end of the array, which is passed; -1 on an error. */
-int json_next_item(struct json_reader *r);
+/* Moves on inside an array or object, which ends with `close`. Returns 1 if more follows; 0 at the
+ * end, which it consumes; or -1 on an error. */
+ALWAYS_INLINE int json_next(struct json_reader *r, char close)
+{
+  const char c = json_next_byte(r);
+  const int is_first = r->is_first;
+  r->is_first = 0;
+  if (c == close) {
+    r->depth_left++;
+    r->at++;
+    return 0;
+  }
+  if (is_first)
+    return 1;
+  if (c != ',')
+    return json_fail(r, r->at,
+                     close == ']' ? "expected ',' or ']' after an item"
+                                  : "expected ',' or '}' after a value");
+  r->at++;
+  return 1;
+}
 
-/* Returns 1 with the next key, and its value comes next; 0 at the end of the object, which is
- * passed; or -1 on an error. */
-int json_next_key(struct json_reader *r, struct slice *key);
+/* The same for an object, and reads the next key. Its value follows. */
+ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
+{
+  int more = json_next(r, '}');
+  if (more != 1)
+    return more;
+  if (json_next_byte(r) != '"')
+    return json_fail(r, r->at, "expected a key");
+  r->key = r->at;
+  if (json_read_string(r, key) != 0)
+    return -1;
+  if (json_next_byte(r) != ':')
+    return json_fail(r, r->at, "expected ':' after a key");
+  r->at++;
+  return 1;
+}
 
 /* Passes a whole value, and checks it. Returns 0 or -1. */
 int json_skip(struct json_reader *r);

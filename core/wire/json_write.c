@@ -17,45 +17,25 @@ static int write_escape(struct bytes *out, unsigned char c)
   return bytes_append(out, text, 2);
 }
 
-/* Writes the rest of a string, from its first byte that is not plain. Not inlined: then the usual
- * string needs no frame on the stack. */
-__attribute__((noinline)) static int write_rest(struct bytes *out, const char *p, const char *end,
-                                                int is_lenient)
-{
-  while (p < end) {
-    const char *stop = utf8_text_end(p, end);
-    if (bytes_append(out, p, (size_t)(stop - p)) != 0)
-      return -1;
-    if (stop == end)
-      break;
-    if ((unsigned char)*stop >= 0x80 && !is_lenient)
-      return JSON_UNENCODABLE;
-    if (((unsigned char)*stop >= 0x80 ? bytes_append_byte(out, '?')
-                                      : write_escape(out, (unsigned char)*stop)) != 0)
-      return -1;
-    p = stop + 1;
-  }
-  return bytes_append_byte(out, '"');
-}
-
-static int write_string(struct bytes *out, struct slice string, int is_lenient)
+/* Writes a string that may need escapes. Not inlined, which makes plain strings cheaper. */
+__attribute__((noinline)) static int write_mixed(struct bytes *out, struct slice string,
+                                                 int is_lenient)
 {
   const size_t before = out->length;
-  if (string.length == 0) /* it may have no data */
-    return bytes_append(out, "\"\"", 2);
-  if (bytes_reserve(out, string.length + 2) != 0)
-    return -1;
-  char *to = out->data + before;
-  const char *end = string.data + string.length;
-  *to = '"';
-  if (utf8_plain_end(string.data, end) == end) {
-    memcpy(to + 1, string.data, string.length);
-    to[string.length + 1] = '"';
-    out->length += string.length + 2;
-    return 0;
+  int result = bytes_append_byte(out, '"');
+  for (size_t i = 0; i < string.length && result == 0; i++) {
+    const char *run = string.data + i, *stop = utf8_text_end(run, string.data + string.length);
+    i += (size_t)(stop - run);
+    result = bytes_append(out, run, (size_t)(stop - run));
+    if (result != 0 || i == string.length)
+      break;
+    if ((unsigned char)*stop < 0x80)
+      result = write_escape(out, (unsigned char)*stop);
+    else
+      result = is_lenient ? bytes_append_byte(out, '?') : JSON_UNENCODABLE;
   }
-  out->length++;
-  int result = write_rest(out, string.data, end, is_lenient);
+  if (result == 0)
+    result = bytes_append_byte(out, '"');
   if (result != 0)
     out->length = before;
   return result;
@@ -63,12 +43,24 @@ static int write_string(struct bytes *out, struct slice string, int is_lenient)
 
 int json_write_string(struct bytes *out, struct slice string)
 {
-  return write_string(out, string, 0);
+  if (string.length == 0 || string.length + 2 > out->capacity - out->length)
+    return write_mixed(out, string, 0);
+  struct slice rest = string;
+  for (; rest.length > 8; rest.data += 8, rest.length -= 8)
+    if (utf8_special(slice_word((struct slice){rest.data, 8})) != 0)
+      return write_mixed(out, string, 0);
+  if (utf8_special(slice_word(rest)) != 0)
+    return write_mixed(out, string, 0);
+  char *to = out->data + out->length;
+  out->length += string.length + 2;
+  to[0] = to[string.length + 1] = '"';
+  memcpy(to + 1, string.data, string.length);
+  return 0;
 }
 
 int json_write_any_string(struct bytes *out, struct slice string)
 {
-  return write_string(out, string, 1);
+  return write_mixed(out, string, 1);
 }
 
 int json_write_int(struct bytes *out, int64_t value)

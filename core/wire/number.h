@@ -11,21 +11,6 @@
 /* Bytes that are enough for the text of any int64_t, and of any double. */
 enum { NUMBER_INT_MAX = 20, NUMBER_DOUBLE_MAX = 32 };
 
-struct number {
-  int is_double;
-  int is_wide;     /* an integer that does not fit; json_read.h says when that is no error */
-  int64_t integer; /* when it is an integer */
-  double real;     /* when it is a double */
-};
-
-/* Reads the JSON number that begins at *cursor and moves the cursor behind it. Returns 0; or -1
- * with a static text in *why, and the cursor at the offending byte. Text without '.' and exponent
- * is an integer, except "-0", which is the double -0.0. */
-int number_read(const char **cursor, const char *end, struct number *out, const char **why);
-
-/* The text for an integer of more than 64 bits. The cursor is behind its digits then. */
-extern const char number_too_wide[];
-
 /* Whether the whole text is an integer, and which. */
 int number_is_int(struct slice text, int64_t *out);
 

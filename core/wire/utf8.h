@@ -50,11 +50,6 @@ static inline const char *utf8_plain_end(const char *p, const char *end)
     break;
 #endif
   }
-  if (end - p >= 4) {
-    uint32_t x;
-    memcpy(&x, p, 4);
-    p += utf8_special(x | (uint64_t)0x20202020 << 32) == 0 ? 4 : 0;
-  }
   while (p < end && utf8_is_plain(*p))
     p++;
   return p;

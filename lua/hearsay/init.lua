@@ -16,25 +16,29 @@
 -- @module hearsay
 
 local brief = require "hearsay.brief"
+local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local node = require "hearsay.core"
 
-local core_on, core_rpc, core_log = node.on, node.rpc, node.log
+local core_rpc, core_log = node.rpc, node.log
 
+rawset(_G, "print", core_log) -- standard output is the network
+
+-- A value is of a kind if the function returns the result beside it.
 local kinds = {
-  any = false, -- nothing to check
-  integer = function(v) return math.type(v) == "integer" end,
-  natural = function(v) return math.type(v) == "integer" and v >= 0 end,
-  number = function(v) return type(v) == "number" end,
-  seconds = function(v) return type(v) == "number" and v >= 0 and v <= 1e9 end, -- as node.sleep
-  string = function(v) return type(v) == "string" end,
-  boolean = function(v) return type(v) == "boolean" end,
-  array = json.is_array,
-  object = function(v) return type(v) == "table" and not json.is_array(v) end,
+  any = {},
+  integer = { math.type, "integer" },
+  natural = { function(v) return math.type(v) == "integer" and v >= 0 end, true },
+  number = { type, "number" },
+  seconds = { function(v) return type(v) == "number" and v >= 0 and v <= 1e9 end, true },
+  string = { type, "string" },
+  boolean = { type, "boolean" },
+  array = { json.is_array, true },
+  object = { function(v) return type(v) == "table" and not json.is_array(v) end, true },
 }
 
--- Turns {delta = "integer", note = "string?"} into a list in a fixed order.
+-- Turns {delta = "integer", note = "string?"} into a list. The last one is checked first.
 local function compile(fields)
   local list = {}
   for name, want in pairs(fields) do
@@ -44,9 +48,9 @@ local function compile(fields)
         .. "array or object, with a ? behind it when it may be missing, not %q"):format(name,
         tostring(want)), 3)
     end
-    list[#list + 1] = { name = name, kind = kind, is = kinds[kind], optional = optional == "?" }
+    list[#list + 1] = { name = name, kind = kind, optional = optional == "?" }
   end
-  table.sort(list, function(a, b) return a.name < b.name end)
+  table.sort(list, function(a, b) return a.name > b.name end)
   return list
 end
 
@@ -60,20 +64,17 @@ local function refuse(body, field, value)
     :format(body.type, field.name, field.kind, brief(value))), 0)
 end
 
--- Returns a handler that first checks the fields. It runs for each message, so it must be fast.
-local function checked(list, fn)
+-- Returns a handler that checks one field, and then calls fn.
+local function checked(field, fn)
+  local name, test, result = field.name, table.unpack(kinds[field.kind])
   return function(msg)
-    local body = msg.body
-    for i = 1, #list do
-      local field = list[i]
-      local value, is = body[field.name], field.is
-      if value == nil then
-        if not field.optional then
-          refuse(body, field)
-        end
-      elseif is and not is(value) then
-        refuse(body, field, value)
+    local value = msg.body[name]
+    if value == nil then
+      if not field.optional then
+        refuse(msg.body, field)
       end
+    elseif test and test(value) ~= result then
+      refuse(msg.body, field, value)
     end
     return fn(msg)
   end
@@ -104,11 +105,27 @@ function node.on(message_type, fields, fn)
   if type(fn) ~= "function" or (fields ~= nil and type(fields) ~= "table") then
     error("node.on: expected a function, or a table of fields and a function", 2)
   end
-  local handler = fields and checked(compile(fields), fn) or fn
-  local ok, message = pcall(core_on, message_type, handler)
-  if not ok then
-    error("node.on: " .. message, 2)
+  if message_type == "init" then
+    error('node.on: "init" is answered by the host; use node.on_init', 2)
+  elseif dispatch.handlers[message_type] then
+    error(('node.on: "%s" has a handler already'):format(message_type), 2)
   end
+  for _, field in ipairs(compile(fields or {})) do
+    fn = checked(field, fn)
+  end
+  dispatch.handlers[message_type] = fn
+  table.insert(dispatch.types, message_type)
+  table.sort(dispatch.types)
+end
+
+--- Registers a function that runs when the node gets `init` and knows its id. The node answers
+-- `init` after all these functions have ended or wait. They run in the order of the calls.
+-- @tparam function fn
+function node.on_init(fn)
+  if type(fn) ~= "function" then
+    error("node.on_init: expected a function, got " .. type(fn), 2)
+  end
+  table.insert(dispatch.on_init, fn)
 end
 
 -- Returns the results of a pcall, or raises its error at the script's line.
@@ -131,11 +148,14 @@ end
 -- @raise in the main part of a script and in its own coroutines, which cannot wait; and when
 --   --max-rpcs requests are open
 function node.rpc(dest, body, timeout)
-  local reply, failure = results("rpc", pcall(core_rpc, dest, body, timeout))
-  if reply then
-    return reply
+  local reply, has_ended = results("rpc", pcall(core_rpc, dest, body, timeout))
+  if not reply then
+    return nil, errors.from_body({ type = "error", code = 0,
+      text = has_ended and "the input has ended: no reply can come" or "no reply in time" })
+  elseif reply.type == "error" then
+    return nil, errors.from_body(reply)
   end
-  return nil, errors.from_body(failure)
+  return reply
 end
 
 --- Writes a line to standard error, with the time and the node's id.

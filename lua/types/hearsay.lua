@@ -36,6 +36,11 @@ local node = {}
 ---@overload fun(message_type: string, fn: fun(msg:hearsay.message):table?,any)
 function node.on(message_type, fields, fn) end
 
+---Registers a function that runs when the node gets `init` and knows its id. The node answers
+---`init` after all these functions have ended or wait. They run in the order of the calls.
+---@param fn function
+function node.on_init(fn) end
+
 ---Sends a request and waits for its reply.
 ---
 ---Raises in the main part of a script and in its own coroutines, which cannot wait; and when
@@ -70,11 +75,6 @@ function node.random(m, n) end
 ---@param ... string the script's arguments, each `name=value`
 ---@return table # a copy of the defaults with the changed values
 function node.parameters(defaults, ...) end
-
----Registers a function that runs when the node gets `init` and knows its id. The node answers
----`init` after all these functions have ended or wait. They run in the order of the calls.
----@param fn function
-function node.on_init(fn) end
 
 ---Sends a message, and does not wait.
 ---

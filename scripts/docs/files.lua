@@ -26,7 +26,7 @@ local GROUPS = {
 --- Modules in Lua that are no script's business: parts of others. One in C is none unless its first
 -- comment names it by @module.
 files.internal = {
-  "brief", "malformed", "raft.election", "raft.follower", "raft.log", "raft.machine",
+  "brief", "dispatch", "malformed", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "take_options",
 }
 

@@ -154,7 +154,6 @@ void flaky_open(struct flaky_disk *d, uint64_t seed)
 void flaky_close(struct flaky_disk *d)
 {
   disk_free(&d->disk);
-  schedule_free(&d->schedule);
 }
 
 void flaky_attach(struct flaky_disk *d, struct fake_platform *world)

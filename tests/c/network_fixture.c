@@ -45,7 +45,6 @@ void network_open(struct network_fixture *f, int head_of_line)
 void network_close(struct network_fixture *f)
 {
   network_free(&f->network);
-  schedule_free(&f->schedule);
   bytes_free(&f->arrived);
 }
 

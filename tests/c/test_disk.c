@@ -30,7 +30,6 @@ static void begin(struct fixture *b, uint64_t seed)
 static void end(struct fixture *b)
 {
   disk_free(&b->disk);
-  schedule_free(&b->schedule);
 }
 
 /* Lets time pass, so that syncs end. */

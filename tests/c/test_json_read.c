@@ -58,7 +58,7 @@ static void read_value(struct json_reader *r, struct bytes *out)
   case JSON_ARRAY:
     assert_int_equal(json_enter(r), 0);
     say(out, "[ ");
-    while ((more = json_next_item(r)) == 1)
+    while ((more = json_next(r, ']')) == 1)
       read_value(r, out);
     assert_int_equal(more, 0);
     say(out, "] ");

@@ -29,7 +29,7 @@ TEST(a_message_that_is_refused)
     assert_error_reply(&f, 5, cases[i].code, cases[i].text);
     (void)snprintf(start, sizeof start, "line %zu, from c1: ", i + 2);
     assert_logged(&f, start);
-    assert_int_equal(node_unfinished(f.node), 0);
+    assert_int_equal(f.node->unfinished, 0);
   }
   fixture_stop(&f);
 }

@@ -121,7 +121,7 @@ static int play(const struct scenario *s, enum way way, long n)
   int replies = check_sent(&f);
   int is_clean = replies == 1 && !slice_contains(bytes_slice(&f.world.sent), "memory") &&
                  !slice_contains(bytes_slice(&f.world.log), "memory");
-  if (replies > 1 || node_unfinished(f.node) != 0 || f.node->rpcs.count != 0 ||
+  if (replies > 1 || f.node->unfinished != 0 || f.node->rpcs.count != 0 ||
       f.node->busy_count != 0 || node_next_deadline_us(f.node) != NODE_NEVER)
     fail_msg("%s, way %d, %ld: %d replies, or something still waits", s->name, way, n, replies);
   fake_platform_forget(&f.world);

@@ -1,6 +1,7 @@
 #include "unit.h"
 
 #include "base/rng.h"
+#include "wire/json_read.h"
 #include "wire/number.h"
 
 #include <float.h>
@@ -31,23 +32,25 @@ static void assert_same_double(double a, double b, const char *text)
     fail_msg("%s: %.17g, expected %.17g", text, a, b);
 }
 
-/* Reads a text that must be a double, not an integer. */
-static double read_double(const char *text)
-{
-  struct number n;
-  const char *at = text, *end = text + strlen(text), *why;
-  if (number_read(&at, end, &n, &why) != 0 || at != end || !n.is_double)
-    fail_msg("%.60s: not a double", text);
-  return n.real;
-}
+static struct json_reader reader; /* of the last call of parse */
 
 /* The whole text must be a number. */
 static int parse(struct slice text, struct number *n)
 {
-  const char *at = text.data, *why;
-  return number_read(&at, text.data + text.length, n, &why) == 0 && at == text.data + text.length
-           ? 0
-           : -1;
+  static struct bytes scratch;
+  json_reader_init(&reader, text, 0, &scratch);
+  int result = json_read_number(&reader, n);
+  bytes_free(&scratch);
+  return json_position(&reader) == text.length ? result : -1;
+}
+
+/* Reads a text that must be a double, not an integer. */
+static double read_double(const char *text)
+{
+  struct number n;
+  if (parse(slice_of(text), &n) != 0 || !n.is_double)
+    fail_msg("%.60s: not a double", text);
+  return n.real;
 }
 
 TEST(integers_of_64_bits_stay_integers)
@@ -165,37 +168,28 @@ TEST(errors_have_a_position_and_a_reason)
     {"1.", 2, "expected a digit after '.'"},
     {"1e", 2, "expected a digit in the exponent"},
     {"1.5E+", 5, "expected a digit in the exponent"},
-    {"9223372036854775808", 19, "integer does not fit in 64 bits"},
-    {"-9223372036854775809", 20, "integer does not fit in 64 bits"},
-    {"18446744073709551616", 20, "integer does not fit in 64 bits"},
+    {"9223372036854775808", 0, "integer does not fit in 64 bits"},
+    {"-9223372036854775809", 0, "integer does not fit in 64 bits"},
+    {"18446744073709551616", 0, "integer does not fit in 64 bits"},
     {"1e309", 0, "number is too large for a double"},
     {"1.7976931348623159e308", 0, "number is too large for a double"},
     {"1e999999999999999999999", 0, "number is too large for a double"},
   };
   for (size_t i = 0; i < COUNT_OF(cases); i++) {
     struct number n;
-    const char *why = NULL;
-    const char *text = cases[i].text;
-    const char *cursor = text;
-    assert_int_equal(number_read(&cursor, text + strlen(text), &n, &why), -1);
-    assert_string_equal(why, cases[i].why);
-    assert_int_equal(cursor - text, cases[i].position);
-    assert_int_equal(parse(slice_of(text), &n), -1);
+    assert_int_equal(parse(slice_of(cases[i].text), &n), -1);
+    assert_string_equal(reader.error, cases[i].why);
+    assert_int_equal(reader.error_position, cases[i].position);
   }
 }
 
 TEST(reads_no_further_than_the_number_or_the_end)
 {
   struct number n;
-  const char *why;
-  const char *text = "12,";
-  const char *cursor = text;
-  assert_int_equal(number_read(&cursor, text + 3, &n, &why), 0);
-  assert_int_equal(cursor - text, 2);
-  text = "12.5e1}";
-  cursor = text;
-  assert_int_equal(number_read(&cursor, text + 7, &n, &why), 0);
-  assert_int_equal(cursor - text, 6);
+  (void)parse(SLICE("12,"), &n);
+  assert_int_equal(json_position(&reader), 2);
+  (void)parse(SLICE("12.5e1}"), &n);
+  assert_int_equal(json_position(&reader), 6);
   assert_int_equal(parse(SLICE("1 "), &n), -1);
   for (size_t length = 1; length <= 7; length++) { /* 1 12 12. 12.5 12.5e 12.5e+ 12.5e+1 */
     int whole = length != 3 && length != 5 && length != 6;

@@ -37,7 +37,7 @@ static void answer(struct node_fixture *f, int number, const char *fields)
 static void assert_at_rest(struct node_fixture *f)
 {
   assert_int_equal(f->node->rpcs.count, 0);
-  assert_int_equal(node_unfinished(f->node), 0);
+  assert_int_equal(f->node->unfinished, 0);
   assert_true(node_next_deadline_us(f->node) == NODE_NEVER);
 }
 
@@ -76,7 +76,7 @@ TEST(a_request_runs_out_of_time)
   assert_request(&f, 1);
   fixture_pass(&f, 5 * SECOND / 2 - 1);
   assert_nothing_sent(&f);
-  assert_int_equal(node_unfinished(f.node), 1);
+  assert_int_equal(f.node->unfinished, 1);
   fixture_pass(&f, 1);
   assert_reply(&f, TIMED_OUT);
   assert_at_rest(&f);
@@ -156,6 +156,6 @@ TEST(a_script_that_tries_again_for_ever_lets_the_node_end)
   for (int turn = 0; turn < 6; turn++)
     node_advance(f.node);
   assert_reply(&f, "\"type\":\"x_ok\",\"in_reply_to\":10,\"tries\":4");
-  assert_int_equal(node_unfinished(f.node), 0);
+  assert_int_equal(f.node->unfinished, 0);
   fixture_stop(&f);
 }

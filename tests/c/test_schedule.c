@@ -1,6 +1,5 @@
 #include "unit.h"
 
-#include "failing_alloc.h"
 #include "sim/schedule.h"
 
 /* Records the names of the events that ran. */
@@ -25,7 +24,7 @@ static void note(struct event *self)
   if (r->length < sizeof r->text - 1)
     r->text[r->length++] = e->name;
   if (e->again_us >= 0)
-    assert_int_equal(schedule_at(&r->s, self, r->s.now_us + e->again_us), 0);
+    schedule_at(&r->s, self, r->s.now_us + e->again_us);
 }
 
 static struct named named(char name, int64_t again_us)
@@ -44,7 +43,7 @@ static void begin(struct record *r)
 static void put(struct record *r, struct named *e, int64_t after_us)
 {
   e->record = r;
-  assert_int_equal(schedule_at(&r->s, &e->event, r->start_us + after_us), 0);
+  schedule_at(&r->s, &e->event, r->start_us + after_us);
 }
 
 /* Runs all events due by then, and checks their names and the clock. */
@@ -79,7 +78,6 @@ TEST(events_run_in_order_of_time_and_then_of_the_calls)
   put(&r, &a, 45);
   put(&r, &b, INT64_MIN / 2); /* runs now, after other events of now */
   assert_runs(&r, 45, "ab");
-  schedule_free(&r.s);
 }
 
 TEST(an_event_moves_and_goes)
@@ -101,7 +99,6 @@ TEST(an_event_moves_and_goes)
   assert_runs(&r, 300, "b");
   put(&r, &a, 400);
   assert_runs(&r, 400, "a");
-  schedule_free(&r.s);
 }
 
 TEST(time_that_stands_still_is_noticed)
@@ -125,27 +122,4 @@ TEST(time_that_stands_still_is_noticed)
   assert_int_equal(result, SCHEDULE_LIVELOCK);
   assert_in_range(count, 1000000, 1000001);
   assert_int_equal(schedule_step(&r.s, INT64_MAX), SCHEDULE_LIVELOCK);
-  schedule_free(&r.s);
-}
-
-TEST(out_of_memory_changes_nothing)
-{
-  enum { COUNT = 40 };
-  struct record r;
-  struct named e[COUNT];
-  size_t failures = 0;
-  begin(&r);
-  for (int i = 0; i < COUNT; i++) {
-    e[i] = named('.', -1);
-    failing_alloc_after(0);
-    failures += schedule_at(&r.s, &e[i].event, r.start_us + i) != 0;
-    failing_alloc_off();
-    put(&r, &e[i], i);
-    failing_alloc_after(0); /* moving an event takes no memory */
-    put(&r, &e[i], i);
-    failing_alloc_off();
-  }
-  assert_true(failures > 0);
-  assert_runs(&r, COUNT, "........................................");
-  schedule_free(&r.s);
 }

@@ -15,7 +15,8 @@ static char owner;
 
 static int in_coroutine(lua_State *L)
 {
-  lua_pushboolean(L, state_owner(L) == &owner && strcmp(state_root(L), "some/root") == 0);
+  lua_pushboolean(L,
+                  state_data(L)->owner == &owner && strcmp(state_data(L)->root, "some/root") == 0);
   return 1;
 }
 

@@ -65,11 +65,11 @@ TEST(a_handler_without_an_end_is_ended)
                         "\nnode.on('x', function() while true do pcall(function()\n"
                         "while true do end end) end end) "
                         "node.on('y', function() return {type='y_ok'} end)");
-  assert_null(node_run_away(f.node));
+  assert_string_equal(f.node->run_away.text, "");
   fixture_ask(&f, 2, "\"type\":\"x\"");
   assert_error_reply(&f, 2, 13, ":3: over 1000000 instructions without an end");
   assert_logged(&f, ":3: over 1000000 instructions");
-  assert_non_null(strstr(node_run_away(f.node), ":3: over 1000000 instructions"));
+  assert_non_null(strstr(f.node->run_away.text, ":3: over 1000000 instructions"));
   fixture_ask(&f, 3, "\"type\":\"y\"");
   assert_reply(&f, "\"type\":\"y_ok\",\"in_reply_to\":3");
   fixture_stop(&f);
@@ -193,10 +193,10 @@ TEST(a_burst_of_waiting_handlers_gives_its_memory_back)
   int64_t before = kilobytes(&f);
   for (int i = 0; i < COUNT; i++)
     fixture_ask(&f, i, "\"type\":\"x\"");
-  assert_int_equal(node_unfinished(f.node), COUNT);
+  assert_int_equal(f.node->unfinished, COUNT);
   assert_true(kilobytes(&f) > before + COUNT / 2);
   fixture_pass(&f, SECOND);
-  assert_int_equal(node_unfinished(f.node), 0);
+  assert_int_equal(f.node->unfinished, 0);
   assert_int_equal(f.world.sent_count, COUNT + 1);
   assert_true(kilobytes(&f) < before + 1024);
   fixture_drop(&f);

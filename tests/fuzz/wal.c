@@ -136,7 +136,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
          "a file that was refused has changed", rest);
   }
   disk_free(&disk);
-  schedule_free(&schedule);
   bytes_free(&file);
   return 0;
 }

@@ -1,0 +1,85 @@
+-- Finds the handler of each message, and answers `init`. The host has checked the envelope, and
+-- has given replies to the requests that wait for them (core/node/receive.c).
+
+local json = require "hearsay.json"
+local node = require "hearsay.core"
+
+local NOT_SUPPORTED, UNAVAILABLE, MALFORMED, CRASH, PRECONDITION_FAILED = 10, 11, 12, 13, 22
+
+local refuse, serve, set_id, spawn_next = node.refuse, node.serve, node.set_id, node.spawn_next
+node.refuse, node.serve, node.set_id, node.spawn_next = nil, nil, nil, nil -- not for scripts
+
+local dispatch = {
+  handlers = {}, -- by message type
+  types = {}, -- the same types, sorted
+  on_init = {}, -- functions
+}
+
+local active = {} -- dispatch.handlers, once the node has its id
+
+-- Returns the place of `id` in the list, and the other ids; or nothing if the list is malformed.
+local function find(id, ids)
+  local place, peers = nil, json.array()
+  for i, other in ipairs(json.is_array(ids) and ids or {}) do
+    if type(other) ~= "string" then
+      return
+    elseif other == id then
+      place = i
+    else
+      peers[#peers + 1] = other
+    end
+  end
+  return place, peers
+end
+
+-- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
+local function start(msg)
+  local has_failed = false
+  local watch = { __close = function(_, err) has_failed = err ~= nil end }
+  for _, fn in ipairs(dispatch.on_init) do
+    spawn_next(function()
+      if not has_failed then
+        local _ <close> = setmetatable({}, watch)
+        fn()
+      end
+    end)
+  end
+  spawn_next(function()
+    node.reply(msg, not has_failed and { type = "init_ok" }
+      or { type = "error", code = CRASH, text = "a function given to on_init failed" })
+  end)
+end
+
+local function init(msg)
+  local id, ids = msg.body.node_id, msg.body.node_ids
+  local place, peers = find(id, ids)
+  if not place or id == "" then
+    return refuse(MALFORMED, 'init: expected "node_id", a string, and "node_ids", an array of '
+      .. "strings that has node_id in it")
+  end
+  node.id, node.ids, node.peers = id, ids, peers
+  set_id(id, place - 1, #ids)
+  active = dispatch.handlers
+  start(msg)
+end
+
+local function without_handler(msg)
+  local body = msg.body
+  if active ~= dispatch.handlers then
+    if body.type == "init" then
+      return init(msg)
+    end
+    refuse(UNAVAILABLE, "a message before init: the node has no id yet")
+  elseif body.type == "init" then
+    refuse(PRECONDITION_FAILED, ("a second init: this node is %s already"):format(node.id))
+  elseif not body.in_reply_to then -- a late reply is dropped
+    refuse(NOT_SUPPORTED, ('no handler for message type "%s"; this script handles: %s')
+      :format(body.type, dispatch.types[1] and table.concat(dispatch.types, ", ") or "none"))
+  end
+end
+
+serve(function(src, dest, body)
+  return (active[body.type] or without_handler)({ src = src, dest = dest, body = body })
+end, dispatch.types)
+
+return dispatch
