@@ -72,13 +72,15 @@ help: ## this list
 node sim live: %: $(BUILD)/% FORCE
 	@[ $@ -ef $< ] || ln -f $< $@ 2>/dev/null || cp $< $@
 
+$(BUILD)/sim $(BUILD)/live: $(BUILD)/core/main/program.o
+
 $(BUILD)/node $(BUILD)/sim: $(BUILD)/%: $(BUILD)/core/main/%.o $(LIBRARY) $(BUILD)/lua.libs
 	@echo "  link    $@"
-	@$(LINK) -o $@ $< $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
+	@$(LINK) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
 
 $(BUILD)/live: $(BUILD)/core/main/live.o $(LIVE_OBJECTS) $(LIBRARY) $(BUILD)/lua.libs
 	@echo "  link    $@"
-	@$(LINK) -o $@ $< $(LIVE_OBJECTS) $(LIBRARY) @$(BUILD)/lua.libs @$(BUILD)/nats.libs $(SYSTEM_LIBS)
+	@$(LINK) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua.libs @$(BUILD)/nats.libs $(SYSTEM_LIBS)
 
 $(BUILD)/core/live/%.o: core/live/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/nats.cflags
 	@mkdir -p $(@D)

@@ -1,41 +1,5 @@
 #include "bind/bind.h"
 
-#include "script/state_data.h"
-#include "script/value.h"
-
-#include <lauxlib.h>
-
-int luaopen_cjson(lua_State *L); /* of lua-cjson */
-
-static void preload(lua_State *L, const char *name, lua_CFunction open)
-{
-  luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_PRELOAD_TABLE);
-  luaL_setfuncs(L, (luaL_Reg[]){{name, open}, {NULL, NULL}}, 0);
-  lua_pop(L, 1);
-}
-
-void bind_node_modules(lua_State *L)
-{
-  preload(L, "hearsay.core", bind_core);
-  preload(L, "hearsay.ids", bind_ids);
-  preload(L, "hearsay.json", bind_json);
-  preload(L, "hearsay.log", bind_log);
-  preload(L, "hearsay.seen", bind_seen);
-#ifndef HEARSAY_NO_CJSON
-  preload(L, "cjson", luaopen_cjson);
-#endif
-}
-
-void bind_all_modules(lua_State *L)
-{
-  bind_node_modules(L);
-  preload(L, "hearsay.command_line", bind_command_line);
-  preload(L, "hearsay.machine", bind_machine);
-  preload(L, "hearsay.random", bind_random);
-  preload(L, "hearsay.sweep", bind_sweep);
-  preload(L, "hearsay.world", bind_world);
-}
-
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods,
                    int is_spliced)
 {
@@ -79,28 +43,11 @@ void *bind_check_self(lua_State *L, const char *type)
   return luaL_checkudata(L, 1, type); /* says what is wrong */
 }
 
-size_t bind_begin_array(lua_State *L, struct bytes **text)
+int bind_push_decoded(lua_State *L, struct slice items)
 {
-  *text = &state_data(L)->text;
-  if (bytes_append_byte(*text, '[') != 0)
-    luaL_error(L, "out of memory");
-  return (*text)->length - 1;
-}
-
-void bind_end_array(lua_State *L, size_t begin, size_t count, int result)
-{
-  enum { KEPT_BYTES = 64 << 10 };
-  struct bytes *text = &state_data(L)->text;
-  result |= bytes_append_byte(text, ']');
-  const size_t length = text->length - begin;
-  text->length = begin; /* before anything raises */
-  if (result != 0)
-    luaL_error(L, "out of memory");
-  lua_pushlstring(L, text->data + begin, length);
-  bytes_trim(text, KEPT_BYTES);
-  value_make_raw(L); // array
-  lua_pushinteger(L, (lua_Integer)count);
-  lua_rawseti(L, -2, 2);
+  struct error e;
+  lua_pushfstring(L, "[%s]", lua_pushlstring(L, items.data, items.length));
+  return value_decode(L, bind_check_slice(L, -1), 0, &e) == 0 ? 1 : luaL_error(L, "%s", e.text);
 }
 
 struct slice bind_check_slice(lua_State *L, int argument)

@@ -3,13 +3,10 @@
 #ifndef HEARSAY_BIND_BIND_H
 #define HEARSAY_BIND_BIND_H
 
-#include "base/bytes.h"
-#include "base/error.h"
+#include "script/state.h"
+#include "script/value.h"
 
 #include <lauxlib.h>
-#include <lua.h>
-
-#include <stdint.h>
 
 /* Module openers, as require calls them. */
 int bind_command_line(lua_State *L); /* hearsay.command_line: of ./node, for the bench */
@@ -17,18 +14,13 @@ int bind_core(lua_State *L);         /* hearsay.core: a node's verbs, under lua/
 int bind_ids(lua_State *L);          /* hearsay.ids */
 int bind_json(lua_State *L);         /* hearsay.json */
 int bind_log(lua_State *L);          /* hearsay.log */
-int bind_machine(lua_State *L);      /* hearsay.machine: terminals, and whether files are saved */
-int bind_random(lua_State *L);       /* hearsay.random: seeded streams, for the bench */
-int bind_seen(lua_State *L);         /* hearsay.seen */
-int bind_sweep(lua_State *L);        /* hearsay.sweep: many seeds on several threads */
-int bind_world(lua_State *L);        /* hearsay.world: the simulated cluster */
+int bind_machine(lua_State *L); /* hearsay.machine: terminals, files and threads, for the bench */
+int bind_random(lua_State *L);  /* hearsay.random: seeded streams, for the bench */
+int bind_seen(lua_State *L);    /* hearsay.seen */
+int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
 
-/* Makes the modules that a node's script may require known to require, and in the state of
- * a node sets print. Raises. */
-void bind_node_modules(lua_State *L);
-
-/* Those and the simulated cluster. Raises. */
-void bind_all_modules(lua_State *L);
+/* Makes the modules known to require. A node does not get those of the bench. Raises. */
+void bind_modules(lua_State *L);
 
 /* Makes the type of a userdata: its metatable, which a script cannot reach, and its methods;
  * either list may be NULL. With `is_spliced` it can stand in a message's body, and begins with a
@@ -46,12 +38,8 @@ struct slice bind_check_slice(lua_State *L, int argument);
 /* Seconds, 0 .. 10^9, as microseconds. */
 int64_t bind_check_duration_us(lua_State *L, int argument);
 
-/* An array of JSON text, for a body: `begin` gives the buffer to which the caller appends the
- * values, with commas between them, and `end` pushes the array, which has `count` of them.
- * Between them nothing may call Lua. The result is that of appending: 0, or another on out of
- * memory. Both raise. */
-size_t bind_begin_array(lua_State *L, struct bytes **text);
-void bind_end_array(lua_State *L, size_t begin, size_t count, int result);
+/* Decodes JSON values that are separated by commas, and pushes them as an array. Returns 1. */
+int bind_push_decoded(lua_State *L, struct slice items);
 
 /* The userdata at 1, of a type made by bind_new_type, in one of its functions. */
 void *bind_check_self(lua_State *L, const char *type);

@@ -4,8 +4,6 @@
 #include "bind/bind.h"
 #include "node/options.h"
 
-#include <lauxlib.h>
-
 static void set_text(lua_State *L, const char *field, const char *text)
 {
   lua_pushstring(L, text); // nil for NULL
@@ -46,7 +44,7 @@ static int nearest(lua_State *L)
   lua_Integer count = luaL_len(L, 2);
   for (lua_Integer i = 1; i <= count; i++) {
     lua_geti(L, 2, i); // best candidate
-    if (nearest_is(&search, bind_check_slice(L, lua_gettop(L))))
+    if (nearest_is(&search, bind_check_slice(L, -1)))
       lua_replace(L, -2);
     else
       lua_pop(L, 1);

@@ -3,12 +3,9 @@
  * @module hearsay.core */
 #include "bind/bind.h"
 #include "node/message.h"
-#include "node/receive.h"
+#include "node/node.h"
 #include "node/task.h"
 #include "node/timer.h"
-#include "script/value.h"
-
-#include <lauxlib.h>
 
 /* --- for lua/hearsay/dispatch.lua ----------------------------------------------- */
 
@@ -24,7 +21,7 @@ static int serve(lua_State *L)
 /* refuse(code, text): refuses the message that has just come. */
 static int refuse(lua_State *L)
 {
-  receive_refuse(node_of(L), luaL_checkinteger(L, 1), luaL_checkstring(L, 2));
+  node_refuse(node_of(L), luaL_checkinteger(L, 1), luaL_checkstring(L, 2));
   return 0;
 }
 
@@ -72,7 +69,7 @@ static int reply(lua_State *L)
   luaL_checktype(L, 2, LUA_TTABLE);
   lua_getfield(L, 1, "src");
   luaL_argcheck(L, lua_type(L, -1) == LUA_TSTRING, 1, "expected a message: it has no src");
-  struct slice dest = bind_check_slice(L, lua_gettop(L));
+  struct slice dest = bind_check_slice(L, -1);
   lua_getfield(L, 1, "body");
   luaL_argcheck(L, lua_istable(L, -1), 1, "expected a message: it has no body");
   lua_getfield(L, -1, "msg_id");
@@ -211,7 +208,7 @@ static int print(lua_State *L)
     luaL_addvalue(&b);
   }
   luaL_pushresult(&b);
-  node_log(node_of(L), bind_check_slice(L, lua_gettop(L)));
+  node_log(node_of(L), bind_check_slice(L, -1));
   return 0;
 }
 

@@ -15,12 +15,9 @@
 #include "bind/bind.h"
 #include "node/node_data.h"
 
-#include <lauxlib.h>
-
 struct generator {
   int is_ready;
   struct ids ids;
-  struct bytes text;
 };
 
 /* The generator of this state, made when it is not yet. Raises. */
@@ -36,9 +33,7 @@ static struct generator *ready(lua_State *L)
   }
   if (n->count > IDS_NODES_MAX)
     luaL_error(L, "ids are for %d nodes at most, not %d", IDS_NODES_MAX, (int)n->count);
-  if (ids_init(&g->ids, bytes_slice(&n->id), n->index, n->count, n->platform.vtable->random,
-               n->platform.ctx) != 0)
-    luaL_error(L, "out of memory");
+  ids_init(&g->ids, n->index, n->count, n->platform.vtable->random, n->platform.ctx);
   g->is_ready = 1;
   return g;
 }
@@ -55,10 +50,10 @@ static int64_t wall_us(lua_State *L)
 static int counter(lua_State *L)
 {
   struct generator *g = ready(L);
-  g->text.length = 0;
-  if (ids_counter(&g->ids, &g->text) != 0)
+  struct bytes *text = value_scratch(L);
+  if (ids_counter(&g->ids, bytes_slice(&node_of(L)->id), text) != 0)
     return luaL_error(L, "out of memory");
-  lua_pushlstring(L, g->text.data, g->text.length);
+  lua_pushlstring(L, text->data, text->length);
   return 1;
 }
 
@@ -92,15 +87,6 @@ static int uuid7(lua_State *L)
   return 1;
 }
 
-static int collect(lua_State *L)
-{
-  struct generator *g = lua_touserdata(L, 1);
-  ids_free(&g->ids);
-  bytes_free(&g->text);
-  g->is_ready = 0;
-  return 0;
-}
-
 int bind_ids(lua_State *L)
 {
   static const luaL_Reg functions[] = {
@@ -108,10 +94,6 @@ int bind_ids(lua_State *L)
   luaL_newlibtable(L, functions);                           // module
   struct generator *g = lua_newuserdatauv(L, sizeof *g, 0); // module generator
   *g = (struct generator){0};
-  lua_createtable(L, 0, 1); // .. metatable
-  lua_pushcfunction(L, collect);
-  lua_setfield(L, -2, "__gc");
-  lua_setmetatable(L, -2); // module generator
   luaL_setfuncs(L, functions, 1);
   return 1;
 }

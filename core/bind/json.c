@@ -10,9 +10,6 @@
  * Texts may be nested 128 deep.
  * @module hearsay.json */
 #include "bind/bind.h"
-#include "script/value.h"
-
-#include <lauxlib.h>
 
 #include <string.h>
 
@@ -80,8 +77,7 @@ static int raw(lua_State *L)
     return luaL_error(L, "json.raw: not JSON: %s", e.text);
   if (memchr(text.data, '\n', text.length) != NULL)
     return luaL_error(L, "json.raw: a message is one line, so its text may have no newline");
-  lua_settop(L, 1);
-  value_make_raw(L);
+  value_push_raw(L, text, -1);
   return 1;
 }
 

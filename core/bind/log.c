@@ -15,8 +15,6 @@
 
 #include "bind/bind.h"
 #include "node/durable.h"
-#include "script/state.h"
-#include "script/value.h"
 #include "wire/number.h"
 
 #include <string.h>
@@ -72,7 +70,7 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
     return (struct slice){digits, number_write_int(digits, lua_tointeger(L, argument))};
   if (value_push_text(L, argument, VALUE_SORTED_KEYS, &e) != 0)
     luaL_argerror(L, argument, lua_pushfstring(L, "cannot be in a log: %s", e.text));
-  return bind_check_slice(L, lua_gettop(L));
+  return bind_check_slice(L, -1);
 }
 
 /* --- changes ----------------------------------------------------------------- */
@@ -161,8 +159,8 @@ static int retain(lua_State *L)
 
 /* --- reading ----------------------------------------------------------------- */
 
-/* Pushes what the arguments of read ask for, and returns it. */
-static struct log_range push_entries(lua_State *L)
+/* Finds the entries that the arguments of read ask for. */
+static struct log_range find_entries(lua_State *L)
 {
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
@@ -173,11 +171,7 @@ static struct log_range push_entries(lua_State *L)
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
   luaL_argcheck(L, max >= 0, 4, max_text);
   int64_t below = check_limit(L, 5, INT64_MAX, "expected the offset to read up to, an integer");
-  struct log_range range = log_find(l, key, from, below, (size_t)max);
-  struct bytes *text;
-  size_t begin = bind_begin_array(L, &text);
-  bind_end_array(L, begin, range.count, bytes_append_slice(text, range.text));
-  return range;
+  return log_find(l, key, from, below, (size_t)max);
 }
 
 /*** Reads entries of a key in the order of their offsets, for a message. Copies their text.
@@ -190,7 +184,8 @@ static struct log_range push_entries(lua_State *L)
  * @treturn integer the offset to read from next: one above the last entry, or `from` */
 static int read(lua_State *L)
 {
-  struct log_range range = push_entries(L);
+  struct log_range range = find_entries(L);
+  value_push_raw(L, range.text, (lua_Integer)range.count);
   lua_pushinteger(L, (lua_Integer)range.count);
   lua_pushinteger(L, range.next);
   return 3;
@@ -204,12 +199,7 @@ static int read(lua_State *L)
  * @treturn {table,...} {offset, value}, .. */
 static int entries(lua_State *L)
 {
-  struct error e;
-  (void)push_entries(L); // raw
-  lua_rawgeti(L, -1, 1); // raw text
-  if (value_decode(L, bind_check_slice(L, lua_gettop(L)), 0, &e) != 0)
-    return luaL_error(L, "%s", e.text);
-  return 1;
+  return bind_push_decoded(L, find_entries(L).text);
 }
 
 /* Pushes an offset, nil for -1. */

@@ -9,8 +9,6 @@
 #include "base/rng.h"
 #include "bind/bind.h"
 
-#include <lauxlib.h>
-
 #define RANDOM_TYPE "hearsay.random"
 
 static struct rng *check(lua_State *L)

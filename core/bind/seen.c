@@ -15,10 +15,6 @@
 #include "store/seen.h"
 
 #include "bind/bind.h"
-#include "script/state.h"
-#include "script/value.h"
-
-#include <lauxlib.h>
 
 #define SEEN_TYPE "hearsay.seen"
 
@@ -35,12 +31,10 @@ static struct set *check(lua_State *L)
   return s;
 }
 
-static int append_array(const struct value_splice *self, struct bytes *out)
+static struct slice items(const struct value_splice *self)
 {
   const struct set *s = (const struct set *)self;
-  return -(s->seen == NULL || bytes_append_byte(out, '[') != 0 ||
-           bytes_append_slice(out, seen_since(s->seen, 0)) != 0 ||
-           bytes_append_byte(out, ']') != 0);
+  return s->seen == NULL ? SLICE("") : seen_since(s->seen, 0);
 }
 
 /* The canonical text of the value at `index`, which is pushed. Raises when it has none. */
@@ -49,7 +43,7 @@ static struct slice push_text(lua_State *L, int index)
   struct error e;
   if (value_push_text(L, index, VALUE_SORTED_KEYS, &e) != 0)
     luaL_error(L, "cannot be in the set: %s", e.text);
-  return bind_check_slice(L, lua_gettop(L));
+  return bind_check_slice(L, -1);
 }
 
 /* Raises when the set has grown past the limit of memory. */
@@ -111,17 +105,12 @@ static int has(lua_State *L)
   return 1;
 }
 
-static int length(lua_State *L)
-{
-  lua_pushinteger(L, (lua_Integer)seen_count(check(L)->seen));
-  return 1;
-}
-
 /*** The version of the set: the number of its values.
  * @treturn integer */
 static int version(lua_State *L)
 {
-  return length(L);
+  lua_pushinteger(L, (lua_Integer)seen_count(check(L)->seen));
+  return 1;
 }
 
 static size_t check_version(lua_State *L, int argument)
@@ -131,16 +120,6 @@ static size_t check_version(lua_State *L, int argument)
   return (size_t)version;
 }
 
-/* Pushes the values that were added after a version. Returns how many they are. */
-static size_t push_since(lua_State *L, const struct set *s, size_t version)
-{
-  struct bytes *text;
-  size_t newest = seen_count(s->seen), count = version < newest ? newest - version : 0;
-  size_t begin = bind_begin_array(L, &text);
-  bind_end_array(L, begin, count, bytes_append_slice(text, seen_since(s->seen, version)));
-  return count;
-}
-
 /*** The values that came after a version. Copies their text.
  * @tparam[opt=0] integer version 0 for all
  * @return an array for a message's body
@@ -148,7 +127,10 @@ static size_t push_since(lua_State *L, const struct set *s, size_t version)
 static int since(lua_State *L)
 {
   struct set *s = check(L);
-  lua_pushinteger(L, (lua_Integer)push_since(L, s, check_version(L, 2)));
+  size_t from = check_version(L, 2), newest = seen_count(s->seen);
+  lua_Integer count = from < newest ? (lua_Integer)(newest - from) : 0;
+  value_push_raw(L, seen_since(s->seen, from), count);
+  lua_pushinteger(L, count);
   return 2;
 }
 
@@ -158,12 +140,7 @@ static int since(lua_State *L)
 static int values(lua_State *L)
 {
   struct set *s = check(L);
-  struct error e;
-  (void)push_since(L, s, check_version(L, 2)); // raw
-  lua_rawgeti(L, -1, 1);                       // raw text
-  if (value_decode(L, bind_check_slice(L, lua_gettop(L)), 0, &e) != 0)
-    return luaL_error(L, "%s", e.text);
-  return 1;
+  return bind_push_decoded(L, seen_since(s->seen, check_version(L, 2)));
 }
 
 static size_t check_buckets(lua_State *L, lua_Integer count, int argument)
@@ -210,10 +187,10 @@ static int difference(lua_State *L)
     theirs[i] = (uint64_t)lua_tointeger(L, -1);
     lua_pop(L, 1);
   }
-  struct bytes *text;
-  size_t begin = bind_begin_array(L, &text);
-  int result = seen_difference(s->seen, buckets, theirs, text, &count);
-  bind_end_array(L, begin, count, result);
+  struct bytes *text = value_scratch(L);
+  if (seen_difference(s->seen, buckets, theirs, text, &count) != 0)
+    return luaL_error(L, "out of memory");
+  value_push_raw(L, bytes_slice(text), (lua_Integer)count);
   lua_pushinteger(L, (lua_Integer)count);
   return 2;
 }
@@ -238,7 +215,7 @@ static int collect(lua_State *L)
 static int new_set(lua_State *L)
 {
   struct set *s = lua_newuserdatauv(L, sizeof *s, 0);
-  *s = (struct set){.splice = {append_array}};
+  *s = (struct set){.splice = {items}};
   luaL_setmetatable(L, SEEN_TYPE);
   s->seen = seen_new();
   if (s->seen == NULL)
@@ -254,7 +231,7 @@ int bind_seen(lua_State *L)
     {"has", has},       {"merge", merge},           {"since", since},
     {"values", values}, {"version", version},       {NULL, NULL}};
   static const luaL_Reg meta[] = {
-    {"__len", length}, {"__tostring", to_string}, {"__gc", collect}, {NULL, NULL}};
+    {"__len", version}, {"__tostring", to_string}, {"__gc", collect}, {NULL, NULL}};
   static const luaL_Reg functions[] = {{"new", new_set}, {NULL, NULL}};
   bind_new_type(L, SEEN_TYPE, meta, methods, 1);
   luaL_newlib(L, functions);

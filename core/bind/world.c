@@ -5,10 +5,7 @@
 #include "bind/bind.h"
 #include "bind/world_box.h"
 #include "node/paths.h"
-#include "script/value.h"
 #include "wire/envelope.h"
-
-#include <lauxlib.h>
 
 #define WORLD_TYPE "hearsay.world"
 #define EVENT_TYPE "hearsay.world.event"
@@ -196,7 +193,7 @@ static int send(lua_State *L)
     return luaL_error(L, "cannot send: %s", e.text);
   b->line.length = 0;
   if (envelope_write(&b->line, bytes_slice(&src->name), bytes_slice(&dest->name),
-                     bind_check_slice(L, lua_gettop(L))) != 0 ||
+                     bind_check_slice(L, -1)) != 0 ||
       network_send(&b->world->network, src, dest, bytes_slice(&b->line)) != 0)
     return luaL_error(L, "out of memory");
   return 0;
@@ -332,8 +329,9 @@ static int flag_field(lua_State *L, const char *name, int otherwise)
 static int new_world(lua_State *L)
 {
   static const char *const kinds[] = {"constant", "uniform", "exponential", NULL};
-  struct world_options o = {
-    .limits = limits_default, .root = state_data(L)->root, .open_modules = bind_node_modules};
+  struct world_options o = {.limits = limits_default,
+                            .root = state_data(L)->root,
+                            .open_modules = state_data(L)->open_modules};
   luaL_checktype(L, 1, LUA_TTABLE);
   lua_getfield(L, 1, "latency_dist");
   o.network.latency.kind = (enum latency_kind)luaL_checkoption(L, lua_gettop(L), "constant", kinds);
@@ -342,8 +340,9 @@ static int new_world(lua_State *L)
   o.network.head_of_line = flag_field(L, "head_of_line", 1);
   o.sync_us = duration_field(L, "sync_time", 1000);
   o.patience_us = duration_field(L, "patience", 10 * 1000 * 1000);
-  o.is_real_time = flag_field(L, "real_time", 0);
-  o.is_wasm = flag_field(L, "wasm", 0);
+  o.kind = flag_field(L, "real_time", 0) ? &member_of_process
+           : flag_field(L, "wasm", 0)    ? &member_of_wasm
+                                         : &member_of_node;
   o.is_lenient = flag_field(L, "lenient", 0);
   lua_getfield(L, 1, "seed");
   o.network.seed = (uint64_t)luaL_checkinteger(L, -1);
@@ -385,15 +384,12 @@ int bind_world(lua_State *L)
   static const luaL_Reg event_methods[] = {{"cancel", cancel}, {NULL, NULL}};
   static const luaL_Reg functions[] = {
     {"find_script", find_script}, {"new", new_world}, {NULL, NULL}};
-  luaL_newmetatable(L, WORLD_TYPE);
-  lua_pushcfunction(L, collect);
-  lua_setfield(L, -2, "__gc");
-  lua_pushcfunction(L, collect);
-  lua_setfield(L, -2, "__close");
-  luaL_newlib(L, methods);
+  static const luaL_Reg meta[] = {{"__gc", collect}, {"__close", collect}, {NULL, NULL}};
+  bind_new_type(L, WORLD_TYPE, meta, methods, 0);
+  luaL_getmetatable(L, WORLD_TYPE);
+  lua_getfield(L, -1, "__index");
   luaL_setfuncs(L, world_fault_methods, 0);
   luaL_setfuncs(L, world_inspect_methods, 0);
-  lua_setfield(L, -2, "__index");
   bind_new_type(L, EVENT_TYPE, NULL, event_methods, 0);
   luaL_newlib(L, functions);
   return 1;

@@ -3,7 +3,6 @@
 #define HEARSAY_BIND_WORLD_BOX_H
 
 #include "base/bytes.h"
-#include "sim/member.h"
 #include "sim/world.h"
 
 #include <lauxlib.h>

@@ -3,8 +3,6 @@
 #include "bind/bind.h"
 #include "bind/world_box.h"
 
-#include <lauxlib.h>
-
 /*** Cuts a link: the receiver no longer gets messages from the sender.
  * @tparam string receiver
  * @tparam string sender */
@@ -136,7 +134,7 @@ static int skew(lua_State *L)
   struct member *m = world_check_node(L);
   lua_Number offset = luaL_checknumber(L, 3);
   luaL_argcheck(L, offset >= -1e9 && offset <= 1e9, 3, "expected seconds, from -1e9 to 1e9");
-  luaL_argcheck(L, !m->world->options.is_real_time, 2, "a process has the clock of this machine");
+  luaL_argcheck(L, m->vtable != &member_of_process, 2, "a process has the clock of this machine");
   m->wall_offset_us = (int64_t)(offset * 1e6);
   return 0;
 }

@@ -2,8 +2,6 @@
  * @module hearsay.world */
 #include "bind/world_box.h"
 
-#include <lauxlib.h>
-
 #include <inttypes.h>
 #include <stdio.h>
 

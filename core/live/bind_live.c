@@ -5,8 +5,6 @@
 #include "sim/process.h"
 #include "wire/envelope.h"
 
-#include <lauxlib.h>
-
 #include <unistd.h>
 
 /* --- processes ---------------------------------------------------------- */

@@ -11,7 +11,6 @@
 #include "sim/interrupt.h"
 #include "sim/process.h"
 
-#include <lauxlib.h>
 #include <nats/nats.h>
 
 #include <inttypes.h>

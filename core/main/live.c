@@ -2,13 +2,11 @@
  * lua/live. */
 #include "live/live.h"
 #include "bind/bind.h"
-#include "bind/program.h"
-
-#include <lauxlib.h>
+#include "main/program.h"
 
 static void open_modules(lua_State *L)
 {
-  bind_all_modules(L);
+  bind_modules(L);
   luaL_requiref(L, "live.core", bind_live, 0);
   lua_pop(L, 1);
 }

@@ -5,8 +5,6 @@
 #include "node/options.h"
 #include "node/paths.h"
 
-#include <lauxlib.h>
-
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -37,7 +35,6 @@ static int run_plain(lua_State *L)
 static lua_State *new_plain_state(const struct state_options *state, struct error *e)
 {
   struct state_options o = *state;
-  o.open_modules = bind_all_modules;
   o.is_plain = 1;
   o.is_sandboxed = 0;
   o.limits = NULL;
@@ -132,7 +129,7 @@ static int with_script(const struct options *c, const struct state_options *stat
     if (c->trace != TRACE_NONE)
       result = open_trace(&trace, c, state, e);
     if (result == 0)
-      result = loop_run(n, world, (size_t)c->limits.line_bytes, e);
+      result = loop_run(n, world, e);
   }
   node_free(n);
   if (trace.L != NULL)
@@ -166,7 +163,7 @@ int main(int argc, char **argv)
   struct posix world;
   const struct platform platform = posix_platform(&world);
   struct state_options state = {
-    .open_modules = bind_node_modules,
+    .open_modules = bind_modules,
     .root = root,
     .hash_seed = platform.vtable->random(platform.ctx),
     .is_sandboxed = o.is_sandboxed,

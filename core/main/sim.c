@@ -1,8 +1,8 @@
 /* ./sim: the bench. All of it that is not the simulated world itself is Lua, under lua/sim. */
 #include "bind/bind.h"
-#include "bind/program.h"
+#include "main/program.h"
 
 int main(int argc, char **argv)
 {
-  return program_run("sim.main", argc, argv, bind_all_modules);
+  return program_run("sim.main", argc, argv, bind_modules);
 }

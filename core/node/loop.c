@@ -20,62 +20,31 @@ static void feed(struct node *n, struct lines *lines, int is_end)
     node_receive(n, line);
 }
 
-/* Waits and moves bytes once. POSIX_END: the reader of our output has gone away. */
-static enum posix_result turn(struct node *n, struct posix *p, struct lines *lines, int *input_open,
-                              int64_t deadline_us, struct error *e)
-{
-  int want = 0;
-  if (*input_open && posix_pending(p) < OUTPUT_HIGH)
-    want |= POSIX_READABLE;
-  if (posix_pending(p) > 0)
-    want |= POSIX_WRITABLE;
-  if (posix_wait(p, want, deadline_us) & POSIX_READABLE) {
-    enum posix_result result = posix_read(p, lines, e);
-    if (result == POSIX_FAILED)
-      return result;
-    feed(n, lines, result == POSIX_END);
-    *input_open = result != POSIX_END;
-  }
-  node_advance(n);
-  return posix_flush(p, e);
-}
-
-static int is_alive(enum posix_result result)
-{
-  return result == POSIX_OK || result == POSIX_AGAIN;
-}
-
-/* After the end of input: lets the handlers of received messages end, for so long, and
- * then writes what is left, however slow the reader is. */
-static enum posix_result finish(struct node *n, struct posix *p, struct lines *lines,
-                                struct error *e)
-{
-  int64_t give_up_us = p->now_us + DRAIN_US;
-  int input_open = 0;
-  enum posix_result result = posix_flush(p, e);
-  while (is_alive(result) && n->unfinished > 0 && p->now_us < give_up_us) {
-    int64_t deadline_us = node_next_deadline_us(n);
-    result = turn(n, p, lines, &input_open, deadline_us < give_up_us ? deadline_us : give_up_us, e);
-  }
-  while (result == POSIX_AGAIN) {
-    (void)posix_wait(p, POSIX_WRITABLE, INT64_MAX);
-    result = posix_flush(p, e);
-  }
-  return result;
-}
-
-int loop_run(struct node *n, struct posix *p, size_t max_line_bytes, struct error *e)
+int loop_run(struct node *n, struct posix *p, struct error *e)
 {
   struct lines lines;
-  int input_open = 1;
-  enum posix_result result = POSIX_OK;
-  lines_init(&lines, max_line_bytes);
-  while (input_open && is_alive(result))
-    result = turn(n, p, &lines, &input_open, node_next_deadline_us(n), e);
-  if (is_alive(result)) {
-    node_close_input(n);
-    result = finish(n, p, &lines, e);
+  enum posix_result in = POSIX_OK, out = POSIX_OK;
+  int64_t give_up_us = NODE_NEVER; /* on handlers that outlive the input */
+  lines_init(&lines, (size_t)n->limits.line_bytes);
+  while (in != POSIX_FAILED && (out == POSIX_OK || out == POSIX_AGAIN) &&
+         (in != POSIX_END || (n->unfinished > 0 && p->now_us < give_up_us))) {
+    int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0;
+    if (in != POSIX_END && posix_pending(p) < OUTPUT_HIGH)
+      want |= POSIX_READABLE;
+    int64_t next_us = node_next_deadline_us(n);
+    if (posix_wait(p, want, next_us < give_up_us ? next_us : give_up_us) & POSIX_READABLE) {
+      in = posix_read(p, &lines, e);
+      feed(n, &lines, in == POSIX_END);
+    }
+    node_advance(n);
+    if (in == POSIX_END && !n->input_is_closed) {
+      node_close_input(n);
+      give_up_us = p->now_us + DRAIN_US;
+    }
+    out = posix_flush(p, e);
   }
+  for (; out == POSIX_AGAIN; out = posix_flush(p, e)) /* however slow the reader is */
+    (void)posix_wait(p, POSIX_WRITABLE, NODE_NEVER);
   lines_free(&lines);
-  return result == POSIX_FAILED ? -1 : 0;
+  return in == POSIX_FAILED || out == POSIX_FAILED ? -1 : 0;
 }

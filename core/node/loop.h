@@ -8,6 +8,6 @@
 /* Handlers may go on for ten seconds after the end of the input. Returns 0 when the input has
  * ended, or the reader of the output has gone away; or -1 with `e` filled when reading or writing
  * fails. */
-int loop_run(struct node *n, struct posix *p, size_t max_line_bytes, struct error *e);
+int loop_run(struct node *n, struct posix *p, struct error *e);
 
 #endif

@@ -5,6 +5,9 @@
 #include "node/node_data.h"
 #include "script/value.h"
 
+/* The codes of Maelstrom that the host sends. lua/hearsay/errors.lua has all of them. */
+enum { ERROR_TEMPORARILY_UNAVAILABLE = 11, ERROR_MALFORMED_REQUEST = 12, ERROR_CRASH = 13 };
+
 /* Sends the table at `body` of L. A request or a reply gets one field more, which the script must
  * not set itself: "msg_id" or "in_reply_to"; for others `field` is empty. Returns 0, or -1 with `e`
  * filled: the node has no id yet, the table is no body, or too much waits to be taken. */

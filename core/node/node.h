@@ -27,6 +27,10 @@ int node_load(struct node *n, const char *path, int word_count, char *const *wor
 /* Takes one message, without its newline. */
 void node_receive(struct node *n, struct slice line);
 
+/* Refuses the line that is being received: logs the reason, and sends an error reply if the line
+ * names its sender. */
+void node_refuse(struct node *n, int64_t code, const char *text);
+
 /* Takes the place of a line that was longer than --max-line; `start` is what was kept of it. */
 void node_refuse_long_line(struct node *n, struct slice start);
 

@@ -5,14 +5,12 @@
 
 void node_log(struct node *n, struct slice text)
 {
-  char time[32];
-  int64_t ms = (n->now_us - n->started_us) / 1000;
-  int length =
-    snprintf(time, sizeof time, "%5lld.%03lld ", (long long)(ms / 1000), (long long)(ms % 1000));
+  const long long ms = (n->now_us - n->started_us) / 1000;
   struct bytes line = {0};
   struct slice id = n->id.length > 0 ? bytes_slice(&n->id) : SLICE("node");
-  if (bytes_append(&line, time, (size_t)length) == 0 && bytes_append_slice(&line, id) == 0 &&
-      bytes_append_byte(&line, ' ') == 0 && bytes_append_slice(&line, text) == 0)
+  if (bytes_format(&line, "%5lld.%03lld %.*s ", ms / 1000, ms % 1000, (int)id.length, id.data) ==
+        0 &&
+      bytes_append_slice(&line, text) == 0)
     text = bytes_slice(&line);
   n->platform.vtable->log(n->platform.ctx, text);
   bytes_free(&line);

@@ -181,30 +181,19 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   return 0;
 }
 
-static void close_fds(const struct posix_file *f)
+static void close_file(struct file *file)
 {
+  struct posix_file *f = posix_file(file);
+  if (f->request != NULL)
+    (void)pthread_join(f->thread, NULL);
   if (f->fd >= 0)
     (void)close(f->fd);
   if (f->folder_fd >= 0)
     (void)close(f->folder_fd);
-}
-
-static void free_file(struct posix_file *f)
-{
-  close_fds(f);
-  free(f);
-}
-
-static void close_file(struct file *file)
-{
-  struct posix_file *f = posix_file(file);
-  if (f->request == NULL) {
-    free_file(f);
-    return;
-  }
-  (void)pthread_join(f->thread, NULL);
-  f->request = NULL; /* storage_complete frees it, which still gets its address */
-  close_fds(f);
+  if (f->request == NULL)
+    free(f);
+  else
+    f->request = NULL; /* its address is in the pipe, so storage_complete frees it */
 }
 
 void storage_complete(struct storage *s)
@@ -315,7 +304,7 @@ struct file *storage_open(struct storage *s, struct slice node, struct slice nam
   f->fd = f->folder_fd = -1;
   if (open_node_folder(f, node, name, e) == 0 && open_path(f, e) == 0)
     return &f->file;
-  free_file(f);
+  close_file(&f->file);
   return NULL;
 }
 

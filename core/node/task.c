@@ -5,7 +5,6 @@
 #include "script/state.h"
 #include "script/value.h"
 #include "script/watchdog.h"
-#include "wire/error_code.h"
 
 #include <lauxlib.h>
 

@@ -8,7 +8,6 @@
  *   clock, time     table.sort looks at them when it has divided a long table badly */
 #include "script/pins.h"
 
-#include "script/state.h"
 #include "script/state_data.h"
 #include "script/watchdog.h"
 
@@ -27,23 +26,18 @@ lua_State *pins_new_state(lua_Alloc allocate, void *ctx, unsigned hash_seed)
   return lua_newstate(allocate, ctx);
 }
 
-int state_hash_is_pinned(void)
+int pins_hold(void)
 {
   return hash_is_pinned;
 }
 
 #ifndef HEARSAY_NO_HASH_PIN
+#pragma GCC diagnostic ignored "-Wmissing-prototypes" /* only the linker knows the wrappers */
 
-unsigned __wrap_luaS_hash(const char *text, size_t length, unsigned seed);
 const void *__real_lua_topointer(lua_State *L, int index);
-const void *__wrap_lua_topointer(lua_State *L, int index);
-const char *__wrap_lua_pushstring(lua_State *L, const char *text);
 void __real_luaL_setfuncs(lua_State *L, const luaL_Reg *functions, int upvalues);
-void __wrap_luaL_setfuncs(lua_State *L, const luaL_Reg *functions, int upvalues);
 clock_t __real_clock(void);
-clock_t __wrap_clock(void);
 time_t __real_time(time_t *result);
-time_t __wrap_time(time_t *result);
 
 unsigned __wrap_luaS_hash(const char *text, size_t length, unsigned seed)
 {

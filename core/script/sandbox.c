@@ -7,7 +7,6 @@
 #include "script/sandbox.h"
 
 #include "script/chunks.h"
-#include "script/state.h"
 #include "script/state_data.h"
 
 #include <lauxlib.h>
@@ -130,9 +129,11 @@ static int search_folder(lua_State *L, const char *folder, const char *shown, co
       lua_pushstring(L, name + 1); // tried name function file
       return 1;
     }
+    if (status == LUA_ERRMEM)
+      return lua_error(L);
     if (status != -1)
       return luaL_error(L, "error loading module '%s' from file '%s':\n\t%s", lua_tostring(L, 1),
-                        name + 1, state_error_text(L, status));
+                        name + 1, lua_tostring(L, -1));
     lua_pushfstring(L, "%s\n\tno file '%s'", lua_tostring(L, -2), name + 1);
     lua_replace(L, -3);
     lua_pop(L, 1); // tried

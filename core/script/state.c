@@ -93,12 +93,12 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   const struct limits *limits = options->limits;
   size_t most_bytes = limits == NULL ? SIZE_MAX / 2 : (size_t)limits->memory_bytes;
   struct state_data *d = calloc(1, sizeof *d);
-  if (d == NULL) {
-    error_set(e, "out of memory");
+  error_set(e, "out of memory");
+  if (d == NULL)
     return NULL;
-  }
   arena_init(&d->memory, most_bytes, (unsigned)options->hash_seed);
   d->owner = options->owner;
+  d->open_modules = options->open_modules;
   d->chunks = options->chunks != NULL ? options->chunks : &d->own_chunks;
   d->root = strdup(options->root);
   d->is_sandboxed = options->is_sandboxed;
@@ -109,7 +109,6 @@ lua_State *state_new(const struct state_options *options, struct error *e)
     d->root == NULL ? NULL : pins_new_state(arena_allocate, d, (unsigned)options->hash_seed);
   if (L == NULL) {
     free_data(d);
-    error_set(e, "out of memory");
     return NULL;
   }
   memcpy(lua_getextraspace(L), &d, sizeof d);

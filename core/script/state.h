@@ -26,10 +26,6 @@ lua_State *state_new(const struct state_options *options, struct error *e);
 
 void state_close(lua_State *L);
 
-/* Whether the seed of string hashes is really the caller's. A linker without --wrap cannot pin it,
- * and then the order of pairs() differs from run to run. */
-int state_hash_is_pinned(void);
-
 /* From here on reading or writing a global that does not exist raises. */
 void state_forbid_new_globals(lua_State *L);
 

@@ -29,6 +29,7 @@ struct state_mark {
 struct state_data {
   struct arena memory; /* must be first: see pins.c */
   void *owner;         /* see state.h */
+  void (*open_modules)(lua_State *L);
   char *root;
   int is_sandboxed;
   size_t collected_bytes; /* memory outside Lua that the collector has been told of */

@@ -56,11 +56,16 @@ int value_is_array(lua_State *L, int index)
   return is_array;
 }
 
-void value_make_raw(lua_State *L)
+void value_push_raw(lua_State *L, struct slice text, lua_Integer count)
 {
-  lua_createtable(L, 1, 0); // text raw
-  lua_insert(L, -2);        // raw text
-  lua_rawseti(L, -2, 1);    // raw
+  lua_pushlstring(L, text.data, text.length); /* first: a finalizer may move the text */
+  lua_createtable(L, 2, 0);                   // text raw
+  lua_insert(L, -2);
+  lua_rawseti(L, -2, 1); // raw
+  if (count >= 0) {
+    lua_pushinteger(L, count);
+    lua_rawseti(L, -2, 2);
+  }
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->raw_mark.reference);
   lua_setmetatable(L, -2);
 }

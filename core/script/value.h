@@ -10,7 +10,7 @@
  *   null            light userdata NULL
  *
  * An unmarked table with elements 1..n is encoded as an array too, an empty one as an object. Two
- * kinds of value write themselves as text that is JSON already: tables made by value_make_raw, and
+ * kinds of value write themselves as text that is JSON already: tables made by value_push_raw, and
  * userdata that begin with a struct value_splice. */
 #ifndef HEARSAY_SCRIPT_VALUE_H
 #define HEARSAY_SCRIPT_VALUE_H
@@ -20,10 +20,10 @@
 
 #include <lua.h>
 
-/* First member of a userdata whose metatable has the field VALUE_SPLICE_FIELD. Appends its JSON
- * text. Returns 0, or -1 on out of memory. */
+/* First member of a userdata whose metatable has the field VALUE_SPLICE_FIELD. It is encoded as an
+ * array. `items` returns the text between the brackets. */
 struct value_splice {
-  int (*append)(const struct value_splice *self, struct bytes *out);
+  struct slice (*items)(const struct value_splice *self);
 };
 #define VALUE_SPLICE_FIELD "__splice"
 
@@ -83,8 +83,8 @@ void value_mark_array(lua_State *L);
 /* Whether the value at `index` is a table with the array mark. */
 int value_is_array(lua_State *L, int index);
 
-/* Replaces the string at the top by a value that is encoded as just that text, which must be valid
- * JSON: a table with the text at 1. A number at 2 is its length for Lua. */
-void value_make_raw(lua_State *L);
+/* Pushes a table that is encoded as this JSON text. Unless `count` is -1, the text has that many
+ * values with commas between them, and is encoded as an array. Raises on out of memory. */
+void value_push_raw(lua_State *L, struct slice text, lua_Integer count);
 
 #endif

@@ -169,6 +169,13 @@ static int encode_object(struct encoder *c, int index)
   return append_byte(c, '}');
 }
 
+static int append_items(struct bytes *out, struct slice items)
+{
+  return bytes_append_byte(out, '[') != 0 || bytes_append_slice(out, items) != 0
+           ? -1
+           : bytes_append_byte(out, ']');
+}
+
 static int encode_raw(struct encoder *c, int index)
 {
   struct slice text;
@@ -176,8 +183,9 @@ static int encode_raw(struct encoder *c, int index)
   text.data = lua_tolstring(c->L, -1, &text.length);
   if (text.data == NULL)
     return error_set(c->e, ": a json.raw value that has lost its text");
-  int result = bytes_append_slice(c->out, text);
-  lua_pop(c->L, 1);
+  int is_array = lua_rawgeti(c->L, index, 2) != LUA_TNIL; // text count
+  int result = is_array ? append_items(c->out, text) : bytes_append_slice(c->out, text);
+  lua_pop(c->L, 2);
   return appended(c, result, NULL);
 }
 
@@ -213,7 +221,7 @@ static int encode_userdata(struct encoder *c, int index)
     return error_set(c->e, ": cannot encode this userdata");
   lua_pop(c->L, 2);
   const struct value_splice *splice = lua_touserdata(c->L, index);
-  return appended(c, splice->append(splice, c->out), NULL);
+  return appended(c, append_items(c->out, splice->items(splice)), NULL);
 }
 
 /* Encodes any value but a string or an integer. */

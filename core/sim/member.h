@@ -30,6 +30,10 @@ struct member_vtable {
 
   /* Frees what is its own; it does not run any more. */
   void (*free)(struct member *m);
+
+  /* NULL in virtual time. In real time it waits for I/O of any member, for the next event or for
+   * `until_us`, does the I/O, and sets the clock. */
+  void (*wait)(struct world *w, int64_t until_us);
 };
 
 struct member {
@@ -60,33 +64,5 @@ struct node *member_node(const struct member *m);
 /* Its simulated disk; NULL when it is a program. */
 struct disk;
 struct disk *member_disk(struct member *m);
-
-/* For a world of processes: waits until one of them has written something or takes more of its
- * input, or an event or the time is due. Sets the clock, and moves what there is. Returns 0, or -1
- * on out of memory. */
-int world_wait(struct world *w, int64_t until_us);
-
-/* Keeps a line of a member's diagnostics, without newline; of very many only the first ones. */
-void world_take_diagnostics(struct member *m, struct slice line);
-
-/* Appends the line that is being delivered, as Maelstrom writes it: with its id in front. Returns
- * 0, or -1 on out of memory. */
-int world_number_line(const struct world *w, struct bytes *to, struct slice line);
-
-/* Sends a line that a program wrote. As in Maelstrom, its src may be any name that exists. A line
- * that Maelstrom would refuse mutes the member. */
-void world_take_line(struct member *m, struct slice line);
-
-/* Sends a line from a member to a name. Mutes the member if the name does not exist, or is a client
- * that has gone. Returns 0, or -1 on out of memory. */
-int world_send(struct member *m, struct slice dest, struct slice line);
-
-/* Sets the warning of a member, unless it has one. */
-ERROR_FORMATS(2, 3)
-void world_warn(struct member *m, const char *format, ...);
-
-/* Ends the run for a reason that names the member. Only the first counts. */
-ERROR_FORMATS(2, 3)
-void world_fail(struct world *w, const char *format, ...);
 
 #endif

@@ -4,7 +4,6 @@
 #include "base/hash.h"
 #include "node/node.h"
 #include "sim/disk.h"
-#include "sim/member.h"
 #include "sim/world.h"
 
 #include <stdlib.h>

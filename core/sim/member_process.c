@@ -1,7 +1,6 @@
 /* A node that is a program in any language. It runs as a process, in real time. If it dies, the run
  * ends. */
 #include "base/system.h"
-#include "sim/member.h"
 #include "sim/process.h"
 #include "sim/world.h"
 
@@ -66,15 +65,6 @@ static void free_process(struct member *m)
     kill_process(m);
   bytes_free(&outside(m)->line);
 }
-
-const struct member_vtable member_of_process = {
-  .bytes = sizeof(struct outside),
-  .start = start,
-  .kill = kill_process,
-  .pause = pause_process,
-  .receive = receive,
-  .free = free_process,
-};
 
 /* --- real time ------------------------------------------------------------ */
 
@@ -144,14 +134,16 @@ static int64_t find_timeout_us(struct world *w, int64_t until_us)
   return timeout_us < LONGEST_WAIT_US ? timeout_us : LONGEST_WAIT_US;
 }
 
-int world_wait(struct world *w, int64_t until_us)
+static void wait_for_all(struct world *w, int64_t until_us)
 {
   nfds_t count = 0, i = 0;
   for (const struct member *m = w->members; m != NULL; m = m->next)
     count += PROCESS_FDS;
   struct pollfd *fds = calloc(count + 1, sizeof *fds);
-  if (fds == NULL)
-    return -1;
+  if (fds == NULL) {
+    world_fail(w, "out of memory");
+    return;
+  }
   for (struct member *m = w->members; m != NULL; m = m->next, i += PROCESS_FDS)
     process_list(&outside(m)->process, fds + i);
   if (w->real_start_us == 0)
@@ -165,5 +157,14 @@ int world_wait(struct world *w, int64_t until_us)
     write_input(m);
   }
   free(fds);
-  return 0;
 }
+
+const struct member_vtable member_of_process = {
+  .bytes = sizeof(struct outside),
+  .start = start,
+  .kill = kill_process,
+  .pause = pause_process,
+  .receive = receive,
+  .free = free_process,
+  .wait = wait_for_all,
+};

@@ -11,7 +11,6 @@
 #include "base/hash.h"
 #include "base/system.h"
 #include "sim/interrupt.h"
-#include "sim/member.h"
 #include "sim/process.h"
 #include "sim/world.h"
 

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -148,12 +147,10 @@ static void record(struct network *n, const char *what, const struct endpoint *d
       n->journal_full_us = n->schedule->now_us;
     return;
   }
-  char head[128];
-  int length = snprintf(head, sizeof head,
-                        "{\"time\":%" PRId64 ",\"event\":\"%s\",\"id\":%" PRIu64 ",\"message\":",
-                        n->schedule->now_us, what, id);
-  /* An incomplete journal is better than none: out of memory is not an error here. */
-  (void)bytes_append(n->journal, head, (size_t)length);
+  /* Out of memory is not an error here: an incomplete journal is better than none. */
+  (void)bytes_format(n->journal,
+                     "{\"time\":%" PRId64 ",\"event\":\"%s\",\"id\":%" PRIu64 ",\"message\":",
+                     n->schedule->now_us, what, id);
   (void)bytes_append_slice(n->journal, line);
   (void)bytes_append(n->journal, "}\n", 2);
 }

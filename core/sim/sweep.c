@@ -1,6 +1,5 @@
 #include "sim/sweep.h"
 
-#include "base/system.h"
 #include "script/state.h"
 #include "script/watchdog.h"
 #include "sim/interrupt.h"
@@ -10,8 +9,6 @@
 
 #include <pthread.h>
 #include <stdlib.h>
-
-enum { LOOK_US = 100 * 1000 };
 
 struct slot {
   int is_ready;
@@ -117,9 +114,7 @@ static int take_all(struct state *s, lua_State *L)
     if (!slot->is_ready && s->working == 0)
       return NO_WORKER;
     if (!slot->is_ready) {
-      int64_t until_us = system_clock_us(CLOCK_REALTIME) + LOOK_US;
-      const struct timespec until = {until_us / 1000000, until_us % 1000000 * 1000};
-      (void)pthread_cond_timedwait(&s->changed, &s->lock, &until);
+      (void)pthread_cond_wait(&s->changed, &s->lock);
       continue;
     }
     (void)pthread_mutex_unlock(&s->lock);

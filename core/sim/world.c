@@ -1,7 +1,6 @@
 #include "sim/world.h"
 
 #include "sim/interrupt.h"
-#include "sim/member.h"
 #include "wire/envelope.h"
 
 #include <inttypes.h>
@@ -53,9 +52,8 @@ void world_free(struct world *w)
 
 void world_fail(struct world *w, const char *format, ...)
 {
-  if (w->has_failed)
+  if (w->failure.text[0] != '\0')
     return;
-  w->has_failed = 1;
   va_list args;
   va_start(args, format);
   (void)vsnprintf(w->failure.text, sizeof w->failure.text, format, args);
@@ -143,9 +141,9 @@ int world_send(struct member *m, struct slice dest, struct slice line)
 
 int world_number_line(const struct world *w, struct bytes *to, struct slice line)
 {
-  char id[32];
-  int length = snprintf(id, sizeof id, "{\"id\":%" PRIu64 ",", w->network.delivered_id);
-  return bytes_append(to, id, (size_t)length) | bytes_append(to, line.data + 1, line.length - 1);
+  if (bytes_format(to, "{\"id\":%" PRIu64 ",", w->network.delivered_id) != 0)
+    return -1;
+  return bytes_append(to, line.data + 1, line.length - 1);
 }
 
 void world_take_line(struct member *m, struct slice line)
@@ -201,13 +199,10 @@ int world_add_node(struct world *w, struct slice id, int word_count, char *const
 {
   if (network_find(&w->network, id) != NULL)
     return error_set(e, "there is a \"%.*s\" already", (int)id.length, id.data);
-  const struct member_vtable *kind = w->options.is_real_time ? &member_of_process
-                                     : w->options.is_wasm    ? &member_of_wasm
-                                                             : &member_of_node;
-  struct member *m = calloc(1, kind->bytes);
+  struct member *m = calloc(1, w->options.kind->bytes);
   if (m == NULL)
     return error_set(e, "out of memory");
-  m->vtable = kind;
+  m->vtable = w->options.kind;
   m->world = w;
   m->is_waiting = 1;
   if (copy_words(m, word_count, words) != 0 ||
@@ -286,9 +281,9 @@ static void check_longest(struct world *w)
 
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e)
 {
-  while (!w->has_failed && (stop == NULL || *stop == 0)) {
+  while (w->failure.text[0] == '\0' && (stop == NULL || *stop == 0)) {
     int64_t due_us = until_us;
-    if (w->options.is_real_time && w->schedule.now_us < until_us)
+    if (w->options.kind->wait != NULL && w->schedule.now_us < until_us)
       due_us = w->schedule.now_us;
     enum schedule_result result = schedule_step(&w->schedule, due_us);
     if (result == SCHEDULE_LIVELOCK)
@@ -297,16 +292,11 @@ int world_run(struct world *w, int64_t until_us, const int *stop, struct error *
     check_longest(w);
     if (interrupt_came())
       world_fail(w, "interrupted");
-    if (w->has_failed || result != SCHEDULE_IDLE)
+    if (w->failure.text[0] != '\0' || result != SCHEDULE_IDLE)
       continue;
     if (due_us >= until_us)
       return 0;
-    if (world_wait(w, until_us) != 0)
-      world_fail(w, "out of memory");
+    w->options.kind->wait(w, until_us);
   }
-  if (!w->has_failed)
-    return 0;
-  if (e != NULL)
-    *e = w->failure;
-  return -1;
+  return w->failure.text[0] == '\0' ? 0 : error_set(e, "%s", w->failure.text);
 }

@@ -10,20 +10,18 @@
 #include "node/node.h"
 #include "script/chunks.h"
 #include "sim/disk.h"
-#include "sim/network.h"
-#include "sim/schedule.h"
+#include "sim/member.h"
 #include "wire/envelope.h"
 
 struct world_options {
-  struct network_options network; /* has the seed of all */
-  int is_real_time;
-  int is_wasm;          /* nodes are programs in WebAssembly */
-  size_t max_line;      /* bytes that a line between servers may have; 0: any number */
-  int64_t patience_us;  /* how long a process may leave all unread that it is sent */
-  int64_t sync_us;      /* how long a disk takes for a sync */
-  struct limits limits; /* of a node in virtual time */
-  int is_lenient;       /* sending to a client that has gone does not mute the node */
-  const char *root;     /* the folder that has lua/hearsay; must stay valid */
+  struct network_options network;   /* has the seed of all */
+  const struct member_vtable *kind; /* of all its nodes */
+  size_t max_line;                  /* bytes that a line between servers may have; 0: any number */
+  int64_t patience_us;              /* how long a process may leave all unread that it is sent */
+  int64_t sync_us;                  /* how long a disk takes for a sync */
+  struct limits limits;             /* of a node in virtual time */
+  int is_lenient;                   /* sending to a client that has gone does not mute the node */
+  const char *root;                 /* the folder that has lua/hearsay; must stay valid */
   void (*open_modules)(lua_State *L);
 };
 
@@ -39,7 +37,6 @@ struct world {
   struct bytes line;     /* the same line, as it is sent */
   int64_t real_start_us; /* when virtual time was 0; 0: no real time has passed yet */
   struct error failure;  /* of a node: the run ends */
-  int has_failed;
 };
 
 struct world *world_new(const struct world_options *options, struct error *e);
@@ -71,5 +68,30 @@ int world_pause(struct member *m, int is_paused);
  * run ends when it is not 0. Returns 0, or -1 with `e` filled when a node did what no node may do,
  * time stands still, or an interrupt came; and then each later run ends at once in the same way. */
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e);
+
+/* --- for members -------------------------------------------------------- */
+
+/* Keeps a line of a member's diagnostics, without newline; of very many only the first ones. */
+void world_take_diagnostics(struct member *m, struct slice line);
+
+/* Appends the line that is being delivered, as Maelstrom writes it: with its id in front. Returns
+ * 0, or -1 on out of memory. */
+int world_number_line(const struct world *w, struct bytes *to, struct slice line);
+
+/* Sends a line that a program wrote. As in Maelstrom, its src may be any name that exists. A line
+ * that Maelstrom would refuse mutes the member. */
+void world_take_line(struct member *m, struct slice line);
+
+/* Sends a line from a member to a name. Mutes the member if the name does not exist, or is a client
+ * that has gone. Returns 0, or -1 on out of memory. */
+int world_send(struct member *m, struct slice dest, struct slice line);
+
+/* Sets the warning of a member, unless it has one. */
+ERROR_FORMATS(2, 3)
+void world_warn(struct member *m, const char *format, ...);
+
+/* Ends the run for a reason that names the member. Only the first counts. */
+ERROR_FORMATS(2, 3)
+void world_fail(struct world *w, const char *format, ...);
 
 #endif

@@ -16,18 +16,19 @@ enum {
   UUID7_COUNTER_BITS = 12
 };
 
-static int append_number(struct bytes *out, uint64_t value, unsigned base)
+/* Appends a dash and a number. */
+ALWAYS_INLINE int append_number(struct bytes *out, uint64_t value, unsigned base)
 {
-  char digits[20]; /* enough in base 10 or more */
+  char digits[21]; /* enough in base 10 or more */
   char *p = digits + sizeof digits;
   do
     *--p = "0123456789abcdefghijklmnopqrstuvwxyz"[value % base];
   while ((value /= base) != 0);
+  *--p = '-';
   return bytes_append(out, p, (size_t)(digits + sizeof digits - p));
 }
 
-int ids_init(struct ids *ids, struct slice node_id, size_t index, size_t count,
-             uint64_t (*random)(void *ctx), void *ctx)
+void ids_init(struct ids *ids, size_t index, size_t count, uint64_t (*random)(void *ctx), void *ctx)
 {
   unsigned bits = FLAKE_ORIGIN_BITS - 1; /* of the flake's incarnation */
   while (count > (size_t)1 << (FLAKE_ORIGIN_BITS - bits))
@@ -35,22 +36,12 @@ int ids_init(struct ids *ids, struct slice node_id, size_t index, size_t count,
   *ids = (struct ids){.origin = index << bits | (random(ctx) & (((uint64_t)1 << bits) - 1))};
   ids->secret[0] = random(ctx);
   ids->secret[1] = random(ctx);
-  if (bytes_append_slice(&ids->prefix, node_id) == 0 && bytes_append_byte(&ids->prefix, '-') == 0 &&
-      append_number(&ids->prefix, random(ctx) >> (64 - INCARNATION_BITS), 36) == 0 &&
-      bytes_append_byte(&ids->prefix, '-') == 0)
-    return 0;
-  ids_free(ids);
-  return -1;
+  ids->incarnation = random(ctx) >> (64 - INCARNATION_BITS);
 }
 
-void ids_free(struct ids *ids)
+int ids_counter(struct ids *ids, struct slice node_id, struct bytes *out)
 {
-  bytes_free(&ids->prefix);
-}
-
-int ids_counter(struct ids *ids, struct bytes *out)
-{
-  if (bytes_append_slice(out, bytes_slice(&ids->prefix)) != 0)
+  if (bytes_append_slice(out, node_id) != 0 || append_number(out, ids->incarnation, 36) != 0)
     return -1;
   return append_number(out, atomic_fetch_add_explicit(&ids->count, 1, memory_order_relaxed) + 1,
                        10);

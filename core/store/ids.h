@@ -37,7 +37,7 @@
 enum { IDS_NODES_MAX = 4096, IDS_UUID7_LENGTH = 36 };
 
 struct ids {
-  struct bytes prefix;           /* of the counter: "n3-1h6kz0q2x-" */
+  uint64_t incarnation;          /* of the counter */
   uint64_t origin;               /* of the flake: node and incarnation, in place */
   uint64_t secret[2];            /* of the uuid7 */
   _Atomic uint64_t count;        /* ids of the counter so far */
@@ -45,14 +45,13 @@ struct ids {
 };
 
 /* The ids of the node at `index`, one of `count`, at most IDS_NODES_MAX. `random` gives 64 uniform
- * bits. Returns 0, or -1 on out of memory, and then there is nothing to free. */
-int ids_init(struct ids *ids, struct slice node_id, size_t index, size_t count,
-             uint64_t (*random)(void *ctx), void *ctx);
-void ids_free(struct ids *ids);
+ * bits. There is nothing to free. */
+void ids_init(struct ids *ids, size_t index, size_t count, uint64_t (*random)(void *ctx),
+              void *ctx);
 
 /* Appends the next id of the counter. Returns 0, or -1 on out of memory, and then the buffer may
  * have a part of it. */
-int ids_counter(struct ids *ids, struct bytes *out);
+int ids_counter(struct ids *ids, struct slice node_id, struct bytes *out);
 
 /* The next flake, > 0, at a time in microseconds since 1970; or -1 from September 2093 on, where 41
  * bits of milliseconds end. */

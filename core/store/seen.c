@@ -95,9 +95,7 @@ static int resize(struct seen *s, unsigned bits)
 struct seen *seen_new(void)
 {
   struct seen *s = calloc(1, sizeof *s);
-  if (s == NULL)
-    return NULL;
-  if (resize(s, FIRST_BITS) == 0)
+  if (s != NULL && resize(s, FIRST_BITS) == 0)
     return s;
   seen_free(s);
   return NULL;
@@ -244,11 +242,8 @@ int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *t
 {
   uint64_t ours[SEEN_BUCKETS];
   seen_digest(s, bucket_count, ours);
-  size_t differing = 0;
-  for (size_t bucket = 0; bucket < bucket_count; bucket++)
-    differing += ours[bucket] != theirs[bucket];
   *count = 0;
-  if (differing == 0)
+  if (memcmp(ours, theirs, bucket_count * sizeof *ours) == 0)
     return 0;
   size_t before = out->length;
   size_t width = SEEN_BUCKETS / bucket_count;

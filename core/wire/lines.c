@@ -43,24 +43,16 @@ enum lines_result lines_next(struct lines *l, struct slice *line)
     size_t begin = l->begin;
     const char *newline = memchr(b->data + l->scanned, '\n', b->length - l->scanned);
     size_t end = newline == NULL ? b->length : (size_t)(newline - b->data);
-    if (l->is_skipping) {
-      l->is_skipping = newline == NULL;
-      pass(l, newline == NULL ? end : end + 1);
-      continue;
-    }
-    *line = (struct slice){b->data + begin, end - begin};
-    if (line->length > l->limit_bytes) {
-      line->length = l->limit_bytes;
-      l->is_skipping = newline == NULL;
-      pass(l, newline == NULL ? end : end + 1);
-      return LINES_TOO_LONG;
-    }
-    if (newline == NULL) {
+    const int was_skipping = l->is_skipping, is_long = end - begin > l->limit_bytes;
+    if (newline == NULL && !was_skipping && !is_long) {
       l->scanned = end;
-      return LINES_MORE;
+      break;
     }
-    pass(l, end + 1);
-    return LINES_LINE;
+    l->is_skipping = newline == NULL;
+    pass(l, newline == NULL ? end : end + 1);
+    *line = (struct slice){b->data + begin, is_long ? l->limit_bytes : end - begin};
+    if (!was_skipping)
+      return is_long ? LINES_TOO_LONG : LINES_LINE;
   }
   return LINES_MORE;
 }

@@ -1,34 +1,19 @@
 #include "wire/utf8.h"
 
-static int is_continuation(unsigned char c)
-{
-  return (c & 0xc0) == 0x80;
-}
-
 size_t utf8_sequence(const char *text, const char *end)
 {
+  static const uint32_t least[] = {[2] = 0x80, [3] = 0x800, [4] = 0x10000}; /* by length */
   const unsigned char *p = (const unsigned char *)text;
-  size_t left = (size_t)(end - text);
-  unsigned char lead = p[0];
-  if (lead < 0xc2) /* ASCII, a continuation byte, or an overlong form of ASCII */
+  const size_t length = *p < 0xe0 ? 2 : *p < 0xf0 ? 3 : 4;
+  if (*p < 0xc0 || *p >= 0xf8 || (size_t)(end - text) < length)
     return 0;
-  if (lead < 0xe0)
-    return left >= 2 && is_continuation(p[1]) ? 2 : 0;
-  if (lead < 0xf0) {
-    if (left < 3 || !is_continuation(p[1]) || !is_continuation(p[2]))
+  uint32_t c = *p & (0x7fu >> length);
+  for (size_t i = 1; i < length; i++) {
+    if ((p[i] & 0xc0) != 0x80)
       return 0;
-    if ((lead == 0xe0 && p[1] < 0xa0) || (lead == 0xed && p[1] >= 0xa0))
-      return 0; /* overlong; a surrogate */
-    return 3;
+    c = c << 6 | (p[i] & 0x3f);
   }
-  if (lead < 0xf5) {
-    if (left < 4 || !is_continuation(p[1]) || !is_continuation(p[2]) || !is_continuation(p[3]))
-      return 0;
-    if ((lead == 0xf0 && p[1] < 0x90) || (lead == 0xf4 && p[1] >= 0x90))
-      return 0; /* overlong; above U+10FFFF */
-    return 4;
-  }
-  return 0;
+  return c < least[length] || c > 0x10ffff || (c >= 0xd800 && c < 0xe000) ? 0 : length;
 }
 
 size_t utf8_encode(char *out, uint32_t c)

@@ -1,5 +1,5 @@
 -- Finds the handler of each message, and answers `init`. The host has checked the envelope, and
--- has given replies to the requests that wait for them (core/node/receive.c).
+-- has given replies to the requests that wait for them (core/node/node.c).
 
 local json = require "hearsay.json"
 local node = require "hearsay.core"

@@ -23,11 +23,8 @@ static void open_with(struct node_fixture *f, const struct limits *limits)
   *f = (struct node_fixture){.node = NULL};
   fake_platform_open(&f->world);
   f->platform = fake_platform(&f->world);
-  struct state_options options = {.open_modules = bind_node_modules,
-                                  .root = ".",
-                                  .hash_seed = 1,
-                                  .random_seed = 1,
-                                  .limits = limits};
+  struct state_options options = {
+    .open_modules = bind_modules, .root = ".", .hash_seed = 1, .random_seed = 1, .limits = limits};
   f->node = node_new(&f->platform, &options, 1, &e);
   assert_non_null(f->node);
 }

@@ -77,9 +77,9 @@ static const struct scene scenes[] = {
    "if not w:is_running('n2') then assert(w:start('n2')) end "
    "w:send('c', 'n2', {type = 'init', msg_id = 1, node_id = 'n2', node_ids = {'n1', 'n2'}}) "
    "local before, n = got, ticks assert(w:run(2)) assert(got > before) end"},
-  {"sweep", "local sweep = require 'hearsay.sweep' "
+  {"sweep", "local machine = require 'hearsay.machine' "
             "return function() local next = 5 "
-            "sweep.run({module = 'tests.lua.fixtures.sweep_module', argument = "
+            "machine.sweep({module = 'tests.lua.fixtures.sweep_module', argument = "
             "'return function(n) return \"seed \" .. n end', first = 5, count = 10, "
             "threads = 2}, function(n, text) assert(n == next and text == 'seed ' .. n, text) "
             "next = next + 1 end) assert(next == 15) end, function() end"},
@@ -105,8 +105,7 @@ static int call(lua_State *L, const char *name, int is_done)
 
 static lua_State *open_scene(const struct scene *s, const char *path)
 {
-  struct state_options o = {
-    .root = ".", .open_modules = bind_all_modules, .limits = &limits_default};
+  struct state_options o = {.root = ".", .open_modules = bind_modules, .limits = &limits_default};
   struct error e;
   lua_State *L = state_new(&o, &e);
   assert_non_null(L);

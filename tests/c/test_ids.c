@@ -259,8 +259,8 @@ static void *take(void *argument)
   struct bytes text = {0};
   for (int64_t i = 0; i < PER_THREAD; i++) {
     text.length = 0;
-    if (ids_counter(job->ids, &text) == 0 && bytes_append_byte(&text, '\0') == 0)
-      job->numbers[i] = strtoll(text.data + job->ids->prefix.length, NULL, 10);
+    if (ids_counter(job->ids, SLICE("n1"), &text) == 0 && bytes_append_byte(&text, '\0') == 0)
+      job->numbers[i] = strtoll(strrchr(text.data, '-') + 1, NULL, 10);
     job->flakes[i] = ids_flake(job->ids, EPOCH_2024_US + (i * 7 % 100 + 1) * MILLISECOND);
   }
   bytes_free(&text);
@@ -284,7 +284,7 @@ TEST(threads_get_different_ids)
   static struct job jobs[THREADS];
   static int64_t flakes[THREADS * PER_THREAD], numbers[THREADS * PER_THREAD];
   struct ids ids;
-  assert_int_equal(ids_init(&ids, SLICE("n1"), 0, 1, no_random, NULL), 0);
+  ids_init(&ids, 0, 1, no_random, NULL);
   for (size_t i = 0; i < THREADS; i++) {
     jobs[i].ids = &ids;
     assert_int_equal(pthread_create(&jobs[i].thread, NULL, take, &jobs[i]), 0);
@@ -300,5 +300,4 @@ TEST(threads_get_different_ids)
     assert_true(numbers[i] == (int64_t)i + 1); /* none is skipped */
     assert_true(i == 0 || flakes[i] > flakes[i - 1]);
   }
-  ids_free(&ids);
 }

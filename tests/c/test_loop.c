@@ -99,7 +99,7 @@ static void run(struct run *r, struct fault fault)
 {
   struct posix world;
   struct temp_file file;
-  struct state_options options = {.open_modules = bind_node_modules, .root = "."};
+  struct state_options options = {.open_modules = bind_modules, .root = "."};
   int in[2], out[2], diagnostics[2];
   *r = (struct run){0};
   assert_int_equal(pipe(in) | pipe(out) | pipe(diagnostics), 0);
@@ -116,7 +116,7 @@ static void run(struct run *r, struct fault fault)
     failing_calls_shorten(fault.most_bytes);
   if (fault.error != 0)
     failing_calls_set(fault.call, fault.n, fault.error);
-  r->result = loop_run(node, &world, 64 << 20, &r->error);
+  r->result = loop_run(node, &world, &r->error);
   r->faults = failing_calls_off();
   node_free(node);
   posix_free(&world);

@@ -203,8 +203,7 @@ TEST(out_of_memory_in_init)
 TEST(out_of_memory_while_a_script_loads)
 {
   struct limits limits = limits_default;
-  struct state_options options = {
-    .open_modules = bind_node_modules, .root = ".", .limits = &limits};
+  struct state_options options = {.open_modules = bind_modules, .root = ".", .limits = &limits};
   int failures[WAYS] = {0};
   for (enum way way = 0; way < WAYS; way++) {
     for (int is_done = 0; !is_done; failures[way] += !is_done) {

@@ -34,7 +34,8 @@ static void take(void *ctx, struct slice line)
 /* Returns 0, or -1 with `e` filled. */
 static int open_scene(struct scene *s, const char *script, struct error *e)
 {
-  const struct world_options options = {.is_real_time = 1, .root = ".", .patience_us = 300000};
+  const struct world_options options = {
+    .kind = &member_of_process, .root = ".", .patience_us = 300000};
   char sh[] = "sh", c[] = "-c";
   char *words[] = {sh, c, (char *)(uintptr_t)script};
   *s = (struct scene){.world = world_new(&options, e)};

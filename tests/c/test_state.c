@@ -1,6 +1,7 @@
 #include "unit.h"
 
 #include "failing_alloc.h"
+#include "script/pins.h"
 #include "script/state_data.h"
 #include "script_helpers.h"
 #include "temp_file.h"
@@ -37,15 +38,15 @@ TEST(knows_its_owner_and_root_in_coroutines_too)
 
 TEST(one_hash_seed_gives_one_order_of_pairs)
 {
-  if (!state_hash_is_pinned()) {
+  if (!pins_hold()) {
     state_close(make_state(&(struct state_options){.root = "."}));
-    assert_int_equal(state_hash_is_pinned(), 1);
+    assert_int_equal(pins_hold(), 1);
   }
   char *orders[3];
   for (size_t i = 0; i < 3; i++) {
     struct state_options o = {.root = ".", .hash_seed = i < 2 ? 42 : 43};
     lua_State *L = make_state(&o);
-    assert_int_equal(state_hash_is_pinned(), 1);
+    assert_int_equal(pins_hold(), 1);
     orders[i] = strdup(run(L, ORDER));
     state_close(L);
   }

@@ -10,11 +10,11 @@
 #include <stdio.h>
 
 /* sweep(count, threads, chunk, take) begins at 5. The chunk returns what the threads call. */
-static const char prelude[] =
-  "local function sweep(count, threads, chunk, take) "
-  "  require 'hearsay.sweep'.run({module = 'tests.lua.fixtures.sweep_module', argument = chunk, "
-  "    first = 5, count = count, threads = threads}, take) end "
-  "local function none() end ";
+static const char prelude[] = "local function sweep(count, threads, chunk, take) "
+                              "  require 'hearsay.machine'.sweep({module = "
+                              "'tests.lua.fixtures.sweep_module', argument = chunk, "
+                              "    first = 5, count = count, threads = threads}, take) end "
+                              "local function none() end ";
 
 static int interrupt(lua_State *L)
 {
@@ -26,7 +26,7 @@ static int interrupt(lua_State *L)
 static void assert_runs(const char *code, const char *error)
 {
   char text[1024];
-  lua_State *L = make_state(&(struct state_options){.root = ".", .open_modules = bind_all_modules});
+  lua_State *L = make_state(&(struct state_options){.root = ".", .open_modules = bind_modules});
   lua_register(L, "interrupt", interrupt);
   assert_in_range(snprintf(text, sizeof text, "%s%s", prelude, code), 1, sizeof text - 1);
   assert_run_has(L, text, error);

@@ -19,21 +19,20 @@ static int make_array(lua_State *L)
 
 static int make_raw(lua_State *L)
 {
-  lua_settop(L, 1);
-  value_make_raw(L);
+  value_push_raw(L, slice_of(lua_tostring(L, 1)), -1);
   return 1;
 }
 
-static int append_seven(const struct value_splice *self, struct bytes *out)
+static struct slice seven(const struct value_splice *self)
 {
   (void)self;
-  return bytes_append(out, "[7]", 3);
+  return SLICE("7");
 }
 
 static int make_splice(lua_State *L)
 {
   struct value_splice *s = lua_newuserdatauv(L, sizeof *s, 0);
-  s->append = append_seven;
+  s->items = seven;
   lua_createtable(L, 0, 1);
   lua_pushboolean(L, 1);
   lua_setfield(L, -2, VALUE_SPLICE_FIELD);

@@ -36,7 +36,8 @@ static void world_fixture_open(struct world_fixture *b, uint64_t seed, const cha
   struct world_options options = {.network = {{LATENCY_EXPONENTIAL, 10000}, 1, seed, 0},
                                   .limits = limits_default,
                                   .root = ".",
-                                  .open_modules = bind_node_modules};
+                                  .kind = &member_of_node,
+                                  .open_modules = bind_modules};
   *b = (struct world_fixture){.world = world_new(&options, &e)};
   assert_non_null(b->world);
   b->client = network_add(&b->world->network, ENDPOINT_CLIENT, SLICE("c"), keep, b);
@@ -310,7 +311,8 @@ static int run_without_memory(const struct temp_file *script, long n)
   struct world_options options = {.network = {.head_of_line = 1},
                                   .limits = limits_default,
                                   .root = ".",
-                                  .open_modules = bind_node_modules};
+                                  .kind = &member_of_node,
+                                  .open_modules = bind_modules};
   failing_alloc_after(n);
   struct world *w = world_new(&options, &e);
   int result = w == NULL ? -1 : world_add_node(w, SLICE("n1"), 1, words, &e);

@@ -80,7 +80,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
   fake_platform_open(&world);
   struct platform platform = fake_platform(&world);
   struct state_options options = {
-    .open_modules = bind_node_modules, .root = ".", .hash_seed = 1, .random_seed = 1};
+    .open_modules = bind_modules, .root = ".", .hash_seed = 1, .random_seed = 1};
   struct node *n = node_new(&platform, &options, 1, &e);
   struct slice rest = slice_of_bytes(data, size);
   const char *script = script_for(take_line(&rest));

@@ -11,7 +11,7 @@ local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
 local progress = require "sim.cli.progress"
-local sweep = require "hearsay.sweep"
+local machine = require "hearsay.machine"
 
 local PATHS = "challenges/*.lua challenges/variants/kafka_5c_durable.lua tests/sim/right/*.lua"
 local IS_TOGETHER = (os.getenv("TOGETHER") or "") ~= ""
@@ -120,11 +120,11 @@ end
 local function survive(node, seeds, after_each)
   local opts = options_of(node)
   local counts, failure = { [true] = 0, [false] = 0, unknown = 0, operations = 0 }, nil
-  sweep.run({
+  machine.sweep({
     module = "sim.run.worker",
     argument = json.encode({ given = opts.given, args = json.array(opts.args),
       faults = json.array(all_but(node.case.but)) }),
-    first = 1, count = seeds, threads = sweep.processors(),
+    first = 1, count = seeds, threads = machine.processors(),
   }, function(seed, text)
     local outcome = json.decode(text)
     if outcome.problem then

@@ -11,7 +11,7 @@ local options = require "sim.cli.options"
 local progress = require "sim.cli.progress"
 local results = require "sim.run.results"
 local source = require "sim.wasm.source"
-local sweep = require "hearsay.sweep"
+local machine = require "hearsay.machine"
 
 local INVALID, UNKNOWN = 1, 2
 
@@ -126,11 +126,11 @@ end
 local function run(totals, opts)
   local problem, shown = nil, progress.new("seeds", opts.seeds)
   shown:step(0)
-  sweep.run({
+  machine.sweep({
     module = "sim.run.worker",
     argument = json.encode({ given = opts.given, args = json.array(opts.args),
       built = source.built }),
-    first = opts.seed, count = opts.seeds, threads = opts.threads or sweep.processors(),
+    first = opts.seed, count = opts.seeds, threads = opts.threads or machine.processors(),
   }, function(seed, text)
     local outcome = json.decode(text)
     problem = outcome.problem

@@ -4,7 +4,7 @@
 local json = require "hearsay.json"
 local progress = require "sim.cli.progress"
 local source = require "sim.wasm.source"
-local sweep = require "hearsay.sweep"
+local machine = require "hearsay.machine"
 local trial = require "sim.run.trial"
 
 local INTERRUPTED, BAD_OPTIONS, COULD_NOT_RUN = 2, 254, 255
@@ -26,9 +26,9 @@ function batch.run(lines)
   end
   local outcomes, last, shown = {}, nil, progress.new("runs", #lines)
   shown:step(0)
-  sweep.run({
+  machine.sweep({
     module = "sim.run.worker", argument = json.encode({ lines = lines, built = source.built }),
-    first = 1, count = #lines, threads = is_real and 1 or sweep.processors(),
+    first = 1, count = #lines, threads = is_real and 1 or machine.processors(),
   }, function(number, text)
     last = json.decode(text)
     outcomes[number] = last

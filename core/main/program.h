@@ -1,6 +1,6 @@
 /* program.h - the main function of a program that is written in Lua. */
-#ifndef HEARSAY_BIND_PROGRAM_H
-#define HEARSAY_BIND_PROGRAM_H
+#ifndef HEARSAY_MAIN_PROGRAM_H
+#define HEARSAY_MAIN_PROGRAM_H
 
 #include <lua.h>
 

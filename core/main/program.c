@@ -1,7 +1,8 @@
-#include "bind/program.h"
+#include "main/program.h"
 
 #include "base/arena.h"
 #include "node/paths.h"
+#include "script/pins.h"
 #include "script/state.h"
 #include "sim/interrupt.h"
 
@@ -51,7 +52,7 @@ int program_run(const char *module, int argc, char **argv, void (*open_modules)(
     fprintf(stderr, "hearsay: %s\n", e.text);
     return EXIT_COULD_NOT_RUN;
   }
-  if (!state_hash_is_pinned())
+  if (!pins_hold())
     fputs("hearsay: this build cannot pin the order of pairs(): runs with equal seeds may differ\n",
           stderr);
   int status = program_call(L, module, argc, argv);
