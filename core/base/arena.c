@@ -1,5 +1,5 @@
-/* Small blocks have multiples of 16 bytes as sizes, others powers of two, with a list of free
- * blocks for each size. New blocks are cut from the end of what is used. */
+/* Small blocks are rounded up to a multiple of 16 bytes, others to a power of two. Each size has a
+ * free list. New blocks are cut from the end of the used space. */
 #include "base/arena.h"
 
 #include <stdatomic.h>
@@ -20,13 +20,13 @@
 #endif
 
 #define ALIGNMENT ((uint64_t)1 << 32)
-#define MOST_BYTES ((uint64_t)16 << 30) /* an arena without a limit reserves as much as for this */
+#define MOST_BYTES ((uint64_t)16 << 30) /* the limit assumed for an arena that has none */
 
 enum {
-  ROOM = 4, /* times the limit is reserved: rounding up leaves gaps */
+  ROOM = 4, /* reserve this many times the limit, since rounding wastes space */
   COLORS = 64,
-  COLOR_BYTES = 4096 + 64,  /* another page, and another line of the cache */
-  RETURNED_BYTES = 1 << 20, /* a free block of this size or more gives its pages back, but for */
+  COLOR_BYTES = 4096 + 64,  /* shifts blocks by a page and a cache line */
+  RETURNED_BYTES = 1 << 20, /* a free block of this size returns its pages to the system, except */
   KEPT_BYTES = 64 << 10     /* the first ones */
 };
 

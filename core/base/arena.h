@@ -1,11 +1,10 @@
-/* arena.h - the memory of one Lua state: no more than a limit, at addresses that repeat.
+/* arena.h - the memory of one Lua state, with a limit and with repeatable addresses.
  *
  * Lua hashes tables and functions by the low 32 bits of their addresses. An arena begins at a
- * multiple of 4 GiB, so whoever takes and gives back the same blocks in the same order gets the
- * same low bits every time.
+ * multiple of 4 GiB, so the same sequence of allocations always gets the same low bits.
  *
- * Address space is reserved for all that an arena may ever hold; memory is used as it is touched.
- * An arena belongs to one thread at a time. */
+ * An arena reserves all its address space at once, and uses memory only for the pages that it
+ * touches. It belongs to one thread at a time. */
 #ifndef HEARSAY_BASE_ARENA_H
 #define HEARSAY_BASE_ARENA_H
 
@@ -19,17 +18,16 @@ struct arena {
   int was_refused;   /* the last failure was at this limit; 0: the system had no memory */
 
   /* private */
-  char *base; /* NULL: the blocks are malloc's */
+  char *base; /* NULL: the arena uses malloc */
   size_t reserved, cut;
   struct arena_block *free[ARENA_LISTS]; /* by size */
 };
 
-/* Begins an empty arena. Arenas of one cluster have different colors, which shift their blocks:
- * with the same low bits they would compete for the same cache lines. Where there is no address
- * space for it, as under `ulimit -v` and with sanitizers, malloc serves. */
+/* Makes an empty arena. The color shifts its blocks, so that the arenas of a cluster do not compete
+ * for the same cache lines. It falls back to malloc under `ulimit -v` and with sanitizers. */
 void arena_init(struct arena *a, size_t most_bytes, unsigned color);
 
-/* Gives all memory back. All blocks must be free when they are malloc's. */
+/* Releases the memory. If the arena uses malloc, the caller must free all blocks first. */
 void arena_free(struct arena *a);
 
 /* As lua_Alloc: makes a block (`block` is NULL, and `old_bytes` means nothing), resizes it, or
@@ -40,7 +38,7 @@ void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_byte
 /* The distance of an address from the arena's base, or 0 if it is outside. */
 size_t arena_offset(const struct arena *a, const void *address);
 
-/* Whether this process has ever wanted address space and not got it. Safe from any thread. */
+/* Whether any arena has failed to reserve its address space. Safe from any thread. */
 int arena_was_refused(void);
 
 #endif

@@ -1,4 +1,4 @@
-/* Growth doubles, so that appending is linear in all. Nothing here shrinks by itself. */
+/* The capacity doubles, so appending takes amortised linear time. It never shrinks by itself. */
 #include "base/bytes.h"
 
 #include <stdarg.h>

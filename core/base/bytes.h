@@ -9,7 +9,7 @@
 /* For small functions that run for every token of a message. */
 #define ALWAYS_INLINE __attribute__((always_inline)) static inline
 
-/* A view. It owns nothing and is valid as long as what it points into is. */
+/* A view of bytes. It is valid as long as they are. */
 struct slice {
   const char *data;
   size_t length;
@@ -51,7 +51,7 @@ struct bytes {
   size_t capacity;
 };
 
-/* Empty again, and without memory. */
+/* Frees the memory, and leaves a valid empty buffer. */
 void bytes_free(struct bytes *b);
 
 /* Makes room for `extra` more bytes behind the length. Returns 0, or -1 on out of memory, and then
@@ -63,7 +63,7 @@ static inline int bytes_reserve(struct bytes *b, size_t extra)
   return extra <= b->capacity - b->length ? 0 : bytes_grow(b, extra);
 }
 
-/* Append; 0, or -1 on out of memory, and then the buffer is unchanged. */
+/* Appends bytes. Returns 0; or -1 on out of memory, and then the buffer is unchanged. */
 ALWAYS_INLINE int bytes_append(struct bytes *b, const void *data, size_t length)
 {
   if (bytes_reserve(b, length) != 0)
@@ -93,10 +93,10 @@ __attribute__((format(printf, 2, 3))) int bytes_format(struct bytes *b, const ch
 /* Drops `count` bytes (at most the length) from the front. O(length). */
 void bytes_consume(struct bytes *b, size_t count);
 
-/* Reserves only `keep` bytes: fewer than now, and no fewer than the length. */
+/* Reduces the capacity to `keep` bytes, which must hold the content. */
 void bytes_shrink(struct bytes *b, size_t keep);
 
-/* The same, if that is less than now and enough: so one huge message does not keep its memory. */
+/* Shrinks the buffer if it can, so that one huge message does not keep its memory. */
 static inline void bytes_trim(struct bytes *b, size_t keep)
 {
   if (b->capacity > keep && b->length <= keep)

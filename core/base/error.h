@@ -15,8 +15,7 @@ struct error {
 ERROR_FORMATS(2, 3)
 int error_set(struct error *e, const char *format, ...);
 
-/* Makes the text one line: each run of control characters becomes a space; at the end it is
- * removed. */
+/* Makes the text one line: each run of control characters becomes a space, except at the end. */
 void error_flatten(struct error *e);
 
 #endif

@@ -1,10 +1,10 @@
-/* Each eight bytes go through the whole integer mixer. With less, such as one multiply and shift,
- * texts that differ in a few letters collide by the million. */
+/* Every eight bytes go through the full integer mixer. With a single multiply and shift, texts that
+ * differ in a few letters collide far too often. */
 #include "base/hash.h"
 
 #define GOLDEN 0x9e3779b97f4a7c15u
 
-/* Compilers make one load of it. */
+/* Reads a little-endian word. Compilers turn this into one load. */
 static uint64_t word_at(const unsigned char *p)
 {
   return (uint64_t)p[0] | (uint64_t)p[1] << 8 | (uint64_t)p[2] << 16 | (uint64_t)p[3] << 24 |

@@ -1,5 +1,5 @@
-/* hash.h - 64-bit hashing of bytes and integers. Not for adversaries: whoever needs that mixes in a
- * secret seed. The same on every machine, so nodes can compare hashes; part of no file format. */
+/* hash.h - 64-bit hashes of bytes and integers. They are the same on every machine, so nodes can
+ * compare them. They do not resist an attacker, and no file format depends on them. */
 #ifndef HEARSAY_BASE_HASH_H
 #define HEARSAY_BASE_HASH_H
 

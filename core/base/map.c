@@ -69,7 +69,7 @@ void *map_remove(struct map *m, uint64_t key)
   size_t hole = (size_t)(slot - m->slots);
   for (size_t i = (hole + 1) & mask; m->slots[i].value != NULL; i = (i + 1) & mask) {
     size_t home = (size_t)hash_u64(m->slots[i].key) & mask;
-    /* An entry may fill the hole unless its home lies behind the hole. */
+    /* An entry may move into the hole unless its home slot comes after the hole. */
     if (((i - home) & mask) >= ((i - hole) & mask)) {
       m->slots[hole] = m->slots[i];
       hole = i;

@@ -1,5 +1,5 @@
-/* map.h - a hash map from 64-bit keys to pointers: open addressing with linear probing. Nobody can
- * go through it, so nothing depends on its order. */
+/* map.h - a hash map from 64-bit keys to pointers, with linear probing. It has no iterator, so
+ * nothing can depend on its order. */
 #ifndef HEARSAY_BASE_MAP_H
 #define HEARSAY_BASE_MAP_H
 

@@ -1,6 +1,6 @@
-/* rng.h - random numbers from a seed. Each purpose draws from a stream of its own name, so that one
- * more number for one of them does not shift the others. The generator is xoshiro256** (Blackman,
- * Vigna: "Scrambled linear pseudorandom number generators", 2018). */
+/* rng.h - random numbers from a seed. Each purpose has its own named stream, so an extra draw in
+ * one does not shift the others. The generator is xoshiro256** (Blackman, Vigna: "Scrambled linear
+ * pseudorandom number generators", 2018). */
 #ifndef HEARSAY_BASE_RNG_H
 #define HEARSAY_BASE_RNG_H
 

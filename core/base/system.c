@@ -80,7 +80,7 @@ void system_start_ticks(void)
 
 void system_stop_ticks(void)
 {
-#ifdef __linux__ /* elsewhere other threads may need them */
+#ifdef __linux__ /* on other systems all threads share the timer */
   (void)timer_delete(timer);
 #endif
 }

@@ -40,7 +40,7 @@ void *bind_check_self(lua_State *L, const char *type)
     if (is_of_type)
       return self;
   }
-  return luaL_checkudata(L, 1, type); /* says what is wrong */
+  return luaL_checkudata(L, 1, type); /* raises the usual error */
 }
 
 int bind_push_decoded(lua_State *L, struct slice items)

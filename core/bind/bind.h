@@ -1,5 +1,5 @@
-/* bind.h - the C modules that Lua can require. A file a module, or some with its name in front;
- * each checks its arguments, calls what lies below, and pushes the result. */
+/* bind.h - the C modules that Lua can require. Their functions check the arguments, call a lower
+ * layer, and push the result. */
 #ifndef HEARSAY_BIND_BIND_H
 #define HEARSAY_BIND_BIND_H
 
@@ -9,8 +9,8 @@
 #include <lauxlib.h>
 
 /* Module openers, as require calls them. */
-int bind_command_line(lua_State *L); /* hearsay.command_line: of ./node, for the bench */
-int bind_core(lua_State *L);         /* hearsay.core: a node's verbs, under lua/hearsay/init.lua */
+int bind_command_line(lua_State *L); /* hearsay.command_line: the options of ./node */
+int bind_core(lua_State *L);         /* hearsay.core: the C half of lua/hearsay/init.lua */
 int bind_ids(lua_State *L);          /* hearsay.ids */
 int bind_json(lua_State *L);         /* hearsay.json */
 int bind_log(lua_State *L);          /* hearsay.log */
@@ -19,16 +19,15 @@ int bind_random(lua_State *L);  /* hearsay.random: seeded streams, for the bench
 int bind_seen(lua_State *L);    /* hearsay.seen */
 int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
 
-/* Makes the modules known to require. A node does not get those of the bench. Raises. */
+/* Registers the modules with require. A node does not get the bench's modules. Raises. */
 void bind_modules(lua_State *L);
 
-/* Makes the type of a userdata: its metatable, which a script cannot reach, and its methods;
- * either list may be NULL. With `is_spliced` it can stand in a message's body, and begins with a
- * struct value_splice (script/value.h). Raises. */
+/* Registers a userdata type with a hidden metatable. Either list may be NULL. A spliced type can be
+ * part of a message, and begins with a struct value_splice (script/value.h). Raises. */
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods,
                    int is_spliced);
 
-/* Pushes true; or nil and the error when the result is -1. Returns how many values that are. */
+/* Pushes true; or nil and the error if the result is -1. Returns the number of values. */
 int bind_push_result(lua_State *L, int result, const struct error *e);
 
 /* --- argument checks that several modules share; all raise ---------------- */
@@ -41,7 +40,7 @@ int64_t bind_check_duration_us(lua_State *L, int argument);
 /* Decodes JSON values that are separated by commas, and pushes them as an array. Returns 1. */
 int bind_push_decoded(lua_State *L, struct slice items);
 
-/* The userdata at 1, of a type made by bind_new_type, in one of its functions. */
+/* Checks argument 1 in a method of a type from bind_new_type. Faster than luaL_checkudata. */
 void *bind_check_self(lua_State *L, const char *type);
 
 #endif

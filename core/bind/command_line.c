@@ -1,5 +1,4 @@
-/* hearsay.command_line: what ./node takes on its command line, for those who write of it or pass
- * its options on; and the nearest word. */
+/* hearsay.command_line: the options of ./node, for help and completion, and spelling hints. */
 #include "base/nearest.h"
 #include "bind/bind.h"
 #include "node/options.h"
@@ -11,9 +10,8 @@ static void set_text(lua_State *L, const char *field, const char *text)
 }
 
 /*** The options of ./node.
- * @treturn table `version`; and a list of options: `name` (with its dashes), `takes` (what stands
- *   for its value, or nil), `optional` (whether it may come without, and then only behind an
- *   equals sign), `values` (all that the value may be, with spaces between them, or nil) */
+ * @treturn table `version`, and a list of options with the fields `name`, `takes`, `optional` and
+ *   `values`; see struct option in node/options.h */
 static int node(lua_State *L)
 {
   lua_createtable(L, (int)options_count, 1);

@@ -20,7 +20,7 @@ struct generator {
   struct ids ids;
 };
 
-/* The generator of this state, made when it is not yet. Raises. */
+/* Returns the generator of this state, and sets it up on first use. Raises. */
 static struct generator *ready(lua_State *L)
 {
   struct generator *g = lua_touserdata(L, lua_upvalueindex(1));

@@ -21,7 +21,7 @@
 
 #define LOG_TYPE "hearsay.log"
 
-/* What log.new and log.open return. */
+/* The userdata of log.new and log.open. */
 struct logs {
   struct log *log; /* NULL: it is closed */
   size_t charged;
@@ -45,7 +45,7 @@ static int64_t check_offset(lua_State *L, int argument)
   return offset;
 }
 
-/* An integer, or the default where there is none. */
+/* An optional integer. */
 static int64_t check_limit(lua_State *L, int argument, int64_t otherwise, const char *expected)
 {
   if (lua_isnoneornil(L, argument))
@@ -54,13 +54,13 @@ static int64_t check_limit(lua_State *L, int argument, int64_t otherwise, const 
   return lua_tointeger(L, argument);
 }
 
-/* What waits for a full disk counts too. */
+/* Counts the memory of the logs, including records that wait for a full disk. */
 static void charge(lua_State *L, struct logs *l)
 {
   state_charge(L, &l->charged, log_bytes(l->log) + l->disk.wal.current.pending.capacity);
 }
 
-/* The canonical text of the value: that of an integer in `digits`, any other is pushed. */
+/* Returns the canonical text of a value. It is in `digits` for an integer, else on the stack. */
 static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_INT_MAX])
 {
   struct error e;
@@ -75,7 +75,7 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
 
 /* --- changes ----------------------------------------------------------------- */
 
-/* The log has changed, with this result. Returns the result; raises when memory was out. */
+/* Returns the result of a change, or raises if the change ran out of memory. */
 static int64_t changed(lua_State *L, int64_t result)
 {
   return result == LOG_NO_MEMORY ? luaL_error(L, "out of memory") : result;
@@ -252,7 +252,7 @@ static int keys(lua_State *L)
   const struct log *l = check(L)->log;
   size_t key_count;
   struct slice *names;
-  do { /* until no finalizer has run and put a key in */
+  do { /* again if a finalizer has added a key meanwhile */
     lua_settop(L, 1);
     key_count = log_key_count(l);
     names = lua_newuserdatauv(L, (key_count + 1) * sizeof *names, 0); // logs names
@@ -283,7 +283,7 @@ static int to_string(lua_State *L)
 
 /* --- the disk ----------------------------------------------------------------- */
 
-/* The handler goes on with `next` when the disk has brought news. */
+/* Yields. The handler continues with `next` when a sync has ended. */
 static int wait_for_disk(lua_State *L, struct logs *l, const char *what, lua_KContext ctx,
                          lua_KFunction next)
 {
@@ -291,7 +291,7 @@ static int wait_for_disk(lua_State *L, struct logs *l, const char *what, lua_KCo
   return lua_yieldk(L, 0, ctx, next);
 }
 
-/* Goes on each time that it is woken, until the records up to this number are durable. */
+/* Waits until the first `records` records are durable. */
 static int wait_for_sync(lua_State *L, int status, lua_KContext records)
 {
   struct logs *l = lua_touserdata(L, 1);

@@ -1,4 +1,4 @@
-/* hearsay.machine: the terminals of this machine, and whether files are saved, for the bench. */
+/* hearsay.machine: terminals, file changes and threads, for the bench. */
 #include "base/hash.h"
 #include "base/system.h"
 #include "bind/bind.h"
@@ -19,7 +19,7 @@ static int is_terminal(lua_State *L)
 
 /*** How wide a terminal is.
  * @tparam integer descriptor
- * @treturn integer columns; nil when it is no terminal, or does not know */
+ * @treturn integer columns; nil if it is not a terminal, or the width is unknown */
 static int columns(lua_State *L)
 {
   struct winsize size = {0};
@@ -29,7 +29,7 @@ static int columns(lua_State *L)
   return 1;
 }
 
-/*** A number that is another one after a file was written, replaced or removed.
+/*** A number that changes when a file is written, replaced or removed.
  * @tparam string path
  * @treturn integer; 0 when there is no such file */
 static int stamp(lua_State *L)
@@ -39,7 +39,7 @@ static int stamp(lua_State *L)
     lua_pushinteger(L, 0);
     return 1;
   }
-  /* Time and size alone would miss a save in the tick of the last one. */
+  /* The inode shows a save that has the same time and size as the last one. */
   const int64_t fields[] = {(int64_t)s.st_ino, (int64_t)s.st_size, (int64_t)s.st_ctim.tv_sec,
                             (int64_t)s.st_ctim.tv_nsec};
   lua_pushinteger(L, (lua_Integer)(hash_bytes(fields, sizeof fields, 0) | 1));
@@ -75,8 +75,8 @@ static lua_Integer field(lua_State *L, const char *name, lua_Integer least)
  *     from a number to a string, which each thread calls
  *   - argument: string
  *   - first, count, threads: integers
- * @tparam function take called here, in the order of the numbers, with a number and its string;
- *   when it returns true the sweep ends. Raises what a module or `take` raises */
+ * @tparam function take gets each number and its string, in order, and returns true to end the
+ *   sweep. The sweep raises any error of the module or of `take` */
 static int sweep(lua_State *L)
 {
   luaL_checktype(L, 1, LUA_TTABLE);

@@ -19,7 +19,7 @@
 #define SEEN_TYPE "hearsay.seen"
 
 struct set {
-  struct value_splice splice; /* must be first: the set can stand in a body */
+  struct value_splice splice; /* must be first: a set can be part of a message */
   struct seen *seen;          /* NULL: it was collected */
   size_t charged;
 };
@@ -37,7 +37,7 @@ static struct slice items(const struct value_splice *self)
   return s->seen == NULL ? SLICE("") : seen_since(s->seen, 0);
 }
 
-/* The canonical text of the value at `index`, which is pushed. Raises when it has none. */
+/* Pushes and returns the canonical text of a value. Raises if it cannot be encoded. */
 static struct slice push_text(lua_State *L, int index)
 {
   struct error e;
@@ -52,7 +52,7 @@ static void charge(lua_State *L, struct set *s)
   state_charge(L, &s->charged, seen_bytes(s->seen));
 }
 
-/* Adds the value at `index`, which is the top. Returns whether it is new. */
+/* Adds the value at `index`. Returns whether it is new. */
 static int add_value(lua_State *L, const struct set *s, int index)
 {
   int result = lua_isinteger(L, index) ? seen_add_int(s->seen, lua_tointeger(L, index))

@@ -10,12 +10,12 @@
 #define WORLD_TYPE "hearsay.world"
 #define EVENT_TYPE "hearsay.world.event"
 
-/* A Lua function that the world calls; a userdata that holds the function, kept alive by
- * the world's table while it is wanted. */
+/* A userdata that holds a Lua function for the world to call. A table of the world keeps it
+ * alive. */
 struct callback {
-  struct event event; /* must be first; of a scheduled one */
+  struct event event; /* must be first; for a scheduled call */
   struct box *box;
-  struct slice line; /* that a client or service gets now; no data: it is a scheduled call */
+  struct slice line; /* the message for a client or service; no data in a scheduled call */
 };
 
 struct box *world_check(lua_State *L)
@@ -61,7 +61,7 @@ static struct callback *push_callback(lua_State *L, struct box *b, int index)
   return c;
 }
 
-/* Pushes the function of a callback; with `forget`, the world at 1 keeps it no longer. */
+/* Pushes the function of a callback. With `forget`, the world at 1 releases the callback. */
 static void push_function(lua_State *L, struct callback *c, int forget)
 {
   lua_getiuservalue(L, 1, 1);  // kept
@@ -75,8 +75,7 @@ static void push_function(lua_State *L, struct callback *c, int forget)
   lua_pop(L, 1);
 }
 
-/* With the world at 1 and a callback at 2. The function of a client or service gets the body and
- * the sender's name. */
+/* Calls the callback at 2 of the world at 1. A client or service gets the body and the sender. */
 static int call(lua_State *L)
 {
   struct callback *c = lua_touserdata(L, 2);
@@ -96,8 +95,8 @@ static int call(lua_State *L)
   return 0;
 }
 
-/* What runs the world may not raise, so an error ends the run. The world is at 1, as the argument
- * of its method. */
+/* Runs a callback in protected mode, since an error must not unwind world_run. An error stops the
+ * run. The world is at 1. */
 static void protect(struct callback *c)
 {
   struct box *b = c->box;
@@ -277,7 +276,7 @@ static int collect(lua_State *L)
 
 /* --- functions ---------------------------------------------------------- */
 
-/* From the list at the top. Raises when one is wrong. */
+/* Reads limits from the list of options and values at the top. Raises if one is wrong. */
 static void take_limits(lua_State *L, struct limits *l)
 {
   struct error e;

@@ -1,4 +1,4 @@
-/* world_box.h - what the files that make up hearsay.world share. */
+/* world_box.h - the userdata that the files of hearsay.world share. */
 #ifndef HEARSAY_BIND_WORLD_BOX_H
 #define HEARSAY_BIND_WORLD_BOX_H
 
@@ -10,9 +10,9 @@
 
 struct box {
   struct world *world;
-  lua_State *L; /* that runs it now, or NULL */
+  lua_State *L; /* the state that is inside world:run, or NULL */
   int stop;
-  int has_error; /* a callback's, at the top of L */
+  int has_error; /* a callback has failed; its error is at the top of L */
   struct bytes journal;
   struct bytes line;
 };
@@ -23,7 +23,7 @@ struct box *world_check(lua_State *L);
 /* The node in that world whose id is argument 2. Raises. */
 struct member *world_check_node(lua_State *L);
 
-/* Somebody in that world, by name. Raises. */
+/* The node, service or client whose name is this argument. Raises. */
 struct endpoint *world_check_endpoint(lua_State *L, struct box *b, int argument);
 
 /* Methods of world_faults.c and world_inspect.c. */

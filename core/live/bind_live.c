@@ -1,4 +1,4 @@
-/*** What ./live needs of the system: a connection to NATS, and programs that read and write lines.
+/*** The C half of ./live: a connection to NATS, and programs that read and write lines.
  * @module live.core */
 #include "bind/bind.h"
 #include "live/live.h"
@@ -51,14 +51,14 @@ static int parent(lua_State *L)
   return 1;
 }
 
-/*** Gives it a line to read.
+/*** Writes a line to the program's input.
  * @tparam string line without newline */
 static int feed(lua_State *L)
 {
   struct process *p = bind_check_self(L, PROCESS_TYPE);
   if (process_feed(p, bind_check_slice(L, 2)) != 0)
     return luaL_error(L, "out of memory");
-  (void)process_flush(p); /* one that has closed its input ends soon */
+  (void)process_flush(p); /* a program that has closed its input ends soon */
   return 0;
 }
 
@@ -86,7 +86,7 @@ static int err(lua_State *L)
   return push_line(L, PROCESS_ERR);
 }
 
-/*** Stops it, or lets it go on.
+/*** Pauses or resumes the program.
  * @tparam boolean is_paused */
 static int set_paused(lua_State *L)
 {
@@ -94,7 +94,7 @@ static int set_paused(lua_State *L)
   return 0;
 }
 
-/*** Ends it at once. */
+/*** Kills the program. */
 static int kill_process(lua_State *L)
 {
   process_kill(bind_check_self(L, PROCESS_TYPE));
@@ -102,7 +102,7 @@ static int kill_process(lua_State *L)
 }
 
 /*** How it ended.
- * @treturn string such as "exited with status 1"; or nil while it writes */
+ * @treturn string such as "exited with status 1"; or nil while its output is open */
 static int ended(lua_State *L)
 {
   struct process *p = bind_check_self(L, PROCESS_TYPE);
@@ -117,13 +117,13 @@ static int ended(lua_State *L)
 
 /* --- lines -------------------------------------------------------------- */
 
-/*** Reads who sends a message to whom.
+/*** Splits a message into sender, receiver and body.
  * @tparam string line
  * @treturn[1] string src
  * @treturn[1] string dest
  * @treturn[1] string body
  * @treturn[2] nil
- * @treturn[2] string why it is no message */
+ * @treturn[2] string what is wrong with the line */
 static int envelope(lua_State *L)
 {
   static _Thread_local struct envelope read;

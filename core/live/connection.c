@@ -1,9 +1,8 @@
-/*** A connection to the servers of NATS.
+/*** A connection to NATS.
  *
- * It has two halves. One carries messages: the owner waits for them with poll, so each goes through
- * no other thread. The other half sends requests and waits for their answers. The servers'
- * JetStream keeps values for the cluster: each key has a revision, and a value can be put only if
- * nobody has put another one since.
+ * It has two halves. One carries messages, and the owner polls it, so they pass through no other
+ * thread. The other sends requests and blocks for the answers. JetStream stores the cluster's
+ * values. Each key has a revision, and a put can require that the revision has not changed.
  * @module live.connection */
 #include "base/system.h"
 #include "bind/bind.h"
@@ -27,12 +26,12 @@ enum {
   SUBSCRIPTIONS_MAX = 4,
   PROCESSES_MAX = 2,
   ANSWER_MS = 2000,
-  PING_MS = 4000, /* without an answer to two of them the server counts as lost */
+  PING_MS = 4000, /* a server that misses two pings counts as lost */
   FIRST_DELAY_MS = 50,
   MOST_DOUBLINGS = 7,
   FIRST_TRIES = 10,
   FIRST_WAIT_MS = 300,
-  LOOK_US = 50 * 1000 /* not so long that an interrupt goes unnoticed */
+  LOOK_US = 50 * 1000 /* the longest wait before a check for interrupts */
 };
 
 struct connection {
@@ -51,8 +50,8 @@ static struct connection *check(lua_State *L)
   return bind_check_self(L, CONNECTION_TYPE);
 }
 
-/* Pushes true; or nil and the library's last error, or else the text of the status, without the
- * place in the library's source. Returns how many values that are. */
+/* Pushes true; or nil and the library's error, without its source location. Returns the number of
+ * values. */
 static int push_result(lua_State *L, const char *what, natsStatus status)
 {
   if (status == NATS_OK) {
@@ -100,7 +99,7 @@ static natsStatus detach(void *self)
   return want_read(self, false);
 }
 
-/*** Waits for a message or a line until the time is over. Reads and writes what it can.
+/*** Waits for a message, a line or the time-out. Then reads and writes as much as it can.
  * @tparam number seconds
  * @tparam process|nil ... at most two
  * @treturn boolean false when this program was asked to end */
@@ -143,7 +142,7 @@ static int64_t delay_ms(natsConnection *nats, int attempts, void *self)
   return FIRST_DELAY_MS << (attempts < MOST_DOUBLINGS ? attempts : MOST_DOUBLINGS);
 }
 
-/* What Lua gives to connect. */
+/* The arguments of connect. */
 struct options {
   const char *servers[SERVERS_MAX]; /* URLs */
   int server_count;
@@ -180,11 +179,11 @@ static const char *hide_password(const char *url)
   return host != NULL ? host + 1 : url;
 }
 
-/*** Connects to NATS. From then on it finds a server again when one is lost.
+/*** Connects to NATS. The connection reconnects by itself when it loses its server.
  * @tparam table options
  * @tparam string options.url of a server, or of several with commas
  * @tparam[opt] string options.creds file with credentials
- * @tparam[opt] string options.ca file with the certificates that sign the servers'
+ * @tparam[opt] string options.ca file with the certificates of trusted authorities
  * @treturn[1] connection
  * @treturn[2] nil
  * @treturn[2] string why not */
@@ -238,9 +237,9 @@ static int server(lua_State *L)
 
 /* --- messages ----------------------------------------------------------- */
 
-/*** Receives what is sent to a subject.
+/*** Subscribes to a subject.
  * @tparam string subject
- * @tparam[opt] string group of whose members only one gets each message
+ * @tparam[opt] string group a queue group: only one of its members gets each message
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string why not */
@@ -266,7 +265,7 @@ static void push_text(lua_State *L, natsMsg *message)
 
 /*** The next message that has come.
  * @treturn[1] string text
- * @treturn[1] string subject of the sender, who waits for an answer there; or nil
+ * @treturn[1] string the subject for the reply; or nil
  * @treturn[2] nil none has come */
 static int next(lua_State *L)
 {
@@ -282,7 +281,7 @@ static int next(lua_State *L)
   return 2;
 }
 
-/*** Sends a message. While there is no server, it waits.
+/*** Sends a message. The library buffers it while there is no server.
  * @tparam string subject
  * @tparam string text
  * @treturn[1] boolean true
@@ -309,7 +308,7 @@ static int send(lua_State *L)
  * @treturn[1] string the answer
  * @treturn[2] nil
  * @treturn[2] string why there is none
- * @treturn[2] boolean whether nobody is there */
+ * @treturn[2] boolean true if the subject has no subscriber */
 static int ask(lua_State *L)
 {
   natsMsg *answer = NULL;
@@ -330,7 +329,7 @@ static int ask(lua_State *L)
 
 /* --- values ------------------------------------------------------------- */
 
-/* On three servers where there are as many. */
+/* Creates the bucket, with three replicas if there are enough servers. */
 static natsStatus begin_values(struct connection *c, const char *name, kvStore **store)
 {
   enum { REPLICAS = 3 };
@@ -347,8 +346,7 @@ static natsStatus begin_values(struct connection *c, const char *name, kvStore *
   return js_CreateKeyValue(store, c->values, &config);
 }
 
-/* Finds the message that has the value of a key, whose sequence is the revision; NULL when there is
- * none. */
+/* Finds the last message of a key, or NULL. Its sequence number is the key's revision. */
 static natsStatus find(struct connection *c, const char *key, natsMsg **message)
 {
   char stream[SUBJECT_BYTES], subject[SUBJECT_BYTES];
@@ -360,7 +358,7 @@ static natsStatus find(struct connection *c, const char *key, natsMsg **message)
   return s == NATS_NOT_FOUND || code == JSNoMessageFoundErr ? NATS_OK : s;
 }
 
-/*** Finds the values that the servers keep under a name, or begins them.
+/*** Opens the key-value bucket with this name, or creates it.
  * @tparam string name
  * @treturn[1] boolean true
  * @treturn[2] nil
@@ -373,7 +371,7 @@ static int find_values(lua_State *L)
   natsMsg *message;
   natsStatus s = NATS_ERR;
   (void)snprintf(c->bucket, sizeof c->bucket, "%s", name);
-  /* Servers that have just started do not answer yet: they choose who leads. */
+  /* Servers that have just started do not answer until they have elected a leader. */
   for (int i = 0; i < FIRST_TRIES && s != NATS_OK; i++) {
     if (i > 0)
       nats_Sleep(FIRST_WAIT_MS);
@@ -394,8 +392,8 @@ static int find_values(lua_State *L)
   return 2;
 }
 
-/*** The value of a key, as its leader has it. The leader may have been replaced without knowing it,
- * so the value may be old; who must be sure puts it again at its revision.
+/*** Reads a key from the leader. A deposed leader may return a stale value. To be sure, put the
+ * value again at its revision.
  * @tparam string key letters, digits and -_=. only
  * @treturn[1] string
  * @treturn[1] integer its revision
@@ -418,16 +416,16 @@ static int get(lua_State *L)
 
 /*** Puts a value.
  *
- * Servers before 2.10 compare revisions where several replicate only before they agree on a put. So
- * two at the same revision could both be done. They do drop the second message with one id, and so
- * the id has the revision.
+ * Replicated servers before 2.10 check the revision before consensus, so two puts at one revision
+ * could both succeed. But they drop a second message with the same id. So the id contains the
+ * revision.
  * @tparam string key
  * @tparam string value
  * @tparam[opt] integer revision which the key must have; 0: none
  * @treturn[1] integer the new revision
  * @treturn[2] boolean false the key has another revision
  * @treturn[3] nil
- * @treturn[3] string why nobody knows whether it was put */
+ * @treturn[3] string an error, after which the outcome is unknown */
 static int put(lua_State *L)
 {
   char subject[SUBJECT_BYTES], id[SUBJECT_BYTES];

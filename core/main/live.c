@@ -1,5 +1,4 @@
-/* ./live: nodes on real machines. What it needs of NATS is in core/live; the rest is Lua, under
- * lua/live. */
+/* ./live: nodes on real machines. The connection to NATS is in core/live, the rest in lua/live. */
 #include "live/live.h"
 #include "bind/bind.h"
 #include "main/program.h"

@@ -31,7 +31,7 @@ static int run_plain(lua_State *L)
   return 0;
 }
 
-/* A Lua that is no node's. */
+/* Makes a Lua state without a node. */
 static lua_State *new_plain_state(const struct state_options *state, struct error *e)
 {
   struct state_options o = *state;
@@ -41,9 +41,8 @@ static lua_State *new_plain_state(const struct state_options *state, struct erro
   return state_new(&o, e);
 }
 
-/* Plain Lua: the script runs to its end; no messages come. Standard input and output are
- * left as they are, for its own use. Says itself what went wrong in the script, with a
- * traceback, and then `e` is empty. */
+/* Runs a script as plain Lua, with its own standard input and output. If the script raises an
+ * error, prints the traceback and leaves `e` empty. */
 static int plain(const struct options *c, const struct state_options *state, struct error *e)
 {
   lua_State *L = new_plain_state(state, e);
@@ -62,10 +61,10 @@ static int plain(const struct options *c, const struct state_options *state, str
   return result;
 }
 
-/* Shows messages by a function of Lua (lua/sim/show/trace.lua), which has a state of its own. */
+/* For --trace: lua/sim/show/trace.lua formats the messages, in a separate Lua state. */
 struct trace {
   struct node *node;
-  lua_State *L; /* with that function at 1; NULL: nothing is shown */
+  lua_State *L; /* has the formatter at 1; NULL: tracing is off */
 };
 
 static int make_function(lua_State *L)

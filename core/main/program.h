@@ -4,8 +4,8 @@
 
 #include <lua.h>
 
-/* Calls the function that a Lua module returns with the arguments of this program. Returns its
- * exit status, 0 when it has none, or 255 after an error, which standard error shows. */
+/* Requires a module, which is a function, and calls it with the program's arguments. Returns its
+ * result as the exit status, or 0 for nil. Prints an error to stderr, and then returns 255. */
 int program_call(lua_State *L, const char *module, int argc, char **argv);
 
 /* The same in a new state. `open_modules` makes the C modules known to require. */

@@ -1,4 +1,4 @@
-/* ./sim: the bench. All of it that is not the simulated world itself is Lua, under lua/sim. */
+/* ./sim: the bench. The simulated world is in core/sim, the rest in lua/sim. */
 #include "bind/bind.h"
 #include "main/program.h"
 

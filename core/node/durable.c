@@ -22,7 +22,7 @@ int durable_rewrite(struct durable *d)
   return wal_end_rewrite(&d->wal, bytes_slice(&d->name));
 }
 
-/* The log has changed. */
+/* Writes a change of the log to the file, and starts a compaction when one is due. */
 static void keep(void *ctx, const struct log_record *r)
 {
   enum { WORTH_RECORDS = 1000 };

@@ -1,5 +1,4 @@
-/* durable.h - keeps logs (store/log.h) on disk: each change is in a write-ahead log (store/wal.h)
- * in a file of the node. */
+/* durable.h - connects logs (store/log.h) to a write-ahead log (store/wal.h) in a node's file. */
 #ifndef HEARSAY_NODE_DURABLE_H
 #define HEARSAY_NODE_DURABLE_H
 
@@ -13,20 +12,20 @@ struct durable {
   struct log *log;
   struct bytes name; /* of the file */
   struct wal wal;
-  struct heap waiting; /* for news from the disk */
+  struct heap waiting; /* tasks that wait for a sync */
 };
 
-/* Reads the file with this name into the log, which must be empty, or makes the file. From here on
- * it gets all changes of the log. The node must have its id. Returns 0; or -1 with `e` filled when
- * the file cannot be opened or read, or is damaged, and then it is as it was. O(its length). */
+/* Replays the named file into an empty log, or creates the file. Then it records all changes of the
+ * log. The node must have its id. Returns 0; or -1 with `e` filled if the file is unreadable or
+ * damaged, and then the file is unchanged. O(its length). */
 int durable_open(struct durable *d, struct node *n, struct log *log, struct slice name,
                  struct error *e);
 
-/* Closes the file, if it is open. Tasks that wait go on, and are told so. */
+/* Closes the file, if it is open. Waiting tasks resume with an error. */
 void durable_close(struct durable *d);
 
-/* Begins to copy what the log has into a new file, which will replace this one. It also happens by
- * itself, when less than half of the records are needed. Returns 0, or -1 with wal.given_up
+/* Starts a compaction: copies the log into a new file that will replace the old one. One also
+ * starts when more than half of the records are obsolete. Returns 0, or -1 with wal.given_up
  * filled. */
 int durable_rewrite(struct durable *d);
 

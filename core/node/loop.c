@@ -1,12 +1,10 @@
-/* A turn: wait, read what is there, hand over each complete line, run what is due, and write all
- * that this produced at once. While nobody reads our output, no more than OUTPUT_HIGH of it
- * collects: then nothing more is read. */
+/* Each turn waits, reads, hands complete lines to the node, runs due timers, and writes all output
+ * at once. The loop stops reading while OUTPUT_HIGH bytes of output are unwritten. */
 #include "node/loop.h"
 
 enum { OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
 
-/* Hands all complete lines to the node, and at the end of the input what is behind the last
- * newline. */
+/* Hands all complete lines to the node. At the end of the input, the last needs no newline. */
 static void feed(struct node *n, struct lines *lines, int is_end)
 {
   struct slice line;

@@ -28,7 +28,7 @@ static int send_line(struct node *n, struct slice dest)
   return result;
 }
 
-/* Lua's memory has a limit, so what a script has sent and nobody has taken needs one too. */
+/* Limits the bytes that a script has sent and that are not delivered yet. */
 static int check_pending(struct node *n, struct error *e)
 {
   n->sent_bytes += n->out.length;

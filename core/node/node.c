@@ -18,7 +18,7 @@ static void read_clock(struct node *n)
   n->now_us = n->platform.vtable->monotonic_us(n->platform.ctx);
 }
 
-/* --- making one ---------------------------------------------------------------------- */
+/* --- creation ---------------------------------------------------------------------- */
 
 struct node *node_new(const struct platform *platform, const struct state_options *options,
                       int counts, struct error *e)
@@ -32,9 +32,8 @@ struct node *node_new(const struct platform *platform, const struct state_option
   n->platform = *platform;
   n->limits = options->limits == NULL ? limits_default : *options->limits;
   n->dispatch = n->types = LUA_NOREF;
-  /* Requests of an earlier run had other numbers, so a late answer to one of them is nobody's. A
-   * double, which other languages read numbers into, holds all 15 digits: 9 are the run's, 6
-   * count. */
+  /* Ids start at a random number, so a late reply from before a restart matches no request. They
+   * have 15 digits, which fit the doubles of other languages. */
   n->next_msg_id = (int64_t)(options->random_seed % 1000000000) * 1000000 + 1;
   read_clock(n);
   n->started_us = n->now_us;
@@ -124,7 +123,7 @@ void node_refuse(struct node *n, int64_t code, const char *text)
   envelope_free(&m);
 }
 
-/* The handler has ended, with a reply, or with nil and an error. */
+/* Sends the reply or the error of a handler that has ended. */
 static int end_handler(lua_State *L, int status, lua_KContext ctx)
 {
   struct node *n = node_of(L);

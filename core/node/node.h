@@ -1,7 +1,7 @@
 /* node.h - one node: a Lua state with a script's handlers, driven from outside.
  *
- * Whoever owns the node hands it lines, and asks when it wants to run next. All that it does goes
- * out through the platform, and it never blocks. A node belongs to one thread at a time. */
+ * The owner hands the node its lines, and asks for its next deadline. The node reaches the outside
+ * only through the platform, and never blocks. It belongs to one thread at a time. */
 #ifndef HEARSAY_NODE_NODE_H
 #define HEARSAY_NODE_NODE_H
 
@@ -10,9 +10,9 @@
 /* A deadline that never comes. */
 #define NODE_NEVER INT64_MAX
 
-/* Makes a node with a Lua state made by `options`, whose owner it becomes; without limits it has
- * the defaults. If it `counts`, the watchdog counts all instructions (script/watchdog.h). The
- * platform must outlive the node. Returns NULL with `e` filled. */
+/* Makes a node and its Lua state, with the default limits unless `options` has others. If `counts`
+ * is set, the watchdog counts all instructions. The platform must outlive the node. Returns NULL
+ * with `e` filled on failure. */
 struct node *node_new(const struct platform *platform, const struct state_options *options,
                       int counts, struct error *e);
 
@@ -24,20 +24,20 @@ void node_free(struct node *n);
 int node_load(struct node *n, const char *path, int word_count, char *const *words,
               struct error *e);
 
-/* Takes one message, without its newline. */
+/* Handles one message, without its newline. */
 void node_receive(struct node *n, struct slice line);
 
 /* Refuses the line that is being received: logs the reason, and sends an error reply if the line
  * names its sender. */
 void node_refuse(struct node *n, int64_t code, const char *text);
 
-/* Takes the place of a line that was longer than --max-line; `start` is what was kept of it. */
+/* Refuses a line that is longer than --max-line. `start` is its beginning. */
 void node_refuse_long_line(struct node *n, struct slice start);
 
-/* Runs whatever is due. Call it after node_receive and when the deadline comes. */
+/* Runs the tasks and timers that are due. Call it after node_receive, and at the deadline. */
 void node_advance(struct node *n);
 
-/* When node_advance wants to be called, on the platform's monotonic clock, or NODE_NEVER. O(1). */
+/* The next deadline on the platform's monotonic clock, or NODE_NEVER. O(1). */
 int64_t node_next_deadline_us(const struct node *n);
 
 /* No more lines will come: requests fail at once, and handlers can finish. */

@@ -67,7 +67,7 @@ static int is_value(const struct option *o, const char *value)
   return 0;
 }
 
-/* Sets what an option stands for. `value` is empty when there is none. */
+/* Applies an option. `value` is empty if it has none. */
 static int take(struct options *o, const struct option *known, const char *value, struct error *e)
 {
   int is_limit = limits_take(&o->limits, known->name, value, e);

@@ -1,4 +1,4 @@
-/* options.h - the command line of ./node. What the help says is in lua/sim/cli/node.lua. */
+/* options.h - the command line of ./node. The help texts are in lua/sim/cli/node.lua. */
 #ifndef HEARSAY_NODE_OPTIONS_H
 #define HEARSAY_NODE_OPTIONS_H
 
@@ -15,18 +15,18 @@ enum options_trace { TRACE_NONE, TRACE_SHORT, TRACE_FULL };
 
 struct option {
   const char *name;       /* with its dashes */
-  const char *takes;      /* what stands for its value in the help; NULL: it takes none */
-  int is_optional;        /* whether it may come without one, and then only behind an equals sign */
-  const char *values;     /* all that the value may be, with spaces between them; NULL: any */
-  const char *expected;   /* says so in an error */
-  enum options_mode mode; /* that it asks for; MODE_RUN: none */
-  size_t text;            /* where struct options keeps its value; 0: it is no text */
+  const char *takes;      /* the name of its value in the help; NULL: it takes none */
+  int is_optional;        /* the value may be missing, and needs an equals sign */
+  const char *values;     /* the allowed values, separated by spaces; NULL: any */
+  const char *expected;   /* describes the value in an error */
+  enum options_mode mode; /* the mode that it selects; MODE_RUN: none */
+  size_t text;            /* offset of its string in struct options, or 0 */
 };
 
 extern const struct option options_known[];
 extern const size_t options_count;
 
-/* What the arguments ask for. The texts are the caller's. */
+/* The parsed command line. The strings point into argv. */
 struct options {
   enum options_mode mode;
   const char *folder; /* for files; NULL: none */
@@ -34,13 +34,13 @@ struct options {
   enum options_trace trace;
   const char *color; /* auto, always or never */
   struct limits limits;
-  const char *seed; /* NULL: by chance */
+  const char *seed; /* NULL: random */
   int word_count;   /* the script and its arguments */
   char **words;
 };
 
-/* Parses the arguments, the program's name first, up to the script: what follows is the script's
- * own. Returns 0, or -1 with one line in `e` that says what was expected. */
+/* Parses the options up to the script's name. Later words belong to the script. Returns 0, or -1
+ * with one line in `e` that says what was expected. */
 int options_parse(int argc, char **argv, struct options *o, struct error *e);
 
 #endif

@@ -52,8 +52,8 @@ int paths_find(const char *name, char *root, struct error *e)
   return error_set(e, "cannot find lua/hearsay/init.lua in %s", root);
 }
 
-/* Looks in a folder for the script whose name is nearest. Writes shown/name to `found` (PATH_MAX
- * bytes) when it is nearer than what was found before. */
+/* Searches a folder for a script with a closer name than any so far. Writes shown/name to `found`
+ * (PATH_MAX bytes) if there is one. */
 static void look_in(const char *folder, const char *shown, struct nearest *search, char *found)
 {
   char pattern[PATH_MAX];

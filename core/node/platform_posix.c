@@ -33,7 +33,7 @@ static uint64_t random_bits(void *ctx)
 
 static int send_line(void *ctx, struct slice dest, struct slice line)
 {
-  (void)dest; /* the line says it */
+  (void)dest; /* the line names the receiver */
   struct posix *p = ctx;
   return bytes_append_slice(&p->output, line);
 }
@@ -43,8 +43,8 @@ static size_t pending(void *ctx)
   return posix_pending(ctx);
 }
 
-/* Also when the descriptor is non-blocking because it is the same as the output. Gives up when
- * nobody reads: diagnostics must not stop the node. */
+/* The descriptor is non-blocking if it shares a pipe with the output. Drops the line if nobody
+ * reads for a second: diagnostics must not stop the node. */
 static void log_line(void *ctx, struct slice line)
 {
   enum { PATIENCE_US = 1000000 };
@@ -108,7 +108,7 @@ void posix_free(struct posix *p)
 
 int posix_wait(struct posix *p, int want, int64_t deadline_us)
 {
-  struct pollfd fds[] = {/* poll passes over those that are -1 */
+  struct pollfd fds[] = {/* poll ignores descriptors that are -1 */
                          {.fd = want & POSIX_READABLE ? p->in : -1, .events = POLLIN},
                          {.fd = want & POSIX_WRITABLE ? p->out : -1, .events = POLLOUT},
                          {.fd = p->storage.ready_fd, .events = POLLIN}};
@@ -118,7 +118,7 @@ int posix_wait(struct posix *p, int want, int64_t deadline_us)
     return 0;
   if (fds[2].revents != 0)
     storage_complete(&p->storage);
-  /* Of a hang-up too: the read or write then tells. */
+  /* A hang-up counts as ready. The next read or write reports it. */
   return (fds[0].revents != 0 ? POSIX_READABLE : 0) | (fds[1].revents != 0 ? POSIX_WRITABLE : 0);
 }
 
@@ -151,8 +151,8 @@ enum posix_result posix_flush(struct posix *p, struct error *e)
   int error =
     system_write(p->out, (struct slice){p->output.data + p->written, posix_pending(p)}, &n);
   p->written += n;
-  /* While a reader is slow, output may never be empty. So the rest moves up as soon as it is the
-   * smaller part: then each byte is moved once at most. */
+  /* With a slow reader the buffer may never be empty. So drop the written part once it is the
+   * larger one, which takes amortised linear time. */
   if (p->written >= posix_pending(p)) {
     bytes_consume(&p->output, p->written);
     p->written = 0;

@@ -1,5 +1,4 @@
-/* platform_posix.h - the world of a real process: its clocks, its randomness, lines in
- * and out of file descriptors, and its files (storage_posix.h). */
+/* platform_posix.h - the platform of a real process: clocks, randomness, standard I/O and files. */
 #ifndef HEARSAY_NODE_PLATFORM_POSIX_H
 #define HEARSAY_NODE_PLATFORM_POSIX_H
 
@@ -14,14 +13,14 @@ struct posix {
   int diagnostics;
   struct bytes output; /* lines that are not written yet */
   size_t written;      /* of the output */
-  int out_flags;       /* of the descriptor, to be restored; -1: not changed */
+  int out_flags;       /* the flags of `out` to restore; -1: unchanged */
   int64_t now_us;      /* the monotonic clock, read in posix_wait: once a turn */
   struct storage storage;
 };
 
-/* Opens the world on three descriptors, which stay the caller's, and a folder for files, whose path
- * must stay valid; NULL: none. Ignores SIGPIPE and SIGXFSZ, so that such a write fails, and makes
- * `out` non-blocking when it is a pipe or socket. */
+/* Sets up the platform. The caller keeps the descriptors and the path of the data folder, which may
+ * be NULL. Ignores SIGPIPE and SIGXFSZ, so such writes return errors. Makes `out` non-blocking if
+ * it is a pipe or socket. */
 void posix_init(struct posix *p, int in, int out, int diagnostics, const char *folder);
 
 /* Restores the flags of `out` and frees what is left. */
@@ -31,8 +30,8 @@ struct platform posix_platform(struct posix *p);
 
 enum posix_event { POSIX_READABLE = 1, POSIX_WRITABLE = 2 };
 
-/* Waits until one of the events in `want`, the deadline (monotonic microseconds), or the end of a
- * file's sync, which it makes known; an hour at most. Returns the events. */
+/* Waits for an event in `want`, the deadline (monotonic microseconds) or the end of a sync. Runs
+ * the callbacks of finished syncs. Returns the events that occurred. */
 int posix_wait(struct posix *p, int want, int64_t deadline_us);
 
 enum posix_result { POSIX_OK, POSIX_AGAIN, POSIX_END, POSIX_FAILED };

@@ -1,5 +1,4 @@
-/* fsync may take many milliseconds. So each sync has a thread that waits for the disk, and the node
- * goes on. */
+/* fsync may take many milliseconds. Each sync runs in a thread, so the node keeps working. */
 #include "node/storage_posix.h"
 
 #include "base/system.h"
@@ -19,10 +18,10 @@ struct posix_file {
   struct file file; /* must be first */
   struct storage *storage;
   int fd;
-  int folder_fd; /* of the folder that it is in */
+  int folder_fd; /* the folder that contains the file */
   uint64_t length;
   int name_is_durable;
-  struct error broken; /* why it takes nothing any more; empty: it does */
+  struct error broken; /* why the file refuses all writes, or empty */
   char path[PATH_MAX];
 
   /* The sync under way. */
@@ -94,7 +93,7 @@ static int append(struct file *file, struct slice data, struct error *e)
   return 0;
 }
 
-/* Waits until the file is on the disk, and its name. Returns 0, or errno. */
+/* Syncs the file, and its folder if the name is new. Returns 0, or errno. */
 static int sync_file(const struct posix_file *f)
 {
   const int fds[] = {f->fd, f->folder_fd};
@@ -224,8 +223,8 @@ static const struct file_vtable vtable = {
 
 /* --- opening ------------------------------------------------------------ */
 
-/* Opens a folder, and makes it if it is not there. Its name is durable when the folder above it is
- * synced. Returns the descriptor, or -1 with `e` filled. */
+/* Opens or creates a folder, and syncs the parent of a new one. Returns the descriptor, or -1 with
+ * `e` filled. */
 static int open_folder(const char *path, struct error *e)
 {
   const int flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
@@ -244,8 +243,7 @@ static int open_folder(const char *path, struct error *e)
   return fd;
 }
 
-/* Opens the node's folder, and writes the path of the file. In the folder's name bytes of the id
- * that could mean something else become %XX. */
+/* Opens the node's folder, and sets the file's path. Special bytes of the id become %XX. */
 static int open_node_folder(struct posix_file *f, struct slice node, struct slice name,
                             struct error *e)
 {
@@ -272,8 +270,7 @@ static int open_node_folder(struct posix_file *f, struct slice node, struct slic
   return f->folder_fd < 0 ? -1 : 0;
 }
 
-/* Opens the file at f->path and locks it. The file that has the path then may be another: whoever
- * had it open before has put one in its place. */
+/* Opens and locks f->path. Then checks that the previous owner did not replace it meanwhile. */
 static int open_path(struct posix_file *f, struct error *e)
 {
   struct stat s, named;

@@ -8,7 +8,7 @@
 
 #include <lauxlib.h>
 
-/* More idle tasks are given back, so that a burst of waiting handlers does not stay in memory. */
+/* Idle tasks beyond this number are freed, so a burst of handlers does not stay in memory. */
 enum { IDLE_MOST = 256 };
 
 /* --- coroutines -------------------------------------------------------------------- */
@@ -49,7 +49,7 @@ static int make_counted(lua_State *L)
 {
   int count = sandbox_call_original(L);
   lua_State *co = lua_tothread(L, -1);
-  if (co == NULL && lua_getupvalue(L, -1, 1) != NULL) { /* a function around it */
+  if (co == NULL && lua_getupvalue(L, -1, 1) != NULL) { /* wrap returns a closure */
     co = lua_tothread(L, -1);
     lua_pop(L, 1);
   }
@@ -112,7 +112,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   return t;
 }
 
-/* The task has ended. Its coroutine can be used again if it `is_sound`. */
+/* Ends a task. Keeps its coroutine for reuse if it `is_sound`. */
 static void end(struct task *t, int is_sound)
 {
   struct node *n = t->node;
@@ -130,7 +130,7 @@ static void end(struct task *t, int is_sound)
   lua_pushthread(t->co);
   lua_xmove(t->co, n->L, 1); // tasks coroutine
   lua_pushnil(n->L);
-  lua_rawset(n->L, -3); /* the collector may take both */
+  lua_rawset(n->L, -3); /* now both can be collected */
   lua_pop(n->L, 1);
 }
 
@@ -165,8 +165,7 @@ int task_run(struct task *t, int arguments, struct error *e)
   return status == LUA_OK ? 0 : -1;
 }
 
-/* Whether the value at `index` is an error of hearsay.errors, or one like it: {code = .., text =
- * ..}. */
+/* Whether the value at `index` has `code` and `text`, as the errors of hearsay.errors do. */
 static int is_answer(lua_State *L, int index)
 {
   if (!lua_istable(L, index))
@@ -193,7 +192,7 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
 {
   if (!is_answer(L, lua_gettop(L))) {
     *text = slice_of(state_error_text(L, status));
-    if (status == LUA_ERRMEM) /* for which Lua calls no handler */
+    if (status == LUA_ERRMEM) /* Lua has called no error handler, so it is not logged yet */
       node_log(node_of(L), *text);
     return ERROR_CRASH;
   }

@@ -1,8 +1,7 @@
-/* task.h - a coroutine of a node: a handler at work, a timer's function, a spawned function. It
- * runs until it ends or waits; other tasks run meanwhile.
+/* task.h - a coroutine of a node, which runs a handler, a timer's function or a spawned function.
+ * Other tasks run while it waits.
  *
- * A coroutine that has ended is used again for the next message, unless the script knows it, by
- * coroutine.running. */
+ * The node reuses a finished coroutine, unless the script has seen it through coroutine.running. */
 #ifndef HEARSAY_NODE_TASK_H
 #define HEARSAY_NODE_TASK_H
 
@@ -10,7 +9,7 @@
 #include "script/value.h"
 
 enum task_kind {
-  TASK_MESSAGE, /* the handler of a message: the node finishes it when no more input comes */
+  TASK_MESSAGE, /* a handler: the node lets it finish after the input has ended */
   TASK_OTHER
 };
 
@@ -19,20 +18,19 @@ struct task {
   struct node *node;
   lua_State *co;
   enum task_kind kind;
-  int is_known;                 /* to the script */
+  int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
-  struct value_message message; /* that it handles */
+  struct value_message message; /* the message that it handles */
   struct task *next;            /* the next idle task */
 };
 
-/* Replaces functions of the library coroutine, so that a script cannot resume or close a task.
- * Raises. */
+/* Wraps the coroutine library, so that a script cannot resume or close a task. Raises. */
 void task_open(lua_State *L);
 
 /* Makes a task that will call `function`. Returns NULL on out of memory. */
 struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction function);
 
-/* Returns 0; or -1 with `e` filled when the script may not have so many more tasks. */
+/* Returns 0; or -1 with `e` filled if `more` new tasks would exceed the limit. */
 int task_check_limit(const struct node *n, size_t more, struct error *e);
 
 /* Starts or resumes a task with the arguments at the top of its stack. Returns 0 when it waits or
@@ -42,8 +40,7 @@ int task_run(struct task *t, int arguments, struct error *e);
 /* The same, and logs a failure. */
 void task_resume(struct task *t, int arguments);
 
-/* The C function for a function of the script, which is at 1 with its arguments behind it. Errors
- * go to the diagnostics. */
+/* For task_new: calls the script's function at 1 with the other arguments, and logs errors. */
 int task_call(lua_State *L);
 
 /* For lua_pcall: logs an error with its traceback and leaves its text; an error object of
@@ -58,7 +55,7 @@ int64_t task_error(lua_State *L, int status, struct slice *text);
  * task_sleep or task_wait_in. Raises on out of memory. */
 struct task *task_spawn(lua_State *L);
 
-/* --- waiting: the caller yields after each of these -------------------------------------------- */
+/* --- waiting: the caller yields after each of these ----------------------------------------- */
 
 /* Returns the running task. Raises if it cannot wait here; `what` names the function that tried. */
 struct task *task_that_may_wait(lua_State *L, const char *what);

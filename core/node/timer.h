@@ -1,4 +1,4 @@
-/* timer.h - a script's timers: a function that runs later, once or again and again. */
+/* timer.h - timers, which call a function of the script once or periodically. */
 #ifndef HEARSAY_NODE_TIMER_H
 #define HEARSAY_NODE_TIMER_H
 
@@ -13,8 +13,7 @@
 void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64_t period_us,
                 double jitter);
 
-/* Cancels the timer at `index`; one that has run or was cancelled is left alone. Raises when it is
- * no timer. */
+/* Cancels the timer at `index` if it is pending. Raises if the value is not a timer. */
 void timer_cancel(lua_State *L, int index);
 
 #endif

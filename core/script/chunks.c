@@ -26,7 +26,7 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
   return bytes_append(code, data, length);
 }
 
-/* Compiles in a state of its own, so that the memory of all nodes looks the same. */
+/* Compiles in a separate state, so the first node's memory looks like that of the others. */
 static int compile(struct chunk *c, struct source *s, const char *name, struct error *e)
 {
   lua_State *compiler = luaL_newstate();
@@ -50,7 +50,7 @@ int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const cha
     struct error e = {"out of memory"};
     if (s.file == NULL)
       return -1;
-    (void)!fscanf(s.file, "#%*[^\n]"); /* a first line for the shell, as luaL_loadfile */
+    (void)!fscanf(s.file, "#%*[^\n]"); /* skips a #! line, as luaL_loadfile does */
     c = calloc(1, sizeof *c + strlen(path) + 1);
     int status = c == NULL ? LUA_ERRMEM : compile(c, &s, name, &e);
     (void)fclose(s.file);

@@ -1,4 +1,4 @@
-/* chunks.h - the Lua files that the nodes of a cluster require, each compiled once for all. */
+/* chunks.h - a cache of compiled Lua files, which the nodes of a cluster share. */
 #ifndef HEARSAY_SCRIPT_CHUNKS_H
 #define HEARSAY_SCRIPT_CHUNKS_H
 
@@ -6,7 +6,7 @@
 
 #include <lua.h>
 
-/* A file. A list begins with NULL. */
+/* A cached file. NULL is an empty list. */
 struct chunk {
   struct chunk *next;
   struct bytes code; /* precompiled */

@@ -15,7 +15,7 @@ const struct limits limits_default = {
   .stuck_s = 60,
 };
 
-/* The least memory is what a node's library needs, with room for a small script. */
+/* The lowest memory limit leaves room for the library and a small script. */
 static const struct known {
   const char *name;
   size_t field;

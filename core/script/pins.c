@@ -1,11 +1,10 @@
-/* The link replaces six functions by these (--wrap in scripts/libs). Calls from other objects than
- * the one that defines a function come here:
+/* The linker redirects calls of six functions to this file (--wrap in scripts/libs):
  *
- *   luaS_hash       lua_newstate makes the seed of string hashes with it, from addresses and time
- *   lua_topointer   tostring and %p show addresses with it; a distance within the arena repeats
- *   lua_pushstring  looks for a long string that it made before by the address of the C text
- *   luaL_setfuncs   makes light C functions, which lie in the program; closures lie in the arena
- *   clock, time     table.sort looks at them when it has divided a long table badly */
+ *   luaS_hash       seeds the string hashes from addresses and the time; we return the given seed
+ *   lua_topointer   gives tostring and %p their address; we return the offset in the arena
+ *   lua_pushstring  caches strings by the address of their C text; we bypass the cache
+ *   luaL_setfuncs   makes light C functions, whose addresses vary; we make closures in the arena
+ *   clock, time     give table.sort a random pivot; we return 0 in the sandbox */
 #include "script/pins.h"
 
 #include "script/state_data.h"
@@ -48,7 +47,7 @@ unsigned __wrap_luaS_hash(const char *text, size_t length, unsigned seed)
   return next_seed;
 }
 
-/* The arena of a state; NULL: its memory is malloc's, or state_new has not made it. */
+/* The arena of a state, or NULL if the state uses malloc. */
 static const struct arena *arena_of(lua_State *L)
 {
   void *ctx;

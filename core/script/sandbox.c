@@ -1,9 +1,7 @@
-/* Functions are replaced in the tables of the libraries, so it does not matter how a script gets at
- * a library.
+/* The sandbox changes the library tables themselves, so a script has no way around it.
  *
- * The library's files have names from the root on, such as lua/hearsay/kv.lua, in errors and in
- * debug.getinfo. The path of the root must not even be in Lua's memory: its length would shift
- * everything else. */
+ * Library files have relative names, such as lua/hearsay/kv.lua. The root's path must stay out of
+ * Lua's memory, because its length would shift all later addresses. */
 #include "script/sandbox.h"
 
 #include "script/chunks.h"
@@ -28,7 +26,7 @@ int sandbox_call_original(lua_State *L)
   return lua_tocfunction(L, lua_upvalueindex(1))(L);
 }
 
-/* --- what is not there ---------------------------------------------------------- */
+/* --- forbidden functions ---------------------------------------------------------- */
 
 static int unavailable(lua_State *L)
 {
@@ -45,7 +43,7 @@ static void forbid(lua_State *L, const char *library, const char *field, const c
   lua_setfield(L, -2, field);
 }
 
-/* Forbids all fields of a library, but up to two. */
+/* Forbids all fields of a library, with up to two exceptions. */
 static void forbid_all(lua_State *L, const char *library, const char *why, const char *but,
                        const char *and_but)
 {
@@ -99,7 +97,7 @@ static int set_metatable(lua_State *L)
   return sandbox_call_original(L);
 }
 
-/* Without the function: those of the host, which are on the stack too, trust their arguments. */
+/* Hides `func`. The host's functions are on the stack too, and they trust their arguments. */
 static int get_info(lua_State *L)
 {
   int count = sandbox_call_original(L);
@@ -112,9 +110,8 @@ static int get_info(lua_State *L)
 
 /* --- require ---------------------------------------------------------------------- */
 
-/* Looks for a module in a folder, which has the name `shown` for the script. Pushes the file as a
- * function and its name, and returns 1; or adds the names that it has tried to the string at the
- * top, and returns 0. */
+/* Searches a folder, which the script sees as `shown`. Returns 1 with the loaded file and its name
+ * pushed; or 0 with the tried names added to the string at the top. */
 static int search_folder(lua_State *L, const char *folder, const char *shown, const char *place)
 {
   static const char *const ends[] = {".lua", "/init.lua"};
@@ -141,8 +138,7 @@ static int search_folder(lua_State *L, const char *folder, const char *shown, co
   return 0;
 }
 
-/* A searcher of require: returns the file as a function and its name, or text that says where it
- * has looked. */
+/* A searcher for require: returns the loaded file and its name, or the names that it tried. */
 static int search(lua_State *L)
 {
   const char *name = luaL_checkstring(L, 1);
@@ -177,7 +173,7 @@ void sandbox_add_folder(lua_State *L, const char *folder)
   lua_pop(L, 2);
 }
 
-/* Leaves require the modules that the host has made known, and `search`. */
+/* Restricts require to preloaded modules and `search`. */
 static void close_require(lua_State *L)
 {
   lua_getglobal(L, "package"); // package

@@ -1,25 +1,25 @@
-/* sandbox.h - keeps a script from everything but its node: in the bench, so that runs repeat, and
- * with ./node --sandbox. It has no files except those of log.open, no processes, no clock except
- * node.now(), no C modules, no precompiled code, and no finalizers, which no limit could end. It
- * requires the library's modules and those beside it. */
+/* sandbox.h - isolates a script, in the bench and with ./node --sandbox. The script has no files
+ * except those of log.open, no processes, no clock except node.now(), no C modules and no
+ * precompiled code. It has no finalizers either, since the watchdog cannot stop them. It can
+ * require the library and the modules in its own folder. */
 #ifndef HEARSAY_SCRIPT_SANDBOX_H
 #define HEARSAY_SCRIPT_SANDBOX_H
 
 #include <lua.h>
 
-/* Closes the sandbox around a state that has all its libraries. Raises. */
+/* Sandboxes a state whose libraries are open. Raises. */
 void sandbox_close(lua_State *L);
 
-/* Takes away what no node may do, also outside the sandbox: seed math.random, and set a locale, on
- * which the text of numbers would depend. Raises. */
+/* Forbids math.randomseed and os.setlocale. This applies to every node, sandboxed or not.
+ * Raises. */
 void sandbox_remove_surprises(lua_State *L);
 
-/* Makes require look into this folder too, behind the others. Raises. */
+/* Adds a folder to the end of require's search path. Raises. */
 void sandbox_add_folder(lua_State *L, const char *folder);
 
-/* Puts `function` in the place of a library's function. It calls the original one with
- * sandbox_call_original, in its own frame: so error messages stay the same, and the script never
- * gets hold of the original. The library is a global, or "_G". Raises. */
+/* Replaces a function of a library, which is a global or "_G". The replacement can run the original
+ * in its own frame with sandbox_call_original. So error messages stay the same, and the script
+ * cannot reach the original. Raises. */
 void sandbox_wrap(lua_State *L, const char *library, const char *name, lua_CFunction function);
 int sandbox_call_original(lua_State *L);
 

@@ -35,7 +35,7 @@ void state_forbid_new_globals(lua_State *L)
   lua_pop(L, 1);
 }
 
-/* --- making one ------------------------------------------------------------- */
+/* --- creation ------------------------------------------------------------- */
 
 static void seed_random(lua_State *L, uint64_t seed)
 {
@@ -59,7 +59,7 @@ static void set_path(lua_State *L, const char *root)
 static int set_up(lua_State *L)
 {
   const struct state_options *o = lua_touserdata(L, 1);
-  lua_pushboolean(L, o->is_sandboxed); /* to Lua that means: no paths from the environment */
+  lua_pushboolean(L, o->is_sandboxed); /* makes Lua ignore LUA_PATH */
   lua_setfield(L, LUA_REGISTRYINDEX, "LUA_NOENV");
   luaL_openlibs(L);
   value_open(L);
@@ -177,7 +177,7 @@ const char *state_error_text(lua_State *L, int status)
   if (status == LUA_ERRMEM) {
     const char *text =
       state_data(L)->memory.was_refused ? state_data(L)->memory_error : "out of memory";
-    (void)lua_gc(L, LUA_GCCOLLECT); /* the collections in need of memory free no userdata */
+    (void)lua_gc(L, LUA_GCCOLLECT); /* Lua's emergency collection runs no finalizers */
     return text;
   }
   if (lua_type(L, -1) == LUA_TSTRING)
@@ -218,7 +218,7 @@ void state_charge(lua_State *L, size_t *charged, size_t bytes)
   if (d->charged_bytes < d->collected_bytes)
     d->collected_bytes = d->charged_bytes;
   size_t more_kb = (d->charged_bytes - d->collected_bytes) >> 10;
-  if (more_kb >= STEP_KB) { /* the collector works as if Lua's own memory had grown so much */
+  if (more_kb >= STEP_KB) { /* pace the collector as if Lua had allocated this */
     d->collected_bytes = d->charged_bytes;
     (void)lua_gc(L, LUA_GCSTEP, more_kb < MOST_KB ? (int)more_kb : MOST_KB);
   }
@@ -226,7 +226,7 @@ void state_charge(lua_State *L, size_t *charged, size_t bytes)
     return;
   (void)lua_gc(L, LUA_GCCOLLECT);
   if (d->memory.used_bytes > d->memory.most_bytes) {
-    state_charge(L, charged, 0); /* until it changes again: the script needs memory to go on */
-    (void)lua_newuserdatauv(L, d->memory.most_bytes, 0); /* raises: there is no room for it */
+    state_charge(L, charged, 0); /* for now: the script needs memory to handle the error */
+    (void)lua_newuserdatauv(L, d->memory.most_bytes, 0); /* raises Lua's own memory error */
   }
 }

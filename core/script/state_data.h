@@ -1,5 +1,4 @@
-/* state_data.h - what the host keeps for a lua_State. lua_getextraspace finds it from any
- * coroutine. */
+/* state_data.h - the host's data for a lua_State, which all its coroutines share. */
 #ifndef HEARSAY_SCRIPT_STATE_DATA_H
 #define HEARSAY_SCRIPT_STATE_DATA_H
 
@@ -11,7 +10,7 @@
 #include <string.h>
 
 /* A cached string of up to 8 bytes. Keys, types and node ids come in every message, and the cache
- * finds them in a third of the time that Lua takes. The first string to use a slot keeps it. */
+ * finds them faster than Lua interns them. The first string to use a slot keeps it. */
 enum { STATE_NAME_BITS = 8, STATE_NAMES = 1 << STATE_NAME_BITS };
 
 struct state_name {
@@ -20,7 +19,7 @@ struct state_name {
   int reference;   /* of the string, in the registry */
 };
 
-/* A metatable that the registry keeps: its reference there, and its address to compare with. */
+/* A metatable in the registry. Its address identifies it. */
 struct state_mark {
   int reference;
   const void *address;
@@ -32,16 +31,16 @@ struct state_data {
   void (*open_modules)(lua_State *L);
   char *root;
   int is_sandboxed;
-  size_t collected_bytes; /* memory outside Lua that the collector has been told of */
-  size_t charged_bytes;   /* and how much there is */
-  size_t most_text_bytes; /* that a value may be encoded to */
-  char memory_error[80];  /* says that the limit of memory was reached */
+  size_t collected_bytes; /* the part of charged_bytes that has paced the collector */
+  size_t charged_bytes;   /* memory of sets and logs */
+  size_t most_text_bytes; /* the longest encoding of a value */
+  char memory_error[80];  /* the error text for the memory limit */
   struct state_mark array_mark, raw_mark; /* see value.h */
   struct state_name names[STATE_NAMES];
-  struct bytes folders; /* where require looks, each with a zero behind it; see sandbox.h */
+  struct bytes folders;               /* the sandbox's search path: zero-terminated strings */
   struct chunk **chunks, *own_chunks; /* see state.h */
-  struct bytes scratch; /* for strings with escapes, which become Lua strings at once */
-  struct bytes text;    /* for JSON text that becomes a Lua string at once */
+  struct bytes scratch;               /* see value_scratch */
+  struct bytes text;                  /* for JSON text that becomes a Lua string at once */
 };
 
 static inline struct state_data *state_data(lua_State *L)

@@ -4,7 +4,7 @@
 
 #include <lauxlib.h>
 
-/* Makes a metatable with a name, which is all that a script gets to see of it, and keeps it. */
+/* Makes a metatable in the registry. A script sees only its name. */
 static struct state_mark make_mark(lua_State *L, const char *name)
 {
   struct state_mark mark;
@@ -18,7 +18,7 @@ static struct state_mark make_mark(lua_State *L, const char *name)
   return mark;
 }
 
-/* What # says of a raw value: who made it may have put a number there. */
+/* __len of a raw value: the count from value_push_raw, or nil. */
 static int raw_length(lua_State *L)
 {
   lua_rawgeti(L, 1, 2);

@@ -10,8 +10,8 @@
  *   null            light userdata NULL
  *
  * An unmarked table with elements 1..n is encoded as an array too, an empty one as an object. Two
- * kinds of value write themselves as text that is JSON already: tables made by value_push_raw, and
- * userdata that begin with a struct value_splice. */
+ * kinds of value bring their own JSON text: tables from value_push_raw, and userdata that begin
+ * with a struct value_splice. */
 #ifndef HEARSAY_SCRIPT_VALUE_H
 #define HEARSAY_SCRIPT_VALUE_H
 
@@ -29,7 +29,7 @@ struct value_splice {
 
 enum value_flags {
   VALUE_UNIQUE_KEYS = 1, /* decode: the same key twice in one object is an error */
-  VALUE_WIDE = 2,        /* nested to JSON_WIDE_DEPTH; decode: longer integers become strings */
+  VALUE_WIDE = 2,        /* allow JSON_WIDE_DEPTH; decode: longer integers become strings */
   VALUE_SORTED_KEYS = 4  /* encode: keys in byte order, so that equal values have equal texts */
 };
 
@@ -61,9 +61,8 @@ int value_decode_message(lua_State *L, struct slice line, struct value_message *
 /* An empty buffer. It is valid until the next call of Lua. */
 struct bytes *value_scratch(lua_State *L);
 
-/* Appends the JSON text of the value at `index`. Returns 0; or -1 with `e` filled, which names the
- * path to what cannot be encoded, and then `out` is as before. Raises only on out of memory, where
- * it sorts keys. */
+/* Appends the JSON text of the value at `index`. Returns 0; or -1 with the path of the bad value in
+ * `e`, and then `out` is unchanged. Raises only on out of memory while it sorts keys. */
 int value_encode(lua_State *L, int index, int flags, struct bytes *out, struct error *e);
 
 /* Appends the text of a table that is the body of a message: it must have a string field "type".

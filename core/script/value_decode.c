@@ -39,7 +39,7 @@ ALWAYS_INLINE int push_value(lua_State *L, struct json_reader *r, enum json_kind
                              struct number *n)
 {
   const char *begin = r->at;
-  struct slice string;
+  struct slice string = {0};
   if (kind != JSON_STRING && kind != JSON_NUMBER)
     return push_other(L, r, kind, flags);
   if ((kind == JSON_STRING ? json_read_string(r, &string) : json_read_number(r, n)) != 0)
@@ -68,9 +68,9 @@ static int has_key(lua_State *L)
 ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
                               struct value_message *m)
 {
-  struct slice key;
+  struct slice key = {0};
   struct number n;
-  uint64_t hashes = 0; /* a bit for each key so far: most keys need no look-up to be known as new */
+  uint64_t hashes = 0; /* a Bloom filter of the keys so far */
   int more;
   if (json_enter(r) != 0)
     return -1;

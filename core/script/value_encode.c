@@ -1,6 +1,5 @@
-/* Recursive, at most JSON_MAX_DEPTH deep, which also ends it for a table that contains itself. On
- * the way out of a failure each level puts its key in front of the message, so that the error names
- * the path: "messages[3].x: cannot encode a function". */
+/* The encoder recurses up to JSON_MAX_DEPTH, which also catches cycles. After a failure each level
+ * puts its key in front of the error: "messages[3].x: cannot encode a function". */
 #include "script/state_data.h"
 #include "script/value.h"
 #include "wire/json_read.h"
@@ -18,7 +17,7 @@ struct encoder {
   struct error *e;
   int flags;
   int depth;
-  const struct slice *reserved; /* of a message's body; NULL: the value is none */
+  const struct slice *reserved; /* see value_encode_body; NULL: the value is not a body */
   int has_type;
 };
 
@@ -37,7 +36,7 @@ static int name_step(struct encoder *c, const char *step)
   return -1;
 }
 
-/* A function that appends to the buffer has returned this. */
+/* Turns the result of an append into an error text. */
 static inline int appended(struct encoder *c, int result, const char *why)
 {
   if (result == 0)
@@ -50,7 +49,7 @@ static inline int append_byte(struct encoder *c, char byte)
   return appended(c, bytes_append_byte(c->out, byte), NULL);
 }
 
-/* A table that contains one value many times takes little memory, and its text may be endless. */
+/* A small table that contains one value many times can have a huge text. */
 static int check_length(struct encoder *c)
 {
   if (c->out->length <= c->data->most_text_bytes)
@@ -75,8 +74,8 @@ ALWAYS_INLINE int encode(struct encoder *c, int index)
   return result != 0 || check_length(c) != 0 ? -1 : type;
 }
 
-/* One pass encodes the items and finds keys that do not belong in an array. lua_next visits items in
- * order, unless they are in the hash part of the table. */
+/* One pass encodes the items and finds keys that do not belong in an array. lua_next visits items
+ * in order, unless they are in the hash part of the table. */
 static int encode_array(struct encoder *c, int index)
 {
   lua_State *L = c->L;
@@ -102,7 +101,7 @@ static int encode_array(struct encoder *c, int index)
   return append_byte(c, ']');
 }
 
-/* Writes the field whose key is at `key` and whose value is behind it, at the top of the stack. */
+/* Writes one field. Its key is at `key`, and its value above it, at the top of the stack. */
 ALWAYS_INLINE int encode_field(struct encoder *c, int key)
 {
   lua_State *L = c->L;
@@ -135,7 +134,7 @@ static int encode_sorted_fields(struct encoder *c, int index)
   int top = lua_gettop(L);
   for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1), count++)
     if (lua_type(L, -2) != LUA_TSTRING)
-      return encode_field(c, top + 1);                                      /* says what is wrong */
+      return encode_field(c, top + 1);                                      /* sets the error */
   struct slice *keys = lua_newuserdatauv(L, (count + 1) * sizeof *keys, 0); // keys
   for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1), i++)
     keys[i].data = lua_tolstring(L, -2, &keys[i].length);
@@ -264,8 +263,7 @@ ALWAYS_INLINE int run(struct encoder *c, int index)
   }
   c->out->length = before;
   lua_settop(c->L, top);
-  /* The message begins with ": " when there is no path, and with a dot when that begins with a
-   * field. */
+  /* Drops the leading ": " of an error without a path, or the leading dot of a path. */
   size_t skip = e->text[0] == ':' ? 2 : e->text[0] == '.' ? 1 : 0;
   memmove(e->text, e->text + skip, strlen(e->text + skip) + 1);
   return -1;
@@ -285,8 +283,7 @@ int value_encode_body(lua_State *L, int index, struct slice reserved, struct byt
   return run(&c, index);
 }
 
-/* A finalizer that runs meanwhile may encode too: it puts its text behind ours, and takes it away
- * again. */
+/* A finalizer may encode meanwhile. It appends to the same buffer, and removes its text again. */
 int value_push_text(lua_State *L, int index, int flags, struct error *e)
 {
   enum { KEPT_BYTES = 64 << 10 };

@@ -1,6 +1,5 @@
-/* The timer's signal comes to the thread whose processor time it measures. So it finds this
- * thread's variables, and a Lua state that stands still; lua_sethook may be called from a signal
- * handler. */
+/* The timer signals the thread whose processor time it measures. So the handler sees that thread's
+ * variables and a stopped Lua state. Lua allows lua_sethook in a signal handler. */
 #include "script/watchdog.h"
 
 #include "base/system.h"
@@ -14,12 +13,12 @@ enum { STEP = 1000 }; /* instructions between two calls of the hook */
 static _Thread_local struct {
   lua_State *volatile running;
   volatile sig_atomic_t seconds; /* of processor time since the code began */
-  volatile sig_atomic_t silent;  /* and since the hook was called last */
+  volatile sig_atomic_t silent;  /* seconds since the last call of the hook */
   volatile sig_atomic_t has_hook;
-  int is_counted; /* from the beginning */
+  int is_counted; /* the hook is always on */
   uint64_t instructions;
   const struct limits *limits;
-  char error[LUA_IDSIZE + 128]; /* why the code is ended; empty: it is not */
+  char error[LUA_IDSIZE + 128]; /* why the watchdog stops the code, or empty */
   int has_timer;
 } watch;
 
@@ -51,7 +50,7 @@ static void count(lua_State *L, lua_Debug *unused)
       is_late ? "s of processor time without an end (the limit is set by --max-stuck)"
               : "instructions without an end: an endless loop? (the limit is set by "
                 "--max-instructions)");
-  lua_sethook(L, count, LUA_MASKCOUNT, 1); /* a pcall around this gets no further */
+  lua_sethook(L, count, LUA_MASKCOUNT, 1); /* raise again right after any pcall */
   lua_pushstring(L, watch.error);
   (void)lua_error(L);
 }
@@ -61,8 +60,7 @@ void watchdog_count(lua_State *L)
   lua_sethook(L, count, LUA_MASKCOUNT, STEP);
 }
 
-/* The code is inside a C function, which nothing can end. Takes no memory, which that function may
- * be about to take. */
+/* Ends the process, which is stuck in a C function. Must not allocate: it may be inside malloc. */
 static void give_up(lua_State *L)
 {
   char text[LUA_IDSIZE + 160];

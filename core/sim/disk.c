@@ -1,6 +1,5 @@
-/* Files grow at their end, and a cut is durable at once. So what is on the platter is always the
- * beginning of what the node reads. A file has two names, too: the one of now, and
- * the one on the platter. */
+/* Files only grow at the end, and truncation is durable at once. So the durable content is always a
+ * prefix of the current content. Each file also has a current and a durable name. */
 #include "sim/disk.h"
 
 #include <stdlib.h>
@@ -40,7 +39,7 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
 
 /* -- Names */
 
-/* The file that has this name now; NULL: none has. */
+/* The file with this current name, or NULL. */
 static struct disk_file *find(const struct disk *d, struct slice name)
 {
   struct disk_file *f = d->files;
@@ -62,7 +61,7 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   return 0;
 }
 
-/* All names come to the platter: they are in one folder. */
+/* Syncs the folder, which makes all names durable. */
 static void persist_names(struct disk *d)
 {
   for (struct disk_file *f = d->files; f != NULL; f = f->next)
@@ -151,7 +150,7 @@ void disk_free(struct disk *d)
   }
 }
 
-/* Frees files that are gone for good: without a name now and on the platter. */
+/* Frees the files that have neither a current nor a durable name. */
 static void free_lost(struct disk *d)
 {
   struct disk_file **at = &d->files;
@@ -205,8 +204,7 @@ struct file *disk_open(struct disk *d, struct slice name, struct error *e)
   return &f->file;
 }
 
-/* How many of `count` unsynced bytes survive. All and none, which would be rare among so many, come
- * a quarter of the time each. */
+/* Draws how many of `count` unsynced bytes survive. All and none each get a chance of 1 in 4. */
 static size_t survivors(struct rng *random, size_t count)
 {
   switch (rng_below(random, 4)) {
@@ -219,8 +217,7 @@ static size_t survivors(struct rng *random, size_t count)
   }
 }
 
-/* Writes may come to the platter in another order: what is missing among the bytes that survive
- * reads as zeroes. */
+/* A disk may reorder writes. So a range of the surviving bytes may read as zeroes. */
 static void lose_some(struct rng *random, char *data, size_t length)
 {
   if (length == 0 || rng_below(random, 4) > 0)
@@ -229,8 +226,7 @@ static void lose_some(struct rng *random, char *data, size_t length)
   memset(data + begin, 0, (size_t)rng_below(random, length - begin) + 1);
 }
 
-/* Changes of names that are not on the platter survive together, or not at all; and what has no
- * name then is gone. */
+/* Unsynced changes of names survive together or not at all. Files left without a name are lost. */
 static void crash_names(struct disk *d)
 {
   if (rng_below(&d->random, 2) == 0)

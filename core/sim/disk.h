@@ -1,6 +1,6 @@
-/* disk.h - the disk of a simulated machine, which outlives the node. When that is killed, synced
- * bytes are all there, and a random part of those written since, with zeroes in it at times. The
- * same goes for names: a kill may undo that a file was made or renamed, until it is synced. */
+/* disk.h - the disk of a simulated machine, which outlives the node. A kill keeps all synced bytes
+ * and a random prefix of later writes, sometimes with a hole of zeroes. It may also undo an
+ * unsynced creation or rename. */
 #ifndef HEARSAY_SIM_DISK_H
 #define HEARSAY_SIM_DISK_H
 
@@ -16,16 +16,16 @@ struct disk_file {
   struct event event; /* the end of the sync under way */
   struct disk *disk;
   struct disk_file *next;
-  char name[DISK_NAME_BYTES + 1];         /* now; empty: another file took it */
-  char durable_name[DISK_NAME_BYTES + 1]; /* on the platter */
+  char name[DISK_NAME_BYTES + 1];         /* empty: another file has replaced it */
+  char durable_name[DISK_NAME_BYTES + 1]; /* after a crash */
   struct bytes content;
-  size_t durable;            /* so much of it is on the platter */
+  size_t durable;            /* length of the synced prefix */
   struct file_sync *request; /* of the sync under way, or NULL */
-  size_t wanted;             /* it makes this much of the content durable */
+  size_t wanted;             /* the length that this sync makes durable */
   int is_open;
 };
 
-/* Only `files` is for others to read. All zeroes is a valid disk that was never used. */
+/* Callers may read `files`; the rest is private. All zeroes is a valid unused disk. */
 struct disk {
   struct schedule *schedule;
   struct rng random;
@@ -35,8 +35,7 @@ struct disk {
   struct disk_file *files; /* in the order in which they were made */
 };
 
-/* The seed is this machine's. A sync takes `sync_us`; `synced` is called when one is done, after
- * whoever asked for it. */
+/* Each sync takes `sync_us`. Then the disk calls the request's callback, and then `synced`. */
 void disk_init(struct disk *d, struct schedule *schedule, uint64_t seed, int64_t sync_us,
                void (*synced)(void *ctx), void *ctx);
 
@@ -46,15 +45,14 @@ void disk_free(struct disk *d);
 /* As platform.h says. */
 struct file *disk_open(struct disk *d, struct slice name, struct error *e);
 
-/* The machine was killed, and has closed all files: decides what survives. */
+/* Decides which data survive a kill. All files must be closed. */
 void disk_crash(struct disk *d);
 
-/* What a file has, as a node would read it now; the data are NULL when there is no such file. Valid
- * until the file is written. */
+/* The current content of a file, valid until its next write. NULL data: there is no such file. */
 struct slice disk_content(const struct disk *d, struct slice name);
 
-/* Sets what a file that is closed has, and makes it if it is not there: all durable. Returns 0, or
- * -1 when it is open or memory is out. */
+/* Replaces or creates a closed file, durably. Returns 0, or -1 if it is open or on out of
+ * memory. */
 int disk_replace(struct disk *d, struct slice name, struct slice content);
 
 #endif

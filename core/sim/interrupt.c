@@ -18,7 +18,7 @@ static void take_note(int signal_number)
   if (atomic_compare_exchange_strong(&first_us, &none, now_us) || now_us - none < SAME_US)
     return;
   (void)signal(signal_number, SIG_DFL);
-  (void)raise(signal_number); /* when this handler has come back */
+  (void)raise(signal_number); /* arrives when this handler returns */
 }
 
 void interrupt_watch(void)

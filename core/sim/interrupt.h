@@ -1,12 +1,11 @@
-/* interrupt.h - an interrupt (^C) or a request to end, taken note of. */
+/* interrupt.h - lets the program end in good order after ^C or SIGTERM. */
 #ifndef HEARSAY_SIM_INTERRUPT_H
 #define HEARSAY_SIM_INTERRUPT_H
 
-/* From here on SIGINT and SIGTERM are taken note of; a second one, 0.2 s after the first or later,
- * ends the process. */
+/* Catches SIGINT and SIGTERM. A second signal, at least 0.2 s later, ends the process. */
 void interrupt_watch(void);
 
-/* Whether one has come. */
+/* Whether one of these signals has come. */
 int interrupt_came(void);
 
 #endif

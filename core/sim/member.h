@@ -14,21 +14,21 @@ struct node;
 struct world;
 
 struct member_vtable {
-  size_t bytes; /* of its struct, which begins with a struct member, and then has zeroes */
+  size_t bytes; /* size of the struct that extends struct member; it starts as zeroes */
 
-  /* Begins to run; knows nothing of an earlier run. Returns 0, or -1 with `e` filled. */
+  /* Starts the node with fresh memory. Returns 0, or -1 with `e` filled. */
   int (*start)(struct member *m, struct error *e);
 
   /* Ends at once, as by SIGKILL. */
   void (*kill)(struct member *m);
 
-  /* Stands still or goes on, as its endpoint does already. */
+  /* Pauses or resumes the node, as endpoint->is_paused says. */
   void (*pause)(struct member *m);
 
-  /* Takes a line, without newline. */
+  /* Delivers a line, without newline. */
   void (*receive)(struct member *m, struct slice line);
 
-  /* Frees what is its own; it does not run any more. */
+  /* Stops the node and frees its resources, but not the struct. */
   void (*free)(struct member *m);
 
   /* NULL in virtual time. In real time it waits for I/O of any member, for the next event or for
@@ -41,11 +41,11 @@ struct member {
   struct world *world;
   struct endpoint *endpoint; /* NULL until it is in the network */
   const char *name;          /* its endpoint's */
-  int word_count;            /* what runs: script or program, and its arguments */
+  int word_count;            /* the script or program, and its arguments */
   char **words;
   int is_running;
   int is_waiting;         /* for its first init: see deliver in world.c */
-  int64_t wall_offset_us; /* in virtual time: of its wall clock, from the true time */
+  int64_t wall_offset_us; /* the skew of its wall clock, in virtual time */
   int is_muted;           /* the world ignores what it writes */
   struct bytes log;       /* its diagnostics */
   int64_t warned_us;      /* when `warning` was set */

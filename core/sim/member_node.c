@@ -1,6 +1,5 @@
-/* A node in this process. It has its own platform: a monotonic clock whose zero is its own, as on
- * machines that were started at different times, a wall clock, and a random stream that is named
- * after it. */
+/* A Lua node in this process. Its platform has a wall clock, a random stream named after the node,
+ * and a monotonic clock with a random offset, as if each machine had booted at another time. */
 #include "base/hash.h"
 #include "node/node.h"
 #include "sim/disk.h"
@@ -9,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CLOCK_SPREAD_US 1000000000u /* between the zeroes of the nodes' clocks */
+#define CLOCK_SPREAD_US 1000000000u /* the largest offset of a monotonic clock */
 
 struct virtual
 {
@@ -17,7 +16,7 @@ struct virtual
   struct event wake;    /* when the node wants to run */
   struct node *node;    /* NULL: not running */
   struct rng random;
-  int has_random; /* drawn at the first start, and drawn from at each */
+  int has_random; /* the stream is seeded once, and continues after restarts */
   struct disk disk;
   int64_t clock_offset_us;
 };
@@ -78,7 +77,7 @@ static const struct platform_vtable platform_vtable = {
   .open = open_file,
 };
 
-/* Sees to it that the node runs when it wants to. */
+/* Schedules the node's next deadline. */
 static void follow(struct member *m)
 {
   struct virtual *v = (struct virtual *)m;
@@ -92,7 +91,7 @@ static void follow(struct member *m)
     schedule_at(s, &v->wake, deadline_us - v->clock_offset_us);
 }
 
-/* The disk has brought news, which the node looks at when it runs. */
+/* A finished sync may have woken tasks. */
 static void synced(void *ctx)
 {
   follow(ctx);
@@ -164,7 +163,7 @@ static void kill_node(struct member *m)
 static void free_node(struct member *m)
 {
   struct virtual *v = (struct virtual *)m;
-  schedule_cancel(&m->world->schedule, &v->wake); /* before others take theirs out */
+  schedule_cancel(&m->world->schedule, &v->wake); /* the heap must not point to freed memory */
   node_free(v->node);
   disk_free(&v->disk);
 }

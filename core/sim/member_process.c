@@ -15,8 +15,8 @@ struct outside {
   struct member member; /* must be first */
   struct process process;
   struct bytes line;   /* the next line of its input */
-  uint64_t taken;      /* of its input, when it was looked at last */
-  int64_t progress_us; /* when it last took something, or had nothing to read */
+  uint64_t taken;      /* process.taken at the last check */
+  int64_t progress_us; /* when it last read something, or had nothing to read */
 };
 
 static struct outside *outside(struct member *m)
@@ -68,7 +68,7 @@ static void free_process(struct member *m)
 
 /* --- real time ------------------------------------------------------------ */
 
-/* Takes all that a stream has. Returns as process_read. */
+/* Reads and handles all available lines of a stream. Returns as process_read. */
 static int read_stream(struct member *m, enum process_stream stream)
 {
   struct process *p = &outside(m)->process;
@@ -106,7 +106,7 @@ static void write_input(struct member *m)
 {
   struct outside *o = outside(m);
   int64_t now_us = m->world->schedule.now_us;
-  (void)process_flush(&o->process); /* one that has closed its input is found by its backlog */
+  (void)process_flush(&o->process); /* the backlog shows if it has closed its input */
   size_t backlog = process_backlog(&o->process);
   if (backlog == 0 || o->process.taken != o->taken || m->endpoint->is_paused)
     o->progress_us = now_us;
@@ -115,7 +115,7 @@ static void write_input(struct member *m)
     world_warn(m, "it does not read its input: %zu bytes wait", backlog);
 }
 
-/* Where the bench itself stood still, so did the clock: what came meanwhile is not late. */
+/* Skips any time for which the bench itself was stalled, so that no reply counts as late. */
 static void read_clock(struct world *w)
 {
   int64_t most_us = w->schedule.now_us + 2 * LONGEST_WAIT_US;
@@ -124,8 +124,8 @@ static void read_clock(struct world *w)
   w->real_start_us += now_us - w->schedule.now_us;
 }
 
-/* Returns how long to wait: not so long that an interrupt or a process that does not read goes
- * unnoticed. */
+/* Returns how long to wait. The bench wakes regularly to check for interrupts and stuck
+ * processes. */
 static int64_t find_timeout_us(struct world *w, int64_t until_us)
 {
   const struct heap_item *first = w->schedule.heap.first;

@@ -1,13 +1,11 @@
 /* A program in WebAssembly, in virtual time. It has the clocks, the random bits, the input and the
  * output of WASI preview 1, and nothing else.
  *
- * Node.js runs it (lua/sim/wasm). A thread of ours has one such engine, and each of its nodes a
- * worker there, which stands still until its next turn. worker.js says what a turn and its answer
- * are.
+ * Node.js runs it (lua/sim/wasm). Each of our threads has one such engine, with a worker for each
+ * node. A worker sleeps until its next turn. worker.js describes the protocol.
  *
- * A turn begins when there is a message or the program wanted to wake. Its output is taken at the
- * same instant, behind all that is due already: so programs whose turns begin at one instant run
- * at the same time, and yet each run is the same. */
+ * A message or a timer begins a turn. We collect its output at the same virtual instant, after all
+ * other due events. So programs run in parallel, and runs still repeat. */
 #include "base/hash.h"
 #include "base/system.h"
 #include "sim/interrupt.h"
@@ -25,7 +23,7 @@
 /* --- the engine ----------------------------------------------------------------- */
 
 enum {
-  QUICK_LOOKS = 1000, /* without sleeping, since most answers take less time than waking up */
+  QUICK_LOOKS = 1000, /* polls before sleeping: most answers come faster than a wake-up */
   LOOK_US = 100 * 1000,
   LINE_BYTES = 64 << 20
 };
@@ -38,7 +36,7 @@ struct worker {
 
 static _Thread_local struct {
   struct process process;
-  struct bytes program; /* its words, and when the file was written */
+  struct bytes program; /* its command line, and the time of its file */
   struct worker *idle;
 } engine;
 
@@ -60,7 +58,7 @@ void member_stop_engine(void)
   }
 }
 
-/* Starts the engine, unless it has the same words, and the file has not been written since. */
+/* Starts the engine, unless it already runs the same command line and version of the file. */
 static int start_engine(char *const *words, struct error *e)
 {
   struct bytes program = {0};
@@ -78,15 +76,14 @@ static int start_engine(char *const *words, struct error *e)
   return result;
 }
 
-/* A new pipe with a name, by which the engine opens the other end. */
+/* Makes a named pipe. The engine opens the other end. */
 static int open_pipe(const char *name)
 {
   return mkfifo(name, 0600) == 0 ? open(name, O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
 }
 
-/* Waits for the next `count` bytes from a worker, which are valid until the next call. Returns 0,
- * or
- * -1 with `e` filled: the engine has ended, by itself or by an interrupt. */
+/* Waits for the next `count` bytes from a worker. They are valid until the next call. Returns 0, or
+ * -1 with `e` filled if the engine has ended or an interrupt came. */
 static int read_answer(struct worker *w, size_t count, struct slice *bytes, struct error *e)
 {
   for (int looks = 0; !lines_take(&w->pipes.lines[PROCESS_OUT], count, bytes); looks++) {
@@ -103,7 +100,7 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
       (void)process_read(&w->pipes, PROCESS_OUT);
     } else if (interrupt_came() ||
                (last_words->revents != 0 && process_read(&engine.process, PROCESS_ERR) == -1)) {
-      /* unless it has said why it ended */
+      /* The engine's own error replaces this default. */
       struct slice why = interrupt_came() ? SLICE("interrupted") : SLICE("Node.js was killed");
       (void)lines_next(&engine.process.lines[PROCESS_ERR], &why);
       error_set(e, "%.*s", (int)why.length, why.data);
@@ -114,8 +111,8 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
   return 0;
 }
 
-/* Finds a worker, and starts it and the engine where there is none. The words are Node.js, our
- * script, the program and its arguments. Returns NULL with `e` filled when there is no worker. */
+/* Returns an idle worker, or starts one. The words are Node.js, our script, the program and its
+ * arguments. Returns NULL with `e` filled on failure. */
 static struct worker *take_worker(char *const *words, struct error *e)
 {
   if (start_engine(words, e) != 0)
@@ -149,7 +146,7 @@ static struct worker *take_worker(char *const *words, struct error *e)
   return NULL;
 }
 
-/* Others may use it from here on. Its program must have ended, or its engine. */
+/* Releases a worker for reuse. Its program or its engine must have ended. */
 static void give_back(struct worker *w)
 {
   w->next = engine.idle;
@@ -166,15 +163,15 @@ enum todo { START, RESTART, KILL, RUN }; /* in a turn: see worker.js */
 struct wasm {
   struct member member; /* must be first */
   struct event wake;    /* when the program wants to run */
-  struct event answer;  /* there while a turn is open */
+  struct event answer;  /* scheduled while a turn is open */
   struct worker *worker;
   uint64_t starts; /* so far */
-  uint64_t seed;   /* of the latest */
+  uint64_t seed;   /* of the latest start */
   int64_t wake_us;
   struct bytes turn;
 };
 
-/* Sees to it that the program runs when it wants to. */
+/* Schedules the program's next wake-up. */
 static void follow(struct member *m)
 {
   struct wasm *v = (struct wasm *)m;

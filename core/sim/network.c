@@ -28,7 +28,7 @@ void network_init(struct network *n, struct schedule *schedule,
     rng_init(&n->fault_random[i], options->seed, names[i]);
 }
 
-/* One that was delivered, or is not. */
+/* Frees a message that was delivered or lost. NULL is allowed. */
 static void drop(struct message *m)
 {
   if (m == NULL)
@@ -57,7 +57,7 @@ void network_free(struct network *n)
   map_free(&n->cuts);
 }
 
-/* --- who there is ------------------------------------------------------- */
+/* --- endpoints ------------------------------------------------------- */
 
 struct endpoint *network_find(const struct network *n, struct slice name)
 {
@@ -94,9 +94,9 @@ struct endpoint *network_add(struct network *n, enum endpoint_kind kind, struct 
   return e;
 }
 
-/* --- what is cut -------------------------------------------------------- */
+/* --- cuts -------------------------------------------------------- */
 
-/* The map of cuts has their number for each link that has any. */
+/* The key of a link in the map of cuts, whose values count the cuts. */
 static uint64_t link_of(const struct endpoint *receiver, const struct endpoint *sender)
 {
   return (uint64_t)receiver->index << 32 | sender->index;
@@ -127,7 +127,7 @@ void network_heal(struct network *n)
   map_free(&n->cuts);
 }
 
-/* --- what is under way -------------------------------------------------- */
+/* --- messages -------------------------------------------------- */
 
 static struct network_counts *counts_for(struct network *n, const struct endpoint *a,
                                          const struct endpoint *b)
@@ -155,8 +155,8 @@ static void record(struct network *n, const char *what, const struct endpoint *d
   (void)bytes_append(n->journal, "}\n", 2);
 }
 
-/* The earliest message of a receiver that is due by then, taken off its queue; those that
- * are cut off are dropped on the way. NULL when none is left. */
+/* Dequeues the earliest message that is due by then, or returns NULL. Drops those from cut
+ * links. */
 static struct message *take(struct endpoint *dest, int64_t due_us)
 {
   while (dest->queue.first != NULL && dest->queue.first->deadline_us <= due_us) {
@@ -190,7 +190,7 @@ static void arrive(struct event *self)
   struct endpoint *dest = (struct endpoint *)self;
   struct network *n = dest->network;
   if (dest->is_paused)
-    return; /* network_pause sees to it later */
+    return; /* network_pause schedules it again */
   struct message *m = n->options.head_of_line ? dest->under_way : take(dest, n->schedule->now_us);
   dest->under_way = NULL;
   if (m != NULL && !dest->is_closed) {
@@ -225,14 +225,13 @@ int64_t latency_draw_us(const struct latency *l, struct rng *random)
   return l->mean_us;
 }
 
-/* Whether a fault strikes that has a probability. */
+/* Draws whether a fault hits this message. */
 static int strikes(struct network *n, enum network_fault fault)
 {
   return n->faults[fault] > 0 && rng_unit(&n->fault_random[fault]) < n->faults[fault];
 }
 
-/* When a message that is sent now leaves the pipe of its sender, in which messages keep their
- * order. */
+/* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe. */
 static int64_t pass_pipe(struct network *n, struct endpoint *src)
 {
   const struct latency l = {LATENCY_UNIFORM, n->options.pipe_us};
@@ -242,7 +241,7 @@ static int64_t pass_pipe(struct network *n, struct endpoint *src)
   return src->piped_us;
 }
 
-/* When a message between servers that is sent now is due, faults included. */
+/* Returns the arrival time of a new message between servers, faults included. */
 static int64_t due_us(struct network *n, struct endpoint *src)
 {
   const double stretch = 10, least = 100000;

@@ -35,17 +35,17 @@ enum endpoint_kind { ENDPOINT_NODE, ENDPOINT_SERVICE, ENDPOINT_CLIENT };
 struct network;
 struct message;
 
-/* One that sends and receives. */
+/* A node, service or client. */
 struct endpoint {
   struct event arrival; /* must be first */
   enum endpoint_kind kind;
   size_t index;      /* in the order in which they were added */
-  struct bytes name; /* with a zero behind it */
+  struct bytes name; /* zero-terminated */
   void (*deliver)(void *ctx, struct slice line);
   void *ctx;
-  int is_closed;    /* what comes for it is dropped */
-  int is_paused;    /* what comes for it waits */
-  int64_t piped_us; /* when its last message left its pipe: the next one stays behind it */
+  int is_closed;    /* messages to it are dropped */
+  int is_paused;    /* messages to it wait */
+  int64_t piped_us; /* when its last message leaves its pipe */
 
   struct network *network;
   size_t pending_bytes;       /* of its messages that are under way */
@@ -60,20 +60,19 @@ struct network_counts {
   uint64_t received;
 };
 
-/* The longest line between servers so far; the first of those that are as long. */
+/* The longest line between servers so far. The first one wins a tie. */
 struct network_longest {
   size_t length; /* bytes, without newline */
   const struct endpoint *src;
   const struct endpoint *dest;
 };
 
-/* What may happen to a message between servers, besides a cut. Each is drawn from a
- * random stream of its own. */
+/* Faults of messages between servers, besides cuts. Each has its own random stream. */
 enum network_fault {
   NETWORK_LOSS,      /* with this probability it is lost */
   NETWORK_DUPLICATE, /* with this probability it arrives twice, if both are nodes */
   NETWORK_REORDER,   /* with this probability it takes up to ten times as long, or 100 ms */
-  NETWORK_SPIKE,     /* it takes longer by this part: 9 makes it ten times as long */
+  NETWORK_SPIKE,     /* the added latency as a multiple: 9 makes it ten times as long */
   NETWORK_FAULTS
 };
 
@@ -81,7 +80,7 @@ struct network_options {
   struct latency latency;
   int head_of_line;
   uint64_t seed;
-  int64_t pipe_us; /* the mean time in pipes: a message between servers takes no less */
+  int64_t pipe_us; /* the mean time that a message between servers spends in pipes */
 };
 
 struct network {
@@ -101,7 +100,7 @@ struct network {
   uint64_t next_message_id;
   uint64_t delivered_id; /* of the message that is being delivered, and its sender: */
   const struct endpoint *delivered_from;
-  uint64_t fingerprint;    /* over all that was sent and received, and when */
+  uint64_t fingerprint;    /* a hash of all messages and their times */
   size_t under_way;        /* messages that were sent and not yet delivered */
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
   int64_t journal_full_us; /* when the journal reached its limit; 0 before that */
@@ -111,8 +110,8 @@ void network_init(struct network *n, struct schedule *schedule,
                   const struct network_options *options);
 void network_free(struct network *n);
 
-/* Adds one that receives lines, without newline, by `deliver`. Returns NULL on out of
- * memory. The name must be new. */
+/* Adds an endpoint with a new name. `deliver` gets its lines, without newline. Returns NULL on out
+ * of memory. */
 struct endpoint *network_add(struct network *n, enum endpoint_kind kind, struct slice name,
                              void (*deliver)(void *ctx, struct slice line), void *ctx);
 
@@ -122,8 +121,8 @@ struct endpoint *network_find(const struct network *n, struct slice name);
 /* Sends a line (its newline is dropped). Returns 0, or -1 on out of memory. */
 int network_send(struct network *n, struct endpoint *src, struct endpoint *dest, struct slice line);
 
-/* From here on `receiver` drops what comes from `sender`, until as many calls of
- * network_mend as of this. Returns 0, or -1 on out of memory. */
+/* Makes `receiver` drop messages from `sender`. Cuts add up, and each network_mend undoes one.
+ * Returns 0, or -1 on out of memory. */
 int network_cut(struct network *n, const struct endpoint *receiver, const struct endpoint *sender);
 void network_mend(struct network *n, const struct endpoint *receiver,
                   const struct endpoint *sender);
@@ -131,8 +130,7 @@ void network_mend(struct network *n, const struct endpoint *receiver,
 /* Ends all cuts. */
 void network_heal(struct network *n);
 
-/* While paused, a receiver takes up nothing; what it waits for arrives when it goes on.
- * Returns 0, or -1 on out of memory. */
+/* Pauses or resumes an endpoint. Its messages wait meanwhile. */
 void network_pause(struct endpoint *e, int is_paused);
 
 #endif

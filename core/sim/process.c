@@ -12,7 +12,7 @@
 enum {
   LINE_BYTES = 64 << 20,
   READ_BYTES = 64 << 10,
-  LAST_MOMENTS = 100, /* looks at whether it is gone, once its output has ended */
+  LAST_MOMENTS = 100, /* checks for its exit, after its output has ended */
   MOMENT_NS = 1000 * 1000
 };
 
@@ -23,8 +23,8 @@ static void close_fd(int *fd)
   *fd = -1;
 }
 
-/* In the child, before it becomes the program; when it cannot, it writes errno to `fault`. It gets
- * a process group of its own, so that an interrupt typed at the terminal reaches only the bench. */
+/* Executes the program in the child, or writes errno to `fault`. The child gets its own process
+ * group, so ^C reaches only the bench. */
 static void become(char *const *words, const int in[2], const int out[2], const int err[2],
                    const int fault[2], pid_t parent)
 {
@@ -42,8 +42,7 @@ static void become(char *const *words, const int in[2], const int out[2], const 
   _exit(127);
 }
 
-/* Waits until the child is the program, which closes the pipe, or has said why it cannot be.
- * Returns 0 or that reason. */
+/* Waits for the child's exec, which closes the pipe. Returns 0, or the child's errno. */
 static int wait_for_program(int fault)
 {
   int why = 0;
@@ -79,7 +78,7 @@ int process_start(struct process *p, char *const *words, struct error *e)
   for (int i = 0; i < PROCESS_STREAMS; i++)
     lines_init(&p->lines[i], LINE_BYTES);
   if (pid > 0) {
-    (void)setpgid(pid, pid); /* so does the child; whoever is first, now it has its group */
+    (void)setpgid(pid, pid); /* the child does this too, since either may run first */
     p->pid = pid;
     if (reason == 0)
       return 0;
@@ -116,7 +115,7 @@ void process_pause(struct process *p, int is_paused)
 int process_feed(struct process *p, struct slice line)
 {
   if (bytes_reserve(&p->input, line.length + 1) != 0)
-    return -1; /* not half a line */
+    return -1; /* never add half a line */
   (void)bytes_append_slice(&p->input, line);
   return bytes_append_byte(&p->input, '\n');
 }
@@ -134,7 +133,7 @@ int process_flush(struct process *p)
     close_fd(&p->in);
     return -1;
   }
-  /* Moved only when the larger part has been written, so each byte is moved once at most. */
+  /* Drops the written part once it is the larger one, which takes amortised linear time. */
   if (p->written > p->input.length / 2) {
     bytes_consume(&p->input, p->written);
     p->written = 0;
@@ -142,7 +141,7 @@ int process_flush(struct process *p)
   return 0;
 }
 
-/* Poll passes over descriptors that are -1. */
+/* poll ignores descriptors that are -1. */
 void process_list(const struct process *p, struct pollfd *fds)
 {
   for (int i = 0; i < PROCESS_STREAMS; i++)
@@ -176,14 +175,14 @@ enum lines_result process_next(struct process *p, enum process_stream stream, st
   return result == LINES_MORE && p->from[stream] < 0 ? lines_last(&p->lines[stream], line) : result;
 }
 
-/* Whether it is gone. It stays to be waited for, so its group still has its name. */
+/* Whether the child has exited. Does not reap it, so its process group id stays valid. */
 static int is_gone(const struct process *p)
 {
   siginfo_t info = {.si_pid = 0};
   return waitid(P_PID, (id_t)p->pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_pid != 0;
 }
 
-/* The kernel closes its output a little before it is gone. */
+/* The kernel closes a child's output shortly before it reports the exit. */
 int process_ended(struct process *p, struct error *how)
 {
   const struct timespec moment = {.tv_nsec = MOMENT_NS};
@@ -194,7 +193,7 @@ int process_ended(struct process *p, struct error *how)
     (void)nanosleep(&moment, NULL);
   if (!is_gone(p))
     return -1;
-  (void)kill(-p->pid, SIGKILL); /* what it started and left behind */
+  (void)kill(-p->pid, SIGKILL); /* its children too */
   if (waitpid(p->pid, &status, 0) != p->pid)
     return -1;
   p->pid = 0;

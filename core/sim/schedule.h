@@ -1,5 +1,4 @@
-/* schedule.h - virtual time: what is to happen, in order of time, and the clock that
- * jumps from one event to the next. */
+/* schedule.h - virtual time: a queue of events, and a clock that jumps from one to the next. */
 #ifndef HEARSAY_SIM_SCHEDULE_H
 #define HEARSAY_SIM_SCHEDULE_H
 
@@ -7,7 +6,7 @@
 
 #include <stdint.h>
 
-/* Something that happens once at a time; embedded in whatever it happens to. */
+/* Callers embed events in their own structs. An event runs once each time that it is scheduled. */
 struct event {
   struct heap_item item; /* must be first */
   void (*run)(struct event *self);
@@ -19,11 +18,11 @@ struct schedule {
   uint64_t events_at_once; /* that have run at the present instant */
 };
 
-/* The clock starts away from zero, so that code that takes 0 for "never" shows. */
+/* The clock does not start at 0, which exposes code that uses 0 for "never". */
 void schedule_init(struct schedule *s);
 
-/* Puts an event at a time, moving it if it is there already; a time in the past means now. Events
- * at the same time run in the order of these calls. */
+/* Schedules or moves an event. A time in the past means now. Events at the same time run in the
+ * order of these calls. */
 void schedule_at(struct schedule *s, struct event *event, int64_t time_us);
 static inline void schedule_cancel(struct schedule *s, struct event *event)
 {
@@ -32,7 +31,7 @@ static inline void schedule_cancel(struct schedule *s, struct event *event)
 
 enum schedule_result {
   SCHEDULE_MORE,    /* one event has run */
-  SCHEDULE_IDLE,    /* none is due by then; the clock shows that time */
+  SCHEDULE_IDLE,    /* no event was due, and the clock has moved to that time */
   SCHEDULE_LIVELOCK /* time stands still: a million events at one instant */
 };
 

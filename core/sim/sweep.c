@@ -20,14 +20,14 @@ struct state {
   const struct sweep *sweep;
   pthread_mutex_t lock;
   pthread_cond_t changed;
-  uint64_t next;  /* number to be worked on, less the first */
+  uint64_t next;  /* the next slot to work on */
   uint64_t taken; /* results handed over */
-  int working;    /* threads that can work */
+  int working;    /* threads that have not ended */
   int is_over;
-  struct slot *slots; /* by number, less the first */
+  struct slot *slots; /* one for each number */
 };
 
-/* --- in a thread -------------------------------------------------------------------- */
+/* --- in a worker thread -------------------------------------------------------------------- */
 
 /* Makes the function from a number to a string. */
 static int make_function(lua_State *L)
@@ -39,7 +39,7 @@ static int make_function(lua_State *L)
   return 1;
 }
 
-/* Calls the function at 2. Where it could not be made, the error is there. */
+/* Fills a slot by calling the function at 2. If the module failed to load, its error is at 2. */
 static void work(lua_State *L, int is_function, uint64_t number, struct slot *slot)
 {
   struct slice text;
@@ -85,9 +85,9 @@ static void *run_worker(void *argument)
   return NULL;
 }
 
-/* --- in the caller's ------------------------------------------------------------------ */
+/* --- in the calling thread ------------------------------------------------------------------ */
 
-/* With the caller's function, a number, and its slot. Returns what the function does. */
+/* Takes the caller's function, a number and its slot, and calls the function. */
 static int take(lua_State *L)
 {
   const struct slot *slot = lua_touserdata(L, 3);
@@ -104,8 +104,8 @@ static int take(lua_State *L)
 
 enum { NO_WORKER = -2 };
 
-/* Hands over results in order until all are, or it is over. Called with the lock. Nothing may raise
- * here: the threads would go on. Returns as sweep_run, or NO_WORKER and then no error is pushed. */
+/* Passes the results to the caller in order. Needs the lock. Must not raise, since the threads are
+ * running. Returns as sweep_run, or NO_WORKER without pushing an error. */
 static int take_all(struct state *s, lua_State *L)
 {
   const int function = lua_gettop(L);

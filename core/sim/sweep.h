@@ -1,8 +1,8 @@
 /* sweep.h - calls a Lua function for many numbers, such as seeds, on several threads, each with a
  * Lua state of its own.
  *
- * Threads take the next number as they get free; results are handed over in the order of the
- * numbers, so that what is made of them does not depend on the threads. */
+ * Each free thread takes the next number. The caller gets the results in the order of the numbers,
+ * so the outcome does not depend on the threads. */
 #ifndef HEARSAY_SIM_SWEEP_H
 #define HEARSAY_SIM_SWEEP_H
 
@@ -15,15 +15,14 @@
 struct sweep {
   const char *root; /* see script/state.h */
   void (*open_modules)(lua_State *L);
-  const char *module; /* is a function: given `argument` it returns one from a number to a string */
+  const char *module; /* a function that gets `argument`, and returns the function to call */
   struct slice argument;
   uint64_t first, count;
   int threads; /* at least 1 */
 };
 
-/* Calls the function at the top of L with each number and its string. When it returns true, or an
- * interrupt comes, the sweep ends. Returns 0; or -1 with an error pushed, of the module or of that
- * function, or because there was no thread. */
+/* Calls the function at the top of L with each number and its result, a string. Stops when that
+ * function returns true, or at an interrupt. Returns 0, or -1 with an error pushed. */
 int sweep_run(const struct sweep *sweep, lua_State *L);
 
 #endif

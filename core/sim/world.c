@@ -48,7 +48,7 @@ void world_free(struct world *w)
   free(w);
 }
 
-/* --- what members do ---------------------------------------------------- */
+/* --- for members ---------------------------------------------------- */
 
 void world_fail(struct world *w, const char *format, ...)
 {
@@ -212,7 +212,7 @@ int world_add_node(struct world *w, struct slice id, int word_count, char *const
   }
   m->name = m->endpoint->name.data;
   m->next = w->members;
-  w->members = m; /* the world's, also when it does not start */
+  w->members = m; /* the world owns it even if it fails to start */
   m->endpoint->is_closed = 1;
   return world_start(m, e);
 }

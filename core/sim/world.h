@@ -1,8 +1,7 @@
 /* world.h - a cluster: nodes, and the network between them, their clients and services.
  *
- * In virtual time nodes are Lua scripts or programs in WebAssembly, and all that happens depends on
- * the options and the seed alone. In real time nodes are processes, of any language. A world
- * belongs to one thread. */
+ * In virtual time nodes are Lua scripts or programs in WebAssembly, and a run depends only on the
+ * options and the seed. In real time nodes are processes. A world belongs to one thread. */
 #ifndef HEARSAY_SIM_WORLD_H
 #define HEARSAY_SIM_WORLD_H
 
@@ -14,10 +13,10 @@
 #include "wire/envelope.h"
 
 struct world_options {
-  struct network_options network;   /* has the seed of all */
+  struct network_options network;   /* its seed is the seed of the whole run */
   const struct member_vtable *kind; /* of all its nodes */
   size_t max_line;                  /* bytes that a line between servers may have; 0: any number */
-  int64_t patience_us;              /* how long a process may leave all unread that it is sent */
+  int64_t patience_us;              /* how long a process may ignore its input */
   int64_t sync_us;                  /* how long a disk takes for a sync */
   struct limits limits;             /* of a node in virtual time */
   int is_lenient;                   /* sending to a client that has gone does not mute the node */
@@ -35,8 +34,8 @@ struct world {
   struct member *members;
   struct envelope heard; /* the line that a process wrote */
   struct bytes line;     /* the same line, as it is sent */
-  int64_t real_start_us; /* when virtual time was 0; 0: no real time has passed yet */
-  struct error failure;  /* of a node: the run ends */
+  int64_t real_start_us; /* the real time at virtual time 0; 0 before the first wait */
+  struct error failure;  /* why the run has ended, or empty */
 };
 
 struct world *world_new(const struct world_options *options, struct error *e);
@@ -51,27 +50,26 @@ int world_add_node(struct world *w, struct slice id, int word_count, char *const
 /* A node (sim/member.h), or NULL. */
 struct member *world_find(const struct world *w, struct slice id);
 
-/* Ends a node as a loss of power would (sim/disk.h); a process ends as by SIGKILL. What comes for
- * it is dropped until it is started again. Returns 0, or -1 when it does not run, or on out of
- * memory. */
+/* Kills a node as a power failure would (sim/disk.h); a process gets SIGKILL. Messages to it are
+ * dropped until it restarts. Returns 0, or -1 if it does not run. */
 int world_kill(struct member *m);
 
-/* Starts a node that was killed; it knows what is on its disk and needs an init. Returns 0, or -1
- * with `e` filled when it runs, or its script fails. */
+/* Restarts a killed node, which has only its disk and needs an init. Returns 0, or -1 with `e`
+ * filled if it runs already or its script fails. */
 int world_start(struct member *m, struct error *e);
 
-/* While paused, as by SIGSTOP, a node does nothing; messages wait and clocks go on. Returns
- * 0, or -1 when it does not run or on out of memory. */
+/* Pauses or resumes a node. Messages wait, and clocks continue. Returns 0, or -1 if it does not
+ * run. */
 int world_pause(struct member *m, int is_paused);
 
-/* Runs all that is due by a time. `stop`, unless NULL, is looked at after each event: the
- * run ends when it is not 0. Returns 0, or -1 with `e` filled when a node did what no node may do,
- * time stands still, or an interrupt came; and then each later run ends at once in the same way. */
+/* Runs all events up to a time, or until one of them sets *stop. `stop` may be NULL. Returns 0; or
+ * -1 with `e` filled after a fatal fault of a node, a livelock or an interrupt. Then all later
+ * calls fail in the same way. */
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e);
 
 /* --- for members -------------------------------------------------------- */
 
-/* Keeps a line of a member's diagnostics, without newline; of very many only the first ones. */
+/* Stores a line of a member's diagnostics, given without newline. Keeps the first 32 MiB. */
 void world_take_diagnostics(struct member *m, struct slice line);
 
 /* Appends the line that is being delivered, as Maelstrom writes it: with its id in front. Returns

@@ -1,6 +1,5 @@
-/* All atomics are relaxed: ids are unique if each step on the one word is atomic. A thread that was
- * told of an id by another one sees at least that tick, because the changes of one word have one
- * order. */
+/* Relaxed atomics are enough: each generator is one word, and all threads agree on the order of
+ * that word's changes. */
 #include "store/ids.h"
 
 #include "base/hash.h"
@@ -47,9 +46,9 @@ int ids_counter(struct ids *ids, struct slice node_id, struct bytes *out)
                        10);
 }
 
-/* Moves the tick to the larger of its successor and the time, which stands above `low_bits`.
- * Returns 0, or -1 when that does not fit, and then the tick is unchanged: a clock gone wild does
- * no harm once it is right again. */
+/* Sets the tick to its successor or to the time, whichever is larger. The time is stored above
+ * `low_bits`. Returns 0; or -1 on overflow, and then the tick is unchanged, so a wrong clock does
+ * no lasting harm. */
 static int advance(_Atomic uint64_t *tick, int64_t ms, unsigned ms_bits, unsigned low_bits,
                    uint64_t *next)
 {
@@ -83,8 +82,7 @@ int ids_uuid7(struct ids *ids, int64_t wall_us, char *out)
   if (advance(&ids->uuid7, wall_us / 1000, UUID7_MS_BITS, UUID7_COUNTER_BITS, &tick) != 0)
     return -1;
   const uint64_t counter = tick & ((1 << UUID7_COUNTER_BITS) - 1);
-  /* Two words, so that two nodes whose first ones are close to each other do not go through the
-   * same numbers one after the other. */
+  /* The second secret keeps two nodes apart even if their first secrets are close. */
   const uint64_t random = hash_u64(hash_u64(tick + ids->secret[0]) ^ ids->secret[1]);
   const uint64_t halves[2] = {(tick - counter) << 4 | (uint64_t)7 << 12 | counter,
                               (uint64_t)2 << 62 | random >> 2};

@@ -1,8 +1,7 @@
-/* ids.h - ids that nobody else hands out, in three forms, without messages between nodes.
+/* ids.h - unique ids in three forms, without messages between nodes.
  *
- * Any thread may take ids at any time: each is one atomic step on one word, without a lock. Ids
- * with a time only go up. When the clock steps back, or ids are wanted faster than it goes, they
- * run ahead of it until it has caught up.
+ * Any thread may take ids: each is one lock-free step on one word. Ids with a time only increase.
+ * If the clock steps back or ids are taken very fast, they run ahead until the clock catches up.
  *
  * counter: "n3-1h6kz0q2x-17": the node's id, its incarnation, and 1, 2, ..
  *
@@ -13,18 +12,18 @@
  *    62                      22 21              10 9        0
  *    | ms since 2024-01-01 UTC | node | incarnation | sequence |
  *
- * node is the node's index in as many bits as the number of nodes needs. What it leaves of the 12
- * bits is the incarnation, which is random: 7 bits with 25 nodes.
+ * node is the node's index, in as few bits as the cluster needs. The rest of the 12 bits is the
+ * random incarnation: 7 bits with 25 nodes.
  *
- * A restarted node may repeat an id only if its clock then shows a time that its earlier ids have
- * used: it was set back, or there were more than 1,024,000 ids a second. Then only the incarnations
- * keep them apart: 1 in 128 is equal with 25 nodes. If that must not happen, use another form.
+ * A restarted node can repeat an id only if its clock was set back, or if it had made more than
+ * 1,024,000 ids a second. It must also draw the same incarnation, a chance of 1 in 128 with 25
+ * nodes. If that is too likely, use another form.
  *
  * uuid7: RFC 9562 section 5.7, with the counter of section 6.2, method 1
  *   48 bits ms since 1970 | 0111 | 12 bits counter | 10 | 62 bits pseudo-random
  *
- * Ids of two nodes can only be equal if they have the same millisecond and counter, and then are
- * with a probability of 2^-62. They are unique, not secret. */
+ * Two ids of different nodes with the same millisecond and counter are equal with a probability of
+ * 2^-62. The ids are not secret. */
 #ifndef HEARSAY_STORE_IDS_H
 #define HEARSAY_STORE_IDS_H
 
@@ -44,8 +43,8 @@ struct ids {
   _Atomic uint64_t flake, uuid7; /* time and sequence of the last id */
 };
 
-/* The ids of the node at `index`, one of `count`, at most IDS_NODES_MAX. `random` gives 64 uniform
- * bits. There is nothing to free. */
+/* Sets up the ids of node `index` in a cluster of `count` <= IDS_NODES_MAX. `random` returns 64
+ * uniform bits. There is nothing to free. */
 void ids_init(struct ids *ids, size_t index, size_t count, uint64_t (*random)(void *ctx),
               void *ctx);
 

@@ -152,7 +152,7 @@ static struct slice value_of(const struct key *k, size_t i)
   return (struct slice){k->text.data + begin + head, begin_of(k, i + 1) - begin - head - 2};
 }
 
-/* Makes room for another entry, with so much text. */
+/* Makes room for one more entry with `length` bytes of text. */
 static int reserve(struct log *l, struct key *k, size_t length)
 {
   size_t before = k->text.capacity;

@@ -1,11 +1,11 @@
-/* log.h - append-only logs in memory, one for each key: at each offset at most one value, which is
- * never replaced. Offsets may be sparse, and entries may come in any order. Those below the start
- * offset of a key are removed. It only grows, and so does the committed offset.
+/* log.h - append-only logs in memory, one for each key. An offset holds at most one value, which
+ * never changes. Offsets may be sparse, and entries may come in any order. Each key has a committed
+ * offset and a start offset, which only grow. Entries below the start are removed.
  *
  * A key is any bytes. A value is JSON text, encoded so that equal values have equal texts.
  *
- * Cost: a key is found in O(1). An entry at the end is amortised O(1); one that comes late moves
- * those behind it. An entry takes its text and 17 bytes. Logs belong to one thread at a time. */
+ * Cost: finding a key is O(1), appending amortised O(1). An insert in the middle moves all later
+ * entries. An entry takes its text and 17 bytes. Logs belong to one thread at a time. */
 #ifndef HEARSAY_STORE_LOG_H
 #define HEARSAY_STORE_LOG_H
 
@@ -14,10 +14,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The highest offset: the next one to read is a number too. */
+/* The highest offset. Its successor must fit an int64_t too. */
 #define LOG_OFFSET_MAX (INT64_MAX - 1)
 
-/* What functions return instead of a result. */
+/* The errors that the functions below return. */
 enum log_failure {
   LOG_NO_MEMORY = -1, /* no entry or offset has changed */
   LOG_CONFLICT = -2,  /* the offset holds another value */
@@ -51,27 +51,26 @@ int64_t log_append(struct log *l, struct slice key, struct slice value);
  * there or the offset is below the start, LOG_NO_MEMORY or LOG_CONFLICT. */
 int log_insert(struct log *l, struct slice key, int64_t offset, struct slice value);
 
-/* Raise the committed and the start offset of the key, unless it is higher already. Entries below
- * the start are removed; it may lie behind the last entry, and then the next append goes there.
- * They return the offset, or LOG_NO_MEMORY. */
+/* These raise the committed or the start offset of a key, and return it, or LOG_NO_MEMORY. If the
+ * start is beyond the last entry, the next append goes there. */
 int64_t log_commit(struct log *l, struct slice key, int64_t offset);
 int64_t log_trim(struct log *l, struct slice key, int64_t start);
 
-/* Makes a change again. Returns a log_failure when that cannot be, or another number. */
+/* Replays a change. Returns a log_failure, or a number >= 0. */
 int64_t log_apply(struct log *l, const struct log_record *r);
 
-/* Calls `changed` after each change from here on. Calls that change nothing are none. */
+/* Registers a function to call after each change. It is not called if nothing has changed. */
 void log_watch(struct log *l, void (*changed)(void *ctx, const struct log_record *r), void *ctx);
 
-/* Calls `take` with the changes that make these logs from empty ones, until it does not return 0.
- * Returns what it did. */
+/* Calls `take` with records that rebuild these logs. Stops at the first result other than 0, and
+ * returns it. */
 int log_each(const struct log *l, int (*take)(void *ctx, const struct log_record *r), void *ctx);
 
 /* --- reading ------------------------------------------------------------------- */
 
-/* What is known of a key. */
+/* The state of a key. */
 struct log_key {
-  int64_t last;      /* the highest offset; the one below its start where no entry is left; or -1 */
+  int64_t last;      /* the highest offset, or start - 1 if it has no entries */
   int64_t committed; /* -1: none */
   int64_t start;
   size_t count; /* of its entries */
@@ -82,11 +81,11 @@ struct log_key log_key(const struct log *l, struct slice name);
 /* The number of entries of all keys. */
 size_t log_total(const struct log *l);
 
-/* Some entries of one key that follow each other. Valid until the log changes. */
+/* Consecutive entries of one key. Valid until the log changes. */
 struct log_range {
   struct slice text; /* [3,"a"],[4,7] */
   size_t count;
-  int64_t next; /* the offset behind the last of them; without any, `from` */
+  int64_t next; /* the last offset plus one, or `from` if there are no entries */
 };
 
 /* The first entries of the key with from <= offset < below, at most `max`. O(log n). */

@@ -5,9 +5,9 @@
  *   slot:  63                            33  32     31                      0
  *          | upper 31 bits of the hash      |kind |  number of the entry + 1 |
  *
- * Zero is an empty slot. kind is 1 for integers. The uppermost bits of the hash are the home of the
- * slot, so the table is doubled by one sweep from front to back. If two integers have equal hashes
- * they are equal, so only texts are ever compared. */
+ * Zero is an empty slot. kind is 1 for integers. The top bits of a hash give its home slot, so
+ * doubling the table is one sequential pass. Integers with equal hashes are equal, so only texts
+ * need comparing. */
 #include "store/seen.h"
 
 #include "base/hash.h"
@@ -40,7 +40,7 @@ struct seen {
 struct value {
   uint64_t hash;
   uint64_t kind;     /* KIND_INTEGER or 0 */
-  struct slice text; /* of an integer: only needed to add it */
+  struct slice text; /* an integer needs its text only when it is added */
 };
 
 static size_t limit(unsigned bits)
@@ -63,7 +63,7 @@ static size_t home(uint64_t slot_or_hash, unsigned bits)
   return (size_t)(slot_or_hash >> (64 - bits));
 }
 
-/* Makes the table larger, or the first one. */
+/* Doubles the table, or makes the first one. */
 static int resize(struct seen *s, unsigned bits)
 {
   if (bits > LAST_BITS)
@@ -133,7 +133,7 @@ static struct value value_of_text(struct slice text)
 
 /* -- The table */
 
-/* The text of the entries from `from` up to and without `to` <= count. */
+/* The text of the entries in [from, to), where to <= count. */
 static struct slice text_between(const struct seen *s, size_t from, size_t to)
 {
   if (from >= to)
@@ -148,8 +148,8 @@ static uint64_t slot_of(const struct value *v, size_t number)
   return (v->hash & ~(KIND_INTEGER | NUMBER_MASK)) | v->kind | (number + 1);
 }
 
-/* Where the slot of the value is, or the empty one where it would go. Inlined: then what is for
- * texts only is left out for integers. */
+/* Returns the value's slot, or the empty one where it would go. Inlining removes the text
+ * comparison for integers. */
 ALWAYS_INLINE size_t find(const struct seen *s, const struct value *v)
 {
   size_t mask = ((size_t)1 << s->bits) - 1;
@@ -180,7 +180,7 @@ static int insert(struct seen *s, size_t i, const struct value *v)
   s->entries[s->count++] = (struct entry){v->hash, s->text.length};
   (void)bytes_append_slice(&s->text, v->text);
   (void)bytes_append_byte(&s->text, ',');
-  /* The top bit is in the number of the bucket. As every term is odd, a hash of 0 counts too. */
+  /* The bucket already encodes the top bit. Every term is odd, so a hash of 0 counts too. */
   s->sums[v->hash >> (64 - BUCKET_BITS)] += v->hash << 1 | 1;
   return 1;
 }

@@ -1,12 +1,12 @@
 /* seen.h - the set of JSON values that a node has seen, in the order in which it saw them. Nothing
- * is removed, so the number of values is also the version of the set, and what is new since a
- * version is one stretch of text.
+ * is removed, so the number of values is also the set's version. The values since any version are
+ * one piece of text.
  *
  * A value is an int64 or JSON text, encoded so that equal values have equal texts: 1, 1.0 and "1"
  * are three values. Text that is an integer is the same value as that integer.
  *
- * Cost: adding and asking are O(1), for text plus its length. An integer of seven digits takes 35
- * to 45 bytes, and an empty set 2.5 KB. A set belongs to one thread at a time. */
+ * Cost: add and has are O(1), plus the length of a text. An integer of seven digits takes 35 to 45
+ * bytes, and an empty set 2.5 KB. A set belongs to one thread at a time. */
 #ifndef HEARSAY_STORE_SEEN_H
 #define HEARSAY_STORE_SEEN_H
 
@@ -36,11 +36,11 @@ int seen_has_text(const struct seen *s, struct slice text);
 /* The number of values, which is the version too. */
 size_t seen_count(const struct seen *s);
 
-/* What was added after a version, as JSON text with commas between the values and without brackets:
- * 5,"a",7. From 0 it is all of it. Valid until the next add. O(1). */
+/* The values added after a version, as JSON text without brackets: 5,"a",7. Version 0 gives all
+ * values. Valid until the next add. O(1). */
 struct slice seen_since(const struct seen *s, size_t version);
 
-/* -- What two sets do not have in common is found by comparing numbers.
+/* -- Digests let two nodes find where their sets differ.
  *
  * Values are spread over buckets by their hash. The digest of a bucket is a sum over its values, so
  * equal sets have equal digests, on every machine. Two buckets that are not equal have equal
@@ -50,7 +50,7 @@ struct slice seen_since(const struct seen *s, size_t version);
 /* The most buckets; any power of two up to it will do. */
 #define SEEN_BUCKETS 256
 
-/* Writes the digests of so many buckets to `out`. O(SEEN_BUCKETS): they are kept up to date. */
+/* Writes `bucket_count` digests to `out`. O(SEEN_BUCKETS), since the sums are kept up to date. */
 void seen_digest(const struct seen *s, size_t bucket_count, uint64_t *out);
 
 /* Appends our values in the buckets whose digest is not `theirs[bucket]`, in the form of

@@ -16,10 +16,9 @@
  *
  * A record is valid if and only if it lies in the file as a whole and its checksum is right.
  *
- * A machine that stops leaves what was synced, and any part of what was written later. So an
- * invalid record has one of two causes. It was never synced: then it is cut off, with all that
- * follows. Or the disk has damaged it: then the file is left alone. A valid record behind it that
- * was written after its sync shows the damage. A damaged last record looks like a torn tail. */
+ * A crash keeps the synced bytes and any part of later writes. So an invalid record is either a
+ * torn tail, which we cut off, or corruption, which we report. It is corruption if a later valid
+ * record says that it had been synced. A corrupt last record looks like a torn tail. */
 #include "store/wal.h"
 
 #include "base/crc32c.h"
@@ -29,7 +28,7 @@
 
 enum { HEADER_BYTES = 16, RECORD_BYTES = 32, VERSION = 3, KEPT_BYTES = 64 << 10 };
 
-static const char header[] = "HEARSAY\n\3\0\0\0\x68\xd1\xbb\x0d"; /* the last four: its checksum */
+static const char header[] = "HEARSAY\n\3\0\0\0\x68\xd1\xbb\x0d"; /* ends with its checksum */
 
 static void put(char *at, uint64_t value, int bytes)
 {
@@ -74,8 +73,7 @@ static size_t parse(struct slice data, size_t position, struct log_record *r, ui
   return length;
 }
 
-/* Looks behind a record that is not valid for one that was written when it was on the disk. Returns
- * its position, or 0. */
+/* Finds a later record that proves that `position` had been synced. Returns its position, or 0. */
 static size_t find_witness(struct slice data, size_t position)
 {
   struct log_record r;
@@ -86,8 +84,7 @@ static size_t find_witness(struct slice data, size_t position)
   return 0;
 }
 
-/* Whether the file is new, or the machine stopped before its header was on the disk: then parts of
- * that are missing or zeroes, and nothing follows. */
+/* Whether the file is empty, or has only a torn header, with bytes missing or zero. */
 static int is_new(struct slice data)
 {
   if (data.length > HEADER_BYTES)
@@ -109,7 +106,7 @@ static int check_header(struct slice data, struct error *e)
   return memcmp(data.data, header, HEADER_BYTES) == 0 ? 0 : error_set(e, "its header is damaged");
 }
 
-/* Makes the file a header and nothing else. To be synced before the log relies on the file. */
+/* Resets the file to a header. The caller must sync it. */
 static int write_header(struct wal_file *f, struct error *e)
 {
   if (f->file->vtable->truncate(f->file, 0, e) != 0 ||
@@ -141,7 +138,7 @@ static int read_records(struct wal *w, struct slice data,
       return -1;
   }
   *cut_bytes = data.length - position;
-  w->last = w->current.records; /* none is durable for sure: the system may have them in memory */
+  w->last = w->current.records; /* they may only be in the page cache, so not durable */
   w->current.bytes = position;
   return 0;
 }
@@ -156,7 +153,7 @@ static void close_file(struct wal_file *f)
   *f = (struct wal_file){0};
 }
 
-/* Gives the rewrite up, and the space that it has taken. Returns -1. */
+/* Abandons the rewrite, and frees its disk space. Returns -1. */
 static int drop_next(struct wal *w, const char *why)
 {
   error_set(&w->given_up, "%s", why);
@@ -215,7 +212,7 @@ void wal_write(struct wal *w, const struct log_record *r)
     w->refusal.text[0] = '\0';
   if (w->next.file != NULL) {
     is_kept &= add_record(&w->next, r) == 0;
-    (void)write_pending(&w->next, &e); /* or with the next one */
+    (void)write_pending(&w->next, &e); /* the next write retries */
   }
   if (!is_kept)
     error_set(&w->failure, "out of memory: a record of the log is lost");
@@ -244,7 +241,7 @@ int wal_sync(struct wal *w, struct error *e)
   return begin(w, &w->current, WAL_SYNCS, e);
 }
 
-/* The new file is on the disk. It gets the name, and then that must get to the disk. */
+/* Renames the new file once it is synced, and starts to sync the rename. */
 static void give_name(struct wal *w, const char *why)
 {
   struct error e;

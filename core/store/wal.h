@@ -1,8 +1,7 @@
 /* wal.h - a write-ahead log: the changes of some logs (store/log.h) in one file.
  *
- * A change is handed to the file at once, and is durable when a sync is done that began later. What
- * the file does not take, because the disk is full, waits in memory. To drop what nobody needs any
- * more, a new file is written, synced, and renamed to the name of the old one. */
+ * Each change is written at once, and is durable after the next sync. If the disk is full, changes
+ * wait in memory. Compaction writes a new file, syncs it, and renames it over the old one. */
 #ifndef HEARSAY_STORE_WAL_H
 #define HEARSAY_STORE_WAL_H
 
@@ -17,9 +16,9 @@
 struct wal_file {
   struct file *file;    /* NULL: there is none */
   uint64_t bytes;       /* its length */
-  uint64_t synced;      /* so many of them are on the disk for sure */
-  struct bytes pending; /* records that it has not taken */
-  uint64_t records;     /* that it has, with those */
+  uint64_t synced;      /* the length of its durable prefix */
+  struct bytes pending; /* records that are not written yet */
+  uint64_t records;     /* including the pending ones */
 };
 
 enum wal_state { WAL_IDLE, WAL_SYNCS, WAL_REWRITES, WAL_RENAMES };
@@ -28,10 +27,10 @@ struct wal {
   struct wal_file current;
   struct wal_file next;  /* the one that will replace it */
   uint64_t last;         /* number of the last record, from 1 */
-  uint64_t durable;      /* and of the last one that is on the disk for sure */
-  struct error failure;  /* why nothing becomes durable any more; empty: all is well */
-  struct error refusal;  /* why the disk did not take the last records; empty: it did */
-  struct error given_up; /* why the last rewrite was; empty: it was not */
+  uint64_t durable;      /* number of the last durable record */
+  struct error failure;  /* why all syncs fail from now on, or empty */
+  struct error refusal;  /* why the last write failed, or empty */
+  struct error given_up; /* why the last rewrite failed, or empty */
 
   /* private */
   enum wal_state state;
@@ -43,10 +42,10 @@ struct wal {
   void *ctx;
 };
 
-/* Opens the log in a file, which may be new, and hands over its records. A tail that was not synced
- * when the machine stopped is cut off, and *cut_bytes is its length. `changed` is called when a
- * sync is done or something has failed. The file is the log's from here on. Returns 0; or -1 with
- * `e` filled when the file is no log, or is damaged, and then it is as it was. */
+/* Opens the log in a file, which may be new, and passes its records to `take`. Cuts off a torn
+ * tail, and sets *cut_bytes to its length. The log owns the file, and calls `changed` whenever a
+ * sync ends. Returns 0; or -1 with `e` filled if the file is damaged or not a log, and then the
+ * file is unchanged. */
 int wal_open(struct wal *w, struct file *file,
              int (*take)(void *ctx, const struct log_record *r, struct error *e),
              void (*changed)(void *ctx), void *ctx, uint64_t *cut_bytes, struct error *e);
@@ -54,18 +53,17 @@ int wal_open(struct wal *w, struct file *file,
 /* Closes the files. */
 void wal_close(struct wal *w);
 
-/* Takes a record, and hands it to the file. When there is no memory for it, syncs fail from here
- * on. */
+/* Appends a record. If it runs out of memory, all later syncs fail. */
 void wal_write(struct wal *w, const struct log_record *r);
 
-/* Sees to it that all records so far become durable. While something else is under way it does
- * nothing: call it again after `changed`. Returns 0, or -1 with `e` filled. */
+/* Starts to sync all records so far. Does nothing during another sync or a rewrite: call it again
+ * after `changed`. Returns 0, or -1 with `e` filled. */
 int wal_sync(struct wal *w, struct error *e);
 
-/* --- Rewriting: while the state is WAL_IDLE, begin with a new file, copy the records that are
- * still needed, and end with the name of the log, which must stay valid. Later records go to both
- * files until the new one has it. Each returns 0; or -1 with `given_up` filled, and then the log
- * goes on with the file that it has. wal_copy is for log_each. */
+/* A rewrite has three steps: begin with a new file while the state is WAL_IDLE, copy the records
+ * with log_each, and end with the log's name, which must stay valid. New records go to both files
+ * until the rename is durable. Each step returns 0; or -1 with `given_up` filled, and then the log
+ * keeps its old file. */
 int wal_begin_rewrite(struct wal *w, struct file *file);
 int wal_copy(void *wal, const struct log_record *r);
 int wal_end_rewrite(struct wal *w, struct slice name);

@@ -16,8 +16,8 @@ static const struct {
   {"id", JSON_NUMBER, "\"id\" is no whole number"},
 };
 
-/* Keeps a string: one that had escapes would be lost with the next. The buffer has room for all
- * strings of the line, so they stay where they are. */
+/* Copies a string, since the reader reuses its scratch. `names` is large enough, and never
+ * moves. */
 static int keep_string(struct envelope *e, struct json_reader *r, struct slice *out)
 {
   struct slice s;
@@ -46,7 +46,7 @@ static int read_body(struct envelope *e, struct json_reader *r)
   return more;
 }
 
-/* Returns 0, or -1 on an error of the syntax; a value of the wrong type is passed. */
+/* Returns 0, or -1 on a syntax error. Skips a value of the wrong type, and sets `why`. */
 static int read_field(struct envelope *e, struct json_reader *r, struct slice key,
                       struct error *why)
 {
@@ -78,7 +78,7 @@ static int read_field(struct envelope *e, struct json_reader *r, struct slice ke
   return 0;
 }
 
-/* As Maelstrom does, takes the first value and ignores what follows it. */
+/* Like Maelstrom, reads the first value and ignores the rest of the line. */
 int envelope_read(struct envelope *e, struct slice line, struct error *why)
 {
   struct bytes scratch = {0};

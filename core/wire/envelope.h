@@ -1,8 +1,8 @@
-/* envelope.h - who sends a message to whom, by the rules of Maelstrom:
+/* envelope.h - the sender, receiver and body of a message, checked by Maelstrom's rules:
  *
  *   {"id":12, "src":"c1", "dest":"n1", "body":{"type":"echo", "msg_id":1, ..}}
  *
- * An integer `id` may be there, and no other field. A missing body, or null, counts as empty. */
+ * The only other field allowed is an integer `id`. A missing or null body counts as empty. */
 #ifndef HEARSAY_WIRE_ENVELOPE_H
 #define HEARSAY_WIRE_ENVELOPE_H
 
@@ -20,9 +20,8 @@ struct envelope {
   struct bytes names; /* private: decoded strings */
 };
 
-/* Reads a line; all zeroes is a valid envelope. Returns 0, or -1 with the reason in `why`. Even
- * then the fields are filled in that could be read: a node answers to a line that is no message if
- * it can find out who asked. O(length). */
+/* Reads a line into an envelope, which starts as all zeroes. Returns 0, or -1 with the reason in
+ * `why`. Even then it fills in the fields that it could read, for an error reply. O(length). */
 int envelope_read(struct envelope *e, struct slice line, struct error *why);
 
 void envelope_free(struct envelope *e);

@@ -32,7 +32,7 @@ static inline int is_digit(const char *p, const char *end)
   return p < end && (unsigned)*p - '0' < 10;
 }
 
-/* Reads a number whose fraction or exponent begins at p. Not inlined, which makes integers cheaper. */
+/* Reads a number whose fraction or exponent begins at p. Not inlined, to keep integers cheap. */
 __attribute__((noinline)) static int read_double(struct json_reader *r, const char *p, double *out)
 {
   if (p < r->end && *p == '.') {
@@ -104,7 +104,7 @@ static int32_t unicode_escape(const char *p, const char *end)
   return unit;
 }
 
-/* Decodes the escape at *cursor into `out` (4 bytes) and moves the cursor behind it. Returns the
+/* Decodes the escape at *cursor into `out` (4 bytes), and moves the cursor past it. Returns the
  * length, or 0 with the reason in *why. */
 static size_t decode_escape(const char **cursor, const char *end, char *out, const char **why)
 {

@@ -5,14 +5,14 @@
  *       json_skip(&r);
  *
  * The grammar is RFC 8259. Strings must be UTF-8, surrogate escapes must come in pairs, numbers
- * must fit (number.h), and nesting has a limit. The same key may come twice. */
+ * must fit 64 bits, and nesting has a limit. The same key may come twice. */
 #ifndef HEARSAY_WIRE_JSON_READ_H
 #define HEARSAY_WIRE_JSON_READ_H
 
 #include "base/bytes.h"
 #include "wire/utf8.h"
 
-/* How deep a value may be nested; and in the bench, which takes what Maelstrom's parser takes. */
+/* The nesting limits of a node, and of the bench, which accepts as much as Maelstrom does. */
 enum { JSON_MAX_DEPTH = 128, JSON_WIDE_DEPTH = 1000 };
 
 enum json_kind {
@@ -36,11 +36,11 @@ struct number {
 
 struct json_reader {
   const char *text, *at, *end;
-  struct bytes *scratch; /* the caller's; holds the last string that had escapes */
+  struct bytes *scratch; /* the caller's buffer, for doubles and strings with escapes */
   int depth_left;
   int is_first;          /* no item or key was read yet in the innermost array or object */
   const char *key;       /* where the last key begins, at its quote */
-  int takes_wide;        /* integers of more than 64 bits are no error: see struct number */
+  int takes_wide;        /* accept integers of more than 64 bits */
   const char *error;     /* static text that says what was expected; NULL: no error */
   size_t error_position; /* byte offset of the error in the text */
 };
@@ -59,7 +59,7 @@ static inline int json_fail(struct json_reader *r, const char *at, const char *w
   return -1;
 }
 
-/* Passes white space. Returns the byte that comes next, or 0 at the end. */
+/* Skips white space. Returns the next byte, or 0 at the end. */
 ALWAYS_INLINE char json_next_byte(struct json_reader *r)
 {
   for (; r->at < r->end; r->at++) {
@@ -90,8 +90,8 @@ ALWAYS_INLINE enum json_kind json_peek(struct json_reader *r)
   return JSON_ERROR;
 }
 
-/* Each takes a value of the kind that json_peek has said. They return 0, or -1 on an error. A
- * string is a view of the text, or of the scratch, and then valid until the next string is read. */
+/* Each reads a value of the kind that json_peek has returned. They return 0, or -1 on an error. A
+ * string is valid until the next string or number is read. */
 int json_read_number(struct json_reader *r, struct number *out);
 int json_read_word(struct json_reader *r, enum json_kind kind);
 int json_read_mixed_string(struct json_reader *r,
@@ -149,7 +149,7 @@ ALWAYS_INLINE int json_next_key(struct json_reader *r, struct slice *key)
   return 1;
 }
 
-/* Passes a whole value, and checks it. Returns 0 or -1. */
+/* Checks and skips a whole value. Returns 0 or -1. */
 int json_skip(struct json_reader *r);
 
 /* Returns 0 when only white space is left, or -1. */

@@ -1,7 +1,7 @@
 /* json_write.h - appends JSON strings and numbers to a buffer.
  *
  * Every function returns 0; -1 on out of memory; or JSON_UNENCODABLE for a value that JSON cannot
- * say. On failure the buffer is as it was. */
+ * express. On failure the buffer is unchanged. */
 #ifndef HEARSAY_WIRE_JSON_WRITE_H
 #define HEARSAY_WIRE_JSON_WRITE_H
 

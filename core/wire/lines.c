@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-enum { KEPT_BYTES = 1 << 20 }; /* memory beyond this goes back when it is not needed */
+enum { KEPT_BYTES = 1 << 20 }; /* the buffer shrinks to this after a long line */
 
 void lines_init(struct lines *l, size_t limit_bytes)
 {
@@ -29,7 +29,7 @@ char *lines_room(struct lines *l, size_t want, size_t *room)
   return b->data + b->length;
 }
 
-/* Passes over the bytes up to `end`, which belong to no line any more. */
+/* Consumes the bytes up to `end`. */
 static void pass(struct lines *l, size_t end)
 {
   l->begin = end;

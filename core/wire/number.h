@@ -1,5 +1,5 @@
-/* number.h - numbers as JSON text, both ways. An integer stays a 64-bit integer, and a double stays
- * the same double. The C locale must be "C", as it is unless a program calls setlocale. */
+/* number.h - the JSON text of numbers. It reads back as the same integer or double. The locale must
+ * be "C", which is the default. */
 #ifndef HEARSAY_WIRE_NUMBER_H
 #define HEARSAY_WIRE_NUMBER_H
 
@@ -11,7 +11,7 @@
 /* Bytes that are enough for the text of any int64_t, and of any double. */
 enum { NUMBER_INT_MAX = 20, NUMBER_DOUBLE_MAX = 32 };
 
-/* Whether the whole text is an integer, and which. */
+/* Whether the whole text is a 64-bit integer. If so, *out is its value. */
 int number_is_int(struct slice text, int64_t *out);
 
 /* Each writes a number and returns the length of the text, which has no zero at its end. A double

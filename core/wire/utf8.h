@@ -1,4 +1,4 @@
-/* utf8.h - UTF-8 in JSON strings: what may stand there as it is, and what must be looked at. */
+/* utf8.h - validates UTF-8, and finds the bytes that a JSON string must escape. */
 #ifndef HEARSAY_WIRE_UTF8_H
 #define HEARSAY_WIRE_UTF8_H
 
@@ -25,9 +25,9 @@ static inline int utf8_is_plain(char byte)
   return c >= 0x20 && c < 0x80 && c != '"' && c != '\\';
 }
 
-/* For eight bytes: the high bit of each that is not plain, up to the first of them; above that it
- * may be set for others too. A byte is below 0x20, a quote, a backslash or beyond ASCII ("Determine
- * if a word has a byte less than n", in S. E. Anderson's "Bit Twiddling Hacks"). */
+/* Tests eight bytes at once. The lowest set bit of the result is in the first byte that is not
+ * plain; 0 means that all are plain ("Determine if a word has a byte less than n", in S. E.
+ * Anderson's "Bit Twiddling Hacks"). */
 static inline uint64_t utf8_special(uint64_t x)
 {
   const uint64_t ones = 0x0101010101010101u;

@@ -6,8 +6,10 @@ local node = require "hearsay.core"
 
 local NOT_SUPPORTED, UNAVAILABLE, MALFORMED, CRASH, PRECONDITION_FAILED = 10, 11, 12, 13, 22
 
+-- The host loads this file before the script, which must not get at these functions.
 local refuse, serve, set_id, spawn_next = node.refuse, node.serve, node.set_id, node.spawn_next
-node.refuse, node.serve, node.set_id, node.spawn_next = nil, nil, nil, nil -- not for scripts
+node.refuse, node.serve, node.set_id, node.spawn_next = nil, nil, nil, nil
+package.preload["hearsay.core"] = nil
 
 local dispatch = {
   handlers = {}, -- by message type

@@ -37,7 +37,7 @@ static void read_value(struct json_reader *r, struct bytes *out)
   static const char *const words[] = {
     [JSON_NULL] = "null ", [JSON_FALSE] = "false ", [JSON_TRUE] = "true "};
   struct number number;
-  struct slice string;
+  struct slice string = {0};
   int more;
   enum json_kind kind = json_peek(r);
   switch (kind) {
@@ -146,7 +146,7 @@ TEST(skips_one_value)
   static const char text[] = "{\"a\":[1,{\"b\":[]}],\"c\":\"\\n\",\"d\":5} ";
   struct json_reader r;
   struct bytes scratch = {0};
-  struct slice key;
+  struct slice key = {0};
   json_reader_init(&r, slice_of(text), JSON_MAX_DEPTH, &scratch);
   assert_int_equal(json_enter(&r), 0);
   for (const char *name = "acd"; *name != '\0'; name++) {

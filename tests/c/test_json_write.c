@@ -87,3 +87,19 @@ TEST(out_of_memory_changes_nothing)
   assert_int_equal(out.length, 0);
   bytes_free(&out);
 }
+
+TEST(escapes_a_quote_at_every_place)
+{
+  struct bytes out = {0};
+  char text[20];
+  for (size_t length = 1; length <= sizeof text; length++)
+    for (size_t place = 0; place < length; place++) {
+      memset(text, 'a', sizeof text);
+      text[place] = '"';
+      out.length = 0;
+      assert_int_equal(json_write_string(&out, (struct slice){text, length}), 0);
+      assert_int_equal(out.length, length + 3);
+      assert_memory_equal(out.data + 1 + place, "\\\"", 2);
+    }
+  bytes_free(&out);
+}

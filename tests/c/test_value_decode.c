@@ -159,3 +159,13 @@ TEST(out_of_memory_anywhere)
   assert_in_range(room, 500, 5000);
   state_close(L);
 }
+
+/* Short strings are cached, and these have the same bytes in another number or place. */
+TEST(similar_strings_stay_apart)
+{
+  lua_State *L = new_state();
+  for (int round = 0; round < 2; round++)
+    assert_value(L, "[\"a\",\"aa\",\"aaa\",\"aba\",\"aaaa\",\"aaaaa\",\"aaaaaaaa\",\"aaaabaaaa\"]",
+                 0, "table.concat(v, ' ') == 'a aa aaa aba aaaa aaaaa aaaaaaaa aaaabaaaa'");
+  state_close(L);
+}

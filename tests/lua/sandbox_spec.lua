@@ -48,6 +48,9 @@ describe("a sandboxed script", function()
     end)
   end
 
+  refused("choose its id", [[package.loaded["hearsay.core"] = nil
+    return (node.set_id or require("hearsay.core").set_id)("n9", 0, 1)]], "not found")
+
   local function is(name, expression, expected)
     it(name, function()
       local ok, result = told(expression)
