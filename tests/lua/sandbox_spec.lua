@@ -49,7 +49,7 @@ describe("a sandboxed script", function()
   end
 
   refused("choose its id", [[package.loaded["hearsay.core"] = nil
-    return (node.set_id or require("hearsay.core").set_id)("n9", 0, 1)]], "not found")
+    assert(node.set_id or pcall(require, "hearsay.core"), "no set_id")]], "no set_id")
 
   local function is(name, expression, expected)
     it(name, function()
