@@ -245,7 +245,7 @@ soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2
 	@$(MAKE) -s all
 	@trap '' PIPE; ./node --lua tests/soak/main.lua $(MB)
 
-hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text; 10 minutes)
+hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text; 15 minutes)
 	@scripts/deps build live wasm
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/live/main.lua "$(ONLY)"

@@ -266,6 +266,7 @@ static void push_text(lua_State *L, natsMsg *message)
 /*** The next message that has come.
  * @treturn[1] string text
  * @treturn[1] string the subject for the reply; or nil
+ * @treturn[1] string its own subject
  * @treturn[2] nil none has come */
 static int next(lua_State *L)
 {
@@ -275,10 +276,11 @@ static int next(lua_State *L)
     (void)natsSubscription_NextMsg(&message, c->subscriptions[i], 0);
   if (message == NULL)
     return 0;
-  lua_pushstring(L, natsMsg_GetReply(message)); // reply
-  push_text(L, message);                        // reply text
-  lua_insert(L, -2);
-  return 2;
+  lua_pushstring(L, natsMsg_GetReply(message));   // reply
+  lua_pushstring(L, natsMsg_GetSubject(message)); // reply subject
+  push_text(L, message);                          // reply subject text
+  lua_insert(L, -3);
+  return 3;
 }
 
 /*** Sends a message. The library buffers it while there is no server.

@@ -1,9 +1,9 @@
 --- `./live bridge`: stands for a node of the cluster in the bench, as a program that reads and
 -- writes lines.
 --
--- The bench sends init, and so the bridge learns for which node it stands. It passes on what the
--- clients of the bench send to that node. It writes what the node sends, and what services reply to
--- it. The bench delivers those lines to other bridges, which drop them: NATS has done so already.
+-- The bench's init tells the bridge which node it stands for. The bridge forwards client requests
+-- to that node. It reports the node's messages to the bench, and the services' replies to the node.
+-- The bench delivers those to other bridges, which drop them, since NATS has delivered them.
 -- @module live.bridge
 
 local clusters = require "live.cluster"
@@ -14,7 +14,7 @@ local names = require("sim.services").names
 local bridge = {
   summary = "stand for a node in ./sim test --live, which starts it",
   usage = { "[OPTIONS]" },
-  about = { "Reads and writes messages as the node would whose id comes with init." },
+  about = { "Connects the bench to one node of the cluster. The message init says which." },
   examples = { { "what ./sim runs", "bridge --cluster test" } },
   options = clusters.with_options({}),
   status = "0 it was asked to end, 254 bad options, 255 could not start",

@@ -29,14 +29,14 @@ end
 cluster.options = {
   { name = "nats", takes = "URL", parse = kinds.any_text, shown = "nats://127.0.0.1:4222",
     default = os.getenv("NATS_URL") or "nats://127.0.0.1:4222",
-    help = "Servers of NATS, with commas between them. NATS_URL sets another default" },
+    help = "NATS servers, separated by commas. NATS_URL sets another default" },
   { name = "cluster", takes = "NAME", parse = name, default = "demo",
     help = "Name of the cluster. One server can have several" },
   { name = "creds", takes = "FILE", parse = kinds.any_text, default = os.getenv("NATS_CREDS"),
-    shown = "none", help = "Credentials of NATS. NATS_CREDS names them, too" },
+    shown = "none", help = "NATS credentials. NATS_CREDS sets the default" },
   { name = "ca", takes = "FILE", parse = kinds.any_text, default = os.getenv("NATS_CA"),
     shown = "those of the system",
-    help = "Certificates that a server at tls:// may have. NATS_CA names them, too" },
+    help = "Trusted certificates for tls://. NATS_CA sets the default" },
 }
 
 --- The options of a command: its own, and those of the cluster.
@@ -80,7 +80,7 @@ function Cluster:subject(id)
   return id:find("^[%w_.*-]+$") and ("hearsay.%s.%s"):format(self.name, id) or nil
 end
 
---- Sends a line to whom it names.
+--- Sends a line to its receiver.
 -- @tparam string dest
 -- @tparam string line
 -- @tparam string body the one in the line

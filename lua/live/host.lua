@@ -77,8 +77,7 @@ function faults:live_start()
   return self.program and true or self:start()
 end
 
---- Starts it anew, without what it has stored, and ends all faults. The reply comes when it is
--- ready.
+--- Restarts it with an empty data folder, and ends all faults. Replies when it is ready.
 function faults:live_reset(_, reply)
   self:kill()
   self.cuts, self.reset_reply = {}, reply
@@ -95,7 +94,7 @@ function faults:live_resume()
   return self.program and self.program:pause(false)
 end
 
---- Drops what comes from a node, until as many calls of live_mend.
+--- Drops messages from a node. Cuts add up, and each live_mend undoes one.
 function faults:live_cut(body)
   self.cuts[body.from] = (self.cuts[body.from] or 0) + 1
 end
@@ -105,7 +104,7 @@ function faults:live_mend(body)
   self.cuts[body.from] = left > 0 and left or nil
 end
 
--- Does what a request to this host asks for. Returns the body of the reply; nil: it comes later.
+-- Handles a request to this host. Returns the reply's body, or nil if the reply comes later.
 function Host:obey(body, reply)
   if body.type == "live_status" then
     return { type = "live_status_ok", node_id = self.opts.id, node_ids = self.opts.ids,
@@ -114,9 +113,11 @@ function Host:obey(body, reply)
     return errors.body(errors.new("not_supported", "a host has no " .. body.type))
   elseif not self.opts.allow_faults then
     return errors.body(errors.new("not_supported", self.opts.id .. " runs without --allow-faults"))
+  elseif (body.type == "live_cut" or body.type == "live_mend") and type(body.from) ~= "string" then
+    return errors.body(errors.new("malformed_request", body.type .. ': expected "from", an id'))
   end
   self:say(("bench: %s%s"):format(body.type:sub(#"live_" + 1),
-    body.from and " what comes from " .. tostring(body.from) or ""))
+    body.from and " messages from " .. tostring(body.from) or ""))
   local ok, why = faults[body.type](self, body, reply)
   if ok == nil and why then
     return errors.body(errors.new("temporarily_unavailable", why))
@@ -124,7 +125,7 @@ function Host:obey(body, reply)
   return not self.reset_reply and { type = body.type .. "_ok" } or nil
 end
 
--- A request of NATS, which is only a body.
+-- Handles a NATS request, which has a body and no envelope.
 function Host:take_request(text, reply)
   local body = json.decode(text)
   local answer
@@ -153,7 +154,7 @@ function Host:take_message(text, reply)
   if not src or self.cuts[src] then
     return
   elseif body:find('"live_', 1, true) then
-    local request = json.decode(body)
+    local request = json.decode(body) or {} -- it may have an integer of more than 64 bits
     if request.type == "live_here" then
       self.here[src] = true
       return request.is_answer or self:call(src, true)
@@ -173,7 +174,7 @@ function Host:take_line(line)
     return nil, ("wrote a line that is no message (%s): %s"):format(dest, line:sub(1, 200))
   elseif dest ~= INIT then
     return self.cluster:send(dest, line, body)
-  elseif json.decode(body).type ~= "init_ok" then
+  elseif (json.decode(body) or {}).type ~= "init_ok" then
     return nil, "did not answer init with init_ok: " .. body
   end
   self:say("runs")
@@ -185,7 +186,7 @@ function Host:take_line(line)
   return true
 end
 
--- Takes what the program has written. Returns true; or nil and how it ended.
+-- Handles the program's output. Returns true; or nil and how it ended.
 function Host:take_output()
   local program = self.program
   for line in program.err, program do
@@ -204,7 +205,7 @@ function Host:take_output()
   return not how, how
 end
 
--- The nodes of which nothing has come.
+-- The nodes that have not announced themselves yet.
 function Host:missing()
   local list = {}
   for _, id in ipairs(self.opts.ids) do
@@ -213,8 +214,7 @@ function Host:missing()
   return list
 end
 
--- Tells all that this node is here, until all others are. Then starts the program, and returns what
--- start returns.
+-- Announces this node until all others have answered. Then starts the program. Returns as start.
 function Host:gather()
   local missing = self:missing()
   if #missing == 0 then

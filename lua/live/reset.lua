@@ -1,4 +1,4 @@
---- `./live reset`: all nodes begin anew.
+--- `./live reset`: restarts all nodes without their data.
 -- @module live.reset
 
 local clusters = require "live.cluster"
@@ -7,7 +7,7 @@ local names = require("sim.services").names
 local START_TIMEOUT = 15 -- seconds
 
 local reset = {
-  summary = "let all nodes begin anew, without their data",
+  summary = "restart all nodes without their data",
   usage = { "[OPTIONS]" },
   about = { "Ends all programs, removes what they and the services have stored, and starts them "
     .. "again. ./sim test --live begins with it. Prints the ids of the nodes." },
@@ -16,7 +16,7 @@ local reset = {
   status = "0 done, 254 bad options, 255 not possible",
 }
 
--- Asks all nodes for the same. Returns nil and why one refused.
+-- Sends a request to all nodes. Returns true; or nil and why one refused.
 local function ask_all(cluster, ids, kind)
   for _, id in ipairs(ids) do
     local reply, why = cluster:ask(id, { type = kind }, START_TIMEOUT)
@@ -40,9 +40,11 @@ function reset.main(opts)
   if not status then
     return nil, why
   end
-  ok, why = ask_all(cluster, status.node_ids, "live_kill") -- or they would tell the new ones
-  for _, name in ipairs(ok and names or {}) do
-    ok, why = cluster.connection:purge(name)
+  ok, why = ask_all(cluster, status.node_ids, "live_kill") -- or old values would spread again
+  for _, name in ipairs(names) do
+    if ok then
+      ok, why = cluster.connection:purge(name)
+    end
   end
   if ok then
     ok, why = ask_all(cluster, status.node_ids, "live_reset")

@@ -1,15 +1,15 @@
 --- Finds a free node id.
 --
--- The servers keep a name for each id: that of the process which has it. A process listens to its
--- name before it puts it there. So an id is free when it has no name, or one to which nobody
--- listens. Of two that want the same id, the first one changes its revision, and the other goes on.
+-- The key-value store maps each id to the name of the process that holds it. A process subscribes
+-- to its name first. So an id is free if it has no name, or if that name has no subscriber. The
+-- write is conditional, so only one of two competing processes gets the id.
 -- @module live.seat
 
 local WAIT = 0.5 -- seconds; the servers answer at once when nobody listens
 
 local seat = {}
 
--- A name for this process: of its machine, and its number there.
+-- The name of this process: host name and process id.
 local function own_name()
   local pipe <close> = assert(io.popen("echo $(uname -n)-$PPID"))
   return (pipe:read("l"):gsub("[^%w-]", "-"))
@@ -28,7 +28,7 @@ local function take(cluster, id, name)
   return done and true, why or "another process"
 end
 
---- Takes one.
+--- Claims an id.
 -- @tparam cluster cluster see live.cluster
 -- @tparam {string,...} ids all of the cluster
 -- @tparam[opt] string wanted the only one to take

@@ -1,10 +1,9 @@
 --- `./live services`: lin-kv, seq-kv, lww-kv and lin-tso. Each `./live node` starts one, and they
 -- share the requests.
 --
--- JetStream keeps the values. What it says of a key may be old, since a leader can be replaced
--- without knowing it. So each request ends with a write at the revision that it saw, also when it
--- only reads, and begins again when the key has another revision by then. All stores are
--- linearizable in this way, which is more than seq-kv and lww-kv promise.
+-- JetStream stores the values. A read there may be stale, since a deposed leader can still answer.
+-- So every request, even a read, ends with a write at the revision that it saw, and starts over if
+-- the revision has changed. That makes all stores linearizable, seq-kv and lww-kv too.
 -- @module live.services
 
 local clusters = require "live.cluster"
@@ -19,7 +18,7 @@ local NONE = "" -- the value of a key that was only read: no JSON text is empty
 local services = {
   summary = "answer as lin-kv, seq-kv, lww-kv and lin-tso",
   usage = { "[OPTIONS]" },
-  about = { "Each ./live node starts one of its own. This is for clusters without." },
+  about = { "Each ./live node starts this itself, so you rarely need to." },
   examples = { { "of another cluster", "services --cluster test" } },
   options = clusters.with_options({}),
   status = "0 it was asked to end, 254 bad options, 255 could not start",
@@ -53,13 +52,31 @@ end
 
 -- As in Maelstrom, a request of an unknown type gets no reply.
 local function answer(connection, name, body)
-  if name == "lin-tso" then -- each value that is put has a greater revision than all before
+  if name == "lin-tso" then -- each put gets a higher revision
     local ts, why = connection:put("lin-tso.ts", NONE)
     return ts and { type = "ts_ok", ts = ts } or nil, errors.new("timeout", why)
   end
   local request = kv.parse(body)
   if request then
     return use_store(connection, name, request)
+  end
+end
+
+-- Answers a node's message, or the request of a NATS client, which has an inbox and no envelope.
+local function serve(cluster, name, text, inbox)
+  local src, _ = inbox
+  if not inbox then
+    src, _, text = live.envelope(text)
+  end
+  local body = src and json.decode(text)
+  if type(body) ~= "table" then
+    return
+  end
+  local reply, err = answer(cluster.connection, name, body)
+  reply = reply or err and errors.body(err)
+  if reply then
+    reply.in_reply_to = body.msg_id
+    cluster:send(src, json.encode({ src = name, dest = src, body = reply }), json.encode(reply))
   end
 end
 
@@ -70,23 +87,17 @@ function services.main(opts)
   if ok then
     ok, why = connection:find_values("hearsay-" .. opts.cluster)
   end
-  for _, name in ipairs(ok and names or {}) do
-    ok, why = connection:subscribe(cluster:subject(name), "services")
+  for _, name in ipairs(names) do
+    if ok then
+      ok, why = connection:subscribe(cluster:subject(name), "services")
+    end
   end
   if not ok then
     return nil, why
   end
   while connection:wait(1) do
-    for text in connection.next, connection do
-      local src, name, body = live.envelope(text)
-      body = src and json.decode(body)
-      local reply, err = answer(connection, name, body or {})
-      reply = reply or err and errors.body(err)
-      if reply then
-        reply.in_reply_to = body.msg_id
-        local line = json.encode({ src = name, dest = src, body = reply })
-        cluster:send(src, line, json.encode(reply))
-      end
+    for text, inbox, subject in connection.next, connection do
+      serve(cluster, subject:match("[^.]*$"), text, inbox)
     end
   end
   return 0

@@ -87,6 +87,9 @@ describe("./live", function()
       assert.is_true(results["valid?"])
       assert.is_true(results.net.servers["send-count"] > 100)
     end
+    assert.equal(12, json.decode(ask("two", "n0", '{"type": "live_cut"}').out).code)
+    assert.equal(0, ask("two", "lin-kv", '{"type": "write", "key": "k", "value": 5}').status)
+    assert.equal(5, json.decode(ask("two", "lin-kv", '{"type": "read", "key": "k"}').out).value)
   end)
 
   it("is judged by what it does after a late reply, too", function()

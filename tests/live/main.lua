@@ -17,18 +17,31 @@ os.execute("cd tests/sim/programs/gossip && go build -o " .. folder)
 local SERVERS_DIE = "for server in 1 2; do sleep 6; tests/live/hosts kill $server; sleep 4; "
   .. "tests/live/hosts server $server; done &"
 
--- Workload, program, faults, other options, what happens meanwhile.
+local TXN = "--consistency-models read-committed"
+local DURABLE = "./node --data {data} challenges/%s.lua durable=true"
+
+-- Workload, program, faults, other options, what happens meanwhile. Each program gets the faults
+-- that it survives in virtual time (tests/sim/survive.lua). It runs on five nodes by default.
 local rows = {
   { "echo", "./node challenges/echo_1.lua", FAULTS },
   { "unique-ids", "./node challenges/unique_ids_2.lua", FAULTS },
+  { "broadcast", "./node challenges/broadcast_3a.lua", MEMORY, nodes = 1 },
+  { "broadcast", "./node challenges/broadcast_3b.lua", "--nemesis pause" },
+  { "broadcast", "./node challenges/broadcast_3c.lua", MEMORY },
   { "broadcast", "./node challenges/broadcast_3d.lua", MEMORY },
   { "broadcast", "./node challenges/broadcast_3e.lua", MEMORY, "--time-limit 40" }, -- slow rounds
   { "g-counter", "./node challenges/g_counter_4.lua", MEMORY },
-  { "kafka", "./node challenges/kafka_5b.lua", MEMORY },
+  { "pn-counter", "./node challenges/pn_counter.lua", MEMORY },
+  { "g-set", "./node challenges/g_set.lua", MEMORY },
+  { "kafka", DURABLE:format("kafka_5a"), FAULTS, "--time-limit 40", nodes = 1 },
+  { "kafka", "./node challenges/kafka_5b.lua", FAULTS },
   { "kafka", "./node challenges/kafka_5c.lua", MEMORY },
-  { "txn-rw-register", "./node challenges/txn_6c.lua", MEMORY,
-    "--consistency-models read-committed" },
-  { "lin-kv", "./node --data {data} challenges/lin_kv.lua", FAULTS },
+  { "kafka", "./node --data {data} challenges/variants/kafka_5c_durable.lua", FAULTS },
+  { "txn-rw-register", "./node challenges/txn_6a.lua", MEMORY, nodes = 1 },
+  { "txn-rw-register", "./node challenges/txn_6b.lua", MEMORY, TXN },
+  { "txn-rw-register", "./node challenges/txn_6c.lua", MEMORY, TXN },
+  { "txn-list-append", DURABLE:format("txn_list_append"), FAULTS, "--time-limit 40" },
+  { "lin-kv", DURABLE:format("lin_kv"), FAULTS, "--time-limit 40" },
   { "lin-kv", "./node challenges/variants/lin_kv_service.lua", FAULTS },
   { "g-counter", "./node challenges/variants/counter_key_per_node.lua", FAULTS },
   { "broadcast", "python3 tests/sim/programs/broadcast.py", "--nemesis pause" },
@@ -47,11 +60,11 @@ end
 -- time.
 local function commands(i, row)
   local workload, program, faults, options, meanwhile = table.unpack(row)
-  local lines = {}
-  for host = 1, 5 do
-    lines[host] = ('tests/live/hosts on %d ./live node --nats %s --cluster t%d --nodes 5 '
-      .. '--allow-faults -- %s >%s/%d-h%d 2>&1 & pids="$pids $!"'):format(host, SERVERS, i, program,
-      folder, i, host)
+  local lines, nodes = {}, row.nodes or 5
+  for host = 1, nodes do
+    lines[host] = ('tests/live/hosts on %d ./live node --nats %s --cluster t%d --nodes %d '
+      .. '--allow-faults -- %s >%s/%d-h%d 2>&1 & pids="$pids $!"'):format(host, SERVERS, i, nodes,
+      program, folder, i, host)
   end
   lines[#lines + 1] = ([[
     until ./live ask n0 '{"type": "live_status"}' --nats %s --cluster t%d 2>&1 |
@@ -64,11 +77,11 @@ local function commands(i, row)
         run)
   end
   lines[#lines + 1] = "kill $pids"
-  local script = program:match("^%./node .*(challenges/%S+)$")
+  local script = program:match("^%./node .*(challenges/.*)$")
   if script then
     lines[#lines + 1] = ("./sim test %s -w %s --rate 100 --time-limit 15 --concurrency 2n "
-      .. "--latency 1 --no-report --store %s/store%d %s >%s/%d-virtual 2>&1"):format(script,
-      workload, folder, i, options or "", folder, i)
+      .. "--node-count %d --latency 1 --no-report --store %s/store%d %s >%s/%d-virtual 2>&1")
+      :format(script, workload, nodes, folder, i, options or "", folder, i)
   end
   return table.concat(lines, "\n")
 end
@@ -93,8 +106,8 @@ while selected[1] do
       local _, expected = read(i .. "-virtual")
       local is_valid = read(("%d-%d.status"):format(i, run)) == "0\n"
       passed, failed = passed + (is_valid and 1 or 0), failed + (is_valid and 0 or 1)
-      print(("%s %-16s %-52s %-6s %6s messages/op%s"):format(is_valid and "ok  " or "FAIL",
-        rows[i][1], rows[i][2], name, messages or "?",
+      print(("%s %-16s %-40s %-6s %6s messages/op%s"):format(is_valid and "ok  " or "FAIL",
+        rows[i][1], rows[i][2]:gsub(".*challenges/", ""), name, messages or "?",
         run == 1 and expected and ", in virtual time " .. expected or ""))
       if not is_valid then
         print(text)
