@@ -10,7 +10,9 @@
 local batch = require "sim.run.batch"
 local challenges = require "sim.challenges"
 local faults = require "sim.nemesis.faults"
+local kinds = require "sim.cli.kinds"
 local report = require "sim.report.page"
+local system = require "sim.system"
 
 local catalogue = dofile("scripts/atlas_catalogue.lua")
 local PAGE = "challenges/README.md"
@@ -20,19 +22,6 @@ local seeds = tonumber(arg[1]) or 5
 local only = arg[2] or ""
 local FAULT_SEEDS = math.min(seeds, 3)
 
-local function read(path)
-  local file = assert(io.open(path))
-  local text = file:read("a")
-  file:close()
-  return text
-end
-
-local function write(path, text)
-  local file = assert(io.open(path, "w"))
-  assert(file:write(text))
-  assert(file:close())
-end
-
 local edited = {} -- temporary scripts
 
 -- The words of a row's command: its script, with one place edited where the row says so, and
@@ -40,22 +29,14 @@ local edited = {} -- temporary scripts
 local function command_of(row)
   local script, arguments = row[2]:match("^(%S+)(.*)$")
   if row.edit then
-    local text, count = read(script):gsub(row.edit[1], row.edit[2])
+    local text, count = assert(system.read(script)):gsub(row.edit[1], row.edit[2])
     assert(count == 1, ("%s: %d places match %s"):format(script, count, row.edit[1]))
     local name = os.tmpname()
     script = name .. ".lua"
     edited[#edited + 1], edited[#edited + 2] = name, script
-    write(script, text)
+    assert(system.write(script, text))
   end
   return "./node " .. script .. arguments
-end
-
-local function words_of(text)
-  local words = {}
-  for word in text:gmatch("%S+") do
-    words[#words + 1] = word
-  end
-  return words
 end
 
 -- All runs: a list of {row, condition, words}.
@@ -68,9 +49,9 @@ local function plan()
         for _, condition in ipairs({ "calm", table.unpack(faults.names) }) do
           local is_mild = condition == "calm" or condition == "partition"
           for seed = 1, is_mild and seeds or FAULT_SEEDS do
-            local words = words_of(challenge.options .. " " .. (is_mild and challenge.strict or "")
-              .. (condition == "calm" and "" or " --nemesis " .. condition) .. " --seed " .. seed)
-            words[#words + 1], words[#words + 2] = "--bin", command
+            local words = kinds.command_words(("%s %s %s --seed %d --bin '%s'"):format(
+              challenge.options, is_mild and challenge.strict or "",
+              condition == "calm" and "" or "--nemesis " .. condition, seed, command))
             jobs[#jobs + 1] = { row = row, condition = condition, words = words }
           end
         end
@@ -85,7 +66,7 @@ local function run(jobs)
   for i, job in ipairs(jobs) do
     lines[i] = job.words
   end
-  for i, outcome in ipairs(assert(batch.run(lines))) do
+  for i, outcome in ipairs(batch.run(lines)) do
     jobs[i].figures = outcome.figures
   end
 end
@@ -160,7 +141,7 @@ for _, path in ipairs(edited) do
   os.remove(path)
 end
 if not ok then
-  io.stderr:write("atlas: ", message, "\n")
+  io.stderr:write("atlas: ", tostring(message), "\n")
   os.exit(1)
 end
 
@@ -186,10 +167,11 @@ local groups = {}
 for _, challenge in ipairs(catalogue) do
   groups[#groups + 1] = group_of(challenge)
 end
-write(PICTURES, report.render("The challenges: messages against latency", { "frontier" }, groups))
+assert(system.write(PICTURES,
+  report.render("The challenges: messages against latency", { "frontier" }, groups)))
 io.stderr:write(PICTURES, "\n")
 
-local page = only == "" and read(PAGE)
+local page = only == "" and assert(system.read(PAGE))
 for _, challenge in ipairs(catalogue) do
   local text, count = table_of(challenge, jobs)
   if count > 0 then
@@ -204,5 +186,5 @@ for _, challenge in ipairs(catalogue) do
   end
 end
 if page then
-  write(PAGE, page)
+  assert(system.write(PAGE, page))
 end

@@ -3,24 +3,20 @@
 
 local challenges = require "sim.challenges"
 local faults = require "sim.nemesis.faults"
+local lists = require "sim.lists"
 local page = require "sim.report.page"
+local system = require "sim.system"
 
 local BUILT = "build/playground/"
 local TITLE = "Hearsay: write a node, watch 25 of them gossip"
 local FIRST = "broadcast_push_pull" -- rumours, as everybody knows them
 
 local function read(path)
-  local file <close> = assert(io.open(path, "rb"))
-  return file:read("a")
+  return assert(system.read(path))
 end
 
 local function lines_of(command)
-  local pipe <close> = assert(io.popen(command))
-  local lines = {}
-  for line in pipe:lines() do
-    lines[#lines + 1] = line
-  end
-  return lines
+  return lists.matches(assert(system.run(command)), "[^\n]+")
 end
 
 -- The text of a script, without the line that makes it a program.
@@ -115,5 +111,5 @@ local data = {
   wasm = lines_of("base64 -w0 " .. BUILT .. "core.wasm")[1],
   worker = read(BUILT .. "core.js") .. read("lua/sim/playground/bench.js"),
 }
-assert(page.write("build/playground.html",
+assert(system.write("build/playground.html",
   page.render(TITLE, { "../../../../" .. BUILT .. "panel" }, data)))

@@ -3,17 +3,12 @@
 
 local command_line = require "hearsay.command_line"
 local commands = require "sim.commands"
+local failure = require "sim.failure"
 local help = require "sim.cli.help"
 local kinds = require "sim.cli.kinds"
 local options = require "sim.cli.options"
 
-local BAD_OPTIONS, COULD_NOT_RUN = 254, 255 -- as in Maelstrom
-
-local function complain(status, ...)
-  io.stderr:write("hearsay: ", ...)
-  io.stderr:write("\n")
-  return status
-end
+local BAD_OPTIONS = failure.BAD_OPTIONS
 
 -- `./sim help`, on a command or on the files of a run.
 local function show_help(topic)
@@ -21,8 +16,8 @@ local function show_help(topic)
     or topic == "format" and help.format()
     or (topic == "node" or commands.find(topic)) and help.command(topic)
   if not text then
-    return complain(BAD_OPTIONS, ("there is no help on %q; %s"):format(topic,
-      kinds.suggest(topic, { "format", "node", table.unpack(commands.names) })))
+    failure.raise(("there is no help on %q; %s"):format(topic,
+      kinds.suggest(topic, { "format", "node", table.unpack(commands.names) })), BAD_OPTIONS)
   end
   io.stdout:write(text)
   return 0
@@ -38,11 +33,7 @@ local function unknown(name)
   return ("unknown command %q; %s"):format(name, kinds.suggest(name, commands.names))
 end
 
---- Runs a command line.
--- @tparam[opt] string name of the command
--- @tparam string ... its arguments
--- @treturn integer exit status
-return function(name, ...)
+local function run(name, ...)
   if not name then
     io.stderr:write(help.overview())
     return BAD_OPTIONS
@@ -52,18 +43,18 @@ return function(name, ...)
     io.stdout:write("hearsay ", command_line.node().version, "\n")
     return 0
   end
-  local command = commands.find(name)
-  if not command then
-    return complain(BAD_OPTIONS, unknown(name))
-  end
+  local command = commands.find(name) or failure.raise(unknown(name), BAD_OPTIONS)
   local parse = command.takes_run and require("sim.run.trial").options or options.parse
   local opts, message = parse({ ... }, name)
-  if not opts then
-    return complain(BAD_OPTIONS, message)
-  elseif opts.help then
-    return show_help(name)
+  failure.need(opts, message, BAD_OPTIONS)
+  return opts.help and show_help(name) or failure.need(command.main(opts))
+end
+
+--- Takes the name of a command and its arguments, runs it, and returns the exit status.
+return function(...)
+  local status, message, failed_status = failure.catch(run, ...)
+  if not status then
+    io.stderr:write("hearsay: ", message, "\n")
   end
-  local status
-  status, message, opts = command.main(opts)
-  return status or complain(opts or COULD_NOT_RUN, message)
+  return status or failed_status or failure.COULD_NOT_RUN
 end

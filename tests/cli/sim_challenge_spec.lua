@@ -60,7 +60,7 @@ describe("./sim challenge", function()
     for i, task in ipairs(challenges.tasks) do
       lines[i] = kinds.command_words(("challenges/%s.lua %s"):format(task.script, task.options))
     end
-    for i, outcome in ipairs(assert(batch.run(lines))) do
+    for i, outcome in ipairs(batch.run(lines)) do
       assert(outcome.valid == true, challenges.tasks[i].name)
     end
   end)

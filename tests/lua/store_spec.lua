@@ -2,9 +2,9 @@
 
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
-local page = require "sim.report.page"
 local results = require "sim.run.results"
 local store = require "sim.store"
+local system = require "sim.system"
 local trial = require "sim.run.trial"
 
 local RUNS = {
@@ -37,7 +37,7 @@ describe("the store", function()
     local opts = assert(trial.options(kinds.command_words(("--store %s --nodes n0,n1,n2 "
       .. "--time-limit 3 %s"):format(root, arguments)), "test"))
     local ran = assert(trial.run(opts, function(world) world:journal() end))
-    assert(store.save(ran))
+    store.save(ran)
     return ran
   end
 
@@ -61,11 +61,11 @@ describe("the store", function()
 
   it("says what cannot be written, and what is no run", function()
     assert.equal("cannot write /nowhere/x: No such file or directory",
-      select(2, page.write("/nowhere/x", "x")))
+      select(2, system.write("/nowhere/x", "x")))
     if io.open("/dev/full", "w") then -- a device on which nothing fits
       for _, size in ipairs({ 10, 1000000 }) do
         assert.equal("cannot write /dev/full: No space left on device",
-          select(2, page.write("/dev/full", ("x"):rep(size))))
+          select(2, system.write("/dev/full", ("x"):rep(size))))
       end
     end
     assert.equal("/nowhere: run.json: No such file or directory; expected the folder of a run, "
@@ -82,7 +82,7 @@ describe("the store", function()
         file:close()
         for _ = 1, 60 do
           local at = random:upto(#text)
-          page.write(folder .. "/" .. name, random:unit() < 0.3 and text:sub(1, at - 1)
+          system.write(folder .. "/" .. name, random:unit() < 0.3 and text:sub(1, at - 1)
             or text:sub(1, at - 1) .. string.char(random:upto(255)) .. text:sub(at + 1))
           local back, why = store.open(folder)
           if back then
@@ -92,7 +92,7 @@ describe("the store", function()
             assert.matches("^[^\n]*" .. name:gsub("%p", "%%%0") .. "[^\n]+$", why)
           end
         end
-        page.write(folder .. "/" .. name, text)
+        system.write(folder .. "/" .. name, text)
       end
       assert(refused > 60, refused)
     end

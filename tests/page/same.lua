@@ -37,7 +37,7 @@ local function compare(command)
       tests[#names] = { lines[#names][1], words_of(names[#names]:match(" (.*)")) }
     end
   end
-  local outcomes, found = assert(batch.run(lines)), fingerprints(tests)
+  local outcomes, found = batch.run(lines), fingerprints(tests)
   for i, name in ipairs(names) do
     local is_same = outcomes[i].fingerprint == found[i]
     passed, failed = passed + (is_same and 1 or 0), failed + (is_same and 0 or 1)

@@ -5,18 +5,10 @@
 -- @module sim.cli.kinds
 
 local command_line = require "hearsay.command_line"
+local lists = require "sim.lists"
 local services = require "sim.services"
 
 local kinds = {}
-
-local function contains(list, word)
-  for _, candidate in ipairs(list) do
-    if candidate == word then
-      return true
-    end
-  end
-  return false
-end
 
 --- A hint for a word that is not in a list: "did you mean X?", or "expected one of A, B, C".
 function kinds.suggest(word, list)
@@ -56,7 +48,7 @@ end
 -- good file, or nil and what is wrong with it.
 function kinds.one_of(list, load)
   return function(text)
-    if contains(list, text) then
+    if lists.contains(list, text) then
       return text
     elseif load and text:find("%.lua$") then
       local found, message = load(text)
@@ -67,11 +59,7 @@ function kinds.one_of(list, load)
 end
 
 local function split_list(text)
-  local words = {}
-  for word in (text .. ","):gmatch("%s*(.-)%s*,") do
-    words[#words + 1] = word
-  end
-  return words
+  return lists.matches(text .. ",", "%s*(.-)%s*,")
 end
 
 --- Some of some words, with commas between them: a list. See kinds.one_of.
@@ -110,7 +98,7 @@ function kinds.node_ids(text)
       return nil, "expected node ids with commas between them, as in n1,n2,n3"
     elseif seen[id] then
       return nil, "expected node ids that differ; " .. id .. " is there twice"
-    elseif contains(services.names, id) or id:find("^c%d+$") then
+    elseif lists.contains(services.names, id) or id:find("^c%d+$") then
       return nil, "expected node ids other than " .. id .. ", which is a service or a client"
     end
     seen[id] = true

@@ -9,8 +9,10 @@
 local command_line = require "hearsay.command_line"
 local commands = require "sim.commands"
 local extension = require "sim.run.extension"
+local failure = require "sim.failure"
 local faults = require "sim.nemesis.faults"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 local live = require "sim.run.live"
 local models = require "sim.checkers.txn.models"
 local schedule = require "sim.nemesis.schedule"
@@ -107,8 +109,10 @@ local RUN = {
 
 local HELP = { name = "help", short = "h", help = "This text" }
 
-local function append(list, more)
-  return table.move(more, 1, #more, #list + 1, list)
+local append = lists.append
+
+local function refuse(message, ...)
+  failure.raise(message:format(...))
 end
 
 --- The options of a command in the order of the help, with titles of those that follow.
@@ -137,40 +141,31 @@ local function flags_of(name)
   return flags
 end
 
--- Explains why a command does not take an option.
-local function unknown_option(flag, name)
-  local owners = {}
-  for _, owner in ipairs(commands.names) do
-    owners[#owners + 1] = flags_of(owner)[flag] and owner or nil
-  end
+-- Refuses an option that a command does not take, with a hint.
+local function refuse_option(flag, name)
+  local owners = lists.filter(commands.names, function(owner) return flags_of(owner)[flag] end)
   if owners[1] then
-    return ("%s is an option of %s; %s does not take it"):format(flag,
-      table.concat(owners, " and "), name)
+    refuse("%s is an option of %s; %s does not take it", flag, table.concat(owners, " and "), name)
   end
   local meant = command_line.nearest(flag, sorted.keys(flags_of(name)))
-  return ("unknown option %s; %s"):format(flag, meant and "did you mean " .. meant .. "?"
+  refuse("unknown option %s; %s", flag, meant and "did you mean " .. meant .. "?"
     or commands.program .. " " .. name .. " --help lists them all")
 end
 
--- Sets an option from its text; a flag has none. Returns what is wrong, or nil.
+-- Sets an option from its text. A flag has no text.
 local function take_option(opts, option, text)
-  local value
-  if not option.takes then
-    if text then
-      return ("--%s takes no value, got %s"):format(option.name, text)
-    end
-    value = not option.default
-  elseif not text then
-    return ("--%s needs a value: %s"):format(option.name, option.takes)
-  else
-    local hint
+  local value, hint = not option.default, nil
+  if text and not option.takes then
+    refuse("--%s takes no value, got %s", option.name, text)
+  elseif option.takes and not text then
+    refuse("--%s needs a value: %s", option.name, option.takes)
+  elseif text then
     local parse = option.parse
       or (option.many and kinds.list_of or kinds.one_of)(option.values, option.load)
     value, hint = parse(text)
-    if value == nil then
-      return ("--%s %s: %s"):format(option.name,
-        text:find("^[%w_./,+:@-]+$") and text or '"' .. text .. '"', hint)
-    end
+  end
+  if value == nil then
+    refuse("--%s %s: %s", option.name, kinds.quote(text), hint)
   end
   opts[key_of(option)], opts.given[option.name] = value, text or true
   if opts.several and opts.several[option.name] then
@@ -178,36 +173,36 @@ local function take_option(opts, option, text)
   end
 end
 
--- Takes a word that is no option: a parameter of the script, as in window=0.1; the script or
--- program; or what else the command is about. Returns what is wrong, or nil.
+-- Handles a word that is not an option: the command's operand, the script or program, or a
+-- parameter such as window=0.1.
 local function take_word(opts, word, command, bin)
   local operand = command.operand
   if opts.merge or command.takes_words and opts.operand then
     opts.args[#opts.args + 1] = word
-  elseif not command.takes_run and not (command.takes_program and opts.operand) then
-    if not operand then
-      return ("unexpected word %q; a program goes after --"):format(word)
-    elseif opts.operand then
-      return ("unexpected word %q; expected one %s, which is %s"):format(word, operand.name,
-        opts.operand)
-    end
+  elseif operand and not opts.operand then
     opts.operand = word:match("^(.-)/*$")
+  elseif operand and not bin then
+    refuse("unexpected word %q; expected one %s, which is %s", word, operand.name, opts.operand)
+  elseif not bin then
+    refuse("unexpected word %q; a program goes after --", word)
   elseif word:find("^[%a_][%w_]*=") then
     opts.args[#opts.args + 1] = word
   elseif opts.bin and not opts.several then
-    return ("unexpected word %q; the program is %s already, and its arguments go after --"):format(
-      word, opts.given.bin)
+    refuse("unexpected word %q; the program is %s already, and its arguments go after --", word,
+      opts.given.bin)
   elseif not word:find("[./]") then
-    return ("unexpected word %q; expected a script, such as challenges/echo_1.lua"):format(word)
+    refuse("unexpected word %q; expected a script, such as challenges/echo_1.lua", word)
   else
     local is_found = word:find("/", 1, true) or word:find("%.lua$")
-    return take_option(opts, bin, kinds.quote(is_found and word or "./" .. word))
+    take_option(opts, bin, kinds.quote(is_found and word or "./" .. word))
   end
 end
 
--- Works out the list of nodes, and what depends on it. Returns what is wrong, or nil.
-local function resolve(opts)
-  if opts.live then
+-- Completes the options of a run with the list of nodes and the number of clients.
+local function resolve(opts, name)
+  if not opts.bin and not opts.live and not opts.merge and not opts.help then
+    refuse("expected a script, as in ./sim %s challenges/echo_1.lua", name)
+  elseif opts.live then
     opts.nodes = opts.live.nodes
   elseif opts.node_count then
     opts.nodes = {}
@@ -218,8 +213,43 @@ local function resolve(opts)
   opts.node_count = #opts.nodes
   local clients = opts.concurrency
   opts.concurrency = clients.count * (clients.per_node and #opts.nodes or 1)
-  local missing = schedule.missing(opts.faults, opts.nodes)
-  return missing and ("--faults %s: there is no node %s"):format(opts.given.faults, missing)
+  for _, fault in ipairs(opts.faults) do
+    for _, id in ipairs(fault.nodes or {}) do
+      if not lists.contains(opts.nodes, id) then
+        refuse("--faults %s: there is no node %s", opts.given.faults, id)
+      end
+    end
+  end
+  return opts
+end
+
+local function parse(args, name)
+  local command, flags = commands.find(name), flags_of(name)
+  local opts = { args = {}, given = {},
+    several = command.takes_several and { bin = {}, topology = {} } or nil }
+  for _, option in pairs(flags) do
+    if option.default or not option.takes then
+      opts[key_of(option)] = option.default or false
+    end
+  end
+  local rest = append({}, args)
+  while rest[1] do
+    local word = table.remove(rest, 1)
+    if word == "--" then
+      append(opts.args, rest)
+      break
+    elseif word:sub(1, 1) ~= "-" then
+      take_word(opts, word, command, flags["--bin"])
+    else
+      local flag, text = word:match("^([^=]+)=(.*)$")
+      local option = flags[flag or word] or refuse_option(flag or word, name)
+      if option.takes and not text and not (rest[1] or "--"):find("^%-[%-%a]") then
+        text = table.remove(rest, 1)
+      end
+      take_option(opts, option, text)
+    end
+  end
+  return command.takes_run and resolve(opts, name) or opts
 end
 
 --- Parses the arguments of a command.
@@ -234,44 +264,7 @@ end
 --   - several: all texts for `bin` and `topology`, for a command that takes several
 -- @treturn[2] nil, and one line that says what is wrong and what is allowed
 function options.parse(args, name)
-  name = name or "test"
-  local command, flags = commands.find(name), flags_of(name)
-  local opts = { args = {}, given = {},
-    several = command.takes_several and { bin = {}, topology = {} } or nil }
-  for _, option in pairs(flags) do
-    if option.default or not option.takes then
-      opts[key_of(option)] = option.default or false
-    end
-  end
-  local rest = append({}, args)
-  local message
-  while rest[1] do
-    local word = table.remove(rest, 1)
-    if word == "--" then
-      append(opts.args, rest)
-      break
-    elseif word:sub(1, 1) ~= "-" then
-      message = take_word(opts, word, command, flags["--bin"])
-    else
-      local flag, text = word:match("^([^=]+)=(.*)$")
-      local option = flags[flag or word]
-      if option and option.takes and not text and not (rest[1] or "--"):find("^%-[%-%a]") then
-        text = table.remove(rest, 1)
-      end
-      message = option and take_option(opts, option, text)
-        or not option and unknown_option(flag or word, name) or nil
-    end
-    if message then
-      return nil, message
-    end
-  end
-  if not command.takes_run then
-    return opts
-  elseif not opts.bin and not opts.live and not opts.merge and not opts.help then
-    return nil, ("expected a script, as in ./sim %s challenges/echo_1.lua"):format(name)
-  end
-  message = resolve(opts)
-  return not message and opts or nil, message
+  return failure.catch(parse, args, name or "test")
 end
 
 --- The arguments that repeat a run: the options of a run that were given, in the order of the help,
@@ -311,10 +304,7 @@ function options.command(opts, changes)
     is_short = is_short and arg:find("^[%a_][%w_]*=") ~= nil
   end
   local words = options.words(opts, changes, is_short)
-  for i, word in ipairs(words) do
-    words[i] = kinds.quote(word)
-  end
-  return "./sim test " .. table.concat(words, " ")
+  return "./sim test " .. table.concat(lists.map(words, kinds.quote), " ")
 end
 
 return options

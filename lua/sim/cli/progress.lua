@@ -62,5 +62,6 @@ function Progress:clear()
     self.is_shown = false
   end
 end
+Progress.__close = Progress.clear
 
 return progress

@@ -3,21 +3,20 @@
 
 local batch = require "sim.run.batch"
 local challenges = require "sim.challenges"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 local options = require "sim.cli.options"
-local page = require "sim.report.page"
+local system = require "sim.system"
 local terminal = require "sim.cli.terminal"
 local trial = require "sim.run.trial"
 
-local NOT_PASSED, BAD_OPTIONS = 1, 254
+local NOT_PASSED, BAD_OPTIONS = 1, failure.BAD_OPTIONS
 local PASSED = "store/challenges.json" -- by challenge: the last program, and whether it passed
 
-local names = { "all" }
-for i, task in ipairs(challenges.tasks) do
-  names[i + 1] = task.name
-end
+local names = lists.map(challenges.tasks, function(task) return task.name end)
 
 local challenge = {
   summary = "see whether a program passes a Gossip Glomers challenge",
@@ -32,8 +31,7 @@ local challenge = {
     { "do I pass 3d?", "challenge 3d mine.lua" },
     { "all about broadcast, in Python", "challenge 3 mine.py" },
   },
-  operand = { name = "NAME", values = names },
-  takes_program = true,
+  operand = { name = "NAME", values = { "all", table.unpack(names) } },
   options = {
     { name = "bin", takes = "PROGRAM", parse = kinds.command_words,
       help = "The program, or a command in quotes" },
@@ -43,44 +41,32 @@ local challenge = {
 
 -- The arguments of ./sim test for a program.
 local function line_of(run_options, program, args)
-  local words = kinds.command_words(run_options)
-  words[#words + 1], words[#words + 2], words[#words + 3] = "--bin", program, "--"
-  return table.move(args, 1, #args, #words + 1, words)
+  return lists.append(kinds.command_words(run_options),
+    { "--bin", program, "--", table.unpack(args) })
 end
 
--- The challenges that a program handles: of their workload each kind of operation succeeds in a
--- short run on one node.
+-- Finds the challenges that a program handles, with a short run of each workload on one node.
 local function handled_by(opts)
   local lines, handled = {}, {}
   for i, task in ipairs(challenges.tasks) do
     lines[i] = line_of(task.options:match("^%-w %S+") .. " --node-count 1 --rate 20 --time-limit 1",
       opts.given.bin, opts.args)
   end
-  local outcomes, message, status = batch.run(lines)
-  for i, outcome in ipairs(outcomes or {}) do
+  for i, outcome in ipairs(batch.run(lines)) do
     handled[#handled + 1] = outcome.valid ~= "unknown" and outcome.operations > 0
       and outcome.figures.ok > 0 and challenges.tasks[i] or nil
   end
-  if outcomes and not handled[1] then
-    return nil, opts.given.bin .. " handles none of the challenges", BAD_OPTIONS
-  end
-  return outcomes and handled, message, status
+  failure.need(handled[1], opts.given.bin .. " handles none of the challenges", BAD_OPTIONS)
+  return handled
 end
 
--- The challenges that a name stands for.
-local function choose(opts)
-  if opts.operand == "all" then
-    return handled_by(opts)
-  end
-  local chosen = {}
-  for _, task in ipairs(challenges.tasks) do
-    local is_meant = task.name == opts.operand or task.name:match("^%d+") == opts.operand
-    chosen[#chosen + 1] = is_meant and task or nil
-  end
-  if not chosen[1] then
-    return nil, ("there is no challenge %q; ./sim challenge lists them"):format(opts.operand),
-      BAD_OPTIONS
-  end
+-- The challenges that a name such as 3d or 3 stands for.
+local function named(name)
+  local chosen = lists.filter(challenges.tasks, function(task)
+    return task.name == name or task.name:match("^%d+") == name
+  end)
+  failure.need(chosen[1], ("there is no challenge %q; ./sim challenge lists them"):format(name),
+    BAD_OPTIONS)
   return chosen
 end
 
@@ -109,7 +95,7 @@ local function show(task, mine, ours, style)
     lines[#lines + 1] = ("%s messages between nodes per operation; our solution sends %s"):format(
       rows[1].value, our_rows[1].value)
   end
-  table.move(mine.notes, 1, #mine.notes, #lines + 1, lines)
+  lists.append(lines, mine.notes)
   local mark = (" %s %-3s"):format(is_passed and good or bad, task.name)
   if style.color then
     mark = ("\27[1;%dm%s\27[0m"):format(is_passed and 32 or 31, mark)
@@ -148,16 +134,15 @@ local function advise(last)
 end
 
 local function read_passed()
-  local file <close> = io.open(PASSED)
-  return file and json.decode(file:read("a")) or {}
+  return json.decode(system.read(PASSED) or "{}") or {}
 end
 
--- Notes whether a program passed. Returns true; or nil and why it cannot be written.
+-- Records whether a program passed.
 local function note_passed(task, program, is_passed)
   local passed = read_passed()
   passed[task.name] = { program = program, passed = is_passed }
   os.execute("mkdir -p store")
-  return page.write(PASSED, json.encode(passed, true) .. "\n")
+  failure.need(system.write(PASSED, json.encode(passed, true) .. "\n"))
 end
 
 local function list()
@@ -178,27 +163,17 @@ function challenge.main(opts)
     return nil, ("expected a program, as in ./sim challenge %s mine.lua"):format(opts.operand),
       BAD_OPTIONS
   end
-  local tasks, message, status = choose(opts)
-  if not tasks then
-    return nil, message, status
-  end
+  local tasks = opts.operand == "all" and handled_by(opts) or named(opts.operand)
   local style, last = terminal.style(opts), nil -- the first that failed, or else the last one
   for _, task in ipairs(tasks) do
     local line = line_of(task.options, opts.given.bin, opts.args)
-    local outcomes
-    outcomes, message, status = batch.run({ line,
+    local outcomes = batch.run({ line,
       line_of(task.options, "challenges/" .. task.script .. ".lua", {}) })
-    if not outcomes then
-      return nil, message, status
-    end
     local is_passed = show(task, outcomes[1], outcomes[2], style)
     if not last or last.is_passed then
       last = { line = line, outcome = outcomes[1], is_passed = is_passed }
     end
-    local ok, why = note_passed(task, opts.given.bin, is_passed)
-    if not ok then
-      return nil, why
-    end
+    note_passed(task, opts.given.bin, is_passed)
   end
   advise(last)
   return last.is_passed and 0 or NOT_PASSED

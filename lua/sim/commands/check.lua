@@ -1,6 +1,7 @@
 --- `./sim check`: judges a stored run again, from its history.
 -- @module sim.commands.check
 
+local failure = require "sim.failure"
 local results = require "sim.run.results"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
@@ -24,10 +25,7 @@ local check = {
 local WORDS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 
 function check.main(opts)
-  local run, why = store.open(opts.operand or "store/latest")
-  if not run then
-    return nil, why
-  end
+  local run = failure.need(store.open(opts.operand or "store/latest"))
   local judged, before = results.build(run), run.results
   io.stdout:write(screen.verdict(judged, run), "\nresults.json ",
     results.encode(judged) == results.encode(before) and "has the same"

@@ -3,14 +3,16 @@
 -- @module sim.commands.compare
 
 local batch = require "sim.run.batch"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
 local options = require "sim.cli.options"
 local results = require "sim.run.results"
+local system = require "sim.system"
 local terminal = require "sim.cli.terminal"
 
-local INVALID, BAD_OPTIONS = 1, 254
+local INVALID = 1
 
 local compare = {
   summary = "compare scripts and topologies, with and without faults",
@@ -162,13 +164,10 @@ local function page_of(rows, opts, workload, unit)
   } })
 end
 
--- Runs all. Returns the rows, and the first outcome; or nil, what is wrong and the exit status.
+-- Runs all tests. Returns the rows and the first outcome.
 local function run(opts)
   local rows, lines = plan(opts)
-  local outcomes, message, status = batch.run(lines)
-  if not outcomes then
-    return nil, message, status
-  end
+  local outcomes = batch.run(lines)
   for i, outcome in ipairs(outcomes) do
     local figures, prefix = outcome.figures, i % 2 == 1 and "" or "fault_"
     worsen(rows[(i - 1) // (2 * opts.seeds) + 1], {
@@ -179,13 +178,13 @@ local function run(opts)
   return rows, outcomes[1]
 end
 
--- The rows of several machines, as those of one; or nil and what is wrong.
+-- Merges the rows of several machines.
 local function merge(opts)
-  local list, why = batch.read_parts(opts.args, "compare", function(part)
+  local list = batch.read_parts(opts.args, "compare", function(part)
     return part[1] and part[1].script
   end)
   local rows, by_name = {}, {}
-  for _, part in ipairs(list or {}) do
+  for _, part in ipairs(list) do
     for _, row in ipairs(part) do
       local name = row.script .. "\0" .. row.topology
       by_name[name] = by_name[name] or row
@@ -193,18 +192,15 @@ local function merge(opts)
       worsen(by_name[name], row)
     end
   end
-  return list and rows, why
+  return rows
 end
 
 function compare.main(opts)
   if opts.merge and opts.page then
-    return nil, "--page shows runs; it does not go with --merge", BAD_OPTIONS
+    return nil, "--page shows runs; it does not go with --merge", failure.BAD_OPTIONS
   end
-  local rows, first, status = (opts.merge and merge or run)(opts)
-  if not rows then
-    return nil, first, status
-  end
-  status = 0
+  local rows, first = (opts.merge and merge or run)(opts)
+  local status = 0
   for _, row in ipairs(rows) do
     status = row.valid == "valid" and row.fault_valid == "valid" and status or INVALID
   end
@@ -218,11 +214,7 @@ function compare.main(opts)
     io.stdout:write(opts.csv and csv(rows) or compare.render(rows, terminal.style(opts)))
   end
   if opts.page then
-    local ok, why = require("sim.report.page").write(opts.page,
-      page_of(rows, opts, first.workload, first.figures.unit))
-    if not ok then
-      return nil, why
-    end
+    failure.need(system.write(opts.page, page_of(rows, opts, first.workload, first.figures.unit)))
   end
   return status
 end

@@ -7,11 +7,10 @@
 -- @module sim.commands.completion
 
 local commands = require "sim.commands"
+local failure = require "sim.failure"
 local kinds = require "sim.cli.kinds"
 local node = require "sim.cli.node"
 local options = require "sim.cli.options"
-
-local BAD_OPTIONS = 254
 
 local completion = {
   summary = "print completion for bash, zsh or fish",
@@ -118,7 +117,7 @@ function completion.main(opts)
   local script = completion.shells[opts.operand]
   if not script then
     return nil, (opts.operand and ("unknown shell %q; "):format(opts.operand) or "which shell? ")
-      .. kinds.suggest(opts.operand or "", completion.operand.values), BAD_OPTIONS
+      .. kinds.suggest(opts.operand or "", completion.operand.values), failure.BAD_OPTIONS
   end
   io.stdout:write(script)
   return 0

@@ -3,15 +3,15 @@
 -- @module sim.commands.explore
 
 local batch = require "sim.run.batch"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 local mix = require "sim.run.mix"
 local options = require "sim.cli.options"
 local progress = require "sim.cli.progress"
 local results = require "sim.run.results"
-local source = require "sim.wasm.source"
-local sweep = require "hearsay.sweep"
 
 local INVALID, UNKNOWN = 1, 2
 
@@ -58,21 +58,20 @@ local function add(totals, more)
   for _, name in ipairs(SUMS) do
     totals[name] = totals[name] + (more[name] or 0)
   end
-  table.move(more.failures, 1, #more.failures, #totals.failures + 1, totals.failures)
+  lists.append(totals.failures, more.failures)
 end
 
 -- Runs a failing seed without faults, and with each of its faults alone. Returns a sentence about
 -- the first of these runs that fails, and its command; or nil.
 local function find_cause(opts, seed)
-  local drawn, names, lines = mix.draw(seed, opts.given), { false }, {}
-  for name in (drawn.nemesis or opts.given.nemesis or ""):gmatch("[^,]+") do
-    names[#names + 1] = name
-  end
+  local drawn, lines = mix.draw(seed, opts.given), {}
+  local faults = drawn.nemesis or opts.given.nemesis or ""
+  local names = lists.append({ false }, lists.matches(faults, "[^,]+"))
   for i, name in ipairs(names) do
     drawn.nemesis = name
     lines[i] = options.words(opts, drawn)
   end
-  for i, outcome in ipairs(batch.run(lines) or {}) do
+  for i, outcome in ipairs(failure.catch(batch.run, lines) or {}) do
     if outcome.valid == false then
       return names[i] and names[i] .. " alone breaks it" or "It fails without faults, too",
         outcome.command
@@ -80,9 +79,9 @@ local function find_cause(opts, seed)
   end
 end
 
-local function print_failure(failure, opts)
+local function print_failure(failed, opts)
   if not opts.json then
-    io.stdout:write(("seed %d: %s\n  %s\n"):format(failure.seed, failure.verdict, failure.command))
+    io.stdout:write(("seed %d: %s\n  %s\n"):format(failed.seed, failed.verdict, failed.command))
   end
 end
 
@@ -91,13 +90,13 @@ local function print_totals(totals, opts)
     .. "fingerprint %s\n"):format(format.count(totals.seeds, "seed"), totals["valid-count"],
     totals["invalid-count"], totals["unknown-count"], totals.operations, totals.messages,
     totals.fingerprint))
-  local failure = totals.failures[1]
-  if failure then
+  local failed = totals.failures[1]
+  if failed then
     local cause, command
     if not opts.merge then
-      cause, command = find_cause(opts, failure.seed)
+      cause, command = find_cause(opts, failed.seed)
     end
-    command = (command or failure.command):gsub(" test", " shrink", 1)
+    command = (command or failed.command):gsub(" test", " shrink", 1)
     io.stdout:write(cause and cause .. ". " or "", "To find the smallest run that still fails:\n  ",
       command, "\n")
   elseif totals.interrupted then
@@ -105,54 +104,42 @@ local function print_totals(totals, opts)
   end
 end
 
--- Adds up the results of several machines. Returns true, or nil and which file is wrong.
+-- Adds up the results of several machines.
 local function merge(totals, opts)
-  local list, why = batch.read_parts(opts.args, "explore", function(part)
+  local list = batch.read_parts(opts.args, "explore", function(part)
     return part["valid-count"]
   end)
-  for _, part in ipairs(list or {}) do
+  for _, part in ipairs(list) do
     part.fingerprint = tonumber(part.fingerprint, 16)
     add(totals, part)
     totals.interrupted = totals.interrupted or part.interrupted
   end
   table.sort(totals.failures, function(a, b) return a.seed < b.seed end)
-  for _, failure in ipairs(totals.failures) do
-    print_failure(failure, opts)
+  for _, failed in ipairs(totals.failures) do
+    print_failure(failed, opts)
   end
-  return list and true, why
 end
 
--- Runs all seeds. Returns true, or nil and why one of them could not run.
+-- Runs all seeds.
 local function run(totals, opts)
-  local problem, shown = nil, progress.new("seeds", opts.seeds)
+  local shown <close> = progress.new("seeds", opts.seeds)
+  local range = { first = opts.seed, count = opts.seeds, threads = opts.threads }
   shown:step(0)
-  sweep.run({
-    module = "sim.run.worker",
-    argument = json.encode({ given = opts.given, args = json.array(opts.args),
-      built = source.built }),
-    first = opts.seed, count = opts.seeds, threads = opts.threads or sweep.processors(),
-  }, function(seed, text)
-    local outcome = json.decode(text)
-    problem = outcome.problem
-    if problem then
-      return true
-    end
-    local failure = outcome.valid == false
+  batch.sweep({ given = opts.given, args = json.array(opts.args) }, range, function(seed, outcome)
+    local failed = outcome.valid == false
       and { seed = seed, verdict = outcome.verdict, command = outcome.command }
     add(totals, { seeds = 1, [COUNTS[outcome.valid]] = 1, operations = outcome.operations,
       messages = outcome.messages, fingerprint = tonumber(outcome.fingerprint, 16),
-      failures = { failure or nil } })
+      failures = { failed or nil } })
     shown:step(totals.seeds, ("%d invalid, %d unknown"):format(totals["invalid-count"],
       totals["unknown-count"]))
-    if failure then
+    if failed then
       shown:clear()
-      print_failure(failure, opts)
+      print_failure(failed, opts)
       return not opts.collect
     end
   end)
-  shown:clear()
   totals.interrupted = not totals.failures[1] and totals.seeds < opts.seeds or nil
-  return not problem, problem
 end
 
 function explore.main(opts)
@@ -160,10 +147,7 @@ function explore.main(opts)
   for _, name in ipairs(SUMS) do
     totals[name] = 0
   end
-  local ok, why = (opts.merge and merge or run)(totals, opts)
-  if not ok then
-    return nil, why
-  end
+  (opts.merge and merge or run)(totals, opts)
   totals.fingerprint = ("%016x"):format(totals.fingerprint)
   if opts.json then
     io.stdout:write(results.encode(totals), "\n")

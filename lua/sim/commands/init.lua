@@ -8,18 +8,19 @@
 --   - usage: what follows the name; a list with a string for each form
 --   - about: paragraphs
 --   - examples: a list of {what it shows, the arguments of ./sim}
---   - operand: what a word that is no option means: its name, and perhaps all its `values`. A
---     command without it, and without takes_run, takes options only
---   - takes_program: whether a program and its arguments follow the operand
+--   - operand: the first word that is not an option: its `name`, and optionally all its `values`.
+--     If the command has the option --bin, a program and its arguments may follow
 --   - takes_words: whether any words follow the operand, which are then `args`
 --   - takes_run: whether it takes the options of a run, see sim.cli.options
 --   - in_virtual_time: whether it refuses programs that run in real time
 --   - takes_several: whether --bin and --topology may be given several times
 --   - options: its own options, in the form of those in sim.cli.options
 --   - status: its exit statuses, as one text
---   - main(opts): runs it with the parsed options, and returns the exit status. Where it cannot
---     run it returns nil, a message for standard error and the status (default: 255)
+--   - main(opts): runs it with the parsed options, and returns the exit status. If it cannot run,
+--     it raises a failure (see sim.failure), or returns nil, a message and a status (default: 255)
 -- @module sim.commands
+
+local lists = require "sim.lists"
 
 local commands = {
   program = "./sim",
@@ -36,15 +37,9 @@ commands.names = {
   "completion",
 }
 
---- Finds a command, and loads its file.
--- @tparam string name
--- @treturn table see above; or nil when there is no such command
+--- Loads a command and returns its table, or nil if there is no such command.
 function commands.find(name)
-  for _, known in ipairs(commands.names) do
-    if known == name then
-      return require(commands.folder .. name)
-    end
-  end
+  return lists.contains(commands.names, name) and require(commands.folder .. name) or nil
 end
 
 return commands

@@ -2,6 +2,7 @@
 -- they happened.
 -- @module sim.commands.replay
 
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local terminal = require "sim.cli.terminal"
@@ -72,12 +73,9 @@ local function each_message(journal, style, add)
 end
 
 function replay.main(opts)
-  local run, message = trial.run(opts, function(world)
+  local run = failure.need(trial.run(opts, function(world)
     world:journal() -- turns it on
-  end)
-  if not run then
-    return nil, message
-  end
+  end))
   local style, steps = terminal.style(opts), {}
   style.columns = not opts.full and math.max(MINIMUM, style.width or COLUMNS) or nil
   local function add(time_us, text) -- `order` is for steps of one instant

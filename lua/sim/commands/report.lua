@@ -1,6 +1,10 @@
 --- `./sim report`: writes the page of a run.
 -- @module sim.commands.report
 
+local failure = require "sim.failure"
+local results = require "sim.run.results"
+local store = require "sim.store"
+
 local report = {
   summary = "write the page of a run: store/latest/report.html",
   usage = { "[DIR] [--open]" },
@@ -19,11 +23,9 @@ local report = {
 }
 
 function report.main(opts)
-  local path, why = require("sim.report").make(opts.operand or "store/latest", opts.open)
-  if not path then
-    return nil, why
-  end
-  io.stdout:write(path, "\n")
+  local run = failure.need(store.open(opts.operand or "store/latest"))
+  run.results, run.details = results.build(run) -- for the details, which are not stored
+  io.stdout:write(require("sim.report").make(run, opts.open), "\n")
   return 0
 end
 

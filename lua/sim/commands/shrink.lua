@@ -6,14 +6,15 @@
 -- (Zeller, Hildebrandt: "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
 -- @module sim.commands.shrink
 
+local failure = require "sim.failure"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local options = require "sim.cli.options"
 local progress = require "sim.cli.progress"
 local screen = require "sim.show.screen"
 local trial = require "sim.run.trial"
 
-local FAILS, UNKNOWN = 1, 2
-local INTERRUPTED = "interrupted"
+local FAILS = 1
 
 local shrink = {
   summary = "find the smallest run that still fails",
@@ -40,16 +41,11 @@ function Shrink:try(name, text)
   if not opts then
     return false -- too few nodes for those that --faults names
   end
-  local run, message = trial.run(opts)
-  if not run then
-    error(message, 0)
-  end
+  local run = failure.need(trial.run(opts))
   self.runs = self.runs + 1
   self.shown:step(self.runs, ("%s, %s"):format(format.count(#opts.nodes, "node"),
     format.count(#run.faults, "fault")))
-  if run.interrupted then
-    error(INTERRUPTED, 0)
-  end
+  failure.need(not run.interrupted, "interrupted", failure.INTERRUPTED)
   local part = run.details.failing
   if not part or part ~= (self.part or part) then
     return false
@@ -68,10 +64,7 @@ end
 
 -- Leaves out late faults first: an early one needs fewer operations before it.
 function Shrink:faults()
-  local kept = {}
-  for i, fault in ipairs(self.run.faults) do
-    kept[i] = fault.number
-  end
+  local kept = lists.map(self.run.faults, function(fault) return fault.number end)
   local step = math.max(1, #kept // 2)
   while step >= 1 do
     for at = (#kept - 1) // step * step + 1, 1, -step do
@@ -86,11 +79,7 @@ function Shrink:faults()
 end
 
 local function count_operations(run)
-  local count = 0
-  for _, op in ipairs(run.history) do
-    count = count + (op.final and 0 or 1)
-  end
-  return count
+  return #lists.filter(run.history, function(op) return not op.final end)
 end
 
 -- Searches between a number of operations that passes and one that fails.
@@ -122,7 +111,7 @@ end
 
 function shrink.main(opts)
   local self = setmetatable({ opts = opts, runs = 0, shown = progress.new("run") }, Shrink)
-  local ok, why = pcall(function()
+  local _, why, status = failure.catch(function()
     if self:try() then
       self:nodes()
       self:faults()
@@ -131,13 +120,13 @@ function shrink.main(opts)
     end
   end)
   self.shown:clear()
-  if not ok and (why ~= INTERRUPTED or not self.run) then
-    return nil, why, why == INTERRUPTED and UNKNOWN or nil
+  if why and (status ~= failure.INTERRUPTED or not self.run) then
+    return nil, why, status
   elseif not self.run then
     io.stdout:write("This run does not fail: there is nothing to shrink.\n")
     return 0
   end
-  io.stdout:write(ok and "" or "Interrupted; a smaller run may fail, too.\n", self:describe())
+  io.stdout:write(why and "Interrupted; a smaller run may fail, too.\n" or "", self:describe())
   return FAILS
 end
 

@@ -2,6 +2,7 @@
 -- @module sim.commands.test
 
 local causes = require "sim.run.causes"
+local failure = require "sim.failure"
 local kinds = require "sim.cli.kinds"
 local progress = require "sim.cli.progress"
 local results = require "sim.run.results"
@@ -66,62 +67,47 @@ local function log(run)
   end
 end
 
--- Shows the progress of a run, once for each second of its time. In virtual time it begins after
--- two seconds, and most runs have ended by then. Returns the progress.
-local function show_progress(world, opts)
-  local shown, start_us = progress.new("s", opts.time_limit), world:now_us()
+-- Runs a test, and updates its progress once for each simulated second. In virtual time the
+-- progress appears after two real seconds; most runs have ended by then.
+local function run_with_progress(opts)
+  local shown <close> = progress.new("s", opts.time_limit)
   local shown_from = opts.real_time and 0 or os.time() + 2
-  local function step()
-    local s = (world:now_us() - start_us) // 1000000
+  local function step(world, s)
     if os.time() >= shown_from then
       shown:step(math.min(s, opts.time_limit),
         s >= opts.time_limit and "waiting for the last replies" or nil)
     end
-    world:after(1, step)
+    world:after(1, function() step(world, s + 1) end)
   end
-  step()
-  return shown
+  return failure.need(trial.run(opts, function(world)
+    world:journal() -- turns it on
+    step(world, 0)
+  end))
 end
 
--- Runs, prints and stores one test. Returns its exit status and whether an interrupt ended it; or
--- nil and a message.
+-- Runs, prints and stores one test.
 local function run_once(opts)
-  local shown
-  local run, message = trial.run(opts, function(world)
-    world:journal() -- turns it on
-    shown = show_progress(world, opts)
-  end)
-  if shown then
-    shown:clear()
-  end
-  if not run then
-    return nil, message
-  end
+  local run = run_with_progress(opts)
   run.causes, run.has_report = causes.new(run), opts.report or opts.open
-  local ok, why = store.save(run)
-  if not ok then
-    return nil, why
-  end
+  store.save(run)
   log(run)
   io.stdout:write(opts.json and results.encode(run.results) .. "\n"
     or screen.render(run.results, run, terminal.style(opts)))
   if run.has_report then
     io.stdout:flush() -- the figures need not wait for the page
-    ok, why = require("sim.report").make(run.store, opts.open, run)
-    if not ok then
-      return nil, why
-    end
+    require("sim.report").make(run, opts.open)
   end
-  return results.exit_status(run.results), run.interrupted
+  return run
 end
 
 function test.main(opts)
   local worst, first_seed = 0, opts.seed
   for i = 1, opts.test_count do
     opts.seed = first_seed + i - 1
-    local status, other = run_once(opts)
-    if not status or other then
-      return status, other
+    local run = run_once(opts)
+    local status = results.exit_status(run.results)
+    if run.interrupted then
+      return status
     end
     worst = (worst == INVALID or status == INVALID) and INVALID or math.max(worst, status)
   end

@@ -7,6 +7,7 @@
 local extension = require "sim.run.extension"
 local files = require "hearsay.machine"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local nemesis = require "sim.nemesis"
 local nodes = require "sim.show.words.nodes"
 local options = require "sim.cli.options"
@@ -69,22 +70,15 @@ end
 --   seconds (of processor time), command, interrupted; or `problem`, why it could not run, and the
 --   files that it names
 function watch.run(opts)
-  local start, run = os.clock(), nil
+  local start = os.clock()
   extension.forget()
   source.built = {}
-  local parsed, message = trial.options(options.words(opts), "watch")
-  if parsed then
-    run, message = trial.run(parsed)
-  end
+  local run, message = trial.of(options.words(opts), "watch")
   if not run then
-    local named = {}
-    for path in message:gmatch("[^%s:']+%.lua") do
-      named[#named + 1] = path
-    end
-    return { problem = message, files = named }
+    return { problem = message, files = lists.matches(message, "[^%s:']+%.lua") }
   end
   local logs = {}
-  for i, id in ipairs(opts.log_stderr and parsed.nodes or {}) do
+  for i, id in ipairs(opts.log_stderr and opts.nodes or {}) do
     logs[i] = run.world:log(id)
   end
   return {

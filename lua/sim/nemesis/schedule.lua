@@ -6,6 +6,7 @@
 local extension = require "sim.run.extension"
 local faults = require "sim.nemesis.faults"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 
 local schedule = {}
 
@@ -25,11 +26,7 @@ local function parse_fault(text)
   elseif list and not faults.get(found).takes_nodes then
     return nil, found .. " strikes the whole network: leave out the nodes"
   end
-  local nodes = list and {}
-  for id in (list or ""):gmatch("[^+]+") do
-    nodes[#nodes + 1] = id
-  end
-  return { name = found, nodes = nodes, from = from, to = to }
+  return { name = found, nodes = list and lists.matches(list, "[^+]+"), from = from, to = to }
 end
 
 --- Parses the value of --faults.
@@ -48,21 +45,6 @@ function schedule.parse(text)
     list[#list + 1] = fault
   end
   return list
-end
-
---- Finds a node that one of the faults names and that is not among the nodes of a cluster; or nil.
-function schedule.missing(list, nodes)
-  local has = {}
-  for _, id in ipairs(nodes) do
-    has[id] = true
-  end
-  for _, fault in ipairs(list) do
-    for _, id in ipairs(fault.nodes or {}) do
-      if not has[id] then
-        return id
-      end
-    end
-  end
 end
 
 return schedule

@@ -5,8 +5,8 @@
 local challenges = require "sim.challenges"
 local json = require "hearsay.json"
 local nodes = require "sim.show.words.nodes"
-local page = require "sim.report.page"
 local report = require "sim.report"
+local system = require "sim.system"
 local trial = require "sim.run.trial"
 
 local FOLDER = "run"
@@ -36,12 +36,7 @@ end
 local last -- the last run, for its page
 
 local function test(name, words)
-  local opts, message = trial.options(words, "test")
-  if not opts then
-    return { problem = message }
-  end
-  local run
-  run, message = trial.run(opts, function(world)
+  local run, message = trial.of(words, "test", function(world, opts)
     if opts.report then
       world:journal() -- turns it on
       show_progress(world, opts.time_limit)
@@ -54,17 +49,17 @@ local function test(name, words)
   local of, task = run.details.figures, challenges.tasks[name]
   local is_passed, rows = challenges.judge(task or {}, of)
   return {
-    isShown = opts.report, passes = task and is_passed, rows = rows,
+    isShown = run.opts.report, passes = task and is_passed, rows = rows,
     figures = of, fingerprint = run.fingerprint, complaint = complaint_of(run.results),
   }
 end
 
 local function write_page()
   for _, id in ipairs(last.opts.nodes) do
-    assert(page.write(("%s/node-logs/%s.log"):format(FOLDER, id), last.world:log(id)))
+    assert(system.write(("%s/node-logs/%s.log"):format(FOLDER, id), last.world:log(id)))
   end
   last.store = FOLDER
-  assert(report.make(FOLDER, false, last))
+  report.make(last)
 end
 
 --- Runs a test and writes `run/results.json`: `problem`, why it could not run; or
@@ -80,7 +75,7 @@ end
 -- @tparam string ... the arguments of ./sim test
 return function(task, ...)
   if task then
-    assert(page.write(FOLDER .. "/results.json", json.encode(test(task, { ... }))))
+    assert(system.write(FOLDER .. "/results.json", json.encode(test(task, { ... }))))
   else
     write_page()
   end

@@ -2,9 +2,10 @@
 -- @module sim.report
 
 local data = require "sim.report.data"
+local failure = require "sim.failure"
+local kinds = require "sim.cli.kinds"
 local page = require "sim.report.page"
-local results = require "sim.run.results"
-local store = require "sim.store"
+local system = require "sim.system"
 
 local PANELS = {
   "run", "verdict", "anomalies", "time", "distribution", "layout", "values", "spread", "lamport",
@@ -13,16 +14,11 @@ local PANELS = {
 
 local report = {}
 
---- Makes the text of the page.
--- @tparam run run see sim.run.runner, with `store` and `date`, see sim.store
--- @treturn[1] string HTML
--- @treturn[2] nil
--- @treturn[2] string what is wrong with the journal
+--- Returns the HTML of a run's page. The run needs `store` and `date`, see sim.store. Raises a
+-- failure if its journal is malformed.
 function report.render(run)
   local messages, why = data.messages(run.journal, run.results["start-us"])
-  if not messages then
-    return nil, why
-  end
+  failure.need(messages, ("%s: %s"):format(run.store, why))
   local built = data.build(run)
   return page.render(("%s: %s %s"):format(built.verdict:match("^%u+"), run.workload, run.script),
     PANELS, built, messages)
@@ -32,37 +28,21 @@ end
 local function show(path)
   return os.execute(([[
 for program in xdg-open open sensible-browser; do
-  command -v $program && $program '%s' && exit
+  command -v $program && $program %s && exit
 done >/dev/null 2>&1
-exit 1]]):format(path:gsub("'", "'\\''")))
+exit 1]]):format(kinds.quote(path)))
 end
 
---- Writes report.html into the folder of a run.
--- @tparam string folder
--- @tparam[opt=false] boolean is_shown whether to open it in the browser
--- @tparam[opt] table run see report.render; by default it is read from the folder
--- @treturn[1] string path of the page
--- @treturn[2] nil
--- @treturn[2] string what is wrong
-function report.make(folder, is_shown, run)
-  local path, text, ok, why = folder .. "/report.html"
-  if not run then
-    run, why = store.open(folder)
-    if not run then
-      return nil, why
-    end
-    run.results, run.details = results.build(run) -- for the details, which are not stored
-  end
-  text, why = report.render(run)
-  if not text then
-    return nil, ("%s: %s"):format(folder, why)
-  end
-  ok, why = page.write(path, text)
-  if ok and is_shown and not show(path) then
+--- Writes report.html into the folder of a run, and opens it in the browser if `is_shown`. Returns
+-- its path, or raises a failure.
+function report.make(run, is_shown)
+  local path = run.store .. "/report.html"
+  failure.need(system.write(path, report.render(run)))
+  if is_shown and not show(path) then
     io.stderr:write("hearsay: no program that shows a page was found; open it in a browser: ", path,
       "\n")
   end
-  return ok and path, why
+  return path
 end
 
 return report

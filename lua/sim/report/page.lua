@@ -3,14 +3,14 @@
 -- @module sim.report.page
 
 local json = require "hearsay.json"
+local system = require "sim.system"
 
 local page = {}
 
 local folder = package.searchpath("sim.report.page", package.path):match("^(.*)%.lua$")
 
 local function piece(name)
-  local file <close> = assert(io.open(folder .. "/" .. name, "rb"))
-  return file:read("a")
+  return assert(system.read(folder .. "/" .. name))
 end
 
 local ENTITIES = { ["&"] = "&amp;", ["<"] = "&lt;", [">"] = "&gt;" }
@@ -39,22 +39,6 @@ function page.render(title, panels, data, journal)
     scripts = table.concat(scripts, "\n"),
   }
   return (piece("page.html"):gsub("{{(%l+)}}", parts))
-end
-
---- Writes a file.
--- @tparam string path
--- @tparam string text
--- @treturn[1] true
--- @treturn[2] nil
--- @treturn[2] string why not
-function page.write(path, text)
-  local file <close>, why = io.open(path, "wb")
-  if not file then
-    return nil, "cannot write " .. why
-  end
-  file:setvbuf("no") -- so that write() tells when the disk is full
-  local ok, why_not = file:write(text)
-  return ok and true, why_not and ("cannot write %s: %s"):format(path, why_not)
 end
 
 return page

@@ -1,65 +1,67 @@
 --- Runs several tests at the same time, on all processors.
 -- @module sim.run.batch
 
+local failure = require "sim.failure"
 local json = require "hearsay.json"
+local lists = require "sim.lists"
 local progress = require "sim.cli.progress"
 local source = require "sim.wasm.source"
 local sweep = require "hearsay.sweep"
+local system = require "sim.system"
 local trial = require "sim.run.trial"
-
-local INTERRUPTED, BAD_OPTIONS, COULD_NOT_RUN = 2, 254, 255
 
 local batch = {}
 
---- Runs tests, and shows the progress. Processes in real time run one after the other, since they
--- would slow each other down.
+--- Runs the tests of a job (see sim.run.worker) in threads. Raises a failure if one cannot run.
+-- @tparam table range `first`, `count` and `threads` (default: one for each processor)
+-- @tparam function take gets the number and the outcome of each test, in order. It returns true to
+--   stop the sweep
+function batch.sweep(job, range, take)
+  local problem
+  job.built = source.built
+  sweep.run({
+    module = "sim.run.worker", argument = json.encode(job),
+    first = range.first, count = range.count, threads = range.threads or sweep.processors(),
+  }, function(number, text)
+    local outcome = json.decode(text)
+    problem = outcome.problem
+    return problem ~= nil or take(number, outcome)
+  end)
+  failure.need(not problem, problem)
+end
+
+--- Runs tests and shows the progress. Tests in real time run one after the other, since they would
+-- slow each other down. Raises a failure if one cannot run or is interrupted.
 -- @tparam {{string,...},...} lines the arguments of ./sim test, a list for each run
--- @return the outcomes, see sim.run.worker; or nil, why one could not run, and the exit status
+-- @return the outcomes, see sim.run.worker
 function batch.run(lines)
-  local is_real = false
+  local range, outcomes = { first = 1, count = #lines }, {}
   for _, line in ipairs(lines) do
     local opts, message = trial.options(line, "test")
-    if not opts then
-      return nil, message, BAD_OPTIONS
-    end
-    is_real = is_real or opts.real_time
+    failure.need(opts, message, failure.BAD_OPTIONS)
+    range.threads = opts.real_time and 1 or range.threads
   end
-  local outcomes, last, shown = {}, nil, progress.new("runs", #lines)
+  local shown <close> = progress.new("runs", #lines)
   shown:step(0)
-  sweep.run({
-    module = "sim.run.worker", argument = json.encode({ lines = lines, built = source.built }),
-    first = 1, count = #lines, threads = is_real and 1 or sweep.processors(),
-  }, function(number, text)
-    last = json.decode(text)
-    outcomes[number] = last
+  batch.sweep({ lines = lines }, range, function(number, outcome)
+    outcomes[number] = not outcome.interrupted and outcome or nil
     shown:step(number)
-    return last.problem ~= nil or last.interrupted
+    return outcome.interrupted
   end)
-  shown:clear()
-  if last and last.problem then
-    return nil, last.problem, COULD_NOT_RUN
-  elseif #outcomes < #lines or last and last.interrupted then
-    return nil, "interrupted", INTERRUPTED
-  end
+  failure.need(#outcomes == #lines, "interrupted", failure.INTERRUPTED)
   return outcomes
 end
 
---- Reads the results of several machines, which --merge puts together: files that a command wrote
--- with --json. is_part tells from a table whether it did. Returns the tables; or nil and which file
--- is not as expected.
+--- Reads the files for --merge, which a command wrote with --json. Raises a failure unless
+-- is_part(content) holds for each.
 function batch.read_parts(paths, command, is_part)
-  local list = {}
-  for i, path in ipairs(paths) do
-    local file <close>, why = io.open(path)
-    list[i] = file and json.decode(file:read("a"))
-    if type(list[i]) ~= "table" or not is_part(list[i]) then
-      return nil, why or ("%s: expected what ./sim %s --json wrote"):format(path, command)
-    end
-  end
-  if not list[1] then
-    return nil, ("--merge: expected files that ./sim %s --json wrote"):format(command)
-  end
-  return list
+  failure.need(paths[1], ("--merge: expected files that ./sim %s --json wrote"):format(command))
+  return lists.map(paths, function(path)
+    local part = json.decode(failure.need(system.read(path)))
+    failure.need(type(part) == "table" and is_part(part),
+      ("%s: expected what ./sim %s --json wrote"):format(path, command))
+    return part
+  end)
 end
 
 return batch

@@ -10,8 +10,10 @@
 -- @module sim.run.convergence
 
 local examples = require "sim.show.examples"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
 local workloads = require "sim.workloads"
@@ -24,57 +26,50 @@ local LISTED = 8 -- differences in the results
 
 local convergence = {}
 
---- Waits, and then asks all nodes at once, each for one thing after the other. A node may refuse an
--- operation for reasons of its own, so a failed one is done again.
+-- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
+-- Retries a failed operation, since a node may refuse one at any time.
+local function ask_node(run, found, done)
+  local contents, client, process = run.rules.contents, run.cluster:client(), {}
+  local generate = contents.operations(run.history, run.opts)
+  local function request(body, answer)
+    client:request(found.node, body, run.timeout, answer)
+  end
+  local function perform(attempt, f, v)
+    if not f then
+      client:close()
+      return done()
+    end
+    local op = { f = f, value = v, node = found.node }
+    workloads.perform(run.rules, op, request, function(result, err)
+      local has_failed = err and err.name ~= "key_does_not_exist" -- a missing key is an answer
+      if has_failed and attempt < ATTEMPTS then
+        return run.world:after(PAUSE, function() perform(attempt + 1, f, v) end)
+      elseif has_failed then
+        found.error = tostring(err)
+        return perform()
+      end
+      op.result = result
+      lists.append(found.values, not err and contents.shown(op) or {})
+      perform(1, generate(op))
+    end, process)
+  end
+  perform(1, generate())
+end
+
+--- Waits, and then asks all nodes at once. Raises a failure if the run ends meanwhile.
 -- @tparam run run see sim.run.runner, with all faults healed
 -- @return a table for each node, in their order: `node`, `values` (a list of {name, value}), and
---   `error`, a text, if it did not show all that it has; or nil and why the run ended early
+--   `error`, a text, if it did not show all its data
 function convergence.ask(run)
-  local world, contents, all = run.world, run.rules.contents, json.array({})
-
-  local function ask_node(found, generate, done)
-    local client, process, perform = run.cluster:client(), {}, nil
-    local function request(body, answer)
-      client:request(found.node, body, run.timeout, answer)
+  local all = json.array({})
+  run:wait(QUIET)
+  failure.need(run.cluster:await(function(done)
+    for i, id in ipairs(run.opts.nodes) do
+      all[i] = { node = id, values = json.array({}) }
+      ask_node(run, all[i], done)
     end
-    local function go_on(last)
-      local f, v
-      if not found.error then
-        f, v = generate(last)
-      end
-      if f then
-        return perform({ f = f, value = v, node = found.node }, 1)
-      end
-      client:close()
-      done()
-    end
-
-    function perform(op, attempt)
-      workloads.perform(run.rules, op, request, function(result, err)
-        local has_failed = err and err.name ~= "key_does_not_exist" -- or the node has nothing there
-        if has_failed and attempt < ATTEMPTS then
-          return world:after(PAUSE, function() perform(op, attempt + 1) end)
-        end
-        op.result, found.error = result, has_failed and tostring(err) or nil
-        for _, pair in ipairs(not err and contents.shown(op) or {}) do
-          table.insert(found.values, pair)
-        end
-        go_on(op)
-      end, process)
-    end
-    go_on()
-  end
-
-  local ok, message = world:run(QUIET)
-  if ok then
-    ok, message = run.cluster:await(function(done)
-      for i, id in ipairs(run.opts.nodes) do
-        all[i] = { node = id, values = json.array({}) }
-        ask_node(all[i], contents.operations(run.history, run.opts), done)
-      end
-    end, LIMIT)
-  end
-  return ok and all or nil, message
+  end, LIMIT))
+  return all
 end
 
 --- Judges what nodes showed.

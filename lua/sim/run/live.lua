@@ -6,6 +6,8 @@
 
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
+local system = require "sim.system"
 local worlds = require "hearsay.world"
 
 local live = {}
@@ -17,7 +19,7 @@ live.faults = { partition = true, ["one-way"] = true, kill = true, pause = true 
 function live.program(name)
   local root = worlds.find_script("lua/live/main.lua"):match("^(.*)lua/live/main.lua$")
   local path = (root == "" and "./" or root) .. name
-  return os.rename(path, path) and path or nil
+  return system.exists(path) and path or nil
 end
 
 --- The words that run a command of ./live, with its arguments, for a cluster at a place such as
@@ -27,18 +29,10 @@ function live.words(place, ...)
   return { live.program("live"), (...), "--nats", url, "--cluster", name, select(2, ...) }
 end
 
--- Returns what it prints; or nil and what went wrong.
+-- Runs a command. Returns its output, or nil and its error message.
 local function run(words)
-  local quoted = {}
-  for i, word in ipairs(words) do
-    quoted[i] = kinds.quote(word)
-  end
-  local pipe = assert(io.popen(table.concat(quoted, " ") .. " 2>&1"))
-  local text = pipe:read("a"):gsub("\n$", "")
-  if not pipe:close() then
-    return nil, (text:gsub("^hearsay: ", ""))
-  end
-  return text
+  local text, why = system.run(table.concat(lists.map(words, kinds.quote), " "))
+  return text, why and why:gsub("^hearsay: ", "")
 end
 
 --- Finds a cluster: `place`, and `nodes`, a list of ids. A kind of option, see sim.cli.kinds.

@@ -8,6 +8,7 @@
 
 local clusters = require "sim.run.cluster"
 local convergence = require "sim.run.convergence"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local live = require "sim.run.live"
@@ -28,6 +29,11 @@ local LAST_REPLIES = 4 -- time-outs for what is open to end; an operation may ta
 -- What runner.run returns, and while it runs also `rules`, the workload's table.
 local Run = {}
 Run.__index = Run
+
+-- Lets time pass. Raises a failure if the run ends early, for example because a node died.
+function Run:wait(seconds)
+  failure.need(self.world:run(seconds))
+end
 
 -- Time since the load began.
 function Run:time_us()
@@ -139,21 +145,17 @@ function Run:main_phase()
     end
   end
   issue()
-  local ok, message = world:run(opts.time_limit)
+  self:wait(opts.time_limit)
   is_over = true
-  if ok and self.busy > 0 then
-    ok, message = world:run(LAST_REPLIES * self.timeout)
+  if self.busy > 0 then
+    self:wait(LAST_REPLIES * self.timeout)
   end
-  return ok, message
 end
 
 -- Runs the final operations of each worker, such as a last read.
 function Run:final_phase()
   local world = self.world
-  local ok, message = world:run(QUIET)
-  if not ok then
-    return ok, message
-  end
+  self:wait(QUIET)
   local generate
   generate, self.observe = self.rules.final(self.opts, self.history,
     randoms.stream(self.opts.seed, "final"))
@@ -179,20 +181,16 @@ function Run:final_phase()
     self.when_free(worker)
   end
   if self.busy > 0 then
-    ok, message = world:run(FINAL_LIMIT + LAST_REPLIES * self.timeout)
+    self:wait(FINAL_LIMIT + LAST_REPLIES * self.timeout)
   end
-  return ok, message
 end
 
 function Run:phases()
   local opts, rules = self.opts, self.rules
-  local ok, message = self.cluster:init()
+  failure.need(self.cluster:init())
   local setup = rules.setup and rules.setup(opts)
-  if ok and setup then
-    ok, message = self.cluster:ask_all(setup, SETUP_TIMEOUT, rules.checks)
-  end
-  if not ok then
-    return ok, message
+  if setup then
+    failure.need(self.cluster:ask_all(setup, SETUP_TIMEOUT, rules.checks))
   end
   for i = 0, opts.concurrency - 1 do
     self.workers[i + 1] = { index = i, process = { id = i }, client = self.cluster:client(),
@@ -201,12 +199,12 @@ function Run:phases()
   self.start_us = self.world:now_us()
   local nemesis = nemeses.start(opts.live and live.target(self.cluster) or self.cluster, opts)
   self.faults = nemesis.windows
-  ok, message = self:main_phase()
+  local _, message = failure.catch(self.main_phase, self)
   nemesis.stop()
-  if ok and rules.final then
-    ok, message = self:final_phase()
+  failure.need(not message, message)
+  if rules.final then
+    self:final_phase()
   end
-  return ok, message
 end
 
 -- Returns the node that ended the run early, and the reason with the end of its log.
@@ -237,7 +235,7 @@ local runner = {}
 --- Runs one test and judges it. The table that it returns is handed to everything that shows or
 -- stores a run. All times in it are since the load began.
 -- @tparam table opts see sim.run.trial
--- @tparam[opt] function on_start called with the world before anything happens in it
+-- @tparam[opt] function on_start gets the world and the options before the first message
 -- @treturn[1] run
 --
 --   - opts; workload, its name; world
@@ -281,7 +279,7 @@ function runner.run(opts, on_start)
       :format(name)
   end
   if on_start then
-    on_start(world)
+    on_start(world, opts)
   end
   local run = setmetatable({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = world,
@@ -290,15 +288,13 @@ function runner.run(opts, on_start)
     workers = {}, turn = 0, events = 0, busy = 0, choice = randoms.stream(opts.seed, "workers"),
     timeout = rules.timeout and rules.timeout(opts) or OPERATION_TIMEOUT,
   }, Run)
-  local ok
-  ok, message = run:phases()
+  message = select(2, failure.catch(run.phases, run))
   run.counts, run.duration_us = world:counts(), run:time_us()
-  if ok and opts.converge then
-    run.contents, message = convergence.ask(run)
-    ok = run.contents ~= nil
+  if not message and opts.converge then
+    run.contents, message = failure.catch(convergence.ask, run)
   end
   run.interrupted = message == "interrupted" or nil
-  if not ok and not run.interrupted then
+  if message and not run.interrupted then
     local node, text = describe_end(world, opts, message)
     run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text) }
   end

@@ -2,11 +2,14 @@
 -- @module sim.run.trial
 
 local commands = require "sim.commands"
+local failure = require "sim.failure"
+local lists = require "sim.lists"
 local live = require "sim.run.live"
 local nemesis = require "sim.nemesis"
 local options = require "sim.cli.options"
 local runner = require "sim.run.runner"
 local source = require "sim.wasm.source"
+local system = require "sim.system"
 local worlds = require "hearsay.world"
 
 local trial = {}
@@ -38,42 +41,36 @@ local function interpreter_of(path)
   end
 end
 
--- A program that is no script of ours, with its arguments. Source is built, and what is in
--- WebAssembly runs in virtual time. Returns the words that run, or nil and what is wrong.
+-- Returns the command for a program that is not one of our scripts. Builds it if it is source code.
+-- WebAssembly runs in virtual time, and anything else in real time.
 local function find_program(opts, words)
-  local file, message = words[1], nil
-  if file:find("/", 1, true) and not os.rename(file, file) then
-    return nil, ("--bin %s: there is no such program"):format(file)
+  local file = words[1]
+  if file:find("/", 1, true) and not system.exists(file) then
+    failure.raise(("--bin %s: there is no such program"):format(file))
   elseif source.is_source(file) and not opts.real_time then
-    words[1], message = source.build(file)
-    opts.source = file
-  elseif os.rename(file .. "/", file .. "/") then
-    return nil, ("--bin %s: that is a folder; expected a program or a Lua script, such as "
-      .. "challenges/echo_1.lua, or the folder of a program in Go or Rust"):format(file)
+    words[1], opts.source = source.build(file), file
+  elseif system.exists(file .. "/") then
+    failure.raise(("--bin %s: that is a folder; expected a program or a Lua script, such as "
+      .. "challenges/echo_1.lua, or the folder of a program in Go or Rust"):format(file))
   end
-  local interpreter = interpreter_of(file)
-  if interpreter then
-    table.insert(words, 1, interpreter)
-  elseif words[1] and words[1]:find("%.wasm$") then
-    opts.engine, message = source.engine()
-    return opts.engine and words, message
+  if words[1]:find("%.wasm$") then
+    opts.engine = source.engine()
+    return words
   end
   opts.real_time = true
-  return words[1] and words, message
+  return lists.append({ interpreter_of(file) }, words)
 end
 
--- Returns the words that run, or nil and what is wrong. Our own node with a Lua script, as in --bin
--- "./node SCRIPT ARGS", --bin ./node .. -- SCRIPT ARGS, or --bin SCRIPT ARGS, runs in virtual time
--- unless --real-time is given, where the options of ./node that set a limit (--max-memory ..) are
--- those of the nodes, and the others mean nothing: a simulated node has a disk of its own, and is
--- always sandboxed.
+-- Returns the command that each node runs. A Lua script may be given as --bin "./node SCRIPT ARGS",
+-- --bin ./node -- SCRIPT ARGS, or --bin "SCRIPT ARGS". It runs in virtual time unless --real-time
+-- is given. There only the limits of ./node (--max-memory ..) apply: a simulated node always has
+-- its own disk and a sandbox.
 local function find_command(opts)
   if opts.live then
     opts.real_time, opts.script_name = true, opts.live.place
     return live.words(opts.live.place, "bridge")
   end
-  local words = table.move(opts.bin, 1, #opts.bin, 1, {})
-  table.move(opts.args, 1, #opts.args, #words + 1, words)
+  local words = lists.append({ table.unpack(opts.bin) }, opts.args)
   local place, limits = words[2] and words[1]:find("hearsay$") and 2 or 1, nil
   local script, found_limits = script_place(words, place + 1)
   local is_node = words[place]:match("[^/]*$") == "node" -- ours, or Node.js, or any other
@@ -81,16 +78,15 @@ local function find_command(opts)
   if is_host then
     place, limits = script, found_limits
   elseif is_node and words[place] == live.program("node") then
-    return nil, "--bin ./node: expected a Lua script behind it, such as challenges/echo_1.lua"
+    failure.raise("--bin ./node: expected a Lua script behind it, such as challenges/echo_1.lua")
   end
   opts.script_name = table.concat(words, " ", place)
   if opts.real_time or not words[place]:find("%.lua$") then
     return find_program(opts, words)
   end
   words, opts.limits = table.move(words, place, #words, 1, {}), limits
-  local message
-  words[1], message = worlds.find_script(words[1])
-  return words[1] and words, message
+  words[1] = failure.need(worlds.find_script(words[1]))
+  return words
 end
 
 --- Parses a command line and finds what it runs.
@@ -109,7 +105,7 @@ function trial.options(args, command)
   if not opts or opts.help or opts.merge then
     return opts, message
   end
-  opts.command, message = find_command(opts)
+  opts.command, message = failure.catch(find_command, opts)
   if not opts.command then
     return nil, message
   end
@@ -130,5 +126,14 @@ end
 
 --- Runs and judges, see runner.run in sim.run.runner.
 trial.run = runner.run
+
+--- Parses a command line and runs it. Returns the run, or nil and a message.
+function trial.of(args, command, on_start)
+  local opts, message = trial.options(args, command)
+  if not opts then
+    return nil, message
+  end
+  return runner.run(opts, on_start)
+end
 
 return trial

@@ -40,11 +40,7 @@ return function(argument)
   return function(number)
     local words = job.lines and job.lines[number]
       or options.words(job, mix.draw(number, job.given, job.faults))
-    local opts, message = trial.options(words, "test")
-    local run
-    if opts then
-      run, message = trial.run(opts)
-    end
+    local run, message = trial.of(words, "test")
     local _ <close> = run and run.world -- the next run may need its programs
     return json.encode(run and summarize(run) or { problem = message })
   end

@@ -7,13 +7,15 @@
 -- @module sim.store
 
 local extension = require "sim.run.extension"
+local failure = require "sim.failure"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 local options = require "sim.cli.options"
-local page = require "sim.report.page"
 local results = require "sim.run.results"
 local schema = require "sim.schema"
 local screen = require "sim.show.screen"
+local system = require "sim.system"
 local workloads = require "sim.workloads"
 
 local FORMAT = 2 -- the version of run.json
@@ -21,6 +23,7 @@ local FORMAT = 2 -- the version of run.json
 local store = {}
 
 local any, integer, text = schema.any, schema.integer, schema.text
+local need = failure.need
 
 local function whole(v, path)
   return integer(v, path) or v < 0 and path .. " is below 0" or nil
@@ -73,28 +76,24 @@ function store.encode(run)
   return json.encode(kept, true) .. "\n"
 end
 
---- Writes a run into a new folder, to which `latest` then points. The folder's name is the time of
--- day, which is not part of anything that the run computes; a second run in the same second gets a
--- suffix. The run gets `store`, the path, and `date`. Returns true, or nil and what cannot be
--- written.
+--- Writes a run into a new folder, to which `latest` then points. The folder is named after the
+-- time of day, with a suffix if that name is taken. Sets `run.store` to its path, and `run.date`.
+-- Raises a failure if it cannot write.
 function store.save(run)
   local root, now = run.opts.store, os.time()
   local name = run.workload:match("([^/]*)%.lua$") or run.workload -- a workload may be a file
   local folder = name .. os.date("/%Y%m%dT%H%M%S", now)
   local base, suffix = folder, 1
-  while os.rename(root .. "/" .. folder, root .. "/" .. folder) do
+  while system.exists(root .. "/" .. folder) do
     suffix = suffix + 1
     folder = base .. "-" .. suffix
   end
   run.store, run.date = root .. "/" .. folder, os.date("%Y-%m-%d %H:%M", now)
   if not os.execute(("mkdir -p %s && ln -sfn %s %s"):format(kinds.quote(run.store .. "/node-logs"),
     kinds.quote(folder), kinds.quote(root .. "/latest"))) then
-    return nil, "cannot write results to " .. run.store
+    failure.raise("cannot write results to " .. run.store)
   end
-  local history = {}
-  for i, op in ipairs(run.history) do
-    history[i] = json.encode(op, true) .. "\n"
-  end
+  local history = lists.map(run.history, function(op) return json.encode(op, true) .. "\n" end)
   local texts = {
     ["run.json"] = store.encode(run), ["results.json"] = results.encode(run.results) .. "\n",
     ["history.jsonl"] = table.concat(history), ["messages.jsonl"] = run.journal,
@@ -104,12 +103,8 @@ function store.save(run)
     texts["node-logs/" .. id .. ".log"] = run.world:log(id)
   end
   for file, content in pairs(texts) do
-    local ok, why = page.write(run.store .. "/" .. file, content)
-    if not ok then
-      return nil, why
-    end
+    need(system.write(run.store .. "/" .. file, content))
   end
-  return true
 end
 
 local OPERATION = object({
@@ -202,17 +197,8 @@ local function check_messages(journal)
   return journal
 end
 
--- Returns a value, or raises the sentence that says why there is none.
-local function need(found, why)
-  return found or error(why, 0)
-end
-
 local function read(folder, name)
-  local file <close>, why = io.open(folder .. "/" .. name, "rb")
-  local found
-  if file then
-    found, why = file:read("a") -- fails for a folder
-  end
+  local found, why = system.read(folder .. "/" .. name)
   return need(found, why and ("%s: %s; expected the folder of a run, with the files that "
     .. "./sim help format describes"):format(name, why:match("[^: ][^:]*$")))
 end

@@ -2,6 +2,10 @@
 -- in Go or Rust, or a file.
 -- @module sim.wasm.source
 
+local failure = require "sim.failure"
+local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
+local system = require "sim.system"
 local worlds = require "hearsay.world"
 
 local CACHE = "store/programs"
@@ -61,29 +65,15 @@ local source = {
   built = {}, -- source to program, for the threads of a sweep
 }
 
-local function exists(path)
-  return os.rename(path, path) ~= nil
-end
-
-local function quote(word)
-  return "'" .. word:gsub("'", "'\\''") .. "'"
-end
-
-local function run(command)
-  local pipe = assert(io.popen("exec 2>&1\n" .. command))
-  local text = pipe:read("a")
-  return pipe:close(), text
-end
-
 local function language_of(path)
   if path:find("%.c$") then
     return "c"
   elseif path:find("%.go$") then
     return "go"
-  elseif path:find("%.rs$") or exists(path .. "/Cargo.toml") then
+  elseif path:find("%.rs$") or system.exists(path .. "/Cargo.toml") then
     return "rust"
   end
-  return run("ls " .. quote(path) .. "/*.go") and "go" or nil
+  return system.run("ls " .. kinds.quote(path) .. "/*.go") and "go" or nil
 end
 
 --- Whether a path is a source that can be built.
@@ -91,11 +81,7 @@ function source.is_source(path)
   return source.built[path] ~= nil or language_of(path) ~= nil
 end
 
---- Builds a program, once.
--- @tparam string path
--- @treturn[1] string the path of the program
--- @treturn[2] nil
--- @treturn[2] string why it cannot be built
+--- Builds a source unless that was done before. Returns the program's path, or raises a failure.
 function source.build(path)
   if source.built[path] then
     return source.built[path]
@@ -108,49 +94,41 @@ mkdir -p %s
 folder=%s file= program=$PWD/%s
 [ -d "$folder" ] || { file=${folder##*/} folder=$(dirname "$folder"); }
 cd "$folder" || exit
-%s]]):format(CACHE, quote(path), program, language.set or "")
-  local is_built, text = run(set .. language.build)
+%s]]):format(CACHE, kinds.quote(path), program, language.set or "")
+  local is_built, text = system.run(set .. language.build)
   if is_built then
     source.built[path] = program
     return program
-  elseif not run(set .. language.test) then
-    return nil, ("%s needs %s to run in virtual time. In real time any program runs: build it, and "
-      .. "give its file"):format(path, language.needs)
+  elseif not system.run(set .. language.test) then
+    failure.raise(("%s needs %s to run in virtual time. In real time any program runs: build it, "
+      .. "and give its file"):format(path, language.needs))
   end
-  return nil, ("%s cannot be built for virtual time:\n%s"):format(path, text:gsub("\n$", ""))
+  failure.raise(("%s cannot be built for virtual time:\n%s"):format(path, text))
 end
 
---- Finds Node.js, which runs the programs. Debian has both names; ours is called node, too.
--- @treturn[1] {string,string} the words that start our engine; the program follows
--- @treturn[2] nil
--- @treturn[2] string why there is none
+--- Returns the two words that start our engine in Node.js, or raises a failure. It checks the
+-- version, since `node` may also be our own program.
 function source.engine()
   if engine then
     return engine
   end
   local found = "there is none here (Debian's package is nodejs)"
   for _, name in ipairs({ "node", "nodejs" }) do
-    local version = select(2, run(name .. " --version")):match("^v(%d+)")
+    local version = (system.run(name .. " --version") or ""):match("^v(%d+)")
     if version and tonumber(version) >= OLDEST then
       engine = { name, worlds.find_script("lua/sim/wasm/engine.js") }
       return engine
     end
     found = version and "yours is version " .. version or found
   end
-  return nil, ("programs in WebAssembly run in Node.js %d or newer; %s"):format(OLDEST, found)
+  failure.raise(("programs in WebAssembly run in Node.js %d or newer; %s"):format(OLDEST, found))
 end
 
---- The files of a source, to be watched.
--- @tparam[opt] string path
--- @treturn {string,...}
+--- Lists the files of a source, for ./sim watch. The path may be nil.
 function source.files(path)
-  local list = {}
-  local _, text = run("find " .. quote(path or "/dev/null") .. " -name '*.go' -o -name '*.c' -o "
-    .. "-name '*.rs'")
-  for file in text:gmatch("[^\n]+") do
-    list[#list + 1] = file
-  end
-  return list
+  local found = path
+    and system.run("find " .. kinds.quote(path) .. " -name '*.go' -o -name '*.c' -o -name '*.rs'")
+  return lists.matches(found or "", "[^\n]+")
 end
 
 return source
