@@ -1,6 +1,8 @@
 --- Quantiles, summaries and histograms of lists of numbers.
 -- @module sim.stats
 
+local lists = require "sim.lists"
+
 local stats = {}
 
 local POINTS = { 0, 0.5, 0.95, 0.99, 1 } -- the quantiles that Jepsen reports
@@ -55,9 +57,7 @@ function stats.latencies(history)
   local by_f, result = {}, {}
   for _, op in ipairs(history) do
     if op.outcome == "ok" then
-      local list = by_f[op.f] or {}
-      by_f[op.f] = list
-      list[#list + 1] = (op.complete_us - op.invoke_us) / 1000
+      lists.add(by_f, op.f, (op.complete_us - op.invoke_us) / 1000)
     end
   end
   for f, list in pairs(by_f) do

@@ -12,12 +12,11 @@ end
 -- Value 7 was acknowledged by n0 at 5 s and missing at 20 s. `rest` is the journal after the
 -- request; by default n0 sends the value to n1 at 5 s, and it does not arrive.
 local function cause(faults, rest)
-  local finder = causes.new({
+  return causes.find({
     journal = event(4000000, "send", 1, "c1", "n0", '{"type":"broadcast","message":7}')
       .. (rest or event(5000000, "send", 2, "n0", "n1", '{"values":[3,7]}')),
     faults = faults, start_us = START, opts = { nodes = { "n0", "n1" } },
-  })
-  return finder:find({ element = 7, known = { node = "n0", time = 5000000000 },
+  }, { element = 7, known = { node = "n0", time = 5000000000 },
     ["last-absent"] = { time = 20000000000 } })
 end
 

@@ -143,7 +143,7 @@ describe("--converge", function()
     assert.is_false(one.results["valid?"])
     assert.is_true(one.results.workload["valid?"])
     local different = one.results.converged.different[1]
-    local text = screen.render(one.results, one):gsub("%s+", " ")
+    local text = screen.render(one):gsub("%s+", " ")
     assert.matches("INVALID nodes differ in %d+ of %d+ keys", text)
     assert.matches(("Differ key %d: "):format(different.name), text, 1, true)
     for id, v in pairs(different.shown) do
@@ -153,7 +153,7 @@ describe("--converge", function()
 
   it("says on the screen that nodes agree", function()
     local one = run("challenges/broadcast_3c.lua", "--converge")
-    local text = screen.render(one.results, one):gsub("%s+", " ")
+    local text = screen.render(one):gsub("%s+", " ")
     assert.matches("Converged 3 nodes show the same: %d+ values", text)
   end)
 

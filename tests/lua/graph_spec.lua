@@ -84,7 +84,7 @@ describe("a graph", function()
     assert.same({ { "a", "b", "c", "d", "e" } }, (g:components()))
     assert.same({}, (g:components({ x = true })))
     local part = g:part({ "c", "a" })
-    assert.same({ { "c", "a" }, { { 2 }, {} }, { { "y" }, {} } },
+    assert.same({ { "c", "a" }, { c = { "a" }, a = {} }, { c = { "y" }, a = {} } },
       { part.vertices, part.targets, part.labels })
   end)
 

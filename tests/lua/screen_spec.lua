@@ -16,13 +16,14 @@ local function render(ops, changes, style)
     history = ops, opts = opts, workload = changes.workload or "broadcast",
     counts = { clients = { sent = 4000, received = 3999 },
       servers = { sent = 1234, received = 1233 } },
-    problems = changes.problems or {}, warnings = changes.warnings or {}, faults = changes.faults,
+    problems = changes.problems or {}, warnings = changes.warnings or {},
+    faults = changes.faults or {}, journal = "",
     duration_us = 30000000, start_us = 0, fingerprint = "9f86d081884c7d65",
     script = "./node challenges/broadcast_3e.lua", store = "store/broadcast/1",
     command = options.command(opts),
   }
   run.results, run.details = results.build(run)
-  return screen.render(run.results, run, style)
+  return screen.render(run, style)
 end
 
 -- Everything on one line, one space wide, to look for sentences that may be broken anywhere.

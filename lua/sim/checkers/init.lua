@@ -1,16 +1,6 @@
 --- Checkers judge a history: the list of a run's operations, in the order in which they began.
 --
--- An operation is a table
---
---   process, worker   the client; after an unknown outcome the worker is a new process
---   node, f, value    the node, the kind of operation ("broadcast", "read", ..), its value
---   final             true in the final phase
---   invoke_us, invoke_index  when it began: microseconds, and its place among all events
---   complete_us, complete_index  the same for its end, or nil
---   outcome           "ok"; "fail": it did not happen; "info": it may have happened; or nil
---   result            the result, if the outcome is ok
---   error             {code, name, text}
---   planned           true if the workload made it fail on purpose
+-- lua/sim/README.md ("A checker") lists the fields of an operation.
 --
 -- A checker is a module with `check(history, options)`. It returns a table for results.json, in
 -- which `["valid?"]` is true, false or "unknown". It may return a second table with details that do

@@ -5,6 +5,7 @@
 -- the operations on a key explains them, the result names the first operation that does not fit.
 -- @module sim.checkers.linearizable
 
+local lists = require "sim.lists"
 local register_search = require "sim.checkers.register_search"
 local value = require "sim.checkers.value"
 
@@ -33,13 +34,10 @@ local function describe(op)
 end
 
 local function describe_obstacle(ops, obstacle)
-  local op, states, open = obstacle.op, value.array({}), value.array({})
-  for i, state in ipairs(obstacle.states) do
-    states[i] = { value = state.text, ["given-by"] = state.op and describe(state.op) }
-  end
-  for i, other in ipairs(obstacle.open) do
-    open[i] = describe(other)
-  end
+  local op, open = obstacle.op, lists.map(obstacle.open, describe)
+  local states = lists.map(obstacle.states, function(state)
+    return { value = state.text, ["given-by"] = state.op and describe(state.op) }
+  end)
   local expected = value.text(value_after(op))
   if op.f == "cas" then
     expected = value.text(op.value.from)
@@ -74,11 +72,9 @@ local function split(history)
     if op.f == "read" or op.f == "write" or op.f == "cas" then
       local key = value.text(op.value.key)
       if not by_key[key] then
-        by_key[key] = {}
         keys[#keys + 1] = key
       end
-      local ops = by_key[key]
-      ops[#ops + 1] = op
+      lists.add(by_key, key, op)
     end
   end
   return by_key, keys

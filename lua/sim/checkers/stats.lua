@@ -4,6 +4,8 @@
 -- breaks no other rule. Operations that the workload made to fail do not count.
 -- @module sim.checkers.stats
 
+local lists = require "sim.lists"
+
 local stats = {}
 
 local function new_counts()
@@ -56,10 +58,7 @@ end
 -- @treturn table the result, with ok-fraction, which is 1.0 without any operation
 function stats.availability(history, options)
   local least = options and options.availability
-  local ok = 0
-  for _, op in ipairs(history) do
-    ok = ok + (op.outcome == "ok" and 1 or 0)
-  end
+  local ok = #lists.filter(history, function(op) return op.outcome == "ok" end)
   local fraction = #history == 0 and 1.0 or ok / #history
   return { ["valid?"] = not least or fraction >= (least == "total" and 1 or least),
     ["ok-fraction"] = fraction }

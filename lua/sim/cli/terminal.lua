@@ -41,4 +41,26 @@ function terminal.style(opts)
   }
 end
 
+local COLORS = { bold = "1", dim = "2", red = "31", green = "32", yellow = "33", cyan = "36",
+  VALID = "1;32", INVALID = "1;31", UNKNOWN = "1;33" }
+
+--- Gives a text a colour, or that of a verdict, if the style has colours. The colour may be nil.
+function terminal.paint(style, color, text)
+  return style.color and color and ("\27[%sm%s\27[0m"):format(COLORS[color], text) or text
+end
+
+local UNICODE = {
+  VALID = "✔", INVALID = "✘", UNKNOWN = "?", rule = "─", dot = " · ", to = "–", more = "▲ ",
+  less = "▼ ", blocks = { "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█" }, calm = "·", fault = "█",
+}
+local ASCII = {
+  VALID = "*", INVALID = "X", UNKNOWN = "?", rule = "-", dot = ", ", to = "-", more = "+",
+  less = "-", blocks = { ".", ":", "#" }, calm = ".", fault = "#",
+}
+
+--- Returns the signs that a style can print.
+function terminal.signs(style)
+  return style.ascii and ASCII or UNICODE
+end
+
 return terminal

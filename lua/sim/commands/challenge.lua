@@ -72,7 +72,7 @@ end
 
 -- Prints a challenge. Returns whether the program passed it.
 local function show(task, mine, ours, style)
-  local good, bad = table.unpack(style.ascii and { "*", "X" } or { "✔", "✘" })
+  local signs = terminal.signs(style)
   local is_passed, rows, best = challenges.judge(task, mine.figures)
   local _, our_rows = challenges.judge(task, ours.figures)
   local lines = { mine.verdict }
@@ -87,8 +87,8 @@ local function show(task, mine, ours, style)
   if best then
     add("", "yours", "limit", "ours", "published")
     for i, row in ipairs(rows) do
-      add(row.label, (row.is_met and "" or bad .. " ") .. row.value, row.limit, our_rows[i].value,
-        row.published)
+      add(row.label, (row.is_met and "" or signs.INVALID .. " ") .. row.value, row.limit,
+        our_rows[i].value, row.published)
     end
     lines[#lines + 1] = "published: " .. challenges.links[best]
   elseif ours.figures.servers > 0 then
@@ -96,11 +96,9 @@ local function show(task, mine, ours, style)
       rows[1].value, our_rows[1].value)
   end
   lists.append(lines, mine.notes)
-  local mark = (" %s %-3s"):format(is_passed and good or bad, task.name)
-  if style.color then
-    mark = ("\27[1;%dm%s\27[0m"):format(is_passed and 32 or 31, mark)
-  end
-  io.stdout:write(mark, task.title, "\n")
+  local word = is_passed and "VALID" or "INVALID"
+  local mark = (" %s %-3s"):format(signs[word], task.name)
+  io.stdout:write(terminal.paint(style, word, mark), task.title, "\n")
   for _, line in ipairs(lines) do
     io.stdout:write("     ", line, "\n")
   end

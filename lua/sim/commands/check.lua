@@ -2,8 +2,8 @@
 -- @module sim.commands.check
 
 local failure = require "sim.failure"
+local findings = require "sim.show.findings"
 local results = require "sim.run.results"
-local screen = require "sim.show.screen"
 local store = require "sim.store"
 
 local check = {
@@ -27,7 +27,8 @@ local WORDS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 function check.main(opts)
   local run = failure.need(store.open(opts.operand or "store/latest"))
   local judged, before = results.build(run), run.results
-  io.stdout:write(screen.verdict(judged, run), "\nresults.json ",
+  run.results = judged
+  io.stdout:write(findings.verdict(run), "\nresults.json ",
     results.encode(judged) == results.encode(before) and "has the same"
       or "differs: it has " .. (WORDS[before["valid?"]] or "no verdict"), "\n")
   return results.exit_status(judged)

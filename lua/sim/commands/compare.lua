@@ -126,7 +126,7 @@ function compare.render(rows, style)
       lines[r] = (row and row.script .. "  " .. row.topology .. "\n  " or "  ") .. line
     end
   end
-  lines[1] = style.color and "\27[1m" .. lines[1] .. "\27[0m" or lines[1]
+  lines[1] = terminal.paint(style, "bold", lines[1])
   return ((table.concat(lines, "\n") .. "\n"):gsub(" +\n", "\n"))
 end
 

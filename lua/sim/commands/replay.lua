@@ -12,7 +12,6 @@ local trial = require "sim.run.trial"
 local COLUMNS = 120 -- of a line, where standard output is no terminal
 local MINIMUM = 40
 local TIME = 13 -- columns of the time
-local BOLD, RED, YELLOW = "1", "31", "33"
 
 local replay = {
   summary = "print a run step by step",
@@ -40,14 +39,14 @@ end
 local function each_event(run, say)
   for _, fault in ipairs(run.faults) do
     local name = ("fault %d, %s: %s"):format(fault.number, fault.fault, fault.text)
-    say(fault.from_us, YELLOW, name .. " begins")
-    say(fault.to_us, YELLOW, name .. " ends")
+    say(fault.from_us, "yellow", name .. " begins")
+    say(fault.to_us, "yellow", name .. " ends")
   end
   for _, op in ipairs(run.history) do
     local who = ("client %d"):format(op.process)
-    say(op.invoke_us, BOLD, ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
+    say(op.invoke_us, "bold", ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
     if op.complete_us then
-      say(op.complete_us, BOLD, ("%s has %s: %s%s"):format(who, op.outcome, op.f,
+      say(op.complete_us, "bold", ("%s has %s: %s%s"):format(who, op.outcome, op.f,
         op.error and " " .. op.error.text or text_of(op.result)))
     end
   end
@@ -83,14 +82,14 @@ function replay.main(opts)
   end
   local function say(time_us, color, text)
     text = style.columns and format.cut(text, style.columns - TIME) or text
-    add(time_us, style.color and ("\27[%sm%s\27[0m"):format(color, text) or text)
+    add(time_us, terminal.paint(style, color, text))
   end
   each_event(run, say)
   each_message(run.journal, style, function(time_us, text)
     add(time_us - run.start_us, text)
   end)
   for _, problem in ipairs(run.problems) do -- what ended the run early, such as the exit of a node
-    say(problem.time // 1000, RED, problem.text)
+    say(problem.time // 1000, "red", problem.text)
   end
   table.sort(steps, function(a, b)
     return a.time_us < b.time_us or a.time_us == b.time_us and a.order < b.order

@@ -7,11 +7,11 @@
 -- @module sim.commands.shrink
 
 local failure = require "sim.failure"
+local findings = require "sim.show.findings"
 local format = require "sim.show.format"
 local lists = require "sim.lists"
 local options = require "sim.cli.options"
 local progress = require "sim.cli.progress"
-local screen = require "sim.show.screen"
 local trial = require "sim.run.trial"
 
 local FAILS = 1
@@ -104,7 +104,7 @@ function Shrink:describe()
     lines[#lines + 1] = ("  fault %d, %s: %s, from %.2f to %.2f s"):format(fault.number,
       fault.fault, fault.text, fault.from_us / 1e6, fault.to_us / 1e6)
   end
-  lines[#lines + 1] = "  " .. screen.verdict(run.results, run)
+  lines[#lines + 1] = "  " .. findings.verdict(run)
   lines[#lines + 1] = "  " .. run.command
   return table.concat(lines, "\n") .. "\n"
 end

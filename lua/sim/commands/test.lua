@@ -1,7 +1,6 @@
 --- `./sim test`: runs a test, or several, judges them, shows and stores what they found.
 -- @module sim.commands.test
 
-local causes = require "sim.run.causes"
 local failure = require "sim.failure"
 local kinds = require "sim.cli.kinds"
 local progress = require "sim.cli.progress"
@@ -88,11 +87,11 @@ end
 -- Runs, prints and stores one test.
 local function run_once(opts)
   local run = run_with_progress(opts)
-  run.causes, run.has_report = causes.new(run), opts.report or opts.open
+  run.has_report = opts.report or opts.open
   store.save(run)
   log(run)
   io.stdout:write(opts.json and results.encode(run.results) .. "\n"
-    or screen.render(run.results, run, terminal.style(opts)))
+    or screen.render(run, terminal.style(opts)))
   if run.has_report then
     io.stdout:flush() -- the figures need not wait for the page
     require("sim.report").make(run, opts.open)

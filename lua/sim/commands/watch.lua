@@ -6,12 +6,11 @@
 
 local extension = require "sim.run.extension"
 local files = require "hearsay.machine"
+local findings = require "sim.show.findings"
 local format = require "sim.show.format"
 local lists = require "sim.lists"
 local nemesis = require "sim.nemesis"
-local nodes = require "sim.show.words.nodes"
 local options = require "sim.cli.options"
-local screen = require "sim.show.screen"
 local source = require "sim.wasm.source"
 local sorted = require "hearsay.sorted"
 local terminal = require "sim.cli.terminal"
@@ -82,8 +81,8 @@ function watch.run(opts)
     logs[i] = run.world:log(id)
   end
   return {
-    verdict = screen.verdict(run.results, run), figures = figures_of(run),
-    notes = nodes.sentences(run.results), fingerprint = run.fingerprint, log = table.concat(logs),
+    verdict = findings.verdict(run), figures = figures_of(run),
+    notes = findings.sentences(run), fingerprint = run.fingerprint, log = table.concat(logs),
     files = files_of(run), seconds = os.clock() - start, command = run.command,
     interrupted = run.interrupted,
   }
@@ -92,19 +91,12 @@ end
 -- What changed ----------------------------------------------------------------
 
 local LABEL, CELL = 36, 10 -- columns
-local COLORS = { dim = "2", bold = "1", better = "32", worse = "31", problem = "1;31",
-  VALID = "1;32", INVALID = "1;31", UNKNOWN = "1;33" }
-local UNICODE = { more = "▲ ", less = "▼ ", VALID = "✔", INVALID = "✘", UNKNOWN = "?" }
-local ASCII = { more = "+", less = "-", VALID = "*", INVALID = "X", UNKNOWN = "?" }
+local paint = terminal.paint
 
 local SHOW = {
   ratio = format.ratio, ms = format.milliseconds, count = format.whole,
   part = function(x) return ("%.2f %%"):format(x * 100) end,
 }
-
-local function paint(style, color, text)
-  return style.color and text ~= "" and ("\27[%sm%s\27[0m"):format(COLORS[color], text) or text
-end
 
 -- How much a figure has changed: "▼ 71 %", or "▲ 12 x" for twelve times as much.
 local function change(before, now, kind, style)
@@ -121,8 +113,8 @@ local function change(before, now, kind, style)
     amount = (percent >= 10 and format.whole(percent) or ("%.1f"):format(percent)) .. " %"
   end
   local is_better = (now > before) == (kind == "part")
-  return "  " .. paint(style, is_better and "better" or "worse",
-    (style.ascii and ASCII or UNICODE)[now > before and "more" or "less"] .. amount)
+  return "  " .. paint(style, is_better and "green" or "red",
+    terminal.signs(style)[now > before and "more" or "less"] .. amount)
 end
 
 --- Shows a run beside the run before.
@@ -134,10 +126,10 @@ function watch.render(before, now, style)
   style = style or {}
   local word, reason = now.verdict:match("^(%u+): (.*)$")
   local was = before and before.verdict:match("^%u+")
-  local out = { paint(style, word, (style.ascii and ASCII or UNICODE)[word] .. " " .. word
+  local out = { paint(style, word, terminal.signs(style)[word] .. " " .. word
     .. (was and was ~= word and " (was " .. was .. ")" or "")) .. "  " .. reason }
   for _, note in ipairs(now.notes) do
-    out[#out + 1] = paint(style, "worse", note)
+    out[#out + 1] = paint(style, "red", note)
   end
   if before and before.fingerprint == now.fingerprint then
     out[#out + 1] = paint(style, "dim", "the same run, to the last message")
@@ -153,7 +145,7 @@ function watch.render(before, now, style)
       local moved = change(past, figure.value, figure.kind, style)
       out[#out + 1] = format.pad(format.cut(figure.name, LABEL - 1), LABEL)
         .. (before and paint(style, "dim", format.pad_left(past and show(past) or "", CELL)) or "")
-        .. paint(moved == "" and {} or style, "bold", format.pad_left(show(figure.value), CELL))
+        .. paint(style, moved ~= "" and "bold", format.pad_left(show(figure.value), CELL))
         .. moved
     end
   end
@@ -196,7 +188,7 @@ function watch.main(opts)
     print_line("dim", ("%s  %s%s%s"):format(os.date("%H:%M:%S"), table.concat(saved, ", "),
       good and " saved" or "", outcome.seconds and (", in %.1f s"):format(outcome.seconds) or ""))
     if outcome.problem then
-      print_line("problem", (style.ascii and "X " or "✘ ") .. outcome.problem)
+      print_line("INVALID", terminal.signs(style).INVALID .. " " .. outcome.problem)
     else
       io.stdout:write(outcome.log, watch.render(good, outcome, style))
       if outcome.verdict:find("^INVALID") then

@@ -7,6 +7,7 @@
 -- @module sim.nemesis.faults
 
 local extension = require "sim.run.extension"
+local lists = require "sim.lists"
 local partition = require "sim.nemesis.partition"
 
 local faults = {
@@ -42,14 +43,7 @@ end
 
 -- The nodes that are not in a group.
 local function others(cluster, group)
-  local is_in, rest = {}, {}
-  for _, id in ipairs(group) do
-    is_in[id] = true
-  end
-  for _, id in ipairs(cluster.nodes) do
-    rest[#rest + 1] = not is_in[id] and id or nil
-  end
-  return rest
+  return lists.filter(cluster.nodes, function(id) return not lists.contains(group, id) end)
 end
 
 faults.partition = {

@@ -6,6 +6,7 @@
 -- @module sim.nemesis
 
 local faults = require "sim.nemesis.faults"
+local lists = require "sim.lists"
 local randoms = require "hearsay.random"
 
 local nemesis = {}
@@ -54,11 +55,7 @@ end
 
 --- The names of all faults of a run.
 function nemesis.names(opts)
-  local names = { table.unpack(opts.nemesis) }
-  for _, fault in ipairs(opts.faults) do
-    names[#names + 1] = fault.name
-  end
-  return names
+  return lists.append(lists.map(opts.faults, function(fault) return fault.name end), opts.nemesis)
 end
 
 --- Starts to disturb a cluster.

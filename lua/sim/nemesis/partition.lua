@@ -4,14 +4,12 @@
 -- nobody, as it does there: less than a third of three nodes is none.
 -- @module sim.nemesis.partition
 
+local lists = require "sim.lists"
+
 local partition = {}
 
 local SHAPES = { "one", "minority_third", "majority", "majorities_ring" }
 local NAMED = 12 -- largest side whose nodes are named
-
-local function by_number(a, b)
-  return #a < #b or #a == #b and a < b
-end
 
 -- Describes a side: "n0 n3", or "17 others" if it is large.
 local function names(side, noun)
@@ -19,7 +17,7 @@ local function names(side, noun)
     return #side .. " " .. noun
   end
   local sorted_side = { table.unpack(side) }
-  table.sort(sorted_side, by_number)
+  table.sort(sorted_side, lists.by_number)
   return table.concat(sorted_side, " ")
 end
 

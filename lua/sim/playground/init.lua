@@ -3,8 +3,8 @@
 -- @module sim.playground
 
 local challenges = require "sim.challenges"
+local findings = require "sim.show.findings"
 local json = require "hearsay.json"
-local nodes = require "sim.show.words.nodes"
 local report = require "sim.report"
 local system = require "sim.system"
 local trial = require "sim.run.trial"
@@ -12,14 +12,14 @@ local trial = require "sim.run.trial"
 local FOLDER = "run"
 
 -- Returns why the run ended early, or the first error in the script, as the terminal says it.
-local function complaint_of(results)
-  local _, said = nodes.sentences(results)
-  for _, text in ipairs(said) do
-    if text:find("mine%.lua:%d") then
-      return text
+local function complaint_of(run)
+  local rows = findings.of_nodes(run)
+  for _, row in ipairs(rows) do
+    if row.text:find("mine%.lua:%d") then
+      return row.text
     end
   end
-  return results.exceptions.exceptions[1] and said[1]
+  return run.problems[1] and rows[1].text
 end
 
 -- Prints the part of the load that is done, each second of virtual time.
@@ -50,7 +50,7 @@ local function test(name, words)
   local is_passed, rows = challenges.judge(task or {}, of)
   return {
     isShown = run.opts.report, passes = task and is_passed, rows = rows,
-    figures = of, fingerprint = run.fingerprint, complaint = complaint_of(run.results),
+    figures = of, fingerprint = run.fingerprint, complaint = complaint_of(run),
   }
 end
 

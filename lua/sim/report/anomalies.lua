@@ -4,15 +4,13 @@
 -- end, anywhere in a case. So one walk over a case finds its operations, whatever the workload.
 -- @module sim.report.anomalies
 
-local causes = require "sim.run.causes"
-local convergence = require "sim.run.convergence"
 local explain = require "sim.checkers.txn.explain"
+local findings = require "sim.show.findings"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
-local nodes = require "sim.show.words.nodes"
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
-local words = require "sim.show.words"
 
 local anomalies = {}
 
@@ -107,15 +105,13 @@ local function answer_text(op, key)
 end
 
 local function proofs(history, case, find)
-  local found, list = {}, json.array({})
+  local found = {}
   collect(case, find, found)
-  local places = sorted.keys(found)
-  for i = 1, math.min(PROOFS, #places) do
-    local op, role = history[places[i]], found[places[i]]
-    list[i] = { op = places[i] - 1, given = given_text(op), answered = answer_text(op, case.key),
+  return lists.map(sorted.keys(found), function(place)
+    local op, role = history[place], found[place]
+    return { op = place - 1, given = given_text(op), answered = answer_text(op, case.key),
       role = role[1], wrong = role.wrong }
-  end
-  return list
+  end, PROOFS)
 end
 
 --- Lists what went wrong, in the words of the screen.
@@ -124,33 +120,17 @@ end
 --   `proofs`, a list of `op` (place in the history, from 0), `given`, `answered`, and perhaps
 --   `role` and `wrong`
 function anomalies.list(run)
-  local results, phrases, cases = run.results, words[run.workload], json.array({})
-  local find = finder(run.history)
-  local last, is_noting = nil, false
-  local page = { causes = causes.new(run) }
-  function page.row(_, label, text, color, case)
-    if is_noting and not color then
-      return -- notes without a colour are figures, which the page shows elsewhere
+  local cases, find, last = json.array({}), finder(run.history), nil
+  for _, row in ipairs(findings.all(run)) do
+    if not row.is_figure then -- the page shows figures elsewhere
+      if row.case == nil or row.case ~= last then
+        cases[#cases + 1] = { label = row.label, texts = json.array({}),
+          proofs = proofs(run.history, row.case, find) }
+      end
+      last = row.case
+      table.insert(cases[#cases].texts, row.text)
     end
-    if case == nil or case ~= last then
-      cases[#cases + 1] = { label = label, texts = json.array({}),
-        proofs = proofs(run.history, case, find) }
-    end
-    last = case
-    table.insert(cases[#cases].texts, text)
   end
-  if results.workload["valid?"] == false then
-    phrases.explain(results.workload, page)
-  end
-  if results.converged and results.converged["valid?"] == false then
-    convergence.explain(results.converged, page)
-  end
-  nodes.explain(results, page)
-  is_noting = true
-  if phrases.note and not results.workload.error then
-    phrases.note(results.workload, page)
-  end
-  nodes.note(results, page)
   return cases
 end
 

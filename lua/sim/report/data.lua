@@ -4,6 +4,7 @@
 
 local anomalies = require "sim.report.anomalies"
 local challenges = require "sim.challenges"
+local findings = require "sim.show.findings"
 local json = require "hearsay.json"
 local options = require "sim.cli.options"
 local screen = require "sim.show.screen"
@@ -84,7 +85,7 @@ function data.build(run)
       date = run.date, fingerprint = results.fingerprint, command = options.command(opts),
       load_us = math.floor(opts.time_limit * 1e6), duration_us = run.duration_us,
     },
-    verdict = screen.verdict(results, run), figures = run.details.figures,
+    verdict = findings.verdict(run), figures = run.details.figures,
     challenge = challenges.find(run.workload, opts),
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run),

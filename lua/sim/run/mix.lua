@@ -3,6 +3,7 @@
 -- @module sim.run.mix
 
 local faults = require "sim.nemesis.faults"
+local lists = require "sim.lists"
 local randoms = require "hearsay.random"
 
 local SHARE = 0.35 -- of the seeds that have a fault
@@ -28,13 +29,10 @@ local mix = {}
 -- @treturn table option name to text, as options.words takes it
 function mix.draw(seed, given, allowed)
   local random, drawn, chosen = randoms.stream(seed, "mix"), {}, {}
-  local is_allowed = {}
-  for _, name in ipairs(allowed or faults.names) do
-    is_allowed[name] = allowed ~= nil or name ~= "kill"
-  end
+  allowed = allowed or lists.filter(faults.names, function(name) return name ~= "kill" end)
   -- Everything is drawn, also when it is not used, so that the rest stays the same.
   for _, name in ipairs(faults.names) do
-    if random:unit() < SHARE and is_allowed[name] then
+    if random:unit() < SHARE and lists.contains(allowed, name) then
       chosen[#chosen + 1] = name
     end
   end

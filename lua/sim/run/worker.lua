@@ -2,11 +2,10 @@
 -- each. Used by explore, compare, `make atlas` and `make survive`.
 -- @module sim.run.worker
 
+local findings = require "sim.show.findings"
 local json = require "hearsay.json"
 local mix = require "sim.run.mix"
-local nodes = require "sim.show.words.nodes"
 local options = require "sim.cli.options"
-local screen = require "sim.show.screen"
 local source = require "sim.wasm.source"
 local trial = require "sim.run.trial"
 
@@ -16,8 +15,8 @@ local function summarize(run)
     valid = "unknown"
   end
   return {
-    valid = valid, verdict = valid ~= true and screen.verdict(run.results, run) or nil,
-    figures = run.details.figures, notes = json.array(nodes.sentences(run.results)),
+    valid = valid, verdict = valid ~= true and findings.verdict(run) or nil,
+    figures = run.details.figures, notes = findings.sentences(run),
     workload = run.workload, interrupted = run.interrupted, fingerprint = run.fingerprint,
     operations = #run.history, messages = run.results.net.all["msg-count"], command = run.command,
   }
@@ -32,7 +31,7 @@ end
 --
 --   Both may have `built`, see sim.wasm.source.
 -- @treturn function from a number to JSON: `valid`, `verdict` (a sentence, unless it is valid),
---   `figures` (see sim.run.results), `notes` (see sim.show.words.nodes), `workload`, `fingerprint`,
+--   `figures` (see sim.run.results), `notes` (see sim.show.findings), `workload`, `fingerprint`,
 --   `operations`, `messages`, `command` and `interrupted`; or `problem`, why it could not run
 return function(argument)
   local job = json.decode(argument)

@@ -1,37 +1,27 @@
 --- Numbers, times and lines of text for people.
 -- @module sim.show.format
 
+local lists = require "sim.lists"
 local value = require "sim.checkers.value"
 
 local format = {}
 
---- How many columns a text takes.
--- @tparam string text in UTF-8
--- @treturn integer
+--- Returns the number of columns that a text in UTF-8 takes.
 function format.columns(text)
   return utf8.len(text) or #text
 end
 
---- A text filled up with spaces on the right.
--- @tparam string text
--- @tparam integer width in columns
--- @treturn string
+--- Pads a text with spaces on the right, to a width in columns.
 function format.pad(text, width)
   return text .. (" "):rep(width - format.columns(text))
 end
 
---- A text filled up with spaces on the left.
--- @tparam string text
--- @tparam integer width in columns
--- @treturn string
+--- Pads a text with spaces on the left.
 function format.pad_left(text, width)
   return (" "):rep(width - format.columns(text)) .. text
 end
 
---- Breaks a text at spaces.
--- @tparam string text
--- @tparam integer width in columns; a longer word gets a line of its own
--- @treturn {string,...} lines
+--- Breaks a text at spaces and returns the lines. A word that is too long gets its own line.
 function format.wrap(text, width)
   local lines, line = {}, nil
   for word in text:gmatch("%S+") do
@@ -46,12 +36,10 @@ function format.wrap(text, width)
   return lines
 end
 
---- Breaks a shell command before its options, with backslashes, so that it can still be copied.
--- @tparam string command
--- @tparam integer width in columns
--- @treturn {string,...} lines
+--- Breaks a shell command before its options and returns the lines. They end with backslashes, so
+-- the command can still be copied.
 function format.shell_lines(command, width)
-  local function keep(text) -- together: its spaces become zeros for a while
+  local function keep(text) -- hides its spaces, so that no line breaks there
     return (text:gsub(" ", "\0"))
   end
   local text = command:gsub("%b''", keep):gsub('%b""', keep):gsub(" [^-]", keep)
@@ -69,9 +57,7 @@ function format.shell_lines(command, width)
   return lines
 end
 
---- A whole number with commas: 1,700.
--- @tparam number n rounded
--- @treturn string
+--- Rounds a number and adds commas: 1,700.
 function format.whole(n)
   local text = string.format("%d", math.floor(n + 0.5))
   local changed
@@ -82,8 +68,6 @@ function format.whole(n)
 end
 
 --- A time in milliseconds, with as many digits as matter.
--- @tparam number ms
--- @treturn string
 function format.milliseconds(ms)
   if ms >= 100 or ms == math.floor(ms) then
     return format.whole(ms)
@@ -92,8 +76,6 @@ function format.milliseconds(ms)
 end
 
 --- A number per operation, with as many digits as matter.
--- @tparam number x
--- @treturn string
 function format.ratio(x)
   if x == 0 or x >= 10 then
     return string.format("%.1f", x)
@@ -101,35 +83,23 @@ function format.ratio(x)
   return string.format(x >= 0.1 and "%.2f" or "%.4f", x)
 end
 
---- A number with its noun: "1 value", "2,000 values".
--- @tparam integer n
--- @tparam string singular
--- @tparam[opt] string plural default: with an s
--- @treturn string
+--- A number with its noun: "1 value", "2,000 values". The default plural adds an s.
 function format.count(n, singular, plural)
   return format.whole(n) .. " " .. (n == 1 and singular or plural or singular .. "s")
 end
 
---- A moment of a run: "1.250 s".
--- @tparam number ns nanoseconds, as in results
--- @treturn string
+--- Formats a time in nanoseconds, the unit of results: "1.250 s".
 function format.seconds(ns)
   return string.format("%.3f s", ns / 1e9)
 end
 
---- A text that may come from anywhere: what a terminal would take as a command, and what is not
--- UTF-8, becomes a question mark.
--- @tparam string text
--- @treturn string
+--- Makes untrusted text safe for a terminal: replaces control characters and invalid UTF-8 by "?".
 function format.clean(text)
   text = text:gsub("%c", "?"):gsub("\xc2[\x80-\x9f]", "?")
   return utf8.len(text) and text or (text:gsub("[\x80-\xff]", "?"))
 end
 
---- A text, cut when it is long.
--- @tparam string text
--- @tparam integer width in columns at most
--- @treturn string
+--- Cuts a text to a width in columns, and marks the cut with two dots.
 function format.cut(text, width)
   if format.columns(text) <= width then
     return text
@@ -138,11 +108,17 @@ function format.cut(text, width)
   return text:sub(1, ending - 1) .. ".."
 end
 
---- The JSON text of a value, cut when it is long.
--- @param v a value
--- @treturn string 40 columns at most
+--- The JSON text of a value, cut to 40 columns.
 function format.short(v)
   return format.cut(value.text(v), 40)
+end
+
+--- Joins the first `most` items of a list, and adds ".." if there are more. By default it describes
+-- items with format.short and separates them by commas.
+function format.list(items, most, describe, separator)
+  local texts = lists.map(items, describe or format.short, most)
+  texts[#texts + 1] = #items > #texts and ".." or nil
+  return table.concat(texts, separator or ", ")
 end
 
 return format

@@ -3,11 +3,11 @@
 -- @module sim.show.screen
 
 local convergence = require "sim.run.convergence"
+local findings = require "sim.show.findings"
 local format = require "sim.show.format"
-local nodes = require "sim.show.words.nodes"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.stats"
-local words = require "sim.show.words"
+local terminal = require "sim.cli.terminal"
 
 local screen = {}
 
@@ -17,36 +17,19 @@ local CELL = 10
 local BAR_ROWS = 3
 local FAULTS = 6 -- windows that are listed
 
-local COLORS = {
-  bold = "1", dim = "2", red = "1;31", green = "1;32", yellow = "1;33", cyan = "36",
-}
-
-local UNICODE = {
-  good = "✔", bad = "✘", unknown = "?", rule = "─", dot = " · ", to = "–",
-  blocks = { "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█" }, calm = "·", fault = "█",
-}
-local ASCII = {
-  good = "*", bad = "X", unknown = "?", rule = "-", dot = ", ", to = "-",
-  blocks = { ".", ":", "#" }, calm = ".", fault = "#",
-}
-
--- The page under construction: lines, the glyphs and whether to colour.
-local Page = {}
+-- The page under construction: `lines`, `width`, `signs`, and `color`, whether it has colours.
+local Page = { paint = terminal.paint }
 Page.__index = Page
-
-function Page:paint(color, text)
-  return self.color and "\27[" .. COLORS[color] .. "m" .. text .. "\27[0m" or text
-end
 
 function Page:line(text)
   self.lines[#self.lines + 1] = text and " " .. text or ""
 end
 
--- A label and, beside it, a text that may take several lines; see sim.show.words.
-function Page:row(label, text, color, _, label_color)
+-- Adds a label, and beside it a text that may take several lines.
+function Page:row(label, text, color, label_color)
   for i, part in ipairs(format.wrap(text, self.width - INDENT - 2)) do
     local left = self:paint(label_color or "dim", format.pad(i == 1 and label or "", INDENT))
-    self:line(left .. (color and self:paint(color, part) or part))
+    self:line(left .. self:paint(color == "yellow" and "UNKNOWN" or color, part))
   end
 end
 
@@ -58,12 +41,7 @@ function Page:cells(rows, strong)
     for at = 2, last do
       parts[at - 1] = format.pad_left(cells[at], CELL)
     end
-    local text = table.concat(parts)
-    if i == 1 then
-      text = self:paint("dim", text)
-    elseif i == strong then
-      text = self:paint("bold", text)
-    end
+    local text = self:paint(i == 1 and "dim" or i == strong and "bold", table.concat(parts))
     self:line(self:paint(i == 1 and "bold" or "dim", format.pad(cells[1], INDENT)) .. text)
   end
   self:line()
@@ -92,80 +70,30 @@ function screen.facts(opts, workload)
   return facts
 end
 
-local function header(page, results, meta)
+local function header(page, results, run)
   local seed = ("seed %d"):format(results.seed)
-  local script = format.cut(meta.script, page.width - 4 - #meta.workload)
-  local gap = page.width - 4 - format.columns(meta.workload .. script .. seed)
-  page:line(page:paint("bold", meta.workload) .. "  " .. script
+  local script = format.cut(run.script, page.width - 4 - #run.workload)
+  local gap = page.width - 4 - format.columns(run.workload .. script .. seed)
+  page:line(page:paint("bold", run.workload) .. "  " .. script
     .. (gap > 1 and (" "):rep(gap) .. page:paint("dim", seed) or ""))
-  local facts = screen.facts(meta.opts, meta.workload)
+  local facts = screen.facts(run.opts, run.workload)
   facts[#facts + 1] = gap <= 1 and seed or nil
-  for _, part in ipairs(format.wrap(table.concat(facts, page.dot), page.width - 2)) do
+  for _, part in ipairs(format.wrap(table.concat(facts, page.signs.dot), page.width - 2)) do
     page:line(page:paint("dim", part))
   end
-  page:line(page:paint("dim", page.rule:rep(page.width - 2)))
+  page:line(page:paint("dim", page.signs.rule:rep(page.width - 2)))
   page:line()
 end
 
-local function is_apart(results)
-  return results.converged and results.converged["valid?"] == false
-end
-
--- What is wrong beside the workload's own rules.
-local function general_wrongs(results, opts, wrong)
-  if is_apart(results) then
-    convergence.bad(results.converged, wrong)
+local function verdict(page, run)
+  local word, reason = findings.verdict(run):match("^(%u+): (.*)$")
+  page:row(page.signs[word] .. " " .. word, reason, "bold", word)
+  page:line()
+  local rows = findings.all(run, run.store)
+  for _, row in ipairs(rows) do
+    page:row(row.label, row.text, row.color)
   end
-  for _, f in ipairs(sorted.keys(results.stats["by-f"])) do
-    if results.stats["by-f"][f]["valid?"] == false then
-      wrong[#wrong + 1] = "no " .. f .. " succeeded"
-    end
-  end
-  if results.availability["valid?"] == false then
-    local asked = opts.availability
-    wrong[#wrong + 1] = string.format("availability %.4f where %s was asked",
-      results.availability["ok-fraction"], asked == "total" and "1" or tostring(asked))
-  end
-end
-
--- What is to be said of a run: glyph, colour, word and sentence.
-local function judge(results, meta, phrases)
-  local valid = results["valid?"]
-  if valid == true then
-    return "good", "green", "VALID", phrases.good(results.workload)
-  elseif valid == "unknown" then
-    local failure = results.workload.error
-    if results.interrupted then
-      return "unknown", "yellow", "UNKNOWN", "interrupted: this is what there was until then"
-    end
-    return "unknown", "yellow", "UNKNOWN",
-      failure and "the workload's checker failed: " .. failure:match("^[^\n]*") or phrases.unknown
-  end
-  local wrong = {}
-  if results.exceptions["valid?"] == false then -- the cause of what follows
-    wrong[1] = format.count(#results.exceptions.exceptions, "problem") .. " in the nodes"
-  end
-  if results.workload["valid?"] == false then
-    phrases.bad(results.workload, wrong)
-  end
-  general_wrongs(results, meta.opts, wrong)
-  return "bad", "red", "INVALID", table.concat(wrong, ", ")
-end
-
-local function explanations(page, results, phrases, store)
-  local before = #page.lines
-  nodes.explain(results, page)
-  nodes.note(results, page, store) -- errors of a script may be the cause of all that follows
-  if results.workload["valid?"] == false then
-    phrases.explain(results.workload, page)
-  end
-  if is_apart(results) then
-    convergence.explain(results.converged, page)
-  end
-  if phrases.note and not results.workload.error then
-    phrases.note(results.workload, page)
-  end
-  if #page.lines > before then
+  if rows[1] then
     page:line()
   end
 end
@@ -210,12 +138,12 @@ local function distribution(page, list)
     return
   end
   local highest = math.max(table.unpack(counts))
-  local levels = #page.blocks
+  local levels = #page.signs.blocks
   for row = BAR_ROWS - 1, 0, -1 do
     local bars = {}
     for i, n in ipairs(counts) do
       local filled = math.max(n > 0 and 1 or 0, n * BAR_ROWS * levels // highest) - row * levels
-      bars[i] = filled <= 0 and " " or page.blocks[math.min(filled, levels)]
+      bars[i] = filled <= 0 and " " or page.signs.blocks[math.min(filled, levels)]
     end
     page:line(page:paint("dim", format.pad(row == BAR_ROWS - 1 and "Stable latency" or "", INDENT))
       .. page:paint("cyan", table.concat(bars):match("^(.-) *$")))
@@ -239,31 +167,32 @@ local function fault_windows(page, faults, duration_us)
   duration_us = math.max(1, duration_us) -- a run may end before it begins
   local line = {}
   for i = 1, width do
-    line[i] = page.calm
+    line[i] = page.signs.calm
   end
   for _, fault in ipairs(faults) do
     local first = fault.from_us * width // duration_us + 1
     local last = math.min(width, fault.to_us * width // duration_us + 1)
     for i = first, last do
-      line[i] = page.fault
+      line[i] = page.signs.fault
     end
   end
   page:row("Faults", table.concat(line) .. string.format(" %.0f s", duration_us / 1e6))
   for i = 1, math.min(FAULTS, #faults) do
     local fault = faults[i]
-    page:row(("  %.1f%s%.1f s"):format(fault.from_us / 1e6, page.to, fault.to_us / 1e6), fault.text)
+    page:row(("  %.1f%s%.1f s"):format(fault.from_us / 1e6, page.signs.to, fault.to_us / 1e6),
+      fault.text)
   end
   if #faults > FAULTS then
     page:row("", "and " .. format.whole(#faults - FAULTS) .. " more")
   end
 end
 
-local function footer(page, results, meta)
+local function footer(page, results, run)
   local counts = results.stats
-  local text = string.format("%.4f%s%s of %s ok", results.availability["ok-fraction"], page.dot,
+  local text = ("%.4f%s%s of %s ok"):format(results.availability["ok-fraction"], page.signs.dot,
     format.whole(counts["ok-count"]), format.count(counts.count, "operation"))
   page:row("Availability", text)
-  if results.converged and not is_apart(results) then
+  if results.converged and results.converged["valid?"] then
     page:row("Converged", convergence.good(results.converged))
   end
   local errors = {}
@@ -271,68 +200,46 @@ local function footer(page, results, meta)
     errors[#errors + 1] = name .. " " .. format.whole(counts["by-error"][name])
   end
   if errors[1] then
-    page:row("Errors", table.concat(errors, page.dot))
+    page:row("Errors", table.concat(errors, page.signs.dot))
   end
   local longest = results.net.servers["longest-line"]
   if longest then
     page:row("Longest line", ("%s, from %s to %s"):format(format.count(longest.bytes, "byte"),
       longest.src, longest.dest))
   end
-  fault_windows(page, meta.faults or {}, meta.duration_us)
+  fault_windows(page, run.faults, run.duration_us)
   if results.fingerprint then
     page:row("Fingerprint", results.fingerprint)
   end
-  if meta.store then
-    page:row("Results", meta.store)
-    page:row("Report", meta.has_report and meta.store .. "/report.html"
-      or "./sim report " .. meta.store)
+  if run.store then
+    page:row("Results", run.store)
+    page:row("Report", run.has_report and run.store .. "/report.html"
+      or "./sim report " .. run.store)
   end
   page:line(page:paint("dim", "Run it again"))
-  for _, part in ipairs(format.shell_lines(meta.command, page.width - 3)) do
+  for _, part in ipairs(format.shell_lines(run.command, page.width - 3)) do
     page:line("  " .. part)
   end
 end
 
---- The verdict in one line.
--- @tparam table results what results.build returned
--- @tparam table meta opts and workload, as for render
--- @treturn string such as "INVALID: 3 values lost"
-function screen.verdict(results, meta)
-  local _, _, name, said = judge(results, meta, words[meta.workload])
-  return name .. ": " .. said
-end
-
---- The page for a run.
--- @tparam table results what results.build returned
--- @tparam table meta
---
---   - opts: what options.parse returned; workload: its name; script: what ran, for the header
---   - causes: see sim.run.causes, or nil
---   - details: what results.build returned second
---   - faults: `{from_us, to_us, text}` each, in order; duration_us: how long the run was
---   - store: where its files are, or nil; has_report: whether its page is there
---   - command: what repeats it
+--- Returns the text of the screen.
+-- @tparam run run see sim.run.runner. It may have `store`, the folder of its files, and
+--   `has_report`, whether its page is there
 -- @tparam[opt] table style `color`: with ANSI colours; `ascii`: without Unicode signs; `width`:
 --   columns there are, of which 40 to 80 are used (default: 80)
 -- @treturn string; ends with a line feed
-function screen.render(results, meta, style)
+function screen.render(run, style)
   style = style or {}
-  local page = setmetatable({ lines = {}, color = style.color, causes = meta.causes,
+  local results = run.results
+  local page = setmetatable({ lines = {}, color = style.color, signs = terminal.signs(style),
     width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH)) }, Page)
-  for name, glyph in pairs(style.ascii and ASCII or UNICODE) do
-    page[name] = glyph
-  end
-  local phrases = words[meta.workload]
   page:line()
-  header(page, results, meta)
-  local kind, color, name, said = judge(results, meta, phrases)
-  page:row(page[kind] .. " " .. name, said, "bold", nil, color)
-  page:line()
-  explanations(page, results, phrases, meta.store)
+  header(page, results, run)
+  verdict(page, run)
   messages(page, results.net)
   latencies(page, results)
-  distribution(page, meta.details.workload.stable_latencies or {})
-  footer(page, results, meta)
+  distribution(page, run.details.workload.stable_latencies or {})
+  footer(page, results, run)
   return table.concat(page.lines, "\n") .. "\n"
 end
 

@@ -13,8 +13,7 @@ local terminal = require "sim.cli.terminal"
 local PEER, TYPE, IDS = 8, 16, 9 -- columns
 local TIME = 11 -- that ./node puts in front, with a space behind it
 local COLUMNS, LEAST = 120, 40 -- of a line where no terminal says how many it has; and at least
-local BOLD, DIM = "1", "2"
-local ARROWS = { ["in"] = { "<-", "36" }, out = { "->", "32" }, lost = { "-x", "31" } }
+local ARROWS = { ["in"] = { "<-", "cyan" }, out = { "->", "green" }, lost = { "-x", "red" } }
 
 local trace = {}
 
@@ -51,16 +50,15 @@ function trace.format(direction, line, style)
     text = format.clean(text)
     local gap = (" "):rep(math.max(1, width - format.columns(text)))
     used = used + format.columns(text) + #gap
-    shown = shown .. (style.color and color and ("\27[%sm%s\27[0m"):format(color, text) or text)
-      .. gap
+    shown = shown .. terminal.paint(style, color, text) .. gap
   end
   local message, body = parts_of(line)
   local rest = line
   cell(ARROWS[direction][1], 0, ARROWS[direction][2])
   if message then
     cell(direction == "in" and message.src or message.dest, PEER)
-    cell(body.type, TYPE, BOLD)
-    cell(ids_of(body), IDS, DIM)
+    cell(body.type, TYPE, "bold")
+    cell(ids_of(body), IDS, "dim")
     body.type, body.msg_id, body.in_reply_to = nil, nil, nil -- they have their columns
     rest = next(body) and json.encode(body, true) or ""
   end

@@ -97,7 +97,7 @@ function store.save(run)
   local texts = {
     ["run.json"] = store.encode(run), ["results.json"] = results.encode(run.results) .. "\n",
     ["history.jsonl"] = table.concat(history), ["messages.jsonl"] = run.journal,
-    ["screen.txt"] = screen.render(run.results, run),
+    ["screen.txt"] = screen.render(run),
   }
   for _, id in ipairs(run.opts.nodes) do
     texts["node-logs/" .. id .. ".log"] = run.world:log(id)

@@ -97,12 +97,10 @@ end
 
 -- "12", "12 to 15 or 17"
 local function acceptable_text(intervals)
-  local parts = {}
-  for i = 1, math.min(SHOWN, #intervals) do
-    local low, high = format.whole(intervals[i][1]), format.whole(intervals[i][2])
-    parts[i] = low == high and low or low .. " to " .. high
-  end
-  return table.concat(parts, " or ") .. (#intervals > SHOWN and " or .." or "")
+  return format.list(intervals, SHOWN, function(interval)
+    local low, high = format.whole(interval[1]), format.whole(interval[2])
+    return low == high and low or low .. " to " .. high
+  end, " or ")
 end
 
 local function adds_text(result)

@@ -51,6 +51,7 @@
 local command_line = require "hearsay.command_line"
 local extension = require "sim.run.extension"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local schema = require "sim.schema"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
@@ -103,15 +104,12 @@ end
 --- The name of the workload for a script that handles these types of messages; or nil, and what is
 -- missing.
 function workloads.infer(types)
-  local handled, known, fit = {}, {}, {}
-  for _, message_type in ipairs(types) do
-    handled[message_type] = true
-  end
+  local known, fit = {}, {}
   for _, name in ipairs(workloads.names) do
     local fits = true
     for f, operation in pairs(workloads.get(name).operations) do
       if operation.reply then -- it is one request
-        known[f], fits = true, fits and handled[f]
+        known[f], fits = true, fits and lists.contains(types, f)
       end
     end
     fit[#fit + 1] = fits and name or nil
@@ -214,11 +212,7 @@ function workloads.one_read(noun, shown)
       return function(last) return not last and "read" or nil end
     end,
     shown = shown or function(op)
-      local elements = {}
-      for i, element in ipairs(op.result) do
-        elements[i] = { element, element }
-      end
-      return elements
+      return lists.map(op.result, function(element) return { element, element } end)
     end,
   }
 end

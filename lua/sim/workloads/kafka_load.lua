@@ -11,6 +11,7 @@
 
 local json = require "hearsay.json"
 local key_pool = require "sim.workloads.key_pool"
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 
 local load = {}
@@ -35,10 +36,6 @@ local function highest_offsets(op)
   return highest
 end
 
-local function by_number(a, b)
-  return #a < #b or #a == #b and a < b
-end
-
 --- The generator of the load, see sim.workloads.
 function load.generator(opts, random)
   local draw = key_pool.new(opts, random)
@@ -49,7 +46,7 @@ function load.generator(opts, random)
   local function assign()
     local keys = json.array({ tostring(key) })
     if next(sent) and random:upto(CATCH_UP) == 1 then
-      for _, unseen_key in ipairs(sorted.keys(sent, by_number)) do
+      for _, unseen_key in ipairs(sorted.keys(sent, lists.by_number)) do
         if unseen_key ~= keys[1] then
           keys[#keys + 1] = unseen_key
         end
@@ -90,7 +87,7 @@ function load.final(_, history, random)
       last[key] = math.max(last[key] or offset, offset)
     end
   end
-  local keys = json.array(sorted.keys(last, by_number))
+  local keys = json.array(sorted.keys(last, lists.by_number))
   local steps, missing = {}, {} -- by worker; missing: `last` of the keys of which it saw less
 
   local function generate(worker)

@@ -8,14 +8,6 @@ local sorted = require "hearsay.sorted"
 local EXAMPLES = 3 -- of each kind of error
 local NAMED = 8 -- messages that are named in one sentence
 
-local function list(values)
-  local words = {}
-  for i = 1, math.min(NAMED, #values) do
-    words[i] = format.short(values[i])
-  end
-  return table.concat(words, ", ") .. (#values > NAMED and ", .." or "")
-end
-
 -- "the poll of process 3 at n1 at 1.250 s"
 local function operation(op)
   return ("the %s of process %d at %s at %s"):format(op.f, op.process, op.node,
@@ -69,7 +61,7 @@ local function say(sentence, err)
     if phrases[name] then
       return phrases[name](err)
     elseif type(v) == "table" then
-      return v.f and operation(v) or list(v)
+      return v.f and operation(v) or format.list(v, NAMED)
     end
     return tostring(v or "none")
   end) .. "."
@@ -121,7 +113,7 @@ local function explain_unseen(unseen, page, label)
   local keys = sorted.keys(unseen.messages)
   for i = 1, math.min(EXAMPLES, #keys) do
     page:row(i == 1 and label or "", ("key %s: %s%s"):format(format.short(keys[i]),
-      list(unseen.messages[keys[i]]), i == EXAMPLES and #keys > i and "; .." or "."))
+      format.list(unseen.messages[keys[i]], NAMED), i == EXAMPLES and #keys > i and "; .." or "."))
   end
 end
 

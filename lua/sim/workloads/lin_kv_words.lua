@@ -18,14 +18,6 @@ local function operation(op)
   return ("%s's %s (%s %s)"):format(op.node, what, from, to)
 end
 
-local function list_keys(keys)
-  local texts = {}
-  for i, key in ipairs(keys) do
-    texts[i] = format.short(key)
-  end
-  return table.concat(texts, ", ")
-end
-
 -- The values that the key can have had: "4, since n1's write of 4 (..), or 3, since .."
 local function possible(failure)
   local parts = {}
@@ -49,13 +41,9 @@ local function explain_key(failure, page)
   elseif not failure["ever-given?"] then
     page:row("", ("Nobody ever made it %s."):format(expected), nil, failure)
   end
-  local open = {}
-  for i = 1, math.min(OPEN, #failure.open) do
-    open[i] = operation(failure.open[i])
-  end
-  if open[1] then
-    page:row("", ("Under way then, or of unknown outcome: %s%s."):format(table.concat(open, "; "),
-      #failure.open > OPEN and "; .." or ""), nil, failure)
+  if failure.open[1] then
+    page:row("", ("Under way then, or of unknown outcome: %s."):format(
+      format.list(failure.open, OPEN, operation, "; ")), nil, failure)
   end
 end
 
@@ -75,7 +63,7 @@ return {
   explain = function(result, page)
     for i, failure in ipairs(result["worst-failures"]) do
       if i > EXAMPLES then
-        page:row("", "Not linearizable either: " .. list_keys(
+        page:row("", "Not linearizable either: " .. format.list(
           table.move(result.failures, i, #result.failures, 1, {})) .. ".")
         break
       end
@@ -92,7 +80,7 @@ return {
     end
     if result["given-up"][1] then
       page:row("Note", ("given up after %s configurations: key %s."):format(
-        format.whole(result["search-budget"]), list_keys(result["given-up"])), "yellow")
+        format.whole(result["search-budget"]), format.list(result["given-up"])), "yellow")
     end
   end,
 }

@@ -2,6 +2,7 @@
 -- broadcast and g-set differ in the messages.
 -- @module sim.workloads.set
 
+local causes = require "sim.run.causes"
 local examples = require "sim.show.examples"
 local format = require "sim.show.format"
 local set_full = require "sim.checkers.set_full"
@@ -25,9 +26,9 @@ local function generator(add)
 end
 
 -- "value 7: n1 acknowledged it at 1.000 s; no read ever showed it; the read at n2 .. misses it."
-local function describe_lost(lost, causes)
+local function describe_lost(lost, run)
   local known, missed, seen = lost.known, lost["last-absent"], lost["last-present"]
-  local cause = causes and causes:find(lost)
+  local cause = run and causes.find(run, lost)
   return ("value %s: %s %s it at %s; %s; the read at %s that began at %s misses it%s."):format(
     format.short(lost.element), known.node, known.f == "read" and "showed" or "acknowledged",
     format.seconds(known.time),
@@ -50,15 +51,11 @@ local words = {
   end,
   explain = function(result, page)
     local shown = examples(page, "Lost", result["worst-lost"], function(lost)
-      return describe_lost(lost, page.causes)
+      return describe_lost(lost, page.run)
     end)
     if result["lost-count"] > shown then
-      local all = {}
-      for i = 1, math.min(LISTED, #result.lost) do
-        all[i] = format.short(result.lost[i])
-      end
-      page:row("", "All of them: " .. table.concat(all, ", ")
-        .. (#result.lost > LISTED and ", .." or "."))
+      page:row("", "All of them: " .. format.list(result.lost, LISTED)
+        .. (#result.lost > LISTED and "" or "."))
     end
   end,
   note = function(result, page)

@@ -8,6 +8,7 @@
 local checker = require "sim.checkers.txn"
 local json = require "hearsay.json"
 local key_pool = require "sim.workloads.key_pool"
+local lists = require "sim.lists"
 local schema = require "sim.schema"
 local value = require "sim.checkers.value"
 
@@ -38,11 +39,7 @@ local function read_all(history, opts)
 end
 
 local function shown(op)
-  local pairs_shown = {}
-  for i, micro in ipairs(op.result) do
-    pairs_shown[i] = { micro[2], micro[3] }
-  end
-  return pairs_shown
+  return lists.map(op.result, function(micro) return { micro[2], micro[3] } end)
 end
 
 --- Makes a workload. `write` is the micro-operation that writes: "w", or "append" for lists.

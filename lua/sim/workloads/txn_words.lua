@@ -2,6 +2,7 @@
 -- @module sim.workloads.txn_words
 
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 
 local EXAMPLES = 4 -- kinds of anomalies that are explained by a case each
 
@@ -49,13 +50,7 @@ end
 
 -- The anomalies, without what only says that there was too little to judge.
 local function anomalies_of(result)
-  local names = {}
-  for _, name in ipairs(result["anomaly-types"]) do
-    if result.anomalies[name][1] then
-      names[#names + 1] = name
-    end
-  end
-  return names
+  return lists.filter(result["anomaly-types"], function(name) return result.anomalies[name][1] end)
 end
 
 return {

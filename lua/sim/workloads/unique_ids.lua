@@ -3,6 +3,7 @@
 
 local examples = require "sim.show.examples"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local schema = require "sim.schema"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
@@ -29,10 +30,9 @@ local function kind_of(id)
 end
 
 local function describe(ops)
-  local givers = value.array({})
-  for i = 1, math.min(DETAILED, #ops) do
-    givers[i] = { process = ops[i].process, node = ops[i].node, time = ops[i].complete_us * 1000 }
-  end
+  local givers = lists.map(ops, function(op)
+    return { process = op.process, node = op.node, time = op.complete_us * 1000 }
+  end, DETAILED)
   return { element = ops.element, count = #ops, ["given-by"] = givers }
 end
 
@@ -63,10 +63,9 @@ function unique_ids.check(history)
     end
     return value.before(a.element, b.element)
   end)
-  local duplicated, worst = {}, value.array({})
+  local duplicated = {}
   for i = 1, math.min(LISTED, #duplicates) do
     duplicated[duplicates[i].text] = #duplicates[i]
-    worst[i] = i <= DETAILED and describe(duplicates[i]) or nil
   end
   local kinds = value.array(sorted.keys(all_kinds))
   local is_unknown = acknowledged == 0 or kinds[2] or kinds[1] == "object"
@@ -77,7 +76,7 @@ function unique_ids.check(history)
     ["acknowledged-count"] = acknowledged,
     ["duplicated-count"] = #duplicates,
     duplicated = duplicated,
-    ["worst-duplicated"] = worst,
+    ["worst-duplicated"] = lists.map(duplicates, describe, DETAILED),
     range = range,
   }
 end

@@ -14,6 +14,8 @@
 -- end. If the poll did not succeed, its commit may come at any later time.
 -- @module sim.checkers.kafka.commits
 
+local lists = require "sim.lists"
+
 local commits = {}
 
 -- The commits of each key, a list of {offset, from, to}: between which events each may have come.
@@ -21,8 +23,7 @@ local function collect(history)
   local by_key, count = {}, 0
   for _, op in ipairs(history) do
     for key, offset in pairs(op.commit or {}) do
-      by_key[key] = by_key[key] or {}
-      table.insert(by_key[key], {
+      lists.add(by_key, key, {
         offset = offset,
         from = op.invoke_index,
         to = op.outcome == "ok" and op.complete_index or math.huge,
@@ -61,9 +62,9 @@ end
 
 -- The list with the highest offset of a key, among those of the same node that ended before `op`
 -- began; of several the one that ended first. Returns {offset, op}, or nil.
-local function highest_before(lists, op, key)
+local function highest_before(assigns, op, key)
   local highest
-  for _, earlier in ipairs(lists) do
+  for _, earlier in ipairs(assigns) do
     local offset = earlier.node == op.node and earlier.complete_index < op.invoke_index
       and earlier.result[key]
     if offset and (not highest or offset > highest.offset or offset == highest.offset
@@ -77,16 +78,16 @@ end
 --- Finds these errors. Returns how many offsets were committed, and how many were listed.
 function commits.judge(history, errors)
   local by_key, commit_count = collect(history)
-  local lists, listed_count = {}, 0
+  local assigns, listed_count = {}, 0
   for _, op in ipairs(history) do
     if op.f == "assign" and op.outcome == "ok" and not op.value.seek_to_beginning then
       local keys = { table.unpack(op.value.keys) }
       table.sort(keys)
       for _, key in ipairs(keys) do
         listed_count = listed_count + (op.result[key] and 1 or 0)
-        judge_key(op, key, highest_before(lists, op, key), by_key[key] or {}, errors)
+        judge_key(op, key, highest_before(assigns, op, key), by_key[key] or {}, errors)
       end
-      lists[#lists + 1] = op
+      assigns[#assigns + 1] = op
     end
   end
   return commit_count, listed_count

@@ -15,6 +15,7 @@
 -- crash: if a poll shows a message that nobody sent, or a key without any message.
 -- @module sim.checkers.kafka
 
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.stats"
 local value = require "sim.checkers.value"
@@ -53,11 +54,7 @@ local function describe(v)
       ["end-time"] = v.complete_us and v.complete_us * 1000,
     }
   end
-  local described = value.array({})
-  for i = 1, math.min(#v, LISTED) do
-    described[i] = describe(v[i])
-  end
-  return described
+  return lists.map(v, describe, LISTED)
 end
 
 -- Describes the gravest errors of a kind. Of two with the same weight the earlier one comes first.
@@ -86,9 +83,8 @@ local function describe_unseen(list)
   for _, err in ipairs(list) do
     local key = err.fields.key
     unseen[key] = (unseen[key] or 0) + 1
-    named[key] = named[key] or value.array({})
-    if #named[key] < LISTED then
-      table.insert(named[key], err.fields.value.value)
+    if unseen[key] <= LISTED then
+      lists.add(named, key, err.fields.value.value)
     end
   end
   return { count = #list, unseen = unseen, messages = named }
@@ -121,10 +117,8 @@ function kafka.check(history)
   local committed, listed = require("sim.checkers.kafka.commits").judge(history, errors)
   local lags, known_us, worst = require("sim.checkers.kafka.lag").measure(history, found)
 
-  local kinds, bad = value.array(sorted.keys(errors.by_kind)), value.array({})
-  for _, kind in ipairs(kinds) do
-    bad[#bad + 1] = not WARNINGS[kind] and kind or nil
-  end
+  local kinds = value.array(sorted.keys(errors.by_kind))
+  local bad = lists.filter(kinds, function(kind) return not WARNINGS[kind] end)
   local valid = #bad == 0
   if errors.by_kind["never-sent"] or errors.by_kind["empty-key"] or valid and not found.judged then
     valid = "unknown"

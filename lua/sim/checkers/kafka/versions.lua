@@ -26,6 +26,7 @@
 --   known_us         when its send was acknowledged or a poll first showed it, or nil
 -- @module sim.checkers.kafka.versions
 
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
 
@@ -34,7 +35,7 @@ local versions = {}
 local function find_log(found, key)
   local log = found.by_key[key]
   if not log then
-    log = { key = key, messages = {}, ids = {}, offsets = {}, at = {}, by_rank = {}, rank_of = {} }
+    log = { key = key, messages = {}, ids = {}, at = {}, by_rank = {}, rank_of = {} }
     found.by_key[key] = log
   end
   return log
@@ -52,17 +53,10 @@ end
 
 -- Notes that a message was seen at an offset.
 local function place(log, offset, message)
-  local there = log.at[offset]
-  if not there then
-    there = {}
-    log.at[offset], log.offsets[#log.offsets + 1] = there, offset
+  if not lists.contains(message.offsets, offset) then
+    table.insert(message.offsets, offset)
+    lists.add(log.at, offset, message)
   end
-  for _, other in ipairs(there) do
-    if other == message then
-      return
-    end
-  end
-  there[#there + 1], message.offsets[#message.offsets + 1] = message, offset
 end
 
 local function take_send(found, op)
@@ -98,7 +92,7 @@ local function take_poll(found, op)
 end
 
 local function rank(log)
-  table.sort(log.offsets)
+  log.offsets = sorted.keys(log.at)
   for i, offset in ipairs(log.offsets) do
     local there = log.at[offset]
     log.rank_of[offset], log.by_rank[i], there[1].rank = i, there[1], i

@@ -50,10 +50,10 @@ local CAUSAL = { name = "G-causal", start = RW, allowed = set(WR, ORDER) }
 -- first: no path leads up the ranks. Each is a pair of the places where the path begins and ends.
 local function candidates(g, start, ranks)
   local edges = {}
-  for place, targets in ipairs(g.targets) do
-    for i, target in ipairs(targets) do
-      if g.labels[place][i] == start and ranks[target] >= ranks[place] then
-        edges[#edges + 1] = { target, place, gap = ranks[target] - ranks[place] }
+  for _, vertex in ipairs(g.vertices) do
+    for i, target in ipairs(g.targets[vertex]) do
+      if g.labels[vertex][i] == start and ranks[target] >= ranks[vertex] then
+        edges[#edges + 1] = { target, vertex, gap = ranks[target] - ranks[vertex] }
       end
     end
   end
@@ -73,9 +73,9 @@ local function shortest(g, class)
   local _, ranks = g:components(class.allowed)
   local best, best_length = nil, math.huge
   for _, edge in ipairs(candidates(g, class.start, ranks)) do
-    local to, from = g.vertices[edge[1]], g.vertices[edge[2]]
+    local to, from = edge[1], edge[2]
     local path, labels, length = g:path(to, from, { allowed = class.allowed, free = THEN,
-      ranks = ranks, least = ranks[edge[2]], longest = best_length - 2 })
+      ranks = ranks, least = ranks[from], longest = best_length - 2 })
     if path then
       best, best_length = { { from = from, label = class.start } }, length + 1
       for i, label in ipairs(labels) do
@@ -94,21 +94,21 @@ end
 -- it falls into two others, one of them without rw, so a worse class has it.
 local function nonadjacent(g, class)
   local double = graph.new()
-  for place, targets in ipairs(g.targets) do
-    for i, target in ipairs(targets) do
-      local label = g.labels[place][i]
+  for _, vertex in ipairs(g.vertices) do
+    for i, target in ipairs(g.targets[vertex]) do
+      local label = g.labels[vertex][i]
       if label == RW then
-        double:edge(place, -target, RW)
+        double:edge(vertex, -target, RW)
       elseif class.allowed[label] then
-        double:edge(place, target, label)
-        double:edge(-place, target, label)
+        double:edge(vertex, target, label)
+        double:edge(-vertex, target, label)
       end
     end
   end
   local steps = shortest(double, { start = RW })
   local seen = {}
   for _, step in ipairs(steps or {}) do
-    step.from = g.vertices[math.abs(step.from)]
+    step.from = math.abs(step.from)
     if seen[step.from] then
       return nil
     end

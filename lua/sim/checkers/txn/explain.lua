@@ -2,6 +2,7 @@
 -- @module sim.checkers.txn.explain
 
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local value = require "sim.checkers.value"
 
 local explain = {}
@@ -75,11 +76,7 @@ function phrases.state(book, version)
 end
 
 function phrases.values(book, versions)
-  local texts = {}
-  for i, version in ipairs(versions) do
-    texts[i] = phrases.value(book, version)
-  end
-  local text = table.concat(texts, ", ")
+  local text = format.list(versions, nil, function(version) return phrases.value(book, version) end)
   return book.is_list and "[" .. text .. "]" or text
 end
 
@@ -152,10 +149,8 @@ local function explain_cycle(book, case)
   end
   local steps = table.move(case.steps, first, #case.steps, 1, {})
   table.move(case.steps, 1, first - 1, #steps + 1, steps)
-  local txns, data = {}, value.array({})
-  for i, step in ipairs(steps) do
-    txns[i] = book.list[step.from]
-  end
+  local txns = lists.map(steps, function(step) return book.list[step.from] end)
+  local data = value.array({})
   local lines, records = cast(txns)
   for i, step in ipairs(steps) do
     local at = i % #txns + 1

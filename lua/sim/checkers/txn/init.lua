@@ -11,6 +11,7 @@
 local cycles = require "sim.checkers.txn.cycles"
 local dependencies = require "sim.checkers.txn.dependencies"
 local explain = require "sim.checkers.txn.explain"
+local lists = require "sim.lists"
 local models = require "sim.checkers.txn.models"
 local sorted = require "hearsay.sorted"
 local transactions = require "sim.checkers.txn.transactions"
@@ -31,13 +32,11 @@ local function seen_by(forbidden)
 end
 
 local function describe_unwritten(book)
-  local described = value.array({})
-  for i = 1, math.min(LISTED, #book.unwritten) do
-    local version, op = book.unwritten[i].version, book.unwritten[i].txn.op
-    described[i] = { key = book.key_name[book.key_of[version]], value = book.value_of[version],
+  return lists.map(book.unwritten, function(read)
+    local version, op = read.version, read.txn.op
+    return { key = book.key_name[book.key_of[version]], value = book.value_of[version],
       node = op.node, time = op.complete_us * 1000 }
-  end
-  return described
+  end, LISTED)
 end
 
 --- Judges a history.

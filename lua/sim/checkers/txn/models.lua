@@ -17,6 +17,8 @@
 --     each process; and cycles of that order with what was written and read, G1c-process
 -- @module sim.checkers.txn.models
 
+local lists = require "sim.lists"
+
 local models = {}
 
 -- Anomaly to those that it implies.
@@ -131,19 +133,14 @@ end
 -- others, and breaks the models that forbid it. A broken model breaks those that imply it.
 local consequences, causes = ANOMALIES, {}
 
-local function add(relation, from, to)
-  relation[from] = relation[from] or {}
-  table.insert(relation[from], to)
-end
-
 for _, model in ipairs(MODELS) do
   for i = 2, #model do
-    add(consequences, model[i], model[1])
+    lists.add(consequences, model[i], model[1])
   end
 end
 for name, others in pairs(consequences) do
   for _, other in ipairs(others) do
-    add(causes, other, name)
+    lists.add(causes, other, name)
   end
 end
 

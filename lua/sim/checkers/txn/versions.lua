@@ -11,14 +11,12 @@
 -- @module sim.checkers.txn.versions
 
 local graph = require "sim.checkers.graph"
+local lists = require "sim.lists"
 local value = require "sim.checkers.value"
 
 local versions = {}
 
-local function add(lists, key, item)
-  lists[key] = lists[key] or {}
-  table.insert(lists[key], item)
-end
+local add = lists.add
 
 -- Notes who wrote what. Over registers only the last write of a key in a transaction counts.
 local function collect_writes(book)
@@ -191,10 +189,7 @@ local function order_registers(book)
     end
   end
   for _, component in ipairs((replaced:components())) do
-    local txns = {}
-    for i, version in ipairs(component) do
-      txns[i] = book.list[book.writer[version]]
-    end
+    local txns = lists.map(component, function(version) return book.list[book.writer[version]] end)
     is_odd[book.key_of[component[1]]] = true
     book:found("cyclic-versions", { txns = txns, version = component[1], versions = component })
   end

@@ -5,8 +5,8 @@
 --   unknown                the sentence for a run with too little to judge
 --   bad(result, list)      appends what is wrong: "3 values lost"
 --   explain(result, page)  shows examples of it, with page:row(label, text[, color[, case]]), where
---                          case is the part of the result that the text is about. page.causes may
---                          know why values were lost, see sim.run.causes
+--                          case is the part of the result that the text is about. page.run is the
+--                          run, see sim.run.runner
 --   note(result, page)     shows what is legal but odd; may be missing
 --
 -- `words[name]` has the words of a workload.
