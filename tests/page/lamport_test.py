@@ -12,11 +12,11 @@ class MessagesTest(DiagramCase):
     def expected(self, condition, t0, t1):
         """How many messages between nodes are under way in a window, looked up one by one."""
         return self.browser.run("""
-            const {messages: m, types, nodes} = hearsay.data, [t0, t1, condition] = arguments;
-            const passes = new Function("i", "m", "types", "return " + condition);
+            const {messages, nodes} = hearsay.data, [t0, t1, condition] = arguments;
+            const passes = new Function("m", "return " + condition);
             const isClient = (node) => nodes[node].startsWith("c");
-            return [...m.sent.keys()].filter(i => m.sent[i] <= t1 && m.until[i] >= t0
-              && !isClient(m.from[i]) && !isClient(m.to[i]) && passes(i, m, types)).length;""",
+            return messages.filter(m => m.sent <= t1 && m.until >= t0
+              && !isClient(m.from) && !isClient(m.to) && passes(m)).length;""",
                                 t0, t1, condition)
 
     def window(self, t0, t1):
@@ -37,14 +37,14 @@ class MessagesTest(DiagramCase):
         b = self.open("partitioned")
         whole = self.window(0, 5)["arrows"]
         b.click("[data-type=hub_up]")
-        self.assertEqual(self.expected("types[m.type[i]] === 'hub_up'", 0, 5e6),
+        self.assertEqual(self.expected("m.type === 'hub_up'", 0, 5e6),
                          self.state(DIAGRAM)["arrows"])
         b.run("document.querySelector('[data-type=hub_down]').dispatchEvent("
               "new MouseEvent('click', {shiftKey: true}))")
         self.assertEqual(whole, self.state(DIAGRAM)["arrows"])
         name = [("pointerdown", 30, TOP + 7 * LANE), ("pointerup", 30, TOP + 7 * LANE)]
         self.pointer(DIAGRAM, *name)
-        self.assertEqual(self.expected("m.from[i] === 7 || m.to[i] === 7", 0, 5e6),
+        self.assertEqual(self.expected("m.from === 7 || m.to === 7", 0, 5e6),
                          self.state(DIAGRAM)["arrows"])
         self.assertEqual("7", b.run("return document.querySelector('#messages select').value"))
         self.pointer(DIAGRAM, *name)
@@ -71,7 +71,7 @@ class MessagesTest(DiagramCase):
         self.assertEqual(-1, self.press(DIAGRAM, "escape")["chosen"])
         whole = self.press(DIAGRAM, "home")
         self.assertLessEqual(whole["t0"], 0)
-        self.assertGreaterEqual(whole["t1"], b.run("return hearsay.data.messages.end_us"))
+        self.assertGreaterEqual(whole["t1"], b.run("return hearsay.data.end_us"))
 
     def test_the_pointer_finds_arrows(self):
         b = self.open("partitioned")
@@ -84,14 +84,14 @@ class MessagesTest(DiagramCase):
                 continue
             found.add(i)
             what, body, distance = b.run("""
-                const [i, x, y, LEFT, TOP, LANE] = arguments, {messages: m, nodes, types} = hearsay.data;
+                const [i, x, y, LEFT, TOP, LANE] = arguments, {nodes, messages: {[i]: m}} = hearsay.data;
                 const c = document.querySelector('.diagram'), {t0, t1} = c.dataset;
                 const scale = (c.clientWidth - LEFT - 10) / (t1 - t0);
                 const t = Number(t0) + (Math.floor(x * c.clientWidth) - LEFT) / scale;
-                const lanes = m.to[i] - m.from[i], took = m.until[i] - m.sent[i];
-                const lane = m.from[i] + (t - m.sent[i]) / took * lanes;
-                return [`${types[m.type[i]]}: ${nodes[m.from[i]]} to ${nodes[m.to[i]]}`,
-                  hearsay.bodyText(m, i),
+                const lanes = m.to - m.from, took = m.until - m.sent;
+                const lane = m.from + (t - m.sent) / took * lanes;
+                return [`${m.type}: ${nodes[m.from]} to ${nodes[m.to]}`,
+                  hearsay.bodyText(m),
                   Math.abs(TOP + lane * LANE - Math.floor(y * c.clientHeight))
                     / Math.hypot(1, lanes * LANE / (took * scale))];""", i, x, 0.3, LEFT, TOP, LANE)
             self.assertIn(what, self.text(".tip"))
@@ -148,8 +148,8 @@ class MessagesTest(DiagramCase):
         b = self.open("partitioned")
         self.window(2, 4)
         begin, end, width = b.run("""
-            const m = hearsay.data.messages;
-            return [m.sent[0], m.end_us, document.querySelector('.strip').clientWidth]""")
+            const {messages, end_us} = hearsay.data;
+            return [messages[0].sent, end_us, document.querySelector('.strip').clientWidth]""")
         x = lambda part: LEFT + part * (width - LEFT - 10)
         self.pointer(STRIP, ("pointerdown", x(0.5), 20), ("pointerup", x(0.5), 20))
         there = self.state(DIAGRAM)
@@ -162,7 +162,7 @@ class MessagesTest(DiagramCase):
     def test_a_hundred_thousand_messages_take_few_elements(self):
         b = self.open("large")
         self.assertLess(os.path.getsize(runs.page("large")), 8e6)
-        self.assertGreater(b.run("return hearsay.data.messages.count"), 100000)
+        self.assertGreater(b.run("return hearsay.data.messages.length"), 100000)
         whole = self.press(DIAGRAM, "home")
         self.assertEqual(0, whole["arrows"])
         self.assertIn("too many for arrows", self.text(".status"))
@@ -176,16 +176,15 @@ class MessagesTest(DiagramCase):
     def test_lost_messages_and_those_that_the_end_cut_off_are_told_apart(self):
         b = self.open("partitioned")
         lost = b.run("""
-            const m = hearsay.data.messages;
-            return [...m.sent.keys()].filter(i => m.received[i] === Infinity
-              && m.until[i] < m.end_us).length""")
+            const {messages, end_us} = hearsay.data;
+            return messages.filter(m => m.received === Infinity && m.until < end_us).length""")
         self.assertIn("of which %d never arrived" % lost, self.text("#messages .messages p"))
         self.assertEqual([[False, False, True, False], [0], [True, True, False]], b.run("""
             const data = {nodes: ["n0", "n1"], operations: [],
               faults: [{from_us: 0, to_us: 9, cut: {n1: ["n0"]}}]};
-            const {messages: m} = hearsay.prepare(data, JSON.stringify([[0, 5, 9], [1, 6], [2], [5]]
+            const {messages} = hearsay.prepare(data, JSON.stringify([[0, 5, 9], [1, 6], [2], [5]]
               .map(([sent, ...received]) => [sent, "n0", "n1", {type: "a"}, ...received])));
-            return [[0, 1, 2, 3].map(i => hearsay.isLost(m, i)), [...m.twice],
+            return [messages.map(m => m.isLost), messages.filter(m => m.isTwice).map(m => m.index),
               [[1, 0, 1], [1, 1, 0], [9, 0, 1]].map(
                 ([t, a, b]) => hearsay.struck(data, t).isCut(a, b))]"""))
 
@@ -216,7 +215,7 @@ class MessagesTest(DiagramCase):
         rows = self.all("#messages table",
                         "[...e.tBodies[0].rows].map(r => [...r.cells].map(c => c.textContent))")
         total = sum(int(row[1].replace(",", "")) for row in rows[0])
-        self.assertEqual(b.run("return hearsay.data.messages.count"), total)
+        self.assertEqual(b.run("return hearsay.data.messages.length"), total)
         self.assertEqual("hub_down", rows[0][0][0])
         self.assertGreater(len(rows[1]), 10)
 

@@ -58,9 +58,7 @@ class ReportTest(RunCase):
         # Only the messages that carry the value are brought out.
         count = "e => e.getAttribute('d').split('M').length - 1).reduce((a, b) => a + b)"
         self.assertEqual(*b.run("""
-            const {messages: m} = hearsay.data, value = Number(arguments[0]);
-            return [[...m.sent.keys()].filter(i => hearsay.isBetweenNodes(hearsay.data, i)
-                && m.bodies[i].value === value).length,
+            return [hearsay.data.between.filter(m => m.body.value === Number(arguments[0])).length,
               [...document.querySelectorAll('.diagram .arrow[stroke]')].map(""" + count + "]", value))
         self.assertIsNone(self.open(CALM).run("return document.querySelector('#anomalies')"))
 
@@ -118,8 +116,7 @@ class ReportTest(RunCase):
             begun[min(int(us / 5e5), 59)] += 1
         self.assertEqual(sum(begun), sum(row[0] for row in rows))
         self.assertEqual(sum(row[1] for row in rows), b.run("""
-            return hearsay.data.messages.sent.filter(
-              (us, i) => us >= 0 && hearsay.isBetweenNodes(hearsay.data, i)).length"""))
+            return hearsay.data.between.filter(m => m.sent >= 0).length"""))
         for (_, sent, ratio), count in zip(rows, begun):
             self.assertAlmostEqual(sent / count if count else 0, ratio, delta=0.01)
 

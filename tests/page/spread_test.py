@@ -59,7 +59,7 @@ class SpreadTest(DiagramCase):
             const found = hearsay.spreads(hearsay.prepare(data, JSON.stringify(messages)));
             const {carriers, learned: [, {at, by}]} = found.values.find(v => v.value === 63);
             return [found.types, carriers.length,
-              `${by >= 0 ? "message" : "read"} ${at - 9000}`]""", operations, messages)
+              `${by ? "message" : "read"} ${at - 9000}`]""", operations, messages)
 
     def test_values_are_found_in_messages_whatever_the_field(self):
         self.open("echo")
@@ -78,7 +78,7 @@ class SpreadTest(DiagramCase):
                 const all = hearsay.spreads(hearsay.data).values.flatMap(v => v.learned.map(
                   (l, node) => [l, v.lacked[node], v.shown[node]]));
                 return [all.length, all.filter(([l, lacked, shown]) => l.at < lacked || l.at > shown)
-                  .length, all.filter(([l]) => l.by < 0).length];""")
+                  .length, all.filter(([l]) => !l.by).length];""")
             self.assertGreater(count, 1000)
             self.assertEqual([0, 0], [wrong, by_read], name)
 
@@ -151,11 +151,11 @@ class SpreadTest(DiagramCase):
     def test_shapes_are_known(self):
         b = self.open("echo")
         shape = """
-            const [n, pairs] = arguments, messages = { count: 0 }, topology = [];
+            const [n, pairs] = arguments, topology = [];
             for (let i = 0; i < n; i++) topology.push([]);
             for (const [a, b] of pairs) { topology[a].push(b); topology[b].push(a); }
             const found = hearsay.layout({ servers: n, nodes: topology.map((_, i) => "n" + i),
-              drawn: n, messages, topology });
+              drawn: n, between: [], topology });
             const spots = new Set(found.places.map(p => p.x.toFixed(3) + p.y.toFixed(3)));
             return [found.shape, spots.size === n, found.places.every(
               p => p.x >= -0.01 && p.x <= 1.01 && p.y >= -0.01 && p.y <= 1.01)];"""
@@ -183,7 +183,7 @@ class SpreadTest(DiagramCase):
             const [told, used] = arguments, all = [...Array(10).keys()];
             const found = hearsay.layout({ servers: 10, nodes: all, drawn: 10,
               topology: all.map(a => all.filter(b => a !== b && Math.abs(a - b) <= told)),
-              messages: { count: used.length, from: used.map(p => p[0]), to: used.map(p => p[1]) } });
+              between: used.map(([from, to]) => ({from, to})) });
             return [found.shape, found.hubs, found.told];"""
         star = [[3, i] for i in range(10) if i != 3]
         line = [[i, i + 1] for i in range(9)]

@@ -29,7 +29,7 @@ hearsay.panel({
       const box = h("div", { class: "proofs" });
       // The value that the case is about, if a client gave it to the whole cluster.
       const value = proofs.map((p) => data.operations[p.op].gives).find((v) => v !== undefined);
-      const button = data.messages.count > 0 && shared.button("Messages of that time",
+      const button = data.messages.length > 0 && shared.button("Messages of that time",
         () => shared.showMessages(from, to, value), { class: "no-print" });
       let from = Math.min(...list.map((p) => p.from)), to = Math.max(...list.map((p) => p.to));
       const room = Math.max(1000, (to - from) * 0.04);

@@ -5,31 +5,28 @@
 // grow with the run. All arrows of a type are one path. Types differ in colour and in their dashes.
 hearsay.panel({
   name: "messages", title: "Messages",
-  when: (data) => data.messages.count > 0,
+  when: (data) => data.messages.length > 0,
   draw(root, data, shared) {
     const { h, s, whole, milliseconds, seconds, frame, shade, bars, responsive, tip,
       button } = shared;
-    const m = data.messages;
+    const { messages } = data;
     const TOP = 16, RIGHT = 10, BOTTOM = 26, LEFT = 64; // pixels around the lanes
     const FIRST = 250; // messages that the first window shows, about
     const MOST = 4000, HEADS = 700; // arrows, and those up to which they get heads
     const NEAR = 9; // pixels from an arrow at which the pointer is on it
     const LEAST = 100; // microseconds that a window is wide at least
     const COLORS = 7, DASHES = ["", "7 3", "2 3", "9 3 2 3", "4 2", "12 4", "1 2"];
-    const begin = Math.min(0, m.sent[0]), end = Math.max(m.end_us, begin + 1000);
+    const begin = Math.min(0, messages[0].sent), end = Math.max(data.end_us, begin + 1000);
 
     const names = [...data.nodes.slice(0, data.drawn), "clients"]; // of the lanes
     const lanes = data.nodes.map((_, i) => Math.min(i, data.drawn));
 
-    const types = data.types.map((name) => ({ name, all: 0, between: 0, lost: 0, isOn: true }));
-    for (let i = 0; i < m.count; i++) {
-      const type = types[m.type[i]];
-      type.all++;
-      if (shared.isBetweenNodes(data, i)) type.between++;
-      if (shared.isLost(m, i)) type.lost++;
-    }
+    const types = new Map([...Map.groupBy(messages, (m) => m.type)].map(([name, list]) =>
+      [name, { name, all: list.length, between: list.filter((m) => m.isBetweenNodes).length,
+        lost: list.filter((m) => m.isLost).length, isOn: true }]));
     // Types between nodes come first, most frequent first: they get the colours apart.
-    const order = [...types].sort((a, b) => (b.between > 0) - (a.between > 0) || b.all - a.all);
+    const order = [...types.values()]
+      .sort((a, b) => (b.between > 0) - (a.between > 0) || b.all - a.all);
     order.forEach((type, rank) => {
       type.color = `var(--type-${rank % COLORS + 1})`;
       type.dash = DASHES[(rank + Math.floor(rank / COLORS)) % COLORS];
@@ -40,7 +37,7 @@ hearsay.panel({
     let passing = []; // the messages that pass the filters,
     let shown = []; // and those of them that are drawn as arrows
     let marked = null; // a set of messages to bring out
-    let chosen = -1; // the message that the pointer or a key is on
+    let chosen; // the message that the pointer or a key is on
 
     /* --- the drawing -------------------------------------------------------------------------- */
 
@@ -54,26 +51,26 @@ hearsay.panel({
 
     // Where the arrow of a message is, in pixels. One that was lost ends halfway; one within a lane
     // (a node to itself, a client to a client) is level.
-    function arrowOf(i) {
-      const ax = f.x(m.sent[i]), ay = f.y(lanes[m.from[i]]);
-      const bx = f.x(m.until[i]), by = f.y(lanes[m.to[i]]);
-      return shared.isLost(m, i) ? [ax, ay, (ax + bx) / 2, (ay + by) / 2] : [ax, ay, bx, by];
+    function arrowOf(m) {
+      const ax = f.x(m.sent), ay = f.y(lanes[m.from]);
+      const bx = f.x(m.until), by = f.y(lanes[m.to]);
+      return m.isLost ? [ax, ay, (ax + bx) / 2, (ay + by) / 2] : [ax, ay, bx, by];
     }
     const line = (points) => "M" + points.map((v) => v.toFixed(1)).join(" ");
 
     function drawArrows() {
-      for (const type of types) type.lines = type.heads = "";
+      for (const type of order) type.lines = type.heads = "";
       let faded = "", crosses = "";
-      for (const i of shown) {
-        const type = types[m.type[i]], [ax, ay, bx, by] = arrowOf(i);
-        if (marked && !marked.has(i)) {
+      for (const m of shown) {
+        const type = types.get(m.type), [ax, ay, bx, by] = arrowOf(m);
+        if (marked && !marked.has(m)) {
           faded += line([ax, ay, bx, by]);
           continue;
         }
         type.lines += line([ax, ay, bx, by]);
-        if (shared.isLost(m, i)) {
+        if (m.isLost) {
           crosses += line([bx - 4, by - 4]) + "l8 8m0 -8l-8 8";
-        } else if (shown.length <= HEADS && m.received[i] < Infinity) {
+        } else if (shown.length <= HEADS && m.received < Infinity) {
           const angle = Math.atan2(by - ay, bx - ax);
           const corner = (turn) => [bx - 7 * Math.cos(turn), by - 7 * Math.sin(turn)];
           type.heads += line([bx, by, ...corner(angle + 0.4), ...corner(angle - 0.4)]) + "Z";
@@ -96,9 +93,9 @@ hearsay.panel({
         const row = counts[lanes[node]], k = Math.floor((t - t0) / (t1 - t0) * slices);
         if (k in row) row[k]++;
       };
-      for (const i of list) {
-        add(m.from[i], m.sent[i]);
-        add(m.to[i], m.received[i]);
+      for (const m of list) {
+        add(m.from, m.sent);
+        add(m.to, m.received);
       }
       const most = Math.max(...counts.flat());
       counts.forEach((row, lane) => {
@@ -111,7 +108,7 @@ hearsay.panel({
       if (!width) return;
       const count = names.length - (clientsBox.checked ? 0 : 1);
       const step = Math.max(7, Math.min(30, 520 / (count - 1))), every = Math.ceil(12 / step);
-      const list = passing.filter((i) => m.sent[i] <= t1 && m.until[i] >= t0);
+      const list = passing.filter((m) => m.sent <= t1 && m.until >= t0);
       const isBusy = list.length > MOST;
       const struck = data.faults.filter((fault) => fault.from_us < t1 && fault.to_us > t0);
       const texts = struck.slice(0, 3).map((fault) => `${fault.fault}, ${fault.text}`);
@@ -147,7 +144,7 @@ hearsay.panel({
 
     function drawStrip() {
       const slice = (end - begin) / 400, counts = new Array(400).fill(0);
-      for (const i of passing) counts[Math.min(399, Math.floor((m.sent[i] - begin) / slice))]++;
+      for (const m of passing) counts[Math.min(399, Math.floor((m.sent - begin) / slice))]++;
       const all = frame({ width, height: 46, margin: [6, RIGHT, 4, LEFT],
         x: { domain: [begin, end] }, y: { domain: [0, Math.max(1, ...counts)], values: [] },
         label: "Messages sent in the whole run" });
@@ -170,32 +167,33 @@ hearsay.panel({
 
     // The message whose arrow is nearest to a point, if it is near.
     function nearest({ x, y }) {
-      let best = -1, least = NEAR;
-      for (const i of shown) {
-        const [ax, ay, bx, by] = arrowOf(i), dx = bx - ax, dy = by - ay;
+      let best, least = NEAR;
+      for (const m of shown) {
+        const [ax, ay, bx, by] = arrowOf(m), dx = bx - ax, dy = by - ay;
         const part = ((x - ax) * dx + (y - ay) * dy) / (dx * dx + dy * dy || 1);
         const k = Math.max(0, Math.min(1, part));
         const far = Math.hypot(ax + k * dx - x, ay + k * dy - y);
-        if (far < least) { least = far; best = i; }
+        if (far < least) { least = far; best = m; }
       }
       return best;
     }
 
-    function lines(i) {
-      const [from, to] = [data.nodes[m.from[i]], data.nodes[m.to[i]]];
-      const at = m.received[i], took = milliseconds((at - m.sent[i]) / 1000);
+    function lines(m) {
+      const [from, to] = [data.nodes[m.from], data.nodes[m.to]];
+      const at = m.received, took = milliseconds((at - m.sent) / 1000);
       const fate = at < Infinity ? `received ${seconds(at, 6)}, after ${took} ms`
-        : shared.isLost(m, i) ? "never arrived" : "under way when the run ended";
-      return [`${data.types[m.type[i]]}: ${from} to ${to}`, `sent ${seconds(m.sent[i], 6)}, ${fate}`
-        + (m.twice.has(i) ? ", and once more" : ""), shared.bodyText(m, i)].filter(Boolean);
+        : m.isLost ? "never arrived" : "under way when the run ended";
+      return [`${m.type}: ${from} to ${to}`, `sent ${seconds(m.sent, 6)}, ${fate}`
+        + (m.isTwice ? ", and once more" : ""), shared.bodyText(m)].filter(Boolean);
     }
 
-    // Brings out a message and, at a place, tells about it; -1 is none.
-    function choose(i, x, y) {
-      chosen = diagram.dataset.chosen = i;
-      focus.setAttribute("d", i < 0 ? "" : line(arrowOf(i)));
-      if (i < 0) return tip.hide();
-      if (x) tip.show(x, y, lines(i).map((text, k) => h("div", { class: k > 0 && "muted" }, text)));
+    // Highlights a message, or none. With x and y it shows a tooltip there.
+    function choose(m, x, y) {
+      chosen = m;
+      diagram.dataset.chosen = m?.index ?? -1;
+      focus.setAttribute("d", m ? line(arrowOf(m)) : "");
+      if (!m) return tip.hide();
+      if (x) tip.show(x, y, lines(m).map((text, k) => h("div", { class: k > 0 && "muted" }, text)));
     }
 
     const pointers = new Map();
@@ -212,7 +210,7 @@ hearsay.panel({
     };
     diagram.onpointermove = (e) => {
       const p = spot(e), old = pointers.get(e.pointerId);
-      if (!old) return choose(p.x < LEFT ? -1 : nearest(p), e.clientX, e.clientY);
+      if (!old) return choose(p.x < LEFT ? null : nearest(p), e.clientX, e.clientY);
       const apart = () => {
         const [a, b] = [...pointers.values()];
         return Math.max(8, Math.abs(a.x - b.x));
@@ -242,21 +240,21 @@ hearsay.panel({
 
     // The next message that passes, from the one chosen or the left end of the window.
     function step(direction) {
-      const first = passing.findIndex((i) => m.sent[i] >= t0);
-      const at = chosen >= 0 ? passing.indexOf(chosen) + direction : first;
-      const i = passing[at];
-      if (i === undefined) return shared.say("no more messages");
-      if (m.sent[i] < t0 || m.sent[i] > t1) pan((m.sent[i] - (t0 + t1) / 2) / (t1 - t0));
+      const first = passing.findIndex((m) => m.sent >= t0);
+      const at = chosen ? passing.indexOf(chosen) + direction : first;
+      const m = passing[at];
+      if (!m) return shared.say("no more messages");
+      if (m.sent < t0 || m.sent > t1) pan((m.sent - (t0 + t1) / 2) / (t1 - t0));
       draw();
       const box = diagram.getBoundingClientRect();
-      choose(i, box.left + f.x(m.sent[i]), box.top + f.y(lanes[m.from[i]]));
-      shared.say(lines(i).join(", "));
+      choose(m, box.left + f.x(m.sent), box.top + f.y(lanes[m.from]));
+      shared.say(lines(m).join(", "));
     }
     shared.onKeys(diagram, { "+": () => zoom(0.7), "=": () => zoom(0.7), "-": () => zoom(1 / 0.7),
       ArrowLeft: () => pan(-0.2), ArrowRight: () => pan(0.2), PageUp: () => pan(-1),
       PageDown: () => pan(1), Home: () => show(begin, end), n: () => step(1), p: () => step(-1),
-      Escape: () => choose(-1) });
-    diagram.onblur = () => choose(-1);
+      Escape: () => choose() });
+    diagram.onblur = () => choose();
 
     /* --- filters ------------------------------------------------------------------------------ */
 
@@ -264,14 +262,13 @@ hearsay.panel({
       const node = Number(nodeChoice.value);
       if (node === data.drawn) clientsBox.checked = true; // one sees what one chooses
       const hasClients = clientsBox.checked;
-      passing = [...m.sent.keys()].filter((i) => types[m.type[i]].isOn
-        && (hasClients || shared.isBetweenNodes(data, i))
-        && (node < 0 || lanes[m.from[i]] === node || lanes[m.to[i]] === node));
+      passing = (hasClients ? messages : data.between).filter((m) => types.get(m.type).isOn
+        && (node < 0 || lanes[m.from] === node || lanes[m.to] === node));
       order.forEach((type, rank) => {
         typeButtons[rank].hidden = !hasClients && !type.between;
         typeButtons[rank].setAttribute("aria-pressed", String(type.isOn));
       });
-      choose(-1);
+      choose();
       if (width) drawStrip();
       ask();
     }
@@ -339,13 +336,8 @@ hearsay.panel({
     /* --- the same in words -------------------------------------------------------------------- */
 
     function tables() {
-      const PAIRS = 50, pairs = new Map();
-      for (let i = 0; i < m.count; i++) {
-        if (!shared.isBetweenNodes(data, i)) continue;
-        const key = m.from[i] * 65536 + m.to[i];
-        pairs.set(key, (pairs.get(key) || 0) + 1);
-      }
-      const busiest = [...pairs].sort((a, b) => b[1] - a[1] || a[0] - b[0]);
+      const PAIRS = 50, pairs = Map.groupBy(data.between, (m) => m.from * 65536 + m.to);
+      const busiest = [...pairs].sort((a, b) => b[1].length - a[1].length || a[0] - b[0]);
       return h("details", {}, h("summary", {}, "Messages by type and by pair of nodes"),
         shared.table(["Type", "Messages", "Between nodes", "Never arrived"], order.map((type) =>
           [type.name, whole(type.all), whole(type.between), whole(type.lost)]),
@@ -353,13 +345,13 @@ hearsay.panel({
         busiest.length > 0 && [h("h3", {}, busiest.length > PAIRS
           ? `The ${PAIRS} busiest of ${whole(busiest.length)} pairs` : "Pairs of nodes"),
         shared.table(["From", "To", "Messages"],
-          busiest.slice(0, PAIRS).map(([key, n]) => [data.nodes[Math.floor(key / 65536)],
-            data.nodes[key % 65536], whole(n)]), "Messages by pair of nodes", [0, 1])]);
+          busiest.slice(0, PAIRS).map(([, list]) => [data.nodes[list[0].from],
+            data.nodes[list[0].to], whole(list.length)]), "Messages by pair of nodes", [0, 1])]);
     }
 
-    const lost = types.reduce((sum, type) => sum + type.lost, 0);
+    const lost = order.reduce((sum, type) => sum + type.lost, 0);
     root.append(h("div", { class: "messages" },
-      h("p", {}, `${whole(m.count)} messages`,
+      h("p", {}, `${whole(messages.length)} messages`,
         lost ? `, of which ${whole(lost)} never arrived (×).` : "; all arrived."),
       h("div", { class: "controls types", role: "group", "aria-label": "Types" }, typeButtons),
       h("div", { class: "controls" }, nodeChoice,
@@ -376,7 +368,7 @@ hearsay.panel({
         + "arrow to read its message. One finger pans, two zoom."),
       tables()));
     refilter();
-    show(0, m.sent[passing.filter((i) => m.sent[i] >= 0)[FIRST]] ?? end);
+    show(0, passing.filter((m) => m.sent >= 0)[FIRST]?.sent ?? end);
     responsive(diagram, (w) => { width = w; drawStrip(); draw(); });
   },
 });

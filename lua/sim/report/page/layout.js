@@ -9,9 +9,10 @@
   // A graph of n nodes: `edges` is a list of {a, b, weight}, a < b. Also has the name of its shape,
   // and the hubs if that is a star.
   function graph(n, edges) {
-    const near = Array.from({ length: n }, () => new Set());
-    for (const { a, b } of edges) { near[a].add(b); near[b].add(a); }
-    const g = { n, edges, near, degree: near.map((set) => set.size) }, hubs = hubsOf(g);
+    const near = Array.from({ length: n }, () => []);
+    for (const { a, b } of edges) { near[a].push(b); near[b].push(a); }
+    near.forEach((list) => list.sort((x, y) => x - y));
+    const g = { n, edges, near, degree: near.map((list) => list.length) }, hubs = hubsOf(g);
     const shape = shapeOf(g, hubs);
     return { ...g, shape, hubs: shape === "star" ? hubs : [] };
   }
@@ -19,19 +20,11 @@
   // Messages over all edges; one that was never used counts as one message.
   const sum = (edges) => edges.reduce((total, e) => total + (e.weight || 1), 0);
 
-  // Nodes in the order of a walk from one, neighbours by number; with the depth of each.
-  function walk(g, root) {
-    const depth = new Array(g.n).fill(-1), parent = new Array(g.n).fill(-1), order = [root];
-    depth[root] = 0;
-    for (let i = 0; i < order.length; i++) {
-      for (const next of [...g.near[order[i]]].sort((x, y) => x - y)) {
-        if (depth[next] >= 0) continue;
-        depth[next] = depth[order[i]] + 1;
-        parent[next] = order[i];
-        order.push(next);
-      }
-    }
-    return { depth, parent, order };
+  // The nodes that can be reached from one, depth first, with lower numbers first.
+  function walk(g, node, seen = new Set()) {
+    seen.add(node);
+    for (const next of g.near[node]) if (!seen.has(next)) walk(g, next, seen);
+    return seen;
   }
 
   function isGrid(g) {
@@ -51,7 +44,7 @@
     if (g.n > 2 && count === g.n * (g.n - 1) / 2) return "total";
     if (isGrid(g)) return "grid";
     if (hubs.length) return "star";
-    if (walk(g, 0).order.length < g.n || count > g.n) return "mesh";
+    if (walk(g, 0).size < g.n || count > g.n) return "mesh";
     if (count === g.n) return isThin ? "ring" : "mesh";
     return isThin ? "line" : "tree";
   }
@@ -70,7 +63,7 @@
       hubs.push(hub);
       left = left.filter((e) => e.a !== hub && e.b !== hub);
       // Hubs must reach nearly all nodes, or a busy line or a ring would be a star.
-      const reaches = new Set(hubs.flatMap((v) => [...g.near[v]])).size;
+      const reaches = new Set(hubs.flatMap((v) => g.near[v])).size;
       if (sum(left) <= (1 - THROUGH) * sum(g.edges) && reaches >= (g.n - 1) * THROUGH) return hubs;
     }
     return [];
@@ -86,12 +79,7 @@
 
   const placers = { // of the shapes that are more than a circle
     ring(g, places) {
-      const order = [0];
-      while (order.length < g.n) { // one neighbour after the other, from 0
-        const last = order[order.length - 1];
-        order.push([...g.near[last]].sort((x, y) => x - y).find((v) => !order.includes(v)));
-      }
-      onCircle(order, places);
+      onCircle([...walk(g, 0)], places);
     },
     star(g, places) {
       const { hubs } = g;
@@ -108,8 +96,7 @@
     },
     // A line of many nodes goes to and fro.
     line(g, places) {
-      const end = g.degree.indexOf(1);
-      const { order } = walk(g, end);
+      const order = [...walk(g, g.degree.indexOf(1))];
       const across = g.n <= 12 ? g.n : Math.ceil(Math.sqrt(g.n * 2));
       const rows = Math.ceil(g.n / across);
       order.forEach((node, i) => {
@@ -120,35 +107,29 @@
     },
     // Leaves side by side, a parent over the middle of its children.
     tree(g, places) {
-      const root = g.near[0].size > 1 ? 0 : g.degree.indexOf(Math.max(...g.degree));
-      const { depth, parent, order } = walk(g, root);
-      const deepest = Math.max(...depth);
-      const children = Array.from({ length: g.n }, () => []);
-      for (const node of order) if (parent[node] >= 0) children[parent[node]].push(node);
-      let leaves = 0;
-      const place = (node) => {
-        children[node].forEach(place);
-        const of = children[node].map((c) => places[c].x);
-        places[node] = { x: of.length ? (of[0] + of[of.length - 1]) / 2 : leaves++,
-          y: depth[node] / Math.max(1, deepest) };
+      let leaves = 0, deepest = 1;
+      const place = (node, parent, depth) => {
+        const xs = g.near[node].filter((v) => v !== parent).map((v) => place(v, node, depth + 1));
+        deepest = Math.max(deepest, depth);
+        places[node] = { x: xs.length ? (xs[0] + xs.at(-1)) / 2 : leaves++, y: depth };
+        return places[node].x;
       };
-      place(root);
-      for (const p of places) p.x /= Math.max(1, leaves - 1);
+      place(g.degree[0] > 1 ? 0 : g.degree.indexOf(Math.max(...g.degree)), -1, 0);
+      for (const p of places) [p.x, p.y] = [p.x / (leaves - 1), p.y / deepest];
     },
   };
 
   // All lines between nodes, as {a, b, weight, isTold}: how many messages went over it, and whether
   // the topology has it.
   function linesOf(data) {
-    const m = data.messages, lines = new Map();
+    const lines = new Map();
     const line = (a, b) => {
       const k = key(a, b);
       if (!lines.has(k)) lines.set(k, { a: Math.min(a, b), b: Math.max(a, b), weight: 0 });
       return lines.get(k);
     };
-    for (let i = 0; i < m.count; i++) {
-      const a = m.from[i], b = m.to[i];
-      if (a !== b && hearsay.isBetweenNodes(data, i)) line(a, b).weight++;
+    for (const { from, to } of data.between) {
+      if (from !== to) line(from, to).weight++;
     }
     data.topology?.forEach((row, a) => row.forEach((b) => { line(a, b).isTold = true; }));
     return [...lines.values()];

@@ -5,11 +5,11 @@
 // motion" messages are lines instead of moving dots.
 hearsay.panel({
   name: "spread", title: "Between the nodes",
-  when: (data) => data.messages.from.some((_, i) => hearsay.isBetweenNodes(data, i)),
+  when: (data) => data.between.length > 0,
   draw(root, data, shared) {
     const { h, s, whole, milliseconds, seconds, frame, steps, shade, responsive, count,
       button } = shared;
-    const m = data.messages, layout = shared.layout(data), { servers } = data;
+    const layout = shared.layout(data), { servers } = data;
     const { values, types } = shared.spreads(data), hasValues = values.length > 0;
     const typical = hasValues ? values[values.length >> 1].took : 0;
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
@@ -24,26 +24,22 @@ hearsay.panel({
     const took = (us) => us < 1e6 ? `${milliseconds(us / 1000)} ms` : seconds(us, 2);
     const name = (node) => data.nodes[node];
 
-    // The story of a value, or of all messages between nodes while the load ran: `flights`, which
-    // are messages from node a to b (sent; until, when it arrives or would have; isLost; isNews,
-    // whether it taught b the value); `steps`, the times of all events; `origin`, the node to which
-    // a client gave the value, or -1.
+    // The story of a value, or of all messages between nodes while the load ran: `flights`, its
+    // messages; `steps`, the times of all events; `origin`, the node to which a client gave the
+    // value, or -1.
     function storyOf(spread) {
       const { value, start, took: span, missing, learned, carriers } = spread
-        || { start: 0, took: 0, missing: 1, learned: [], carriers: [...m.sent.keys()] };
+        || { start: 0, took: 0, missing: 1, learned: [], carriers: data.between };
       const stop = missing ? Infinity : start + span; // then everybody knows the value
-      const flights = carriers.filter((i) => shared.isBetweenNodes(data, i) && m.sent[i] >= start
-        && m.sent[i] <= stop).map((i) => ({ a: m.from[i], b: m.to[i], sent: m.sent[i],
-        until: m.until[i], isLost: shared.isLost(m, i),
-        isNews: !spread || learned[m.to[i]].by === i }));
-      const latest = missing ? Math.min(m.end_us, flights.reduce((most, f) =>
+      const flights = carriers.filter((m) => m.isBetweenNodes && m.sent >= start && m.sent <= stop);
+      const latest = missing ? Math.min(data.end_us, flights.reduce((most, f) =>
         Math.max(most, f.until), start + Math.max(span, typical))) : stop;
       const end = latest + Math.max(1, (latest - start) * REST);
       const times = [start, end, ...learned.map((l) => l.at),
         ...flights.flatMap((f) => [f.sent, f.until])];
       return { value, learned, start, end, flights,
         steps: times.filter((us) => us >= start && us <= end).sort((x, y) => x - y),
-        origin: learned.findIndex((l) => l.by >= 0 && l.from === null) };
+        origin: learned.findIndex((l) => l.by && l.from === null) };
     }
 
     /* --- what is said ------------------------------------------------------------------------ */
@@ -78,8 +74,8 @@ hearsay.panel({
       const rows = learned.map((l, node) => ({ ...l, node }))
         .sort((x, y) => x.at - y.at || x.node - y.node)
         .map(({ at, by, from, node }) => at === Infinity ? [name(node), "never", "", "", ""]
-          : [name(node), seconds(at), took(at - start), by < 0 ? "a read shows it"
-            : from === null ? "a client" : data.nodes[from], by < 0 ? "" : data.types[m.type[by]]]);
+          : [name(node), seconds(at), took(at - start), !by ? "a read shows it"
+            : from === null ? "a client" : data.nodes[from], by?.type]);
       return h("details", {}, h("summary", {}, "When each node learned it"),
         shared.table(["Node", "Learned at", "After", "From", "In"], rows,
           `When each node learned value ${value}`, [0, 3, 4]));
@@ -151,13 +147,14 @@ hearsay.panel({
         const list = story.flights.filter((f) =>
           f.sent <= t && t < f.until + (f.isLost ? stay : 0)).slice(-MOST_FLIGHTS);
         for (const f of list) {
-          const p = spots[f.a], q = spots[f.b], far = f.isLost ? 0.5 : 1;
+          const p = spots[f.from], q = spots[f.to], far = f.isLost ? 0.5 : 1;
           const part = calm.matches ? far
             : Math.min(far, (t - f.sent) / Math.max(1, f.until - f.sent));
           const end = `M${(p.x + (q.x - p.x) * part).toFixed(1)} `
             + (p.y + (q.y - p.y) * part).toFixed(1);
           const isCrossed = f.isLost && part === far;
-          const kind = drawn[isCrossed ? 2 : f.isNews ? 1 : 0];
+          const isNews = !hasValues || story.learned[f.to].by === f;
+          const kind = drawn[isCrossed ? 2 : isNews ? 1 : 0];
           kind.way += `${end}L${p.x} ${p.y}`;
           if (isCrossed) kind.mark += `${end}m-4.5 -4.5l9 9m0 -9l-9 9`;
           else if (!calm.matches) kind.mark += `${end}h0`;

@@ -5,7 +5,7 @@ hearsay.panel({
   draw(root, data, shared) {
     const { h, s, frame, dots, steps, bars, shade, cursor, roundUp, responsive, milliseconds,
       whole, ratio, seconds } = shared;
-    const { operations: ops, messages: m, faults, waits } = data;
+    const { operations: ops, faults, waits } = data;
     const largest = (column) => column.reduce((most, v) => Math.max(most, v), 0);
     // The last operations come ten seconds after the load. After a short load the plots leave them
     // out, or they would be mostly empty.
@@ -31,9 +31,9 @@ hearsay.panel({
     }
     // Messages between nodes, by when they were sent.
     const sent = zeros();
-    m.sent.forEach((us, i) => {
-      if (us >= 0 && us <= span[1] && shared.isBetweenNodes(data, i)) sent[place(us)]++;
-    });
+    for (const m of data.between) {
+      if (m.sent >= 0 && m.sent <= span[1]) sent[place(m.sent)]++;
+    }
     const perOperation = sent.map((n, i) => begun[i] ? n / begun[i] : null);
 
     // Latencies: until a value was stable, or how far polls were behind, where the workload tells;

@@ -29,7 +29,7 @@
       if (typeof gives === "number") {
         values.set(gives, { value: gives, start: invoke_us, carriers: [],
           lacked: new Array(n).fill(null), shown: new Array(n).fill(Infinity),
-          learned: Array.from({ length: n }, () => ({ at: Infinity, by: -1, from: null })) });
+          learned: Array.from({ length: n }, () => ({ at: Infinity, by: null, from: null })) });
       }
     }
     for (const op of data.operations.filter((o) => o.shows)) {
@@ -50,43 +50,44 @@
 
   // Finds the messages to servers that may carry each value.
   function findCarriers(data, values) {
-    const { messages: m, servers, drawn } = data;
-    for (let i = 0; i < m.count; i++) {
-      if (m.to[i] >= servers || m.from[i] >= servers && m.from[i] < drawn) continue;
-      eachNumber(m.bodies[i], (number) => {
+    const { messages, servers, drawn } = data;
+    for (const m of messages) {
+      if (m.to >= servers || m.from >= servers && m.from < drawn) continue;
+      eachNumber(m.body, (number) => {
         const entry = values.get(number);
         // A sender that lacks the value later did not send it: the number is something else.
-        if (entry && m.sent[i] >= Math.max(entry.start, entry.lacked[m.from[i]] ?? 0)) {
-          entry.carriers.push(i);
+        if (entry && m.sent >= Math.max(entry.start, entry.lacked[m.from] ?? 0)) {
+          entry.carriers.push(m);
         }
       });
     }
   }
 
-  // Returns the values, the slowest first (those that some node never learned before all others,
-  // and those that came to no node last), and the types of messages between servers that brought
-  // them. Of a value: `value`, `start`, `took`, `missing` (nodes); `carriers`, the messages that
-  // had it; `learned`, for each server {at, by, from}: when, by which message (-1: a read shows
-  // it), and from which node (null for a client).
+  // Returns `values`, the slowest first, and the `types` of the messages that carried them between
+  // servers. Values that some node never learned come first, and those that no node learned last.
+  // Each has `value`, `start`, `took`, `missing` (nodes), `carriers` (messages), and for each
+  // server `learned`: {at, by (the message; null if only a read shows it), from (the node; null for
+  // a client)}.
   hearsay.spreads = (data) => data.spreads ??= spreads(data);
   function spreads(data) {
-    const { messages: m, servers } = data, values = valuesOf(data);
+    const { servers } = data, values = valuesOf(data);
     findCarriers(data, values);
-    // Announcements name values that come later. Reads in between lack them, and tell such types.
-    const brought = data.types.map(() => 0), refuted = data.types.map(() => 0), types = new Set();
+    // Some types of messages only announce values. A type counts as one of these if a tenth of its
+    // messages are followed by a read that lacks the value.
+    const credit = new Map(), types = new Set();
     for (const { carriers, lacked, shown } of values.values()) {
-      for (const i of carriers) {
-        const at = m.received[i], to = m.to[i];
-        if (at < Infinity && at <= shown[to]) (at < lacked[to] ? refuted : brought)[m.type[i]]++;
+      for (const { received: at, to, type } of carriers) {
+        if (at === Infinity || at > shown[to]) continue;
+        credit.set(type, (credit.get(type) || 0) + (at < lacked[to] ? -9 : 1));
       }
     }
     for (const entry of values.values()) {
-      entry.carriers = entry.carriers.filter((i) => refuted[m.type[i]] * 9 < brought[m.type[i]]);
-      for (const i of entry.carriers) {
-        const to = m.to[i], at = m.received[i], known = entry.learned[to];
+      entry.carriers = entry.carriers.filter((m) => credit.get(m.type) > 0);
+      for (const m of entry.carriers) {
+        const to = m.to, at = m.received, known = entry.learned[to];
         if (at < entry.lacked[to] || at > entry.shown[to] || at >= known.at) continue;
-        Object.assign(known, { at, by: i, from: m.from[i] < servers ? m.from[i] : null });
-        if (known.from !== null) types.add(data.types[m.type[i]]);
+        Object.assign(known, { at, by: m, from: m.from < servers ? m.from : null });
+        if (known.from !== null) types.add(m.type);
       }
       entry.learned.forEach((known, node) => { known.at = Math.min(known.at, entry.shown[node]); });
       const times = entry.learned.map((known) => known.at).filter((at) => at < Infinity);
