@@ -7,26 +7,21 @@
 --            |<-- down: values, confirms --|
 --            |                             |           the next up arrives one window later
 --
--- Each message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link).
--- So no message is only an acknowledgement, and the next round repeats what was lost. A leaf
--- without new values confirms every third round only.
---
--- A value waits least at the leaf if it arrives at the hub just before a tick. Each down therefore
--- says how long it is until the next tick. The leaf estimates the delay from the round trip, as TCP
--- does (RFC 6298, section 2), and sends that much earlier. No clock is shared.
+-- Each message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link),
+-- so the next round repeats what was lost. A leaf without new values confirms every third round.
+-- Each down says when the next tick is. The leaf estimates the delay from the round trip, as TCP
+-- does (RFC 6298, section 2), and sends that much earlier. Nodes need no shared clock.
 --
 -- The first node in the list is the hub. A leaf that gets no confirmation turns to the next node,
--- and returns as soon as it hears from an earlier one. A node that has no earlier node left to try
--- becomes the hub of all nodes behind it. Everybody follows an earlier node or nobody, so there are
--- no circles.
+-- and returns as soon as it hears from an earlier one. A node with no earlier node left to try
+-- becomes the hub of all later nodes.
 --
 -- Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
--- new. A value reaches everybody within the window and two hops.
+-- new. A value reaches every node within the window and two hops.
 --
--- Survives loss, partitions, pauses and restarts. Silent nodes do not notice that their hub is
--- gone: the next value finds out, and takes twice the timeout and a few windows longer. While only
--- some links are cut, a node that reaches no earlier node, although later ones do, sends its values
--- to all but gets theirs after the cut.
+-- Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
+-- so the next value takes twice the timeout and a few windows longer. If a node cannot hear any
+-- earlier node while later nodes can, it gets their values only when the links heal.
 -- @module hearsay.gossip.hub
 
 local link = require "hearsay.gossip.link"
@@ -56,43 +51,33 @@ hub.OPTIONS = {
 -- @tparam[opt=1] number options.retry seconds from one message to an unreachable node to the next
 -- @treturn spread
 function hub.start(options)
-  local self = setmetatable({
-    options = options, values = seen.new(),
-    news = 0, -- version of the last value that did not come from the hub
-    delay = 0, deviation = 0, -- of a message to the hub, in seconds
-  }, Hub)
+  -- `delay` and its `deviation` are the seconds that a message takes to the hub.
+  local self = setmetatable({ options = options, values = seen.new(), delay = 0, deviation = 0 },
+    Hub)
   self.links = link.all(self.values)
   node.on_init(function()
     for place, id in ipairs(node.ids) do
       self.links[id].place = place
     end
-    self.here = self.links[node.id]
-    self.next_tick = node.now() + options.window
+    self.here, self.next_tick = self.links[node.id], node.now() + options.window
     node.every(options.window, function() self:tick() end)
-    self.hub = self.links[node.ids[1]]
-    self.hub.is_asked = true
-    self.timer = node.after(QUIET, function() self:run_slot() end)
+    self:follow(self.links[node.ids[1]], QUIET)
   end)
-  local fields = { next = "number", time = "number", echo = "number?", held = "number?" }
+  local fields = { next = "number", time = "number", echo = "number?" }
   for name, kind in pairs(link.FIELDS) do
     fields[name] = kind
   end
   for _, kind in ipairs({ "hub_up", "hub_down" }) do
-    node.on(kind, fields, function(msg)
-      local peer = self.links[msg.src]
-      if peer.place then -- a node of this cluster
-        self:receive(peer, msg.body)
-      end
-    end)
+    node.on(kind, fields, function(msg) self:receive(self.links[msg.src], msg.body) end)
   end
   return self
 end
 
+-- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
 function Hub:send(peer)
   local now = node.now()
   peer:send(peer.place < self.here.place and "hub_up" or "hub_down", {
-    next = self.next_tick - now, time = now,
-    echo = peer.time, held = peer.time and now - peer.heard_at,
+    next = self.next_tick - now, time = now, echo = peer.time and peer.time + (now - peer.heard_at),
   })
 end
 
@@ -102,113 +87,94 @@ function Hub:is_lost(peer)
     + 2 * self.delay + 8 * self.deviation
 end
 
--- A round: sends to the nodes that follow this one. A node that follows nobody sends to all behind
--- it. Nodes that are out of reach get a message now and then, until they answer.
+-- The hub's part of a round: sends to the followers of this node, and probes unreachable nodes.
 function Hub:tick()
-  local options = self.options
-  self.next_tick = node.now() + options.window
+  local window, retry = self.options.window, self.options.retry
+  self.next_tick = node.now() + window
   for _, id in ipairs(node.peers) do
     local peer = self.links[id]
-    local is_follower = peer.place > self.here.place and (peer.is_here or self.hub == self.here)
+    local is_follower = peer.place > self.here.place and (peer.is_heard or self.hub == self.here)
     if not peer.theirs or self:is_lost(peer) then
-      peer.is_here = false
-      if (is_follower or peer.place < self.hub.place) and node.now() - peer.sent_at >= options.retry
-      then
+      peer.is_heard = false
+      if (is_follower or peer.place < self.hub.place) and node.now() - peer.sent_at >= retry then
         self:send(peer)
       end
-    elseif is_follower and peer:is_due(math.max(options.retry, (LAZY + 1) * options.window)) then
+    elseif is_follower and peer:is_due(math.max(retry, (LAZY + 1) * window)) then
       self:send(peer)
     end
   end
 end
 
--- Follows another node from here on; itself when no earlier one is left.
-function Hub:follow(peer)
-  self.hub, self.news, self.tick_at = peer, self.values:version(), nil
-  peer.waits_since, peer.is_asked = nil, true
-  self:plan()
-end
-
--- Sets the timer for the leaf's next message: it should arrive just before the hub's tick.
-function Hub:plan()
-  local window, wait = self.options.window, 0
-  if self.tick_at then
-    wait = (self.tick_at - self.delay - 4 * self.deviation - MARGIN - node.now()) % window
-    wait = wait < 0.001 and window or wait -- this moment was the last one
-  elseif not self:has_news() then
-    wait = window
-  end
-  if self.timer then
-    self.timer:cancel()
-  end
-  self.timer = node.after(wait, function() self:run_slot() end)
-end
-
--- Whether a leaf has something for its hub.
-function Hub:has_news()
-  return math.max(self.hub.sent, self.hub.known) < self.news or self.hub.is_asked
-end
-
-function Hub:run_slot()
-  local peer, options = self.hub, self.options
-  self.timer = nil
+-- The leaf's part of a round: sends to its hub, or turns to the next node.
+function Hub:send_up()
+  local peer = self.hub
   if peer == self.here then
     return
   elseif self:is_lost(peer) then
     return self:follow(self.links[node.ids[peer.place + 1]])
-  elseif self:has_news() or peer:is_overdue(options.retry)
-    or peer:owes() and node.now() - peer.sent_at > LAZY * options.window then
+  elseif peer.is_asked or peer:is_overdue(self.options.retry)
+    or peer:owes() and node.now() - peer.sent_at > LAZY * self.options.window then
     self:send(peer)
   end
-  if peer:owes() or peer:has() < peer.sent then
-    self:plan()
+  self:plan()
+end
+
+-- Makes a node the hub of this one, and sends to it now or after a wait.
+function Hub:follow(peer, wait)
+  self.hub, self.send_at = peer, nil
+  peer.waits_since, peer.is_asked = nil, true
+  self:plan(wait)
+end
+
+-- Sets the timer for the next up. Until the hub's timing is known, news goes out at once.
+function Hub:plan(wait)
+  local window = self.options.window
+  if self.send_at then
+    wait = (self.send_at - node.now() - 0.001) % window + 0.001 -- never this same moment again
   end
+  if self.timer then
+    self.timer:cancel()
+  end
+  self.timer = node.after(wait or self.hub.is_asked and 0 or window, function() self:send_up() end)
 end
 
 function Hub:receive(peer, body)
+  if not peer.place then
+    return -- not a node of this cluster
+  end
   local is_first = not peer.theirs
-  local count = peer:receive(body)
-  peer.time = body.time
+  if peer:receive(body) > 0 and peer ~= self.hub then
+    self:wake()
+  end
+  peer.time, peer.is_heard = body.time, true
   peer.is_asked = peer.is_asked or not body.of -- it has not heard of this node yet
-  if peer.place > self.here.place then
-    peer.is_here = true
-    if is_first then
-      self:send(peer) -- so that it learns when the next tick is
-    end
+  if is_first and peer.place > self.here.place then
+    self:send(peer) -- so that it learns when the next tick is
   elseif peer.place < self.hub.place and not self:is_lost(peer) then
     self:follow(peer)
   end
+  if peer == self.hub and body.echo then
+    local sample = math.max(0, (node.now() - body.echo) / 2)
+    local before = self.delay > 0 and self.delay or sample
+    self.deviation = 0.75 * self.deviation + 0.25 * math.abs(before - sample)
+    self.delay = 0.875 * before + 0.125 * sample
+    self.send_at = node.now() + body.next - 2 * self.delay - 4 * self.deviation - MARGIN
+  end
   if peer == self.hub then
-    self:keep_time(body)
     self:plan()
-  elseif count > 0 then
-    self:wake()
   end
 end
 
--- Learns from a message of the hub how long one takes, and when the next tick is.
-function Hub:keep_time(body)
-  if body.echo then
-    local sample = math.max(0, (node.now() - body.echo - body.held) / 2)
-    if self.delay == 0 then
-      self.delay = sample
-    end
-    self.deviation = 0.75 * self.deviation + 0.25 * math.abs(self.delay - sample)
-    self.delay = 0.875 * self.delay + 0.125 * sample
-    self.tick_at = node.now() - self.delay + body.next
-  end
-end
-
--- There are values that the hub may not have.
+-- Notes that this node has values that its hub may lack.
 function Hub:wake()
-  self.news = self.values:version()
-  if self.hub ~= self.here and not (self.timer and self.tick_at) then
+  self.hub.is_asked = true
+  if not self.send_at then
     self:plan()
   end
 end
 
---- Takes a value from a client.
--- @param value anything that JSON can say
+--- Adds a value from a client.
+-- @param value any JSON value
 -- @treturn boolean whether it is new
 function Hub:add(value)
   local is_new = self.values:add(value)

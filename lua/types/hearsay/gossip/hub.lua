@@ -10,26 +10,21 @@
 ---           |<-- down: values, confirms --|
 ---           |                             |           the next up arrives one window later
 ---
----Each message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link).
----So no message is only an acknowledgement, and the next round repeats what was lost. A leaf
----without new values confirms every third round only.
----
----A value waits least at the leaf if it arrives at the hub just before a tick. Each down therefore
----says how long it is until the next tick. The leaf estimates the delay from the round trip, as TCP
----does (RFC 6298, section 2), and sends that much earlier. No clock is shared.
+---Each message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link),
+---so the next round repeats what was lost. A leaf without new values confirms every third round.
+---Each down says when the next tick is. The leaf estimates the delay from the round trip, as TCP
+---does (RFC 6298, section 2), and sends that much earlier. Nodes need no shared clock.
 ---
 ---The first node in the list is the hub. A leaf that gets no confirmation turns to the next node,
----and returns as soon as it hears from an earlier one. A node that has no earlier node left to try
----becomes the hub of all nodes behind it. Everybody follows an earlier node or nobody, so there are
----no circles.
+---and returns as soon as it hears from an earlier one. A node with no earlier node left to try
+---becomes the hub of all later nodes.
 ---
 ---Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
----new. A value reaches everybody within the window and two hops.
+---new. A value reaches every node within the window and two hops.
 ---
----Survives loss, partitions, pauses and restarts. Silent nodes do not notice that their hub is
----gone: the next value finds out, and takes twice the timeout and a few windows longer. While only
----some links are cut, a node that reaches no earlier node, although later ones do, sends its values
----to all but gets theirs after the cut.
+---Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
+---so the next value takes twice the timeout and a few windows longer. If a node cannot hear any
+---earlier node while later nodes can, it gets their values only when the links heal.
 ---@class hearsay.gossip.hub
 local hub = {}
 
@@ -46,8 +41,8 @@ function hub.start(options) end
 ---@class hearsay.gossip.hub.Hub
 local a_hub = {}
 
----Takes a value from a client.
----@param value any anything that JSON can say
+---Adds a value from a client.
+---@param value any any JSON value
 ---@return boolean # whether it is new
 function a_hub:add(value) end
 
