@@ -1,17 +1,16 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
---- Broadcast along trees that mend themselves: Plumtree (Leitao, Pereira, Rodrigues, Epidemic
+--- Broadcast along trees that repair themselves: Plumtree (Leitao, Pereira, Rodrigues, Epidemic
 -- Broadcast Trees, 2007).
 --
--- Idea: the first value of a node floods the graph, here a hypercube. A link that brings a value
--- for the second time is *pruned*, so the fastest ways remain, a tree. Once a window nodes also
--- announce on all links which values they have (*ihave*). A node that was told of a value and does
--- not get it asks for it (*graft*), which puts that link back into the tree.
+-- Idea: a node's first value floods the graph, here a hypercube. Nodes *prune* links that bring a
+-- value again, which leaves a tree. Once a window they announce their values on all links
+-- (*ihave*). A node asks for announced values that it lacks (*graft*), which restores that link.
 -- Cost: n-1 messages a value, the least there is without waiting, over a few hops, and the
 -- announcements. No node has more than log2(n) neighbours, so this works for thousands of nodes.
 -- Weakness: 25 nodes do not need it. Direct sending costs as much, and takes one hop.
 --
 -- The paper has one tree for all values. Values from several nodes prune it in several places at
--- once, and it falls apart; so here each node that takes values has a tree of its own.
+-- once, and it falls apart; so here the values of each node have their own tree.
 
 local gossip = require "hearsay.gossip"
 local ids = require "hearsay.ids"
@@ -26,41 +25,26 @@ local TIMEOUT = 0.5 -- seconds that a value may take after its announcement
 local RETRY = 2 -- seconds until an unconfirmed announcement is repeated
 
 local values, neighbours = seen.new(), {}
-local entries = {} -- id to {id, value, root: the node that took it, from: the one that sent it}
-local here = seen.new() -- their ids, which are announced
+local entries = {} -- by id: the message with a value. Its `root` is the node that got it first
+local senders = {} -- by id: the neighbour that sent it first
+local here = seen.new() -- the ids, which this node announces
 local links = link.all(here, seen.new())
+local parents = {} -- by root: the neighbour that its values come from
+local is_pruned = {} -- by "root neighbour"
 
--- The tree for the values of each node: `parent` is where they come from, and `lazy` has the
--- neighbours that do not get them from here.
-local trees = setmetatable({}, {
-  __index = function(self, root)
-    self[root] = { lazy = {} }
-    return self[root]
-  end,
-})
-
-local function prune(neighbour, root)
-  node.send(neighbour, { type = "prune", root = root })
-end
-
--- Takes a value and passes it on. Of two neighbours that send the same value, the parent stays.
+-- Stores a value and passes it on. If two neighbours send the same value, the parent stays.
 local function take(entry, from)
-  local tree, known = trees[entry.root], entries[entry.id]
-  if not known then
-    entry.from, entries[entry.id] = from, entry
-    tree.parent = tree.parent or from
+  local id, root = entry.id, entry.root
+  if here:add(id) then
+    entries[id], senders[id], parents[root] = entry, from, parents[root] or from
     values:add(entry.value)
-    here:add(entry.id)
     for _, neighbour in ipairs(neighbours) do
-      if neighbour ~= from and not tree.lazy[neighbour] then
-        node.send(neighbour, { type = "value", id = entry.id, value = entry.value,
-          root = entry.root })
+      if neighbour ~= from and not is_pruned[root .. " " .. neighbour] then
+        node.send(neighbour, entry)
       end
     end
-  elseif from ~= tree.parent then
-    prune(from, entry.root)
-  elseif from ~= known.from then
-    prune(known.from, entry.root)
+  elseif from ~= parents[root] or from ~= senders[id] then
+    node.send(from == parents[root] and senders[id] or from, { type = "prune", root = root })
   end
 end
 
@@ -69,7 +53,7 @@ node.on("value", { id = "string", value = "any", root = "string" }, function(msg
 end)
 
 node.on("prune", { root = "string" }, function(msg)
-  trees[msg.body.root].lazy[msg.src] = true
+  is_pruned[msg.body.root .. " " .. msg.src] = true
 end)
 
 node.on_init(function()
@@ -83,24 +67,19 @@ node.on_init(function()
   end)
 end)
 
-local function missing_of(list)
-  local missing = json.array({})
-  for _, id in ipairs(list) do
-    missing[#missing + 1] = not entries[id] and id or nil
-  end
-  return missing
-end
-
 node.on("ihave", link.FIELDS, function(msg)
   links[msg.src]:receive(msg.body)
   node.sleep(TIMEOUT) -- meanwhile the values may come along the tree
-  local missing, reply = missing_of(msg.body.values), nil
-  while missing[1] and not reply do
-    reply = node.rpc(msg.src, { type = "graft", ids = missing }, TIMEOUT)
-    missing = missing_of(missing)
-  end
+  local reply
+  repeat
+    local missing = json.array({})
+    for _, id in ipairs(msg.body.values) do
+      missing[#missing + 1] = not entries[id] and id or nil
+    end
+    reply = missing[1] and node.rpc(msg.src, { type = "graft", ids = missing }, TIMEOUT)
+  until reply or not missing[1]
   for _, entry in ipairs(reply and reply.entries or {}) do
-    trees[entry.root].parent = msg.src
+    parents[entry.root] = msg.src
     take(entry, msg.src)
   end
 end)
@@ -108,10 +87,9 @@ end)
 node.on("graft", { ids = "array" }, function(msg)
   local list = json.array({})
   for _, id in ipairs(msg.body.ids) do
-    local entry = entries[id] -- none if this node was restarted
-    if entry then
-      trees[entry.root].lazy[msg.src] = nil
-      list[#list + 1] = { id = id, value = entry.value, root = entry.root }
+    if entries[id] then -- a restart may have lost it
+      is_pruned[entries[id].root .. " " .. msg.src] = nil
+      list[#list + 1] = entries[id]
     end
   end
   return { type = "graft_ok", entries = list }
@@ -123,7 +101,7 @@ end)
 
 node.on("broadcast", { message = "any" }, function(msg)
   if not values:has(msg.body.message) then
-    take({ id = ids.counter(), value = msg.body.message, root = node.id })
+    take({ type = "value", id = ids.counter(), value = msg.body.message, root = node.id })
   end
   return { type = "broadcast_ok" }
 end)

@@ -1,10 +1,10 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
---- Broadcast by push-pull: random pairs of nodes tell each other what is new between them.
+--- Broadcast by push-pull: random pairs of nodes exchange new values.
 --
--- Idea: once a window each node sends a random other one all that this one is not known to have,
--- and the reply brings what the node itself lacks. At first each push doubles the number of nodes
--- that have a value; at the end each pull squares the part that lacks it. So few rounds are enough
--- (Karp and others, Randomized Rumor Spreading, 2000).
+-- Idea: once a window each node picks a random peer and sends it all values that it has not
+-- confirmed. The reply brings the peer's new values. At first each push doubles the number of nodes
+-- that have a value; at the end each pull squares the fraction that lacks it. So few rounds are
+-- enough (Karp and others, Randomized Rumor Spreading, 2000).
 -- Cost: 2n messages a window, however many values there are, also when nothing is new. A pair does
 -- not know what others told it, so each value travels between all pairs that meet.
 -- Weakness: latency is a matter of chance, and an idle cluster keeps talking.
@@ -24,7 +24,7 @@ local values = seen.new()
 local links = link.all(values)
 
 node.on_init(function()
-  gossip.every(policy.window, policy.window / 2, function()
+  gossip.every(policy.window, 0.25, function()
     if node.peers[1] then
       links[node.peers[node.random(#node.peers)]]:send("push")
     end

@@ -1,9 +1,9 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Kafka as in challenge 5c, but with the logs on disk, so that nodes may be killed.
 --
--- Idea: offsets and watermark are those of kafka_5c.lua. A node tells nobody of a message before
--- its own disk has it. So after a kill its log has all offsets that anybody has heard of, and the
--- node continues above them without asking the others.
+-- Idea: offsets and watermark are those of kafka_5c.lua. A node announces a message only after
+-- syncing it. So after a kill its log has every offset that it gave out, and it continues above
+-- them without asking the others.
 -- Cost: the messages of 5c, and a wait for the disk, which sends share. After a restart the nodes
 -- send each other their own messages again from the first one on.
 -- Weakness: the logs only grow. A node that has lost its disk must not return under its old name,
@@ -25,19 +25,16 @@ local place = {} -- by node id, its place in node.ids
 local clock = 0 -- of the newest message in the logs
 local clocks = {} -- by place: all messages of that node up to this clock are here
 local copied = {} -- by node id: that node has all of our messages up to this clock on its disk
-local waiting, first, last = {}, 1, 0 -- entries for the others that wait for the disk
+local waiting = {} -- lists of entries for the other nodes, until the disk has them
 local changed = node.condition() -- of `copied`
 
--- Sends entries to the others, in order, when the disk has all that is stored now.
+-- Waits for the disk, and then sends entries to the other nodes. The queue keeps them in order.
 local function tell(entries)
-  table.move(entries, 1, #entries, last + 1, waiting)
-  last = last + #entries
-  local stop = last
+  table.insert(waiting, entries)
   assert(logs:sync())
-  for i = first, stop do
-    clocks[me] = waiting[i].clock or clocks[me]
-    box:add(waiting[i])
-    waiting[i], first = nil, i + 1
+  for _, entry in ipairs(table.remove(waiting, 1)) do
+    clocks[me] = entry.clock or clocks[me]
+    box:add(entry)
   end
 end
 

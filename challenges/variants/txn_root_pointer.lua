@@ -4,11 +4,11 @@
 -- Idea: Datomic's. One key, the *root*, says which piece has the list of each key. A node reads the
 -- root and runs a batch of transactions on it. It writes the changed lists as a new piece, and then
 -- replaces the root with a cas. If another node was faster, the cas fails and the node tries again.
--- The root also names the last piece of each node, so a node finds out whether a cas was made whose
--- answer was lost.
+-- The root also names the last piece of each node, so a node finds out whether its cas succeeded
+-- when the reply is lost.
 --
 -- Cost: 6 messages for each try of a batch, and 2 for each piece that the node has not read yet.
--- Survives the end of all nodes: they have nothing to lose.
+-- Any node may be killed, since the service has all the data.
 --
 -- Weakness: all nodes compete for one key. So there are only a few batches a second, and some
 -- transactions fail with error 30. The root grows with the number of keys.
@@ -29,14 +29,10 @@ local policy = node.parameters({
 local ROOT, KINDS = "txn root", { "r", "append" }
 
 local pieces = {} -- id to piece: the JSON text of a key to its list
-local waiting, is_working = {}, false -- requests for the next batch
-
-local function need(value, err)
-  return value or error(err, 0)
-end
+local waiting -- requests for the next batch; nil while the node is idle
 
 local function read_root()
-  return need(kv.lin:read(ROOT, { at = {}, last = {} }))
+  return kv.lin:read(ROOT, { at = {}, last = {} })
 end
 
 -- Runs a batch on the lists of a root. Returns the replies, and the changed lists.
@@ -46,7 +42,7 @@ local function run(batch, root)
     key = json.encode(key)
     local id = root.at[key]
     if id and not pieces[id] then
-      pieces[id] = need(kv.lin:read(id))
+      pieces[id] = assert(kv.lin:read(id))
     end
     return new[key] or (id and pieces[id][key])
   end
@@ -63,16 +59,16 @@ end
 -- Tries to run a batch. `tried` has the replies of earlier tries, by the id of their piece. Returns
 -- the replies, or nil if another node was faster.
 local function try(batch, tried)
-  local root = read_root()
+  local root = assert(read_root())
   if tried[root.last[node.id]] then
-    return tried[root.last[node.id]] -- it was made, although its cas seemed to fail
+    return tried[root.last[node.id]] -- it took effect, although its cas seemed to fail
   end
   local replies, new = run(batch, root)
   if not next(new) then
     return replies
   end
   local id, old = ("txn %d"):format(ids.flake()), json.raw(json.encode(root))
-  need(kv.lin:write(id, new))
+  assert(kv.lin:write(id, new))
   for key in pairs(new) do
     root.at[key] = id
   end
@@ -92,28 +88,26 @@ local function finish(batch)
     end
     node.sleep(node.random() * policy.pause * i)
   end
-  local is_known, root = pcall(read_root)
-  local name = is_known and not tried.is_open and "txn_conflict" or "timeout"
-  return is_known and tried[root.last[node.id]], errors.new(name)
+  local root = read_root()
+  local name = root and not tried.is_open and "txn_conflict" or "timeout"
+  return root and tried[root.last[node.id]], errors.new(name)
 end
 
-local function work()
+-- The handler that finds the node idle runs batches until no request waits.
+node.on("txn", { txn = "array" }, function(msg)
+  txn.check(msg.body.txn, KINDS)
+  if waiting then
+    return table.insert(waiting, msg)
+  end
+  waiting = { msg }
+  node.sleep(policy.window)
   while waiting[1] do
     local batch = waiting
     waiting = {}
     local replies, err = finish(batch)
-    for i, msg in ipairs(batch) do
-      node.reply(msg, replies and replies[i] or errors.body(err))
+    for i, request in ipairs(batch) do
+      node.reply(request, replies and replies[i] or errors.body(err))
     end
   end
-  is_working = false
-end
-
-node.on("txn", { txn = "array" }, function(msg)
-  txn.check(msg.body.txn, KINDS)
-  waiting[#waiting + 1] = msg
-  if not is_working then
-    is_working = true
-    node.after(policy.window, work)
-  end
+  waiting = nil
 end)

@@ -17,6 +17,7 @@ local VARIANTS = {
   { "plumtree", 17, 400, 600, 0 },
   { "anti_entropy", 2.2, 2000, 4500, N / 0.5 },
   { "push_pull", 1.8, 1800, 4500, 2 * N / 0.5 },
+  { "push_pull.lua window=2", 0.5, 7000, 12000, 2 * N / 2 },
 }
 
 local function path(name)
