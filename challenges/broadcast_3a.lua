@@ -1,5 +1,5 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
---- Challenge 3a, broadcast on a single node: remember each value, and say which there are.
+--- Challenge 3a, broadcast on a single node: remember each value, and list them all on a read.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"

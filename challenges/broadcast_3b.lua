@@ -1,8 +1,8 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 3b, broadcast on several nodes: flooding over the topology that Maelstrom suggests.
 --
--- Whoever sees a value for the first time passes it on to its neighbours; the seen-set ends the
--- flood. Nothing is repeated, so what the network loses is lost: 3c mends that.
+-- A node passes each new value on to its neighbours; the seen-set ends the flood. There are no
+-- retries, so a lost message can lose a value. 3c fixes that.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
---- Challenge 3c, fault-tolerant broadcast: each neighbour is sent what it has not confirmed, again
--- and again, so that a partition only delays values.
+--- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them,
+-- so a partition only delays values.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

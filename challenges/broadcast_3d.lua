@@ -4,7 +4,7 @@
 -- A value waits for the next round, travels to the hub, and from there to everybody: at most the
 -- window and two hops. No message is only an acknowledgement, and partitions lose nothing.
 --
--- Another policy is one edited line: `direct` has the least latency there is, one hop, for n-1
+-- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1
 -- messages a value. How they work: lua/hearsay/gossip/hub.lua and direct.lua.
 
 local gossip = require "hearsay.gossip"

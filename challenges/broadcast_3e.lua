@@ -1,8 +1,8 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 3e, efficient broadcast, for few messages: the hub rounds of 3d with a longer window.
 --
--- A round costs 48 messages among 25 nodes however many values it carries, so five times the window
--- is a fifth of the messages.
+-- A round costs 48 messages among 25 nodes however many values it carries, so a window five times
+-- as long needs a fifth of the messages.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
---- Challenge 1, echo: every node answers a message with what it said.
+--- Challenge 1, echo: a node replies with the value that it received.
 
 local node = require "hearsay"
 

@@ -3,13 +3,13 @@
 --
 -- Once a window each node sends all counts that it knows to one other node. Only one node changes a
 -- count, and the count only grows. So the greater of two numbers is the later one, and lost, late
--- or doubled messages do no harm (lua/hearsay/crdt/g_counter.lua).
+-- or duplicated messages do no harm (lua/hearsay/crdt/g_counter.lua).
 --
--- Nobody waits, also in a partition: there is no key-value store, and adds and reads are answered
--- at once. A read lags by a window or two.
+-- No request waits, even in a partition: there is no key-value store, and adds and reads are
+-- answered at once. A read lags by a window or two.
 --
--- A killed node loses the adds that it has told nobody, those of the last window. The others still
--- have its old count. So it continues under a new name.
+-- A killed node loses the adds of its last window, which it had not sent yet. The others still have
+-- its old count. So it continues under a new name.
 
 local g_counter = require "hearsay.crdt.g_counter"
 local gossip = require "hearsay.crdt.gossip"

@@ -1,15 +1,15 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- A set to which clients add elements at any node. In the end all nodes have all elements.
 --
--- Elements are never removed, so two nodes merge their sets by taking both, whatever the order
+-- Elements are never removed, so two nodes merge their sets by taking the union, in any order
 -- (lua/hearsay/crdt). Once a window each node sends its set to one other node: n messages a window,
 -- however many elements are added, and none when all sets are equal. Adds are answered at once,
--- also in a partition.
+-- even in a partition.
 --
 -- Each message has the whole set. For tens of thousands of elements use a policy of
 -- broadcast_3d.lua instead, which sends only new ones.
 --
--- A killed node loses the elements that it has sent to nobody, and gets the others back.
+-- A killed node loses the elements that it had not sent yet, and gets the others back.
 
 local g_set = require "hearsay.crdt.g_set"
 local gossip = require "hearsay.crdt.gossip"

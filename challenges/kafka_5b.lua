@@ -6,9 +6,9 @@
 --
 --     block 0: 0 to 63    block 64: 64 to 127    head: {base = 128, records = {128, 129, ..}}
 --
--- A node appends the messages of a moment with one compare-and-set of the head. So no offset is
--- ever without its message. If the answer is lost, `last` in the head tells whether it happened.
--- The logs survive the end of all nodes.
+-- A node appends a batch of messages with one compare-and-set of the head, so every offset has its
+-- message. If the reply is lost, `last` in the head shows whether the batch was appended. The logs
+-- survive a crash of all nodes.
 
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"

@@ -3,15 +3,15 @@
 --
 -- Offsets may have gaps. So node i of n counts messages with a Lamport clock and gives out the
 -- offsets clock * n + i, which no other node can give out. Once a window each node sends the others
--- its new messages and its clock. Below the lowest clock that any node has told, nothing new can
--- appear. Polls stop there, at the watermark, so every consumer sees the same log, in order.
+-- its new messages and its clock. Below the lowest clock that any node has reported, nothing new
+-- can appear. Polls stop there, at the watermark, so every consumer sees the same log, in order.
 --
 --     n0   3 . . 6 . .  .  12 .     clock 4: its next offset is 5 * 3 + 0 = 15
 --     n1   . 4 . . 7 .  .  .  13    clock 4
 --     n2   . . 5 . . .  11 .  .     clock 3: its next offset may be 4 * 3 + 2 = 14
 --     polls show 3 4 5 6 7 11       and stop at the watermark, (3 + 1) * 3 = 12
 --
--- All nodes take messages and answer at once, also when they cannot reach each other. Polls show
+-- All nodes accept messages and answer at once, even when they cannot reach each other. Polls show
 -- the messages of both sides when a partition heals, or when a paused node is back. A node that is
 -- killed forgets its clock and would give out offsets a second time: variants/kafka_5c_durable.lua
 -- keeps the logs on disk.

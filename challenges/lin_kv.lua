@@ -1,17 +1,17 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
---- Linearizable registers, by Raft: the nodes themselves are what the service lin-kv is.
+--- Linearizable registers on Raft: the nodes implement the service lin-kv themselves.
 --
 -- Every node has all registers. Writes and compare-and-sets go through a log, which is the same at
 -- every node, and each node applies them in that order. A read needs no entry in the log: its node
--- first catches up with all that was answered before, and then reads its own registers. Clients may
--- ask any node. lua/hearsay/raft explains how this works, and what it costs.
+-- first catches up with all acknowledged changes, and then reads its own registers. Clients may ask
+-- any node. lua/hearsay/raft explains how this works, and what it costs.
 --
 --     client -> n3 --- forward ------> n0, the leader
 --                                      n0 --- append, every window ---> n1 n2 n3 n4
 --     client <- n3 <-- commit -------- n0, once a majority has the entry
 --
--- With `durable`, nodes may be killed and started again. Without, a node that was killed has
--- forgotten what it had promised, and must not return.
+-- With `durable`, nodes may be killed and started again. Without it, a killed node forgets its
+-- votes and its log, and must not return.
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"

@@ -5,10 +5,10 @@
 -- Every node has all lists. A transaction that appends is one entry of a replicated log. Every node
 -- runs it at that place in the log, on the same lists, and so with the same result. There is
 -- nothing to lock and nothing to abort. A transaction that only reads needs no entry: its node
--- catches up with all that was answered before, and then reads its own lists. See lua/hearsay/raft.
+-- catches up with all acknowledged changes, and then reads its own lists. See lua/hearsay/raft.
 --
--- With `durable`, nodes may be killed and started again. Without, a node that was killed must not
--- return. variants/txn_root_pointer.lua does the same with the service lin-kv.
+-- With `durable`, nodes may be killed and started again. Without it, a killed node must not return.
+-- variants/txn_root_pointer.lua does the same with the service lin-kv.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
---- Challenge 2, unique ids: every node hands out ids that no node ever hands out twice, without
--- asking anyone, so it stays available whatever happens to the network. No messages between nodes.
+--- Challenge 2, unique ids: each node generates ids on its own. Nodes exchange no messages, so they
+-- stay available during any partition.
 --
 --   flake     64-bit integer: milliseconds, node, sequence; sorted by time (default)
 --   counter   text: node id, a random number for this start of the node, a counter

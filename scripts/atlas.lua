@@ -1,10 +1,10 @@
 -- Runs every way to solve every challenge, calm and under faults, and writes the tables of
 -- challenges/README.md: make atlas [SEEDS=n] [ONLY=text].
 --
--- Each row is run with seeds 1..n while all is calm, and as often under partitions; then with every
+-- Each row is run with seeds 1..n without faults, and as often under partitions; then with every
 -- other fault alone, a few seeds each. A row is *broken by* a fault when one of its runs was not
 -- valid. The runs share all processors; what they measure is virtual time, so the tables are the
--- same on any machine. A table stands between two comments in the page that name its challenge.
+-- same on any machine. Each table goes between two comments in the page that name its challenge.
 -- build/atlas.html has the same as pictures: messages against latency, with the frontier.
 
 local batch = require "sim.run.batch"
@@ -71,8 +71,7 @@ local function run(jobs)
   end
 end
 
--- What the runs of a row under a condition have in common: how many were valid, and the worst of
--- their figures.
+-- Sums up the runs of a row under a condition: how many were valid, and their worst figures.
 local function worst(jobs, row, condition)
   local all = { runs = 0, valid = 0, servers = 0, median = 0, most = 0 }
   for _, job in ipairs(jobs) do

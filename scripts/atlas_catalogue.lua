@@ -1,13 +1,11 @@
--- What `make atlas` runs: for each challenge the scripts that solve it, the best or usual first.
+-- The rows of `make atlas`: for each challenge the scripts that solve it, the best or usual first.
 --
 -- An entry is
 --
---   - name of the challenge, of which sim.challenges has the title, the options, and what others
---     have published
---   - strict: options that hold only while calm or partitioned, since nobody is always available
---     when nodes stand still
+--   - name: the challenge; sim.challenges has its title, options and published results
+--   - strict: options for calm and partitioned runs only, since stopped nodes cannot be available
 --   - rows: {label, script and its arguments}; an edit {from, to} changes one line of the script,
---     as a person would who tries another policy
+--     to try another policy
 
 local challenges = require "sim.challenges"
 

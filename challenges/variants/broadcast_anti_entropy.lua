@@ -1,9 +1,9 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Broadcast by anti-entropy alone: random pairs of nodes compare what they have.
 --
--- Idea: once a window each node sends a random other one a digest of its values, and then both get
--- what only one of them had. There is no topology, no leader and no confirmation. Nodes remember
--- nothing of each other, so there is nothing that a fault could break.
+-- Idea: once a window each node sends a random other one a digest of its values, and the two
+-- exchange the values that either lacks. There is no topology, no leader and no confirmation. Nodes
+-- remember nothing of each other, so there is nothing that a fault could break.
 -- Cost: n to 3n messages a window, however many values there are, also when nothing is new. A value
 -- is everywhere after about log2(n) + log2(log(n)) windows.
 -- Weakness: latency is a matter of chance, and an idle cluster keeps talking. A digest only tells

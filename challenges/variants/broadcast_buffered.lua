@@ -5,9 +5,9 @@
 -- next one again. So the number of values does not matter, only the number of windows and links.
 -- Cost: at most two messages a link and window. On a star a value waits up to a window at the leaf,
 -- another one at the hub, and takes two hops. On a grid of 25 nodes it waits at up to 8 nodes.
--- Weakness: the timers of two nodes know nothing of each other, so a value waits half a window at
--- each node. In challenges/broadcast_3d.lua the leaves are in step with the hub: half the latency
--- for the same messages. And if the hub of a star is cut off, so is everybody.
+-- Weakness: the timers of two nodes are not in step, so a value waits half a window at each node.
+-- In challenges/broadcast_3d.lua the leaves are in step with the hub: half the latency for the same
+-- messages. And if the hub of a star is cut off, so is everybody.
 --
 -- How a link repeats and confirms: lua/hearsay/gossip/link.lua.
 

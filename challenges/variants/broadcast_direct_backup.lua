@@ -6,7 +6,7 @@
 -- others help: every few seconds each node compares its values with those of a random other one.
 -- Cost: n-1 messages a value, and n to 3n messages for each window of the backup, also when nothing
 -- is new.
--- Weakness: values share nothing, so twice the values are twice the messages.
+-- Weakness: values do not share messages, so twice the values need twice the messages.
 --
 -- How it works: lua/hearsay/gossip/direct.lua and anti_entropy.lua. Without the backup it is one
 -- edited line of challenges/broadcast_3d.lua.

@@ -2,11 +2,11 @@
 --- Kafka with a leader for each key: a hash names the node that keeps a log, and others forward.
 --
 -- Idea: the owner of a key takes its messages one after the other, in memory, so there is nothing
--- to agree on. Whoever is asked for keys of another node asks that node, once for all of them. The
--- hash (FNV-1a) is the same in every process; where each seeds its own, a key has several owners.
+-- to agree on. Other nodes forward requests, one to each owner. The hash (FNV-1a) must be the same
+-- in every process. With a randomly seeded hash, a key would have several owners.
 -- Cost: two messages for each owner that is not the node that was asked.
--- Weakness: in a partition the keys of the other side are out of reach, and what a node that ends
--- owned is lost. A request that a network doubles is taken twice. A key has one node to serve it.
+-- Weakness: in a partition the keys of the other side are unavailable, and a killed node loses its
+-- logs. A duplicated request is applied twice. One node serves all requests for a key.
 
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
@@ -27,7 +27,7 @@ local function ask(id, body)
   return kafka.need(node.rpc(id, body, 2))
 end
 
--- Calls fn(owner, part) for each owner of some keys, in order; the part of the table is its own.
+-- Splits a table by the owners of its keys, and calls fn(owner, part) for each, in order.
 local function each_owner(fields, fn)
   for _, id in ipairs(node.ids) do
     local part

@@ -1,11 +1,11 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Kafka in lin-kv with batches that linger: a key for each block of messages.
 --
--- Idea: what is sent to a log within a moment makes a block, which is created under the log's next
--- number, or where there is one already, the one after. Blocks never change, so each is read once.
+-- Idea: a node collects the messages of a log for a moment, and stores them as a block under the
+-- next free number. Blocks never change, so a node reads each only once.
 -- Cost: a request for all messages of a block, one for each node that polls it, and one for each
 -- log in a poll, to see whether there is more.
--- Weakness: a send takes as long as it lingers; with few clients a block has hardly more than one
+-- Weakness: each send waits for its block. With few clients a block has hardly more than one
 -- message.
 
 local ids = require "hearsay.ids"
@@ -40,7 +40,8 @@ local function catch_up(key)
   end
 end
 
--- Makes a block of what lingered, and replies. After a time-out it is seen whether it was made.
+-- Stores the collected messages as a block, and replies. After a time-out it reads the block to
+-- check.
 local function flush(key)
   local requests, number, made = lingering[key], next_block[key] or 0
   local block = { id = ids.flake(), messages = {} }

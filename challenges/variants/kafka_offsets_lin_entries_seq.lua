@@ -1,12 +1,12 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Kafka with offsets in lin-kv and entries in seq-kv, a key each.
 --
--- Idea: the next offset of a log is a number in lin-kv; a cas takes it. The message is then written
--- to seq-kv, under its log and offset, where nobody else writes. A poll reads the number, so that
--- it knows which entries there are, and then the entries; those it has read it keeps.
--- Cost: a read, a cas and a write for each message; for each log that is polled a read, and one for
--- each entry, twice and a write where seq-kv shows an old state.
--- Weakness: allocation and write are two steps. A node that ends between them, or whose write is
+-- Idea: the next offset of a log is a counter in lin-kv. A send takes an offset with a cas, and
+-- writes the message to seq-kv under its log and offset. A poll reads the counter and then the
+-- entries, which the node caches.
+-- Cost: a read, a cas and a write for each message. A poll reads once for each log and once for
+-- each entry. A stale read from seq-kv adds a write and another read.
+-- Weakness: allocation and write are two steps. A node that dies between them, or whose write is
 -- lost, leaves a hole; a poll must not skip it, since the write may be late, so the log ends there.
 
 local kafka = require "hearsay.kafka"

@@ -1,14 +1,12 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Kafka with the whole log of a key as one value in lin-kv.
 --
--- Idea: an array a key. A send reads it and sets it with one message more, by a cas that fails when
--- somebody else was faster; then it tries again. A poll reads it. Nothing is kept in the nodes, and
--- nothing can be half done.
+-- Idea: each log is one array. A send reads it, appends the message, and writes it back with a cas.
+-- If another node was faster, it retries. Nodes keep no state, and no send can be half done.
 -- Cost: two requests for a message, more where nodes contend; one for each log that is polled.
--- Weakness: each request carries the log from its beginning, so the bytes grow with the square of
--- the messages, and lines without bound: after some thousand messages they are longer than the
--- 64 KB at which some programs give up. Nodes that send to one log at the same time hinder each
--- other.
+-- Weakness: each request carries the whole log, so traffic grows with the square of its length.
+-- After a few thousand messages, lines exceed the 64 KB that some programs can read. Nodes that
+-- send to the same log compete.
 
 local json = require "hearsay.json"
 local kafka = require "hearsay.kafka"

@@ -1,15 +1,13 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
---- Kafka in lin-kv with an entry a key, and a pointer to the tail of each log.
+--- Kafka in lin-kv with a key for each entry, and a pointer to the tail of each log.
 --
--- Idea: an entry is appended by creating the next key that nobody else has created, so a log has no
--- holes. The pointer is only a hint where to begin: it is moved after an entry is there, and when
--- that is lost, or somebody else was faster, who appends next goes on from where it is. An entry
--- carries an id: who does not know whether its own was created reads, and sees.
--- Cost: three requests for a message: read the pointer, create, move it; one for each entry that is
--- polled for the first time, and one a log that says that there is no more.
--- Weakness: a message costs as much however many there are, since none share a request; nodes that
--- append to one log try one place after the other. A poll takes a round trip for each entry that it
--- reads for the first time: where there are many it may take too long for its client.
+-- Idea: a node appends an entry by creating the first free key, so a log has no holes. The pointer
+-- only says where to start looking, and it may lag. Each entry has an id, so after a time-out a
+-- node can read the entry and see whether it is its own.
+-- Cost: three requests for a message: read the pointer, create the entry, move the pointer. A poll
+-- reads each new entry once, and one more key to find the end of the log.
+-- Weakness: messages do not share requests, and nodes that append to one log compete for each key.
+-- A poll takes a round trip for each new entry, so a long one may time out.
 
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
@@ -24,7 +22,7 @@ local function entry(key, offset)
   return ("entry %s/%d"):format(key, offset)
 end
 
--- Creates an entry at an offset, and says whether it is there: false when another one is.
+-- Creates an entry at an offset. Returns false if another entry has that offset.
 local function create(key, offset, value)
   while true do
     local ok, err = kv.lin:create(entry(key, offset), value)

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Linearizable registers by the service lin-kv: nodes forward each request to it.
 --
--- Idea: the service is linearizable, so the answers are.
+-- Idea: the service is linearizable, so the answers are too.
 --
 -- Cost: 2 messages per operation. Nodes store nothing and do not talk to each other.
 --

@@ -3,9 +3,9 @@
 -- in a request of its own, and repeats the request until it is answered. Of two writes to a key,
 -- the later one wins.
 --
--- Idea: the least that converges. The order of requests does not matter, because the stamps of the
--- writes decide. Lost requests are repeated. The writes of a transaction are merged in one step, so
--- nobody sees half of them.
+-- Idea: the simplest replication that converges. The order of requests does not matter, because the
+-- stamps of the writes decide. Lost requests are repeated. The writes of a transaction are merged
+-- in one step, so nobody sees half of them.
 --
 -- Cost: 2 messages for each transaction that writes and each other node, and more in partitions.
 -- That is 70 times as many as with the batches of txn_6b.lua, at 1,000 transactions a second.

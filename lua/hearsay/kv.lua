@@ -4,7 +4,7 @@
 --
 --     local n = kv.lin:update("visits", function(visits) return visits + 1 end, 0)
 --
--- Keys and values are anything that JSON can express; null is `json.null`. Functions that fail
+-- Keys and values are any JSON values; null is `json.null`. Functions that fail
 -- return nil and an error of hearsay.errors; `err.definite` means that nothing was written. Each
 -- request costs two messages between servers and waits for a round trip, so call these functions in
 -- a handler or in node.spawn.
@@ -291,7 +291,7 @@ end
 --   limit doubles with each try; the pause is a random part of it
 -- @tparam[opt=1] number options.cap longest pause after any try, in seconds
 -- @treturn store
--- @raise on options that are not as above
+-- @raise on invalid options
 function Store:with(options)
   local parameters = take_options("kv.with", OPTIONS, options)
   for name in pairs(OPTIONS) do

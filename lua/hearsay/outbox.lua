@@ -18,11 +18,12 @@
 --     from     how many entries the sender has sent the receiver before these
 --     got      how many entries of the receiver the sender has
 --
--- Entries and counts hold between two sessions. If `of` is not the receiver's session, the receiver
--- ignores them and answers with its own. A node that meets a new session of a peer counts from 0
--- again. If there is a `snapshot` function, it first sends what that returns, so that a restarted
--- peer gets back what it has forgotten. Entries may then come a second time: taking an entry twice
--- must do no harm. Without a snapshot a restarted peer gets only what it had not confirmed.
+-- Entries and counts are valid for one pair of sessions. If `of` is not the receiver's session, the
+-- receiver ignores them and answers with its own. A node that meets a new session of a peer counts
+-- from 0 again. If there is a `snapshot` function, it first sends what that returns, so that a
+-- restarted peer gets back what it has forgotten. Entries may then come a second time: taking an
+-- entry twice must do no harm. Without a snapshot a restarted peer gets only what it had not
+-- confirmed.
 --
 -- Cost: at most n(n-1) messages a window for any number of entries, and none when there is no news.
 -- A node keeps the entries that a peer has not confirmed, so an absent peer costs memory.
@@ -56,13 +57,13 @@ local outbox = {}
 -- @tparam string options.name the type of its messages; each outbox of a script needs another
 -- @tparam fun(src:string,entries:table) options.receive gets new entries of a peer, an array, in
 --   the order in which the peer added them
--- @tparam[opt] fun():table options.snapshot returns a list of entries that stand for all that this
---   node knows; must not wait
+-- @tparam[opt] fun():table options.snapshot returns a list of entries with the whole state of this
+--   node; must not wait
 -- @tparam[opt=0.05] number options.window seconds from one message to a peer to the next
 -- @tparam[opt=1] number options.retry seconds without a confirmation after which entries are sent
 --   again; should exceed two windows and a round trip
 -- @treturn outbox
--- @raise on options that are not as above
+-- @raise on invalid options
 function outbox.start(options)
   local self = setmetatable({ peers = {} }, Outbox)
   self.options = take_options("outbox.start", OPTIONS, options)
@@ -83,7 +84,7 @@ function outbox.start(options)
   return self
 end
 
--- Starts to count anew with a peer, of which 0 is the session before it is known.
+-- Resets the counts for a new session of a peer. Session 0 means that it is not known yet.
 function Outbox:connect(peer, session)
   local queue = table.move(peer.queue, peer.confirmed + 1, peer.last, 1, {})
   if self.options.snapshot and session > 0 then
@@ -136,7 +137,7 @@ end
 
 function Outbox:take(peer, body)
   self.quiet_until = 0
-  if body.of > self.session then -- the clock of this machine began anew since then
+  if body.of > self.session then -- this machine's clock was reset since that session
     self.session = body.of + 1
     for _, id in ipairs(node.peers) do
       self:connect(self.peers[id], 0)
@@ -166,7 +167,7 @@ function Outbox:take(peer, body)
 end
 
 --- Adds an entry to the next message for each peer.
--- @param entry anything that JSON can say; it is encoded here and now
+-- @param entry any JSON value; it is encoded at once
 -- @raise when it cannot be encoded
 function Outbox:add(entry)
   local text = json.encode(entry)

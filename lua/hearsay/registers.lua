@@ -74,7 +74,7 @@ end
 --- Merges a unit of another node.
 -- @tparam unit unit
 -- @treturn unit the writes that are new here and later than those that were here
--- @raise error malformed_request when it is no unit; then no value has changed
+-- @raise error malformed_request when it is not a unit; then no value has changed
 function Registers:merge(unit)
   for _, write in ipairs(json.is_array(unit) and unit or { unit }) do
     if not receive(self.clock, write) then

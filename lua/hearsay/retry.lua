@@ -45,7 +45,7 @@ local retry = {}
 --   `random`
 -- @tparam[opt] fun():number options.random returns a number from 0 to 1, such as node.random
 -- @treturn backoff with `:next()` and `:reset()`
--- @raise on options that are not as above
+-- @raise on invalid options
 function retry.backoff(options)
   local self = setmetatable(take_options("retry.backoff", OPTIONS, options or {}), Backoff)
   self.cap = self.cap or math.max(1, self.first)

@@ -57,7 +57,7 @@ function testing.load(script, options)
     nodes = options.nodes, seed = options.seed or 1,
     latency = options.latency,
     latency_dist = options.latency_dist,
-    -- Questions pass messages under way, so that they are answered at the same instant.
+    -- Requests overtake messages under way, so that they are answered at the same instant.
     head_of_line = options.head_of_line or false,
     sync_time = options.sync_time,
     lenient = true, -- a node may answer after its caller has timed out
@@ -74,11 +74,11 @@ end
 -- @tparam[opt=1] integer|{string,...} options.nodes a list of ids, or how many
 -- @tparam[opt] {string,...} options.args the script's arguments
 -- @tparam[opt=1] integer options.seed the same one gives the same run
--- @tparam[opt=0] number options.latency mean, in milliseconds; 0 counts as 0.4
+-- @tparam[opt=0] number options.latency mean, in milliseconds; 0 counts as 0.2
 -- @tparam[opt="constant"] string options.latency_dist `constant`, `uniform` or `exponential`
--- @tparam[opt=false] boolean options.head_of_line whether a question waits behind the messages that
+-- @tparam[opt=false] boolean options.head_of_line whether a request waits behind the messages that
 --   are under way, as under Maelstrom
--- @tparam[opt=1] number options.sync_time what a sync of a node's disk takes, in milliseconds
+-- @tparam[opt=1] number options.sync_time how long a disk sync takes, in milliseconds
 -- @tparam[opt=true] boolean options.init false leaves it to the test
 -- @treturn nodes `ids`, and the methods below
 function testing.start(script, options)
@@ -245,7 +245,7 @@ end
 --- Returns the bytes of a file on a node's disk. While the node is killed, it can also change them.
 -- @tparam string id
 -- @tparam string name as `files` lists it
--- @tparam[opt] string bytes the new bytes; an empty file is as good as none
+-- @tparam[opt] string bytes the new bytes; an empty file counts as missing
 -- @treturn ?string the bytes before the change; nil when there is no such file
 function Nodes:file(id, name, bytes)
   return self.world:file(id, name, bytes)

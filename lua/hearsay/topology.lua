@@ -3,8 +3,8 @@
 --     local neighbours = topology.star(node.ids)[node.id]
 --
 -- Each function takes a list of node ids and returns a table of id to the list of its neighbours,
--- as in Maelstrom's topology message. Neighbours stand in the order of the ids, so all nodes
--- compute the same table.
+-- as in Maelstrom's topology message. Neighbours are in the order of the ids, so all nodes compute
+-- the same table.
 --
 --     name       edges            most hops      neighbours (n nodes)
 --     line       n - 1            n - 1          2

@@ -23,9 +23,9 @@ challenges.links = {
 --
 --   - name, title
 --   - options: the conditions, as options of ./sim test
---   - unit: what the two latencies of its table are
---   - limits: `{name, servers, median, most}`: a solution needs fewer messages between nodes for
---     each operation, and fewer milliseconds, without faults
+--   - unit: what its latencies measure
+--   - limits: `{name, servers, median, most}`: without faults, a solution must stay below these
+--     messages per operation and milliseconds
 --   - published: `{name, who, servers, median, most}`: one run each under Maelstrom, on two cores
 challenges.list = {
   {
@@ -154,7 +154,7 @@ for _, task in ipairs(challenges.tasks) do
   challenges.tasks[task.name] = task
 end
 
--- The published solution within the limits that sends least: who made it, and its figures.
+-- Returns the published solution that meets the limits with the fewest messages.
 local function best_published(task)
   local limits, best = task.limits, nil
   for _, row in ipairs(task.published) do
@@ -178,8 +178,8 @@ local ROWS = {
 -- @tparam table figures see sim.run.results
 -- @treturn boolean whether it passes
 -- @treturn {table,...} its figures as texts: label, value; and if the challenge has limits, limit,
---   is_met, and published, which is what the best published solution needs
--- @treturn string who published that, or nil
+--   is_met, and published, the figure of the best published solution
+-- @treturn string the author of that solution, or nil
 function challenges.judge(task, figures)
   local is_passed, rows, best = figures.valid == true, {}, task.limits and best_published(task)
   for i, row in ipairs(ROWS) do
@@ -198,7 +198,7 @@ end
 -- Figures are comparable where these options are the same. The time limit changes little.
 local CONDITIONS = { "workload", "node_count", "concurrency", "rate", "latency", "latency_dist" }
 
---- The challenge whose conditions a run has.
+--- Finds the challenge with the same conditions as a run.
 -- @tparam string workload
 -- @tparam table opts see sim.cli.options
 -- @treturn table of the list above, or nil

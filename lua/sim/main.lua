@@ -23,7 +23,7 @@ local function show_help(topic)
   return 0
 end
 
--- Explains what is wrong with a word that is no command. People who know ./node give a script.
+-- Explains why a word is not a command. People who know ./node often start with a script.
 local function unknown(name)
   if name:find("%.lua$") then
     return ("%q is no command; to run a script: ./sim test %s"):format(name, name)

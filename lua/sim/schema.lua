@@ -4,7 +4,7 @@
 --
 -- A schema is a function `check(value, path)`. It returns nil, or a sentence that names the fault
 -- and its place. Where null stands for an empty list it also returns that list, which then takes
--- the place of null. The functions below that take something else return a schema.
+-- the place of null. `any`, `integer` and `text` are schemas; the other functions build one.
 -- @module sim.schema
 
 local format = require "sim.show.format"
@@ -42,7 +42,7 @@ function schema.exactly(given)
   end
 end
 
--- Checks each item of a list: by its own schema, or by that of all.
+-- Checks each item of a list against `item`, or against its own schema in `items`.
 local function check_items(v, path, items, item)
   for i = 1, #v do
     local wrong = (item or items[i])(v[i], ("%s[%d]"):format(path, i - 1))
@@ -111,7 +111,7 @@ function schema.map(field)
   return schema.object({}, nil, field)
 end
 
---- What one of two schemas takes; `what` says it in words: "a read or a write".
+--- A value that fits either of two schemas. `what` describes it: "a read or a write".
 function schema.either(first, second, what)
   return function(v, path)
     return first(v, path) and second(v, path) and expected(what, v, path) or nil

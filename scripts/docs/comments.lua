@@ -1,10 +1,9 @@
---- The doc comments of a source file, in Lua or C, as data: what the reference, the editor's types
--- and the tests of both are made from, so that a function is described in one place, which is where
--- it is written.
+--- Parses the doc comments of a Lua or C file. The API reference and the editor's types are
+-- generated from them.
 --
--- In Lua a comment begins with three dashes and goes on with two; in C it is `/*** .. */`. Tags are
--- LDoc's, of which these are known, with types as LDoc has them or, without spaces, as the Lua
--- language server has them:
+-- In Lua a comment begins with three dashes and goes on with two; in C it is `/*** .. */`. Types
+-- use the notation of LDoc or, without spaces, of the Lua language server. These LDoc tags are
+-- supported:
 --
 --     @module NAME                    of the file's first comment
 --     @tparam[opt=1] TYPE name text   a parameter; @param where anything may be given; name.field
@@ -14,8 +13,8 @@
 --     @table NAME                     a kind of table that no function makes, with its fields
 --     @tfield TYPE name text          of such a table; without @table, of the module
 --
--- What a comment belongs to is in the line behind it: a function of the module, a method of one of
--- its classes, a field. In C the name is that under which luaL_Reg has the function.
+-- A comment describes the line after it: a function, a method or a field. A C function gets its
+-- name from luaL_Reg.
 -- @module docs.comments
 
 local comments = {}
@@ -35,7 +34,7 @@ local function trim(lines)
   return table.concat(lines, "\n", first, last)
 end
 
--- Takes a type off the front of a text: up to the first space that is in no brackets.
+-- Takes a type off the front of a text: up to the first space outside brackets.
 local function take_type(text)
   local depth = 0
   for at = 1, #text do
@@ -51,7 +50,7 @@ local function take_type(text)
   return text, ""
 end
 
--- What is said behind a tag: its modifier, such as opt=1, and the rest.
+-- Splits the text after a tag into its modifier, such as opt=1, and the rest.
 local function take_modifier(text)
   local modifier = text:match("^%b[]")
   return modifier and modifier:sub(2, -2), (text:sub(modifier and #modifier + 1 or 1)
@@ -157,7 +156,7 @@ local function split(text)
   return names
 end
 
--- Names an item of a Lua file by the code behind it; nil when that is nothing others can see.
+-- Names an item of a Lua file from the code after it; nil if the item is private.
 local function name_lua(item, code)
   if item.kind == "table" or item.fields[1] then
     item.kind = item.kind or "fields"

@@ -39,7 +39,7 @@ local function write_params(module, item, class_prefix, index, out)
   return names
 end
 
--- The results by their place: what the first is in one way or the other, ..
+-- Merges the alternative returns into one type for each position.
 local function write_returns(module, item, index, out)
   local places, counts = {}, {}
   for _, result in ipairs(item.returns) do
@@ -62,7 +62,7 @@ local function write_returns(module, item, index, out)
   end
 end
 
--- A parameter that may be left out before one that may not: without it the function is another.
+-- An optional parameter before a required one needs an overload.
 local function write_overload(module, item, index, out)
   local params, last = {}, item.params[#item.params]
   for _, param in ipairs(item.params) do

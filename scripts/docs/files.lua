@@ -1,5 +1,5 @@
 --- The reference and the editor's types, made from the doc comments: `make docs` writes
--- lua/README.md and lua/types. tests/lua/docs_spec.lua sees that they are up to date.
+-- lua/README.md and lua/types. tests/lua/docs_spec.lua checks that they are up to date.
 -- @module docs.files
 
 local comments = require "docs.comments"
@@ -23,8 +23,7 @@ local GROUPS = {
   { title = "For the bench", "random", "world" },
 }
 
---- Modules in Lua that are no script's business: parts of others. One in C is none unless its first
--- comment names it by @module.
+--- Internal Lua modules. A C file is internal unless its first comment has @module.
 files.internal = {
   "brief", "malformed", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "take_options",
@@ -51,7 +50,7 @@ local function files_of(name)
   error("docs: there is no module hearsay." .. name, 0)
 end
 
--- What a module has comes before what it does, and that before what its objects do.
+-- Fields come first, then functions, then methods.
 local function rank(item)
   return item.kind == "fields" and 1 or item.kind == "table" and 2 or item.class and 4 or 3
 end

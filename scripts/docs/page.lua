@@ -6,7 +6,7 @@ local types = require "docs.types"
 
 local page = {}
 
--- What stands before a function of a module, or a method: node, lamport, store.
+-- The prefix of a function or method: node, lamport, store.
 local function subject(module, class)
   if class then
     return types.snake(class)
@@ -110,21 +110,21 @@ local function summary(module)
 end
 
 local INTRODUCTION = [[
-# What scripts require
+# API reference
 
 <!-- Written by `make docs` from the doc comments in lua/hearsay and core/bind: edit those. -->
 
-Each module is used alone. Times are seconds unless something else is said. Wrong arguments raise,
-at the line that gave them; what the network or the disk can cause is returned: `nil` and an error.
-An argument in brackets may be left out.
+Require only the modules that you need. Times are in seconds unless stated otherwise. A wrong
+argument raises an error at the line of the call. A failure of the network or the disk returns `nil`
+and an error. Arguments in brackets are optional.
 
-Your editor shows the same while you type: the files in [types](types) are read by the
-[Lua language server](https://luals.github.io), and `.luarc.json` at the top of this repository
-tells it where they are. In a folder of your own, put the path of that folder into a
-`.luarc.json`, as a `library` of the `workspace`.
+Your editor can show this reference while you type. The
+[Lua language server](https://luals.github.io) reads it from [types](types), and `.luarc.json` at
+the top of this repository points there. For scripts in another folder, write a `.luarc.json` that
+lists that path as a `library` of the `workspace`.
 ]]
 
--- A text in which the names of modules are links, but for those in code.
+-- Turns module names into links, except in code.
 local function linked(text, anchors)
   local function link(prose)
     return (prose:gsub("%f[%w_.](hearsay%.[%l_.]+)(%w?)", function(name, more)

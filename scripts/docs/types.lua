@@ -64,7 +64,7 @@ local function convert_one(text, word)
   return word(text)
 end
 
--- The alternatives of a type: what stands between bars that are in no brackets.
+-- Splits a type into its alternatives, at bars outside brackets.
 local function alternatives(text)
   local list, depth, from = {}, 0, 1
   for at = 1, #text + 1 do
@@ -93,7 +93,7 @@ end
 -- @tparam table index what types.index returned
 -- @tparam string module the name of the module that has the comment
 -- @treturn string
--- @raise on a word that is no type and no class
+-- @raise on a word that is neither a type nor a class
 function types.qualified(text, index, module)
   return convert(text, function(name)
     local entry = index.of[module][name] or index[name]

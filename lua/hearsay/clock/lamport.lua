@@ -6,8 +6,8 @@
 --     clock:receive(msg.body.stamp)             -- later events here get greater stamps
 --     if lamport.compare(a, b) < 0 then .. end  -- the same order at every node
 --
--- If one event could have caused another, its stamp is smaller. The reverse does not hold: of two
--- events that know nothing of each other, either may have the smaller stamp.
+-- If one event could have caused another, its stamp is smaller. The reverse does not hold: either
+-- of two concurrent events may have the smaller stamp.
 --
 -- A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
 -- forgotten its time and needs a new id, such as `ids.counter()`.
@@ -24,7 +24,7 @@ Lamport.__index = Lamport
 
 local lamport = {}
 
-local LAST = 1 << 62 -- no honest clock gets there; beyond it a clock could not go on
+local LAST = 1 << 62 -- no correct clock gets this far; the limit prevents an overflow
 
 --- Makes a clock at 0.
 -- @treturn lamport

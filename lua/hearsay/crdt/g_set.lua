@@ -1,7 +1,7 @@
 --- A set to which elements are added and never removed. hearsay.crdt describes what all types have
 -- in common.
 --
--- Elements are anything that JSON can say; 1, 1.0 and "1" are different. Adding is O(1), merging is
+-- Elements are any JSON values; 1, 1.0 and "1" are different. Adding is O(1), merging is
 -- O(state), and `state` sorts: O(n log(n)).
 -- @module hearsay.crdt.g_set
 

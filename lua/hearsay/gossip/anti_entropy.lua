@@ -14,8 +14,8 @@
 -- bound.
 --
 -- Survives loss, partitions, restarts, and nodes that reach each other only through others. Nodes
--- remember nothing about each other, so nothing that they remember can be wrong. Only values that
--- no living node has are lost. So it is a good backup for another policy:
+-- keep no state about each other. Only values that no living node has are lost. So it is a good
+-- backup for another policy:
 --
 --     local spread = gossip.start { policy = "direct" }
 --     gossip.start { policy = "anti_entropy", window = 3, values = spread.values }
@@ -91,8 +91,8 @@ function anti_entropy.start(options)
   return self
 end
 
---- Takes a value from a client.
--- @param value anything that JSON can say
+--- Adds a value from a client.
+-- @param value any JSON value
 -- @treturn boolean whether it is new
 function AntiEntropy:add(value)
   return self.values:add(value)

@@ -1,4 +1,4 @@
---- Direct: the node that takes a value sends it to all others at once.
+--- Direct: the node that gets a value from a client sends it to all others at once.
 --
 -- A message to a node carries all values of the sender that this node has not confirmed, and
 -- confirms the receiver's values (hearsay.gossip.link). As long as both nodes have new values,
@@ -67,8 +67,8 @@ function Direct:look()
   end
 end
 
---- Takes a value from a client.
--- @param value anything that JSON can say
+--- Adds a value from a client.
+-- @param value any JSON value
 -- @treturn boolean whether it is new
 function Direct:add(value)
   if not self.values:add(value) then

@@ -1,12 +1,11 @@
---- Flooding: whoever sees a value for the first time sends it to all neighbours but the one it came
--- from.
+--- Flooding: a node sends each new value to all neighbours but the one it came from.
 --
 -- The seen-set ends the flood: a node passes a value on once. On a connected graph with e edges a
 -- value costs 2e - (n - 1) messages (on a tree n - 1, the least there is) and arrives after as many
 -- hops as the graph's diameter at most.
 --
--- Survives nothing: a message that is lost is not sent again. In a graph with many ways around, a
--- loss is often made good by another way; on a tree, and in a partition, values are lost.
+-- Survives no faults, since it never retries. In a dense graph another path often makes up for a
+-- lost message. On a tree, or in a partition, values are lost.
 -- @module hearsay.gossip.flood
 
 local node = require "hearsay"
@@ -28,7 +27,7 @@ function flood.start()
 end
 
 --- Takes a value and passes it on if it is new.
--- @param value anything that JSON can say
+-- @param value any JSON value
 -- @tparam[opt] string from the node it came from; none for a client's
 -- @treturn boolean whether it is new
 function Flood:add(value, from)

@@ -1,6 +1,6 @@
 --- Gossip: ways to spread values so that in the end every node has them all.
 --
--- A script names its policy in a table, so that trying another one is one edited line:
+-- A script names its policy in a table, so you can try another by editing one line:
 --
 --     local gossip = require "hearsay.gossip"
 --     local spread = gossip.start { policy = "hub", window = 0.3 }

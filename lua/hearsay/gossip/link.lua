@@ -1,4 +1,4 @@
---- A link sends one other node the values of a set: numbered, confirmed, and again when lost.
+--- A link sends the values of a set to one other node, and repeats them until they are confirmed.
 --
 -- The policies of hearsay.gossip are built on it, and so are variants that have a policy of their
 -- own. This one sends each neighbour once a second what it lacks:

@@ -1,4 +1,4 @@
---- Push: each neighbour is sent what it has not confirmed, again and again until it confirms.
+--- Push: a node resends values to each neighbour until the neighbour confirms them.
 --
 -- A node has one request at a time under way to each neighbour, with all values that the neighbour
 -- lacks. Values that come meanwhile share the next request, which also repeats those of a lost one.
@@ -11,7 +11,7 @@
 -- and waits up to one round trip at a node with a request under way.
 --
 -- Survives loss and partitions: afterwards a value crosses a link within `timeout`, `cap` and a
--- hop. A restarted node gets all values of a neighbour once that has a new one for it.
+-- hop. A restarted node gets all values of a neighbour as soon as that neighbour has a new one.
 -- @module hearsay.gossip.push
 
 local link = require "hearsay.gossip.link"
@@ -88,8 +88,8 @@ function Push:spread(from)
   self.before = version
 end
 
---- Takes a value from a client.
--- @param value anything that JSON can say
+--- Adds a value from a client.
+-- @param value any JSON value
 -- @treturn boolean whether it is new
 function Push:add(value)
   local is_new = self.values:add(value)

@@ -34,7 +34,7 @@
 --
 -- Survives loss, duplication, reordering, pauses, wrong clocks, and partitions: a majority that can
 -- reach each other continues within about two election time-outs. With `durable` it also survives
--- the end of any nodes. Without, a node that was killed must not return.
+-- crashes of any nodes. Without it, a killed node must not return.
 --
 -- Sources, whose sections the comments name: D. Ongaro and J. Ousterhout, In Search of an
 -- Understandable Consensus Algorithm (extended version), 2014; and for "dissertation", D. Ongaro,
@@ -92,7 +92,7 @@ local OPTIONS = {
 -- @tparam[opt=0.9] number options.deadline seconds until a request is given up
 -- @tparam[opt=1000] integer options.snapshot entries after which a snapshot replaces them
 -- @treturn server
--- @raise on options that are not as above
+-- @raise on invalid options
 function raft.start(options)
   local self = setmetatable({
     options = take_options("raft.start", OPTIONS, options),
@@ -185,7 +185,7 @@ function Server:restore(index, term, text)
 end
 
 --- Makes a change once, and waits for its result. Call it in a handler or another coroutine.
--- @param operation what `apply` gets: anything that JSON can say, but not nil
+-- @param operation what `apply` gets: any JSON value, but not nil
 -- @return what `apply` returned, or true if that was nothing
 -- @return[2] nil
 -- @treturn[2] err the error of `apply`; temporarily_unavailable if the change will never be made;

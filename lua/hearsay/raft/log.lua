@@ -42,7 +42,7 @@ function replay.entries(self, first, entries)
   table.move(entries, 1, #entries, #self.entries + 1, self.entries)
 end
 
--- Entries behind the snapshot stay only if the log agrees with the snapshot (figure 13, step 6).
+-- Entries after the snapshot stay only if the log agrees with the snapshot (figure 13, step 6).
 function replay.snapshot(self, index, term, text)
   self.entries = self:term_at(index) == term and self:slice(index + 1) or json.array()
   self.snapshot = { index = index, term = term, text = text }
@@ -104,12 +104,12 @@ function Log:term_at(index)
   return entry and entry[1]
 end
 
---- The command at an index behind the snapshot.
+--- The command at an index after the snapshot.
 function Log:command_at(index)
   return self.entries[index - self.snapshot.index][2]
 end
 
---- The entries from an index on, which is behind the snapshot.
+--- The entries from an index on, which is after the snapshot.
 function Log:slice(first)
   return table.move(self.entries, first - self.snapshot.index, #self.entries, 1, json.array())
 end
@@ -132,8 +132,8 @@ function Log:merge(prev, entries)
   end
 end
 
---- The index from which on a leader should send entries when the logs disagree at `prev`: the first
--- one of the term that is here (the end of section 5.3), or the one behind the last.
+--- Where a leader should resume if the logs disagree at `prev`: at the first entry of the
+-- conflicting term (the end of section 5.3), or after the last entry.
 function Log:conflict(prev)
   if prev > self:last() then
     return self:last() + 1

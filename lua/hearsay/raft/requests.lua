@@ -71,7 +71,8 @@ function Requests:forward(request)
   end
 end
 
---- Begins to forward requests. The disk knows of this start, so no later one repeats its numbers.
+--- Begins to forward requests. This start is on disk now, so a restart cannot reuse its request
+-- numbers.
 function Requests:start()
   self.is_ready = true
   self:restart()

@@ -1,5 +1,4 @@
---- Whether each register behaves as if only one copy of it existed: linearizability, as Knossos
--- judges it.
+--- Checks linearizability, like Knossos: each register must behave as if it had only one copy.
 --
 -- Keys are independent, so sim.checkers.register_search judges each of them alone. If no order of
 -- the operations on a key explains them, the result names the first operation that does not fit.

@@ -14,10 +14,10 @@
 -- These rules keep the search small, and lose no order:
 --
 --   - An open read takes effect as soon as the register has its value.
---   - Of open operations that do the same, the one that ends first takes effect first. Those with
---     an unknown outcome follow, and only if they change the value.
---   - The search skips a configuration if it visited one that differs only in that more reads and
---     fewer operations with unknown outcomes had taken effect.
+--   - If open operations have the same effect, the one that ends first takes effect first. Those
+--     with an unknown outcome follow, and only if they change the value.
+--   - The search skips a configuration if it has visited a better one: the same, but with more
+--     reads done and fewer operations of unknown outcome used.
 --   - To find that no order exists, the search must try everything. Operations with unknown
 --     outcomes make that slow. So if the search is stuck at a step for long, it tries a proof: it
 --     begins some steps earlier, with every value and every set of open operations. If none of
@@ -33,7 +33,7 @@ local CHOICES = 256 -- sets of open changes with which a proof may begin
 
 --- Configurations that the search visits, beyond one for each step, before it tries a proof.
 register_search.patience = 1000
---- The numbers of steps before the stuck one at which proofs begin, one after the other.
+--- How many steps before the stuck one each attempt at a proof begins.
 register_search.windows = { 16, 64, 256 }
 
 -- A set of small integers is a text of 0 and 1, so that it can be a key.
@@ -47,8 +47,8 @@ end
 
 -- An operation as the search sees it. The register must have the value `from`, or any if that is
 -- nil, and then has the value `to`. `set` is the field of a configuration that says whether it has
--- taken effect. Returns nil for an operation that says nothing. A read of null is one: Knossos
--- takes null for any value.
+-- taken effect. Returns nil for an operation that proves nothing, such as a read of null: Knossos
+-- lets null match any value.
 local function new_entry(op)
   local args, entry = op.value, { op = op, set = op.outcome == "ok" and "done" or "used" }
   if op.outcome == "fail"
@@ -71,7 +71,7 @@ end
 --   steps     one for each end of an acknowledged operation: the list of the open ones, in the
 --             order of their ends. So the first one is the one that ends
 --   unknown   the operations with unknown outcomes; each may take effect from the step `since` on
---   values    all that the register may have
+--   values    every value that the register may have
 --   none, unused  the sets without any operation
 --
 -- An entry has a `slot`, its number in a set, which no other open one has.
@@ -118,7 +118,7 @@ end
 local Search = {}
 Search.__index = Search
 
--- A search for a way beyond the step `last`. The stack has the configurations that it is to visit.
+-- A search for an order that passes step `last`. The stack holds the configurations left to visit.
 local function new_search(problem, last)
   return setmetatable({
     problem = problem, last = last, stack = {}, visited = {}, configurations = 0,
@@ -126,8 +126,7 @@ local function new_search(problem, last)
   }, Search)
 end
 
--- Whether a configuration is new: none was visited in which at least the same reads, and at most
--- the same operations with unknown outcomes had taken effect. Adds it to the visited ones.
+-- Marks a configuration as visited. Returns false if an equal or better one was visited before.
 function Search:is_new(c)
   local visited = self.visited[c.k] or {}
   self.visited[c.k] = visited
@@ -143,9 +142,8 @@ function Search:is_new(c)
   return true
 end
 
--- The operations that may take effect in a configuration, the most promising last: open ones
--- against the order of their ends, and before them those with unknown outcomes. Of several that do
--- the same it returns only the first that ends.
+-- Lists the operations that may take effect next, the most promising last: first those with unknown
+-- outcomes, then open ones from the latest end to the earliest. It lists each effect only once.
 local function options(problem, c)
   local step, likely, others, offered = problem.steps[c.k], {}, {}, {}
   local function offer(entry)
@@ -182,8 +180,8 @@ local function pass(step, c)
   return has_passed
 end
 
--- Passes all steps that need no choice, and puts what may follow on the stack. Returns whether that
--- was the way.
+-- Passes all steps that need no choice, and pushes the configurations that may follow. Returns true
+-- if it passed the last step.
 function Search:visit(c)
   while c.k <= self.last and pass(self.problem.steps[c.k], c) do
     c.k = c.k + 1
@@ -270,10 +268,9 @@ end
 -- @tparam integer budget the most configurations to visit
 -- @treturn boolean|string whether an order explains them, or "unknown" if the budget is used up
 -- @treturn integer the number of visited configurations
--- @treturn table if no order exists: `op`, the operation that no order explains, while one explains
---   all that ended before it; `states`, the values that the register can have had when it ended, as
---   {text, op}, with the operation that wrote each; `open`, other changes that were under way or
---   had an unknown outcome
+-- @treturn table if no order exists: `op`, the first operation to end that no order explains;
+--   `states`, the values that the register can have had when it ended, as {text, op}, with the
+--   operation that wrote each; `open`, other changes that were under way or had an unknown outcome
 function register_search.run(ops, budget)
   local problem = new_problem(ops)
   local search = new_search(problem, #problem.steps)

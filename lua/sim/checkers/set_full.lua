@@ -1,4 +1,5 @@
---- Whether a set keeps what is added to it: Jepsen's checker set-full, for broadcast and g-set.
+--- Checks that a set keeps its elements. This is Jepsen's checker set-full, for broadcast and
+-- g-set.
 --
 -- An element is *known* when its add is acknowledged or a read shows it, whichever comes first.
 -- For each element the checker finds the last read that shows it, and the last one that misses it.
@@ -60,8 +61,8 @@ end
 
 -- Sets the last reads that show and miss each element. A read usually misses only the newest
 -- elements. So if some are missing, the search for them begins at the newest. The loop uses arrays,
--- because the reads of a run can show millions of elements. Returns what is odd, by the text of the
--- value.
+-- because the reads of a run can show millions of elements. Returns notes on duplicated and
+-- unexpected values, by their text.
 local function visit_reads(history, elements, by_key)
   local odd, type_of = {}, math.type
   local last_present, last_absent, known_index = {}, {}, {}
@@ -142,7 +143,7 @@ local function describe_event(op, is_end)
   }
 end
 
--- Describes those with the lowest ranks, which are elements or duplicates.
+-- Describes the elements or duplicates with the lowest ranks.
 local function describe_worst(list)
   table.sort(list, function(a, b)
     if a.rank ~= b.rank then

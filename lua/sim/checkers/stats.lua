@@ -20,7 +20,7 @@ end
 
 --- Counts operations by kind and outcome. One that was never answered counts as info.
 -- @treturn table the result, with Jepsen's keys. Also by-error, how often each error came; and in
---   by-f the first-error of a kind of which none succeeded. Unknown without any operation
+--   by-f the first-error of each kind that never succeeded. Unknown without any operation
 function stats.check(history)
   local all, by_f, by_error, planned, first_error = new_counts(), {}, {}, {}, {}
   for _, op in ipairs(history) do
@@ -54,7 +54,7 @@ end
 
 --- Whether enough of the operations succeeded.
 -- @tparam[opt] table options `availability`: the lowest fraction from 0 to 1 that is valid; "total"
---   for 1; nil if any is
+--   for 1; nil for no limit
 -- @treturn table the result, with ok-fraction, which is 1.0 without any operation
 function stats.availability(history, options)
   local least = options and options.availability

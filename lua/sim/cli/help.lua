@@ -7,18 +7,18 @@ local format = require "sim.show.format"
 local node = require "sim.cli.node"
 local options = require "sim.cli.options"
 
-local WIDTH, FILE = 80, 20 -- columns, and those of the name of a file
+local WIDTH, FILE = 80, 20 -- columns of a line, and of a file name
 
 local help = {}
 
--- Adds lines with a name, and from a column on a text that may take several of them.
+-- Adds a name, and a text that is wrapped and indented to a column.
 local function row(out, name, text, column)
   for i, line in ipairs(format.wrap(text, WIDTH - column)) do
     out[#out + 1] = format.pad(i == 1 and name or "", column) .. line
   end
 end
 
--- Adds commands with what they show. They are broken before options, so that they can be copied.
+-- Adds example commands with comments. Lines break before options, so that they can be copied.
 local function examples(out, program, list)
   for _, example in ipairs(list) do
     out[#out + 1] = "  # " .. example[1]
@@ -28,8 +28,8 @@ local function examples(out, program, list)
   end
 end
 
--- The help of a program, or of its command, whose name has a space in front. `about` has its usage,
--- examples and more, see sim.commands, and `list` its options.
+-- Builds a help text. `command` is empty or begins with a space, `about` is a table as in
+-- sim.commands, and `list` has the options.
 local function page(program, command, about, list)
   local out = {}
   for i, form in ipairs(about.usage) do
@@ -86,7 +86,7 @@ end
 --- The text of `./sim help format`: the files of a run.
 function help.format()
   local out = {}
-  row(out, "", "Each run of ./sim test leaves a folder, store/WORKLOAD/TIME; store/latest is a "
+  row(out, "", "Each run of ./sim test writes a folder, store/WORKLOAD/TIME; store/latest is a "
     .. "link to the newest. The files in it:", 0)
   for _, file in ipairs(files) do
     out[#out + 1] = ""

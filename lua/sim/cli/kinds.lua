@@ -17,7 +17,7 @@ function kinds.suggest(word, list)
     or (#list > 1 and "expected one of " or "expected ") .. table.concat(list, ", ")
 end
 
---- A number in a range, perhaps a whole one.
+--- A number in a range, or with `whole` an integer.
 function kinds.number(low, high, whole)
   return function(text)
     local value = text:find("^[%d.eE+-]+$") and tonumber(text)
@@ -44,8 +44,8 @@ function kinds.above_zero(text)
   return value
 end
 
---- One of some words. With a function `load` also the path of a Lua file: it returns anything for a
--- good file, or nil and what is wrong with it.
+--- A word from a list. With `load` it also accepts the path of a Lua file; load(path) returns nil
+-- and a message if the file is unusable.
 function kinds.one_of(list, load)
   return function(text)
     if lists.contains(list, text) then
@@ -62,7 +62,7 @@ local function split_list(text)
   return lists.matches(text .. ",", "%s*(.-)%s*,")
 end
 
---- Some of some words, with commas between them: a list. See kinds.one_of.
+--- Words from a list, separated by commas. See kinds.one_of.
 function kinds.list_of(allowed, load)
   local pick = kinds.one_of(allowed, load)
   return function(text)
@@ -77,7 +77,7 @@ function kinds.list_of(allowed, load)
   end
 end
 
---- Whole numbers with commas between them: a table with them as keys.
+--- Whole numbers separated by commas, as a set.
 function kinds.number_set(text)
   local set = {}
   for _, word in ipairs(split_list(text)) do
@@ -90,7 +90,7 @@ function kinds.number_set(text)
   return set
 end
 
---- Ids of nodes with commas between them: a list.
+--- Node ids separated by commas.
 function kinds.node_ids(text)
   local ids, seen = split_list(text), {}
   for _, id in ipairs(ids) do
@@ -116,7 +116,7 @@ function kinds.concurrency(text)
   return { count = count, per_node = per_node == "n" }
 end
 
---- "total", or a part from 0 to 1.
+--- "total", or a fraction from 0 to 1.
 function kinds.availability(text)
   local value = text == "total" and text or kinds.number(0, 1)(text)
   return value, not value and "expected total or a number from 0 to 1" or nil
@@ -154,7 +154,7 @@ function kinds.command_words(text)
   return words
 end
 
---- Quotes a word for a shell, where it needs that.
+--- Quotes a word for a shell if necessary.
 function kinds.quote(word)
   if word:find("^[%w_./,=+:@%%-]+$") then
     return word

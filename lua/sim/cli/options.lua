@@ -22,19 +22,19 @@ local workloads = require "sim.workloads"
 
 local options = {}
 
--- Options, and titles of those that follow. An option has
+-- Options and section titles. An option has
 --
 --   - name; short: one letter; help: a sentence
---   - takes: what stands for the value in the help; without it the option is a flag
---   - parse: the kind of value, see sim.cli.kinds; or values, a list of all words that it may be,
---     with `many` for several of them with commas, and `load` for files, see kinds.one_of
+--   - takes: the placeholder for the value in the help; without it the option is a flag
+--   - parse: the kind of value, see sim.cli.kinds; or values, a list of the allowed words, with
+--     `many` for several of them with commas, and `load` for files, see kinds.one_of
 --   - default; shown: the default as the help shows it
 --   - key: its name in the parsed options (default: its name with underscores)
 local RUN = {
   { title = "What to run" },
   { name = "workload", short = "w", takes = "NAME", values = workloads.names,
     load = extension.workload, shown = "what the script declares",
-    help = "Workload: " .. table.concat(workloads.names, ", ") .. "; or a Lua file with one" },
+    help = "Workload: " .. table.concat(workloads.names, ", ") .. "; or your own Lua file" },
   { name = "bin", takes = "PROGRAM", parse = kinds.command_words,
     help = "The node: a program, or a command in quotes. Its arguments may also follow --" },
   { name = "node-count", takes = "N", parse = kinds.integer(1, 10000),
@@ -42,8 +42,8 @@ local RUN = {
   { name = "nodes", takes = "LIST", parse = kinds.node_ids,
     default = { "n1", "n2", "n3", "n4", "n5" }, shown = "n1,n2,n3,n4,n5", help = "Node ids" },
   { name = "live", takes = "PLACE", parse = live.find, shown = "a cluster of the bench",
-    help = "Judge a cluster of real machines, which ./live node runs. PLACE has the servers of "
-      .. "NATS and its name, as in nats://10.0.0.1:4222/demo" },
+    help = "Judge a cluster of real machines, which ./live node runs. PLACE has the NATS servers "
+      .. "and the cluster's name, as in nats://10.0.0.1:4222/demo" },
   { name = "real-time",
     help = "Run Lua scripts as processes in real time, like other programs" },
   { name = "topology", takes = "NAME", values = topology.names, default = "grid",
@@ -67,7 +67,7 @@ local RUN = {
   { title = "Network and faults" },
   { name = "latency", takes = "MS", parse = kinds.number(0, 1000000), default = 0,
     help = "Mean latency of messages between nodes, in milliseconds. With 0 a message still "
-      .. "takes 0.4 in virtual time" },
+      .. "takes 0.2 in virtual time" },
   { name = "latency-dist", takes = "NAME",
     values = { "constant", "uniform", "exponential" }, default = "constant",
     help = "Distribution of latencies: constant, uniform, exponential" },
@@ -80,11 +80,11 @@ local RUN = {
     help = "Time that a disk takes for a sync, in milliseconds" },
   { name = "nemesis", takes = "FAULTS", values = faults.names, many = true,
     load = extension.fault, default = {}, shown = "none",
-    help = "Faults: " .. table.concat(faults.names, ", ") .. "; or Lua files with one" },
+    help = "Faults: " .. table.concat(faults.names, ", ") .. "; or your own Lua files" },
   { name = "nemesis-interval", takes = "S", parse = kinds.above_zero, default = 10,
     help = "Mean seconds between the start and the end of faults" },
   { name = "faults", takes = "LIST", parse = schedule.parse, default = {}, shown = "none",
-    help = "Faults at chosen seconds, of chosen nodes: kill:n3@4-9,partition:n0+n1@12-15" },
+    help = "Faults at given times (seconds) and nodes: kill:n3@4-9,partition:n0+n1@12-15" },
 
   { title = "Verdict" },
   { name = "availability", takes = "PART", parse = kinds.availability, shown = "any",
@@ -115,7 +115,7 @@ local function refuse(message, ...)
   failure.raise(message:format(...))
 end
 
---- The options of a command in the order of the help, with titles of those that follow.
+--- The options of a command in the order of the help, with section titles.
 function options.of(name)
   local command = commands.find(name)
   local list = command.takes_run and append({}, RUN) or {}
@@ -129,7 +129,7 @@ local function key_of(option)
   return option.key or option.name:gsub("-", "_")
 end
 
--- The options of a command by what one types: --workload, -w.
+-- The options of a command by flag: --workload, -w.
 local function flags_of(name)
   local flags = {}
   for _, option in ipairs(options.of(name)) do
@@ -259,7 +259,7 @@ end
 --   become numbers, lists or words, see sim.cli.kinds; `concurrency` is a number of clients. Also:
 --
 --   - args: the arguments of the script: words such as window=0.1, and what follows --
---   - operand: what a command without a run is about
+--   - operand: see sim.commands
 --   - given: the text of each option that was given, by name; true for flags
 --   - several: all texts for `bin` and `topology`, for a command that takes several
 -- @treturn[2] nil, and one line that says what is wrong and what is allowed
@@ -295,8 +295,8 @@ function options.words(opts, changes, is_short)
   return opts.args[1] and not is_short and append(append(words, { "--" }), opts.args) or words
 end
 
---- The command that repeats a run, for a shell. Takes what options.words takes. Where the program
--- and its arguments can be typed as in `mine.lua window=1`, it has that form.
+--- The command that repeats a run, for a shell. Takes the same arguments as options.words. Uses the
+-- short form `mine.lua window=1` if it can.
 -- @treturn string
 function options.command(opts, changes)
   local is_short = (opts.given.bin or ""):find("^[%w_+-]*[./][%w_./+-]*$") ~= nil

@@ -1,5 +1,5 @@
---- The progress of a long command, on standard error: on a terminal a line that is drawn again and
--- again and leaves nothing; in a log a line every thirty seconds.
+--- Shows the progress of a long command on standard error. A terminal gets one line that is redrawn
+-- and finally erased. A log gets a line every thirty seconds.
 -- @module sim.cli.progress
 
 local format = require "sim.show.format"
@@ -15,7 +15,7 @@ Progress.__index = Progress
 
 local progress = {}
 
---- Begins.
+--- Starts a progress display.
 -- @tparam string noun what is counted, such as "seeds"
 -- @tparam[opt] number all how many there are, when that is known
 -- @tparam[opt] table world for tests: `columns` (nil in a log), `write(text)`, `now()` in seconds
@@ -31,7 +31,7 @@ end
 
 --- Shows how much is done.
 -- @tparam number done
--- @tparam[opt] string rest what else there is to say: "2 invalid"
+-- @tparam[opt] string rest extra text, such as "2 invalid"
 function Progress:step(done, rest)
   local world, all, count = self.world, self.all, format.whole(done)
   local text = all and ("%s of %s %s"):format(count, format.whole(all), self.noun)
@@ -55,7 +55,7 @@ function Progress:step(done, rest)
   end
 end
 
---- Removes the line, before something else is printed and in the end.
+--- Erases the line. Call it before printing anything else.
 function Progress:clear()
   if self.is_shown then
     self.world.write("\r\27[K")

@@ -4,8 +4,8 @@
 local screen = require "hearsay.machine"
 
 local terminal = {
-  --- The columns of a descriptor (1 is standard output, 2 standard error); nil if it is no
-  -- terminal, or does not know.
+  --- The columns of a descriptor (1 is standard output, 2 standard error); nil if it is not a
+  -- terminal or has no width.
   columns = screen.columns,
 }
 

@@ -29,7 +29,7 @@ local challenge = {
   },
   examples = {
     { "do I pass 3d?", "challenge 3d mine.lua" },
-    { "all about broadcast, in Python", "challenge 3 mine.py" },
+    { "all broadcast challenges, in Python", "challenge 3 mine.py" },
   },
   operand = { name = "NAME", values = { "all", table.unpack(names) } },
   options = {
@@ -110,7 +110,7 @@ local function suggest(text, command)
   io.stdout:write(text, "\n  ", table.concat(format.shell_lines(command, 78), "\n  "), "\n")
 end
 
--- Says what to do next: see why a run failed, or look for what a calm one did not show.
+-- Suggests the next step: inspect a failed run, or try more faults after a pass.
 local function advise(last)
   local opts = assert(trial.options(last.line, "test"))
   if not last.is_passed then

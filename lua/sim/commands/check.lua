@@ -10,7 +10,7 @@ local check = {
   summary = "judge a stored run again",
   usage = { "[DIR]" },
   about = {
-    "Judges a run again by the files that it left in DIR (default: store/latest), and compares the "
+    "Judges a run again from its files in DIR (default: store/latest), and compares the "
       .. "verdict with results.json. It also takes histories that you have edited, that another "
       .. "program wrote, or that an older version judged.",
   },

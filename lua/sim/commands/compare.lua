@@ -39,9 +39,9 @@ local compare = {
     { name = "csv", help = "Print the table as CSV" },
     { name = "json", help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", parse = kinds.any_text, shown = "none",
-      help = "Write a page, too: messages against latency, beside what others have published" },
-    { name = "merge", help = "Take the worst of several machines' results, files that --json "
-      .. "wrote" },
+      help = "Also write a page that plots messages against latency, with published results" },
+    { name = "merge", help = "Combine the --json files of several machines, keeping the worst "
+      .. "figures" },
   },
   status = "0 all valid, 1 one was not, 2 interrupted, 254 bad options, 255 could not run",
 }
@@ -49,7 +49,7 @@ local compare = {
 local VERDICTS = { [true] = "valid", [false] = "INVALID", unknown = "unknown" }
 local RANKS = { valid = 1, unknown = 2, INVALID = 3 }
 
--- Takes those figures and verdicts that are worse than the ones in a row.
+-- Updates a row with any figures and verdicts that are worse.
 local function worsen(row, others)
   for key, value in pairs(others) do
     if RANKS[value] then
@@ -92,7 +92,8 @@ local function text_of(column, row)
   return (column[3] or "%s"):format(row[column[2]])
 end
 
--- The columns from one on, aligned: a line for each row behind the headings, and the width.
+-- Aligns the columns from `first` on. Returns the lines, beginning with the headings, and their
+-- width.
 local function align(rows, first, is_short)
   local lines, total = {}, -2
   for i = first, #COLUMNS do
@@ -144,8 +145,7 @@ local function csv(rows)
   return table.concat(lines)
 end
 
--- The page: one picture, with what others have published where the runs have the options of a
--- challenge.
+-- Builds the page. It includes published results if the runs have the options of a challenge.
 local function page_of(rows, opts, workload, unit)
   local points = {}
   for i, row in ipairs(rows) do

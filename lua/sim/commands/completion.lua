@@ -1,9 +1,8 @@
 --- `./sim completion`: completion of ./sim and ./node for shells.
 --
 -- A shell gets a few lines that call `./sim completion -- WORD ..` at each press of the tab key,
--- with the words up to the cursor. The call prints what the last word may become: a candidate a
--- line, with a tab and a description where there is one. Where it prints none, the shell offers
--- files.
+-- with the words up to the cursor. The call prints the candidates for the last word, one a line,
+-- some followed by a tab and a description. If it prints none, the shell offers files.
 -- @module sim.commands.completion
 
 local commands = require "sim.commands"
@@ -66,7 +65,7 @@ end
 ]==],
 }
 
--- The words of a list that begin with a text, each with what stands in front of it.
+-- The words of a list that begin with a text, each prefixed with `front`.
 local function matching(list, text, front)
   local found = {}
   for _, word in ipairs(list or {}) do

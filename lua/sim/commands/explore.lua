@@ -22,13 +22,13 @@ local explore = {
     "Runs a test with many seeds, on all processors. Stops at the first invalid run and prints the "
       .. "command that repeats it. Each seed draws faults, nodes, latency, topology and load, "
       .. "except for those that you give. Nodes are killed only when --nemesis names kill, since "
-      .. "that takes their memory.",
+      .. "a kill clears their memory.",
   },
   examples = {
     { "a thousand seeds", "explore challenges/broadcast_3d.lua" },
     { "more of them, with five nodes each", "explore challenges/broadcast_3c.lua --seeds 10000 "
       .. "--node-count 5" },
-    { "list all that fails", "explore challenges/broadcast_3b.lua --seeds 100 --collect" },
+    { "list all failures", "explore challenges/broadcast_3b.lua --seeds 100 --collect" },
     { "the second thousand, on another machine",
       "explore challenges/broadcast_3d.lua --seed 1001 --json" },
   },
@@ -40,9 +40,9 @@ local explore = {
       help = "Threads that run the tests" },
     { name = "collect", help = "Continue after a failure, and list them all" },
     { name = "json", help = "Print the results as JSON and nothing else" },
-    { name = "merge", help = "Add up results of several machines, files that --json wrote" },
+    { name = "merge", help = "Add up the --json files of several machines" },
   },
-  status = "0 all valid, 1 one was invalid, 2 interrupted before, 254 bad options, "
+  status = "0 all valid, 1 one was invalid, 2 interrupted, 254 bad options, "
     .. "255 could not run",
 }
 

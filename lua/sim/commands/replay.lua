@@ -52,7 +52,7 @@ local function each_event(run, say)
   end
 end
 
--- Messages between nodes and with services; those of clients are operations.
+-- Messages between nodes and services. Client messages already appear as operations.
 local function each_message(journal, style, add)
   local has_arrived = {}
   for id in journal:gmatch('"event":"recv","id":(%d+)') do

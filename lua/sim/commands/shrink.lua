@@ -1,9 +1,9 @@
 --- `./sim shrink`: finds the fewest nodes, faults and operations with which a failing run still
 -- fails.
 --
--- It tries everything by running it. Faults draw from streams of their own, so leaving one out
--- changes no other. They are left out half by half and then one by one, as in delta debugging
--- (Zeller, Hildebrandt: "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
+-- It runs each candidate. Each fault has its own random stream, so removing one does not change the
+-- others. It removes faults in halves and then one by one, as in delta debugging (Zeller,
+-- Hildebrandt: "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
 -- @module sim.commands.shrink
 
 local failure = require "sim.failure"
@@ -28,14 +28,14 @@ local shrink = {
       .. "--nemesis partition,loss --rate 20" },
   },
   takes_run = true, in_virtual_time = true,
-  status = "0 it does not fail, 1 it fails and was shrunk, 2 interrupted before, 254 bad options, "
+  status = "0 it does not fail, 1 it fails and was shrunk, 2 interrupted, 254 bad options, "
     .. "255 could not run",
 }
 
 local Shrink = {}
 Shrink.__index = Shrink
 
--- Runs with one option changed. Keeps the change when the run fails in the same part as at first.
+-- Runs with one option changed. Keeps the change when the run fails the same check as before.
 function Shrink:try(name, text)
   local opts = trial.options(options.words(self.opts, name and { [name] = text }), "shrink")
   if not opts then

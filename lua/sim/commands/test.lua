@@ -19,9 +19,9 @@ local test = {
   about = {
     "Runs a cluster of nodes under a workload, with faults, and judges what clients saw. Lua "
       .. "scripts and programs in WebAssembly run in virtual time: the same seed gives the same "
-      .. "run. The folder of a program in Go and a file in C are built as such. Other programs run "
+      .. "run. Source code in Go, Rust or C is compiled to WebAssembly first. Other programs run "
       .. "as processes, in real time.",
-    "Options have the names, meanings and defaults of Maelstrom's.",
+    "Options have the same names, meanings and defaults as in Maelstrom.",
     "Each run saves its files in store/WORKLOAD/TIME; ./sim help format describes them.",
   },
   examples = {
@@ -46,7 +46,7 @@ local test = {
     { name = "log-net-send", help = "Print messages as they are sent" },
     { name = "log-net-recv", help = "Print messages as they are received" },
     { name = "no-report", key = "report", default = true,
-      help = "Write no page of the run; ./sim report writes it later" },
+      help = "Do not write report.html; ./sim report can write it later" },
     { name = "open", help = "Show the page in the browser" },
   },
   status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not run",

@@ -52,8 +52,8 @@ local function figures_of(run)
   }
 end
 
--- All files that a run is made of: the script, what it has required, and workloads and faults that
--- are files.
+-- Lists the files of a run: the script, the modules that it required, and custom workloads and
+-- faults.
 local function files_of(run)
   local opts, list = run.opts, run.world:sources()
   list[#list + 1] = not opts.source and opts.command[1] or nil
@@ -196,7 +196,7 @@ function watch.main(opts)
       end
       good = outcome
     end
-    for _, path in ipairs(outcome.files) do -- those that are known keep the stamps from before
+    for _, path in ipairs(outcome.files) do -- known files keep their stamps from before the run
       stamps[path] = stamps[path] or files.stamp(path)
     end
     paths = sorted.keys(stamps)

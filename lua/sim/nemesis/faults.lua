@@ -3,7 +3,7 @@
 -- Each is a table {help, begin, takes_nodes}. `begin(cluster, random, nodes)` starts the fault. It
 -- returns a description, a function that ends the fault, a list of the nodes that cannot reply (or
 -- nil), and the links that it cuts (a grudge, see sim.nemesis.partition, or nil). It returns nil if
--- it strikes no node. If it `takes_nodes`, `nodes` may be a list of those that it is to strike.
+-- it strikes no node. If it `takes_nodes`, `nodes` may be the list of nodes to strike.
 -- @module sim.nemesis.faults
 
 local extension = require "sim.run.extension"
@@ -29,8 +29,7 @@ local GROUPS = {
   { "some nodes", function(n, random) return random:upto(n) end },
 }
 
--- Draws a group of random size, unless it is chosen. Returns it, and what it is for a person: its
--- size, and who is in a small one.
+-- Returns the chosen nodes, or else a random group, and a description of them.
 local function draw(cluster, random, chosen)
   if chosen then
     return { table.unpack(chosen) }, table.concat(chosen, ", ")
@@ -69,7 +68,7 @@ faults["one-way"] = {
   takes_nodes = true,
   begin = function(cluster, random, nodes)
     local deaf, text = draw(cluster, random, nodes)
-    if #deaf == #cluster.nodes then -- one is left to be deaf to
+    if #deaf == #cluster.nodes then -- at least one node must stay outside the group
       text = "all but " .. table.remove(deaf)
     end
     if #deaf == 0 then

@@ -12,8 +12,8 @@ local randoms = require "hearsay.random"
 local nemesis = {}
 
 -- Returns functions that begin and end a window of a fault; `stream` names its random numbers.
--- Windows are numbered in the order in which they begin. A window has no effect if it is not to be
--- kept, or if the fault finds no node to strike.
+-- Windows are numbered in the order in which they begin. A window has no effect if --fault-windows
+-- leaves it out, or if the fault finds no node to strike.
 local function switch(self, cluster, opts, stream, name, nodes)
   local world, count, window, finish = cluster.world, 0, nil, nil
 

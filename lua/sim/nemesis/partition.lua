@@ -1,7 +1,7 @@
 --- Partitions, in the four shapes of Maelstrom's nemesis, which are Jepsen's.
 --
--- A grudge maps a receiver to the list of those it does not hear. Among few nodes a shape may cut
--- nobody, as it does there: less than a third of three nodes is none.
+-- A grudge maps a receiver to the list of those it does not hear. In a small cluster a shape may
+-- cut nothing, as in Jepsen: a minority third of three nodes is empty.
 -- @module sim.nemesis.partition
 
 local lists = require "sim.lists"
@@ -21,7 +21,7 @@ local function names(side, noun)
   return table.concat(sorted_side, " ")
 end
 
---- Two sides that drop what comes from each other. Returns the grudge, and "n2 | n0 n1".
+--- Splits the nodes into two sides. Returns the grudge, and "n2 | n0 n1".
 function partition.split(left, right)
   local grudge = {}
   for _, id in ipairs(left) do
@@ -33,8 +33,8 @@ function partition.split(left, right)
   return grudge, names(left, "nodes") .. " | " .. names(right, "others")
 end
 
--- A ring in which each of n nodes hears as many as a majority takes, with itself in the middle.
--- `linked[i]` has the places of those that the i-th node hears.
+-- A ring in which each of n nodes hears a majority, with itself in the middle. `linked[i]` has the
+-- places of those that the i-th node hears.
 local function ring(n, majority)
   local linked, before = {}, (majority - 1) // 2
   for i = 1, n do
@@ -46,13 +46,13 @@ local function ring(n, majority)
   return linked
 end
 
--- Links, both ways, between nodes that have least of them, until each hears a majority.
+-- Links the nodes with the fewest links to each other, until each hears a majority.
 local function link(n, majority, random)
   local linked, degree, order = {}, {}, {}
   for i = 1, n do
     linked[i], degree[i], order[i] = { [i] = true }, 1, i
   end
-  -- The node of the least degree that is not linked with node a; the first of a new random order.
+  -- Finds a node with the fewest links that is not linked to node a. Breaks ties at random.
   local function least_linked(a)
     local best
     for _, i in ipairs(random:shuffle(order)) do
@@ -72,8 +72,8 @@ local function link(n, majority, random)
   return linked
 end
 
--- Each node hears a majority, and seldom two the same: up to five nodes in a ring, more of them by
--- random links.
+-- Each node hears a majority, usually a different one. Up to five nodes form a ring; larger
+-- clusters get random links.
 local function majorities_ring(ids, random)
   local n, majority, grudge = #ids, #ids // 2 + 1, {}
   local linked = n <= 5 and ring(n, majority) or link(n, majority, random)
@@ -91,7 +91,7 @@ end
 
 --- A partition among nodes in random order, of a random shape unless one is given: one (node
 -- alone), minority_third (less than a third alone), majority (half of them) or majorities_ring.
--- Returns the grudge, and what it is, for a person.
+-- Returns the grudge, and a description.
 function partition.draw(ids, random, shape)
   shape = shape or SHAPES[random:upto(#SHAPES)]
   ids = random:shuffle({ table.unpack(ids) })
@@ -102,7 +102,7 @@ function partition.draw(ids, random, shape)
   return partition.split(table.move(ids, 1, count, 1, {}), table.move(ids, count + 1, #ids, 1, {}))
 end
 
---- Applies a grudge to a cluster. Returns the function that takes it back.
+--- Applies a grudge to a cluster. Returns the function that heals the partition.
 function partition.apply(cluster, grudge)
   local function each_pair(method)
     for _, receiver in ipairs(cluster.nodes) do

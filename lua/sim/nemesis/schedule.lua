@@ -1,4 +1,4 @@
---- The faults of --faults, each at a time of your choice, and perhaps at nodes of your choice:
+--- Parses --faults, which gives the time of each fault and optionally its nodes:
 --
 --     ./sim test mine.lua --faults kill:n3@4-9,partition:n0+n1@12-15,loss@20-25
 -- @module sim.nemesis.schedule
@@ -12,7 +12,7 @@ local schedule = {}
 
 local HINT = "expected faults such as kill:n3@4-9 or partition:n0+n1@12-15, in seconds"
 
--- Parses one of them. Returns nil and a hint if it is wrong.
+-- Parses one fault. Returns nil and a hint if it is wrong.
 local function parse_fault(text)
   local what, from, to = text:match("^(.+)@([%d.]+)%-([%d.]+)$")
   from, to = tonumber(from), tonumber(to)
@@ -31,8 +31,8 @@ end
 
 --- Parses the value of --faults.
 -- @tparam string text
--- @treturn[1] {table,...} `{name, nodes, from, to}`: nodes, a list of ids, is nil where chance
---   chooses; from and to are seconds since the load began
+-- @treturn[1] {table,...} `{name, nodes, from, to}`: nodes, a list of ids, is nil for random nodes;
+--   from and to are seconds since the load began
 -- @treturn[2] nil
 -- @treturn[2] string a hint
 function schedule.parse(text)

@@ -1,7 +1,7 @@
 // bench.js - runs the bench, which is WebAssembly, in a worker or in Node.js.
 //
 // emscripten makes createBench from the core (scripts/playground). `files` are the texts of the Lua
-// files by their paths. Calls step(part) with the part of a run that is done. Returns
+// files by their paths. Calls step(part) with the progress of a run, from 0 to 1. Returns
 //
 //   - run(test): `script`; `words`, the other arguments of ./sim test; and perhaps `task`, the name
 //     of a challenge that it should pass. Returns the results, see lua/sim/playground/init.lua

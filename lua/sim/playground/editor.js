@@ -31,8 +31,8 @@ const look = EditorView.theme({
     borderColor: "var(--line)" },
 });
 
-// Offers modules in a require, and what a module or an object has behind "." and ":". `modules` is
-// made from the doc comments, by scripts/playground.lua.
+// Completes module names in a require, and members after "." and ":". `modules` is made from the
+// doc comments, by scripts/playground.lua.
 const offer = (modules) => (context) => {
   const script = context.state.doc.toString();
   const required = (name) =>
@@ -84,7 +84,7 @@ export function createEditor(parent, modules, change) {
           to: first.length }) });
       }
     },
-    // Marks a line with what is wrong there; without a line, none.
+    // Marks a line with an error. Without a line number it clears the mark.
     mark(number, message) {
       const { doc } = view.state, line = number >= 1 && number <= doc.lines && doc.line(number);
       view.dispatch(setDiagnostics(view.state,

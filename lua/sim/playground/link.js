@@ -35,6 +35,6 @@ export async function decode(fragment, examples) {
     const [script, options, name] = JSON.parse(new TextDecoder().decode(bytes));
     return { script: String(script), options: String(options), example: named(name) || {} };
   } catch {
-    return undefined; // cut off on its way
+    return undefined; // the link is truncated
   }
 }

@@ -10,10 +10,10 @@ import { createScores } from "./scores.js";
 import style from "./playground.css";
 import { createTrace } from "./trace.js";
 
-const VIEWS = ["Cluster", "Figures", "Script"]; // a telephone shows one at a time
+const VIEWS = ["Cluster", "Figures", "Script"]; // a phone shows one at a time
 const OWN = "own"; // the choice of the script that was typed last
-const TYPING_MS = 500, DRAGGING_MS = 250; // of rest, before the page of the run is made
-const QUICK_MS = 1000; // a run that takes less follows the slider, and other values run ahead
+const TYPING_MS = 500, DRAGGING_MS = 250; // idle time before a full run starts
+const QUICK_MS = 1000; // quicker runs follow the slider while it moves
 
 // The value of an option, such as "partition,kill"; and the text with another value, or without it.
 const optionOf = (text, name) => new RegExp(`--${name}[= ](\\S+)`).exec(text)?.[1];
@@ -110,7 +110,7 @@ function draw(root, data, shared) {
 
   /* --- running ------------------------------------------------------------------------------- */
 
-  // The test that the texts describe, see bench.js. A challenge is passed with its own options.
+  // The test that the texts describe, see bench.js. A challenge counts only with its own options.
   const test = () => ({ script: editor.text(), words: options.value.trim().split(/\s+/),
     task: withOption(options.value, "seed") === example.options ? example.task : "" });
 

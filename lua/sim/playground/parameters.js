@@ -1,5 +1,5 @@
 // parameters.js - the numbers in the table that a script gives to node.parameters, as sliders. A
-// slider changes the text of the script, so what runs is always what one reads.
+// slider changes the text of the script, so the editor always shows what runs.
 const TABLE = /node\.parameters\(\s*(?:\{|[\w.]*?(\w+)\s*,)/;
 const NUMBER = /(\w+)\s*=\s*(\d*\.?\d+)(?=\s*[,}\n])/g;
 
@@ -58,7 +58,7 @@ export function createSliders({ h }, root, change) {
       row.input.setAttribute("aria-valuetext", value);
       return row.element;
     });
-    // Taking an element out and back would end a drag.
+    // Replacing an element would end a drag.
     if (elements.length !== root.children.length
       || elements.some((element, i) => element !== root.children[i])) {
       root.replaceChildren(...elements);

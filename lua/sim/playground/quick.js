@@ -1,6 +1,6 @@
-// quick.js - the figures while a slider is dragged. A run repeats exactly, so its figures are kept,
-// and the other values of the slider run ahead, the nearest first. Where runs take long, the first
-// half of one answers at once.
+// quick.js - the figures while a slider is dragged. A run repeats exactly, so its figures are
+// cached. The other values of the slider run in advance, the nearest first. If runs are slow, a run
+// of half the length gives a first answer.
 import { createRunner } from "./runner.js";
 
 const LONG_MS = 120;
@@ -13,7 +13,7 @@ function firstHalf({ words, ...test }) {
 const figures = (test) => ({ ...test, words: [...test.words, "--no-report"] });
 const key = ({ script, words }) => `${words.join(" ")}\n${script}`;
 
-// Calls found(list) when there are more results of those that run ahead, in their order.
+// Calls found(list) with the results of the advance runs, in order, whenever one ends.
 export function createQuick(data, found) {
   const asked = createRunner(data), leading = createRunner(data), kept = new Map();
   let ahead = [], place = 0, took = 0;
@@ -32,7 +32,7 @@ export function createQuick(data, found) {
     });
   }
 
-  // Runs tests ahead, from a place in their list on to both sides.
+  // Runs tests in advance, working outwards from a place in their list.
   function lead(tests, from) {
     [ahead, place] = [tests, from];
     found(tests.map((test) => kept.get(key(test))).filter(Boolean));

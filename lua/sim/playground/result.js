@@ -8,7 +8,7 @@ export function createResult(shared, root, strike) {
   const { h } = shared;
   let shown, struck; // the film that is shown, and whether a fault was added where it stands
 
-  // On a telephone the frame is as high as the page, and scrolls with the rest.
+  // On a phone the frame is as high as the page, and scrolls with the rest.
   function fit(frame) {
     const { body } = frame.contentDocument;
     new ResizeObserver(() => {

@@ -1,7 +1,6 @@
-// runner.js - runs tests in a worker, one at a time. Of those that come meanwhile, only the latest
-// one runs.
+// runner.js - runs tests in a worker, one at a time. If several wait, only the latest runs.
 
-// Calls step(part), if there is one, with the part of a test that is done.
+// Reports progress from 0 to 1 to the optional function `step`.
 export function createRunner({ worker: source, wasm, files }, step) {
   const url = URL.createObjectURL(new Blob([source], { type: "text/javascript" }));
   const bytes = Uint8Array.from(atob(wasm), (c) => c.charCodeAt(0));

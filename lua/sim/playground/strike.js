@@ -1,4 +1,4 @@
-// strike.js - faults by hand, at the moment where the playback stands: a click on a node kills it,
+// strike.js - faults by hand, at the current time of the playback: a click on a node kills it,
 // pauses it or cuts it off, and a line drawn between nodes cuts the cluster in two. The button does
 // the same for a keyboard.
 const LASTS = 5; // seconds

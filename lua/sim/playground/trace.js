@@ -1,5 +1,5 @@
-// trace.js - messages against latency: where this script is, where it has been, what others have
-// published, and the limits of the challenge.
+// trace.js - messages against latency: the current and earlier runs, published results, and the
+// limits of the challenge.
 const HEIGHT = 218, MARGIN = [22, 14, 40, 44], KEPT = 300; // points
 
 export function createTrace({ s, frame, powers, responsive, tip }, root) {
@@ -50,7 +50,7 @@ export function createTrace({ s, frame, powers, responsive, tip }, root) {
       trail = [];
       way = [];
     },
-    // Shows where the slider leads, from the results of its values.
+    // Draws the curve through the results for all values of the slider.
     lead(results) {
       way = results.map((r) => r.figures).filter((f) => f?.servers > 0 && f.median > 0);
       draw();

@@ -1,4 +1,4 @@
---- What went wrong in a run, each case with the operations that prove it.
+--- Lists the anomalies of a run, each with the operations that prove it.
 --
 -- Checkers name an operation by its process and either the index or the time of its beginning or
 -- end, anywhere in a case. So one walk over a case finds its operations, whatever the workload.
@@ -79,7 +79,7 @@ local function text_of(v)
   return v == nil and "" or format.cut(value.text(v), TEXT)
 end
 
--- What a client asked for. A key comes first, before the other fields.
+-- Describes a request. A key comes first, before the other fields.
 local function given_text(op)
   local v = op.value
   if op.f == "txn" then
@@ -95,7 +95,7 @@ local function given_text(op)
   return format.cut(table.concat(parts, ", "), TEXT)
 end
 
--- What a client got. Of an object only the key that the case is about.
+-- Describes a reply. If it is an object, shows only the key that the case is about.
 local function answer_text(op, key)
   if op.outcome ~= "ok" or op.f == "txn" or op.result == true then
     return op.error and op.error.name or ""
@@ -116,7 +116,7 @@ end
 
 --- Lists what went wrong, in the words of the screen.
 -- @tparam table run see sim.run.runner
--- @treturn table list of cases: `label` ("" where it is that of the case before), `texts`, and
+-- @treturn table list of cases: `label` ("" to continue under the previous label), `texts`, and
 --   `proofs`, a list of `op` (place in the history, from 0), `given`, `answered`, and perhaps
 --   `role` and `wrong`
 function anomalies.list(run)

@@ -1,4 +1,4 @@
---- The data of a run's page: one table of what the run has anyway, and its messages as text. The
+--- The data of a run's page: a table with its results and history, and its messages as text. The
 -- page computes the rest when it opens (page/run.js).
 -- @module sim.report.data
 

@@ -15,8 +15,8 @@ Client.__index = Client
 
 local client = {}
 
---- Adds a client to a world, with an id such as `c7`. It may have a function `warn`, which it calls
--- with a kind, a node and a text, see sim.run.warnings.
+--- Adds a client to a world, with an id such as `c7`. The optional function `warn` gets a kind, a
+-- node and a text, see sim.run.warnings.
 function client.new(world, id, warn)
   local self = setmetatable({ world = world, id = id, last_msg_id = 0, warn = warn,
     answer = function() end }, Client)
@@ -28,8 +28,8 @@ function client.new(world, id, warn)
   return self
 end
 
---- Sends a request, to whose body it adds msg_id. Calls `done` once: with the reply's body; or with
--- nil and an error object, also when there is no reply within some seconds.
+--- Adds a msg_id to the body and sends it. Calls `done` once: with the reply's body, or with nil
+-- and an error. The timeout is in seconds.
 function Client:request(dest, body, timeout, done)
   assert(not self.is_waiting, "a client has one request at a time")
   self.last_msg_id = self.last_msg_id + 1

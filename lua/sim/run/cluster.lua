@@ -100,9 +100,9 @@ function Cluster:ask(id, body, timeout, check, done)
   end)
 end
 
---- Runs until every node is done with something.
--- @tparam function start begins it. It gets a function to call once for each node: with nothing, or
---   with what went wrong
+--- Runs until every node has finished a task.
+-- @tparam function start starts the task. It gets a function to call once for each node, with a
+--   message if that node failed
 -- @tparam number limit seconds
 -- @return true, or nil and what went wrong first
 function Cluster:await(start, limit)
@@ -127,7 +127,7 @@ end
 -- @tparam function body_for called with a node id, returns the request's body
 -- @tparam number timeout seconds
 -- @tparam table checks type of a request to the schema of its reply
--- @return true, or nil and who did not reply as it should
+-- @return true, or nil and a message about the first bad reply
 function Cluster:ask_all(body_for, timeout, checks)
   return self:await(function(done)
     for _, id in ipairs(self.nodes) do
@@ -149,7 +149,7 @@ function Cluster:restart(id)
   self:init_one(id, function() end)
 end
 
---- Sends init to each node when it starts, and waits for init_ok. Returns what ask_all does.
+--- Sends init to each node when it starts, and waits for init_ok. Returns as ask_all does.
 function Cluster:init()
   return self:await(function(done)
     for _, start in ipairs(self.starts) do

@@ -1,10 +1,9 @@
---- Whether all nodes hold the same in the end, for --converge: asks each of them, compares what
--- they show, and says how they differ.
+--- Implements --converge: asks each node for its data after the run, and reports any differences.
 --
 -- The history of the load proves little here. A client that always talks to one node never learns
--- that there are others, so nodes that replicate nothing keep weak promises perfectly well. So the
--- bench asks each node once more, some time after the run. These operations are not in the history,
--- and messages are counted before them.
+-- that there are others, so nodes that replicate nothing still satisfy weak consistency models. So
+-- the bench asks each node once more, some time after the run. These operations are not in the
+-- history, and messages are counted before them.
 --
 -- The workload says what to ask for, see `contents` in sim.workloads.
 -- @module sim.run.convergence

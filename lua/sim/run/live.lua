@@ -40,7 +40,7 @@ function live.find(place)
   if not place:find("^%a+://.+/[%w_-]+$") then
     return nil, "expected servers and a cluster, as in nats://127.0.0.1:4222/demo"
   elseif not live.program("live") then
-    return nil, "there is no ./live, since make did not find the library of NATS (libnats-dev)"
+    return nil, "there is no ./live, since make did not find the NATS library (libnats-dev)"
   end
   local text, why = run(live.words(place, "ask", "n0", '{"type": "live_status"}'))
   local status = text and json.decode(text)
@@ -50,14 +50,12 @@ function live.find(place)
   return status and { place = place, nodes = status.node_ids }, why
 end
 
---- Lets all nodes of a cluster that live.find returned begin anew. Returns nil and why not if they
--- cannot.
+--- Resets all nodes of a cluster from live.find. Returns nil and a message if that fails.
 function live.reset(cluster)
   return run(live.words(cluster.place, "reset"))
 end
 
---- What the nemesis strikes in place of the nodes of the bench: a table with what faults use of a
--- cluster.
+--- Returns a stand-in for the cluster, which forwards the faults of the nemesis to the real nodes.
 function live.target(cluster)
   local world, voice, is_down = cluster.world, cluster:client(), {}
   local function teller(kind)

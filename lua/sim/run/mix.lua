@@ -1,5 +1,5 @@
---- Random mixes of faults and options: what explore runs for a seed. What the command line gives
--- stays as it is; the rest is drawn from the seed.
+--- Draws the faults and options that explore runs for a seed. Options on the command line stay as
+-- given.
 -- @module sim.run.mix
 
 local faults = require "sim.nemesis.faults"
@@ -24,13 +24,13 @@ local mix = {}
 --- Draws the options for a seed.
 -- @tparam integer seed
 -- @tparam table given names of options that are not drawn, as keys
--- @tparam[opt] {string,...} allowed the faults that may be drawn; default: all but kill. It takes a
---   node's memory, which most scripts do not survive
+-- @tparam[opt] {string,...} allowed the faults that may be drawn; default: all but kill. A kill
+--   clears a node's memory, which most scripts do not survive
 -- @treturn table option name to text, as options.words takes it
 function mix.draw(seed, given, allowed)
   local random, drawn, chosen = randoms.stream(seed, "mix"), {}, {}
   allowed = allowed or lists.filter(faults.names, function(name) return name ~= "kill" end)
-  -- Everything is drawn, also when it is not used, so that the rest stays the same.
+  -- Draw unused values too, so that giving one option does not change the others.
   for _, name in ipairs(faults.names) do
     if random:unit() < SHARE and lists.contains(allowed, name) then
       chosen[#chosen + 1] = name

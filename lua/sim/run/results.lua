@@ -1,4 +1,4 @@
---- What a run found, as results.json has it: Maelstrom's structure and key names.
+--- Builds results.json, with Maelstrom's structure and key names.
 -- @module sim.run.results
 
 local checkers = require "sim.checkers"
@@ -11,7 +11,7 @@ local workloads = require "sim.workloads"
 
 local results = {}
 
--- Messages in Maelstrom's words, and how many there were for each operation.
+-- Message counts, in total and per operation, with Maelstrom's keys.
 local function describe_net(counts, operation_count)
   local clients, servers = counts.clients, counts.servers
   local net = { ["valid?"] = true }
@@ -25,9 +25,8 @@ local function describe_net(counts, operation_count)
   return net
 end
 
--- The figures by which runs are compared. The latencies are those that matter: until a value was
--- stable, or how far polls were behind, where the workload has that; else until the answer, of the
--- slowest operations.
+-- The figures by which runs are compared. The latency is the stable latency or the lag of polls if
+-- the workload has one. Otherwise it is the reply time of the slowest kind of operation.
 local function figures_of(built)
   local latencies = built.perf.latencies
   local stable = built.workload["stable-latencies"]
@@ -46,8 +45,8 @@ local function figures_of(built)
   }
 end
 
--- The parts of a verdict. The last one fails when no operation of some kind succeeded, which soon
--- happens by itself with few operations, or under a fault such as a pause of all nodes.
+-- The parts of a verdict. The last one fails when no operation of some kind succeeded, which easily
+-- happens with few operations, or under a fault such as a pause of all nodes.
 local PARTS = { "workload", "converged", "exceptions", "availability", "stats" }
 
 local function failing_part(built)

@@ -24,9 +24,9 @@ local QUIET = 10 -- seconds between the end of faults and the final operations
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 local SETUP_TIMEOUT = 5 -- seconds
 local START_SPREAD = 0.2 -- seconds over which the nodes start
-local LAST_REPLIES = 4 -- time-outs for what is open to end; an operation may take several requests
+local LAST_REPLIES = 4 -- time-outs to wait for open operations, which may take several requests
 
--- What runner.run returns, and while it runs also `rules`, the workload's table.
+-- A run, see runner.run. `rules` is the workload's table.
 local Run = {}
 Run.__index = Run
 
@@ -220,7 +220,7 @@ local function describe_end(world, opts, message)
   return "the cluster", message
 end
 
--- Returns the name of the workload, or nil and why nobody knows it.
+-- Returns the name of the workload, or nil and a message.
 local function workload_of(opts, world)
   if opts.workload then
     return opts.workload
@@ -244,11 +244,11 @@ local runner = {}
 --   - history: see sim.checkers
 --   - faults: see sim.nemesis
 --   - counts: of messages, see hearsay.world
---   - problems: what ended the run before its time (a node died, or never answered init), a list of
---     `{node, time, text}`, in nanoseconds; one makes the run invalid
+--   - problems: what ended the run early (a node died, or never answered init), a list of `{node,
+--     time, text}`, in nanoseconds; one makes the run invalid
 --   - warnings: see sim.run.warnings; they do not change the verdict
---   - interrupted: true if an interrupt ended it; then it is unknown, since what seems wrong might
---     have come right
+--   - interrupted: true if an interrupt ended it; the verdict is then unknown, since the nodes
+--     might have recovered
 --   - contents: with --converge, what each node had in the end, see sim.run.convergence
 --   - journal: the text of messages.jsonl, if on_start has called world:journal, which turns it on
 --   - start_us: when the load began, by the clock of the journal; duration_us

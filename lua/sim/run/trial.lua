@@ -14,12 +14,12 @@ local worlds = require "hearsay.world"
 
 local trial = {}
 
--- The place of the script among the words of a ./node command, which begin at `from`; of another
--- program, that of its first argument. And the options before it that set limits, with values.
+-- Skips the options of ./node, from word `from` on. Returns the position of the script, and the
+-- --max options with their values.
 local function script_place(words, from)
   local limits = {}
   for at = from, #words do
-    local word, before = words[at], words[at - 1]:match("^%-%-[%l-]+$") -- whose value it may be
+    local word, before = words[at], words[at - 1]:match("^%-%-[%l-]+$") -- it may take a value
     if word:find("%.lua$") or not before and not word:find("^%-%-") then
       return at, limits
     end
@@ -32,7 +32,7 @@ local function script_place(words, from)
   return #words + 1
 end
 
--- What runs a file that has no first line such as #!/usr/bin/env python3; or nil.
+-- The interpreter for a file without a #! line, or nil.
 local function interpreter_of(path)
   local file <close> = io.open(path)
   if file and file:read(2) ~= "#!" then
@@ -94,10 +94,10 @@ end
 -- @tparam string command test, explore, ..
 -- @treturn[1] table options, see sim.cli.options. Also
 --
---   - command: a list of words: a script and its arguments; in real time a program and its own
---   - script_name: what it is, for a person
---   - engine: what runs the program, when it is in WebAssembly, see sim.wasm.nodejs; `source` when
---     the program was built from it
+--   - command: the script or program and its arguments, as a list
+--   - script_name: its name, for titles
+--   - engine: the command that runs WebAssembly, see sim.wasm.source; source: the path that the
+--     program was built from
 --   - limits: options of ./node and their values, in one list
 -- @treturn[2] nil, and what is wrong
 function trial.options(args, command)

@@ -1,7 +1,7 @@
---- Warnings of a run: faults of nodes that do not change Maelstrom's verdict.
+--- Warnings of a run: mistakes of nodes that do not change Maelstrom's verdict.
 --
 -- They are a list of `{kind, count, node, time, text}` with the first of each kind. The time is in
--- nanoseconds since the load began, or nil where nobody knows it.
+-- nanoseconds since the load began, or nil if unknown.
 -- @module sim.run.warnings
 
 local format = require "sim.show.format"
@@ -26,7 +26,7 @@ function warnings.add(list, kind, node, time_us, text, count)
     time = time_us and time_us * 1000, text = format.clean(text) }
 end
 
--- How a crash looks in the log of a program: a pattern for a line, and where the reason stands.
+-- How a crash looks in the log of a program: a pattern for a line, and where to find the reason.
 -- "here" is that line, "before" the line above it, "after" the next line that is not indented, and
 -- "error" the line above it if that names an error.
 local REPORTS = {
@@ -80,8 +80,8 @@ function warnings.last_words(log)
   return why or log:match("([^\r\n]+)[\r\n]*$")
 end
 
---- Adds to a run the warnings that its world has: nodes that are no longer read, errors in logs, a
--- full journal.
+--- Collects warnings from the world of a run: nodes that are no longer read, errors in logs, a full
+-- journal.
 function warnings.collect(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
   for _, id in ipairs(run.opts.nodes) do

@@ -11,7 +11,7 @@ local trial = require "sim.run.trial"
 
 local function summarize(run)
   local valid, failing = run.results["valid?"], run.details.failing
-  if valid == false and (not failing or failing == "stats") then -- it may be the fault's fault
+  if valid == false and (not failing or failing == "stats") then -- a fault may be to blame
     valid = "unknown"
   end
   return {

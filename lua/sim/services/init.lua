@@ -1,4 +1,4 @@
---- Services: what Maelstrom offers to nodes beside each other, under fixed node ids.
+--- Maelstrom's services, which nodes reach under fixed ids.
 -- @module sim.services
 
 local kv = require "sim.services.kv"
@@ -46,7 +46,7 @@ stores["lww-kv"] = function(random)
   end
 end
 
--- A sequentially consistent store, whose clients may live in the past.
+-- A sequentially consistent store, whose clients may see old states.
 --
 -- The store numbers its states, and remembers the last one that each client saw. It first tries a
 -- request on a random state between that one and the newest. If the request changes nothing there,

@@ -1,4 +1,4 @@
---- Requests of key-value stores, and what one does to a key.
+--- Parses and applies the requests of key-value stores.
 --
 --   read {key}                                    -> read_ok {value}
 --   write {key, value}                            -> write_ok
@@ -27,8 +27,8 @@ end
 
 --- Reads a request.
 -- @tparam table body
--- @treturn table request: `type`, `key` (its text), and cells or texts as the type has them; or nil
---   when a store has no such request
+-- @treturn table request: `type`, `key` (its text), `cell`, `from` and `create`; or nil when a
+--   store has no such request
 function kv.parse(body)
   if not TYPES[body.type] then
     return nil
@@ -44,9 +44,8 @@ function kv.parse(body)
   return request
 end
 
---- Applies a request to what a store has for its key.
--- Returns the reply's body, and the cell to be there from here on; nil when the request writes
--- nothing.
+--- Applies a request to the current cell of its key. Returns the reply's body, and the new cell if
+-- the request writes one.
 function kv.apply(request, cell)
   if request.type == "write" then
     return { type = "write_ok" }, request.cell

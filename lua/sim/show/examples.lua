@@ -3,14 +3,14 @@
 
 local MOST = 4
 
---- Shows them.
+--- Adds the rows to a page.
 -- @param page see sim.show.words
 -- @tparam string label
 -- @tparam {case,...} list
 -- @tparam function describe given a case, returns the text
 -- @tparam[opt] integer most rows; default 4
 -- @tparam[opt] string color
--- @treturn integer how many there are
+-- @treturn integer the number of rows
 return function(page, label, list, describe, most, color)
   local count = math.min(most or MOST, #list)
   for i = 1, count do

@@ -1,5 +1,4 @@
---- What a run prints for the person who started it: the verdict first, then what it cost, how long
--- it took, what was done to it, and how to see it again.
+--- Prints a run: the verdict, messages, latencies, faults, and the command that repeats it.
 -- @module sim.show.screen
 
 local convergence = require "sim.run.convergence"
@@ -33,8 +32,8 @@ function Page:row(label, text, color, label_color)
   end
 end
 
--- A table: a label and right-aligned cells a row, as many as there is room for; the first row is
--- the heading, and the `strong` one stands out.
+-- Adds a table. Each row has a label and as many right-aligned cells as fit. The first row is the
+-- heading, and row `strong` is bold.
 function Page:cells(rows, strong)
   for i, cells in ipairs(rows) do
     local parts, last = {}, math.min(#cells, 1 + (self.width - 1 - INDENT) // CELL)

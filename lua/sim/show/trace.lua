@@ -1,5 +1,5 @@
---- Messages as a person reads them, a line each: who and whom, what it is, its number and which one
--- it answers, and the rest of its body.
+--- Formats a message as one line: direction, peer, type, msg_id, in_reply_to, and the rest of the
+-- body.
 --
 --     <- c1       echo             #2        {"echo":"hi"}
 --     -> c1       echo_ok          re 2      {"echo":"hi"}
@@ -11,13 +11,13 @@ local json = require "hearsay.json"
 local terminal = require "sim.cli.terminal"
 
 local PEER, TYPE, IDS = 8, 16, 9 -- columns
-local TIME = 11 -- that ./node puts in front, with a space behind it
-local COLUMNS, LEAST = 120, 40 -- of a line where no terminal says how many it has; and at least
+local TIME = 11 -- columns of the time that ./node prints first
+local COLUMNS, LEAST = 120, 40 -- default and minimum width of a line
 local ARROWS = { ["in"] = { "<-", "cyan" }, out = { "->", "green" }, lost = { "-x", "red" } }
 
 local trace = {}
 
--- The parts of a message; nil when the line is none.
+-- Returns the message and its body, or nil if the line is not a message.
 local function parts_of(line)
   local message = json.decode(line)
   local body = type(message) == "table" and message.body
@@ -40,7 +40,7 @@ end
 
 --- A message's line, from its arrow on.
 -- @tparam string direction "in", "out", or "lost": sent, and did not arrive
--- @tparam string line the message's JSON text; what is no message is shown as it is
+-- @tparam string line the message's JSON text; any other line is shown as it is
 -- @tparam table style `columns` that the line may take, `used` of them before it; without columns
 --   nothing is cut; `color`
 -- @treturn string
@@ -69,7 +69,7 @@ function trace.format(direction, line, style)
   return ((shown .. rest):gsub(" +$", ""))
 end
 
---- For ./node --trace: what shows the messages of a node on standard error.
+--- Returns the function that formats messages for ./node --trace.
 -- @tparam boolean is_full nothing is cut
 -- @tparam string color auto, always or never
 -- @treturn fun(direction:string,line:string):string

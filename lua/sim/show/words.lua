@@ -1,5 +1,5 @@
---- What the screen says about the result of each workload's checker. A workload brings its own
--- words (see sim.workloads); these are the fields, and general words for those that it leaves out:
+--- The sentences that describe a checker's result. A workload defines them in `words` (see
+-- sim.workloads), and gets general ones for the fields that it leaves out:
 --
 --   good(result)           the sentence for a valid run
 --   unknown                the sentence for a run with too little to judge

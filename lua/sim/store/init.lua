@@ -3,7 +3,7 @@
 --
 -- The files may have been edited, cut off by a full disk or written by another version, so all of
 -- them are checked. Each reader returns the value, or nil and one sentence that names the file, the
--- line and the fault.
+-- line and the problem.
 -- @module sim.store
 
 local extension = require "sim.run.extension"
@@ -140,7 +140,7 @@ function store.meta(encoded)
   return not why and run or nil, why and "run.json: " .. why
 end
 
--- What is wrong with the times of an operation, and its places among all beginnings and ends.
+-- Checks the times and indexes of an operation. Returns a message if they are wrong.
 local function wrong_order(op)
   if (op.complete_us and op.complete_index and op.outcome) == nil then
     return (op.complete_us or op.complete_index or op.outcome)
@@ -150,8 +150,8 @@ local function wrong_order(op)
   end
 end
 
--- Puts operations in the order in which they began, and numbers all beginnings and ends anew, since
--- somebody may have added or removed lines. Checkers loop over all places.
+-- Puts operations in the order in which they began, and renumbers their events. Somebody may have
+-- added lines, and checkers need distinct indexes.
 local function put_in_order(history)
   local events = {}
   for _, op in ipairs(history) do

@@ -1,17 +1,16 @@
 // engine.js - runs the nodes of a simulated cluster that are a program in WebAssembly.
 //
 // core/sim/member_wasm.c starts it: node engine.js PROGRAM.wasm ARGUMENTS. It compiles the program
-// once.
-// Each line on its stdin names the two pipes of one more worker, see worker.js. The first line that
-// it writes to stderr says why it had to end.
+// once. Each line on its stdin names the two pipes of one more worker, see worker.js. The first
+// line that it writes to stderr says why it had to end.
 "use strict";
 const fs = require("node:fs");
 const { Worker } = require("node:worker_threads");
 
-require("node:v8").setFlagsFromString("--no-concurrent-marking"); // a tenth of the processor time
+require("node:v8").setFlagsFromString("--no-concurrent-marking"); // saves a tenth of the time
 
 const path = process.argv[2];
-const MOST_S = 5; // of processor time, that a turn may take
+const MOST_S = 5; // seconds of processor time that a turn may take
 
 function fail(why) {
   fs.writeSync(2, `${path} ${why}\n`);

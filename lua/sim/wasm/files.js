@@ -22,12 +22,12 @@ function read(file, at, bytes) {
   return part.length;
 }
 
-// The calls of WASI about files. What goes to a file called *.log goes to `log`, too.
+// The WASI calls for files. Writes to a file called *.log also go to `log`.
 function files(memory, disk, log) {
   const open = new Map(); // descriptors to {file, at, isAppending, isLog}
   let last = ROOT;
 
-  // Moves bytes between a file and the buffers of a list; from a place, or from where it is.
+  // Moves bytes between a file and the buffers of a list, at `place` or the current position.
   function move(fd, list, count, total, transfer, place) {
     const entry = open.get(fd);
     if (!entry) return BADF;

@@ -1,5 +1,5 @@
-// memory.js - the memory of a program, as the calls of WASI need it. Views are made anew each time,
-// since the memory may grow, and then old ones have lost it.
+// memory.js - the memory of a program, as the calls of WASI need it. Each call makes a new view,
+// since growing the memory invalidates old ones.
 "use strict";
 
 class Memory {
@@ -27,8 +27,8 @@ class Memory {
     this.view.setBigUint64(at, BigInt(value), true);
   }
 
-  // Calls a function with each part that a list of buffers names, until it has no more. It returns
-  // how many bytes it took or gave; their sum goes to `total`.
+  // Calls transfer(buffer) for each buffer of a list, until one is not used in full. It returns a
+  // number of bytes; their sum goes to `total`.
   each(list, count, total, transfer) {
     let sum = 0;
     for (let at = list; at < list + 8 * count; at += 8) {

@@ -1,5 +1,5 @@
---- Programs in WebAssembly: builds them from source, and finds what runs them. A source is a folder
--- in Go or Rust, or a file.
+--- Programs in WebAssembly: builds them from source, and finds Node.js to run them. A source is a
+-- folder in Go or Rust, or a file.
 -- @module sim.wasm.source
 
 local failure = require "sim.failure"
@@ -35,10 +35,10 @@ set -- "$program.d/$target"/release/*.wasm
 cp "$1" "$program"]],
   },
 
-  -- Debian's newer Go stands beside its default one. Two files of Go are changed. In WebAssembly a
-  -- program that waits for signals never reads its input again, so here it waits for ever. And the
-  -- heap does not clear memory that it leaves unused, which saves 4 MB a node. Older versions of
-  -- packages such as logrus ask whether a terminal is there, which only compiles with the tag.
+  -- Debian installs its newer Go beside the default one. The build patches two files of Go's
+  -- library. The first patch disables signals: in WebAssembly a program that waits for them never
+  -- reads its input again. The second stops the heap from clearing unused memory, which saves 4 MB
+  -- a node. Older versions of packages such as logrus compile only with the tag appengine.
   go = {
     needs = "Go 1.21 or newer",
     set = [[

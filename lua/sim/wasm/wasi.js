@@ -20,7 +20,7 @@ const CLOCK = 0, READ = 1; // what a program can poll for
 const REALTIME = 0, ABSOLUTE = 1;
 const NEVER = (1n << 63n) - 1n; // as a time, in ns
 
-// A program that looks at the clock so often without a wait is waiting for time to pass.
+// A program that reads the clock this often without sleeping is busy-waiting.
 const MOST_LOOKS = 10000, PAUSE_NS = 1000000n;
 
 class Exit extends Error {
@@ -79,7 +79,7 @@ function run(program, node) {
     node.wait(until);
   }
 
-  // No two looks show the same time, since programs make ids of it.
+  // Never returns the same time twice, since programs use it for ids.
   function wallTime() {
     ticks = node.now() === lastNow ? ticks + 1n : 0n;
     lastNow = node.now();

@@ -1,4 +1,4 @@
-// worker.js - runs one node: its program when it is its turn, and nothing in between.
+// worker.js - runs the program of one node, one turn at a time.
 //
 // A turn comes over one pipe. It begins with four integers of 64 bits: what to do, the time since
 // the start of the run and since 1970, both in ns, and a seed. Then come a message for stdin, or
@@ -10,7 +10,7 @@ const fs = require("node:fs");
 const { parentPort, workerData } = require("node:worker_threads");
 const wasi = require("./wasi.js");
 
-const ABORTED = 134; // the status of a program that fails in a way of its own
+const ABORTED = 134; // the status of a program that traps
 const { program, words, turns } = workerData;
 const START = 0n, KILL = 2n; // what to do; 1: start again after a kill, 3: go on
 const HEAD = 32; // bytes
@@ -35,7 +35,7 @@ const node = { // see wasi.js
   write: (fd, data) => output[fd - 1].push(Buffer.from(data)),
 };
 
-// Reads what there is. Returns how many bytes.
+// Reads the available bytes and returns their number.
 function read() {
   const length = fs.readSync(from, frame, 0, frame.length, null);
   if (length === 0) process.exit(); // the bench has ended
@@ -87,7 +87,7 @@ parentPort.once("message", (pipes) => {
     node.input = Buffer.alloc(0);
     [output[0], output[1]] = [[], []];
     const todo = begin();
-    if (todo === START) node.disk = new Map(); // of another node; a kill leaves the files
+    if (todo === START) node.disk = new Map(); // a new node; a restart keeps the files
     const status = todo === KILL ? -1 : run(); // killed after its end
     for (const fd of status < 0 ? [] : [1, 2]) // a last line may lack its end
       if ((output[fd - 1].at(-1)?.at(-1) ?? 10) !== 10) node.write(fd, Buffer.from("\n"));

@@ -18,7 +18,7 @@
 --   words          what the screen says of the result, see sim.show.words
 --   timeout(opts)  seconds that a client waits for a reply; default 5
 --   replies        the fields of replies to requests that no operation is named after, by type
---   contents       for --converge, how to ask a node for all that it has:
+--   contents       for --converge, how to ask a node for all its data:
 --                    noun      what it has: "key", "value", ..
 --                    operations(history, opts)  returns a function from the last operation (nil at
 --                              first) to the name and value of the next one, or nil at the end
@@ -38,7 +38,7 @@
 --   reply          the schema of each field of the reply, beside its type, which is the name with
 --                  "_ok". The history keeps the field as the result of the operation: several as an
 --                  object, true if there is none. After a malformed reply the outcome is unknown
---   is_read        true if the operation changes nothing: one that fails did surely not happen
+--   is_read        true if the operation changes nothing, so any error is a definite failure
 --   perform(op, ask, done, process)  takes the place of `request` if an operation needs several
 --                  requests. It calls ask(body, function(reply, err)) for each, and in the end
 --                  done(result) or done(nil, err). `process` is a table for the client's state.
@@ -180,7 +180,7 @@ function workloads.perform(workload, op, request, done, process)
   end)
 end
 
---- What is wrong with the value or the result of an operation that was read from a file, or nil.
+--- Checks the value and result of an operation from a file. Returns a message if one is wrong.
 function workloads.fault(workload, op)
   local operation = workload.operations[op.f]
   if not operation then

@@ -1,5 +1,5 @@
---- Workload kafka: logs by key. A node gives each message that it is sent an offset in its log.
--- Whoever polls a log from an offset on gets the messages from there, in order.
+--- Workload kafka: logs by key. A node gives each message an offset in its log. A poll returns the
+-- messages from an offset on, in order.
 --
 -- A client is assigned to some logs. It sends messages, polls its logs, commits the highest offsets
 -- that it was shown, and is assigned to other logs. It knows its position in each log itself: an

@@ -1,12 +1,11 @@
---- What the clients of workload kafka do, as in Maelstrom.
+--- The generators of workload kafka, as in Maelstrom.
 --
 -- Load: half of the operations are sends and half are polls, see sim.workloads.key_pool. One in 64
--- is an assign of the key that would have been next. A third of the assigns add all keys of which
--- more was sent than polled. Each client crashes every 30 s on average, and begins anew without
--- logs.
+-- is an assign of the key that would have been next. A third of the assigns add all keys with
+-- unpolled messages. Each client crashes every 30 s on average, and restarts without logs.
 --
--- Final: each client begins anew, is assigned to all keys from the beginning, and polls every 0.2 s
--- on average, until it has seen the highest offset of each key that the load showed.
+-- Final: each client restarts, is assigned to all keys from the beginning, and polls every 0.2 s on
+-- average, until it has seen the highest offset of each key that the load showed.
 -- @module sim.workloads.kafka_load
 
 local json = require "hearsay.json"
@@ -39,7 +38,7 @@ end
 --- The generator of the load, see sim.workloads.
 function load.generator(opts, random)
   local draw = key_pool.new(opts, random)
-  local sent, polled = {}, {} -- by key of which more was sent than polled: the highest offset
+  local sent, polled = {}, {} -- the highest offsets of keys with unpolled messages
   local next_crash_us = 0
   local key, message = draw()
 
@@ -88,7 +87,7 @@ function load.final(_, history, random)
     end
   end
   local keys = json.array(sorted.keys(last, lists.by_number))
-  local steps, missing = {}, {} -- by worker; missing: `last` of the keys of which it saw less
+  local steps, missing = {}, {} -- by worker; missing: the last offsets that it has not seen yet
 
   local function generate(worker)
     local index = worker.index

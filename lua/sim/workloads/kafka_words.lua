@@ -1,4 +1,4 @@
---- What the screen says about workload kafka, see sim.show.words.
+--- The sentences for workload kafka, see sim.show.words.
 -- @module sim.workloads.kafka_words
 
 local examples = require "sim.show.examples"
@@ -14,7 +14,7 @@ local function operation(op)
     format.seconds(op.time))
 end
 
--- What a sentence says in place of {name}; of other names the field of the error.
+-- Placeholders for sentences. Any other {name} stands for that field of the error.
 local phrases = {}
 
 function phrases.key(err)
@@ -70,7 +70,7 @@ end
 local BACK, SKIP = "{key}: {sequence}, {back}", "{key}: {sequence}, past {skipped}"
 local EARLY = "{message}: shown by {reader}, before {writer} began"
 
--- The kinds of errors, the gravest first: name, noun, plural, label of the examples, and a
+-- The kinds of errors, the worst first: name, noun, plural, label of the examples, and a
 -- sentence.
 local kinds = {
   { "lost-write", "message lost", "messages lost", "Lost", "{message}: {writer} got offset "

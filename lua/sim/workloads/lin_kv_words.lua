@@ -1,4 +1,4 @@
---- What the screen says about workload lin-kv; see sim.show.words.
+--- The sentences for workload lin-kv; see sim.show.words.
 -- @module sim.workloads.lin_kv_words
 
 local format = require "sim.show.format"

@@ -71,8 +71,8 @@ local words = {
   end,
 }
 
---- Makes a workload from the operation `add`, what an element is called, and the table of that
--- operation and `read`.
+--- Makes a workload. `add` names the operation that adds, `noun` is the word for an element, and
+-- `operations` defines that operation and `read`.
 function set.new(add, noun, operations)
   return {
     operations = operations,

@@ -1,5 +1,5 @@
---- What the workloads of transactions have in common: clients send a list of micro-operations, and
--- get it back with the reads filled in.
+--- The common part of the transaction workloads: clients send a list of micro-operations, and get
+-- it back with the reads filled in.
 --
 -- As in Elle's generators, a transaction has 1 to --max-txn-length micro-operations; which keys
 -- they read and write is up to sim.workloads.key_pool.

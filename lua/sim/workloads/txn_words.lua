@@ -1,4 +1,4 @@
---- What the screen says about transactions; see sim.show.words.
+--- The sentences for transactions; see sim.show.words.
 -- @module sim.workloads.txn_words
 
 local format = require "sim.show.format"
@@ -48,7 +48,7 @@ local function explain_case(page, label, text, case, color)
   end
 end
 
--- The anomalies, without what only says that there was too little to judge.
+-- The anomalies, without empty-transaction-graph, which has no cases.
 local function anomalies_of(result)
   return lists.filter(result["anomaly-types"], function(name) return result.anomalies[name][1] end)
 end

@@ -1,4 +1,4 @@
---- Workload unique-ids: nodes make ids, each of them once.
+--- Workload unique-ids: nodes generate ids, and no two may be equal.
 -- @module sim.workloads.unique_ids
 
 local examples = require "sim.show.examples"
@@ -14,7 +14,7 @@ local unique_ids = {
 }
 
 local LISTED = 48 -- duplicated ids in the results, as in Jepsen
-local DETAILED = 8 -- of these, those with the nodes that made them
+local DETAILED = 8 -- duplicated ids that are listed with their nodes
 
 function unique_ids.generator()
   return function()

@@ -15,7 +15,7 @@
 ---  - `merge(state)` adds the state of another replica, and returns whether that changed anything.
 ---    It returns nil and a malformed_request error if the state has the wrong form
 ---
----`hearsay.crdt.gossip` sends the states. Messages may be lost, late or doubled: merging is
+---`hearsay.crdt.gossip` sends the states. Messages may be lost, late or duplicated: merging is
 ---associative, commutative and idempotent, and no merge undoes a change.
 ---
 ---Source: M. Shapiro, N. Preguica, C. Baquero, M. Zawirski, A Comprehensive Study of Convergent and

@@ -7,7 +7,7 @@
 ---
 ---    local n = kv.lin:update("visits", function(visits) return visits + 1 end, 0)
 ---
----Keys and values are anything that JSON can express; null is `json.null`. Functions that fail
+---Keys and values are any JSON values; null is `json.null`. Functions that fail
 ---return nil and an error of hearsay.errors; `err.definite` means that nothing was written. Each
 ---request costs two messages between servers and waits for a round trip, so call these functions in
 ---a handler or in node.spawn.
@@ -122,7 +122,7 @@ function a_store:ensure(key, fn, default) end
 ---
 ---    local store = kv.lin:with { timeout = 0.3 }
 ---
----Raises on options that are not as above
+---Raises on invalid options
 ---@param options hearsay.kv.Store.with.options
 ---@return hearsay.kv.Store
 function a_store:with(options) end

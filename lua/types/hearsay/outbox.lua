@@ -21,11 +21,12 @@
 ---    from     how many entries the sender has sent the receiver before these
 ---    got      how many entries of the receiver the sender has
 ---
----Entries and counts hold between two sessions. If `of` is not the receiver's session, the receiver
----ignores them and answers with its own. A node that meets a new session of a peer counts from 0
----again. If there is a `snapshot` function, it first sends what that returns, so that a restarted
----peer gets back what it has forgotten. Entries may then come a second time: taking an entry twice
----must do no harm. Without a snapshot a restarted peer gets only what it had not confirmed.
+---Entries and counts are valid for one pair of sessions. If `of` is not the receiver's session, the
+---receiver ignores them and answers with its own. A node that meets a new session of a peer counts
+---from 0 again. If there is a `snapshot` function, it first sends what that returns, so that a
+---restarted peer gets back what it has forgotten. Entries may then come a second time: taking an
+---entry twice must do no harm. Without a snapshot a restarted peer gets only what it had not
+---confirmed.
 ---
 ---Cost: at most n(n-1) messages a window for any number of entries, and none when there is no news.
 ---A node keeps the entries that a peer has not confirmed, so an absent peer costs memory.
@@ -35,13 +36,13 @@ local outbox = {}
 ---@class hearsay.outbox.start.options
 ---@field name string the type of its messages; each outbox of a script needs another
 ---@field receive fun(src:string,entries:table) gets new entries of a peer, an array, in the order in which the peer added them
----@field snapshot? fun():table returns a list of entries that stand for all that this node knows; must not wait
+---@field snapshot? fun():table returns a list of entries with the whole state of this node; must not wait
 ---@field window? number (default 0.05) seconds from one message to a peer to the next
 ---@field retry? number (default 1) seconds without a confirmation after which entries are sent again; should exceed two windows and a round trip
 
 ---Starts an outbox. Call it in the script's main part.
 ---
----Raises on options that are not as above
+---Raises on invalid options
 ---@param options hearsay.outbox.start.options
 ---@return hearsay.outbox.Outbox
 function outbox.start(options) end
@@ -52,7 +53,7 @@ local a_outbox = {}
 ---Adds an entry to the next message for each peer.
 ---
 ---Raises when it cannot be encoded
----@param entry any anything that JSON can say; it is encoded here and now
+---@param entry any any JSON value; it is encoded at once
 function a_outbox:add(entry) end
 
 return outbox

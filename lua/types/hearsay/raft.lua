@@ -37,7 +37,7 @@
 ---
 ---Survives loss, duplication, reordering, pauses, wrong clocks, and partitions: a majority that can
 ---reach each other continues within about two election time-outs. With `durable` it also survives
----the end of any nodes. Without, a node that was killed must not return.
+---crashes of any nodes. Without it, a killed node must not return.
 ---
 ---Sources, whose sections the comments name: D. Ongaro and J. Ousterhout, In Search of an
 ---Understandable Consensus Algorithm (extended version), 2014; and for "dissertation", D. Ongaro,
@@ -66,7 +66,7 @@ local raft = {}
 
 ---Starts this node's server of the group. Call it once, in the script's main part.
 ---
----Raises on options that are not as above
+---Raises on invalid options
 ---@param options hearsay.raft.start.options
 ---@return hearsay.raft.Server
 function raft.start(options) end
@@ -75,7 +75,7 @@ function raft.start(options) end
 local a_server = {}
 
 ---Makes a change once, and waits for its result. Call it in a handler or another coroutine.
----@param operation any what `apply` gets: anything that JSON can say, but not nil
+---@param operation any what `apply` gets: any JSON value, but not nil
 ---@return any|any # what `apply` returned, or true if that was nothing; or nil
 ---@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made; or timeout if it may still be made
 function a_server:change(operation) end

@@ -37,7 +37,7 @@ function a_registers:write(changes) end
 
 ---Merges a unit of another node.
 ---
----Raises error malformed_request when it is no unit; then no value has changed
+---Raises error malformed_request when it is not a unit; then no value has changed
 ---@param unit table
 ---@return table # the writes that are new here and later than those that were here
 function a_registers:merge(unit) end

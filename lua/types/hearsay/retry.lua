@@ -20,7 +20,7 @@ local retry = {}
 
 ---A sequence of growing pauses.
 ---
----Raises on options that are not as above
+---Raises on invalid options
 ---@param options? hearsay.retry.backoff.options
 ---@return hearsay.retry.Backoff # with `:next()` and `:reset()`
 function retry.backoff(options) end

@@ -38,10 +38,10 @@ function testing.load(script, options) end
 ---@field nodes? integer|string[] (default 1) a list of ids, or how many
 ---@field args? string[] the script's arguments
 ---@field seed? integer (default 1) the same one gives the same run
----@field latency? number (default 0) mean, in milliseconds; 0 counts as 0.4
+---@field latency? number (default 0) mean, in milliseconds; 0 counts as 0.2
 ---@field latency_dist? string (default "constant") `constant`, `uniform` or `exponential`
----@field head_of_line? boolean (default false) whether a question waits behind the messages that are under way, as under Maelstrom
----@field sync_time? number (default 1) what a sync of a node's disk takes, in milliseconds
+---@field head_of_line? boolean (default false) whether a request waits behind the messages that are under way, as under Maelstrom
+---@field sync_time? number (default 1) how long a disk sync takes, in milliseconds
 ---@field init? boolean (default true) false leaves it to the test
 
 ---Starts a cluster and initialises it.
@@ -129,7 +129,7 @@ function a_nodes:files(id) end
 ---Returns the bytes of a file on a node's disk. While the node is killed, it can also change them.
 ---@param id string
 ---@param name string as `files` lists it
----@param bytes? string the new bytes; an empty file is as good as none
+---@param bytes? string the new bytes; an empty file counts as missing
 ---@return string? # the bytes before the change; nil when there is no such file
 function a_nodes:file(id, name, bytes) end
 

@@ -1,14 +1,13 @@
 --- Errors with committed offsets. Maelstrom does not look for them.
 --
 --   committed-above      a node lists a committed offset beyond all that clients committed. A
---                        consumer that begins there would miss messages. One more is right: some
---                        nodes list the last offset that was read, and others the next one
+--                        consumer that begins there would miss messages. One beyond is allowed:
+--                        some nodes list the last offset that was read, and others the next one
 --   committed-backwards  a node lists an offset, and later a lower one or none
 --
 -- A node may keep the highest committed offset or the latest one, and nodes may hear of each
--- other's commits late. So an offset may go back if a commit of it, or of a lower one, may have
--- come after the first commit that explains the higher one. Only lists of the same node are
--- compared.
+-- other's commits late. So a listed offset may go back if a lower commit can have arrived after the
+-- higher one. Only lists of the same node are compared.
 --
 -- A poll commits what it showed before it ends, so the commit came between its beginning and its
 -- end. If the poll did not succeed, its commit may come at any later time.
@@ -18,7 +17,8 @@ local lists = require "sim.lists"
 
 local commits = {}
 
--- The commits of each key, a list of {offset, from, to}: between which events each may have come.
+-- The commits of each key, a list of {offset, from, to}. Each took effect between the events `from`
+-- and `to`.
 local function collect(history)
   local by_key, count = {}, 0
   for _, op in ipairs(history) do
@@ -60,8 +60,8 @@ local function judge_key(op, key, before, list, errors)
   end
 end
 
--- The list with the highest offset of a key, among those of the same node that ended before `op`
--- began; of several the one that ended first. Returns {offset, op}, or nil.
+-- Finds the highest offset of a key that the same node listed before `op` began. On a tie it takes
+-- the list that ended first. Returns {offset, op}, or nil.
 local function highest_before(assigns, op, key)
   local highest
   for _, earlier in ipairs(assigns) do

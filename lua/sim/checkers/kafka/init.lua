@@ -1,5 +1,5 @@
---- Whether a cluster keeps logs like Kafka: Jepsen's workload kafka. Clients must see each
--- acknowledged message once, at its offset, and in order.
+--- Checks Kafka-style logs, like Jepsen's workload kafka. Clients must see each acknowledged
+-- message once, at its offset, and in order.
 --
 -- It judges these operations:
 --
@@ -22,7 +22,7 @@ local value = require "sim.checkers.value"
 
 local kafka = {}
 
-local DETAILED = 8 -- errors of a kind that are described, the gravest first
+local DETAILED = 8 -- errors of a kind that are described, the worst first
 local WARNINGS = {
   ["committed-above"] = true, ["committed-backwards"] = true, ["late-poll-skip"] = true,
 }
@@ -32,16 +32,16 @@ local LISTED = 32 -- unseen messages of a key, and skipped ones, that are named;
 local Errors = {}
 Errors.__index = Errors
 
--- Adds an error: `at`, the operation that shows it; the fields that results have of it; and how
--- grave it is among its kind, by default 0.
+-- Adds an error. `at` is the operation that shows it, `fields` go into the results, and `weight`
+-- ranks it within its kind (default 0).
 function Errors:add(kind, at, fields, weight)
   self.by_kind[kind] = self.by_kind[kind] or {}
   local list = self.by_kind[kind]
   list[#list + 1] = { at = at, fields = fields, weight = weight or 0, place = #list }
 end
 
--- A field of an error for the results: of a message its value, of an operation what identifies it,
--- with times in nanoseconds, and the first elements of a list.
+-- Converts a field of an error for the results. A message becomes its value, an operation a summary
+-- with times in nanoseconds, and a list its first elements.
 local function describe(v)
   if type(v) ~= "table" then
     return v
@@ -57,7 +57,7 @@ local function describe(v)
   return lists.map(v, describe, LISTED)
 end
 
--- Describes the gravest errors of a kind. Of two with the same weight the earlier one comes first.
+-- Describes the worst errors of a kind. On a tie the earlier one comes first.
 local function describe_errors(list)
   table.sort(list, function(a, b)
     if a.weight ~= b.weight then
@@ -104,7 +104,7 @@ end
 --- Judges a history.
 -- @tparam {operation,...} history in the order of invocation
 -- @treturn table the result, with Jepsen's keys: error-types, the kinds of errors;
---   bad-error-types, those that make the history invalid; for each kind its count and the gravest
+--   bad-error-types, those that make the history invalid; for each kind its count and the worst
 --   eight as errs; info-txn-causes; worst-realtime-lag, in seconds. Also realtime-lag, the
 --   distribution of the lags in milliseconds (see sim.checkers.kafka.lag); acknowledged-count,
 --   polled-count and key-count; committed-offsets, how many were committed and listed

@@ -1,9 +1,9 @@
---- How far polls are behind, as in Jepsen's workload kafka.
+--- Measures how far polls lag, as in Jepsen's workload kafka.
 --
 -- A message exists from when its send was acknowledged or a poll first showed it. Each later poll
 -- of a process could have shown it, if the process is assigned to the log and has not seen the
--- message or one behind it. The lag of a message is the time from when it existed until the last
--- such poll began, and 0 without such a poll. So it does not count time in which nobody polled.
+-- message or a later one. The lag of a message is the time from when it existed until the last such
+-- poll began, and 0 without such a poll. So it does not count time in which nobody polled.
 --
 -- A process polls all of its logs at once. So it is enough to look at its last poll when it sees
 -- the message or leaves the log.
@@ -13,7 +13,7 @@ local sorted = require "hearsay.sorted"
 
 local lag = {}
 
---- Measures the lags in a history and in what sim.checkers.kafka.versions read of it.
+--- Measures the lags in a history. `found` comes from sim.checkers.kafka.versions.
 -- @treturn {number,...} the lag in milliseconds of each message that a poll showed or missed
 -- @treturn {number,...} when each of these messages began to exist, in microseconds
 -- @treturn table the worst: lag_us, and poll and key if it is above 0

@@ -1,4 +1,4 @@
---- Errors with single messages of a kafka, under Jepsen's names.
+--- Errors that concern single messages, with Jepsen's names.
 --
 --   lost-write            acknowledged and never polled, although its offset is at or below that of
 --                         a message that was polled
@@ -60,7 +60,7 @@ local function judge_polled(log, message, errors)
   end
 end
 
---- Finds these errors in what sim.checkers.kafka.versions read.
+--- Finds these errors in the result of sim.checkers.kafka.versions.
 function messages.judge(found, errors)
   for _, log in ipairs(found.logs) do
     if log.named_by and not log.was_polled then

@@ -1,6 +1,6 @@
 --- Errors with the order in which one process polls or fills a log, under Jepsen's names.
 --
---   poll-skip              a poll begins behind the end of the process's last poll of the log, and
+--   poll-skip              a poll begins after the end of the process's last poll of the log, and
 --                          skips messages between them
 --   late-poll-skip         the same, with an empty poll of the log between the two. Jepsen compares
 --                          a poll only with the one right before it
@@ -9,9 +9,9 @@
 --   nonmonotonic-send      a message gets an offset at or below that of an earlier one of the same
 --                          process
 --
--- A process keeps its place in the logs that an assign names again. In its other logs it begins
--- anew, at any offset. Messages are compared by rank, see sim.checkers.kafka.versions, since logs
--- may have gaps.
+-- A process keeps its place in the logs that an assign names again. In other logs it may start at
+-- any offset. Messages are compared by rank, see sim.checkers.kafka.versions, since logs may have
+-- gaps.
 -- @module sim.checkers.kafka.order
 
 local order = {}
@@ -69,7 +69,7 @@ local function keep_only(last, keys)
   return kept
 end
 
---- Finds these errors in a history and in what sim.checkers.kafka.versions read of it.
+--- Finds these errors in a history. `found` comes from sim.checkers.kafka.versions.
 function order.judge(history, found, errors)
   local processes = {}
   for _, op in ipairs(history) do

@@ -1,5 +1,5 @@
---- The logs of a kafka, as a history shows them: which message is at which offset, who sent it, and
--- who polled it.
+--- Rebuilds the logs from a history: which message is at which offset, who sent it, and who polled
+-- it.
 --
 -- Offsets may be sparse, so the checker compares ranks. The rank of an offset is its place among
 -- all offsets that a send returned or a poll showed. Two messages are neighbours if their ranks
@@ -106,8 +106,8 @@ end
 -- @tparam {operation,...} history see sim.checkers.kafka
 -- @treturn table `logs`, sorted by key, and the same as `by_key`; `sent`, a map from each send to
 --   its message; `reads`, a map from each acknowledged poll to what it showed, a list of `{log,
---   messages, pairs}` sorted by key, without empty logs; `acknowledged` and `polled`, how many
---   messages were; `judged`, whether one of them was both
+--   messages, pairs}` sorted by key, without empty logs; `acknowledged` and `polled`, counts of
+--   messages; `judged`, whether some message was both acknowledged and polled
 function versions.read(history)
   local found = { logs = {}, by_key = {}, sent = {}, reads = {}, acknowledged = 0, polled = 0 }
   for _, op in ipairs(history) do

@@ -6,12 +6,12 @@
 --   - G-nonadjacent: two or more rw, no two in a row. Snapshots that nobody could have taken
 --   - G2-item: two or more rw. Write skew
 --   - G0-process .., G0-realtime ..: the same where the order that clients saw is needed as well
---   - G-causal: G-single of only wr, rw and the order. A read missed what had been before it
+--   - G-causal: G-single of only wr, rw and the order. A read missed an earlier write
 --
 -- The search looks for the shortest cycle of each name in each strongly connected component. It
 -- starts with the worst names, and skips those that an anomaly already found implies. For each edge
--- of the right kind it looks for the shortest path back. No path leads up the ranks of the
--- components. Ranks are much like times, so a search stays among few transactions.
+-- of the right kind it looks for the shortest path back. No path leads to a component of higher
+-- rank, and ranks roughly follow time, so each search visits few transactions.
 -- @module sim.checkers.txn.cycles
 
 local dependencies = require "sim.checkers.txn.dependencies"
@@ -31,9 +31,9 @@ local function set(...)
   return labels
 end
 
--- The classes of cycles, the worst first. A cycle has one edge `start`, and beside it only those
--- that are allowed; without `start` any number of rw, no two in a row. `order` is ORDER if the
--- order that clients saw counts.
+-- The classes of cycles, the worst first. A cycle has one edge labelled `start`, and otherwise only
+-- `allowed` edges. A class without `start` also allows rw edges, but no two in a row. `order` is
+-- ORDER if the order that clients saw counts.
 local function classes(suffix, order)
   return {
     { name = "G0" .. suffix, start = WW, allowed = set(WW, order) },
@@ -46,8 +46,8 @@ end
 
 local CAUSAL = { name = "G-causal", start = RW, allowed = set(WR, ORDER) }
 
--- The edges labelled `start` that may be on a cycle with a path of allowed edges, the nearest ends
--- first: no path leads up the ranks. Each is a pair of the places where the path begins and ends.
+-- Lists the edges labelled `start` that may lie on a cycle, those with the closest ranks first.
+-- Each is a pair of vertices: where the path back begins and where it ends.
 local function candidates(g, start, ranks)
   local edges = {}
   for _, vertex in ipairs(g.vertices) do
@@ -90,8 +90,8 @@ local function shortest(g, class)
 end
 
 -- The same for cycles without two rw in a row. The search is in a graph that has each transaction
--- twice, to remember whether the last edge was rw. A cycle there may pass a transaction twice. Then
--- it falls into two others, one of them without rw, so a worse class has it.
+-- twice, to remember whether the last edge was rw. A cycle there may pass a transaction twice. It
+-- then splits into two cycles. One has no rw edge, so a worse class reports it.
 local function nonadjacent(g, class)
   local double = graph.new()
   for _, vertex in ipairs(g.vertices) do

@@ -6,10 +6,10 @@
 --   - rw: a read a version, and b wrote the next one of the key
 --   - order: a was complete before b began; for all clients, or for those of one process
 --
--- Vertices 1 .. n are the transactions. The others are the moments at which they begin, and save
--- edges: a transaction leads to the first moment after its end, and a moment to the next one and to
--- the transaction that begins there. So the order takes 3 n edges. Those that leave a moment are
--- of the kind THEN, and do not count in a cycle.
+-- Vertices 1 .. n are the transactions. The others are the moments at which they begin, which keep
+-- the graph small: a transaction leads to the first moment after its end, and a moment to the next
+-- one and to the transaction that begins there. So the order takes 3 n edges. Edges that leave a
+-- moment have the label THEN, and add nothing to the length of a cycle.
 --
 -- Adya, Liskov, O'Neil, "Generalized Isolation Level Definitions", ICDE 2000.
 -- @module sim.checkers.txn.dependencies

@@ -30,7 +30,7 @@ function explain.operations(ops, is_ok)
   return table.concat(parts, ", ")
 end
 
--- What a transaction did, in one line after its name.
+-- Describes a transaction in one line.
 local function describe(name, txn)
   local op = txn.op
   local ended = { fail = ", which failed", ok = "" }
@@ -40,8 +40,8 @@ local function describe(name, txn)
     explain.operations(txn.ops, op.outcome == "ok")), WIDTH)
 end
 
--- Names some transactions T1, T2, .. Returns the lines that describe them, and each as results have
--- it, with Jepsen's names.
+-- Names some transactions T1, T2, .. Returns the lines that describe them, and their records for
+-- the results, with Jepsen's names.
 local function cast(txns)
   local lines, records = value.array({}), value.array({})
   for i, txn in ipairs(txns) do
@@ -55,8 +55,8 @@ local function cast(txns)
   return lines, records
 end
 
--- What a sentence says of a field of a case: of a version "{value version}", "{key version}" and
--- "{state version}", such as "7 = 3" of a register and "7 up to 3" of a list.
+-- Placeholders for sentences: "{value version}" calls phrases.value with the field `version` of a
+-- case. A state reads "7 = 3" for a register and "7 up to 3" for a list.
 local phrases = {}
 
 function phrases.value(book, version)
@@ -108,8 +108,8 @@ local LISTS = {
   rw = "{a} read {state version}, and {b} appended {value next} after that",
 }
 
--- The two versions by which one transaction comes before another: of the second list one that is
--- next to, or the same as, one of the first.
+-- Finds the versions behind an edge: the one that `from` read or wrote, and for ww and rw the next
+-- one, which `to` wrote.
 local function versions_between(book, label, from, to)
   for _, version in ipairs(label == "rw" and from.reads or from.writes) do
     for _, next_version in ipairs(label == "wr" and to.reads or book.successors[version] or {}) do
@@ -122,7 +122,7 @@ local function versions_between(book, label, from, to)
   end
 end
 
--- One step of a cycle: why the first comes before the second, and the same as data.
+-- Explains one edge of a cycle. Returns a sentence, and the same as data.
 local function explain_step(book, label, from, to, a, b)
   if label == "order" and book.seen_by == "process" then
     return ("process %s did %s before %s"):format(tostring(from.op.process), a, b),
@@ -163,7 +163,7 @@ local function explain_cycle(book, case)
   return { explanation = lines, cycle = records, steps = data, type = case.name }
 end
 
--- What is wrong in the cases that are no cycles. T1 is the transaction `txn` and T2 the `writer`.
+-- Sentences for anomalies that are not cycles. T1 is the transaction `txn` and T2 the `writer`.
 local SENTENCES = {
   ["internal"] = "T1 read {read op}; by what it did itself it had to {must} {values known}",
   ["future-read"] = "T1 read {value version} of {key version} before it wrote that",

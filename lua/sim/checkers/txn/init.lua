@@ -23,7 +23,7 @@ local txn = {}
 
 local EMPTY = "empty-transaction-graph" -- nothing depends on anything: too little to judge
 local DEFAULT = { "strict-serializable" }
-local LISTED = 8 -- reads of what nobody wrote that are listed
+local LISTED = 8 -- reads of unwritten values in the results
 
 -- Returns which order of the clients matters. Each model that forbids something in the order of a
 -- process, or in real time, forbids G0 in that order too.
@@ -43,14 +43,14 @@ end
 -- @tparam {operation,...} history "txn", see sim.checkers.txn.transactions
 -- @tparam[opt] table options `consistency_models`: names, default strict-serializable
 -- @tparam boolean is_list whether the keys are lists and not registers
--- @treturn table the result, with Elle's keys: anomaly-types, names of what was found and is
---   forbidden; beyond-elle, the same where Elle does not look for it, which makes no run invalid;
+-- @treturn table the result, with Elle's keys: anomaly-types, the forbidden anomalies that it
+--   found; beyond-elle, those that Elle does not look for, which only give warnings;
 --   nothing-to-judge, whether nothing depends on anything; anomalies, up to eight cases of each,
---   see sim.checkers.txn.explain; not, the weakest models that cannot hold (also where nobody asked
+--   see sim.checkers.txn.explain; not, the weakest models that cannot hold (even if nobody asked
 --   for them), and also-not, the others. Besides: anomaly-counts; consistency-models, those asked
 --   for; ok-count, fail-count, info-count; unwritten-count and unwritten, reads of values that
---   nobody wrote, which over registers only is odd. Where nothing depends on anything it is unknown
---   over lists and false over registers, as in Maelstrom
+--   nobody wrote, which is only a warning for registers. Without any dependency the verdict is
+--   unknown for lists and false for registers, as in Maelstrom
 function txn.check(history, options, is_list)
   local asked = options and options.consistency_models or DEFAULT
   local forbidden = models.forbidden(asked)

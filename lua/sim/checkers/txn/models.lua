@@ -1,20 +1,20 @@
 --- Consistency models: what each forbids, and what an anomaly says about them.
 --
--- One anomaly implies another: where the first is, the second is too. One model implies another:
--- what satisfies the first satisfies the second. A model forbids an anomaly when it, or a model
--- that it implies, forbids it directly, or an anomaly that it implies. The tables follow Elle's,
--- and the papers that it follows: Adya's thesis (PL-1 .. PL-3), Bailis et al. "Highly Available
--- Transactions", Cerone et al. "A Framework for Transactional Consistency Models with Atomic
--- Visibility", Daudjee and Salem "Lazy Database Replication with Snapshot Isolation".
+-- Anomaly A implies B if every history with A also has B. Model M implies N if every history that
+-- satisfies M satisfies N. So a model forbids its own anomalies, those of the models that it
+-- implies, and any anomaly that implies one of these. The tables follow Elle's, and the papers that
+-- it follows: Adya's thesis (PL-1 .. PL-3), Bailis et al. "Highly Available Transactions", Cerone
+-- et al. "A Framework for Transactional Consistency Models with Atomic Visibility", Daudjee and
+-- Salem "Lazy Database Replication with Snapshot Isolation".
 --
 -- Elle does not look for the anomalies that define three of the models. The bench does, and reports
 -- them as warnings:
 --
 --   - read-atomic: fractured-read, where a transaction sees one write of another and misses another
 --     one (Bailis et al., "Scalable Atomic Visibility with RAMP Transactions")
---   - monotonic-atomic-view: non-monotonic-view, where it misses it after it has seen the first
---   - causal: G-causal, where it misses what came before it by a chain of reads and by the order of
---     each process; and cycles of that order with what was written and read, G1c-process
+--   - monotonic-atomic-view: non-monotonic-view, a fractured read in which the miss comes second
+--   - causal: G-causal, where a transaction misses a write that causally precedes it; the model
+--     also forbids G1c-process
 -- @module sim.checkers.txn.models
 
 local lists = require "sim.lists"
@@ -129,8 +129,8 @@ for _, alias in ipairs(ALIASES) do
   canonical[alias[1]] = alias[2]
 end
 
--- By name of an anomaly or a model: what is there or broken because it is. An anomaly implies
--- others, and breaks the models that forbid it. A broken model breaks those that imply it.
+-- The consequences of each anomaly and of each broken model. An anomaly implies others, and breaks
+-- the models that forbid it. A broken model breaks those that imply it.
 local consequences, causes = ANOMALIES, {}
 
 for _, model in ipairs(MODELS) do
@@ -156,14 +156,13 @@ local function reach(relation, names, reached)
   return reached
 end
 
---- What some anomalies imply, themselves included: a set of anomalies, and of models that cannot
--- hold.
+--- Returns a set: the given anomalies, those that they imply, and the models that they break.
 function models.implied(anomalies)
   return reach(consequences, anomalies)
 end
 
---- What must not be if all of some models are to hold: a set of anomalies, those that are never
--- looked for included. The names of the models that they imply are in it, too.
+--- Returns the set of anomalies that some models forbid, including those that the checker never
+-- looks for. The set also has the names of the implied models.
 function models.forbidden(asked)
   local names = {}
   for i, name in ipairs(asked) do
@@ -172,8 +171,7 @@ function models.forbidden(asked)
   return reach(causes, names)
 end
 
---- The models that cannot hold where some anomalies are: the weakest of them, and the others, which
--- imply one of those.
+--- Returns the models that some anomalies break, in two lists: the weakest ones, and the rest.
 function models.ruled_out(anomalies)
   local out, weakest, others = reach(consequences, anomalies), {}, {}
   for _, model in ipairs(MODELS) do

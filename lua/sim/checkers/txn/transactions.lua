@@ -27,7 +27,7 @@ function Book:key(name)
   return key
 end
 
---- The number of a version: of the value that was written to a key, or null for the initial one.
+--- The number of the version in which a key has a value. Null stands for the initial version.
 function Book:version(key, v)
   if value.is_null(v) then
     return self.initial[key]
@@ -64,13 +64,14 @@ end
 -- @tparam boolean is_list whether the keys are lists and not registers
 -- @treturn book
 --
---   - list: what happened or may have happened, in the order of invocation; each is a table with id
---     (its place), op, ops (its micro-operations), is_ok (else nobody knows whether it happened,
---     and what it read), reads and writes (lists of versions, see sim.checkers.txn.versions)
---   - aborted: by version, the transaction {op, ops} that was to write it and surely did not happen
+--   - list: the transactions that happened or may have happened, in the order of invocation; each
+--     is a table with id (its place), op, ops (its micro-operations), is_ok (false if its outcome
+--     and its reads are unknown), reads and writes (lists of versions, see
+--     sim.checkers.txn.versions)
+--   - aborted: by version, the failed transaction {op, ops} that tried to write it
 --   - key_name: by key; initial: by key, its initial version
 --   - key_of, value_of: by version
---   - counts, and cases, at most 8: of each anomaly that was found
+--   - counts, cases: by anomaly, how often it was found, and up to 8 examples
 --   - outcomes: how many transactions ended as ok, fail and info
 function transactions.collect(history, is_list)
   local book = setmetatable({

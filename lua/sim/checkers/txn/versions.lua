@@ -1,13 +1,13 @@
---- What transactions read and wrote, and the order of versions that follows.
+--- Works out the order of versions from the reads and writes of transactions.
 --
 -- A micro-operation is {"r", key, value}, and {"w", key, value} over registers or {"append", key,
 -- element} over lists. No value is written to a key twice, so it stands for the version that the
 -- write made. A register shows its last version, and a list all of them.
 --
--- So the longest read of a list tells the order of its versions. What that read lacks came later,
--- in an order that nobody saw. Of registers the order is mostly unknown. As in Maelstrom's use of
--- Elle, every version comes after the initial one, and a transaction that read a key and then wrote
--- it replaced what it had read.
+-- So the longest read of a list gives the order of its versions. Versions missing from that read
+-- came later, in an unknown order. For registers the order is mostly unknown. As in Maelstrom's use
+-- of Elle, every version comes after the initial one, and a transaction that read a key and then
+-- wrote it replaced what it had read.
 -- @module sim.checkers.txn.versions
 
 local graph = require "sim.checkers.graph"
@@ -52,8 +52,8 @@ local function shown_by(book, key, v)
   return shown
 end
 
--- Whether a read shows the versions that its transaction must find, or a list that ends with them
--- if the transaction has not seen its beginning (`is_end`).
+-- Whether a read shows the expected versions. With `is_end` it only has to end with them, since the
+-- transaction has not seen the beginning of the list.
 local function matches(shown, expected, is_end)
   local skipped = #shown - #expected
   local does_match = skipped == 0 or skipped > 0 and is_end
@@ -216,7 +216,7 @@ end
 --   - readers: by version, ids of the transactions that read it
 --   - successors: by version, those that are known to come after it; there may be others between
 --   - previous: by version, the latest one that is known to come before it
---   - unwritten: list of reads that show what nobody wrote, {txn, version}
+--   - unwritten: list of reads of values that nobody wrote, {txn, version}
 --   - the anomalies that show in one key or one transaction
 function versions.read(book)
   collect_writes(book)

@@ -1,5 +1,5 @@
---- Whether transactions become visible as a whole: a transaction that sees a write of another must
--- not see of its other keys what was there before.
+--- Checks that transactions become visible atomically: a reader that sees one write of a
+-- transaction must not see older versions of the other keys that it wrote.
 -- @module sim.checkers.txn.views
 
 local views = {}
@@ -13,8 +13,8 @@ local function is_before(book, earlier, later)
   return version == earlier
 end
 
--- The reads of a transaction whose version is older than what a writer left there. Adds the case to
--- non-monotonic-view where it read that after it had seen the writer, else to fractured-read.
+-- Takes the writer of one read, and looks for another read that misses a write of it. That is a
+-- non-monotonic-view if the miss comes later, and otherwise a fractured-read.
 local function check(book, txn, at)
   local seen = txn.reads[at]
   local writer = book.list[book.writer[seen]]

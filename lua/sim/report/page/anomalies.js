@@ -22,7 +22,7 @@ hearsay.panel({
 
     function timeline(proofs, texts) {
       const list = proofs.map(of);
-      if (list.length === 1) { // needs no picture, and no words when what it showed was told
+      if (list.length === 1) { // needs no picture, and no sentence if the text covers it
         return list[0].came && texts.join(" ").includes(list[0].came) ? null
           : h("p", { class: "muted" }, sentence(list[0]));
       }

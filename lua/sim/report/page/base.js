@@ -45,10 +45,10 @@ const hearsay = (() => {
     }, { class: "theme" });
   }
 
-  // Says something to those who listen to the page.
+  // Announces a text to screen readers.
   const say = (text) => { document.getElementById("said").textContent = text; };
 
-  // Calls draw(width) now and whenever an element gets another width. Returns what draws it again.
+  // Calls draw(width) now and whenever an element changes width. Returns a function that redraws.
   function responsive(element, draw) {
     let last = 0;
     const look = () => {
@@ -69,7 +69,7 @@ const hearsay = (() => {
       h("tbody", {}, rows.map((row) => h("tr", {}, row.map((t, i) => h("td", kind(i), t)))))));
   }
 
-  // Buttons, one of them pressed. Calls choose(i) when another one is.
+  // A group of buttons with one selected. Calls choose(i) on a click.
   function choice(label, names, pressed, choose) {
     const buttons = names.map((name, i) => button(name, () => {
       buttons.forEach((b, k) => b.setAttribute("aria-pressed", String(k === i)));
@@ -103,7 +103,7 @@ const hearsay = (() => {
         p.bare ? null : h("header", {}, h("h2", {}, title)), root));
       try {
         p.draw(root, data, hearsay);
-      } catch (error) { // one picture that fails leaves the others
+      } catch (error) { // the other panels are still drawn
         root.append(h("p", { class: "muted" }, `This part could not be drawn: ${error.message}`));
         console.error(p.name, error);
       }
@@ -114,7 +114,7 @@ const hearsay = (() => {
       main.prepend(h("nav", { class: "no-print", "aria-label": "Parts of the page" },
         parts.map((part) => h("a", { href: `#${part.id}` }, part.ariaLabel))));
     }
-    // What is as wide as its place is drawn with the first frame that has the page laid out.
+    // Responsive plots are drawn in the first frame after the layout.
     requestAnimationFrame(() => requestAnimationFrame(() => {
       document.documentElement.dataset.ready = "true";
     }));

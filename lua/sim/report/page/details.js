@@ -1,4 +1,4 @@
-// details.js - the figures that are left, how to run it again, and the logs of the nodes.
+// details.js - the remaining figures, how to run it again, and the logs of the nodes.
 hearsay.panel({
   name: "details", title: "The run",
   draw(root, data, { h, table, whole, ratio, choice }) {

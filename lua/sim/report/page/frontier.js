@@ -47,7 +47,7 @@ hearsay.panel({
 
       const lines = (p) => sentence(p).map((text, i) => h("div", {}, i ? text : h("b", {}, text)));
 
-      // Those of which no other is better in both, from the quickest on.
+      // The points that no other beats in both figures, the quickest first.
       function frontierOf(list) {
         let least = Infinity;
         return list.filter(isGood).sort((a, b) => a[axis] - b[axis] || a.servers - b.servers)

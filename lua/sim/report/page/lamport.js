@@ -12,9 +12,9 @@ hearsay.panel({
     const { messages } = data;
     const TOP = 16, RIGHT = 10, BOTTOM = 26, LEFT = 64; // pixels around the lanes
     const FIRST = 250; // messages that the first window shows, about
-    const MOST = 4000, HEADS = 700; // arrows, and those up to which they get heads
+    const MOST = 4000, HEADS = 700; // most arrows, and most arrows with heads
     const NEAR = 9; // pixels from an arrow at which the pointer is on it
-    const LEAST = 100; // microseconds that a window is wide at least
+    const LEAST = 100; // width of the narrowest window, in microseconds
     const COLORS = 7, DASHES = ["", "7 3", "2 3", "9 3 2 3", "4 2", "12 4", "1 2"];
     const begin = Math.min(0, messages[0].sent), end = Math.max(data.end_us, begin + 1000);
 
@@ -24,7 +24,7 @@ hearsay.panel({
     const types = new Map([...Map.groupBy(messages, (m) => m.type)].map(([name, list]) =>
       [name, { name, all: list.length, between: list.filter((m) => m.isBetweenNodes).length,
         lost: list.filter((m) => m.isLost).length, isOn: true }]));
-    // Types between nodes come first, most frequent first: they get the colours apart.
+    // Types between nodes come first, most frequent first: they get distinct colours.
     const order = [...types.values()]
       .sort((a, b) => (b.between > 0) - (a.between > 0) || b.all - a.all);
     order.forEach((type, rank) => {
@@ -36,21 +36,21 @@ hearsay.panel({
     let f; // the frame that was drawn last
     let passing = []; // the messages that pass the filters,
     let shown = []; // and those of them that are drawn as arrows
-    let marked = null; // a set of messages to bring out
+    let marked = null; // a set of messages to highlight
     let chosen; // the message that the pointer or a key is on
 
     /* --- the drawing -------------------------------------------------------------------------- */
 
     const diagram = h("div", { tabindex: "0", role: "application", class: "diagram",
       "aria-label": "Space-time diagram of messages. Plus and minus zoom, the arrow keys pan, Home "
-        + "shows the whole run, n and p go from message to message, Escape lets go." });
+        + "shows the whole run, n and p go from message to message, Escape deselects." });
     const strip = h("div", { class: "strip", "aria-hidden": "true" }); // the whole run
     const status = h("p", { class: "muted status" });
     const place = s("rect", { class: "shown", y: 2, height: 42 }); // of the window in the strip
     const focus = s("path", { class: "chosen" });
 
-    // Where the arrow of a message is, in pixels. One that was lost ends halfway; one within a lane
-    // (a node to itself, a client to a client) is level.
+    // Where the arrow of a message is, in pixels. A lost message ends halfway. A message within a
+    // lane (a node to itself, a client to a client) is level.
     function arrowOf(m) {
       const ax = f.x(m.sent), ay = f.y(lanes[m.from]);
       const bx = f.x(m.until), by = f.y(lanes[m.to]);
@@ -136,7 +136,7 @@ hearsay.panel({
         if (document.activeElement !== field) field.value = (t / 1e6).toFixed(3);
       }
     }
-    // Many events ask for one drawing.
+    // Draws once in the next frame, however many events ask for it.
     function ask() {
       cancelAnimationFrame(asked);
       asked = requestAnimationFrame(draw);
@@ -206,7 +206,7 @@ hearsay.panel({
       diagram.setPointerCapture(e.pointerId);
       pointers.set(e.pointerId, p);
       if (p.x < LEFT) isolate(Math.round(f.y.invert(p.y)));
-      else choose(nearest(p), e.clientX, e.clientY); // a finger does not come by before
+      else choose(nearest(p), e.clientX, e.clientY); // touch has no hover
     };
     diagram.onpointermove = (e) => {
       const p = spot(e), old = pointers.get(e.pointerId);
@@ -260,7 +260,7 @@ hearsay.panel({
 
     function refilter() {
       const node = Number(nodeChoice.value);
-      if (node === data.drawn) clientsBox.checked = true; // one sees what one chooses
+      if (node === data.drawn) clientsBox.checked = true; // show the chosen lane
       const hasClients = clientsBox.checked;
       passing = (hasClients ? messages : data.between).filter((m) => types.get(m.type).isOn
         && (node < 0 || lanes[m.from] === node || lanes[m.to] === node));
@@ -301,7 +301,7 @@ hearsay.panel({
     const toField = timeField("To, in seconds", (us) => show(Math.min(t0, us - LEAST), us));
 
     const markLabel = h("span", { class: "marked", hidden: true });
-    // Brings out the messages that carried a value of a client; without one, shows all alike.
+    // Highlights the messages that carried a value. Without a value it clears the highlight.
     function mark(value) {
       const found = shared.spreads(data).values.find((entry) => entry.value === value);
       marked = found && new Set(found.carriers);
@@ -317,7 +317,7 @@ hearsay.panel({
       diagram.focus({ preventScroll: true });
     };
 
-    // Saves the drawing as a picture, in the colours of paper.
+    // Saves the drawing as a picture, in the light theme.
     async function save() {
       const copy = f.svg.cloneNode(true), image = new Image();
       copy.append(document.querySelector("style").cloneNode(true));

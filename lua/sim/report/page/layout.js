@@ -49,7 +49,7 @@
     return isThin ? "line" : "tree";
   }
 
-  const HUBS = 0.125, THROUGH = 0.9; // the part of nodes that may be hubs; the messages over them
+  const HUBS = 0.125, THROUGH = 0.9; // most share of nodes that are hubs; least of messages
 
   // The hubs of a star. There may be several, since another node takes over when the hub does not
   // answer.
@@ -94,7 +94,7 @@
           y: Math.floor(i / side) / Math.max(1, rows - 1) };
       }
     },
-    // A line of many nodes goes to and fro.
+    // A line of many nodes wraps into rows.
     line(g, places) {
       const order = [...walk(g, g.degree.indexOf(1))];
       const across = g.n <= 12 ? g.n : Math.ceil(Math.sqrt(g.n * 2));
@@ -141,8 +141,8 @@
   const OFF = 0.1, HALF = 0.5;
 
   // Returns {places, edges, shape, hubs, isRound, told}: for each drawn node {x, y} in a unit
-  // square; edges; the name of the shape that is used; its hubs; whether it is round; and if it is
-  // another, the shape that nodes were told.
+  // square; edges; the name of the shape that is used; its hubs; whether it is round; and the shape
+  // of the topology, if nodes ignore it.
   hearsay.layout = (data) => {
     const lines = linesOf(data), { servers } = data;
     const among = lines.filter((e) => e.weight && e.b < servers);

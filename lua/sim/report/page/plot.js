@@ -29,8 +29,8 @@
     return (v) => v > 0 ? inner(Math.log10(v)) : r0 - Math.sign(r1 - r0) * ZERO;
   }
 
-  // An axis for a frame, with such a scale and room for some figures. Its numbers are 1, 2 and 5,
-  // or only 1 where there are many powers.
+  // A logarithmic axis that covers some figures. Its ticks are at 1, 2 and 5 times a power of ten,
+  // or only at the powers if the range is wide.
   function powers(figures) {
     const above = figures.filter((v) => v > 0), hasZero = above.length < figures.length;
     const [low, high] = above.length ? [Math.min(...above), Math.max(...above)] : [1, 10];
@@ -137,7 +137,7 @@
     }
   }
 
-  // What stands beside the pointer. A touch elsewhere takes it away.
+  // The tooltip. A touch elsewhere hides it.
   const tip = (() => {
     const box = h("div", { class: "tip", hidden: true });
     document.addEventListener("pointerdown", () => { box.hidden = true; }, true);
@@ -156,7 +156,7 @@
   })();
 
   // Makes frames that share an x axis share a cursor: it follows the pointer and, in a frame that
-  // has the focus, the arrow keys. describe(value) says in lines what is there.
+  // has the focus, the arrow keys. describe(value) returns the lines of the tooltip.
   function cursor({ step, range, describe }) {
     const frames = [];
     let at = range[0];
@@ -187,7 +187,7 @@
         draw(f.x.invert(px));
         tip.show(e.clientX, e.clientY, lines());
       };
-      // What a finger brought up stays, since the finger hides it.
+      // After a touch the tooltip stays, since the finger covered it.
       svg.onpointerleave = (e) => { if (e.pointerType !== "touch") leave(); };
       svg.onblur = leave;
       const go = (next) => () => {

@@ -14,7 +14,7 @@ hearsay.panel({
     const typical = hasValues ? values[values.length >> 1].took : 0;
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const REST = 0.04; // part of a story after its last event, so that one can see the end
-    const SECONDS = 7; // that a story lasts at the speed that is chosen first
+    const SECONDS = 7; // length of a playback at the default speed
     const SPEEDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50];
     const MOST_FLIGHTS = 400; // drawn at one moment
     const KINDS = ["known", "news", "lost"]; // of messages; news teach the receiver the value
@@ -321,8 +321,8 @@ hearsay.panel({
         h("span", { class: "muted keys mouse" }, "space plays, ← → step")),
       about, tableBox));
 
-    // For whoever has the page in a frame. `show` plays a value from a moment on; if there is no
-    // such value, the quickest that took any time.
+    // For the playground, which has the page in a frame. `show` plays a value from a moment on; if
+    // there is no such value, the quickest that took any time.
     shared.film = { pause, moment: () => ({ value: story.value, t }), show(value, from) {
       choose(values.find((v) => v.value === value) || values.findLast((v) => v.took > 0) || chosen);
       if (from) seek(from);

@@ -36,8 +36,7 @@ hearsay.panel({
     }
     const perOperation = sent.map((n, i) => begun[i] ? n / begun[i] : null);
 
-    // Latencies: until a value was stable, or how far polls were behind, where the workload tells;
-    // else of answers.
+    // Stable latencies or lags if the workload has them; otherwise the latencies of replies.
     const points = waits
       ? waits.latency.map((ms, i) => [waits.known[i], ms]).filter((p) => p[0] <= span[1])
       : shown.filter((op) => op.outcome === "ok")
@@ -106,7 +105,7 @@ hearsay.panel({
       }
       // Without a latency all answers may take 0 ms, which needs no plot.
       if (slowest > 0) list.push(plot({ "stable everywhere": "Latency until a value was everywhere",
-        "lag of polls": "How long messages were not shown",
+        "lag of polls": "Lag of polls",
         answer: "Latency of answers" }[data.figures.unit], "ms", {
         height: 190, y: { domain: [0, roundUp(slowest * 1.03)], format: milliseconds },
       }, (f) => f.area.append(dots(points.map(([us, ms]) => [f.x(us), f.y(ms)]),

@@ -27,7 +27,7 @@ hearsay.panel({
     const names = Object.keys(titles), isCalm = !data.faults.length;
 
     // One figure: a line from 0 on, a full dot for this run, open ones for others' runs, and a
-    // mark for each limit. What the strictest limit allows is shaded.
+    // mark for each limit. The range below the highest limit is shaded.
     function measure(name) {
       const [title, of, format, unit] = titles[name], value = figures[name];
       const others = published.filter((p) => p[name] !== undefined);

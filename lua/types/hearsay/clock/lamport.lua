@@ -9,8 +9,8 @@
 ---    clock:receive(msg.body.stamp)             -- later events here get greater stamps
 ---    if lamport.compare(a, b) < 0 then .. end  -- the same order at every node
 ---
----If one event could have caused another, its stamp is smaller. The reverse does not hold: of two
----events that know nothing of each other, either may have the smaller stamp.
+---If one event could have caused another, its stamp is smaller. The reverse does not hold: either
+---of two concurrent events may have the smaller stamp.
 ---
 ---A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
 ---forgotten its time and needs a new id, such as `ids.counter()`.

@@ -17,8 +17,8 @@
 ---bound.
 ---
 ---Survives loss, partitions, restarts, and nodes that reach each other only through others. Nodes
----remember nothing about each other, so nothing that they remember can be wrong. Only values that
----no living node has are lost. So it is a good backup for another policy:
+---keep no state about each other. Only values that no living node has are lost. So it is a good
+---backup for another policy:
 ---
 ---    local spread = gossip.start { policy = "direct" }
 ---    gossip.start { policy = "anti_entropy", window = 3, values = spread.values }
@@ -40,8 +40,8 @@ function anti_entropy.start(options) end
 ---@class hearsay.gossip.anti_entropy.AntiEntropy
 local a_anti_entropy = {}
 
----Takes a value from a client.
----@param value any anything that JSON can say
+---Adds a value from a client.
+---@param value any any JSON value
 ---@return boolean # whether it is new
 function a_anti_entropy:add(value) end
 

@@ -1,7 +1,7 @@
 ---@meta hearsay.gossip.direct
 -- Written by `make docs`.
 
----Direct: the node that takes a value sends it to all others at once.
+---Direct: the node that gets a value from a client sends it to all others at once.
 ---
 ---A message to a node carries all values of the sender that this node has not confirmed, and
 ---confirms the receiver's values (hearsay.gossip.link). As long as both nodes have new values,
@@ -31,8 +31,8 @@ function direct.start(options) end
 ---@class hearsay.gossip.direct.Direct
 local a_direct = {}
 
----Takes a value from a client.
----@param value any anything that JSON can say
+---Adds a value from a client.
+---@param value any any JSON value
 ---@return boolean # whether it is new
 function a_direct:add(value) end
 

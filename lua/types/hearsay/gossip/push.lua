@@ -1,7 +1,7 @@
 ---@meta hearsay.gossip.push
 -- Written by `make docs`.
 
----Push: each neighbour is sent what it has not confirmed, again and again until it confirms.
+---Push: a node resends values to each neighbour until the neighbour confirms them.
 ---
 ---A node has one request at a time under way to each neighbour, with all values that the neighbour
 ---lacks. Values that come meanwhile share the next request, which also repeats those of a lost one.
@@ -14,7 +14,7 @@
 ---and waits up to one round trip at a node with a request under way.
 ---
 ---Survives loss and partitions: afterwards a value crosses a link within `timeout`, `cap` and a
----hop. A restarted node gets all values of a neighbour once that has a new one for it.
+---hop. A restarted node gets all values of a neighbour as soon as that neighbour has a new one.
 ---@class hearsay.gossip.push
 local push = {}
 
@@ -30,8 +30,8 @@ function push.start(options) end
 ---@class hearsay.gossip.push.Push
 local a_push = {}
 
----Takes a value from a client.
----@param value any anything that JSON can say
+---Adds a value from a client.
+---@param value any any JSON value
 ---@return boolean # whether it is new
 function a_push:add(value) end
 
