@@ -26,7 +26,7 @@ end
 -- Explains why a word is not a command. People who know ./node often start with a script.
 local function unknown(name)
   if name:find("%.lua$") then
-    return ("%q is no command; to run a script: ./sim test %s"):format(name, name)
+    return ("%q is not a command; to run a script: ./sim test %s"):format(name, name)
   elseif name:sub(1, 1) == "-" then
     return ("expected a command before %s, as in ./sim test %s"):format(name, name)
   end

@@ -12,8 +12,7 @@ describe("make install", function()
   local home, hearsay = prefix .. "/lib/hearsay", quote(prefix .. "/bin/hearsay")
   local others = { "bin/node", "lib/hearsay/challenges/mine.lua", "share/man/man1/node.1" }
 
-  -- Installs what is there: with -o all, make does not look whether it is up to date, and so never
-  -- builds what other specs are just running.
+  -- With -o all, make installs without rebuilding the programs that other specs are running.
   local function make(target)
     return sh:run(("unset MAKEFLAGS MFLAGS MAKELEVEL; make -s -o all %s DESTDIR=%s PREFIX=/usr")
       :format(target, quote(sh:path("a root"))))

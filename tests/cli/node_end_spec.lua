@@ -68,7 +68,7 @@ describe("at the end of input", function()
   end)
 
   it("still takes a reply that is there", function()
-    -- Whoever answers has to read the question: where its number begins is random.
+    -- The test must read the request first, since msg_id starts at a random number.
     local steps = sh:write("steps.sh", ([[
       mkfifo to from
       (cd $ROOT && exec ./node $SCRIPT) <to >from & pid=$!

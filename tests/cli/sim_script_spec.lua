@@ -78,7 +78,7 @@ local CASES = {
     .. ECHO:format("again()"), "--time-limit 2", 1,
     { "time stands still: a million events at one instant" } },
   { "too little availability", ECHO:format('if node.random(2) == 1 then error("no") end'),
-    "--time-limit 10 --availability total", 1, { "INVALID availability 0.%d+ where 1 was asked" } },
+    "--time-limit 10 --availability total", 1, { "INVALID availability 0.%d+ is below the required 1" } },
   { "as much availability as was asked", ECHO:format('if node.random(9) == 1 then error("no") end'),
     "--time-limit 10 --availability 0.4", 0, { " VALID " } },
 }
@@ -126,6 +126,6 @@ describe("./sim test", function()
 
   it("asks for the workload where the handlers do not tell", function()
     assert.equal("hearsay: cannot tell the workload from what the script handles (ping): "
-      .. "say it with -w\n", sim('node.on("ping", function() end)', "").err)
+      .. "name it with -w\n", sim('node.on("ping", function() end)', "").err)
   end)
 end)

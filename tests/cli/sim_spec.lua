@@ -25,7 +25,7 @@ describe("./sim", function()
   for arguments, case in pairs({
     ["tset"] = { 254, 'unknown command "tset"; did you mean test?\n' },
     ["bogus"] = { 254, 'unknown command "bogus"; expected one of test, challenge, ' },
-    ["challenges/echo_1.lua"] = { 254, '"challenges/echo_1.lua" is no command; to run a script: '
+    ["challenges/echo_1.lua"] = { 254, '"challenges/echo_1.lua" is not a command; to run a script: '
       .. "./sim test challenges/echo_1.lua\n" },
     ["--rate 5"] = { 254, "expected a command before --rate, as in ./sim test --rate\n" },
     ["help fromat"] = { 254, 'there is no help on "fromat"; did you mean format?\n' },
@@ -36,8 +36,8 @@ describe("./sim", function()
     ["test challenges/brodcast_3c.lua"] = { 254,
       "no such script: challenges/brodcast_3c.lua; did you mean challenges/broadcast_3c.lua?\n" },
     ["test --bin './node'"] = { 254,
-      "--bin ./node: expected a Lua script behind it, such as challenges/echo_1.lua\n" },
-    ["test --bin './node x.txt'"] = { 254, "--bin ./node: expected a Lua script behind it, such " },
+      "--bin ./node: expected a Lua script after it, such as challenges/echo_1.lua\n" },
+    ["test --bin './node x.txt'"] = { 254, "--bin ./node: expected a Lua script after it, such " },
     ["test --bin ./other"] = { 254, "--bin ./other: there is no such program" },
     ["test challenges/unique_ids_2.lua -- uuid9"] = { 255, "challenges/unique_ids_2.lua:" },
     ["test nosuch.py"] = { 254, "--bin ./nosuch.py: there is no such program\n" },

@@ -1,4 +1,4 @@
--- The files that ./sim test leaves, and that the same seed leaves the same.
+-- The files that ./sim test writes. The same seed gives the same files.
 
 local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")

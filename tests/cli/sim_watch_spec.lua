@@ -1,4 +1,4 @@
--- ./sim watch: runs again at every save, also of what a script requires, and lives on.
+-- ./sim watch runs again when a script or one of its modules is saved, and survives errors.
 
 local shell = dofile("tests/cli/shell.lua")
 

@@ -81,8 +81,7 @@ local function learn(know, key, offset, message)
   know.told[message], know.place[place] = offset, message
 end
 
--- A poll of what another life of the node took: it must show all that is known of it, but for what
--- it may have given up.
+-- Checks a poll after a restart: it must show every known message, except compacted ones.
 local function check(know, key, shown, keep)
   local given_up = (know.asked[key] or -1) + 1 - keep
   local there = {}
@@ -140,7 +139,7 @@ local function take_polls(know, requests, keep)
   end
 end
 
--- Starts a node whose end comes after so many seconds; nil: with that of its input.
+-- Starts a node and kills it after some seconds. With nil it runs until its input ends.
 local function start(script, seconds, dead)
   local killer = seconds and ("(sleep %g; kill -9 $$; echo >%s) </dev/null >/dev/null 2>&1 &")
     :format(seconds, dead)
@@ -148,8 +147,8 @@ local function start(script, seconds, dead)
     script, out, folder), "w"))
 end
 
--- One life of a node. It is first asked for what is not checked yet, when it has replied to a
--- request that waits until it serves; or it is in haste, and takes requests from the beginning.
+-- One life of a node. Usually the test waits until it is ready, and first polls the unchecked keys.
+-- Sometimes it sends new requests at once.
 local function round(script, know, is_killed)
   local requests, id = {}, 1
   local dead = ("%s/%s%d"):format(folder, is_killed and "dead" or "ended", totals.rounds)

@@ -1,4 +1,4 @@
--- No page says what the code does not do: whatever in them can be looked up is there.
+-- Every command, option, file and link that the docs name must exist.
 
 local claims = dofile("tests/docs/claims.lua")
 local commands = require "sim.commands"

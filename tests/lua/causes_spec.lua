@@ -44,7 +44,7 @@ describe("a value is lost because", function()
   end)
 
   it("nobody was told", function()
-    assert.equal("no message between nodes names it", cause({}, ""))
+    assert.equal("no message between nodes contains it", cause({}, ""))
   end)
 
   it("of something else, when all messages arrived or were dropped for no known cause", function()

@@ -1,4 +1,4 @@
--- Logs on disk that give up what nobody needs any more.
+-- Compaction of logs on disk.
 
 local durable_lab = dofile("tests/lua/durable_lab.lua")
 local randoms = require "hearsay.random"

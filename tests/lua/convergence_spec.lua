@@ -188,7 +188,7 @@ describe("--converge", function()
   it("refuses a workload whose nodes have nothing to agree about", function()
     local result, message = run("challenges/echo_1.lua", "--converge")
     assert.is_nil(result)
-    assert.matches("--converge: nodes of the workload echo have nothing", message, 1, true)
+    assert.matches("--converge: nodes of the workload echo have no data", message, 1, true)
   end)
 
   it("does not hear of a node that sends to nobody while it is asked", function()

@@ -1,5 +1,5 @@
--- The reference and the editor's types say what the modules are: they are as `make docs` makes
--- them, each function that a script can call is in them, with the parameters that it has.
+-- The API reference and the editor's types are up to date, and list every public function with its
+-- real parameters.
 
 package.path = "scripts/?.lua;" .. package.path
 

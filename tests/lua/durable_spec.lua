@@ -25,7 +25,7 @@ local function draw(random, i)
 end
 
 describe("logs on disk", function()
-  -- What is left is what some of the first changes made, and all that were synced are among them.
+  -- A prefix of the changes survives, and it includes all synced ones.
   it("lose a suffix to a kill, never what was synced nor anything in the middle", function()
     local lost, torn, kept = 0, 0, 0
     for seed = 1, 150 do
@@ -54,7 +54,7 @@ describe("logs on disk", function()
         assert.equal(states[left], found, "seed " .. seed)
         lost = lost + #done - left
         kept = kept + left - synced
-        -- It goes on from what is left, which survives from now on.
+        -- The node continues from that state, which is durable now.
         model, synced = logs.new(), left
         done = table.move(done, 1, synced, 1, {})
         for _, change in ipairs(done) do

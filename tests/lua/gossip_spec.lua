@@ -6,9 +6,9 @@ local testing = require "hearsay.testing"
 
 local N, HOP = 9, 0.1
 
--- At most: seconds until all nodes have a lone value, and the messages for it; messages a value
--- under load, which share them. Then the messages a second of an idle cluster, and the most seconds
--- until all have everything after a fault; without them the policy survives none.
+-- Upper bounds: `seconds` and `messages` for a single value; `load`, messages a value under load;
+-- `idle`, messages a second without values; `heals`, seconds to recover from a fault. A policy
+-- without `heals` survives no faults.
 local POLICIES = {
   { "flood", graph = "grid", seconds = 4 * HOP, messages = 2 * 12 - 8, load = 16 },
   { "push", graph = "grid", seconds = 4 * HOP, messages = 48, load = 5, heals = 4 },

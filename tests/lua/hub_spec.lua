@@ -1,4 +1,4 @@
--- What only the hub policy promises: rounds in step, and another hub while the first is away.
+-- The hub policy: leaves send in step with the hub, and another node takes over when it fails.
 
 local gossip_lab = dofile("tests/lua/gossip_lab.lua")
 local randoms = require "hearsay.random"

@@ -1,4 +1,4 @@
--- kv.update and kv.ensure: a change that others and the network get in the way of.
+-- kv.update and kv.ensure under contention and network faults.
 
 local errors = require "hearsay.errors"
 local kv_lab = dofile("tests/lua/kv_lab.lua")

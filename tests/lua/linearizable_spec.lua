@@ -196,14 +196,14 @@ describe("the words on lin-kv", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n3's read of 1 (0.030 to 0.031 s). When that "
       .. "ended, the key can only have been 2, since n2's write of 2 (0.020 to 0.021 s).\n"
-      .. ": Last to make it 1 was n1's write of 1 (0.010 to 0.011 s), and after that came n2's "
+      .. ": It was last set to 1 by n1's write of 1 (0.010 to 0.011 s), and then overwritten by n2's "
       .. "write of 2 (0.020 to 0.021 s).", say("w1 10-11 w2 20-21 r1 30-31"))
   end)
 
   it("tell of a value from nowhere", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n1's cas from 4 to 5 (0.010 to 0.011 s). "
-      .. "When that ended, the key can only have been nothing yet.\n: Nobody ever made it 4.",
+      .. "When that ended, the key can only have been nothing yet.\n: Nobody ever set it to 4.",
       say("c4>5 10-11"))
   end)
 
@@ -231,7 +231,7 @@ describe("the words on lin-kv", function()
   end)
 
   it("say where the search was given up", function()
-    assert.equal("\nNote: given up after 5 configurations: key 0.",
+    assert.equal("\nNote: the search gave up after 5 configurations: key 0.",
       say(("w1 10-11 r1 20-21 "):rep(10), { search_budget = 5 }))
   end)
 end)

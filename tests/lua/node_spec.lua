@@ -1,4 +1,4 @@
--- What a script is given and how it answers; tests/lua/node_calls_spec.lua has what it can do.
+-- How a script receives and answers messages. tests/lua/node_calls_spec.lua tests its calls.
 local json = require "hearsay.json"
 local node_lab = dofile("tests/lua/node_lab.lua")
 

@@ -29,10 +29,9 @@ local function new_op(random, worker, values)
   return op
 end
 
--- What a register does that workers ask at once: every operation takes effect between its
--- invocation and its end. Options: operations; workers, of whom every other one reads; values;
--- unknown, the share of changes whose outcome nobody learns, which take effect sooner, later or
--- never.
+-- Simulates concurrent workers on a register: every operation takes effect between its invocation
+-- and its end. Options: operations; workers, of whom every other one reads; values; unknown, the
+-- share of changes whose outcome nobody learns, which take effect sooner, later or never.
 function model.history(random, options)
   local ops, idle, waiting, done, index, state = {}, {}, {}, {}, 0, nil
   for i = 1, options.workers do

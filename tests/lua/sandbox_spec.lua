@@ -1,5 +1,4 @@
--- What a script of somebody else can reach: in the bench, and under ./node --sandbox, which is the
--- same sandbox. Each case is a way out that is closed.
+-- The sandbox, in the bench and under ./node --sandbox. Each case tries one way to escape.
 
 local json = require "hearsay.json"
 local node_lab = dofile("tests/lua/node_lab.lua")
@@ -9,7 +8,7 @@ describe("a sandboxed script", function()
   local sh = shell.open(teardown)
   local talk = dofile("tests/cli/talk.lua")(sh)
 
-  -- What a handler makes of it in the bench.
+  -- Runs code in a handler, in the bench.
   local function bench(body)
     local reply, err = node_lab.answer(body)
     return reply or err
@@ -130,7 +129,7 @@ describe("precompiled code", function()
   local chunk = string.dump(function() return "ran" end)
   local path = sh:write("chunk.lua", chunk)
 
-  -- What comes of each way to load it. The first is for text, to see that the way is open.
+  -- Tries each way to load it. The first case uses text, to show that loading works at all.
   local WAYS = [[
     local dumped = string.dump(function() return "ran" end)
     local function pieces(text)

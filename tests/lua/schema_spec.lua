@@ -1,4 +1,4 @@
--- sim.schema: what is said of a value that is not as it must be.
+-- sim.schema: the messages for malformed values.
 
 local json = require "hearsay.json"
 local schema = require "sim.schema"

@@ -143,8 +143,8 @@ describe("the screen", function()
       args = { "--bin", "x", "--availability", "0.9" },
       problems = { { node = "n3", time = 1250000000, text = "not JSON: \27[31moops" } },
     })
-    has(text, "INVALID 1 problem in the nodes, no cas succeeded, availability 0.5000 where 0.9 was "
-      .. "asked")
+    has(text, "INVALID 1 problem in the nodes, no cas succeeded, availability 0.5000 is "
+      .. "below the required 0.9")
     has(text, "Nodes n3 at 1.250 s: not JSON: ?[31moops")
     has(text, "Errors abort 1 · temporarily_unavailable 1")
     has(text, "0.5000 · 2 of 4 operations ok")

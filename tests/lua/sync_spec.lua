@@ -88,7 +88,7 @@ describe("a sync", function()
   end)
 
   it("ends with its world, also while nodes sync and sleep", function()
-    -- One that is freed early had left the moment at which it wakes among those of the others.
+    -- A log that was freed early once left its wake-up time in the shared list.
     local nodes = testing.start([[
       local logs = require "hearsay.log"
       local node = require "hearsay"

@@ -1,5 +1,4 @@
--- Messages as a person reads them: what is shown of each, how it is cut, and what a terminal must
--- not get.
+-- Traced messages: their columns, how they are cut, and how control characters are removed.
 
 local trace = require "sim.show.trace"
 

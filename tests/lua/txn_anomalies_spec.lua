@@ -1,4 +1,4 @@
--- Each anomaly in a history that has it and nothing else, and in one that nearly has it.
+-- For each anomaly: a history with only that anomaly, and near misses.
 
 local txns = dofile("tests/lua/txn_history.lua")
 

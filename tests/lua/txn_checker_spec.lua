@@ -93,7 +93,7 @@ describe("the transaction checker", function()
     assert.equal("G1a 1", found("lists", "ax1 | fail \n ax2 | fail \n rx12 ry1 \n ay1"))
   end)
 
-  it("only notes that registers showed what nobody wrote", function()
+  it("only notes that registers showed a value that nobody wrote", function()
     local result = txns.check("registers", "rx7 wy1 \n ry1", "strict-serializable")
     assert.is_true(result["valid?"])
     assert.same({ 1, { { key = "x", value = 7, node = "n100",
@@ -160,15 +160,15 @@ But T2 comes before T1: T2 read "x" up to 1, and T1 appended 2 after that.]],
 
     for _, case in ipairs({
       { "registers", "G1a", "wx1 | fail \n rx1",
-        'T1 read 1 of "x", which T2 was to write, but T2 failed.' },
+        'T1 read 1 of "x", which T2 tried to write, but T2 failed.' },
       { "registers", "G1b", "wx1 wx2 \n rx1",
-        'T1 read 1 of "x", which was not the last that T2 wrote to it.' },
+        'T1 read 1 of "x", which T2 itself overwrote later.' },
       { "registers", "internal", "wx1 rx2 \n wx2",
-        'T1 read "x" = 2; by what it did itself it had to be 1.' },
+        'T1 read "x" = 2; after its own operations it had to be 1.' },
       { "lists", "internal", "ax3 rx4 \n ax4",
-        'T1 read "x" = [4]; by what it did itself it had to end with [3].' },
+        'T1 read "x" = [4]; after its own operations it had to end with [3].' },
       { "lists", "internal", "rx4 ax3 rx4 \n ax4",
-        'T1 read "x" = [4]; by what it did itself it had to be [4, 3].' },
+        'T1 read "x" = [4]; after its own operations it had to be [4, 3].' },
       { "registers", "future-read", "rx1 wx1", 'T1 read 1 of "x" before it wrote that.' },
       { "registers", "lost-update", "rx_ wx1 \n rx_ wx2",
         'Each of them read "x" before anything was written to it and then wrote to it: '
@@ -176,12 +176,12 @@ But T2 comes before T1: T2 read "x" up to 1, and T1 appended 2 after that.]],
       { "lists", "lost-update", "ax1 \n rx1 ax2 \n rx1 ax3 \n rx1 ax4",
         'Each of them read "x" up to 1 and then wrote to it: all but one update is lost.' },
       { "registers", "cyclic-versions", "rx1 wx2 \n rx2 wx1",
-        'Each of 2, 1 of "x" replaced another one of them.' },
+        'Values 2, 1 of "x" replaced each other in a cycle.' },
       { "lists", "duplicate-elements", "ax1 \n rx11", 'T1 read 1 twice in r "x"=[1,1].' },
       { "lists", "incompatible-order", "ax1 \n ax2 \n rx2 \n rx12",
         'T1\'s r "x"=[2] and T2\'s r "x"=[1,2]: neither list begins with the other.' },
       { "lists", "dirty-update", "ax1 | fail \n ax2 \n rx12",
-        'T1 appended 2 to "x" on top of 1, which T2 was to append, but T2 failed.' },
+        'T1 appended 2 to "x" on top of 1, which T2 tried to append, but T2 failed.' },
       { "lists", "unwritten-read", "rx1", 'T1 read 1 of "x", which nobody wrote.' },
     }) do
       local kind, name, text, sentence = table.unpack(case)
@@ -219,7 +219,7 @@ describe("the screen", function()
     assert.equal("2 transactions: nothing that serializable forbids",
       good(txns.check("lists", "ax1 \n rx1", "serializable")))
     assert.equal("1 transaction: nothing that read-committed, read-atomic forbids; "
-      .. "of 1 more nobody knows whether they happened",
+      .. "1 more with an unknown outcome",
       good(txns.check("lists", "ax1 | info \n rx1", "read-committed", "read-atomic")))
   end)
 
@@ -231,10 +231,10 @@ describe("the screen", function()
     assert.equal("G1a (1), G1b (1), G2-item (1), future-read (1), internal (1), lost-update (1)",
       table.concat(wrong, ", "))
     local rows = page_of(result)
-    assert.equal("Anomalies|G1a: a transaction read what a failed one was to write", rows[1])
+    assert.equal("Anomalies|G1a: a transaction read a write of a failed transaction", rows[1])
     assert.matches("^|T1 %(process", rows[2])
     assert.equal("|and internal, lost-update; results.json has them all", rows[#rows - 1])
-    assert.equal("Rules out|read-committed, and whatever is stronger", rows[#rows])
+    assert.equal("Rules out|read-committed, and all stronger models", rows[#rows])
   end)
 
   it("has a meaning for whatever can be found", function()
@@ -253,8 +253,8 @@ describe("the screen", function()
       assert.matches("^Anomalies|" .. name:gsub("%-", "%%-") .. ": %l[%l ,]+", rows[1])
       assert.same({ "|so it is" }, { rows[2], rows[3] })
     end
-    assert.equal("Anomalies|G-single-process: a transaction missed a part of what came before it, "
-      .. "by the order in which a client did them", page_of(txns.check("registers",
+    assert.equal("Anomalies|G-single-process: a transaction missed a write of an earlier "
+      .. "transaction, given the order in which a client ran them", page_of(txns.check("registers",
       "wx1 | 1-2 p1 \n rx_ | 3-4 p1", "strong-session-serializable"))[1])
   end)
 end)

@@ -90,7 +90,7 @@ local function list_dependencies(history, add)
       end
     end
   end
-  -- Calls f with who appended what may be next after a state that ends with v.
+  -- Calls f with each transaction whose append may follow v.
   local function each_next(key, v, f)
     local order, place = longest[key] or {}, {}
     for at, element in ipairs(order) do

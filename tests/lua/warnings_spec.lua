@@ -1,4 +1,4 @@
--- What a run says beside its verdict.
+-- The warnings of a run.
 
 local warnings = require "sim.run.warnings"
 

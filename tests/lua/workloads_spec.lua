@@ -106,13 +106,13 @@ describe("a workload is inferred from what a script handles:", function()
     ["cas read write request_vote"] = "lin-kv",
     ["send poll commit_offsets list_committed_offsets"] = "kafka",
     ["topology broadcast"] = "cannot tell the workload from what the script handles "
-      .. "(topology, broadcast): say it with -w",
+      .. "(topology, broadcast): name it with -w",
     ["brodcast read"] = "cannot tell the workload from what the script handles "
       .. "(brodcast, read): did you mean broadcast in place of brodcast?",
-    [""] = "cannot tell the workload from what the script handles (nothing): say it with -w",
-    ["add push read"] = "what the script handles (add, push, read) fits several workloads: say "
-      .. "with -w which of g-set, g-counter, pn-counter",
-    ["txn"] = "what the script handles (txn) fits several workloads: say with -w which of "
+    [""] = "cannot tell the workload from what the script handles (nothing): name it with -w",
+    ["add push read"] = "what the script handles (add, push, read) fits several workloads: use "
+      .. "-w to pick one of g-set, g-counter, pn-counter",
+    ["txn"] = "what the script handles (txn) fits several workloads: use -w to pick one of "
       .. "txn-rw-register, txn-list-append",
   }) do
     it(types, function()

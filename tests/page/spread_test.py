@@ -143,7 +143,7 @@ class SpreadTest(DiagramCase):
 
     def test_the_shape_is_that_of_the_messages(self):
         self.open("calm")
-        self.assertIn("told a grid, and talk over a star around n0", self.text(".about"))
+        self.assertIn("The topology is a grid, but nodes talk over a star around n0", self.text(".about"))
         self.assertIn("Values came in hub_down, hub_up.", self.text(".about"))
         self.open("large")
         self.assertIn("Nodes talk over a grid", self.text(".about"))

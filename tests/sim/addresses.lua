@@ -1,6 +1,6 @@
--- A node whose messages to itself show each way in which a script can see where its values lie in
--- memory: the order of pairs() over keys that are no strings or numbers, addresses as text, and
--- what the collector has done by when. For tests/sim/addresses_spec.lua and tests/sim/twice.lua.
+-- A node that reveals every way in which a script can observe memory addresses: the order of
+-- pairs() over tables and functions as keys, addresses as text, and the timing of the collector.
+-- For tests/sim/addresses_spec.lua and tests/sim/twice.lua.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"

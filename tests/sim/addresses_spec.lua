@@ -1,7 +1,5 @@
--- Where a node's values lie in memory is the same in every run of a seed: what a script can see of
--- it in texts and in the order of pairs(), and what follows for the collector.
--- tests/sim/addresses.lua shows all of it in its answers. make twice has it too, with another
--- compiler.
+-- A node's memory addresses are the same in every run of a seed, as far as a script can tell.
+-- tests/sim/addresses.lua reveals them; make twice also tries another compiler.
 
 local bench = dofile("tests/sim/bench.lua")
 local json = require "hearsay.json"

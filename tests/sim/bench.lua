@@ -53,8 +53,8 @@ function bench.valid(...)
   return run
 end
 
--- Checks that all a run promised was kept: what clients saw, and with --converge what nodes have.
--- That faults such as kills left no operation of some kind to succeed is not the nodes' fault.
+-- Checks the workload's verdict, and convergence if it was asked for. Ignores availability, since
+-- faults such as kills may let no operation succeed.
 function bench.kept(run)
   local failing = run.details.failing
   assert(not failing or failing == "availability" or failing == "stats", run.command)
@@ -116,7 +116,7 @@ function bench.same_in_the_end(run)
   end
 end
 
--- Checks that a figure is at most what it may be; `run` tells the command.
+-- Checks an upper bound. A failure prints the command of `run`.
 function bench.at_most(most, figure, what, run)
   assert(figure <= most, ("%s: %s is %g, not at most %g"):format(run.command, what, figure, most))
 end

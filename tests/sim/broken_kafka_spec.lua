@@ -1,4 +1,4 @@
--- Kafka nodes that are wrong, each in its way, and what the bench finds; and some that are right.
+-- The bench finds the bug of each broken kafka node, and passes correct ones.
 
 local bench = dofile("tests/sim/bench.lua")
 

@@ -1,5 +1,5 @@
--- Nodes that are wrong, each in its way: the bench finds it within some seeds, and says why. And
--- nodes that are right, with which it finds nothing.
+-- The bench finds and explains the bug of each broken node within a few seeds, and passes correct
+-- nodes.
 
 local bench = dofile("tests/sim/bench.lua")
 
@@ -42,7 +42,7 @@ local broken = {
   { "g_set_forgets.lua", "g-set", LOAD, "values? lost" },
 }
 
--- Wrong all the same, though it passes: what is wrong is to be seen under other circumstances.
+-- These broken nodes pass here; their bugs need other conditions.
 local passes = {
   { "broadcast_no_cap.lua", "broadcast", CALM },
   { "broadcast_fire_and_forget.lua", "broadcast", CALM },

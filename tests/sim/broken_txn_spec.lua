@@ -1,6 +1,5 @@
--- Nodes that do not keep what a consistency model promises, each in its way: what the bench finds
--- within some seeds, and the models that they do keep, with which it finds nothing. And nodes that
--- are right.
+-- Each of these nodes breaks a consistency model. The bench finds that within a few seeds, and
+-- passes the node under the models that it keeps. It also passes correct nodes.
 
 local bench = dofile("tests/sim/bench.lua")
 
@@ -15,8 +14,8 @@ local REGISTERS, LISTS = "txn-rw-register", "txn-list-append"
 -- A script; the workload; the options; a model that it breaks; the anomalies of which one is to be
 -- found; the strongest models that it keeps, if any.
 local broken = {
-  -- Who only talks to one node never learns that there are others: of registers nothing weaker than
-  -- a model that forbids lost updates can tell. Lists show it at once.
+  -- Each client talks to one node. With registers, only a model that forbids lost updates catches
+  -- missing replication. Lists show it at once.
   { "txn_alone", REGISTERS, THREE, "cursor-stability", "lost-update", "causal" },
   { "txn_alone", REGISTERS, THREE, "serializable", "G2-item lost-update" },
   { "txn_alone", LISTS, THREE, "read-committed", "incompatible-order" },

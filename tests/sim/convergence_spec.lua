@@ -1,4 +1,4 @@
--- With --converge the bench tells nodes that replicate from those that only look as if they did.
+-- --converge catches nodes that only seem to replicate.
 
 local bench = dofile("tests/sim/bench.lua")
 
@@ -6,11 +6,11 @@ local THREE = "--node-count 3 --concurrency 2n --rate 100 --time-limit 5 --laten
 local REGISTERS = "-w txn-rw-register --consistency-models read-committed "
 local LISTS = "-w txn-list-append --consistency-models read-uncommitted "
 
--- Valid without, apart with.
+-- These pass without --converge, and fail with it.
 local apart = {
   { "tests/sim/broken/txn_alone", REGISTERS }, -- nothing is replicated
   { "tests/sim/broken/txn_first_wins", REGISTERS }, -- a merge that never overwrites a key
-  -- Whoever sends once, and tells nobody what it lost.
+  -- Nodes that never retry.
   { "tests/sim/broken/txn_no_causality", REGISTERS .. "--nemesis loss --nemesis-interval 2 " },
   { "challenges/variants/txn_last_writer_wins",
     REGISTERS .. "--nemesis kill --nemesis-interval 2 --seed 2 " },

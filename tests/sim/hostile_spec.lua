@@ -1,5 +1,5 @@
--- Bodies that are well-formed JSON and nothing else: whatever a challenge is asked, it answers with
--- what it expected instead, is not harmed, and keeps its state.
+-- Sends the challenges random JSON bodies. Each must say what it expected, keep running, and keep
+-- its state.
 
 local json = require "hearsay.json"
 local lab = require "hearsay.testing"

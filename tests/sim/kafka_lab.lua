@@ -1,4 +1,4 @@
--- What the specs of kafka scripts share.
+-- Helpers for the specs of kafka scripts.
 --
 --     local kafka_lab = dofile("tests/sim/kafka_lab.lua")
 --     kafka_lab.refuses_what_is_malformed("challenges/kafka_5a.lua", 1)

@@ -1,4 +1,4 @@
--- Runs in which something once went wrong: each with its seed, and what it was.
+-- Runs that once failed, each with its seed and the cause.
 local bench = dofile("tests/sim/bench.lua")
 
 describe("once", function()

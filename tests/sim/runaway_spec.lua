@@ -1,5 +1,4 @@
--- Code that does not come back: it ends with an error that names the line, and not with the
--- patience of who waits for it.
+-- An endless loop ends with an error that names the line.
 
 local shell = dofile("tests/cli/shell.lua")
 
@@ -34,7 +33,7 @@ describe("an endless loop", function()
       .. sh:read("store/latest/node-logs/n5.log"))
   end)
 
-  -- Nothing can end a function of C but the process, which says where it was.
+  -- A C function cannot be interrupted, so the process exits and names the line.
   it("in a pattern that tries for ever ends the process", function()
     local ran = test([[
       local node = require "hearsay"

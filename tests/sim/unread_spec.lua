@@ -1,5 +1,4 @@
--- Processes that do not read what they are sent, those that only seem so, and answers that only
--- seem late.
+-- Processes that stop reading their input, and slow ones that must not be mistaken for them.
 
 local watch = require "hearsay.machine"
 local worlds = require "hearsay.world"

@@ -140,7 +140,7 @@ describe("programs in WebAssembly", function()
     local function refusal(name, bytes)
       return sh:run("./sim test -w echo " .. sh:write(name, bytes)).err:match("/([^/]+)\n$")
     end
-    assert.matches("^text.wasm is no program in WebAssembly: ", refusal("text.wasm", "text"))
+    assert.matches("^text.wasm is not a WebAssembly program: ", refusal("text.wasm", "text"))
     -- Its one import is the function g of the module e.
     assert.equal("import.wasm needs e.g, which WASI preview 1 does not have", refusal("import.wasm",
       "\0asm\1\0\0\0\1\4\1\x60\0\0\2\7\1\1e\1g\0\0"))

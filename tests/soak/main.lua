@@ -1,8 +1,8 @@
---- Feeds gigabytes to one node, and sees that each message is answered, in order, and that its
--- memory stays as it was after the first twentieth: make soak MB=2000.
+-- Feeds gigabytes to one node: make soak MB=2000. Checks that it answers each message in order, and
+-- that its memory stops growing after the first twentieth.
 --
--- A block of messages is written, then its replies are read: whoever read more slowly than the node
--- answers would measure the output that waits for him.
+-- It writes a block of messages and then reads the replies, so queued output does not count as
+-- growth.
 --
 --     (trap '' PIPE; ./node --lua tests/soak/main.lua MB)
 

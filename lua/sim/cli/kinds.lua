@@ -52,7 +52,7 @@ function kinds.one_of(list, load)
       return text
     elseif load and text:find("%.lua$") then
       local found, message = load(text)
-      return found and text, not found and "expected a file that can be used; " .. message or nil
+      return found and text, not found and "expected a usable file; " .. message or nil
     end
     return nil, kinds.suggest(text, list)
   end

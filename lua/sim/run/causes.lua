@@ -76,7 +76,7 @@ function causes.find(run, lost)
     end
   end
   return carriers and not carriers[1] and #run.opts.nodes > 1
-    and "no message between nodes names it" or nil
+    and "no message between nodes contains it" or nil
 end
 
 return causes

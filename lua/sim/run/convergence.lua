@@ -58,7 +58,7 @@ end
 --- Waits, and then asks all nodes at once. Raises a failure if the run ends meanwhile.
 -- @tparam run run see sim.run.runner, with all faults healed
 -- @return a table for each node, in their order: `node`, `values` (a list of {name, value}), and
---   `error`, a text, if it did not show all its data
+--   `error`, a text, if it did not answer in full its data
 function convergence.ask(run)
   local all = json.array({})
   run:wait(QUIET)
@@ -132,7 +132,7 @@ function convergence.bad(result, wrong)
       format.whole(result["different-count"]), format.count(result["shown-count"], result.noun))
   end
   if result.unanswered[1] then
-    wrong[#wrong + 1] = format.count(#result.unanswered, "node") .. " did not show all"
+    wrong[#wrong + 1] = format.count(#result.unanswered, "node") .. " did not answer in full"
   end
 end
 

@@ -225,7 +225,7 @@ local function workload_of(opts, world)
   if opts.workload then
     return opts.workload
   elseif opts.real_time or opts.engine then
-    return nil, "the workload cannot be told from a program: say it with -w"
+    return nil, "cannot infer the workload of a program: name it with -w"
   end
   return workloads.infer(world:types(opts.nodes[1]))
 end
@@ -275,7 +275,7 @@ function runner.run(opts, on_start)
   end
   local rules = workloads.get(name)
   if opts.converge and not rules.contents then
-    return nil, ("--converge: nodes of the workload %s have nothing that they could agree about")
+    return nil, ("--converge: nodes of the workload %s have no data to compare")
       :format(name)
   end
   if on_start then

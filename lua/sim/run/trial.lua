@@ -78,7 +78,7 @@ local function find_command(opts)
   if is_host then
     place, limits = script, found_limits
   elseif is_node and words[place] == live.program("node") then
-    failure.raise("--bin ./node: expected a Lua script behind it, such as challenges/echo_1.lua")
+    failure.raise("--bin ./node: expected a Lua script after it, such as challenges/echo_1.lua")
   end
   opts.script_name = table.concat(words, " ", place)
   if opts.real_time or not words[place]:find("%.lua$") then

@@ -38,7 +38,7 @@ local function reasons(run)
   end
   if is_invalid(results.availability) then
     local asked = run.opts.availability
-    wrong[#wrong + 1] = string.format("availability %.4f where %s was asked",
+    wrong[#wrong + 1] = string.format("availability %.4f is below the required %s",
       results.availability["ok-fraction"], asked == "total" and "1" or tostring(asked))
   end
   return wrong
@@ -52,7 +52,7 @@ function findings.verdict(run)
   elseif valid == false then
     return "INVALID: " .. table.concat(reasons(run), ", ")
   elseif run.interrupted then
-    return "UNKNOWN: interrupted: this is what there was until then"
+    return "UNKNOWN: interrupted; these results are incomplete"
   elseif result.error then
     return "UNKNOWN: the workload's checker failed: " .. result.error:match("^[^\n]*")
   end

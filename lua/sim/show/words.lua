@@ -23,7 +23,7 @@ local GENERAL = {
   unknown = "too little to judge",
   bad = function(result, wrong)
     wrong[#wrong + 1] = result.errors and result.errors[1]
-      and format.count(#result.errors, "error") or "the checker is not satisfied"
+      and format.count(#result.errors, "error") or "the checker found a problem"
   end,
   explain = function(result, page)
     examples(page, "Errors", result.errors or {}, function(said)

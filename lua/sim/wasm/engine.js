@@ -22,7 +22,7 @@ function compile() {
   try {
     program = new WebAssembly.Module(fs.readFileSync(path));
   } catch (error) {
-    return fail(`is no program in WebAssembly: ${error.message}`);
+    return fail(`is not a WebAssembly program: ${error.message}`);
   }
   for (const { module, name } of WebAssembly.Module.imports(program))
     if (module !== "wasi_snapshot_preview1")

@@ -119,7 +119,7 @@ function workloads.infer(types)
   end
   local what = #types > 0 and table.concat(types, ", ") or "nothing"
   if #fit > 1 then
-    return nil, ("what the script handles (%s) fits several workloads: say with -w which of %s")
+    return nil, ("what the script handles (%s) fits several workloads: use -w to pick one of %s")
       :format(what, table.concat(fit, ", "))
   end
   local hint
@@ -129,7 +129,7 @@ function workloads.infer(types)
     hint = hint or meant and ("did you mean %s in place of %s?"):format(meant, message_type)
   end
   return nil, ("cannot tell the workload from what the script handles (%s): %s"):format(what,
-    hint or "say it with -w")
+    hint or "name it with -w")
 end
 
 -- The part of a reply that the history keeps.

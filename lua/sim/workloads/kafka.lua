@@ -88,7 +88,7 @@ end
 -- The client gives up, and another one takes its place.
 function kafka.operations.crash.perform(op, _, done)
   op.planned = true
-  done(nil, errors.new("crash", "the client gave up, as the workload wants it"))
+  done(nil, errors.new("crash", "the workload crashed this client on purpose"))
 end
 
 -- Polls of all logs that the history names, from their beginning until nothing more is shown.

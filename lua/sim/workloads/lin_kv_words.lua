@@ -35,11 +35,11 @@ local function explain_key(failure, page)
     .. "that ended, the key can only have been %s."):format(operation(op), possible(failure)),
     nil, failure)
   if failure["overwritten-by"] then
-    page:row("", ("Last to make it %s was %s, and after that came %s."):format(expected,
+    page:row("", ("It was last set to %s by %s, and then overwritten by %s."):format(expected,
       operation(failure["given-by"]), operation(failure["overwritten-by"])), nil,
       failure)
   elseif not failure["ever-given?"] then
-    page:row("", ("Nobody ever made it %s."):format(expected), nil, failure)
+    page:row("", ("Nobody ever set it to %s."):format(expected), nil, failure)
   end
   if failure.open[1] then
     page:row("", ("Under way then, or of unknown outcome: %s."):format(
@@ -74,12 +74,12 @@ return {
     local null = result["null-read"]
     if null then
       page:row("Read null", ("%s after a write was acknowledged, first %s of key %s, after %s. "
-        .. "Maelstrom takes null for any value."):format(
+        .. "Maelstrom lets null match any value."):format(
         format.count(result["null-read-count"], "time"), operation(null.op),
         format.short(null.key), operation(null["given-by"])), "yellow", null)
     end
     if result["given-up"][1] then
-      page:row("Note", ("given up after %s configurations: key %s."):format(
+      page:row("Note", ("the search gave up after %s configurations: key %s."):format(
         format.whole(result["search-budget"]), format.list(result["given-up"])), "yellow")
     end
   end,

@@ -43,7 +43,7 @@ local words = {
       .. " reached every reader: none lost"
       .. (result["duplicated-count"] == 0 and ", none twice" or "")
     local unread = result["never-read-count"]
-    return unread == 0 and text or text .. "; " .. format.whole(unread) .. " that nobody read since"
+    return unread == 0 and text or text .. "; " .. format.whole(unread) .. " not read by anybody"
   end,
   unknown = "too little to judge: no value was read in the end",
   bad = function(result, wrong)

@@ -8,28 +8,28 @@ local EXAMPLES = 4 -- kinds of anomalies that are explained by a case each
 
 local MEANINGS = {
   ["G0"] = "writes of several transactions are interleaved",
-  ["G1a"] = "a transaction read what a failed one was to write",
-  ["G1b"] = "a transaction read what its writer overwrote in the same transaction",
-  ["G1c"] = "transactions read or overwrote something of each other, in a circle",
-  ["G-single"] = "a transaction missed a part of what came before it",
-  ["G-nonadjacent"] = "transactions saw states of which not all can have been",
-  ["G2-item"] = "transactions missed what the others wrote, in a circle",
-  ["G-causal"] = "a transaction missed what came before something that it saw",
+  ["G1a"] = "a transaction read a write of a failed transaction",
+  ["G1b"] = "a transaction read an intermediate write of another transaction",
+  ["G1c"] = "transactions read or overwrote each other's writes, in a cycle",
+  ["G-single"] = "a transaction missed a write of an earlier transaction",
+  ["G-nonadjacent"] = "transactions saw snapshots that contradict each other",
+  ["G2-item"] = "transactions missed each other's writes, in a cycle",
+  ["G-causal"] = "a transaction saw an effect but missed its cause",
   ["internal"] = "a read contradicts what its own transaction did before",
   ["future-read"] = "a transaction read what it wrote only later",
   ["lost-update"] = "several transactions replaced the same version",
-  ["cyclic-versions"] = "versions of a key replaced each other, in a circle",
+  ["cyclic-versions"] = "versions of a key replaced each other, in a cycle",
   ["incompatible-order"] = "two reads of a list disagree about its order",
   ["duplicate-elements"] = "an element is in a list twice",
-  ["dirty-update"] = "a transaction built on what a failed one was to write",
+  ["dirty-update"] = "a transaction built on a write of a failed transaction",
   ["unwritten-read"] = "a transaction read what nobody wrote",
   ["fractured-read"] = "a transaction saw only a part of another",
   ["non-monotonic-view"] = "a transaction saw a part of another, and then missed the rest",
 }
 
 local SUFFIXES = {
-  ["-process"] = ", by the order in which a client did them",
-  ["-realtime"] = ", by when they were complete",
+  ["-process"] = ", given the order in which a client ran them",
+  ["-realtime"] = ", given their order in real time",
 }
 
 local function meaning_of(name)
@@ -59,7 +59,7 @@ return {
       format.count(result["ok-count"], "transaction"), list_of(result["consistency-models"]))
     local unknown = result["info-count"]
     return unknown == 0 and text
-      or text .. ("; of %s more nobody knows whether they happened"):format(format.whole(unknown))
+      or text .. ("; %s more with an unknown outcome"):format(format.whole(unknown))
   end,
   unknown = "too little to judge: hardly any transaction read what another one wrote",
   bad = function(result, wrong)
@@ -83,23 +83,23 @@ return {
         result.anomalies[name][1])
     end
     if result["not"][1] then
-      page:row("Rules out", ("%s, and whatever is stronger"):format(list_of(result["not"])))
+      page:row("Rules out", ("%s, and all stronger models"):format(list_of(result["not"])))
     end
   end,
   note = function(result, page)
     for i, name in ipairs(result["beyond-elle"]) do
-      explain_case(page, i == 1 and "Not Maelstrom's" or "",
+      explain_case(page, i == 1 and "Beyond Maelstrom" or "",
         ("%s (%s): %s. Maelstrom does not look for it."):format(name,
           format.whole(result["anomaly-counts"][name]), meaning_of(name)),
         result.anomalies[name][1], "yellow")
     end
     if result["valid?"] ~= false and result["not"][1] then
-      page:row("Note", ("not forbidden here, but seen: what rules out %s"):format(
+      page:row("Note", ("some anomalies are allowed here, but rule out %s"):format(
         list_of(result["not"])), "yellow")
     end
     local odd = result.unwritten[1]
     if odd and result["valid?"] ~= false then
-      page:row("Note", ("%s showed what nobody wrote: %s of key %s"):format(
+      page:row("Note", ("%s showed a value that nobody wrote: %s of key %s"):format(
         format.count(result["unwritten-count"], "read"), format.short(odd.value),
         format.short(odd.key)), "yellow")
     end

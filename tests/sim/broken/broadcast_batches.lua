@@ -1,5 +1,5 @@
---- Broadcast in batches that are emptied when they are sent, not when they are confirmed. In a calm
--- network it has the figures of one that is right.
+-- Broken: a node empties a batch when it sends it, before any confirmation. Without faults it has
+-- the same figures as a correct node.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -1,4 +1,4 @@
---- Broadcast to everyone at once without repair: what falls into a partition stays away.
+-- Broken: sends each value to every node once, so a partition loses values.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"

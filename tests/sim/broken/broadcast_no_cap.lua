@@ -1,6 +1,5 @@
---- Broadcast that repeats what is not confirmed after pauses that double without a cap: when a long
--- partition ends, the next try may be as far away as the partition was long, and who reads before
--- that does not find the value.
+-- Broken: the pause between retries doubles without a cap. After a long partition the next retry
+-- comes too late for the final read.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"

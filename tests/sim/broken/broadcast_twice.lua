@@ -1,4 +1,4 @@
---- Broadcast into a list: what comes again, because its confirmation was late, is in it again.
+-- Broken: stores values in a list, so a retry after a late confirmation adds a duplicate.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -1,6 +1,5 @@
---- A counter in one key of seq-kv, or the service named. An add compares and sets until that
--- succeeds, so that none is lost there; but a read is only a read, which may be old, and in lww-kv
--- two adds may succeed at two replicas.
+-- Broken: a counter in one key of seq-kv, or of the service in the argument. Adds use cas, but
+-- reads may be stale. In lww-kv two adds may also succeed at different replicas.
 
 local node = require "hearsay"
 

@@ -1,4 +1,4 @@
---- A counter whose adds are sent again until they are confirmed, and counted as often as they come.
+-- Broken: retries adds until they are confirmed, and counts every copy that arrives.
 
 local node = require "hearsay"
 

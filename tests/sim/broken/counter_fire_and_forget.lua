@@ -1,4 +1,4 @@
---- A counter whose adds are sent to all others once: what a partition drops is never counted there.
+-- Broken: sends each add to the other nodes once, so a partition loses adds.
 
 local node = require "hearsay"
 

@@ -1,6 +1,5 @@
---- A counter in seq-kv: each node writes its own total to its own key. Before it reads others it
--- compares and sets its own total to what it is. That changes nothing, so it may be done in the
--- past, and is no barrier: what is read after it may be old.
+-- Broken: each node writes its total to its own key in seq-kv. Before a read it does a cas that
+-- changes nothing. That is not a barrier, so the read may still be stale.
 
 local node = require "hearsay"
 

@@ -1,4 +1,4 @@
---- A counter that counts everything, and says of every tenth add that it did not.
+-- Broken: counts every add, but reports every tenth one as failed.
 
 local errors = require "hearsay.errors"
 local gossip = require "hearsay.gossip"

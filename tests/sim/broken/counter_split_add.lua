@@ -1,5 +1,4 @@
---- A counter in lin-kv that reads the sum and writes it with the delta: of two adds that come at
--- once, one is lost.
+-- Broken: reads the sum from lin-kv and writes it back without a cas, so concurrent adds get lost.
 
 local node = require "hearsay"
 

@@ -1,4 +1,4 @@
---- A set that is flooded without repair: what a partition drops stays away.
+-- Broken: floods elements without retries, so a partition loses them.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

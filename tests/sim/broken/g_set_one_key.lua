@@ -1,5 +1,4 @@
---- A set as one value in lin-kv that is read, added to and written: of two adds at once one is
--- lost.
+-- Broken: reads the set from lin-kv and writes it back without a cas, so concurrent adds get lost.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -1,4 +1,4 @@
---- A set that is a list: what comes again by another way is in it again.
+-- Broken: stores elements in a list, so one that arrives by two paths appears twice.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

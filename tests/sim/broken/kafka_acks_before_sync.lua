@@ -1,6 +1,5 @@
---- Broken: logs of a single node on its disk, but a reply goes out when what it says is written,
--- and the sync follows. A kill between the two takes back a message that was acknowledged, and its
--- offset is given out again.
+-- Broken: a single node replies before it syncs its log. A kill in between loses an acknowledged
+-- message, and the node reuses its offset.
 
 local logs = require "hearsay.log"
 local node = require "hearsay"

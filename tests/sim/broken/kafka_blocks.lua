@@ -1,5 +1,5 @@
---- Broken: each of two producers of a node has reserved a block of offsets, and sends take turns:
--- what one client sends goes up and down, and consumers have gone past the lower block.
+-- Broken: sends alternate between two reserved blocks of offsets. So a client's offsets go up and
+-- down, and consumers skip messages in the lower block.
 
 local logs = require "kafka_logs"
 

@@ -1,5 +1,4 @@
---- Broken: committed offsets are on two replicas, of which one hears of a commit a second later; a
--- list is taken from either.
+-- Broken: lists committed offsets from either of two replicas, one of which lags by a second.
 
 local logs = require "kafka_logs"
 local node = require "hearsay"

@@ -1,4 +1,4 @@
---- Broken: instead of what consumers have committed, the end of the log is listed.
+-- Broken: lists the end of the log as the committed offset.
 
 local logs = require "kafka_logs"
 

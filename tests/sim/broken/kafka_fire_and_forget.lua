@@ -1,5 +1,5 @@
---- Broken: a send gets its offset from the first node, and then its entry goes there in a message
--- of which nobody asks whether it arrived. When a partition begins in between, the entry is lost.
+-- Broken: a node gets an offset from the first node, and then sends it the entry without waiting
+-- for a confirmation. A partition in between loses the entry.
 
 local logs = require "kafka_logs"
 local node = require "hearsay"

@@ -1,5 +1,4 @@
---- Broken: a poll also shows what the node takes for the next message, since messages of a log have
--- been 1, 2, 3, .. so far.
+-- Broken: a poll also shows a guess at the next message, since messages count 1, 2, 3, ..
 
 local json = require "hearsay.json"
 local logs = require "kafka_logs"

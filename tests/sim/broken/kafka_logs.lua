@@ -1,5 +1,5 @@
---- What a kafka node is made of, for nodes that do one part of it in another way: logs in memory,
--- committed offsets that only grow, and a handler for each request.
+-- The parts of a correct kafka node: logs in memory, committed offsets that only grow, and a
+-- handler for each request. Each broken node replaces one part.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

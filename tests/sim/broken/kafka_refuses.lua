@@ -1,4 +1,4 @@
---- Broken: now and then a send is refused as impossible at present, after the entry was stored.
+-- Broken: sometimes refuses a send after storing its entry.
 
 local errors = require "hearsay.errors"
 local logs = require "kafka_logs"

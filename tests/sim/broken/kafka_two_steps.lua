@@ -1,6 +1,5 @@
---- Broken: an offset is handed out in one step, and its entry stored in another. Two sends may come
--- to the second step the other way round, and a consumer that was shown the later entry in between
--- has gone past the earlier one.
+-- Broken: allocates an offset in one step and stores the entry in another. Two sends may store out
+-- of order, and a consumer that polls in between skips the earlier entry.
 
 local logs = require "kafka_logs"
 

@@ -1,4 +1,4 @@
---- Registers that are those of a service which is not linearizable: seq-kv, or the one named.
+-- Broken: a proxy for a service that is not linearizable: seq-kv, or the one in the argument.
 
 local node = require "hearsay"
 

@@ -1,5 +1,4 @@
---- Writes go to the service lin-kv, but a read is answered with what this node knows of the key, if
--- it knows anything: what others write since is not seen.
+-- Broken: writes go to lin-kv, but reads come from a local cache and miss the writes of others.
 
 local errors = require "hearsay.errors"
 local node = require "hearsay"

@@ -1,5 +1,5 @@
---- Broken: nothing is replicated. Each node is a database of its own, and right as such, so as long
--- as every client keeps to one node only what two nodes' clients know together shows it.
+-- Broken: nothing is replicated. Each node is a correct database on its own, so the bug shows only
+-- when the checker compares clients of different nodes.
 
 local db = require "txn_db"
 

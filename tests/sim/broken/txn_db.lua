@@ -1,5 +1,4 @@
--- What the nodes that are wrong with transactions have in common: keys with values, and running a
--- transaction's micro-operations on them.
+-- Shared code of the broken transaction nodes: a store, and a way to run micro-operations on it.
 
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -1,5 +1,5 @@
---- Not strict: transactions that only read run on a state that is up to half a second old. All have
--- an order, in which they do not come when clients saw them.
+-- Not strict: read-only transactions see a state that is up to half a second old. The history is
+-- serializable, but not in real-time order.
 
 local db = require "txn_db"
 local node = require "hearsay"

@@ -1,5 +1,4 @@
---- Broken: what a transaction wrote is applied one key after the other, with time in between in
--- which others see a part of it.
+-- Broken: applies the writes of a transaction one at a time, so others can see a part of them.
 
 local db = require "txn_db"
 

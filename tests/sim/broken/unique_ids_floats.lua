@@ -1,5 +1,5 @@
---- 64-bit ids that pass through a number type with 53 bits of mantissa, as in languages that have
--- no other for JSON: the last bits are gone, and with them what tells two ids apart.
+-- Broken: 64-bit ids pass through a double, as JSON numbers do in some languages. That drops the
+-- low bits, which tell ids apart.
 
 local ids = require "hearsay.ids"
 local node = require "hearsay"

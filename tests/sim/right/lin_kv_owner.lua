@@ -1,6 +1,5 @@
---- Registers that the first node has; the others ask it, with a number for each request, so that
--- one that comes twice is done once. A request that gets no answer may have been done: its client
--- is told nothing for sure.
+-- The first node owns all registers, and the others forward to it. Requests are numbered, so a
+-- duplicate is applied once. If no reply comes, the client gets an indefinite error.
 
 local errors = require "hearsay.errors"
 local node = require "hearsay"

@@ -1,5 +1,4 @@
---- Registers that are those of the service lin-kv: requests are handed on, replies handed back.
--- What the network brings there twice is done twice: it is right only where that does not happen.
+-- A proxy for the service lin-kv. It is correct only if the network duplicates no request.
 
 local node = require "hearsay"
 

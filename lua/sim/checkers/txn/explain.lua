@@ -165,18 +165,18 @@ end
 
 -- Sentences for anomalies that are not cycles. T1 is the transaction `txn` and T2 the `writer`.
 local SENTENCES = {
-  ["internal"] = "T1 read {read op}; by what it did itself it had to {must} {values known}",
+  ["internal"] = "T1 read {read op}; after its own operations it had to {must} {values known}",
   ["future-read"] = "T1 read {value version} of {key version} before it wrote that",
-  ["G1a"] = "T1 read {value version} of {key version}, which T2 was to write, but T2 failed",
-  ["G1b"] = "T1 read {value version} of {key version}, which was not the last that T2 wrote to it",
+  ["G1a"] = "T1 read {value version} of {key version}, which T2 tried to write, but T2 failed",
+  ["G1b"] = "T1 read {value version} of {key version}, which T2 itself overwrote later",
   ["lost-update"] = "each of them read {state version} and then wrote to it: all but one update is "
     .. "lost",
-  ["cyclic-versions"] = "each of {values versions} of {key version} replaced another one of them",
+  ["cyclic-versions"] = "values {values versions} of {key version} replaced each other in a cycle",
   ["duplicate-elements"] = "T1 read {value version} twice in {operation op}",
   ["incompatible-order"] = "T1's {operation op} and T2's {operation longest}: neither list begins "
     .. "with the other",
   ["dirty-update"] = "T1 appended {value later} to {key later} on top of {value version}, which T2 "
-    .. "was to append, but T2 failed",
+    .. "tried to append, but T2 failed",
   ["unwritten-read"] = "T1 read {value version} of {key version}, which nobody wrote",
   ["fractured-read"] = "T1 read {state seen}, which T2 wrote, but also {state missed}, although T2 "
     .. "had written {value written}",

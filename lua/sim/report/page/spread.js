@@ -47,7 +47,7 @@ hearsay.panel({
     const SHAPES = { star: "a star", grid: "a grid", ring: "a ring", line: "a line", tree: "a tree",
       total: "a full mesh", mesh: "a mesh", apart: "no lines" };
     const about = h("p", { class: "muted about" },
-      layout.told ? `Nodes were told ${SHAPES[layout.told]}, and talk ` : "Nodes talk ",
+      layout.told ? `The topology is ${SHAPES[layout.told]}, but nodes talk ` : "Nodes talk ",
       layout.shape === "apart" ? `with ${data.nodes.slice(servers, data.drawn)
         .join(" and ")} only. ` : `over ${SHAPES[layout.shape]}`
         + `${layout.hubs.length ? " around " : ""}${layout.hubs.map(name).join(" and ")}. `,
@@ -61,7 +61,7 @@ hearsay.panel({
       const known = learned.map((l) => l.at - start).filter((us) => us < Infinity)
         .sort((x, y) => x - y);
       const half = known[Math.ceil(servers / 2) - 1], lost = flights.filter((f) => f.isLost).length;
-      if (!known.length) return `Value ${value} came to no node.`;
+      if (!known.length) return `Value ${value} reached no node.`;
       return `A client gave value ${value} to ${origin < 0 ? "a node" : name(origin)} at `
         + `${seconds(start)}. ${half === undefined ? "" : `Half of the nodes knew it after ${
           took(half)}, `}${known.length === servers ? `all ${servers} after ${took(known.at(-1))}`

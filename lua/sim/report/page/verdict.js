@@ -78,7 +78,7 @@ hearsay.panel({
       h("span", { class: "dot this" }), "this run",
       published.length > 0 && [h("span", { class: "dot other" }), "published solutions"],
       limits.length > 0 && [h("span", { class: "dot allowed" }),
-        !isCalm ? "allowed while calm; this run had faults"
+        !isCalm ? "the limits without faults; this run had faults"
           : within.length ? `within the limits of ${list(within)}`
           : `beyond the limits of ${list(limits)}`]));
   },
