@@ -124,6 +124,14 @@ for _, policy in ipairs(POLICIES) do
   end)
 end
 
+it("direct keeps its messages short when only one node gets values", function()
+  local g = gossip_lab.start("direct", { nodes = 2, latency = 1000 * HOP })
+  g:load(randoms.stream(1, "load"), 10, 50, { "n0" })
+  for _, message in ipairs(g:sent()) do
+    assert(#message.body.values < 100, #message.body.values)
+  end
+end)
+
 describe("gossip.start", function()
   it("refuses unknown policies and options, at the caller's line", function()
     for call, expected in pairs({

@@ -52,6 +52,18 @@ describe("hub", function()
     assert(ticks > 30)
   end)
 
+  it("misses few ticks when latencies vary: leaves send earlier", function()
+    local g = gossip_lab.start("hub window=1.5",
+      { nodes = 3, latency = 100, latency_dist = "uniform" })
+    g:load(randoms.stream(1, "early"), 20, 10)
+    local late = 0
+    for _ = 1, 100 do
+      g:add("n1") -- just after a round, so it is due in the next one
+      late = late + (g:settle(5) > 2 and 1 or 0)
+    end
+    assert(late <= 5, late)
+  end)
+
   for what, fault in pairs({
     ["is cut off"] = { function(g) g:isolate("n0") end, function(g) g:heal() end },
     ["hears nobody"] = {

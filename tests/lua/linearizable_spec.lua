@@ -196,8 +196,8 @@ describe("the words on lin-kv", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n3's read of 1 (0.030 to 0.031 s). When that "
       .. "ended, the key can only have been 2, since n2's write of 2 (0.020 to 0.021 s).\n"
-      .. ": It was last set to 1 by n1's write of 1 (0.010 to 0.011 s), and then overwritten by n2's "
-      .. "write of 2 (0.020 to 0.021 s).", say("w1 10-11 w2 20-21 r1 30-31"))
+      .. ": It was last set to 1 by n1's write of 1 (0.010 to 0.011 s), and then overwritten by "
+      .. "n2's write of 2 (0.020 to 0.021 s).", say("w1 10-11 w2 20-21 r1 30-31"))
   end)
 
   it("tell of a value from nowhere", function()
