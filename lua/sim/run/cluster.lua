@@ -2,6 +2,7 @@
 -- @module sim.run.cluster
 
 local client = require "sim.run.client"
+local lists = require "sim.lists"
 local live = require "sim.run.live"
 local randoms = require "hearsay.random"
 local services = require "sim.services"
@@ -57,19 +58,18 @@ function cluster.new(options)
   local warn = options.warn or function() end
   if options.live then -- which has services of its own
     local ok, why = live.reset(options.live)
-    for _, name in ipairs(services.names) do
-      world:add(name, "service", function() end)
-    end
     if not ok then
       return nil, why
+    end
+    for _, name in ipairs(services.names) do
+      world:add(name, "service", function() end)
     end
   else
     services.add_all(world, options.seed, warn)
   end
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
     starts = draw_starts(options), warn = warn }, Cluster)
-  local words = table.move(options.engine or {}, 1, 2, 1, {})
-  table.move(options.command, 1, #options.command, #words + 1, words)
+  local words = lists.append({ table.unpack(options.engine or {}) }, options.command)
   local now = 0
   for _, start in ipairs(self.starts) do
     world:run(start.time - now) -- the next run reports a failure again

@@ -17,11 +17,7 @@ local function loader(what, fields)
     if loaded[path] then
       return loaded[path]
     end
-    local chunk, message = loadfile(path, "t")
-    if not chunk then
-      return nil, message
-    end
-    local ok, found = pcall(chunk)
+    local ok, found = pcall(dofile, path)
     if not ok then
       return nil, tostring(found)
     elseif type(found) ~= "table" then
