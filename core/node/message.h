@@ -5,16 +5,14 @@
 #include "node/node_data.h"
 #include "script/value.h"
 
+/* The codes of Maelstrom that the host sends. lua/hearsay/errors.lua has all of them. */
+enum { ERROR_TEMPORARILY_UNAVAILABLE = 11, ERROR_MALFORMED_REQUEST = 12, ERROR_CRASH = 13 };
+
 /* Sends the table at `body` of L. A request or a reply gets one field more, which the script must
  * not set itself: "msg_id" or "in_reply_to"; for others `field` is empty. Returns 0, or -1 with `e`
  * filled: the node has no id yet, the table is no body, or too much waits to be taken. */
 int message_send(struct node *n, lua_State *L, struct slice dest, int body, struct slice field,
                  int64_t value, struct error *e);
-
-/* Sends a reply whose body has these fields, as JSON text without braces. Otherwise as the next
- * one. */
-void message_send_text(struct node *n, struct slice src, struct slice dest, int64_t in_reply_to,
-                       struct slice fields);
 
 /* Sends an error reply. `src` is this node, or before init the name that the sender used. Only out
  * of memory can stop it, and then the diagnostics say so. */

@@ -1,10 +1,10 @@
 #include "node/node.h"
 
-#include "node/receive.h"
+#include "node/message.h"
 #include "node/task.h"
 #include "script/sandbox.h"
 #include "script/watchdog.h"
-#include "wire/error_code.h"
+#include "wire/envelope.h"
 
 #include <lauxlib.h>
 
@@ -13,18 +13,12 @@
 
 enum { LINES_A_PACE = 256 };
 
-/* --- making one ---------------------------------------------------------------------- */
-
-static int open_registry(lua_State *L)
+static void read_clock(struct node *n)
 {
-  struct node *n = node_of(L);
-  task_open(L);
-  lua_newtable(L);
-  n->handlers = luaL_ref(L, LUA_REGISTRYINDEX);
-  lua_newtable(L);
-  n->on_init = luaL_ref(L, LUA_REGISTRYINDEX);
-  return 0;
+  n->now_us = n->platform.vtable->monotonic_us(n->platform.ctx);
 }
+
+/* --- making one ---------------------------------------------------------------------- */
 
 struct node *node_new(const struct platform *platform, const struct state_options *options,
                       int counts, struct error *e)
@@ -37,27 +31,23 @@ struct node *node_new(const struct platform *platform, const struct state_option
   }
   n->platform = *platform;
   n->limits = options->limits == NULL ? limits_default : *options->limits;
-  n->api = LUA_NOREF;
+  n->dispatch = n->types = LUA_NOREF;
   /* Requests of an earlier run had other numbers, so a late answer to one of them is nobody's. A
    * double, which other languages read numbers into, holds all 15 digits: 9 are the run's, 6
    * count. */
   n->next_msg_id = (int64_t)(options->random_seed % 1000000000) * 1000000 + 1;
-  node_read_clock(n);
+  read_clock(n);
   n->started_us = n->now_us;
   own.owner = n;
   own.limits = &n->limits;
   n->L = state_new(&own, e);
-  if (n->L != NULL) {
-    if (counts)
-      watchdog_count(n->L);
-    lua_pushcfunction(n->L, open_registry);
-    int status = lua_pcall(n->L, 0, 0, 0);
-    if (status == LUA_OK)
-      return n;
-    error_set(e, "%s", state_error_text(n->L, status));
+  if (n->L == NULL) {
+    free(n);
+    return NULL;
   }
-  node_free(n);
-  return NULL;
+  if (counts)
+    watchdog_count(n->L);
+  return n;
 }
 
 void node_free(struct node *n)
@@ -66,7 +56,6 @@ void node_free(struct node *n)
     return;
   if (n->L != NULL)
     state_close(n->L);
-  heap_free(&n->waiting);
   map_free(&n->rpcs);
   bytes_free(&n->id);
   bytes_free(&n->head);
@@ -83,24 +72,16 @@ struct script {
 static int run_script(lua_State *L)
 {
   const struct script *s = lua_touserdata(L, 1);
-  struct error e;
   const char *slash = strrchr(s->path, '/');
+  struct error e;
+  task_open(L);
+  state_require(L, "hearsay"); /* answers init, even if the script does not require it */
   lua_pushlstring(L, s->path, slash == NULL ? 0 : (size_t)(slash - s->path));
   sandbox_add_folder(L, slash == NULL ? "." : lua_tostring(L, -1));
   if (state_load_file(L, s->path, &e) != 0)
     return luaL_error(L, "%s", e.text);
-  luaL_checkstack(L, s->word_count, "too many arguments");
-  lua_createtable(L, s->word_count, 1); // chunk arg
-  lua_pushstring(L, s->path);
-  lua_rawseti(L, -2, 0);
-  for (int i = 0; i < s->word_count; i++) {
-    lua_pushstring(L, s->words[i]);
-    lua_rawseti(L, -2, i + 1);
-  }
-  lua_setglobal(L, "arg"); // chunk
+  state_push_arguments(L, s->path, s->word_count, s->words);
   state_forbid_new_globals(L);
-  for (int i = 0; i < s->word_count; i++)
-    lua_pushstring(L, s->words[i]);
   lua_call(L, s->word_count, 0);
   return 0;
 }
@@ -121,71 +102,150 @@ int node_load(struct node *n, const char *path, int word_count, char *const *wor
   return status == LUA_OK ? 0 : -1;
 }
 
-/* --- its turns ----------------------------------------------------------------------- */
+/* --- receiving ----------------------------------------------------------------------- */
+
+/* The coroutine's stack, above the three parts of the message. */
+enum { ON_ERROR = 4, RESULT };
+
+void node_refuse(struct node *n, int64_t code, const char *text)
+{
+  struct envelope m = {0};
+  struct error from = {""}, why;
+  (void)envelope_read(&m, n->line, &why);
+  error_set(&why, "%s", text);
+  error_flatten(&why);
+  if (m.src.data != NULL)
+    error_set(&from, ", from %.*s", (int)m.src.length, m.src.data);
+  error_flatten(&from);
+  node_logf(n, "line %llu%s: %s", (unsigned long long)n->lines, from.text, why.text);
+  struct slice src = n->id.length > 0 ? bytes_slice(&n->id) : m.dest;
+  if (m.src.data != NULL && m.has_msg_id && src.data != NULL)
+    message_send_error(n, src, m.src, m.msg_id, code, slice_of(why.text));
+  envelope_free(&m);
+}
+
+/* The handler has ended, with a reply, or with nil and an error. */
+static int end_handler(lua_State *L, int status, lua_KContext ctx)
+{
+  struct node *n = node_of(L);
+  struct slice src, text;
+  struct error e;
+  (void)ctx;
+  const struct value_message *m = &n->current->message;
+  src.data = lua_tolstring(L, m->src, &src.length);
+  int wants_reply = m->msg_id.is_there, is_nil = lua_isnil(L, RESULT);
+  int64_t msg_id = m->msg_id.number, code = ERROR_CRASH;
+  int has_failed = status != LUA_OK && status != LUA_YIELD;
+  if (has_failed || (is_nil && !lua_isnil(L, RESULT + 1))) {
+    code = task_error(L, has_failed ? status : LUA_ERRRUN, &text);
+    if (!wants_reply && (code != ERROR_CRASH || !has_failed)) /* else it is logged already */
+      node_logf(n, "error with nobody to reply to: %s", text.data);
+  } else {
+    if (!wants_reply || is_nil ||
+        message_send(n, L, src, RESULT, SLICE("in_reply_to"), msg_id, &e) == 0)
+      return 0;
+    node_logf(n, "cannot send the reply to %s: %s", src.data, e.text);
+    text = slice_of(e.text);
+  }
+  if (wants_reply)
+    message_send_error(n, bytes_slice(&n->id), src, msg_id, code, text);
+  return 0;
+}
+
+/* Decodes the line in the coroutine of its handler, so one lua_resume protects both. */
+static int take_line(lua_State *L)
+{
+  struct node *n = node_of(L);
+  struct value_message *m = &n->current->message;
+  struct error e;
+  if (value_decode_message(L, n->line, m, &e) != 0) {
+    node_refuse(n, ERROR_MALFORMED_REQUEST, e.text);
+    return 0;
+  }
+  struct task *asker =
+    m->in_reply_to.is_there ? map_remove(&n->rpcs, (uint64_t)m->in_reply_to.number) : NULL;
+  if (asker != NULL) {
+    lua_pushvalue(L, m->body);
+    lua_xmove(L, asker->co, 1);
+    heap_remove(&n->waiting, &asker->waiter.item);
+    task_wait_in(asker, &n->urgent);
+    return 0;
+  }
+  if (task_check_limit(n, 0, &e) != 0) { /* this task is counted already */
+    node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, e.text);
+    return 0;
+  }
+  lua_pushcfunction(L, task_handle_error);
+  lua_rawgeti(L, LUA_REGISTRYINDEX, n->dispatch);
+  lua_pushvalue(L, m->src);
+  lua_pushvalue(L, m->dest);
+  lua_pushvalue(L, m->body);
+  return end_handler(L, lua_pcallk(L, 3, 2, ON_ERROR, 0, end_handler), 0);
+}
+
+static void begin_line(struct node *n, struct slice line)
+{
+  if (n->lines++ % LINES_A_PACE == 0)
+    state_pace(n->L);
+  read_clock(n);
+  n->line = line;
+  if (n->trace != NULL)
+    n->trace(n->trace_ctx, 0, line);
+}
 
 void node_receive(struct node *n, struct slice line)
 {
-  if (n->lines % LINES_A_PACE == 0)
-    state_pace(n->L);
-  node_read_clock(n);
-  if (n->trace != NULL)
-    n->trace(n->trace_ctx, 0, line);
-  receive_line(n, line);
+  begin_line(n, line);
+  struct error e;
+  struct task *t = task_new(n, TASK_MESSAGE, take_line);
+  if (t == NULL || task_run(t, 0, &e) != 0)
+    node_refuse(n, ERROR_CRASH, t == NULL ? "out of memory" : e.text);
+  while (n->urgent.first != NULL)
+    task_resume((struct task *)heap_pop(&n->urgent), 1);
+  n->line.length = 0;
 }
 
 void node_refuse_long_line(struct node *n, struct slice start)
 {
   char why[96];
-  n->lines++;
-  node_read_clock(n);
-  if (n->trace != NULL)
-    n->trace(n->trace_ctx, 0, start);
+  begin_line(n, start);
   (void)snprintf(why, sizeof why, "longer than %llu bytes; the limit is set by --max-line",
                  (unsigned long long)n->limits.line_bytes);
-  receive_refuse(n, start, ERROR_MALFORMED_REQUEST, why);
+  node_refuse(n, ERROR_MALFORMED_REQUEST, why);
+  n->line.length = 0;
 }
+
+/* --- time ---------------------------------------------------------------------------- */
 
 void node_advance(struct node *n)
 {
   struct heap_item *first;
-  uint64_t end = n->waiting.next_sequence; /* what is added from here on waits for the next turn */
-  node_read_clock(n);
-  while ((first = heap_first(&n->waiting)) != NULL && first->deadline_us <= n->now_us &&
-         first->sequence < end) {
-    struct waiter *w = (struct waiter *)first;
-    heap_remove(&n->waiting, first);
-    w->wake(n, w);
+  const uint64_t last = n->waiting.sequence; /* later insertions wait for the next turn */
+  read_clock(n);
+  while ((first = n->waiting.first) != NULL && first->deadline_us <= n->now_us &&
+         first->sequence <= last) {
+    struct waiter *w = (struct waiter *)heap_pop(&n->waiting);
+    w->wake(w);
   }
 }
 
 int64_t node_next_deadline_us(const struct node *n)
 {
-  const struct heap_item *first = heap_first(&n->waiting);
+  const struct heap_item *first = n->waiting.first;
   return first == NULL ? NODE_NEVER : first->deadline_us;
 }
 
 void node_close_input(struct node *n)
 {
   n->input_is_closed = 1;
-  node_read_clock(n);
+  read_clock(n);
   task_fail_requests(n);
 }
 
-/* --- what others want to know ---------------------------------------------------------- */
-
-size_t node_unfinished(const struct node *n)
+void node_each_type(struct node *n, void (*fn)(void *ctx, struct slice type), void *ctx)
 {
-  return n->unfinished;
-}
-
-const char *node_run_away(const struct node *n)
-{
-  return n->run_away.text[0] == '\0' ? NULL : n->run_away.text;
-}
-
-void node_set_trace(struct node *n, void (*trace)(void *ctx, int is_out, struct slice line),
-                    void *ctx)
-{
-  n->trace = trace;
-  n->trace_ctx = ctx;
+  if (lua_rawgeti(n->L, LUA_REGISTRYINDEX, n->types) == LUA_TTABLE) // types
+    for (lua_Integer i = 1; lua_rawgeti(n->L, 1, i) == LUA_TSTRING; lua_pop(n->L, 1), i++)
+      fn(ctx, slice_of(lua_tostring(n->L, -1)));
+  lua_settop(n->L, 0);
 }

@@ -12,16 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-const char *state_root(lua_State *L)
-{
-  return state_data(L)->root;
-}
-
-void *state_owner(lua_State *L)
-{
-  return state_data(L)->owner;
-}
-
 /* --- globals ---------------------------------------------------------------- */
 
 static int undeclared(lua_State *L)
@@ -103,12 +93,12 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   const struct limits *limits = options->limits;
   size_t most_bytes = limits == NULL ? SIZE_MAX / 2 : (size_t)limits->memory_bytes;
   struct state_data *d = calloc(1, sizeof *d);
-  if (d == NULL) {
-    error_set(e, "out of memory");
+  error_set(e, "out of memory");
+  if (d == NULL)
     return NULL;
-  }
   arena_init(&d->memory, most_bytes, (unsigned)options->hash_seed);
   d->owner = options->owner;
+  d->open_modules = options->open_modules;
   d->chunks = options->chunks != NULL ? options->chunks : &d->own_chunks;
   d->root = strdup(options->root);
   d->is_sandboxed = options->is_sandboxed;
@@ -119,7 +109,6 @@ lua_State *state_new(const struct state_options *options, struct error *e)
     d->root == NULL ? NULL : pins_new_state(arena_allocate, d, (unsigned)options->hash_seed);
   if (L == NULL) {
     free_data(d);
-    error_set(e, "out of memory");
     return NULL;
   }
   memcpy(lua_getextraspace(L), &d, sizeof d);
@@ -153,6 +142,26 @@ int state_load_file(lua_State *L, const char *path, struct error *e)
   error_flatten(e);
   lua_pop(L, 1);
   return -1;
+}
+
+void state_require(lua_State *L, const char *module)
+{
+  lua_getglobal(L, "require");
+  lua_pushstring(L, module);
+  lua_call(L, 1, 1);
+}
+
+void state_push_arguments(lua_State *L, const char *program, int count, char *const *words)
+{
+  luaL_checkstack(L, count + 3, "too many arguments");
+  lua_createtable(L, count, 1);
+  for (int i = 0; i <= count; i++) {
+    lua_pushstring(L, i == 0 ? program : words[i - 1]);
+    lua_rawseti(L, -2, i);
+  }
+  lua_setglobal(L, "arg");
+  for (int i = 0; i < count; i++)
+    lua_pushstring(L, words[i]);
 }
 
 /* --- errors ------------------------------------------------------------------ */

@@ -95,9 +95,7 @@ static int resize(struct seen *s, unsigned bits)
 struct seen *seen_new(void)
 {
   struct seen *s = calloc(1, sizeof *s);
-  if (s == NULL)
-    return NULL;
-  if (resize(s, FIRST_BITS) == 0)
+  if (s != NULL && resize(s, FIRST_BITS) == 0)
     return s;
   seen_free(s);
   return NULL;
@@ -152,8 +150,7 @@ static uint64_t slot_of(const struct value *v, size_t number)
 
 /* Where the slot of the value is, or the empty one where it would go. Inlined: then what is for
  * texts only is left out for integers. */
-__attribute__((always_inline)) static inline size_t find(const struct seen *s,
-                                                         const struct value *v)
+ALWAYS_INLINE size_t find(const struct seen *s, const struct value *v)
 {
   size_t mask = ((size_t)1 << s->bits) - 1;
   uint64_t wanted = slot_of(v, 0) & ~(uint64_t)NUMBER_MASK;
@@ -245,11 +242,8 @@ int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *t
 {
   uint64_t ours[SEEN_BUCKETS];
   seen_digest(s, bucket_count, ours);
-  size_t differing = 0;
-  for (size_t bucket = 0; bucket < bucket_count; bucket++)
-    differing += ours[bucket] != theirs[bucket];
   *count = 0;
-  if (differing == 0)
+  if (memcmp(ours, theirs, bucket_count * sizeof *ours) == 0)
     return 0;
   size_t before = out->length;
   size_t width = SEEN_BUCKETS / bucket_count;

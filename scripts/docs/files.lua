@@ -25,7 +25,7 @@ local GROUPS = {
 
 --- Internal Lua modules. A C file is internal unless its first comment has @module.
 files.internal = {
-  "brief", "malformed", "raft.election", "raft.follower", "raft.log", "raft.machine",
+  "brief", "dispatch", "malformed", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "take_options",
 }
 

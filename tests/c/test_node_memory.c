@@ -121,7 +121,7 @@ static int play(const struct scenario *s, enum way way, long n)
   int replies = check_sent(&f);
   int is_clean = replies == 1 && !slice_contains(bytes_slice(&f.world.sent), "memory") &&
                  !slice_contains(bytes_slice(&f.world.log), "memory");
-  if (replies > 1 || node_unfinished(f.node) != 0 || f.node->rpcs.count != 0 ||
+  if (replies > 1 || f.node->unfinished != 0 || f.node->rpcs.count != 0 ||
       f.node->busy_count != 0 || node_next_deadline_us(f.node) != NODE_NEVER)
     fail_msg("%s, way %d, %ld: %d replies, or something still waits", s->name, way, n, replies);
   fake_platform_forget(&f.world);
@@ -203,8 +203,7 @@ TEST(out_of_memory_in_init)
 TEST(out_of_memory_while_a_script_loads)
 {
   struct limits limits = limits_default;
-  struct state_options options = {
-    .open_modules = bind_node_modules, .root = ".", .limits = &limits};
+  struct state_options options = {.open_modules = bind_modules, .root = ".", .limits = &limits};
   int failures[WAYS] = {0};
   for (enum way way = 0; way < WAYS; way++) {
     for (int is_done = 0; !is_done; failures[way] += !is_done) {

@@ -4,9 +4,9 @@
 local failure = require "sim.failure"
 local json = require "hearsay.json"
 local lists = require "sim.lists"
+local machine = require "hearsay.machine"
 local progress = require "sim.cli.progress"
 local source = require "sim.wasm.source"
-local sweep = require "hearsay.sweep"
 local system = require "sim.system"
 local trial = require "sim.run.trial"
 
@@ -19,9 +19,9 @@ local batch = {}
 function batch.sweep(job, range, take)
   local problem
   job.built = source.built
-  sweep.run({
+  machine.sweep({
     module = "sim.run.worker", argument = json.encode(job),
-    first = range.first, count = range.count, threads = range.threads or sweep.processors(),
+    first = range.first, count = range.count, threads = range.threads or machine.processors(),
   }, function(number, text)
     local outcome = json.decode(text)
     problem = outcome.problem

@@ -1,7 +1,8 @@
-#include "bind/program.h"
+#include "main/program.h"
 
 #include "base/arena.h"
 #include "node/paths.h"
+#include "script/pins.h"
 #include "script/state.h"
 #include "sim/interrupt.h"
 
@@ -21,12 +22,8 @@ struct command {
 static int run(lua_State *L)
 {
   struct command *c = lua_touserdata(L, 1);
-  lua_getglobal(L, "require");
-  lua_pushstring(L, c->module);
-  lua_call(L, 1, 1); // main
-  luaL_checkstack(L, c->argc, "too many arguments");
-  for (int i = 1; i < c->argc; i++)
-    lua_pushstring(L, c->argv[i]);
+  state_require(L, c->module); // main
+  state_push_arguments(L, c->argv[0], c->argc - 1, c->argv + 1);
   lua_call(L, c->argc - 1, 1); // status
   c->status = (int)luaL_optinteger(L, -1, 0);
   return 0;
@@ -55,7 +52,7 @@ int program_run(const char *module, int argc, char **argv, void (*open_modules)(
     fprintf(stderr, "hearsay: %s\n", e.text);
     return EXIT_COULD_NOT_RUN;
   }
-  if (!state_hash_is_pinned())
+  if (!pins_hold())
     fputs("hearsay: this build cannot pin the order of pairs(): runs with equal seeds may differ\n",
           stderr);
   int status = program_call(L, module, argc, argv);
