@@ -31,10 +31,6 @@ local ROOT, KINDS = "txn root", { "r", "append" }
 local pieces = {} -- id to piece: the JSON text of a key to its list
 local waiting -- requests for the next batch; nil while the node is idle
 
-local function read_root()
-  return kv.lin:read(ROOT, { at = {}, last = {} })
-end
-
 -- Runs a batch on the lists of a root. Returns the replies, and the changed lists.
 local function run(batch, root)
   local replies, new = {}, {}
@@ -58,11 +54,7 @@ end
 
 -- Tries to run a batch. `tried` has the replies of earlier tries, by the id of their piece. Returns
 -- the replies, or nil if another node was faster.
-local function try(batch, tried)
-  local root = assert(read_root())
-  if tried[root.last[node.id]] then
-    return tried[root.last[node.id]] -- it took effect, although its cas seemed to fail
-  end
+local function try(batch, root, tried)
   local replies, new = run(batch, root)
   if not next(new) then
     return replies
@@ -81,16 +73,20 @@ end
 -- Returns the replies, or nil and an error.
 local function finish(batch)
   local tried = {}
-  for i = 1, policy.tries do
-    local ok, replies = pcall(try, batch, tried)
-    if ok and replies then
-      return replies
+  for i = 1, math.huge do
+    local root = kv.lin:read(ROOT, { at = {}, last = {} })
+    if root and tried[root.last[node.id]] then
+      return tried[root.last[node.id]] -- a try took effect, although its cas seemed to fail
+    elseif i > policy.tries then
+      return nil, errors.new(root and not tried.is_open and "txn_conflict" or "timeout")
+    elseif root then
+      local ok, replies = pcall(try, batch, root, tried)
+      if ok and replies then
+        return replies
+      end
     end
     node.sleep(node.random() * policy.pause * i)
   end
-  local root = read_root()
-  local name = root and not tried.is_open and "txn_conflict" or "timeout"
-  return root and tried[root.last[node.id]], errors.new(name)
 end
 
 -- The handler that finds the node idle runs batches until no request waits.
