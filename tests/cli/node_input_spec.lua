@@ -1,6 +1,6 @@
--- What ./node does with its input: line ends, init, and lines that are no proper message. Each of
--- these gets an error reply if there is somebody to reply to, and one line on stderr. Then the node
--- serves the next message.
+-- How ./node handles its input: line ends, init, and malformed lines. Each of these gets an error
+-- reply if there is somebody to reply to, and one line on stderr. Then the node serves the next
+-- message.
 
 local shell = dofile("tests/cli/shell.lua")
 

@@ -12,7 +12,7 @@ describe("./node --lua", function()
       options.arguments or "", options.behind or ""), { input = options.input, cwd = sh.folder })
   end
 
-  -- What it does, a file, its output, and its arguments or standard input.
+  -- Each case has a name, a file, its output, and its arguments or standard input.
   for _, case in ipairs({
     { "runs a file to its end", 'print("hello", 1)', "hello\t1\n" },
     { "passes over a first line with #",

@@ -31,7 +31,7 @@ return function(sh)
       "c0", ids[1])
   end
 
-  --- What a node says to the lines as they are.
+  --- Sends a node these lines, without init, and returns its output.
   -- @tparam string command that starts it
   -- @tparam string|table input text, or a list of lines
   function talk.raw(command, input)
@@ -46,7 +46,7 @@ return function(sh)
     return said
   end
 
-  --- What a node says after init, which it must answer.
+  --- Sends init and then the lines. Returns the output after init_ok.
   -- @tparam string script with its arguments
   -- @tparam table lines
   -- @tparam[opt] table ids see talk.init

@@ -16,7 +16,7 @@ end
 
 local helps = {}
 
--- What a program says of itself; nil if there is no such command.
+-- The help text of a program; nil if there is no such command.
 local function help_of(command)
   if helps[command] == nil then
     local pipe = assert(io.popen(command .. " --help 2>&1 </dev/null"))
@@ -141,7 +141,7 @@ local function check_modules(text, complain)
   end
 end
 
---- What a page names that does not exist.
+--- Lists the names in a page that do not exist.
 -- @tparam string path of the page, from the top of the repository
 -- @tparam[opt] string text in place of the file's
 -- @treturn {string,...}

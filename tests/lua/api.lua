@@ -1,4 +1,4 @@
--- What a module really has: its functions and classes, with the names of their parameters. Modules
+-- Inspects a loaded module: its functions and classes, with the names of their parameters. Modules
 -- of a node exist only in one, so this is run as a script, too:
 --
 --     ./node tests/lua/api.lua hearsay hearsay.kv ..     writes {module: description} as JSON

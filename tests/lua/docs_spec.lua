@@ -27,7 +27,7 @@ end
 
 local _, modules = files.modules()
 
--- What the modules really have. Those of the bench are not in a node.
+-- Inspects the loaded modules. A node does not have the bench's modules.
 local in_bench = { ["hearsay.testing"] = true, ["hearsay.random"] = true,
   ["hearsay.world"] = true }
 local real = {}

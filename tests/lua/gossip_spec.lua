@@ -23,7 +23,7 @@ local function fault(name, part)
   return function(g) g.world:fault(name, part) end
 end
 
--- What happens to the network while nodes take values.
+-- Network faults that last while clients add values.
 local FAULTS = {
   ["a partition"] = function(g)
     g:cut({ "n0", "n1", "n2", "n4" }, { "n3", "n5", "n6", "n7", "n8" })

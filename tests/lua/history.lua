@@ -71,7 +71,7 @@ local function number(ops)
   return ops
 end
 
--- What the screen says of a result: what is wrong, and then a line "label: text" for each row.
+-- Describes a result as the screen does: what is wrong, and then a line "label: text" for each row.
 local function say(workload, result)
   local words, lines = require("sim.show.words")[workload], {}
   if result["valid?"] == false then

@@ -31,7 +31,7 @@ local function faults(text)
   return found[1] and table.concat(found, " ") or tostring(result["valid?"])
 end
 
--- What the checker says of histories.
+-- Histories and their expected verdicts.
 local cases = {
   ["a log"] = {
     { "true", "n1 send a 1 @0; n1 send a 2 @1; n1 send b 1 @0; n2 assign a b; "

@@ -1,4 +1,4 @@
--- What the screen says about workload kafka.
+-- The sentences for workload kafka.
 
 local history = dofile("tests/lua/history.lua")
 local kafka = require "sim.checkers.kafka"

@@ -1,4 +1,4 @@
--- What a script can do: rpc, sleep, timers, spawn, send.
+-- The calls of a script: rpc, sleep, timers, spawn, send.
 local lab = require "hearsay.testing"
 local node_lab = dofile("tests/lua/node_lab.lua")
 

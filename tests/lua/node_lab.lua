@@ -22,7 +22,7 @@ function node_lab.load_error(script)
   return message
 end
 
--- What a handler makes of a request of its type, `{type = "go"}` by default.
+-- Returns a handler's reply to a request, `{type = "go"}` by default.
 function node_lab.answer(script, body, options)
   return node_lab.start(script, options):ask("n0", body or { type = "go" })
 end

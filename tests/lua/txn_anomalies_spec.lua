@@ -78,7 +78,7 @@ local registers = {
     { "wy1 | 1-2 p1 \n rx_ | 3-4 p3 \n wx1 ry_ | 1-9 p2",
       "wy1 | 1-2 p1 \n rx_ | 3-4 p1 \n wx1 ry1 | 1-9 p2" } },
   { "G0-process", "strong-session-read-uncommitted", "serializable",
-    -- What was replaced was written later.
+    -- The replaced version was written later.
     "rx1 wx2 | 1-2 p1 \n wx1 | 3-4 p1", { "rx1 wx2 | 3-4 p1 \n wx1 | 1-2 p1" } },
   { "G0-realtime", "strong-read-uncommitted", "strong-session-serializable",
     "rx1 wx2 | 1-2 p1 \n wx1 | 3-4 p2",

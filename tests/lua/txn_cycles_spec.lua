@@ -9,7 +9,7 @@ local txns = dofile("tests/lua/txn_history.lua")
 
 local SEEDS = 300
 
--- What a transaction's first read of each key showed before it wrote it, and its last writes; null
+-- Returns a transaction's first read of each key before its own writes, and its last writes; null
 -- is false. One that may have failed has no effects, as in Elle.
 local function effects(op)
   local reads, writes, read = {}, {}, {}

@@ -27,7 +27,7 @@ describe("the addresses of a node's values", function()
     return assert(json.decode(ran.out)).fingerprint, messages, ran.err
   end
 
-  -- That the run is the same as an ordinary one, to the last byte.
+  -- Checks that the run is the same as an ordinary one, to the last byte.
   local function assert_same(...)
     local fingerprint, messages = run(1)
     local again, messages_again = run(1, ...)

@@ -8,8 +8,8 @@ local sorted = require "hearsay.sorted"
 
 local BODIES = 150 -- for each message type of each script
 
--- What a right request has, beside its type. Fields of messages between nodes are in none of them:
--- those get random ones.
+-- The fields of a correct request, beside its type. Fields of messages between nodes are in none of
+-- them: those get random ones.
 local fields = {
   echo = { echo = "hi" },
   broadcast = { message = 1 },
@@ -25,7 +25,7 @@ local fields = {
   txn = { txn = json.array({ json.array({ "w", 1, 2 }), json.array({ "r", 1, json.null }) }) },
 }
 
--- What shows a script's state, for those of its types that do.
+-- Requests that show a script's state.
 local looks = {
   read = { type = "read", key = "k" },
   poll = { type = "poll", offsets = { k = 0, a = 0, [""] = 0 } },

@@ -9,7 +9,7 @@ local testing = require "hearsay.testing"
 
 local kafka_lab = {}
 
--- What a node shows of all keys, and what is committed, as text.
+-- A node's messages and committed offsets, as text.
 local function state(nodes, id)
   local msgs = assert(nodes:ask(id, { type = "poll", offsets = { a = 0, b = 0 } })).msgs
   local listed = assert(nodes:ask(id, { type = "list_committed_offsets",
@@ -106,7 +106,7 @@ function kafka_lab.send(nodes, id, key, messages)
   return offsets
 end
 
--- What a poll shows of a key: the messages, and their offsets.
+-- Polls a key. Returns the messages, and their offsets.
 function kafka_lab.poll(nodes, id, key, from)
   local reply = assert(nodes:ask(id, { type = "poll", offsets = { [key] = from or 0 } }))
   local messages, offsets = {}, {}

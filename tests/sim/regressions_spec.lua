@@ -11,7 +11,7 @@ describe("once", function()
   end)
 
   it("a leaf took eight seconds to repeat itself, since its hub had stood still", function()
-    -- What had waited for the hub made all messages seem slow.
+    -- Messages that had waited for the hub inflated the estimated delay.
     bench.same_in_the_end(bench.valid("challenges/broadcast_3e.lua", "--node-count 4 --rate 20 "
       .. "--time-limit 5 --latency 100 --latency-dist exponential --topology total "
       .. "--nemesis partition,pause,one-way,loss,reorder,spike --nemesis-interval 7 --seed 428"))

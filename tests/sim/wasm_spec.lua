@@ -63,7 +63,7 @@ describe("programs in WebAssembly", function()
     assert.matches("✔ 3e", sh:run("./sim challenge 3e " .. gossip).out, 1, true)
   end)
 
-  -- What ended a run of the echo program with a quirk.
+  -- Runs the echo program with a quirk, and returns why the run ended.
   local function ending(quirk, program)
     local _, results = test(program or quirks, "-w echo --time-limit 1 --node-count 1 -- " .. quirk)
     return (results.exceptions.exceptions[1] or {}).text

@@ -7,7 +7,7 @@ local BROADCASTS = 5000 -- that there are, so that what a node keeps has an end
 local PER_READ = 20000 -- broadcasts to a read
 local filler = ("0123456789abcdef"):rep(2048)
 
--- Of the i-th echo, as text.
+-- The value of the i-th echo, as text.
 local function payload(i)
   local length = i % 1000 == 999 and 32000 or i * 7919 % 400
   return i .. filler:sub(1, length)

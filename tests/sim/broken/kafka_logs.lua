@@ -25,7 +25,7 @@ function logs.append(key, message, offset)
   return offset
 end
 
---- What a log has from an offset on.
+--- The entries of a log from an offset on.
 function logs.from(key, offset)
   local log = logs.of(key)
   local first = #log + 1
