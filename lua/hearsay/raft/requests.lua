@@ -51,7 +51,7 @@ function Requests:ask(operation)
   if request.is_done then
     return request.result, request.err
   elseif operation ~= nil and request.is_sent then
-    return nil, errors.new("timeout", "the change may still happen")
+    return nil, errors.new("timeout", "the change may yet be made")
   end
   return nil, errors.new("temporarily_unavailable", "there is no leader that a majority follows")
 end
