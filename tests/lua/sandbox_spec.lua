@@ -47,6 +47,9 @@ describe("a sandboxed script", function()
     end)
   end
 
+  refused("choose its id", [[package.loaded["hearsay.core"] = nil
+    assert(node.set_id or pcall(require, "hearsay.core"), "no set_id")]], "no set_id")
+
   local function is(name, expression, expected)
     it(name, function()
       local ok, result = told(expression)
