@@ -4,11 +4,11 @@
 -- Idea: Datomic's. One key, the *root*, says which piece has the list of each key. A node reads the
 -- root and runs a batch of transactions on it. It writes the changed lists as a new piece, and then
 -- replaces the root with a cas. If another node was faster, the cas fails and the node tries again.
--- The root also names the last piece of each node, so a node finds out whether a cas was made whose
--- answer was lost.
+-- The root also names the last piece of each node, so a node finds out whether its cas succeeded
+-- when the reply is lost.
 --
 -- Cost: 6 messages for each try of a batch, and 2 for each piece that the node has not read yet.
--- Survives the end of all nodes: they have nothing to lose.
+-- Any node may be killed, since the service has all the data.
 --
 -- Weakness: all nodes compete for one key. So there are only a few batches a second, and some
 -- transactions fail with error 30. The root grows with the number of keys.
@@ -29,15 +29,7 @@ local policy = node.parameters({
 local ROOT, KINDS = "txn root", { "r", "append" }
 
 local pieces = {} -- id to piece: the JSON text of a key to its list
-local waiting, is_working = {}, false -- requests for the next batch
-
-local function need(value, err)
-  return value or error(err, 0)
-end
-
-local function read_root()
-  return need(kv.lin:read(ROOT, { at = {}, last = {} }))
-end
+local waiting -- requests for the next batch; nil while the node is idle
 
 -- Runs a batch on the lists of a root. Returns the replies, and the changed lists.
 local function run(batch, root)
@@ -46,7 +38,7 @@ local function run(batch, root)
     key = json.encode(key)
     local id = root.at[key]
     if id and not pieces[id] then
-      pieces[id] = need(kv.lin:read(id))
+      pieces[id] = assert(kv.lin:read(id))
     end
     return new[key] or (id and pieces[id][key])
   end
@@ -62,17 +54,13 @@ end
 
 -- Tries to run a batch. `tried` has the replies of earlier tries, by the id of their piece. Returns
 -- the replies, or nil if another node was faster.
-local function try(batch, tried)
-  local root = read_root()
-  if tried[root.last[node.id]] then
-    return tried[root.last[node.id]] -- it was made, although its cas seemed to fail
-  end
+local function try(batch, root, tried)
   local replies, new = run(batch, root)
   if not next(new) then
     return replies
   end
   local id, old = ("txn %d"):format(ids.flake()), json.raw(json.encode(root))
-  need(kv.lin:write(id, new))
+  assert(kv.lin:write(id, new))
   for key in pairs(new) do
     root.at[key] = id
   end
@@ -85,35 +73,37 @@ end
 -- Returns the replies, or nil and an error.
 local function finish(batch)
   local tried = {}
-  for i = 1, policy.tries do
-    local ok, replies = pcall(try, batch, tried)
-    if ok and replies then
-      return replies
+  for i = 1, math.huge do
+    local root = kv.lin:read(ROOT, { at = {}, last = {} })
+    if root and tried[root.last[node.id]] then
+      return tried[root.last[node.id]] -- a try took effect, although its cas seemed to fail
+    elseif i > policy.tries then
+      return nil, errors.new(root and not tried.is_open and "txn_conflict" or "timeout")
+    elseif root then
+      local ok, replies = pcall(try, batch, root, tried)
+      if ok and replies then
+        return replies
+      end
     end
     node.sleep(node.random() * policy.pause * i)
   end
-  local is_known, root = pcall(read_root)
-  local name = is_known and not tried.is_open and "txn_conflict" or "timeout"
-  return is_known and tried[root.last[node.id]], errors.new(name)
 end
 
-local function work()
+-- The handler that finds the node idle runs batches until no request waits.
+node.on("txn", { txn = "array" }, function(msg)
+  txn.check(msg.body.txn, KINDS)
+  if waiting then
+    return table.insert(waiting, msg)
+  end
+  waiting = { msg }
+  node.sleep(policy.window)
   while waiting[1] do
     local batch = waiting
     waiting = {}
     local replies, err = finish(batch)
-    for i, msg in ipairs(batch) do
-      node.reply(msg, replies and replies[i] or errors.body(err))
+    for i, request in ipairs(batch) do
+      node.reply(request, replies and replies[i] or errors.body(err))
     end
   end
-  is_working = false
-end
-
-node.on("txn", { txn = "array" }, function(msg)
-  txn.check(msg.body.txn, KINDS)
-  waiting[#waiting + 1] = msg
-  if not is_working then
-    is_working = true
-    node.after(policy.window, work)
-  end
+  waiting = nil
 end)

@@ -1,5 +1,5 @@
--- The reference and the editor's types say what the modules are: they are as `make docs` makes
--- them, each function that a script can call is in them, with the parameters that it has.
+-- The API reference and the editor's types are up to date, and list every public function with its
+-- real parameters.
 
 package.path = "scripts/?.lua;" .. package.path
 
@@ -27,7 +27,7 @@ end
 
 local _, modules = files.modules()
 
--- What the modules really have. Those of the bench are not in a node.
+-- Inspects the loaded modules. A node does not have the bench's modules.
 local in_bench = { ["hearsay.testing"] = true, ["hearsay.random"] = true,
   ["hearsay.world"] = true }
 local real = {}

@@ -6,9 +6,9 @@ local testing = require "hearsay.testing"
 
 local N, HOP = 9, 0.1
 
--- At most: seconds until all nodes have a lone value, and the messages for it; messages a value
--- under load, which share them. Then the messages a second of an idle cluster, and the most seconds
--- until all have everything after a fault; without them the policy survives none.
+-- Upper bounds: `seconds` and `messages` for a single value; `load`, messages a value under load;
+-- `idle`, messages a second without values; `heals`, seconds to recover from a fault. A policy
+-- without `heals` survives no faults.
 local POLICIES = {
   { "flood", graph = "grid", seconds = 4 * HOP, messages = 2 * 12 - 8, load = 16 },
   { "push", graph = "grid", seconds = 4 * HOP, messages = 48, load = 5, heals = 4 },
@@ -23,7 +23,7 @@ local function fault(name, part)
   return function(g) g.world:fault(name, part) end
 end
 
--- What happens to the network while nodes take values.
+-- Network faults that last while clients add values.
 local FAULTS = {
   ["a partition"] = function(g)
     g:cut({ "n0", "n1", "n2", "n4" }, { "n3", "n5", "n6", "n7", "n8" })
@@ -123,6 +123,14 @@ for _, policy in ipairs(POLICIES) do
     end
   end)
 end
+
+it("direct keeps its messages short when only one node gets values", function()
+  local g = gossip_lab.start("direct", { nodes = 2, latency = 1000 * HOP })
+  g:load(randoms.stream(1, "load"), 10, 50, { "n0" })
+  for _, message in ipairs(g:sent()) do
+    assert(#message.body.values < 100, #message.body.values)
+  end
+end)
 
 describe("gossip.start", function()
   it("refuses unknown policies and options, at the caller's line", function()

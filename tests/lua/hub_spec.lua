@@ -1,4 +1,4 @@
--- What only the hub policy promises: rounds in step, and another hub while the first is away.
+-- The hub policy: leaves send in step with the hub, and another node takes over when it fails.
 
 local gossip_lab = dofile("tests/lua/gossip_lab.lua")
 local randoms = require "hearsay.random"
@@ -50,6 +50,18 @@ describe("hub", function()
       end
     end
     assert(ticks > 30)
+  end)
+
+  it("misses few ticks when latencies vary: leaves send earlier", function()
+    local g = gossip_lab.start("hub window=1.5",
+      { nodes = 3, latency = 100, latency_dist = "uniform" })
+    g:load(randoms.stream(1, "early"), 20, 10)
+    local late = 0
+    for _ = 1, 100 do
+      g:add("n1") -- just after a round, so it is due in the next one
+      late = late + (g:settle(5) > 2 and 1 or 0)
+    end
+    assert(late <= 5, late)
   end)
 
   for what, fault in pairs({

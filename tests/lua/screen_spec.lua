@@ -16,13 +16,14 @@ local function render(ops, changes, style)
     history = ops, opts = opts, workload = changes.workload or "broadcast",
     counts = { clients = { sent = 4000, received = 3999 },
       servers = { sent = 1234, received = 1233 } },
-    problems = changes.problems or {}, warnings = changes.warnings or {}, faults = changes.faults,
+    problems = changes.problems or {}, warnings = changes.warnings or {},
+    faults = changes.faults or {}, journal = "",
     duration_us = 30000000, start_us = 0, fingerprint = "9f86d081884c7d65",
     script = "./node challenges/broadcast_3e.lua", store = "store/broadcast/1",
     command = options.command(opts),
   }
   run.results, run.details = results.build(run)
-  return screen.render(run.results, run, style)
+  return screen.render(run, style)
 end
 
 -- Everything on one line, one space wide, to look for sentences that may be broken anywhere.
@@ -142,8 +143,8 @@ describe("the screen", function()
       args = { "--bin", "x", "--availability", "0.9" },
       problems = { { node = "n3", time = 1250000000, text = "not JSON: \27[31moops" } },
     })
-    has(text, "INVALID 1 problem in the nodes, no cas succeeded, availability 0.5000 where 0.9 was "
-      .. "asked")
+    has(text, "INVALID 1 problem in the nodes, no cas succeeded, availability 0.5000 is "
+      .. "below the required 0.9")
     has(text, "Nodes n3 at 1.250 s: not JSON: ?[31moops")
     has(text, "Errors abort 1 · temporarily_unavailable 1")
     has(text, "0.5000 · 2 of 4 operations ok")

@@ -1,7 +1,5 @@
--- Where a node's values lie in memory is the same in every run of a seed: what a script can see of
--- it in texts and in the order of pairs(), and what follows for the collector.
--- tests/sim/addresses.lua shows all of it in its answers. make twice has it too, with another
--- compiler.
+-- A node's memory addresses are the same in every run of a seed, as far as a script can tell.
+-- tests/sim/addresses.lua reveals them; make twice also tries another compiler.
 
 local bench = dofile("tests/sim/bench.lua")
 local json = require "hearsay.json"
@@ -29,7 +27,7 @@ describe("the addresses of a node's values", function()
     return assert(json.decode(ran.out)).fingerprint, messages, ran.err
   end
 
-  -- That the run is the same as an ordinary one, to the last byte.
+  -- Checks that the run is the same as an ordinary one, to the last byte.
   local function assert_same(...)
     local fingerprint, messages = run(1)
     local again, messages_again = run(1, ...)

@@ -4,6 +4,8 @@
 -- breaks no other rule. Operations that the workload made to fail do not count.
 -- @module sim.checkers.stats
 
+local lists = require "sim.lists"
+
 local stats = {}
 
 local function new_counts()
@@ -18,7 +20,7 @@ end
 
 --- Counts operations by kind and outcome. One that was never answered counts as info.
 -- @treturn table the result, with Jepsen's keys. Also by-error, how often each error came; and in
---   by-f the first-error of a kind of which none succeeded. Unknown without any operation
+--   by-f the first-error of each kind that never succeeded. Unknown without any operation
 function stats.check(history)
   local all, by_f, by_error, planned, first_error = new_counts(), {}, {}, {}, {}
   for _, op in ipairs(history) do
@@ -52,14 +54,11 @@ end
 
 --- Whether enough of the operations succeeded.
 -- @tparam[opt] table options `availability`: the lowest fraction from 0 to 1 that is valid; "total"
---   for 1; nil if any is
+--   for 1; nil for no limit
 -- @treturn table the result, with ok-fraction, which is 1.0 without any operation
 function stats.availability(history, options)
   local least = options and options.availability
-  local ok = 0
-  for _, op in ipairs(history) do
-    ok = ok + (op.outcome == "ok" and 1 or 0)
-  end
+  local ok = #lists.filter(history, function(op) return op.outcome == "ok" end)
   local fraction = #history == 0 and 1.0 or ok / #history
   return { ["valid?"] = not least or fraction >= (least == "total" and 1 or least),
     ["ok-fraction"] = fraction }

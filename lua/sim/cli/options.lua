@@ -9,8 +9,10 @@
 local command_line = require "hearsay.command_line"
 local commands = require "sim.commands"
 local extension = require "sim.run.extension"
+local failure = require "sim.failure"
 local faults = require "sim.nemesis.faults"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 local live = require "sim.run.live"
 local models = require "sim.checkers.txn.models"
 local schedule = require "sim.nemesis.schedule"
@@ -20,19 +22,19 @@ local workloads = require "sim.workloads"
 
 local options = {}
 
--- Options, and titles of those that follow. An option has
+-- Options and section titles. An option has
 --
 --   - name; short: one letter; help: a sentence
---   - takes: what stands for the value in the help; without it the option is a flag
---   - parse: the kind of value, see sim.cli.kinds; or values, a list of all words that it may be,
---     with `many` for several of them with commas, and `load` for files, see kinds.one_of
+--   - takes: the placeholder for the value in the help; without it the option is a flag
+--   - parse: the kind of value, see sim.cli.kinds; or values, a list of the allowed words, with
+--     `many` for several of them with commas, and `load` for files, see kinds.one_of
 --   - default; shown: the default as the help shows it
 --   - key: its name in the parsed options (default: its name with underscores)
 local RUN = {
   { title = "What to run" },
   { name = "workload", short = "w", takes = "NAME", values = workloads.names,
     load = extension.workload, shown = "what the script declares",
-    help = "Workload: " .. table.concat(workloads.names, ", ") .. "; or a Lua file with one" },
+    help = "Workload: " .. table.concat(workloads.names, ", ") .. "; or your own Lua file" },
   { name = "bin", takes = "PROGRAM", parse = kinds.command_words,
     help = "The node: a program, or a command in quotes. Its arguments may also follow --" },
   { name = "node-count", takes = "N", parse = kinds.integer(1, 10000),
@@ -40,8 +42,8 @@ local RUN = {
   { name = "nodes", takes = "LIST", parse = kinds.node_ids,
     default = { "n1", "n2", "n3", "n4", "n5" }, shown = "n1,n2,n3,n4,n5", help = "Node ids" },
   { name = "live", takes = "PLACE", parse = live.find, shown = "a cluster of the bench",
-    help = "Judge a cluster of real machines, which ./live node runs. PLACE has the servers of "
-      .. "NATS and its name, as in nats://10.0.0.1:4222/demo" },
+    help = "Judge a cluster of real machines, which ./live node runs. PLACE has the NATS servers "
+      .. "and the cluster's name, as in nats://10.0.0.1:4222/demo" },
   { name = "real-time",
     help = "Run Lua scripts as processes in real time, like other programs" },
   { name = "topology", takes = "NAME", values = topology.names, default = "grid",
@@ -65,7 +67,7 @@ local RUN = {
   { title = "Network and faults" },
   { name = "latency", takes = "MS", parse = kinds.number(0, 1000000), default = 0,
     help = "Mean latency of messages between nodes, in milliseconds. With 0 a message still "
-      .. "takes 0.4 in virtual time" },
+      .. "takes 0.2 in virtual time" },
   { name = "latency-dist", takes = "NAME",
     values = { "constant", "uniform", "exponential" }, default = "constant",
     help = "Distribution of latencies: constant, uniform, exponential" },
@@ -78,11 +80,11 @@ local RUN = {
     help = "Time that a disk takes for a sync, in milliseconds" },
   { name = "nemesis", takes = "FAULTS", values = faults.names, many = true,
     load = extension.fault, default = {}, shown = "none",
-    help = "Faults: " .. table.concat(faults.names, ", ") .. "; or Lua files with one" },
+    help = "Faults: " .. table.concat(faults.names, ", ") .. "; or your own Lua files" },
   { name = "nemesis-interval", takes = "S", parse = kinds.above_zero, default = 10,
     help = "Mean seconds between the start and the end of faults" },
   { name = "faults", takes = "LIST", parse = schedule.parse, default = {}, shown = "none",
-    help = "Faults at chosen seconds, of chosen nodes: kill:n3@4-9,partition:n0+n1@12-15" },
+    help = "Faults at given times (seconds) and nodes: kill:n3@4-9,partition:n0+n1@12-15" },
 
   { title = "Verdict" },
   { name = "availability", takes = "PART", parse = kinds.availability, shown = "any",
@@ -107,11 +109,13 @@ local RUN = {
 
 local HELP = { name = "help", short = "h", help = "This text" }
 
-local function append(list, more)
-  return table.move(more, 1, #more, #list + 1, list)
+local append = lists.append
+
+local function refuse(message, ...)
+  failure.raise(message:format(...))
 end
 
---- The options of a command in the order of the help, with titles of those that follow.
+--- The options of a command in the order of the help, with section titles.
 function options.of(name)
   local command = commands.find(name)
   local list = command.takes_run and append({}, RUN) or {}
@@ -125,7 +129,7 @@ local function key_of(option)
   return option.key or option.name:gsub("-", "_")
 end
 
--- The options of a command by what one types: --workload, -w.
+-- The options of a command by flag: --workload, -w.
 local function flags_of(name)
   local flags = {}
   for _, option in ipairs(options.of(name)) do
@@ -137,40 +141,31 @@ local function flags_of(name)
   return flags
 end
 
--- Explains why a command does not take an option.
-local function unknown_option(flag, name)
-  local owners = {}
-  for _, owner in ipairs(commands.names) do
-    owners[#owners + 1] = flags_of(owner)[flag] and owner or nil
-  end
+-- Refuses an option that a command does not take, with a hint.
+local function refuse_option(flag, name)
+  local owners = lists.filter(commands.names, function(owner) return flags_of(owner)[flag] end)
   if owners[1] then
-    return ("%s is an option of %s; %s does not take it"):format(flag,
-      table.concat(owners, " and "), name)
+    refuse("%s is an option of %s; %s does not take it", flag, table.concat(owners, " and "), name)
   end
   local meant = command_line.nearest(flag, sorted.keys(flags_of(name)))
-  return ("unknown option %s; %s"):format(flag, meant and "did you mean " .. meant .. "?"
+  refuse("unknown option %s; %s", flag, meant and "did you mean " .. meant .. "?"
     or commands.program .. " " .. name .. " --help lists them all")
 end
 
--- Sets an option from its text; a flag has none. Returns what is wrong, or nil.
+-- Sets an option from its text. A flag has no text.
 local function take_option(opts, option, text)
-  local value
-  if not option.takes then
-    if text then
-      return ("--%s takes no value, got %s"):format(option.name, text)
-    end
-    value = not option.default
-  elseif not text then
-    return ("--%s needs a value: %s"):format(option.name, option.takes)
-  else
-    local hint
+  local value, hint = not option.default, nil
+  if text and not option.takes then
+    refuse("--%s takes no value, got %s", option.name, text)
+  elseif option.takes and not text then
+    refuse("--%s needs a value: %s", option.name, option.takes)
+  elseif text then
     local parse = option.parse
       or (option.many and kinds.list_of or kinds.one_of)(option.values, option.load)
     value, hint = parse(text)
-    if value == nil then
-      return ("--%s %s: %s"):format(option.name,
-        text:find("^[%w_./,+:@-]+$") and text or '"' .. text .. '"', hint)
-    end
+  end
+  if value == nil then
+    refuse("--%s %s: %s", option.name, kinds.quote(text), hint)
   end
   opts[key_of(option)], opts.given[option.name] = value, text or true
   if opts.several and opts.several[option.name] then
@@ -178,36 +173,36 @@ local function take_option(opts, option, text)
   end
 end
 
--- Takes a word that is no option: a parameter of the script, as in window=0.1; the script or
--- program; or what else the command is about. Returns what is wrong, or nil.
+-- Handles a word that is not an option: the command's operand, the script or program, or a
+-- parameter such as window=0.1.
 local function take_word(opts, word, command, bin)
   local operand = command.operand
   if opts.merge or command.takes_words and opts.operand then
     opts.args[#opts.args + 1] = word
-  elseif not command.takes_run and not (command.takes_program and opts.operand) then
-    if not operand then
-      return ("unexpected word %q; a program goes after --"):format(word)
-    elseif opts.operand then
-      return ("unexpected word %q; expected one %s, which is %s"):format(word, operand.name,
-        opts.operand)
-    end
+  elseif operand and not opts.operand then
     opts.operand = word:match("^(.-)/*$")
+  elseif operand and not bin then
+    refuse("unexpected word %q; expected one %s, which is %s", word, operand.name, opts.operand)
+  elseif not bin then
+    refuse("unexpected word %q; a program goes after --", word)
   elseif word:find("^[%a_][%w_]*=") then
     opts.args[#opts.args + 1] = word
   elseif opts.bin and not opts.several then
-    return ("unexpected word %q; the program is %s already, and its arguments go after --"):format(
-      word, opts.given.bin)
+    refuse("unexpected word %q; the program is %s already, and its arguments go after --", word,
+      opts.given.bin)
   elseif not word:find("[./]") then
-    return ("unexpected word %q; expected a script, such as challenges/echo_1.lua"):format(word)
+    refuse("unexpected word %q; expected a script, such as challenges/echo_1.lua", word)
   else
     local is_found = word:find("/", 1, true) or word:find("%.lua$")
-    return take_option(opts, bin, kinds.quote(is_found and word or "./" .. word))
+    take_option(opts, bin, kinds.quote(is_found and word or "./" .. word))
   end
 end
 
--- Works out the list of nodes, and what depends on it. Returns what is wrong, or nil.
-local function resolve(opts)
-  if opts.live then
+-- Completes the options of a run with the list of nodes and the number of clients.
+local function resolve(opts, name)
+  if not opts.bin and not opts.live and not opts.merge and not opts.help then
+    refuse("expected a script, as in ./sim %s challenges/echo_1.lua", name)
+  elseif opts.live then
     opts.nodes = opts.live.nodes
   elseif opts.node_count then
     opts.nodes = {}
@@ -218,23 +213,17 @@ local function resolve(opts)
   opts.node_count = #opts.nodes
   local clients = opts.concurrency
   opts.concurrency = clients.count * (clients.per_node and #opts.nodes or 1)
-  local missing = schedule.missing(opts.faults, opts.nodes)
-  return missing and ("--faults %s: there is no node %s"):format(opts.given.faults, missing)
+  for _, fault in ipairs(opts.faults) do
+    for _, id in ipairs(fault.nodes or {}) do
+      if not lists.contains(opts.nodes, id) then
+        refuse("--faults %s: there is no node %s", opts.given.faults, id)
+      end
+    end
+  end
+  return opts
 end
 
---- Parses the arguments of a command.
--- @tparam {string,...} args what follows the command's name
--- @tparam[opt="test"] string name of the command
--- @treturn[1] table the options by their names with underscores, each with its default. Texts
---   become numbers, lists or words, see sim.cli.kinds; `concurrency` is a number of clients. Also:
---
---   - args: the arguments of the script: words such as window=0.1, and what follows --
---   - operand: what a command without a run is about
---   - given: the text of each option that was given, by name; true for flags
---   - several: all texts for `bin` and `topology`, for a command that takes several
--- @treturn[2] nil, and one line that says what is wrong and what is allowed
-function options.parse(args, name)
-  name = name or "test"
+local function parse(args, name)
   local command, flags = commands.find(name), flags_of(name)
   local opts = { args = {}, given = {},
     several = command.takes_several and { bin = {}, topology = {} } or nil }
@@ -244,34 +233,38 @@ function options.parse(args, name)
     end
   end
   local rest = append({}, args)
-  local message
   while rest[1] do
     local word = table.remove(rest, 1)
     if word == "--" then
       append(opts.args, rest)
       break
     elseif word:sub(1, 1) ~= "-" then
-      message = take_word(opts, word, command, flags["--bin"])
+      take_word(opts, word, command, flags["--bin"])
     else
       local flag, text = word:match("^([^=]+)=(.*)$")
-      local option = flags[flag or word]
-      if option and option.takes and not text and not (rest[1] or "--"):find("^%-[%-%a]") then
+      local option = flags[flag or word] or refuse_option(flag or word, name)
+      if option.takes and not text and not (rest[1] or "--"):find("^%-[%-%a]") then
         text = table.remove(rest, 1)
       end
-      message = option and take_option(opts, option, text)
-        or not option and unknown_option(flag or word, name) or nil
-    end
-    if message then
-      return nil, message
+      take_option(opts, option, text)
     end
   end
-  if not command.takes_run then
-    return opts
-  elseif not opts.bin and not opts.live and not opts.merge and not opts.help then
-    return nil, ("expected a script, as in ./sim %s challenges/echo_1.lua"):format(name)
-  end
-  message = resolve(opts)
-  return not message and opts or nil, message
+  return command.takes_run and resolve(opts, name) or opts
+end
+
+--- Parses the arguments of a command.
+-- @tparam {string,...} args what follows the command's name
+-- @tparam[opt="test"] string name of the command
+-- @treturn[1] table the options by their names with underscores, each with its default. Texts
+--   become numbers, lists or words, see sim.cli.kinds; `concurrency` is a number of clients. Also:
+--
+--   - args: the arguments of the script: words such as window=0.1, and what follows --
+--   - operand: see sim.commands
+--   - given: the text of each option that was given, by name; true for flags
+--   - several: all texts for `bin` and `topology`, for a command that takes several
+-- @treturn[2] nil, and one line that says what is wrong and what is allowed
+function options.parse(args, name)
+  return failure.catch(parse, args, name or "test")
 end
 
 --- The arguments that repeat a run: the options of a run that were given, in the order of the help,
@@ -302,8 +295,8 @@ function options.words(opts, changes, is_short)
   return opts.args[1] and not is_short and append(append(words, { "--" }), opts.args) or words
 end
 
---- The command that repeats a run, for a shell. Takes what options.words takes. Where the program
--- and its arguments can be typed as in `mine.lua window=1`, it has that form.
+--- The command that repeats a run, for a shell. Takes the same arguments as options.words. Uses the
+-- short form `mine.lua window=1` if it can.
 -- @treturn string
 function options.command(opts, changes)
   local is_short = (opts.given.bin or ""):find("^[%w_+-]*[./][%w_./+-]*$") ~= nil
@@ -311,10 +304,7 @@ function options.command(opts, changes)
     is_short = is_short and arg:find("^[%a_][%w_]*=") ~= nil
   end
   local words = options.words(opts, changes, is_short)
-  for i, word in ipairs(words) do
-    words[i] = kinds.quote(word)
-  end
-  return "./sim test " .. table.concat(words, " ")
+  return "./sim test " .. table.concat(lists.map(words, kinds.quote), " ")
 end
 
 return options

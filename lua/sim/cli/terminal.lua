@@ -4,8 +4,8 @@
 local screen = require "hearsay.machine"
 
 local terminal = {
-  --- The columns of a descriptor (1 is standard output, 2 standard error); nil if it is no
-  -- terminal, or does not know.
+  --- The columns of a descriptor (1 is standard output, 2 standard error); nil if it is not a
+  -- terminal or has no width.
   columns = screen.columns,
 }
 
@@ -39,6 +39,28 @@ function terminal.style(opts)
     ascii = not locale:upper():find("UTF%-?8"),
     width = terminal.columns(1),
   }
+end
+
+local COLORS = { bold = "1", dim = "2", red = "31", green = "32", yellow = "33", cyan = "36",
+  VALID = "1;32", INVALID = "1;31", UNKNOWN = "1;33" }
+
+--- Gives a text a colour, or that of a verdict, if the style has colours. The colour may be nil.
+function terminal.paint(style, color, text)
+  return style.color and color and ("\27[%sm%s\27[0m"):format(COLORS[color], text) or text
+end
+
+local UNICODE = {
+  VALID = "✔", INVALID = "✘", UNKNOWN = "?", rule = "─", dot = " · ", to = "–", more = "▲ ",
+  less = "▼ ", blocks = { "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█" }, calm = "·", fault = "█",
+}
+local ASCII = {
+  VALID = "*", INVALID = "X", UNKNOWN = "?", rule = "-", dot = ", ", to = "-", more = "+",
+  less = "-", blocks = { ".", ":", "#" }, calm = ".", fault = "#",
+}
+
+--- Returns the signs that a style can print.
+function terminal.signs(style)
+  return style.ascii and ASCII or UNICODE
 end
 
 return terminal

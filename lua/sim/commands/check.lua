@@ -1,15 +1,16 @@
 --- `./sim check`: judges a stored run again, from its history.
 -- @module sim.commands.check
 
+local failure = require "sim.failure"
+local findings = require "sim.show.findings"
 local results = require "sim.run.results"
-local screen = require "sim.show.screen"
 local store = require "sim.store"
 
 local check = {
   summary = "judge a stored run again",
   usage = { "[DIR]" },
   about = {
-    "Judges a run again by the files that it left in DIR (default: store/latest), and compares the "
+    "Judges a run again from its files in DIR (default: store/latest), and compares the "
       .. "verdict with results.json. It also takes histories that you have edited, that another "
       .. "program wrote, or that an older version judged.",
   },
@@ -24,12 +25,10 @@ local check = {
 local WORDS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 
 function check.main(opts)
-  local run, why = store.open(opts.operand or "store/latest")
-  if not run then
-    return nil, why
-  end
+  local run = failure.need(store.open(opts.operand or "store/latest"))
   local judged, before = results.build(run), run.results
-  io.stdout:write(screen.verdict(judged, run), "\nresults.json ",
+  run.results = judged
+  io.stdout:write(findings.verdict(run), "\nresults.json ",
     results.encode(judged) == results.encode(before) and "has the same"
       or "differs: it has " .. (WORDS[before["valid?"]] or "no verdict"), "\n")
   return results.exit_status(judged)

@@ -3,14 +3,16 @@
 -- @module sim.commands.compare
 
 local batch = require "sim.run.batch"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
 local options = require "sim.cli.options"
 local results = require "sim.run.results"
+local system = require "sim.system"
 local terminal = require "sim.cli.terminal"
 
-local INVALID, BAD_OPTIONS = 1, 254
+local INVALID = 1
 
 local compare = {
   summary = "compare scripts and topologies, with and without faults",
@@ -37,9 +39,9 @@ local compare = {
     { name = "csv", help = "Print the table as CSV" },
     { name = "json", help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", parse = kinds.any_text, shown = "none",
-      help = "Write a page, too: messages against latency, beside what others have published" },
-    { name = "merge", help = "Take the worst of several machines' results, files that --json "
-      .. "wrote" },
+      help = "Also write a page that plots messages against latency, with published results" },
+    { name = "merge", help = "Combine the --json files of several machines, keeping the worst "
+      .. "figures" },
   },
   status = "0 all valid, 1 one was not, 2 interrupted, 254 bad options, 255 could not run",
 }
@@ -47,7 +49,7 @@ local compare = {
 local VERDICTS = { [true] = "valid", [false] = "INVALID", unknown = "unknown" }
 local RANKS = { valid = 1, unknown = 2, INVALID = 3 }
 
--- Takes those figures and verdicts that are worse than the ones in a row.
+-- Updates a row with any figures and verdicts that are worse.
 local function worsen(row, others)
   for key, value in pairs(others) do
     if RANKS[value] then
@@ -90,7 +92,8 @@ local function text_of(column, row)
   return (column[3] or "%s"):format(row[column[2]])
 end
 
--- The columns from one on, aligned: a line for each row behind the headings, and the width.
+-- Aligns the columns from `first` on. Returns the lines, beginning with the headings, and their
+-- width.
 local function align(rows, first, is_short)
   local lines, total = {}, -2
   for i = first, #COLUMNS do
@@ -124,7 +127,7 @@ function compare.render(rows, style)
       lines[r] = (row and row.script .. "  " .. row.topology .. "\n  " or "  ") .. line
     end
   end
-  lines[1] = style.color and "\27[1m" .. lines[1] .. "\27[0m" or lines[1]
+  lines[1] = terminal.paint(style, "bold", lines[1])
   return ((table.concat(lines, "\n") .. "\n"):gsub(" +\n", "\n"))
 end
 
@@ -142,8 +145,7 @@ local function csv(rows)
   return table.concat(lines)
 end
 
--- The page: one picture, with what others have published where the runs have the options of a
--- challenge.
+-- Builds the page. It includes published results if the runs have the options of a challenge.
 local function page_of(rows, opts, workload, unit)
   local points = {}
   for i, row in ipairs(rows) do
@@ -162,13 +164,10 @@ local function page_of(rows, opts, workload, unit)
   } })
 end
 
--- Runs all. Returns the rows, and the first outcome; or nil, what is wrong and the exit status.
+-- Runs all tests. Returns the rows and the first outcome.
 local function run(opts)
   local rows, lines = plan(opts)
-  local outcomes, message, status = batch.run(lines)
-  if not outcomes then
-    return nil, message, status
-  end
+  local outcomes = batch.run(lines)
   for i, outcome in ipairs(outcomes) do
     local figures, prefix = outcome.figures, i % 2 == 1 and "" or "fault_"
     worsen(rows[(i - 1) // (2 * opts.seeds) + 1], {
@@ -179,13 +178,13 @@ local function run(opts)
   return rows, outcomes[1]
 end
 
--- The rows of several machines, as those of one; or nil and what is wrong.
+-- Merges the rows of several machines.
 local function merge(opts)
-  local list, why = batch.read_parts(opts.args, "compare", function(part)
+  local list = batch.read_parts(opts.args, "compare", function(part)
     return part[1] and part[1].script
   end)
   local rows, by_name = {}, {}
-  for _, part in ipairs(list or {}) do
+  for _, part in ipairs(list) do
     for _, row in ipairs(part) do
       local name = row.script .. "\0" .. row.topology
       by_name[name] = by_name[name] or row
@@ -193,18 +192,15 @@ local function merge(opts)
       worsen(by_name[name], row)
     end
   end
-  return list and rows, why
+  return rows
 end
 
 function compare.main(opts)
   if opts.merge and opts.page then
-    return nil, "--page shows runs; it does not go with --merge", BAD_OPTIONS
+    return nil, "--page shows runs; it does not go with --merge", failure.BAD_OPTIONS
   end
-  local rows, first, status = (opts.merge and merge or run)(opts)
-  if not rows then
-    return nil, first, status
-  end
-  status = 0
+  local rows, first = (opts.merge and merge or run)(opts)
+  local status = 0
   for _, row in ipairs(rows) do
     status = row.valid == "valid" and row.fault_valid == "valid" and status or INVALID
   end
@@ -218,11 +214,7 @@ function compare.main(opts)
     io.stdout:write(opts.csv and csv(rows) or compare.render(rows, terminal.style(opts)))
   end
   if opts.page then
-    local ok, why = require("sim.report.page").write(opts.page,
-      page_of(rows, opts, first.workload, first.figures.unit))
-    if not ok then
-      return nil, why
-    end
+    failure.need(system.write(opts.page, page_of(rows, opts, first.workload, first.figures.unit)))
   end
   return status
 end

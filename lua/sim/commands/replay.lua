@@ -2,6 +2,7 @@
 -- they happened.
 -- @module sim.commands.replay
 
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local terminal = require "sim.cli.terminal"
@@ -11,7 +12,6 @@ local trial = require "sim.run.trial"
 local COLUMNS = 120 -- of a line, where standard output is no terminal
 local MINIMUM = 40
 local TIME = 13 -- columns of the time
-local BOLD, RED, YELLOW = "1", "31", "33"
 
 local replay = {
   summary = "print a run step by step",
@@ -39,20 +39,20 @@ end
 local function each_event(run, say)
   for _, fault in ipairs(run.faults) do
     local name = ("fault %d, %s: %s"):format(fault.number, fault.fault, fault.text)
-    say(fault.from_us, YELLOW, name .. " begins")
-    say(fault.to_us, YELLOW, name .. " ends")
+    say(fault.from_us, "yellow", name .. " begins")
+    say(fault.to_us, "yellow", name .. " ends")
   end
   for _, op in ipairs(run.history) do
     local who = ("client %d"):format(op.process)
-    say(op.invoke_us, BOLD, ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
+    say(op.invoke_us, "bold", ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
     if op.complete_us then
-      say(op.complete_us, BOLD, ("%s has %s: %s%s"):format(who, op.outcome, op.f,
+      say(op.complete_us, "bold", ("%s has %s: %s%s"):format(who, op.outcome, op.f,
         op.error and " " .. op.error.text or text_of(op.result)))
     end
   end
 end
 
--- Messages between nodes and with services; those of clients are operations.
+-- Messages between nodes and services. Client messages already appear as operations.
 local function each_message(journal, style, add)
   local has_arrived = {}
   for id in journal:gmatch('"event":"recv","id":(%d+)') do
@@ -72,12 +72,9 @@ local function each_message(journal, style, add)
 end
 
 function replay.main(opts)
-  local run, message = trial.run(opts, function(world)
+  local run = failure.need(trial.run(opts, function(world)
     world:journal() -- turns it on
-  end)
-  if not run then
-    return nil, message
-  end
+  end))
   local style, steps = terminal.style(opts), {}
   style.columns = not opts.full and math.max(MINIMUM, style.width or COLUMNS) or nil
   local function add(time_us, text) -- `order` is for steps of one instant
@@ -85,14 +82,14 @@ function replay.main(opts)
   end
   local function say(time_us, color, text)
     text = style.columns and format.cut(text, style.columns - TIME) or text
-    add(time_us, style.color and ("\27[%sm%s\27[0m"):format(color, text) or text)
+    add(time_us, terminal.paint(style, color, text))
   end
   each_event(run, say)
   each_message(run.journal, style, function(time_us, text)
     add(time_us - run.start_us, text)
   end)
   for _, problem in ipairs(run.problems) do -- what ended the run early, such as the exit of a node
-    say(problem.time // 1000, RED, problem.text)
+    say(problem.time // 1000, "red", problem.text)
   end
   table.sort(steps, function(a, b)
     return a.time_us < b.time_us or a.time_us == b.time_us and a.order < b.order

@@ -1,19 +1,20 @@
 --- `./sim shrink`: finds the fewest nodes, faults and operations with which a failing run still
 -- fails.
 --
--- It tries everything by running it. Faults draw from streams of their own, so leaving one out
--- changes no other. They are left out half by half and then one by one, as in delta debugging
--- (Zeller, Hildebrandt: "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
+-- It runs each candidate. Each fault has its own random stream, so removing one does not change the
+-- others. It removes faults in halves and then one by one, as in delta debugging (Zeller,
+-- Hildebrandt: "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
 -- @module sim.commands.shrink
 
+local failure = require "sim.failure"
+local findings = require "sim.show.findings"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local options = require "sim.cli.options"
 local progress = require "sim.cli.progress"
-local screen = require "sim.show.screen"
 local trial = require "sim.run.trial"
 
-local FAILS, UNKNOWN = 1, 2
-local INTERRUPTED = "interrupted"
+local FAILS = 1
 
 local shrink = {
   summary = "find the smallest run that still fails",
@@ -27,29 +28,24 @@ local shrink = {
       .. "--nemesis partition,loss --rate 20" },
   },
   takes_run = true, in_virtual_time = true,
-  status = "0 it does not fail, 1 it fails and was shrunk, 2 interrupted before, 254 bad options, "
+  status = "0 it does not fail, 1 it fails and was shrunk, 2 interrupted, 254 bad options, "
     .. "255 could not run",
 }
 
 local Shrink = {}
 Shrink.__index = Shrink
 
--- Runs with one option changed. Keeps the change when the run fails in the same part as at first.
+-- Runs with one option changed. Keeps the change when the run fails the same check as before.
 function Shrink:try(name, text)
   local opts = trial.options(options.words(self.opts, name and { [name] = text }), "shrink")
   if not opts then
     return false -- too few nodes for those that --faults names
   end
-  local run, message = trial.run(opts)
-  if not run then
-    error(message, 0)
-  end
+  local run = failure.need(trial.run(opts))
   self.runs = self.runs + 1
   self.shown:step(self.runs, ("%s, %s"):format(format.count(#opts.nodes, "node"),
     format.count(#run.faults, "fault")))
-  if run.interrupted then
-    error(INTERRUPTED, 0)
-  end
+  failure.need(not run.interrupted, "interrupted", failure.INTERRUPTED)
   local part = run.details.failing
   if not part or part ~= (self.part or part) then
     return false
@@ -68,10 +64,7 @@ end
 
 -- Leaves out late faults first: an early one needs fewer operations before it.
 function Shrink:faults()
-  local kept = {}
-  for i, fault in ipairs(self.run.faults) do
-    kept[i] = fault.number
-  end
+  local kept = lists.map(self.run.faults, function(fault) return fault.number end)
   local step = math.max(1, #kept // 2)
   while step >= 1 do
     for at = (#kept - 1) // step * step + 1, 1, -step do
@@ -86,11 +79,7 @@ function Shrink:faults()
 end
 
 local function count_operations(run)
-  local count = 0
-  for _, op in ipairs(run.history) do
-    count = count + (op.final and 0 or 1)
-  end
-  return count
+  return #lists.filter(run.history, function(op) return not op.final end)
 end
 
 -- Searches between a number of operations that passes and one that fails.
@@ -115,14 +104,14 @@ function Shrink:describe()
     lines[#lines + 1] = ("  fault %d, %s: %s, from %.2f to %.2f s"):format(fault.number,
       fault.fault, fault.text, fault.from_us / 1e6, fault.to_us / 1e6)
   end
-  lines[#lines + 1] = "  " .. screen.verdict(run.results, run)
+  lines[#lines + 1] = "  " .. findings.verdict(run)
   lines[#lines + 1] = "  " .. run.command
   return table.concat(lines, "\n") .. "\n"
 end
 
 function shrink.main(opts)
   local self = setmetatable({ opts = opts, runs = 0, shown = progress.new("run") }, Shrink)
-  local ok, why = pcall(function()
+  local _, why, status = failure.catch(function()
     if self:try() then
       self:nodes()
       self:faults()
@@ -131,13 +120,13 @@ function shrink.main(opts)
     end
   end)
   self.shown:clear()
-  if not ok and (why ~= INTERRUPTED or not self.run) then
-    return nil, why, why == INTERRUPTED and UNKNOWN or nil
+  if why and (status ~= failure.INTERRUPTED or not self.run) then
+    return nil, why, status
   elseif not self.run then
     io.stdout:write("This run does not fail: there is nothing to shrink.\n")
     return 0
   end
-  io.stdout:write(ok and "" or "Interrupted; a smaller run may fail, too.\n", self:describe())
+  io.stdout:write(why and "Interrupted; a smaller run may fail, too.\n" or "", self:describe())
   return FAILS
 end
 

@@ -6,11 +6,11 @@
 
 local extension = require "sim.run.extension"
 local files = require "hearsay.machine"
+local findings = require "sim.show.findings"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local nemesis = require "sim.nemesis"
-local nodes = require "sim.show.words.nodes"
 local options = require "sim.cli.options"
-local screen = require "sim.show.screen"
 local source = require "sim.wasm.source"
 local sorted = require "hearsay.sorted"
 local terminal = require "sim.cli.terminal"
@@ -52,8 +52,8 @@ local function figures_of(run)
   }
 end
 
--- All files that a run is made of: the script, what it has required, and workloads and faults that
--- are files.
+-- Lists the files of a run: the script, the modules that it required, and custom workloads and
+-- faults.
 local function files_of(run)
   local opts, list = run.opts, run.world:sources()
   list[#list + 1] = not opts.source and opts.command[1] or nil
@@ -69,27 +69,20 @@ end
 --   seconds (of processor time), command, interrupted; or `problem`, why it could not run, and the
 --   files that it names
 function watch.run(opts)
-  local start, run = os.clock(), nil
+  local start = os.clock()
   extension.forget()
   source.built = {}
-  local parsed, message = trial.options(options.words(opts), "watch")
-  if parsed then
-    run, message = trial.run(parsed)
-  end
+  local run, message = trial.of(options.words(opts), "watch")
   if not run then
-    local named = {}
-    for path in message:gmatch("[^%s:']+%.lua") do
-      named[#named + 1] = path
-    end
-    return { problem = message, files = named }
+    return { problem = message, files = lists.matches(message, "[^%s:']+%.lua") }
   end
   local logs = {}
-  for i, id in ipairs(opts.log_stderr and parsed.nodes or {}) do
+  for i, id in ipairs(opts.log_stderr and opts.nodes or {}) do
     logs[i] = run.world:log(id)
   end
   return {
-    verdict = screen.verdict(run.results, run), figures = figures_of(run),
-    notes = nodes.sentences(run.results), fingerprint = run.fingerprint, log = table.concat(logs),
+    verdict = findings.verdict(run), figures = figures_of(run),
+    notes = findings.sentences(run), fingerprint = run.fingerprint, log = table.concat(logs),
     files = files_of(run), seconds = os.clock() - start, command = run.command,
     interrupted = run.interrupted,
   }
@@ -98,19 +91,12 @@ end
 -- What changed ----------------------------------------------------------------
 
 local LABEL, CELL = 36, 10 -- columns
-local COLORS = { dim = "2", bold = "1", better = "32", worse = "31", problem = "1;31",
-  VALID = "1;32", INVALID = "1;31", UNKNOWN = "1;33" }
-local UNICODE = { more = "▲ ", less = "▼ ", VALID = "✔", INVALID = "✘", UNKNOWN = "?" }
-local ASCII = { more = "+", less = "-", VALID = "*", INVALID = "X", UNKNOWN = "?" }
+local paint = terminal.paint
 
 local SHOW = {
   ratio = format.ratio, ms = format.milliseconds, count = format.whole,
   part = function(x) return ("%.2f %%"):format(x * 100) end,
 }
-
-local function paint(style, color, text)
-  return style.color and text ~= "" and ("\27[%sm%s\27[0m"):format(COLORS[color], text) or text
-end
 
 -- How much a figure has changed: "▼ 71 %", or "▲ 12 x" for twelve times as much.
 local function change(before, now, kind, style)
@@ -127,8 +113,8 @@ local function change(before, now, kind, style)
     amount = (percent >= 10 and format.whole(percent) or ("%.1f"):format(percent)) .. " %"
   end
   local is_better = (now > before) == (kind == "part")
-  return "  " .. paint(style, is_better and "better" or "worse",
-    (style.ascii and ASCII or UNICODE)[now > before and "more" or "less"] .. amount)
+  return "  " .. paint(style, is_better and "green" or "red",
+    terminal.signs(style)[now > before and "more" or "less"] .. amount)
 end
 
 --- Shows a run beside the run before.
@@ -140,10 +126,10 @@ function watch.render(before, now, style)
   style = style or {}
   local word, reason = now.verdict:match("^(%u+): (.*)$")
   local was = before and before.verdict:match("^%u+")
-  local out = { paint(style, word, (style.ascii and ASCII or UNICODE)[word] .. " " .. word
+  local out = { paint(style, word, terminal.signs(style)[word] .. " " .. word
     .. (was and was ~= word and " (was " .. was .. ")" or "")) .. "  " .. reason }
   for _, note in ipairs(now.notes) do
-    out[#out + 1] = paint(style, "worse", note)
+    out[#out + 1] = paint(style, "red", note)
   end
   if before and before.fingerprint == now.fingerprint then
     out[#out + 1] = paint(style, "dim", "the same run, to the last message")
@@ -159,7 +145,7 @@ function watch.render(before, now, style)
       local moved = change(past, figure.value, figure.kind, style)
       out[#out + 1] = format.pad(format.cut(figure.name, LABEL - 1), LABEL)
         .. (before and paint(style, "dim", format.pad_left(past and show(past) or "", CELL)) or "")
-        .. paint(moved == "" and {} or style, "bold", format.pad_left(show(figure.value), CELL))
+        .. paint(style, moved ~= "" and "bold", format.pad_left(show(figure.value), CELL))
         .. moved
     end
   end
@@ -202,7 +188,7 @@ function watch.main(opts)
     print_line("dim", ("%s  %s%s%s"):format(os.date("%H:%M:%S"), table.concat(saved, ", "),
       good and " saved" or "", outcome.seconds and (", in %.1f s"):format(outcome.seconds) or ""))
     if outcome.problem then
-      print_line("problem", (style.ascii and "X " or "✘ ") .. outcome.problem)
+      print_line("INVALID", terminal.signs(style).INVALID .. " " .. outcome.problem)
     else
       io.stdout:write(outcome.log, watch.render(good, outcome, style))
       if outcome.verdict:find("^INVALID") then
@@ -210,7 +196,7 @@ function watch.main(opts)
       end
       good = outcome
     end
-    for _, path in ipairs(outcome.files) do -- those that are known keep the stamps from before
+    for _, path in ipairs(outcome.files) do -- known files keep their stamps from before the run
       stamps[path] = stamps[path] or files.stamp(path)
     end
     paths = sorted.keys(stamps)

@@ -6,13 +6,14 @@
 -- @module sim.nemesis
 
 local faults = require "sim.nemesis.faults"
+local lists = require "sim.lists"
 local randoms = require "hearsay.random"
 
 local nemesis = {}
 
 -- Returns functions that begin and end a window of a fault; `stream` names its random numbers.
--- Windows are numbered in the order in which they begin. A window has no effect if it is not to be
--- kept, or if the fault finds no node to strike.
+-- Windows are numbered in the order in which they begin. A window has no effect if --fault-windows
+-- leaves it out, or if the fault finds no node to strike.
 local function switch(self, cluster, opts, stream, name, nodes)
   local world, count, window, finish = cluster.world, 0, nil, nil
 
@@ -54,11 +55,7 @@ end
 
 --- The names of all faults of a run.
 function nemesis.names(opts)
-  local names = { table.unpack(opts.nemesis) }
-  for _, fault in ipairs(opts.faults) do
-    names[#names + 1] = fault.name
-  end
-  return names
+  return lists.append(lists.map(opts.faults, function(fault) return fault.name end), opts.nemesis)
 end
 
 --- Starts to disturb a cluster.

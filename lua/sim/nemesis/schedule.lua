@@ -1,4 +1,4 @@
---- The faults of --faults, each at a time of your choice, and perhaps at nodes of your choice:
+--- Parses --faults, which gives the time of each fault and optionally its nodes:
 --
 --     ./sim test mine.lua --faults kill:n3@4-9,partition:n0+n1@12-15,loss@20-25
 -- @module sim.nemesis.schedule
@@ -6,12 +6,13 @@
 local extension = require "sim.run.extension"
 local faults = require "sim.nemesis.faults"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 
 local schedule = {}
 
 local HINT = "expected faults such as kill:n3@4-9 or partition:n0+n1@12-15, in seconds"
 
--- Parses one of them. Returns nil and a hint if it is wrong.
+-- Parses one fault. Returns nil and a hint if it is wrong.
 local function parse_fault(text)
   local what, from, to = text:match("^(.+)@([%d.]+)%-([%d.]+)$")
   from, to = tonumber(from), tonumber(to)
@@ -25,17 +26,13 @@ local function parse_fault(text)
   elseif list and not faults.get(found).takes_nodes then
     return nil, found .. " strikes the whole network: leave out the nodes"
   end
-  local nodes = list and {}
-  for id in (list or ""):gmatch("[^+]+") do
-    nodes[#nodes + 1] = id
-  end
-  return { name = found, nodes = nodes, from = from, to = to }
+  return { name = found, nodes = list and lists.matches(list, "[^+]+"), from = from, to = to }
 end
 
 --- Parses the value of --faults.
 -- @tparam string text
--- @treturn[1] {table,...} `{name, nodes, from, to}`: nodes, a list of ids, is nil where chance
---   chooses; from and to are seconds since the load began
+-- @treturn[1] {table,...} `{name, nodes, from, to}`: nodes, a list of ids, is nil for random nodes;
+--   from and to are seconds since the load began
 -- @treturn[2] nil
 -- @treturn[2] string a hint
 function schedule.parse(text)
@@ -48,21 +45,6 @@ function schedule.parse(text)
     list[#list + 1] = fault
   end
   return list
-end
-
---- Finds a node that one of the faults names and that is not among the nodes of a cluster; or nil.
-function schedule.missing(list, nodes)
-  local has = {}
-  for _, id in ipairs(nodes) do
-    has[id] = true
-  end
-  for _, fault in ipairs(list) do
-    for _, id in ipairs(fault.nodes or {}) do
-      if not has[id] then
-        return id
-      end
-    end
-  end
 end
 
 return schedule

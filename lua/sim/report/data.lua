@@ -1,9 +1,10 @@
---- The data of a run's page: one table of what the run has anyway, and its messages as text. The
+--- The data of a run's page: a table with its results and history, and its messages as text. The
 -- page computes the rest when it opens (page/run.js).
 -- @module sim.report.data
 
 local anomalies = require "sim.report.anomalies"
 local challenges = require "sim.challenges"
+local findings = require "sim.show.findings"
 local json = require "hearsay.json"
 local options = require "sim.cli.options"
 local screen = require "sim.show.screen"
@@ -84,7 +85,7 @@ function data.build(run)
       date = run.date, fingerprint = results.fingerprint, command = options.command(opts),
       load_us = math.floor(opts.time_limit * 1e6), duration_us = run.duration_us,
     },
-    verdict = screen.verdict(results, run), figures = run.details.figures,
+    verdict = findings.verdict(run), figures = run.details.figures,
     challenge = challenges.find(run.workload, opts),
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run),

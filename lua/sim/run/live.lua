@@ -6,6 +6,8 @@
 
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
+local system = require "sim.system"
 local worlds = require "hearsay.world"
 
 local live = {}
@@ -17,7 +19,7 @@ live.faults = { partition = true, ["one-way"] = true, kill = true, pause = true 
 function live.program(name)
   local root = worlds.find_script("lua/live/main.lua"):match("^(.*)lua/live/main.lua$")
   local path = (root == "" and "./" or root) .. name
-  return os.rename(path, path) and path or nil
+  return system.exists(path) and path or nil
 end
 
 --- The words that run a command of ./live, with its arguments, for a cluster at a place such as
@@ -27,18 +29,10 @@ function live.words(place, ...)
   return { live.program("live"), (...), "--nats", url, "--cluster", name, select(2, ...) }
 end
 
--- Returns what it prints; or nil and what went wrong.
+-- Runs a command. Returns its output, or nil and its error message.
 local function run(words)
-  local quoted = {}
-  for i, word in ipairs(words) do
-    quoted[i] = kinds.quote(word)
-  end
-  local pipe = assert(io.popen(table.concat(quoted, " ") .. " 2>&1"))
-  local text = pipe:read("a"):gsub("\n$", "")
-  if not pipe:close() then
-    return nil, (text:gsub("^hearsay: ", ""))
-  end
-  return text
+  local text, why = system.run(table.concat(lists.map(words, kinds.quote), " "))
+  return text, why and why:gsub("^hearsay: ", "")
 end
 
 --- Finds a cluster: `place`, and `nodes`, a list of ids. A kind of option, see sim.cli.kinds.
@@ -46,7 +40,7 @@ function live.find(place)
   if not place:find("^%a+://.+/[%w_-]+$") then
     return nil, "expected servers and a cluster, as in nats://127.0.0.1:4222/demo"
   elseif not live.program("live") then
-    return nil, "there is no ./live, since make did not find the library of NATS (libnats-dev)"
+    return nil, "there is no ./live, since make did not find the NATS library (libnats-dev)"
   end
   local text, why = run(live.words(place, "ask", "n0", '{"type": "live_status"}'))
   local status = text and json.decode(text)
@@ -56,14 +50,12 @@ function live.find(place)
   return status and { place = place, nodes = status.node_ids }, why
 end
 
---- Lets all nodes of a cluster that live.find returned begin anew. Returns nil and why not if they
--- cannot.
+--- Resets all nodes of a cluster from live.find. Returns nil and a message if that fails.
 function live.reset(cluster)
   return run(live.words(cluster.place, "reset"))
 end
 
---- What the nemesis strikes in place of the nodes of the bench: a table with what faults use of a
--- cluster.
+--- Returns a stand-in for the cluster, which forwards the faults of the nemesis to the real nodes.
 function live.target(cluster)
   local world, voice, is_down = cluster.world, cluster:client(), {}
   local function teller(kind)

@@ -8,6 +8,7 @@
 
 local clusters = require "sim.run.cluster"
 local convergence = require "sim.run.convergence"
+local failure = require "sim.failure"
 local format = require "sim.show.format"
 local json = require "hearsay.json"
 local live = require "sim.run.live"
@@ -23,11 +24,16 @@ local QUIET = 10 -- seconds between the end of faults and the final operations
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 local SETUP_TIMEOUT = 5 -- seconds
 local START_SPREAD = 0.2 -- seconds over which the nodes start
-local LAST_REPLIES = 4 -- time-outs for what is open to end; an operation may take several requests
+local LAST_REPLIES = 4 -- time-outs to wait for open operations, which may take several requests
 
--- What runner.run returns, and while it runs also `rules`, the workload's table.
+-- A run, see runner.run. `rules` is the workload's table.
 local Run = {}
 Run.__index = Run
+
+-- Lets time pass. Raises a failure if the run ends early, for example because a node died.
+function Run:wait(seconds)
+  failure.need(self.world:run(seconds))
+end
 
 -- Time since the load began.
 function Run:time_us()
@@ -139,21 +145,17 @@ function Run:main_phase()
     end
   end
   issue()
-  local ok, message = world:run(opts.time_limit)
+  self:wait(opts.time_limit)
   is_over = true
-  if ok and self.busy > 0 then
-    ok, message = world:run(LAST_REPLIES * self.timeout)
+  if self.busy > 0 then
+    self:wait(LAST_REPLIES * self.timeout)
   end
-  return ok, message
 end
 
 -- Runs the final operations of each worker, such as a last read.
 function Run:final_phase()
   local world = self.world
-  local ok, message = world:run(QUIET)
-  if not ok then
-    return ok, message
-  end
+  self:wait(QUIET)
   local generate
   generate, self.observe = self.rules.final(self.opts, self.history,
     randoms.stream(self.opts.seed, "final"))
@@ -179,20 +181,16 @@ function Run:final_phase()
     self.when_free(worker)
   end
   if self.busy > 0 then
-    ok, message = world:run(FINAL_LIMIT + LAST_REPLIES * self.timeout)
+    self:wait(FINAL_LIMIT + LAST_REPLIES * self.timeout)
   end
-  return ok, message
 end
 
 function Run:phases()
   local opts, rules = self.opts, self.rules
-  local ok, message = self.cluster:init()
+  failure.need(self.cluster:init())
   local setup = rules.setup and rules.setup(opts)
-  if ok and setup then
-    ok, message = self.cluster:ask_all(setup, SETUP_TIMEOUT, rules.checks)
-  end
-  if not ok then
-    return ok, message
+  if setup then
+    failure.need(self.cluster:ask_all(setup, SETUP_TIMEOUT, rules.checks))
   end
   for i = 0, opts.concurrency - 1 do
     self.workers[i + 1] = { index = i, process = { id = i }, client = self.cluster:client(),
@@ -201,12 +199,12 @@ function Run:phases()
   self.start_us = self.world:now_us()
   local nemesis = nemeses.start(opts.live and live.target(self.cluster) or self.cluster, opts)
   self.faults = nemesis.windows
-  ok, message = self:main_phase()
+  local _, message = failure.catch(self.main_phase, self)
   nemesis.stop()
-  if ok and rules.final then
-    ok, message = self:final_phase()
+  failure.need(not message, message)
+  if rules.final then
+    self:final_phase()
   end
-  return ok, message
 end
 
 -- Returns the node that ended the run early, and the reason with the end of its log.
@@ -222,12 +220,12 @@ local function describe_end(world, opts, message)
   return "the cluster", message
 end
 
--- Returns the name of the workload, or nil and why nobody knows it.
+-- Returns the name of the workload, or nil and a message.
 local function workload_of(opts, world)
   if opts.workload then
     return opts.workload
   elseif opts.real_time or opts.engine then
-    return nil, "the workload cannot be told from a program: say it with -w"
+    return nil, "cannot infer the workload of a program: name it with -w"
   end
   return workloads.infer(world:types(opts.nodes[1]))
 end
@@ -237,7 +235,7 @@ local runner = {}
 --- Runs one test and judges it. The table that it returns is handed to everything that shows or
 -- stores a run. All times in it are since the load began.
 -- @tparam table opts see sim.run.trial
--- @tparam[opt] function on_start called with the world before anything happens in it
+-- @tparam[opt] function on_start gets the world and the options before the first message
 -- @treturn[1] run
 --
 --   - opts; workload, its name; world
@@ -246,11 +244,11 @@ local runner = {}
 --   - history: see sim.checkers
 --   - faults: see sim.nemesis
 --   - counts: of messages, see hearsay.world
---   - problems: what ended the run before its time (a node died, or never answered init), a list of
---     `{node, time, text}`, in nanoseconds; one makes the run invalid
+--   - problems: what ended the run early (a node died, or never answered init), a list of `{node,
+--     time, text}`, in nanoseconds; one makes the run invalid
 --   - warnings: see sim.run.warnings; they do not change the verdict
---   - interrupted: true if an interrupt ended it; then it is unknown, since what seems wrong might
---     have come right
+--   - interrupted: true if an interrupt ended it; the verdict is then unknown, since the nodes
+--     might have recovered
 --   - contents: with --converge, what each node had in the end, see sim.run.convergence
 --   - journal: the text of messages.jsonl, if on_start has called world:journal, which turns it on
 --   - start_us: when the load began, by the clock of the journal; duration_us
@@ -277,11 +275,11 @@ function runner.run(opts, on_start)
   end
   local rules = workloads.get(name)
   if opts.converge and not rules.contents then
-    return nil, ("--converge: nodes of the workload %s have nothing that they could agree about")
+    return nil, ("--converge: nodes of the workload %s have no data to compare")
       :format(name)
   end
   if on_start then
-    on_start(world)
+    on_start(world, opts)
   end
   local run = setmetatable({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = world,
@@ -290,15 +288,13 @@ function runner.run(opts, on_start)
     workers = {}, turn = 0, events = 0, busy = 0, choice = randoms.stream(opts.seed, "workers"),
     timeout = rules.timeout and rules.timeout(opts) or OPERATION_TIMEOUT,
   }, Run)
-  local ok
-  ok, message = run:phases()
+  message = select(2, failure.catch(run.phases, run))
   run.counts, run.duration_us = world:counts(), run:time_us()
-  if ok and opts.converge then
-    run.contents, message = convergence.ask(run)
-    ok = run.contents ~= nil
+  if not message and opts.converge then
+    run.contents, message = failure.catch(convergence.ask, run)
   end
   run.interrupted = message == "interrupted" or nil
-  if not ok and not run.interrupted then
+  if message and not run.interrupted then
     local node, text = describe_end(world, opts, message)
     run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text) }
   end

@@ -3,17 +3,19 @@
 --
 -- The files may have been edited, cut off by a full disk or written by another version, so all of
 -- them are checked. Each reader returns the value, or nil and one sentence that names the file, the
--- line and the fault.
+-- line and the problem.
 -- @module sim.store
 
 local extension = require "sim.run.extension"
+local failure = require "sim.failure"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
+local lists = require "sim.lists"
 local options = require "sim.cli.options"
-local page = require "sim.report.page"
 local results = require "sim.run.results"
 local schema = require "sim.schema"
 local screen = require "sim.show.screen"
+local system = require "sim.system"
 local workloads = require "sim.workloads"
 
 local FORMAT = 2 -- the version of run.json
@@ -21,6 +23,7 @@ local FORMAT = 2 -- the version of run.json
 local store = {}
 
 local any, integer, text = schema.any, schema.integer, schema.text
+local need = failure.need
 
 local function whole(v, path)
   return integer(v, path) or v < 0 and path .. " is below 0" or nil
@@ -73,43 +76,35 @@ function store.encode(run)
   return json.encode(kept, true) .. "\n"
 end
 
---- Writes a run into a new folder, to which `latest` then points. The folder's name is the time of
--- day, which is not part of anything that the run computes; a second run in the same second gets a
--- suffix. The run gets `store`, the path, and `date`. Returns true, or nil and what cannot be
--- written.
+--- Writes a run into a new folder, to which `latest` then points. The folder is named after the
+-- time of day, with a suffix if that name is taken. Sets `run.store` to its path, and `run.date`.
+-- Raises a failure if it cannot write.
 function store.save(run)
   local root, now = run.opts.store, os.time()
   local name = run.workload:match("([^/]*)%.lua$") or run.workload -- a workload may be a file
   local folder = name .. os.date("/%Y%m%dT%H%M%S", now)
   local base, suffix = folder, 1
-  while os.rename(root .. "/" .. folder, root .. "/" .. folder) do
+  while system.exists(root .. "/" .. folder) do
     suffix = suffix + 1
     folder = base .. "-" .. suffix
   end
   run.store, run.date = root .. "/" .. folder, os.date("%Y-%m-%d %H:%M", now)
   if not os.execute(("mkdir -p %s && ln -sfn %s %s"):format(kinds.quote(run.store .. "/node-logs"),
     kinds.quote(folder), kinds.quote(root .. "/latest"))) then
-    return nil, "cannot write results to " .. run.store
+    failure.raise("cannot write results to " .. run.store)
   end
-  local history = {}
-  for i, op in ipairs(run.history) do
-    history[i] = json.encode(op, true) .. "\n"
-  end
+  local history = lists.map(run.history, function(op) return json.encode(op, true) .. "\n" end)
   local texts = {
     ["run.json"] = store.encode(run), ["results.json"] = results.encode(run.results) .. "\n",
     ["history.jsonl"] = table.concat(history), ["messages.jsonl"] = run.journal,
-    ["screen.txt"] = screen.render(run.results, run),
+    ["screen.txt"] = screen.render(run),
   }
   for _, id in ipairs(run.opts.nodes) do
     texts["node-logs/" .. id .. ".log"] = run.world:log(id)
   end
   for file, content in pairs(texts) do
-    local ok, why = page.write(run.store .. "/" .. file, content)
-    if not ok then
-      return nil, why
-    end
+    need(system.write(run.store .. "/" .. file, content))
   end
-  return true
 end
 
 local OPERATION = object({
@@ -145,7 +140,7 @@ function store.meta(encoded)
   return not why and run or nil, why and "run.json: " .. why
 end
 
--- What is wrong with the times of an operation, and its places among all beginnings and ends.
+-- Checks the times and indexes of an operation. Returns a message if they are wrong.
 local function wrong_order(op)
   if (op.complete_us and op.complete_index and op.outcome) == nil then
     return (op.complete_us or op.complete_index or op.outcome)
@@ -155,8 +150,8 @@ local function wrong_order(op)
   end
 end
 
--- Puts operations in the order in which they began, and numbers all beginnings and ends anew, since
--- somebody may have added or removed lines. Checkers loop over all places.
+-- Puts operations in the order in which they began, and renumbers their events. Somebody may have
+-- added lines, and checkers need distinct indexes.
 local function put_in_order(history)
   local events = {}
   for _, op in ipairs(history) do
@@ -202,17 +197,8 @@ local function check_messages(journal)
   return journal
 end
 
--- Returns a value, or raises the sentence that says why there is none.
-local function need(found, why)
-  return found or error(why, 0)
-end
-
 local function read(folder, name)
-  local file <close>, why = io.open(folder .. "/" .. name, "rb")
-  local found
-  if file then
-    found, why = file:read("a") -- fails for a folder
-  end
+  local found, why = system.read(folder .. "/" .. name)
   return need(found, why and ("%s: %s; expected the folder of a run, with the files that "
     .. "./sim help format describes"):format(name, why:match("[^: ][^:]*$")))
 end

@@ -18,7 +18,7 @@
 --   words          what the screen says of the result, see sim.show.words
 --   timeout(opts)  seconds that a client waits for a reply; default 5
 --   replies        the fields of replies to requests that no operation is named after, by type
---   contents       for --converge, how to ask a node for all that it has:
+--   contents       for --converge, how to ask a node for all its data:
 --                    noun      what it has: "key", "value", ..
 --                    operations(history, opts)  returns a function from the last operation (nil at
 --                              first) to the name and value of the next one, or nil at the end
@@ -38,7 +38,7 @@
 --   reply          the schema of each field of the reply, beside its type, which is the name with
 --                  "_ok". The history keeps the field as the result of the operation: several as an
 --                  object, true if there is none. After a malformed reply the outcome is unknown
---   is_read        true if the operation changes nothing: one that fails did surely not happen
+--   is_read        true if the operation changes nothing, so any error is a definite failure
 --   perform(op, ask, done, process)  takes the place of `request` if an operation needs several
 --                  requests. It calls ask(body, function(reply, err)) for each, and in the end
 --                  done(result) or done(nil, err). `process` is a table for the client's state.
@@ -51,6 +51,7 @@
 local command_line = require "hearsay.command_line"
 local extension = require "sim.run.extension"
 local format = require "sim.show.format"
+local lists = require "sim.lists"
 local schema = require "sim.schema"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
@@ -103,15 +104,12 @@ end
 --- The name of the workload for a script that handles these types of messages; or nil, and what is
 -- missing.
 function workloads.infer(types)
-  local handled, known, fit = {}, {}, {}
-  for _, message_type in ipairs(types) do
-    handled[message_type] = true
-  end
+  local known, fit = {}, {}
   for _, name in ipairs(workloads.names) do
     local fits = true
     for f, operation in pairs(workloads.get(name).operations) do
       if operation.reply then -- it is one request
-        known[f], fits = true, fits and handled[f]
+        known[f], fits = true, fits and lists.contains(types, f)
       end
     end
     fit[#fit + 1] = fits and name or nil
@@ -121,7 +119,7 @@ function workloads.infer(types)
   end
   local what = #types > 0 and table.concat(types, ", ") or "nothing"
   if #fit > 1 then
-    return nil, ("what the script handles (%s) fits several workloads: say with -w which of %s")
+    return nil, ("what the script handles (%s) fits several workloads: use -w to pick one of %s")
       :format(what, table.concat(fit, ", "))
   end
   local hint
@@ -131,7 +129,7 @@ function workloads.infer(types)
     hint = hint or meant and ("did you mean %s in place of %s?"):format(meant, message_type)
   end
   return nil, ("cannot tell the workload from what the script handles (%s): %s"):format(what,
-    hint or "say it with -w")
+    hint or "name it with -w")
 end
 
 -- The part of a reply that the history keeps.
@@ -182,7 +180,7 @@ function workloads.perform(workload, op, request, done, process)
   end)
 end
 
---- What is wrong with the value or the result of an operation that was read from a file, or nil.
+--- Checks the value and result of an operation from a file. Returns a message if one is wrong.
 function workloads.fault(workload, op)
   local operation = workload.operations[op.f]
   if not operation then
@@ -214,11 +212,7 @@ function workloads.one_read(noun, shown)
       return function(last) return not last and "read" or nil end
     end,
     shown = shown or function(op)
-      local elements = {}
-      for i, element in ipairs(op.result) do
-        elements[i] = { element, element }
-      end
-      return elements
+      return lists.map(op.result, function(element) return { element, element } end)
     end,
   }
 end

@@ -1,5 +1,5 @@
---- Workload kafka: logs by key. A node gives each message that it is sent an offset in its log.
--- Whoever polls a log from an offset on gets the messages from there, in order.
+--- Workload kafka: logs by key. A node gives each message an offset in its log. A poll returns the
+-- messages from an offset on, in order.
 --
 -- A client is assigned to some logs. It sends messages, polls its logs, commits the highest offsets
 -- that it was shown, and is assigned to other logs. It knows its position in each log itself: an
@@ -88,7 +88,7 @@ end
 -- The client gives up, and another one takes its place.
 function kafka.operations.crash.perform(op, _, done)
   op.planned = true
-  done(nil, errors.new("crash", "the client gave up, as the workload wants it"))
+  done(nil, errors.new("crash", "the workload crashed this client on purpose"))
 end
 
 -- Polls of all logs that the history names, from their beginning until nothing more is shown.

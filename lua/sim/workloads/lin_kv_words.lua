@@ -1,4 +1,4 @@
---- What the screen says about workload lin-kv; see sim.show.words.
+--- The sentences for workload lin-kv; see sim.show.words.
 -- @module sim.workloads.lin_kv_words
 
 local format = require "sim.show.format"
@@ -18,14 +18,6 @@ local function operation(op)
   return ("%s's %s (%s %s)"):format(op.node, what, from, to)
 end
 
-local function list_keys(keys)
-  local texts = {}
-  for i, key in ipairs(keys) do
-    texts[i] = format.short(key)
-  end
-  return table.concat(texts, ", ")
-end
-
 -- The values that the key can have had: "4, since n1's write of 4 (..), or 3, since .."
 local function possible(failure)
   local parts = {}
@@ -43,19 +35,15 @@ local function explain_key(failure, page)
     .. "that ended, the key can only have been %s."):format(operation(op), possible(failure)),
     nil, failure)
   if failure["overwritten-by"] then
-    page:row("", ("Last to make it %s was %s, and after that came %s."):format(expected,
+    page:row("", ("It was last set to %s by %s, and then overwritten by %s."):format(expected,
       operation(failure["given-by"]), operation(failure["overwritten-by"])), nil,
       failure)
   elseif not failure["ever-given?"] then
-    page:row("", ("Nobody ever made it %s."):format(expected), nil, failure)
+    page:row("", ("Nobody ever set it to %s."):format(expected), nil, failure)
   end
-  local open = {}
-  for i = 1, math.min(OPEN, #failure.open) do
-    open[i] = operation(failure.open[i])
-  end
-  if open[1] then
-    page:row("", ("Under way then, or of unknown outcome: %s%s."):format(table.concat(open, "; "),
-      #failure.open > OPEN and "; .." or ""), nil, failure)
+  if failure.open[1] then
+    page:row("", ("Under way then, or of unknown outcome: %s."):format(
+      format.list(failure.open, OPEN, operation, "; ")), nil, failure)
   end
 end
 
@@ -75,7 +63,7 @@ return {
   explain = function(result, page)
     for i, failure in ipairs(result["worst-failures"]) do
       if i > EXAMPLES then
-        page:row("", "Not linearizable either: " .. list_keys(
+        page:row("", "Not linearizable either: " .. format.list(
           table.move(result.failures, i, #result.failures, 1, {})) .. ".")
         break
       end
@@ -86,13 +74,13 @@ return {
     local null = result["null-read"]
     if null then
       page:row("Read null", ("%s after a write was acknowledged, first %s of key %s, after %s. "
-        .. "Maelstrom takes null for any value."):format(
+        .. "Maelstrom lets null match any value."):format(
         format.count(result["null-read-count"], "time"), operation(null.op),
         format.short(null.key), operation(null["given-by"])), "yellow", null)
     end
     if result["given-up"][1] then
-      page:row("Note", ("given up after %s configurations: key %s."):format(
-        format.whole(result["search-budget"]), list_keys(result["given-up"])), "yellow")
+      page:row("Note", ("the search gave up after %s configurations: key %s."):format(
+        format.whole(result["search-budget"]), format.list(result["given-up"])), "yellow")
     end
   end,
 }

@@ -1,28 +1,29 @@
 --- Errors with committed offsets. Maelstrom does not look for them.
 --
 --   committed-above      a node lists a committed offset beyond all that clients committed. A
---                        consumer that begins there would miss messages. One more is right: some
---                        nodes list the last offset that was read, and others the next one
+--                        consumer that begins there would miss messages. One beyond is allowed:
+--                        some nodes list the last offset that was read, and others the next one
 --   committed-backwards  a node lists an offset, and later a lower one or none
 --
 -- A node may keep the highest committed offset or the latest one, and nodes may hear of each
--- other's commits late. So an offset may go back if a commit of it, or of a lower one, may have
--- come after the first commit that explains the higher one. Only lists of the same node are
--- compared.
+-- other's commits late. So a listed offset may go back if a lower commit can have arrived after the
+-- higher one. Only lists of the same node are compared.
 --
 -- A poll commits what it showed before it ends, so the commit came between its beginning and its
 -- end. If the poll did not succeed, its commit may come at any later time.
 -- @module sim.checkers.kafka.commits
 
+local lists = require "sim.lists"
+
 local commits = {}
 
--- The commits of each key, a list of {offset, from, to}: between which events each may have come.
+-- The commits of each key, a list of {offset, from, to}. Each took effect between the events `from`
+-- and `to`.
 local function collect(history)
   local by_key, count = {}, 0
   for _, op in ipairs(history) do
     for key, offset in pairs(op.commit or {}) do
-      by_key[key] = by_key[key] or {}
-      table.insert(by_key[key], {
+      lists.add(by_key, key, {
         offset = offset,
         from = op.invoke_index,
         to = op.outcome == "ok" and op.complete_index or math.huge,
@@ -59,11 +60,11 @@ local function judge_key(op, key, before, list, errors)
   end
 end
 
--- The list with the highest offset of a key, among those of the same node that ended before `op`
--- began; of several the one that ended first. Returns {offset, op}, or nil.
-local function highest_before(lists, op, key)
+-- Finds the highest offset of a key that the same node listed before `op` began. On a tie it takes
+-- the list that ended first. Returns {offset, op}, or nil.
+local function highest_before(assigns, op, key)
   local highest
-  for _, earlier in ipairs(lists) do
+  for _, earlier in ipairs(assigns) do
     local offset = earlier.node == op.node and earlier.complete_index < op.invoke_index
       and earlier.result[key]
     if offset and (not highest or offset > highest.offset or offset == highest.offset
@@ -77,16 +78,16 @@ end
 --- Finds these errors. Returns how many offsets were committed, and how many were listed.
 function commits.judge(history, errors)
   local by_key, commit_count = collect(history)
-  local lists, listed_count = {}, 0
+  local assigns, listed_count = {}, 0
   for _, op in ipairs(history) do
     if op.f == "assign" and op.outcome == "ok" and not op.value.seek_to_beginning then
       local keys = { table.unpack(op.value.keys) }
       table.sort(keys)
       for _, key in ipairs(keys) do
         listed_count = listed_count + (op.result[key] and 1 or 0)
-        judge_key(op, key, highest_before(lists, op, key), by_key[key] or {}, errors)
+        judge_key(op, key, highest_before(assigns, op, key), by_key[key] or {}, errors)
       end
-      lists[#lists + 1] = op
+      assigns[#assigns + 1] = op
     end
   end
   return commit_count, listed_count

@@ -1,5 +1,5 @@
---- Whether a cluster keeps logs like Kafka: Jepsen's workload kafka. Clients must see each
--- acknowledged message once, at its offset, and in order.
+--- Checks Kafka-style logs, like Jepsen's workload kafka. Clients must see each acknowledged
+-- message once, at its offset, and in order.
 --
 -- It judges these operations:
 --
@@ -15,13 +15,14 @@
 -- crash: if a poll shows a message that nobody sent, or a key without any message.
 -- @module sim.checkers.kafka
 
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.stats"
 local value = require "sim.checkers.value"
 
 local kafka = {}
 
-local DETAILED = 8 -- errors of a kind that are described, the gravest first
+local DETAILED = 8 -- errors of a kind that are described, the worst first
 local WARNINGS = {
   ["committed-above"] = true, ["committed-backwards"] = true, ["late-poll-skip"] = true,
 }
@@ -31,16 +32,16 @@ local LISTED = 32 -- unseen messages of a key, and skipped ones, that are named;
 local Errors = {}
 Errors.__index = Errors
 
--- Adds an error: `at`, the operation that shows it; the fields that results have of it; and how
--- grave it is among its kind, by default 0.
+-- Adds an error. `at` is the operation that shows it, `fields` go into the results, and `weight`
+-- ranks it within its kind (default 0).
 function Errors:add(kind, at, fields, weight)
   self.by_kind[kind] = self.by_kind[kind] or {}
   local list = self.by_kind[kind]
   list[#list + 1] = { at = at, fields = fields, weight = weight or 0, place = #list }
 end
 
--- A field of an error for the results: of a message its value, of an operation what identifies it,
--- with times in nanoseconds, and the first elements of a list.
+-- Converts a field of an error for the results. A message becomes its value, an operation a summary
+-- with times in nanoseconds, and a list its first elements.
 local function describe(v)
   if type(v) ~= "table" then
     return v
@@ -53,14 +54,10 @@ local function describe(v)
       ["end-time"] = v.complete_us and v.complete_us * 1000,
     }
   end
-  local described = value.array({})
-  for i = 1, math.min(#v, LISTED) do
-    described[i] = describe(v[i])
-  end
-  return described
+  return lists.map(v, describe, LISTED)
 end
 
--- Describes the gravest errors of a kind. Of two with the same weight the earlier one comes first.
+-- Describes the worst errors of a kind. On a tie the earlier one comes first.
 local function describe_errors(list)
   table.sort(list, function(a, b)
     if a.weight ~= b.weight then
@@ -86,9 +83,8 @@ local function describe_unseen(list)
   for _, err in ipairs(list) do
     local key = err.fields.key
     unseen[key] = (unseen[key] or 0) + 1
-    named[key] = named[key] or value.array({})
-    if #named[key] < LISTED then
-      table.insert(named[key], err.fields.value.value)
+    if unseen[key] <= LISTED then
+      lists.add(named, key, err.fields.value.value)
     end
   end
   return { count = #list, unseen = unseen, messages = named }
@@ -108,7 +104,7 @@ end
 --- Judges a history.
 -- @tparam {operation,...} history in the order of invocation
 -- @treturn table the result, with Jepsen's keys: error-types, the kinds of errors;
---   bad-error-types, those that make the history invalid; for each kind its count and the gravest
+--   bad-error-types, those that make the history invalid; for each kind its count and the worst
 --   eight as errs; info-txn-causes; worst-realtime-lag, in seconds. Also realtime-lag, the
 --   distribution of the lags in milliseconds (see sim.checkers.kafka.lag); acknowledged-count,
 --   polled-count and key-count; committed-offsets, how many were committed and listed
@@ -121,10 +117,8 @@ function kafka.check(history)
   local committed, listed = require("sim.checkers.kafka.commits").judge(history, errors)
   local lags, known_us, worst = require("sim.checkers.kafka.lag").measure(history, found)
 
-  local kinds, bad = value.array(sorted.keys(errors.by_kind)), value.array({})
-  for _, kind in ipairs(kinds) do
-    bad[#bad + 1] = not WARNINGS[kind] and kind or nil
-  end
+  local kinds = value.array(sorted.keys(errors.by_kind))
+  local bad = lists.filter(kinds, function(kind) return not WARNINGS[kind] end)
   local valid = #bad == 0
   if errors.by_kind["never-sent"] or errors.by_kind["empty-key"] or valid and not found.judged then
     valid = "unknown"

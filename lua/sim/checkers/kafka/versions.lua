@@ -1,5 +1,5 @@
---- The logs of a kafka, as a history shows them: which message is at which offset, who sent it, and
--- who polled it.
+--- Rebuilds the logs from a history: which message is at which offset, who sent it, and who polled
+-- it.
 --
 -- Offsets may be sparse, so the checker compares ranks. The rank of an offset is its place among
 -- all offsets that a send returned or a poll showed. Two messages are neighbours if their ranks
@@ -26,6 +26,7 @@
 --   known_us         when its send was acknowledged or a poll first showed it, or nil
 -- @module sim.checkers.kafka.versions
 
+local lists = require "sim.lists"
 local sorted = require "hearsay.sorted"
 local value = require "sim.checkers.value"
 
@@ -34,7 +35,7 @@ local versions = {}
 local function find_log(found, key)
   local log = found.by_key[key]
   if not log then
-    log = { key = key, messages = {}, ids = {}, offsets = {}, at = {}, by_rank = {}, rank_of = {} }
+    log = { key = key, messages = {}, ids = {}, at = {}, by_rank = {}, rank_of = {} }
     found.by_key[key] = log
   end
   return log
@@ -52,17 +53,10 @@ end
 
 -- Notes that a message was seen at an offset.
 local function place(log, offset, message)
-  local there = log.at[offset]
-  if not there then
-    there = {}
-    log.at[offset], log.offsets[#log.offsets + 1] = there, offset
+  if not lists.contains(message.offsets, offset) then
+    table.insert(message.offsets, offset)
+    lists.add(log.at, offset, message)
   end
-  for _, other in ipairs(there) do
-    if other == message then
-      return
-    end
-  end
-  there[#there + 1], message.offsets[#message.offsets + 1] = message, offset
 end
 
 local function take_send(found, op)
@@ -98,7 +92,7 @@ local function take_poll(found, op)
 end
 
 local function rank(log)
-  table.sort(log.offsets)
+  log.offsets = sorted.keys(log.at)
   for i, offset in ipairs(log.offsets) do
     local there = log.at[offset]
     log.rank_of[offset], log.by_rank[i], there[1].rank = i, there[1], i
@@ -112,8 +106,8 @@ end
 -- @tparam {operation,...} history see sim.checkers.kafka
 -- @treturn table `logs`, sorted by key, and the same as `by_key`; `sent`, a map from each send to
 --   its message; `reads`, a map from each acknowledged poll to what it showed, a list of `{log,
---   messages, pairs}` sorted by key, without empty logs; `acknowledged` and `polled`, how many
---   messages were; `judged`, whether one of them was both
+--   messages, pairs}` sorted by key, without empty logs; `acknowledged` and `polled`, counts of
+--   messages; `judged`, whether some message was both acknowledged and polled
 function versions.read(history)
   local found = { logs = {}, by_key = {}, sent = {}, reads = {}, acknowledged = 0, polled = 0 }
   for _, op in ipairs(history) do

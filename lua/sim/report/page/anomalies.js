@@ -22,14 +22,14 @@ hearsay.panel({
 
     function timeline(proofs, texts) {
       const list = proofs.map(of);
-      if (list.length === 1) { // needs no picture, and no words when what it showed was told
+      if (list.length === 1) { // needs no picture, and no sentence if the text covers it
         return list[0].came && texts.join(" ").includes(list[0].came) ? null
           : h("p", { class: "muted" }, sentence(list[0]));
       }
       const box = h("div", { class: "proofs" });
       // The value that the case is about, if a client gave it to the whole cluster.
       const value = proofs.map((p) => data.operations[p.op].gives).find((v) => v !== undefined);
-      const button = data.messages.count > 0 && shared.button("Messages of that time",
+      const button = data.messages.length > 0 && shared.button("Messages of that time",
         () => shared.showMessages(from, to, value), { class: "no-print" });
       let from = Math.min(...list.map((p) => p.from)), to = Math.max(...list.map((p) => p.to));
       const room = Math.max(1000, (to - from) * 0.04);

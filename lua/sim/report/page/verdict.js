@@ -27,7 +27,7 @@ hearsay.panel({
     const names = Object.keys(titles), isCalm = !data.faults.length;
 
     // One figure: a line from 0 on, a full dot for this run, open ones for others' runs, and a
-    // mark for each limit. What the strictest limit allows is shaded.
+    // mark for each limit. The range below the highest limit is shaded.
     function measure(name) {
       const [title, of, format, unit] = titles[name], value = figures[name];
       const others = published.filter((p) => p[name] !== undefined);
@@ -78,7 +78,7 @@ hearsay.panel({
       h("span", { class: "dot this" }), "this run",
       published.length > 0 && [h("span", { class: "dot other" }), "published solutions"],
       limits.length > 0 && [h("span", { class: "dot allowed" }),
-        !isCalm ? "allowed while calm; this run had faults"
+        !isCalm ? "the limits without faults; this run had faults"
           : within.length ? `within the limits of ${list(within)}`
           : `beyond the limits of ${list(limits)}`]));
   },

@@ -1,12 +1,12 @@
---- What the screen says about the result of each workload's checker. A workload brings its own
--- words (see sim.workloads); these are the fields, and general words for those that it leaves out:
+--- The sentences that describe a checker's result. A workload defines them in `words` (see
+-- sim.workloads), and gets general ones for the fields that it leaves out:
 --
 --   good(result)           the sentence for a valid run
 --   unknown                the sentence for a run with too little to judge
 --   bad(result, list)      appends what is wrong: "3 values lost"
 --   explain(result, page)  shows examples of it, with page:row(label, text[, color[, case]]), where
---                          case is the part of the result that the text is about. page.causes may
---                          know why values were lost, see sim.run.causes
+--                          case is the part of the result that the text is about. page.run is the
+--                          run, see sim.run.runner
 --   note(result, page)     shows what is legal but odd; may be missing
 --
 -- `words[name]` has the words of a workload.
@@ -23,7 +23,7 @@ local GENERAL = {
   unknown = "too little to judge",
   bad = function(result, wrong)
     wrong[#wrong + 1] = result.errors and result.errors[1]
-      and format.count(#result.errors, "error") or "the checker is not satisfied"
+      and format.count(#result.errors, "error") or "the checker found a problem"
   end,
   explain = function(result, page)
     examples(page, "Errors", result.errors or {}, function(said)
