@@ -152,7 +152,7 @@ TEST(skips_one_value)
   for (const char *name = "acd"; *name != '\0'; name++) {
     assert_int_equal(json_next_key(&r, &key), 1);
     assert_int_equal(key.length, 1);
-    assert_int_equal(key.data[0], *name);
+    assert_memory_equal(key.data, name, 1);
     assert_int_equal(json_skip(&r), 0);
   }
   assert_int_equal(json_next_key(&r, &key), 0);

@@ -64,13 +64,18 @@ end
 -- because the reads of a run can show millions of elements. Returns notes on duplicated and
 -- unexpected values, by their text.
 local function visit_reads(history, elements, by_key)
-  local odd, type_of = {}, math.type
-  local last_present, last_absent, known_index = {}, {}, {}
+  local odd, most = {}, math.maxinteger
+  local last_present, last_absent = {}, {} -- places of reads in the history
+  local known_index, by_integer = {}, {}
   for place, element in ipairs(elements) do
-    known_index[place] = element.known and element.known.complete_index or math.huge
+    known_index[place] = element.known and element.known.complete_index or most
+    last_present[place] = 0
+    if math.type(element.element) == "integer" then
+      by_integer[element.element] = place
+    end
   end
   local added = 0 -- elements whose add began before the read ended
-  for _, read in ipairs(history) do
+  for at, read in ipairs(history) do
     if read.f == "read" and read.outcome == "ok" then
       local ended = read.complete_index
       while elements[added + 1] and elements[added + 1].add_index < ended do
@@ -82,11 +87,14 @@ local function visit_reads(history, elements, by_key)
       local values, missing, is_odd = read.result, added, false
       for i = 1, #values do
         local v = values[i]
-        local place = by_key[type_of(v) == "integer" and v or value.key(v)]
-        if not place or place > added or last_present[place] == read then
+        local place = by_integer[v]
+        if not place or v * 0 + most > most then -- a float rounds up; math.type is much slower
+          place = by_key[value.key(v)]
+        end
+        if not place or place > added or last_present[place] >= at then
           is_odd = true
         else
-          last_present[place] = read
+          last_present[place] = at
           missing = missing - 1
           if ended < known_index[place] then
             known_index[place], elements[place].known = ended, read
@@ -95,8 +103,8 @@ local function visit_reads(history, elements, by_key)
       end
       local place = added
       while missing > 0 do
-        if last_present[place] ~= read then
-          last_absent[place] = read
+        if last_present[place] < at then
+          last_absent[place] = at
           missing = missing - 1
         end
         place = place - 1
@@ -107,7 +115,8 @@ local function visit_reads(history, elements, by_key)
     end
   end
   for place, element in ipairs(elements) do
-    element.last_present, element.last_absent = last_present[place], last_absent[place]
+    element.last_present = history[last_present[place]]
+    element.last_absent = history[last_absent[place]]
   end
   return odd
 end
