@@ -92,6 +92,7 @@ static inline void *take(struct arena *a, size_t bytes)
   struct arena_block *block = a->free[list];
   if (block != NULL) {
     a->free[list] = block->next;
+    __builtin_prefetch(block->next); /* in a large heap it is rarely in the cache */
     return block;
   }
   if (bytes > a->reserved - a->cut)

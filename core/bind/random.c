@@ -13,7 +13,7 @@
 
 static struct rng *check(lua_State *L)
 {
-  return luaL_checkudata(L, 1, RANDOM_TYPE);
+  return bind_check_self(L, RANDOM_TYPE);
 }
 
 /*** A number, uniform in [0, 1).

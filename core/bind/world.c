@@ -20,7 +20,7 @@ struct callback {
 
 struct box *world_check(lua_State *L)
 {
-  struct box *b = luaL_checkudata(L, 1, WORLD_TYPE);
+  struct box *b = bind_check_self(L, WORLD_TYPE);
   if (b->world == NULL)
     luaL_error(L, "this world is closed");
   return b;
@@ -217,7 +217,7 @@ static int after(lua_State *L)
 /*** Cancels the call. Does nothing if it has happened. */
 static int cancel(lua_State *L)
 {
-  struct callback *c = luaL_checkudata(L, 1, EVENT_TYPE);
+  struct callback *c = bind_check_self(L, EVENT_TYPE);
   if (c->box->world == NULL)
     return 0;
   schedule_cancel(&c->box->world->schedule, &c->event);
@@ -266,7 +266,7 @@ static int now_us(lua_State *L)
 
 static int collect(lua_State *L)
 {
-  struct box *b = luaL_checkudata(L, 1, WORLD_TYPE);
+  struct box *b = bind_check_self(L, WORLD_TYPE);
   world_free(b->world);
   b->world = NULL;
   bytes_free(&b->journal);
@@ -329,6 +329,7 @@ static int new_world(lua_State *L)
 {
   static const char *const kinds[] = {"constant", "uniform", "exponential", NULL};
   struct world_options o = {.limits = limits_default,
+                            .chunks = state_data(L)->chunks,
                             .root = state_data(L)->root,
                             .open_modules = state_data(L)->open_modules};
   luaL_checktype(L, 1, LUA_TTABLE);
@@ -387,8 +388,10 @@ int bind_world(lua_State *L)
   bind_new_type(L, WORLD_TYPE, meta, methods, 0);
   luaL_getmetatable(L, WORLD_TYPE);
   lua_getfield(L, -1, "__index");
-  luaL_setfuncs(L, world_fault_methods, 0);
-  luaL_setfuncs(L, world_inspect_methods, 0);
+  lua_pushvalue(L, -2);
+  luaL_setfuncs(L, world_fault_methods, 1);
+  lua_pushvalue(L, -2);
+  luaL_setfuncs(L, world_inspect_methods, 1);
   bind_new_type(L, EVENT_TYPE, NULL, event_methods, 0);
   luaL_newlib(L, functions);
   return 1;

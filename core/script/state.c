@@ -99,7 +99,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   arena_init(&d->memory, most_bytes, (unsigned)options->hash_seed);
   d->owner = options->owner;
   d->open_modules = options->open_modules;
-  d->chunks = options->chunks != NULL ? options->chunks : &d->own_chunks;
+  d->chunks = options->chunks == NULL && options->is_sandboxed ? &d->own_chunks : options->chunks;
   d->root = strdup(options->root);
   d->is_sandboxed = options->is_sandboxed;
   d->most_text_bytes = limits == NULL ? SIZE_MAX : 2 * (size_t)limits->line_bytes;

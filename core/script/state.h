@@ -16,7 +16,7 @@ struct state_options {
   int is_plain;                /* an ordinary Lua interpreter: math.randomseed stays */
   int is_sandboxed;            /* see sandbox.h */
   const struct limits *limits; /* NULL: none */
-  struct chunk **chunks;       /* shared with other states of this thread; NULL: it has its own */
+  struct chunk **chunks; /* a cache for its sandbox, or for its worlds; NULL: none is shared */
 };
 
 /* Makes a state with all libraries. Returns NULL with `e` filled on failure. */

@@ -5,12 +5,15 @@
 
 enum { SCRATCH_KEPT_BYTES = 64 << 10, USUAL_KEYS = 4 };
 
+/* Beside enum value_flags. Strings in arrays are data, and would only fill the cache. */
+enum { IN_ARRAY = 8 };
+
 static const char key_twice[] = "the same key twice in one object";
 
 static int push_other(lua_State *L, struct json_reader *r, enum json_kind kind, int flags);
 
 /* Pushes a string, from the cache if it is short. Returns a hash of it. */
-ALWAYS_INLINE unsigned push_string(lua_State *L, struct slice s)
+ALWAYS_INLINE unsigned push_string(lua_State *L, struct slice s, int flags)
 {
   if (s.length == 0 || s.length > 8) {
     lua_pushlstring(L, s.data, s.length);
@@ -24,7 +27,7 @@ ALWAYS_INLINE unsigned push_string(lua_State *L, struct slice s)
     return slot;
   }
   lua_pushlstring(L, s.data, s.length);
-  if (name->length == 0) {
+  if (name->length == 0 && !(flags & IN_ARRAY)) {
     lua_pushvalue(L, -1);
     lua_rawseti(L, LUA_REGISTRYINDEX, name->reference);
     name->word = word;
@@ -45,7 +48,7 @@ ALWAYS_INLINE int push_value(lua_State *L, struct json_reader *r, enum json_kind
   if ((kind == JSON_STRING ? json_read_string(r, &string) : json_read_number(r, n)) != 0)
     return -1;
   if (kind == JSON_STRING)
-    (void)push_string(L, string);
+    (void)push_string(L, string, flags);
   else if (n->is_wide)
     lua_pushlstring(L, begin, (size_t)(r->at - begin));
   else if (n->is_double)
@@ -81,7 +84,7 @@ ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
                           : slice_equal(key, SLICE("msg_id"))      ? &m->msg_id
                           : slice_equal(key, SLICE("in_reply_to")) ? &m->in_reply_to
                                                                    : NULL;
-    const uint64_t bit = (uint64_t)1 << push_string(L, key) % 64; // object key
+    const uint64_t bit = (uint64_t)1 << push_string(L, key, flags) % 64; // object key
     if ((hashes & bit) != 0 && (flags & VALUE_UNIQUE_KEYS) && has_key(L))
       return json_fail(r, r->key, key_twice);
     hashes |= bit;
@@ -119,7 +122,7 @@ static int push_array(lua_State *L, struct json_reader *r, int flags)
   value_mark_array(L);
   int more = json_enter(r) == 0 ? json_next(r, ']') : -1;
   for (lua_Integer i = 1; more == 1; more = json_next(r, ']'), i++) {
-    if (push_value(L, r, json_peek(r), flags, &n) != 0) // array item
+    if (push_value(L, r, json_peek(r), flags | IN_ARRAY, &n) != 0) // array item
       return -1;
     lua_rawseti(L, -2, i); // array
   }

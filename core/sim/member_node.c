@@ -136,7 +136,7 @@ static int start(struct member *m, struct error *e)
     .hash_seed = rng_next(&v->random),
     .is_sandboxed = 1,
     .limits = &w->options.limits,
-    .chunks = &w->chunks,
+    .chunks = w->options.chunks != NULL ? w->options.chunks : &w->chunks,
   };
   options.random_seed = rng_next(&v->random);
   v->node = node_new(&platform, &options, 1, e);

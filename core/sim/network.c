@@ -135,11 +135,9 @@ static struct network_counts *counts_for(struct network *n, const struct endpoin
   return a->kind == ENDPOINT_CLIENT || b->kind == ENDPOINT_CLIENT ? &n->clients : &n->servers;
 }
 
-static void record(struct network *n, const char *what, const struct endpoint *dest, uint64_t id,
-                   struct slice line)
+static void record(struct network *n, const char *what, uint64_t id, struct slice line)
 {
-  uint64_t seed = n->fingerprint ^ (uint64_t)n->schedule->now_us ^ ((uint64_t)dest->index << 40);
-  n->fingerprint = hash_bytes(line.data, line.length, seed);
+  n->fingerprint = hash_u64(n->fingerprint ^ (uint64_t)n->schedule->now_us ^ id << 32);
   if (n->journal == NULL)
     return;
   if (n->journal->length > JOURNAL_BYTES) {
@@ -196,7 +194,7 @@ static void arrive(struct event *self)
   if (m != NULL && !dest->is_closed) {
     struct slice line = {m->line, m->length};
     counts_for(n, m->src, dest)->received++;
-    record(n, "recv", dest, m->id, line);
+    record(n, "recv", m->id, line);
     n->delivered_id = m->id;
     n->delivered_from = m->src;
     dest->deliver(dest->ctx, line);
@@ -286,6 +284,7 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   if (is_nodes && strikes(n, NETWORK_DUPLICATE)) /* without memory: no duplicate */
     (void)put(src, dest, line, due_us(n, src));
   counts_for(n, src, dest)->sent++;
-  record(n, "send", dest, n->next_message_id++, line);
+  n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);
+  record(n, "send", n->next_message_id++, line);
   return 0;
 }

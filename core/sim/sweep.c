@@ -1,5 +1,6 @@
 #include "sim/sweep.h"
 
+#include "script/chunks.h"
 #include "script/state.h"
 #include "script/watchdog.h"
 #include "sim/interrupt.h"
@@ -56,7 +57,9 @@ static void *run_worker(void *argument)
 {
   struct state *s = argument;
   const struct sweep *sweep = s->sweep;
-  struct state_options options = {.open_modules = sweep->open_modules, .root = sweep->root};
+  struct chunk *chunks = NULL; /* compiled once for all runs of this thread */
+  struct state_options options = {
+    .open_modules = sweep->open_modules, .root = sweep->root, .chunks = &chunks};
   struct error e;
   lua_State *L = state_new(&options, &e);
   int is_function = 0;
@@ -80,6 +83,7 @@ static void *run_worker(void *argument)
   (void)pthread_mutex_unlock(&s->lock);
   if (L != NULL)
     state_close(L);
+  chunks_free(chunks);
   watchdog_stop();
   member_stop_engine();
   return NULL;

@@ -22,6 +22,7 @@ struct world_options {
   int is_lenient;                   /* sending to a client that has gone does not mute the node */
   const char *root;                 /* the folder that has lua/hearsay; must stay valid */
   void (*open_modules)(lua_State *L);
+  struct chunk **chunks; /* a cache that outlives the world; NULL: it has its own */
 };
 
 struct world {

@@ -26,7 +26,7 @@ size_t number_write_double(char *out, double value)
     return 0;
   for (int digits = 15; digits <= 17; digits++) { /* 17 always read back as the same double */
     length = snprintf(out, NUMBER_DOUBLE_MAX, "%.*g", digits, value);
-    if (strtod(out, NULL) == value)
+    if (digits == 17 || strtod(out, NULL) == value)
       break;
   }
   if (out[strcspn(out, ".e")] == '\0') {

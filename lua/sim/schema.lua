@@ -20,6 +20,10 @@ local function expected(what, v, path)
   return ("%s is %s, not %s"):format(path, format.cut(value.text(v), SHOWN), what)
 end
 
+local function unexpected(_, path)
+  return path .. " does not belong there"
+end
+
 --- Any value, null included.
 function schema.any()
   return nil
@@ -45,9 +49,9 @@ end
 -- Checks each item of a list against `item`, or against its own schema in `items`.
 local function check_items(v, path, items, item)
   for i = 1, #v do
-    local wrong = (item or items[i])(v[i], ("%s[%d]"):format(path, i - 1))
-    if wrong then
-      return wrong
+    local check = item or items[i]
+    if check(v[i], path) then -- only a fault needs the exact path
+      return check(v[i], ("%s[%d]"):format(path, i - 1))
     end
   end
 end
@@ -82,27 +86,26 @@ end
 -- @tparam[opt] table optional the schema of each field that may be missing
 -- @tparam[opt] function others the schema of all other fields, where an object may have some
 function schema.object(fields, optional, others)
+  local names = sorted.keys(fields)
   return function(v, path)
     if type(v) ~= "table" or json.is_array(v) then
       return expected("an object", v, path)
     end
-    for _, name in ipairs(sorted.keys(fields)) do
-      if v[name] == nil then
-        return ("%s has no %s"):format(path or "it", name)
+    for i = 1, #names do
+      if v[names[i]] == nil then
+        return ("%s has no %s"):format(path or "it", names[i])
       end
     end
-    for _, name in ipairs(sorted.keys(v)) do
-      local field = fields[name] or optional and optional[name] or others
-      local field_path = path and path .. "." .. name or name
-      if not field then
-        return field_path .. " does not belong there"
+    local first, fault -- the first wrong field by name, whatever order pairs() has
+    for name, item in pairs(v) do
+      local field = fields[name] or optional and optional[name] or others or unexpected
+      local wrong, instead = field(item, name)
+      if wrong and (not first or name < first) then
+        first, fault = name, field(item, path and path .. "." .. name or name)
       end
-      local wrong, instead = field(v[name], field_path)
-      if wrong then
-        return wrong
-      end
-      v[name] = instead or v[name]
+      v[name] = instead or item
     end
+    return fault
   end
 end
 

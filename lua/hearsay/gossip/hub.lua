@@ -91,16 +91,16 @@ end
 function Hub:tick()
   local window, retry = self.options.window, self.options.retry
   self.next_tick = node.now() + window
-  for _, id in ipairs(node.peers) do
+  local here, leader = self.here.place, self.hub.place
+  for place, id in ipairs(node.ids) do
     local peer = self.links[id]
-    local is_follower = peer.place > self.here.place and (peer.is_heard or self.hub == self.here)
-    if not peer.theirs or self:is_lost(peer) then
-      peer.is_heard = false
-      if (is_follower or peer.place < self.hub.place) and node.now() - peer.sent_at >= retry then
+    if place < leader or place > here and (peer.is_heard or leader == here) then
+      local is_gone = not peer.theirs or self:is_lost(peer)
+      peer.is_heard = peer.is_heard and not is_gone
+      if is_gone and node.now() - peer.sent_at >= retry
+        or not is_gone and place > here and peer:is_due(math.max(retry, (LAZY + 1) * window)) then
         self:send(peer)
       end
-    elseif is_follower and peer:is_due(math.max(retry, (LAZY + 1) * window)) then
-      self:send(peer)
     end
   end
 end

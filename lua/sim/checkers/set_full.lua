@@ -84,18 +84,17 @@ local function visit_reads(history, elements, by_key)
       while added > 0 and elements[added].add_index > ended do
         added = added - 1
       end
-      local values, missing, is_odd = read.result, added, false
+      local values, missing, is_odd = read.result, added - #read.result, false
       for i = 1, #values do
         local v = values[i]
         local place = by_integer[v]
         if not place or v * 0 + most > most then -- a float rounds up; math.type is much slower
-          place = by_key[value.key(v)]
+          place = by_key[value.key(v)] or most
         end
-        if not place or place > added or last_present[place] >= at then
-          is_odd = true
+        if place > added or last_present[place] >= at then
+          is_odd, missing = true, missing + 1
         else
           last_present[place] = at
-          missing = missing - 1
           if ended < known_index[place] then
             known_index[place], elements[place].known = ended, read
           end

@@ -12,8 +12,10 @@ local function new_counts()
   return { ["count"] = 0, ["ok-count"] = 0, ["fail-count"] = 0, ["info-count"] = 0 }
 end
 
+local KEYS = { ok = "ok-count", fail = "fail-count", info = "info-count" }
+
 local function count(counts, outcome)
-  local key = outcome .. "-count"
+  local key = KEYS[outcome]
   counts.count = counts.count + 1
   counts[key] = counts[key] + 1
 end

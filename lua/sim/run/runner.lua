@@ -100,16 +100,23 @@ end
 -- and the nemesis takes a turn too, so each round has one turn more than there are workers. For
 -- some workloads the order is random.
 function Run:next_operation(generate)
-  local free, count = {}, #self.workers
-  for i = 0, count - 1 do
-    local worker = self.workers[(self.turn + i) % count + 1]
-    free[#free + 1] = not worker.busy and worker or nil
+  local workers, turn = self.workers, self.turn
+  if self.rules.at_random then
+    local free = {}
+    for i = turn, turn + #workers - 1 do
+      local worker = workers[i % #workers + 1]
+      free[#free + 1] = not worker.busy and worker or nil
+    end
+    workers, turn = self.choice:shuffle(free), 0
   end
-  for _, worker in ipairs(self.rules.at_random and self.choice:shuffle(free) or free) do
-    local f, value = generate(worker, self:time_us())
-    if f then
-      self.turn = (self.turn + 1) % (count + 1)
-      return worker, f, value
+  for i = turn, turn + #workers - 1 do
+    local worker = workers[i % #workers + 1]
+    if not worker.busy then
+      local f, value = generate(worker, self:time_us())
+      if f then
+        self.turn = (self.turn + 1) % (#self.workers + 1)
+        return worker, f, value
+      end
     end
   end
 end

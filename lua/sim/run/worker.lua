@@ -36,7 +36,9 @@ end
 return function(argument)
   local job = json.decode(argument)
   source.built = job.built or {}
+  collectgarbage("setpause", 400)
   return function(number)
+    collectgarbage() -- cheapest between runs, when little is alive
     local words = job.lines and job.lines[number]
       or options.words(job, mix.draw(number, job.given, job.faults))
     local run, message = trial.of(words, "test")

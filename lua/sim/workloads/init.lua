@@ -134,14 +134,16 @@ end
 
 -- The part of a reply that the history keeps.
 local function keep(operation, reply)
-  local names, result = sorted.keys(operation.reply or {}), {}
-  for _, name in ipairs(names) do
+  local fields = operation.reply or {}
+  local first = next(fields)
+  if not next(fields, first) then
+    return not first or reply[first]
+  end
+  local result = {}
+  for name in pairs(fields) do
     result[name] = reply[name]
   end
-  if #names == 1 then
-    return reply[names[1]]
-  end
-  return #names == 0 or result
+  return result
 end
 
 --- Does an operation.
