@@ -29,3 +29,14 @@ __attribute__((weak)) int main(void)
 {
   return unit_run();
 }
+
+#ifdef __SANITIZE_THREAD__
+/* Debian's Lua raises errors with this variant of longjmp, which ThreadSanitizer does not know. Its
+ * copy of the call stack would grow with each error, until it overflows. */
+void __longjmp_chk(jmp_buf target, int value);
+
+void __longjmp_chk(jmp_buf target, int value)
+{
+  siglongjmp(target, value);
+}
+#endif
