@@ -153,7 +153,7 @@ void state_require(lua_State *L, const char *module)
 
 void state_push_arguments(lua_State *L, const char *program, int count, char *const *words)
 {
-  luaL_checkstack(L, count + 3, "too many arguments");
+  luaL_checkstack(L, count + LUA_MINSTACK, "too many arguments"); /* the caller needs room too */
   lua_createtable(L, count, 1);
   for (int i = 0; i <= count; i++) {
     lua_pushstring(L, i == 0 ? program : words[i - 1]);
