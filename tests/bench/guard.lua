@@ -26,7 +26,7 @@ local folder = build .. "/bench"
 local function output(command)
   local pipe = assert(io.popen(command))
   local text = pipe:read("a")
-  pipe:close()
+  assert(pipe:close(), command .. " failed:\n" .. text)
   return text
 end
 
