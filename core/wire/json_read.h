@@ -62,9 +62,11 @@ static inline int json_fail(struct json_reader *r, const char *at, const char *w
 /* Skips white space. Returns the next byte, or 0 at the end. */
 ALWAYS_INLINE char json_next_byte(struct json_reader *r)
 {
+  if (__builtin_expect(r->at < r->end && *r->at > ' ', 1)) /* usually there is none */
+    return *r->at;
   for (; r->at < r->end; r->at++) {
     const char c = *r->at;
-    if (c > ' ' || (c != ' ' && c != '\n' && c != '\r' && c != '\t'))
+    if (c != ' ' && c != '\n' && c != '\r' && c != '\t')
       return c;
   }
   return '\0';
