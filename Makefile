@@ -206,7 +206,7 @@ BENCH_PROGRAMS = $(BUILD)/tests/bench/measure $(if $(LIVE),$(BUILD)/tests/bench/
 $(BENCH_PROGRAMS): %: %.o $(LIBRARY)
 	@$(LINK) -o $@ $< $(LIBRARY) -lm $(if $(LIVE),@$(BUILD)/nats.libs)
 
-bench: ## run the benchmarks, each beside its baseline (ONLY=text); 1 to 2 minutes
+bench: ## run the benchmarks, each beside its baseline (ONLY=text); 3 minutes
 	@scripts/deps build test
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
 	@./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"

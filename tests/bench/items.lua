@@ -35,7 +35,7 @@ return {
     count = 3000, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
     each = read_bytes(1000), unit = "MB/s" },
   { name = "read of 100,000 values", input = "read100000", body = inputs.read(100000),
-    prepare = 100000, count = 30, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
+    prepare = 100000, count = 200, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
     each = read_bytes(100000), unit = "MB/s", least = 1000 },
   { name = "kafka send", input = "kafka_send", body = inputs.kafka_send, count = 50000,
     script = "challenges/kafka_5a.lua", plain = "kafka.lua", target = 2.5 },
