@@ -227,6 +227,14 @@ describe("a run", function()
     assert(math.abs(ages[0] - ages[1]) > 0.001 and math.abs(ages[0] - ages[1]) < 0.2)
   end)
 
+  it("starts processes as close together as Maelstrom does", function()
+    local new = spy.on(require "sim.run.cluster", "new")
+    finally(function() new:revert() end)
+    assert(run("challenges/echo_1.lua", "-w echo --real-time --node-count 4 --time-limit 0.1"))
+    local starts = new.returnvals[1].refs[1].starts
+    assert(starts[1].time < starts[4].time and starts[4].time < 0.02)
+  end)
+
   it("infers the workload from the script", function()
     assert.equal("unique-ids", run("challenges/unique_ids_2.lua", "--time-limit 1").workload)
     assert.equal("echo", run(BROADCAST, "-w echo --time-limit 1").workload)

@@ -23,7 +23,8 @@ local OPERATION_TIMEOUT = 5 -- seconds
 local QUIET = 10 -- seconds between the end of faults and the final operations
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 local SETUP_TIMEOUT = 5 -- seconds
-local START_SPREAD = 0.2 -- seconds over which the nodes start
+local START_SPREAD = 0.2 -- seconds over which the nodes start in virtual time
+local PROCESS_START = 0.005 -- seconds that Maelstrom needs to start each process, on two cores
 local LAST_REPLIES = 4 -- time-outs to wait for open operations, which may take several requests
 
 -- A run, see runner.run. `rules` is the workload's table.
@@ -267,7 +268,7 @@ function runner.run(opts, on_start)
     is_lenient = is_lenient or name ~= "partition" -- Maelstrom has no other faults
   end
   local cluster, message = clusters.new(setmetatable({
-    spread = START_SPREAD, lenient = is_lenient,
+    spread = opts.real_time and PROCESS_START * #opts.nodes or START_SPREAD, lenient = is_lenient,
     warn = function(kind, node, text)
       warnings.add(told, kind, node, nil, text)
     end,
