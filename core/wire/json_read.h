@@ -62,7 +62,7 @@ static inline int json_fail(struct json_reader *r, const char *at, const char *w
 /* Skips white space. Returns the next byte, or 0 at the end. */
 ALWAYS_INLINE char json_next_byte(struct json_reader *r)
 {
-  if (__builtin_expect(r->at < r->end && *r->at > ' ', 1)) /* usually there is none */
+  if (__builtin_expect(r->end > r->at && *r->at > ' ', 1)) /* usually there is none */
     return *r->at;
   for (; r->at < r->end; r->at++) {
     const char c = *r->at;
