@@ -389,9 +389,7 @@ int bind_world(lua_State *L)
   luaL_getmetatable(L, WORLD_TYPE);
   lua_getfield(L, -1, "__index");
   lua_pushvalue(L, -2);
-  luaL_setfuncs(L, world_fault_methods, 1);
-  lua_pushvalue(L, -2);
-  luaL_setfuncs(L, world_inspect_methods, 1);
+  luaL_setfuncs(L, world_control_methods, 1);
   bind_new_type(L, EVENT_TYPE, NULL, event_methods, 0);
   luaL_newlib(L, functions);
   return 1;

@@ -26,8 +26,7 @@ struct member *world_check_node(lua_State *L);
 /* The node, service or client whose name is this argument. Raises. */
 struct endpoint *world_check_endpoint(lua_State *L, struct box *b, int argument);
 
-/* Methods of world_faults.c and world_inspect.c. */
-extern const luaL_Reg world_fault_methods[];
-extern const luaL_Reg world_inspect_methods[];
+/* Methods of world_control.c. */
+extern const luaL_Reg world_control_methods[];
 
 #endif

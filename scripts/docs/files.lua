@@ -38,7 +38,7 @@ local function files_of(name)
   if name == "" then
     return { "lua/hearsay/init.lua", "core/bind/core.c" }
   elseif name == "world" then
-    return { "core/bind/world.c", "core/bind/world_faults.c", "core/bind/world_inspect.c" }
+    return { "core/bind/world.c", "core/bind/world_control.c" }
   end
   local path = name:gsub("%.", "/")
   for _, candidate in ipairs({ "lua/hearsay/" .. path .. ".lua",
