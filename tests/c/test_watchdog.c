@@ -1,5 +1,5 @@
-/* No test waits for processor time: the function second() sends the signal that the watchdog's
- * timer sends once a second. */
+/* No test depends on processor time. The signal of the watchdog's timer is blocked, and the
+ * function second() calls its handler. */
 #include "unit.h"
 
 #include "script/watchdog.h"
@@ -19,13 +19,19 @@ static const struct limits limits = {.instructions = 1000000, .stuck_s = 10};
 
 static int second(lua_State *L)
 {
+  struct sigaction action;
   (void)L;
-  (void)raise(SIGVTALRM);
+  assert_int_equal(sigaction(SIGVTALRM, NULL, &action), 0);
+  action.sa_handler(SIGVTALRM);
   return 0;
 }
 
 static lua_State *open_state(enum mode mode)
 {
+  sigset_t ticks;
+  (void)sigemptyset(&ticks);
+  (void)sigaddset(&ticks, SIGVTALRM);
+  assert_int_equal(pthread_sigmask(SIG_BLOCK, &ticks, NULL), 0);
   lua_State *L = make_state(&(struct state_options){.root = "."});
   lua_register(L, "second", second);
   if (mode == COUNTED)
