@@ -38,9 +38,7 @@ node.on_init(function()
   end)
 end)
 
-node.on("batch", link.FIELDS, function(msg)
-  links[msg.src]:receive(msg.body)
-end)
+link.on(links, "batch")
 
 node.on("topology", function()
   return { type = "topology_ok" } -- this script has its own

@@ -67,20 +67,19 @@ node.on_init(function()
   end)
 end)
 
-node.on("ihave", link.FIELDS, function(msg)
-  links[msg.src]:receive(msg.body)
+link.on(links, "ihave", function(peer, body)
   node.sleep(TIMEOUT) -- meanwhile the values may come along the tree
   local reply
   repeat
     local missing = json.array({})
-    for _, id in ipairs(msg.body.values) do
+    for _, id in ipairs(body.values) do
       missing[#missing + 1] = not entries[id] and id or nil
     end
-    reply = missing[1] and node.rpc(msg.src, { type = "graft", ids = missing }, TIMEOUT)
+    reply = missing[1] and node.rpc(peer.id, { type = "graft", ids = missing }, TIMEOUT)
   until reply or not missing[1]
   for _, entry in ipairs(reply and reply.entries or {}) do
-    parents[entry.root] = msg.src
-    take(entry, msg.src)
+    parents[entry.root] = peer.id
+    take(entry, peer.id)
   end
 end)
 

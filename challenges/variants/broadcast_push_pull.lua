@@ -31,14 +31,11 @@ node.on_init(function()
   end)
 end)
 
-node.on("push", link.FIELDS, function(msg)
-  links[msg.src]:receive(msg.body)
-  links[msg.src]:send("pull")
+link.on(links, "push", function(peer)
+  peer:send("pull")
 end)
 
-node.on("pull", link.FIELDS, function(msg)
-  links[msg.src]:receive(msg.body)
-end)
+link.on(links, "pull")
 
 node.on("topology", function()
   return { type = "topology_ok" } -- this script has its own

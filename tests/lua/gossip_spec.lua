@@ -132,6 +132,19 @@ it("direct keeps its messages short when only one node gets values", function()
   end
 end)
 
+it("direct collects the last confirmations at the first node", function()
+  local g = gossip_lab.start("direct", { nodes = N, latency = 1000 * HOP })
+  g:tell("n0", { type = "receipts", list = { { from = "n1", to = "n0" } } }) -- malformed
+  for _, id in ipairs(g.ids) do
+    g:add(id)
+  end
+  g:settle(1)
+  g:sent()
+  g:run(10)
+  assert(#g:sent() <= 4 * (N - 1))
+  assert.is_nil(g:log("n0"):find("traceback"))
+end)
+
 describe("gossip.start", function()
   it("refuses unknown policies and options, at the caller's line", function()
     for call, expected in pairs({

@@ -6,8 +6,9 @@
 --
 -- Cost: n-1 messages a value, the least that is possible if a value does not wait for others. It
 -- arrives after one hop. With a window, the values that a node takes in it share their messages.
--- When all nodes fall silent, each confirms what it got last, n(n-1) messages in all, and then
--- nothing is sent.
+-- When nodes fall silent, the first node collects their last confirmations (*receipts*) and hands
+-- them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the values
+-- come again, and are confirmed directly.
 --
 -- Survives loss and partitions: a value arrives within `retry` and a hop after they end. Nodes do
 -- not pass on the values of others. So two nodes that cannot reach each other share nothing even if
@@ -17,6 +18,7 @@
 
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
+local malformed = require "hearsay.malformed"
 local node = require "hearsay"
 local seen = require "hearsay.seen"
 
@@ -42,29 +44,65 @@ function direct.start(options)
   local self = setmetatable({
     options = options, values = seen.new(),
     own = seen.new(), -- the values that this node took from clients
+    receipts = {}, -- by node id: those that wait to go there
   }, Direct)
   self.links = link.all(self.own, self.values)
   node.on_init(function()
     gossip.every(options.retry / 16, 0.25, function() self:look() end)
   end)
-  node.on("direct", link.FIELDS, function(msg)
-    self.links[msg.src]:receive(msg.body)
+  link.on(self.links, "direct")
+  node.on("receipts", { list = "array" }, function(msg)
+    for _, receipt in ipairs(msg.body.list) do
+      if type(receipt) ~= "table" or math.type(receipt.got) ~= "integer"
+        or not (self.links[receipt.from or ""] and self.links[receipt.to or ""]) then
+        return malformed("receipts", "{from, to, session, of, got}", receipt)
+      end
+      self:route(receipt)
+    end
   end)
   return self
 end
 
--- Sends to each node that needs a message although there is no new value.
+-- Takes a receipt that is for this node. Others wait for the next look, and travel by way of the
+-- first node.
+function Direct:route(receipt)
+  if receipt.to == node.id then
+    return self.links[receipt.from]:confirm(receipt.session, receipt.of, receipt.got)
+  end
+  local hop = node.id == node.ids[1] and receipt.to or node.ids[1]
+  self.receipts[hop] = self.receipts[hop] or {}
+  table.insert(self.receipts[hop], receipt)
+end
+
+-- Repeats overdue values, and confirms those of silent nodes.
 function Direct:look()
-  local retry, now = self.options.retry, node.now()
+  local retry, now, owed = self.options.retry, node.now(), {}
   for _, id in ipairs(node.peers) do
     local peer = self.links[id]
     -- The other node repeats nothing while it has new values, so a confirmation can wait for ours.
     -- But its messages grow until then.
-    local can_wait = now - peer.heard_at < 0.65 * retry and peer.got - peer.told < MANY
-    if peer:is_overdue(retry) or (peer:owes() or peer.is_asked) and not can_wait then
+    local is_silent = now - peer.heard_at >= 0.65 * retry
+    if peer:is_overdue(retry) or peer.got - peer.told >= MANY or is_silent and peer.is_asked then
       peer:send("direct")
+    elseif is_silent and peer:owes() then
+      owed[#owed + 1] = peer
     end
   end
+  for _, peer in ipairs(owed) do
+    if #owed == 1 then -- a detour would save nothing
+      peer:send("direct")
+    else
+      peer.told = peer.got
+      self:route({ from = node.id, to = peer.id, session = link.session(), of = peer.theirs,
+        got = peer.got })
+    end
+  end
+  for _, id in ipairs(node.peers) do
+    if self.receipts[id] then
+      node.send(id, { type = "receipts", list = self.receipts[id] })
+    end
+  end
+  self.receipts = {}
 end
 
 --- Adds a value from a client.

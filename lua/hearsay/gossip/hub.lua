@@ -31,6 +31,7 @@ local seen = require "hearsay.seen"
 local MARGIN = 0.02 -- seconds before a tick at which an up should arrive
 local QUIET = 1 -- seconds until a leaf without values looks for its hub, which may start later
 local LAZY = 2.5 -- windows after which a leaf confirms although it has no new values
+local FIELDS = { next = "number", time = "number", echo = "number?" }
 
 local Hub = {}
 Hub.__index = Hub
@@ -56,19 +57,12 @@ function hub.start(options)
     Hub)
   self.links = link.all(self.values)
   node.on_init(function()
-    for place, id in ipairs(node.ids) do
-      self.links[id].place = place
-    end
-    self.here, self.next_tick = self.links[node.id], node.now() + options.window
-    node.every(options.window, function() self:tick() end)
-    self:follow(self.links[node.ids[1]], QUIET)
+    self.here = self.links[node.id]
+    self:follow(self.links[node.ids[1]])
+    self:plan(self.hub == self.here and options.window or QUIET)
   end)
-  local fields = { next = "number", time = "number", echo = "number?" }
-  for name, kind in pairs(link.FIELDS) do
-    fields[name] = kind
-  end
   for _, kind in ipairs({ "hub_up", "hub_down" }) do
-    node.on(kind, fields, function(msg) self:receive(self.links[msg.src], msg.body) end)
+    link.on(self.links, kind, function(...) self:receive(...) end, FIELDS)
   end
   return self
 end
@@ -87,67 +81,46 @@ function Hub:is_lost(peer)
     + 2 * self.delay + 8 * self.deviation
 end
 
--- The hub's part of a round: sends to the followers of this node, and probes unreachable nodes.
+-- Whether a node gets a message in this round.
+function Hub:is_due(peer)
+  local window, retry, idle = self.options.window, self.options.retry, node.now() - peer.sent_at
+  if peer == self.hub then
+    return peer.is_asked or peer:is_overdue(retry) or peer:owes() and idle > LAZY * window
+  elseif not peer.theirs or self:is_lost(peer) then -- a hub probes it; a leaf only answers
+    return idle >= retry and (self.hub == self.here or peer.heard_at > peer.sent_at)
+  end
+  return peer.place > self.here.place and peer:is_due(math.max(retry, (LAZY + 1) * window))
+end
+
+-- A round. A hub looks at all nodes, a leaf only at those that it has a link to.
 function Hub:tick()
-  local window, retry = self.options.window, self.options.retry
-  self.next_tick = node.now() + window
-  local here, leader = self.here.place, self.hub.place
-  for place, id in ipairs(node.ids) do
-    local peer = self.links[id]
-    if place < leader or place > here and (peer.is_heard or leader == here) then
-      local is_gone = not peer.theirs or self:is_lost(peer)
-      peer.is_heard = peer.is_heard and not is_gone
-      if is_gone and node.now() - peer.sent_at >= retry
-        or not is_gone and place > here and peer:is_due(math.max(retry, (LAZY + 1) * window)) then
-        self:send(peer)
-      end
+  if self:is_lost(self.hub) then
+    self:follow(self.links[node.ids[self.hub.place + 1]])
+  end
+  self:plan(self.options.window)
+  for _, id in ipairs(node.peers) do
+    local peer = self.hub == self.here and self.links[id] or rawget(self.links, id)
+    if peer and self:is_due(peer) then
+      self:send(peer)
     end
   end
 end
 
--- The leaf's part of a round: sends to its hub, or turns to the next node.
-function Hub:send_up()
-  local peer = self.hub
-  if peer == self.here then
-    return
-  elseif self:is_lost(peer) then
-    return self:follow(self.links[node.ids[peer.place + 1]])
-  elseif peer.is_asked or peer:is_overdue(self.options.retry)
-    or peer:owes() and node.now() - peer.sent_at > LAZY * self.options.window then
-    self:send(peer)
-  end
-  self:plan()
-end
-
--- Makes a node the hub of this one, and sends to it now or after a wait.
-function Hub:follow(peer, wait)
-  self.hub, self.send_at = peer, nil
-  peer.waits_since, peer.is_asked = nil, true
-  self:plan(wait)
-end
-
--- Sets the timer for the next up. Until the hub's timing is known, news goes out at once.
 function Hub:plan(wait)
-  local window = self.options.window
-  if self.send_at then
-    wait = (self.send_at - node.now() - 0.001) % window + 0.001 -- never this same moment again
-  end
   if self.timer then
     self.timer:cancel()
   end
-  self.timer = node.after(wait or self.hub.is_asked and 0 or window, function() self:send_up() end)
+  self.next_tick, self.timer = node.now() + wait, node.after(wait, function() self:tick() end)
 end
 
-function Hub:receive(peer, body)
-  if not peer.place then
-    return -- not a node of this cluster
-  end
-  local is_first = not peer.theirs
-  if peer:receive(body) > 0 and peer ~= self.hub then
-    self:wake()
-  end
-  peer.time, peer.is_heard = body.time, true
-  peer.is_asked = peer.is_asked or not body.of -- it has not heard of this node yet
+function Hub:follow(peer)
+  self.hub, self.is_in_step = peer, peer == self.here
+  peer.waits_since, peer.is_asked = nil, true
+end
+
+function Hub:receive(peer, body, count)
+  local is_first = not peer.time
+  peer.time = body.time
   if is_first and peer.place > self.here.place then
     self:send(peer) -- so that it learns when the next tick is
   elseif peer.place < self.hub.place and not self:is_lost(peer) then
@@ -157,19 +130,18 @@ function Hub:receive(peer, body)
     local sample = math.max(0, (node.now() - body.echo) / 2)
     local before = self.delay > 0 and self.delay or sample
     self.deviation = 0.75 * self.deviation + 0.25 * math.abs(before - sample)
-    self.delay = 0.875 * before + 0.125 * sample
-    self.send_at = node.now() + body.next - 2 * self.delay - 4 * self.deviation - MARGIN
-  end
-  if peer == self.hub then
-    self:plan()
+    self.delay, self.is_in_step = 0.875 * before + 0.125 * sample, true
+    self:plan((body.next - 2 * self.delay - 4 * self.deviation - MARGIN) % self.options.window)
+  elseif peer == self.hub or count > 0 then
+    self:wake()
   end
 end
 
--- Notes that this node has values that its hub may lack.
+-- Sends to the hub in the next round; at once if its timing is not known yet.
 function Hub:wake()
   self.hub.is_asked = true
-  if not self.send_at then
-    self:plan()
+  if not self.is_in_step then
+    self:plan(0)
   end
 end
 

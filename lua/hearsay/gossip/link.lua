@@ -11,9 +11,7 @@
 --       end
 --     end)
 --
---     node.on("news", link.FIELDS, function(msg)
---       links[msg.src]:receive(msg.body)
---     end)
+--     link.on(links, "news")
 --
 -- The version of a hearsay.seen set numbers its values. A message says which versions its values
 -- have, and confirms how much of the receiver's set has arrived:
@@ -35,12 +33,6 @@ Link.__index = Link
 
 local link = {}
 
---- The fields of a link's message, for node.on.
-link.FIELDS = {
-  values = "array", from = "integer", version = "integer", session = "integer", got = "integer",
-  of = "integer?",
-}
-
 local session
 
 --- Identifies this run of the node: versions from before a restart mean nothing. Call after init.
@@ -50,25 +42,53 @@ function link.session()
   return session
 end
 
---- Makes a table of links by node id. It creates each link on first use.
+--- Makes a table of links to the nodes of the cluster. It creates each link on first use. Call it
+-- in the script's main part.
 --
--- Fields that a policy may read: `id` of the other node; `theirs`, its session, nil until it has
--- sent something; `heard_at` and `sent_at`, times; `got`, how many of its values are here; and
--- versions of our set: `sent`, and `confirmed`.
+-- Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
+-- session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, how many of its
+-- values are here; and versions of our set: `sent`, and `confirmed`.
 -- @tparam seen set the values to send
 -- @tparam[opt=set] seen into takes the values that arrive
 -- @treturn table node id to link
 function link.all(set, into)
+  local places = {}
+  node.on_init(function()
+    for place, id in ipairs(node.ids) do
+      places[id] = place
+    end
+  end)
   return setmetatable({}, {
     __index = function(links, id)
-      links[id] = setmetatable({
-        id = id, set = set, into = into or set,
+      links[id] = places[id] and setmetatable({
+        id = id, place = places[id], set = set, into = into or set,
         confirmed = 0, known = 0, sent = 0, sent_at = -math.huge,
         got = 0, told = 0, heard_at = -math.huge,
       }, Link)
-      return links[id]
+      return rawget(links, id)
     end,
   })
+end
+
+--- Receives the messages of a type on some links. Ignores senders outside of the cluster.
+-- @tparam table links from link.all
+-- @tparam string kind type of the messages
+-- @tparam[opt] fun(link:table,body:table,count:integer) after runs when a link has received a
+--   message, of which `count` values were new
+-- @tparam[opt] table more further fields of the messages, as for node.on
+function link.on(links, kind, after, more)
+  local fields = { values = "array", from = "integer", version = "integer", session = "integer",
+    got = "integer", of = "integer?" }
+  for name, field in pairs(more or {}) do
+    fields[name] = field
+  end
+  node.on(kind, fields, function(msg)
+    local peer = links[msg.src]
+    local count = peer and peer:receive(msg.body)
+    if count and after then
+      after(peer, msg.body, count)
+    end
+  end)
 end
 
 -- The version up to which the other node has our set: it said so (`confirmed`), or the values came
@@ -131,17 +151,17 @@ end
 -- @tparam[opt] integer of the session of ours that it means
 -- @tparam integer got how many of our values it has
 function Link:confirm(theirs, of, got)
+  self.theirs = self.theirs or theirs
   if theirs == self.theirs and of == session and got > self.confirmed then
     self.confirmed, self.waits_since = got, nil
   end
 end
 
---- Takes a message: adds its values to the set, and notes what it confirms.
+-- Takes a message: adds its values to the set, and notes what it confirms.
 --
 -- Sets `is_asked` when the other node needs an answer although nothing is new: it was restarted, it
--- believes that we have more than we do, or it did not hear our last confirmation.
--- @tparam table body
--- @treturn integer how many values were new
+-- believes that we have more than we do, or it did not hear our last confirmation. Returns how many
+-- values were new.
 function Link:receive(body)
   self.heard_at = node.now()
   if self.theirs and body.session ~= self.theirs then

@@ -9,8 +9,9 @@
 ---
 ---Cost: n-1 messages a value, the least that is possible if a value does not wait for others. It
 ---arrives after one hop. With a window, the values that a node takes in it share their messages.
----When all nodes fall silent, each confirms what it got last, n(n-1) messages in all, and then
----nothing is sent.
+---When nodes fall silent, the first node collects their last confirmations (*receipts*) and hands
+---them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the values
+---come again, and are confirmed directly.
 ---
 ---Survives loss and partitions: a value arrives within `retry` and a hop after they end. Nodes do
 ---not pass on the values of others. So two nodes that cannot reach each other share nothing even if

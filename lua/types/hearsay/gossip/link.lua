@@ -14,9 +14,7 @@
 ---      end
 ---    end)
 ---
----    node.on("news", link.FIELDS, function(msg)
----      links[msg.src]:receive(msg.body)
----    end)
+---    link.on(links, "news")
 ---
 ---The version of a hearsay.seen set numbers its values. A message says which versions its values
 ---have, and confirms how much of the receiver's set has arrived:
@@ -30,22 +28,29 @@
 ---
 ---A link decides what to send, and the policy when. All calls are O(1), apart from copying values.
 ---@class hearsay.gossip.link
----@field FIELDS any The fields of a link's message, for node.on.
 local link = {}
 
 ---Identifies this run of the node: versions from before a restart mean nothing. Call after init.
 ---@return integer # the same number until the node ends
 function link.session() end
 
----Makes a table of links by node id. It creates each link on first use.
+---Makes a table of links to the nodes of the cluster. It creates each link on first use. Call it
+---in the script's main part.
 ---
----Fields that a policy may read: `id` of the other node; `theirs`, its session, nil until it has
----sent something; `heard_at` and `sent_at`, times; `got`, how many of its values are here; and
----versions of our set: `sent`, and `confirmed`.
+---Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
+---session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, how many of its
+---values are here; and versions of our set: `sent`, and `confirmed`.
 ---@param set hearsay.seen.seen the values to send
 ---@param into? hearsay.seen.seen (default set) takes the values that arrive
 ---@return table # node id to link
 function link.all(set, into) end
+
+---Receives the messages of a type on some links. Ignores senders outside of the cluster.
+---@param links table from link.all
+---@param kind string type of the messages
+---@param after? fun(link:table,body:table,count:integer) runs when a link has received a message, of which `count` values were new
+---@param more? table further fields of the messages, as for node.on
+function link.on(links, kind, after, more) end
 
 ---@class hearsay.gossip.link.Link
 local a_link = {}
@@ -83,13 +88,5 @@ function a_link:silence() end
 ---@param got integer how many of our values it has
 ---@overload fun(theirs: integer, got: integer)
 function a_link:confirm(theirs, of, got) end
-
----Takes a message: adds its values to the set, and notes what it confirms.
----
----Sets `is_asked` when the other node needs an answer although nothing is new: it was restarted, it
----believes that we have more than we do, or it did not hear our last confirmation.
----@param body table
----@return integer # how many values were new
-function a_link:receive(body) end
 
 return link
