@@ -224,15 +224,24 @@ describe("a run", function()
       local op = workers[worker][1]
       ages[worker] = op.result - op.invoke_us / 1e6
     end
-    assert(math.abs(ages[0] - ages[1]) > 0.001 and math.abs(ages[0] - ages[1]) < 0.2)
+    assert(math.abs(ages[0] - ages[1]) > 0.001 and math.abs(ages[0] - ages[1]) < 0.025)
   end)
 
-  it("starts processes as close together as Maelstrom does", function()
-    local new = spy.on(require "sim.run.cluster", "new")
-    finally(function() new:revert() end)
-    assert(run("challenges/echo_1.lua", "-w echo --real-time --node-count 4 --time-limit 0.1"))
-    local starts = new.returnvals[1].refs[1].starts
-    assert(starts[1].time < starts[4].time and starts[4].time < 0.02)
+  it("loses as much time as Maelstrom, before, between and after the operations", function()
+    local result = run([[
+      node.on_init(function() node.every(0.01, function() node.send("n0", { type = "x" }) end) end)
+      node.on("x", function() end)
+      node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)
+    ]], "--rate 1000 --time-limit 4 --node-count 1")
+    assert.near(3480, #result.history, 100)
+    assert.near(460, result.counts.servers.sent, 2)
+  end)
+
+  it("has the typical mix of operations, however short it is", function()
+    for seed = 1, 5 do
+      local results = run(BROADCAST, "--rate 10 --operations 100 --seed " .. seed).results
+      assert.equal(50, results.workload["attempt-count"])
+    end
   end)
 
   it("infers the workload from the script", function()

@@ -6,7 +6,7 @@ local testing = require "hearsay.testing"
 
 local SCRIPT = "challenges/kafka_5c.lua"
 local DURABLE = "challenges/variants/kafka_5c_durable.lua"
-local TASK = "--node-count 2 --rate 1000 --concurrency 2n --time-limit 20 "
+local TASK = "--node-count 2 --rate 1176 --concurrency 2n --time-limit 20 " -- 1,000 a second
 local FAULTS = "--node-count 3 --rate 100 --concurrency 2n --time-limit 20 --latency 20 "
 
 describe("kafka_5c", function()

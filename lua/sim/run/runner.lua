@@ -2,8 +2,8 @@
 -- until the cluster has recovered, and returns what happened.
 --
 -- Worker i sends its operations to node i mod n, one at a time. The gaps between operations of all
--- workers are uniformly random, from 0 to 2/rate. If no worker is free, the operation waits. Each
--- purpose has its own random stream, so adding a fault does not change the load.
+-- workers are uniformly random, from 0 to about 2/rate. If no worker is free, the operation waits.
+-- Each purpose has its own random stream, so adding a fault does not change the load.
 -- @module sim.run.runner
 
 local clusters = require "sim.run.cluster"
@@ -23,9 +23,14 @@ local OPERATION_TIMEOUT = 5 -- seconds
 local QUIET = 10 -- seconds between the end of faults and the final operations
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 local SETUP_TIMEOUT = 5 -- seconds
-local START_SPREAD = 0.2 -- seconds over which the nodes start in virtual time
-local PROCESS_START = 0.005 -- seconds that Maelstrom needs to start each process, on two cores
 local LAST_REPLIES = 4 -- time-outs to wait for open operations, which may take several requests
+
+-- Seconds that Maelstrom typically needs for its own work. The timers of nodes run meanwhile, so
+-- these change latencies and messages per operation.
+local STARTING, STARTING_ALL = 0.005, 0.25 -- to start one node, and at most to start all
+local PREPARING = 0.1 -- from the setup to the first operation
+local WAKING = 0.00015 -- to wake up for an operation
+local SAVING = 0.5 -- from the last operation until it stops the nodes
 
 -- A run, see runner.run. `rules` is the workload's table.
 local Run = {}
@@ -128,6 +133,7 @@ function Run:main_phase()
   local generate
   generate, self.observe = self.rules.generator(opts, randoms.stream(opts.seed, "operations"))
   local pace = randoms.stream(opts.seed, "pace")
+  local mean_gap = 1 / opts.rate + math.min(1 / opts.rate, WAKING)
   local is_over, is_due = opts.rate == 0, true
 
   local function issue()
@@ -138,7 +144,7 @@ function Run:main_phase()
     if worker then
       is_due = false
       self:invoke(worker, f, value)
-      world:after(pace:unit() * 2 / opts.rate, function()
+      world:after(pace:unit() * 2 * mean_gap, function()
         is_due = true
         issue()
       end)
@@ -204,6 +210,7 @@ function Run:phases()
     self.workers[i + 1] = { index = i, process = { id = i }, client = self.cluster:client(),
       node = opts.nodes[i % #opts.nodes + 1] }
   end
+  self:wait(PREPARING)
   self.start_us = self.world:now_us()
   local nemesis = nemeses.start(opts.live and live.target(self.cluster) or self.cluster, opts)
   self.faults = nemesis.windows
@@ -213,6 +220,8 @@ function Run:phases()
   if rules.final then
     self:final_phase()
   end
+  self.duration_us = self:time_us()
+  self:wait(SAVING)
 end
 
 -- Returns the node that ended the run early, and the reason with the end of its log.
@@ -268,7 +277,7 @@ function runner.run(opts, on_start)
     is_lenient = is_lenient or name ~= "partition" -- Maelstrom has no other faults
   end
   local cluster, message = clusters.new(setmetatable({
-    spread = opts.real_time and PROCESS_START * #opts.nodes or START_SPREAD, lenient = is_lenient,
+    spread = math.min(STARTING * #opts.nodes, STARTING_ALL), lenient = is_lenient,
     warn = function(kind, node, text)
       warnings.add(told, kind, node, nil, text)
     end,
@@ -297,7 +306,7 @@ function runner.run(opts, on_start)
     timeout = rules.timeout and rules.timeout(opts) or OPERATION_TIMEOUT,
   }, Run)
   message = select(2, failure.catch(run.phases, run))
-  run.counts, run.duration_us = world:counts(), run:time_us()
+  run.counts, run.duration_us = world:counts(), run.duration_us or run:time_us()
   if not message and opts.converge then
     run.contents, message = failure.catch(convergence.ask, run)
   end

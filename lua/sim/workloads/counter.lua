@@ -2,7 +2,7 @@
 -- g-counter adds nothing below 0, pn-counter does.
 --
 -- As in Maelstrom, half of the operations are reads, and the others add -5 to 4. The generator of
--- g-counter draws again when it gets an add below 0, so a third of its operations are adds.
+-- g-counter leaves out the adds below 0, so a third of its operations are adds.
 -- @module sim.workloads.counter
 
 local examples = require "sim.show.examples"
@@ -18,17 +18,15 @@ local SHOWN = 8 -- wrong reads, and intervals of acceptable values, on the scree
 
 local function generator(only_grows)
   return function(_, random)
-    local function next_operation()
-      if random:upto(2) == 1 then
-        return "read"
-      end
-      local delta = LEAST - 1 + random:upto(GREATEST - LEAST + 1)
-      if only_grows and delta < 0 then
-        return next_operation()
-      end
-      return "add", delta
+    local cards = {}
+    for delta = LEAST, GREATEST do
+      cards[#cards + 1] = { "read" }
+      cards[#cards + 1] = (delta >= 0 or not only_grows) and { "add", delta } or nil
     end
-    return next_operation
+    local deal = workloads.deck(cards, random)
+    return function()
+      return table.unpack(deal())
+    end
   end
 end
 

@@ -193,6 +193,16 @@ function workloads.fault(workload, op)
     result = op.outcome == "ok" and operation.result or nil }, nil, schema.any)(op))
 end
 
+--- Returns a function that deals the items of a list in random order, again and again. Unlike
+-- independent draws, this gives short runs the typical mix.
+function workloads.deck(items, random)
+  local rest = {}
+  return function()
+    rest = rest[1] and rest or random:shuffle({ table.unpack(items) })
+    return table.remove(rest)
+  end
+end
+
 --- A `final` in which each worker does one operation.
 function workloads.once(f)
   return function()

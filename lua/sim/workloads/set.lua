@@ -11,12 +11,17 @@ local workloads = require "sim.workloads"
 local set = {}
 
 local LISTED = 60 -- lost values that are named
+local DECK = 50 -- operations, of which half are reads
 
 local function generator(add)
   return function(_, random)
-    local next_value = 0
+    local cards = {}
+    for i = 1, DECK do
+      cards[i] = i % 2 == 0 and "read" or add
+    end
+    local deal, next_value = workloads.deck(cards, random), 0
     return function()
-      if random:upto(2) == 1 then
+      if deal() == add then
         next_value = next_value + 1
         return add, next_value - 1
       end
