@@ -20,7 +20,8 @@
 ---becomes the hub of all later nodes.
 ---
 ---Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
----new. A value reaches every node within the window and two hops.
+---new. A value reaches every node within the window and two hops. If a sudden delay makes an up
+---miss its tick, its values take one window more.
 ---
 ---Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
 ---so the next value takes twice the timeout and a few windows longer. If a node cannot hear any
