@@ -7,7 +7,6 @@
 -- @module live.cluster
 
 local json = require "hearsay.json"
-local kinds = require "sim.cli.kinds"
 local live = require "live.core"
 local program = require("sim.run.live").program
 
@@ -27,14 +26,14 @@ end
 
 --- The options of all commands, see sim.cli.options.
 cluster.options = {
-  { name = "nats", takes = "URL", parse = kinds.any_text, shown = "nats://127.0.0.1:4222",
+  { name = "nats", takes = "URL", shown = "nats://127.0.0.1:4222",
     default = os.getenv("NATS_URL") or "nats://127.0.0.1:4222",
     help = "NATS servers, separated by commas. NATS_URL sets another default" },
   { name = "cluster", takes = "NAME", parse = name, default = "demo",
     help = "Name of the cluster. One server can have several" },
-  { name = "creds", takes = "FILE", parse = kinds.any_text, default = os.getenv("NATS_CREDS"),
+  { name = "creds", takes = "FILE", default = os.getenv("NATS_CREDS"),
     shown = "none", help = "NATS credentials. NATS_CREDS sets the default" },
-  { name = "ca", takes = "FILE", parse = kinds.any_text, default = os.getenv("NATS_CA"),
+  { name = "ca", takes = "FILE", default = os.getenv("NATS_CA"),
     shown = "those of the system",
     help = "Trusted certificates for tls://. NATS_CA sets the default" },
 }

@@ -26,7 +26,7 @@ local node = {
   options = clusters.with_options({
     { name = "nodes", takes = "N", parse = kinds.integer(1, 10000), default = 3,
       help = "Number of nodes in the cluster, called n0, n1, .." },
-    { name = "id", takes = "ID", parse = kinds.any_text, shown = "a free one",
+    { name = "id", takes = "ID", shown = "a free one",
       help = "The id of this node" },
     { name = "restart", help = "Start the program again when it ends" },
     { name = "allow-faults", help = "Let ./sim test --live empty, stop and kill this node" },

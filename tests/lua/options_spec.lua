@@ -93,7 +93,7 @@ describe("options", function()
       .. "partition:n0+n1@12-15, in seconds" },
     { { "--faults", "kil:n1@4-5" }, "--faults kil:n1@4-5: did you mean kill?" },
     { { "--faults", "loss:n1@4-5" },
-      "--faults loss:n1@4-5: loss strikes the whole network: leave out the nodes" },
+      "--faults loss:n1@4-5: loss does not take nodes: leave them out" },
     { { "--faults", "kill:n9@4-5" }, "--faults kill:n9@4-5: there is no node n9" },
     { { "--availability", "2" }, "--availability 2: expected total or a number from 0 to 1" },
     { { "--nodes", "a,,b" },

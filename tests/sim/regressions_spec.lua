@@ -61,6 +61,11 @@ describe("once", function()
         .. "--seed 216")
     end)
 
+  it("followers woke up to old heartbeats, and refused to elect their sender again", function()
+    bench.valid("challenges/lin_kv.lua", "--node-count 5 --concurrency 10 --rate 100 "
+      .. "--time-limit 20 --latency 10 --nemesis pause --seed 3")
+  end)
+
   it("a client gave up on a poll that reads each message by a request", function()
     -- Maelstrom takes 3 s for it, and a request took twice as long here.
     bench.valid("tests/sim/long_reader.lua", "-w echo --node-count 2 --concurrency 2n --rate 4 "

@@ -96,9 +96,9 @@ function Election:would_vote(id, body)
   local last_term = server.log:term_at(last)
   local is_covered = body.last_term > last_term
     or (body.last_term == last_term and body.last_index >= last)
-  if body.is_trial then
+  if body.is_trial then -- a leader that asks for votes has stepped down
     return is_covered and body.term > server.term
-      and node.now() - self.heard_at >= server.options.election
+      and (id == server.leader or node.now() - self.heard_at >= server.options.election)
   end
   return is_covered and body.term == server.term and (not server.vote or server.vote == id)
 end

@@ -27,7 +27,7 @@ local options = {}
 --   - name; short: one letter; help: a sentence
 --   - takes: the placeholder for the value in the help; without it the option is a flag
 --   - parse: the kind of value, see sim.cli.kinds; or values, a list of the allowed words, with
---     `many` for several of them with commas, and `load` for files, see kinds.one_of
+--     `many` for several of them with commas, and `load` for files, see kinds.one_of. Default: text
 --   - default; shown: the default as the help shows it
 --   - key: its name in the parsed options (default: its name with underscores)
 local RUN = {
@@ -160,7 +160,7 @@ local function take_option(opts, option, text)
   elseif option.takes and not text then
     refuse("--%s needs a value: %s", option.name, option.takes)
   elseif text then
-    local parse = option.parse
+    local parse = option.parse or not option.values and kinds.any_text
       or (option.many and kinds.list_of or kinds.one_of)(option.values, option.load)
     value, hint = parse(text)
   end

@@ -38,7 +38,7 @@ local compare = {
       help = "Number of seeds for each run, from --seed up" },
     { name = "csv", help = "Print the table as CSV" },
     { name = "json", help = "Print the results as JSON and nothing else" },
-    { name = "page", takes = "FILE", parse = kinds.any_text, shown = "none",
+    { name = "page", takes = "FILE", shown = "none",
       help = "Also write a page that plots messages against latency, with published results" },
     { name = "merge", help = "Combine the --json files of several machines, keeping the worst "
       .. "figures" },

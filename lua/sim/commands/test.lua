@@ -40,7 +40,7 @@ local test = {
     { name = "test-count", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
       help = "Number of runs, with seeds from --seed up" },
     { name = "json", help = "Print the results as JSON and nothing else" },
-    { name = "store", takes = "DIR", parse = kinds.any_text,
+    { name = "store", takes = "DIR",
       default = "store", help = "Folder for results, history and logs" },
     { name = "log-stderr", help = "Print what nodes write to stderr" },
     { name = "log-net-send", help = "Print messages as they are sent" },

@@ -24,7 +24,7 @@ local function parse_fault(text)
   if not found then
     return nil, hint
   elseif list and not faults.get(found).takes_nodes then
-    return nil, found .. " strikes the whole network: leave out the nodes"
+    return nil, found .. " does not take nodes: leave them out"
   end
   return { name = found, nodes = list and lists.matches(list, "[^+]+"), from = from, to = to }
 end
