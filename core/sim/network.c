@@ -229,10 +229,13 @@ static int strikes(struct network *n, enum network_fault fault)
   return n->faults[fault] > 0 && rng_unit(&n->fault_random[fault]) < n->faults[fault];
 }
 
-/* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe. */
+/* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe.
+ * Now and then it stalls, like a process that waits for a processor. Many races need that. */
 static int64_t pass_pipe(struct network *n, struct endpoint *src)
 {
-  const struct latency l = {LATENCY_UNIFORM, n->options.pipe_us};
+  const double stalls = 0.02, long_part = 20, short_part = (1 - stalls * long_part) / (1 - stalls);
+  const double part = rng_unit(&n->pipe_random) < stalls ? long_part : short_part;
+  const struct latency l = {LATENCY_UNIFORM, (int64_t)((double)n->options.pipe_us * part)};
   const int64_t at_us = n->schedule->now_us + latency_draw_us(&l, &n->pipe_random);
   if (at_us > src->piped_us)
     src->piped_us = at_us;

@@ -136,6 +136,7 @@ function page.run(path, translate, update)
     local file = assert(io.open(path, "w"))
     file:write(updated)
     file:close()
+    return page.run(path, translate, false) -- fails for lines that need more than new figures
   elseif failure then
     error(failure, 0)
   end
