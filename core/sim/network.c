@@ -230,11 +230,12 @@ static int strikes(struct network *n, enum network_fault fault)
 }
 
 /* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe.
- * Now and then it stalls, like a process that waits for a processor. Many races need that. */
-static int64_t pass_pipe(struct network *n, struct endpoint *src)
+ * Between nodes it stalls now and then, like a process that waits for a processor; many races need
+ * that. A stall at a service would hold up all nodes, for longer than in Maelstrom. */
+static int64_t pass_pipe(struct network *n, struct endpoint *src, int is_nodes)
 {
   const double stalls = 0.02, long_part = 20, short_part = (1 - stalls * long_part) / (1 - stalls);
-  const double part = rng_unit(&n->pipe_random) < stalls ? long_part : short_part;
+  const double part = !is_nodes ? 1 : rng_unit(&n->pipe_random) < stalls ? long_part : short_part;
   const struct latency l = {LATENCY_UNIFORM, (int64_t)((double)n->options.pipe_us * part)};
   const int64_t at_us = n->schedule->now_us + latency_draw_us(&l, &n->pipe_random);
   if (at_us > src->piped_us)
@@ -243,7 +244,7 @@ static int64_t pass_pipe(struct network *n, struct endpoint *src)
 }
 
 /* Returns the arrival time of a new message between servers, faults included. */
-static int64_t due_us(struct network *n, struct endpoint *src)
+static int64_t due_us(struct network *n, struct endpoint *src, int is_nodes)
 {
   const double stretch = 10, least = 100000;
   double us = (double)latency_draw_us(&n->options.latency, &n->random);
@@ -253,7 +254,7 @@ static int64_t due_us(struct network *n, struct endpoint *src)
     us += rng_unit(&n->fault_random[NETWORK_REORDER]) * fmax(most, least);
   }
   const int64_t arrival_us = n->schedule->now_us + (int64_t)us;
-  const int64_t least_us = n->options.pipe_us == 0 ? 0 : pass_pipe(n, src);
+  const int64_t least_us = n->options.pipe_us == 0 ? 0 : pass_pipe(n, src, is_nodes);
   return arrival_us > least_us ? arrival_us : least_us;
 }
 
@@ -282,10 +283,10 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   if (!is_clients && line.length > n->longest.length)
     n->longest = (struct network_longest){line.length, src, dest};
   if (is_clients || !strikes(n, NETWORK_LOSS))
-    if (put(src, dest, line, is_clients ? now_us : due_us(n, src)) != 0)
+    if (put(src, dest, line, is_clients ? now_us : due_us(n, src, is_nodes)) != 0)
       return -1;
   if (is_nodes && strikes(n, NETWORK_DUPLICATE)) /* without memory: no duplicate */
-    (void)put(src, dest, line, due_us(n, src));
+    (void)put(src, dest, line, due_us(n, src, is_nodes));
   counts_for(n, src, dest)->sent++;
   n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);
   record(n, "send", n->next_message_id++, line);
