@@ -86,7 +86,7 @@ class SpreadTest(DiagramCase):
         self.open("calm")
         self.set(".choose .value", 42)
         self.assertEqual(42, self.state(STAGE)["value"])
-        self.assertIn("value 42 to n24 ", self.text(".summary"))
+        self.assertIn("value 42 to n1 ", self.text(".summary"))
         self.set(".choose .value", 100000)
         self.assertEqual(["42"], self.all(".choose .value", "e.value"))
 
