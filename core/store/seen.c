@@ -166,7 +166,8 @@ ALWAYS_INLINE size_t find(const struct seen *s, const struct value *v)
   return i;
 }
 
-/* Adds a value that is not there and would go to slot `i`. */
+/* Adds a value whose search ended at the empty slot `i`. The value takes its home slot, and the one
+ * that was there moves to `i`. Gossip repeats recent values, so most searches need one probe. */
 static int insert(struct seen *s, size_t i, const struct value *v)
 {
   if (bytes_reserve(&s->text, v->text.length + 1) != 0)
@@ -176,7 +177,9 @@ static int insert(struct seen *s, size_t i, const struct value *v)
       return -1;
     i = find(s, v);
   }
-  s->slots[i] = slot_of(v, s->count);
+  const size_t first = home(v->hash, s->bits);
+  s->slots[i] = s->slots[first];
+  s->slots[first] = slot_of(v, s->count);
   s->entries[s->count++] = (struct entry){v->hash, s->text.length};
   (void)bytes_append_slice(&s->text, v->text);
   (void)bytes_append_byte(&s->text, ',');

@@ -7,6 +7,7 @@
 --   asks       whether it asks other nodes: the plain one is told where its numbers are to begin
 --   unit       of the figure: us a message, or a rate; each: so many of them a message is
 --   target     the aim, in times the baseline; least: in units
+--   rounds     fewer than usual, where the baseline is very slow
 --   guarded    its instructions are held to tests/bench/instructions.json
 
 local inputs = require "inputs"
@@ -21,8 +22,7 @@ end
 
 return {
   { name = "echo", input = "echo", body = inputs.echo, count = 150000,
-    script = "challenges/echo_1.lua", guarded = true,
-    plain = "echo.lua", target = 3.8, rounds = 5 },
+    script = "challenges/echo_1.lua", guarded = true, plain = "echo.lua", target = 3.8 },
   { name = "unique ids", input = "generate", body = inputs.generate, count = 150000,
     script = "challenges/unique_ids_2.lua", guarded = true, plain = "unique_ids.lua", target = 6 },
   { name = "broadcast, a client's write", input = "broadcast", body = inputs.broadcast,
@@ -36,7 +36,7 @@ return {
     each = read_bytes(1000), unit = "MB/s" },
   { name = "read of 100,000 values", input = "read100000", body = inputs.read(100000),
     prepare = 100000, count = 200, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
-    each = read_bytes(100000), unit = "MB/s", least = 1000 },
+    each = read_bytes(100000), unit = "MB/s", least = 1000, rounds = 3 },
   { name = "kafka send", input = "kafka_send", body = inputs.kafka_send, count = 50000,
     script = "challenges/kafka_5a.lua", plain = "kafka.lua", target = 2.5 },
   { name = "kafka poll of 100 entries", input = "kafka_poll", body = inputs.kafka_poll,

@@ -5,7 +5,7 @@ local inputs = require "inputs"
 local items = require "items"
 local sample = require "sample"
 
-local ROUNDS = 3
+local ROUNDS = 9
 
 local processes = {}
 
