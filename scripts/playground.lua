@@ -95,10 +95,9 @@ local examples, files, kinds = {}, {}, {}
 tasks(examples)
 tutorial(examples)
 variants(examples)
-for _, path in ipairs(lines_of("find lua/hearsay lua/sim -type f | LC_ALL=C sort")) do
-  if not path:find("^lua/sim/playground/.*%.js$") and not path:find("%.md$") then
-    files[path] = read(path)
-  end
+for _, path in ipairs(lines_of("find lua/hearsay lua/sim lua/playground/init.lua -type f "
+  .. "! -name '*.md' | LC_ALL=C sort")) do
+  files[path] = read(path)
 end
 
 for i, name in ipairs(faults.names) do
@@ -109,7 +108,7 @@ local data = {
   examples = examples, files = files, completions = completions(),
   faults = kinds,
   wasm = lines_of("base64 -w0 " .. BUILT .. "core.wasm")[1],
-  worker = read(BUILT .. "core.js") .. read("lua/sim/playground/bench.js"),
+  worker = read(BUILT .. "core.js") .. read("lua/playground/bench.js"),
 }
 assert(system.write("build/playground.html",
   page.render(TITLE, { "../../../../" .. BUILT .. "panel" }, data)))

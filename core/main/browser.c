@@ -1,5 +1,5 @@
-/* The bench in a browser, see lua/sim/playground. Each call of main is the command line of one run.
- * The Lua state stays, so the bench loads once. */
+/* The bench in a browser, see lua/playground. Each call of main is the command line of one run. The
+ * Lua state stays, so the bench loads once. */
 #include "bind/bind.h"
 #include "main/program.h"
 
@@ -14,5 +14,5 @@ int main(int argc, char **argv)
     fprintf(stderr, "%s\n", e.text);
     return 1;
   }
-  return program_call(L, "sim.playground", argc, argv);
+  return program_call(L, "playground", argc, argv);
 }

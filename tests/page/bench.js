@@ -10,7 +10,7 @@ const files = (folder) => fs.readdirSync(path.join(root, folder), { withFileType
   .flatMap((entry) => entry.isDirectory() ? files(`${folder}/${entry.name}`)
     : [[`${folder}/${entry.name}`, read(`${folder}/${entry.name}`)]]);
 
-const openBench = new Function(`${read("lua/sim/playground/bench.js")}\nreturn openBench`)();
+const openBench = new Function(`${read("lua/playground/bench.js")}\nreturn openBench`)();
 openBench(require(`${root}/build/playground/core.js`), read("build/playground/core.wasm", null),
   Object.fromEntries(files("lua")), () => {}).then((bench) => {
   const tests = JSON.parse(process.argv[2]);

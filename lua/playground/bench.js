@@ -4,7 +4,7 @@
 // files by their paths. Calls step(part) with the progress of a run, from 0 to 1. Returns
 //
 //   - run(test): `script`; `words`, the other arguments of ./sim test; and perhaps `task`, the name
-//     of a challenge that it should pass. Returns the results, see lua/sim/playground/init.lua
+//     of a challenge that it should pass. Returns the results, see lua/playground/init.lua
 //   - page(): the page of the last run
 async function openBench(createBench, wasmBinary, files, step) {
   const said = [];

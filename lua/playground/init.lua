@@ -1,6 +1,6 @@
 --- Runs a test in the browser, and writes its page. core/main/browser.c calls it, and bench.js
 -- reads the files.
--- @module sim.playground
+-- @module playground
 
 local challenges = require "sim.challenges"
 local findings = require "sim.show.findings"
