@@ -32,11 +32,14 @@ static int encode(lua_State *L)
  * @tparam string text
  * @tparam[opt=false] boolean unique_keys refuse an object that has a key twice; by default the last
  *   one wins
+ * @tparam[opt=false] boolean wide accept as much as Maelstrom does: an integer of more than 64 bits
+ *   becomes a json.raw value, and texts may be nested 1,000 deep
  * @return the value; or nil and a message with the position of the wrong byte, from 0 */
 static int decode(lua_State *L)
 {
   struct slice text = bind_check_slice(L, 1);
-  int flags = lua_toboolean(L, 2) ? VALUE_UNIQUE_KEYS : 0;
+  int flags =
+    (lua_toboolean(L, 2) ? VALUE_UNIQUE_KEYS : 0) | (lua_toboolean(L, 3) ? VALUE_WIDE : 0);
   struct error e;
   return value_decode(L, text, flags, &e) == 0 ? 1 : bind_push_result(L, -1, &e);
 }

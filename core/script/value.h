@@ -29,7 +29,7 @@ struct value_splice {
 
 enum value_flags {
   VALUE_UNIQUE_KEYS = 1, /* decode: the same key twice in one object is an error */
-  VALUE_WIDE = 2,        /* allow JSON_WIDE_DEPTH; decode: longer integers become strings */
+  VALUE_WIDE = 2,        /* allow JSON_WIDE_DEPTH; decode: longer integers become raw values */
   VALUE_SORTED_KEYS = 4  /* encode: keys in byte order, so that equal values have equal texts */
 };
 

@@ -50,7 +50,7 @@ ALWAYS_INLINE int push_value(lua_State *L, struct json_reader *r, enum json_kind
   if (kind == JSON_STRING)
     (void)push_string(L, string, flags);
   else if (n->is_wide)
-    lua_pushlstring(L, begin, (size_t)(r->at - begin));
+    value_push_raw(L, (struct slice){begin, (size_t)(r->at - begin)}, -1);
   else if (n->is_double)
     lua_pushnumber(L, n->real);
   else
@@ -91,12 +91,16 @@ ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
     const enum json_kind kind = json_peek(r);
     if (push_value(L, r, kind, flags, &n) != 0) // object key value
       return -1;
-    if (is_type)
+    if (is_type) {
       m->has_type = kind == JSON_STRING;
-    else if (id != NULL && kind == JSON_NUMBER && !n.is_double)
+    } else if (id != NULL && kind == JSON_NUMBER && !n.is_double) {
       *id = (struct value_id){1, n.integer};
-    else if (id != NULL)
+    } else if (id != NULL && kind == JSON_NULL) { /* Maelstrom's services write a missing id so */
+      lua_pop(L, 1);
+      lua_pushnil(L);
+    } else if (id != NULL) {
       m->wrong = id == &m->msg_id ? "msg_id" : "in_reply_to";
+    }
     lua_rawset(L, -3); // object
   }
   return more;
@@ -137,7 +141,7 @@ static int push_other(lua_State *L, struct json_reader *r, enum json_kind kind, 
     return -1;
   case JSON_ARRAY:
   case JSON_OBJECT:
-    if (!lua_checkstack(L, 4))
+    if (!lua_checkstack(L, 5))
       return json_fail(r, r->at, "out of memory for the stack");
     return kind == JSON_ARRAY ? push_array(L, r, flags) : push_object(L, r, flags, NULL);
   case JSON_NULL:

@@ -44,7 +44,6 @@ struct member {
   int word_count;            /* the script or program, and its arguments */
   char **words;
   int is_running;
-  int is_waiting;         /* for its first init: see deliver in world.c */
   int64_t wall_offset_us; /* the skew of its wall clock, in virtual time */
   int is_muted;           /* the world ignores what it writes */
   struct bytes log;       /* its diagnostics */

@@ -31,7 +31,7 @@ static int start(struct member *m, struct error *e)
   o->progress_us = m->world->schedule.now_us;
   if (process_start(&o->process, m->words, e) != 0)
     return -1;
-  process_pause(&o->process, m->is_waiting);
+  process_pause(&o->process, m->endpoint->is_waiting);
   return 0;
 }
 
@@ -49,7 +49,7 @@ static void pause_process(struct member *m)
 static void receive(struct member *m, struct slice line)
 {
   struct outside *o = outside(m);
-  if (m->is_waiting)
+  if (m->endpoint->is_waiting)
     process_pause(&o->process, 0);
   o->line.length = 0;
   if (process_backlog(&o->process) > BACKLOG_BYTES)

@@ -245,7 +245,7 @@ static void wake(struct event *self)
 
 static void receive(struct member *m, struct slice line)
 {
-  begin((struct wasm *)m, m->is_waiting ? START : RUN, line);
+  begin((struct wasm *)m, m->endpoint->is_waiting ? START : RUN, line);
 }
 
 static int start(struct member *m, struct error *e)
@@ -258,7 +258,7 @@ static int start(struct member *m, struct error *e)
   v->wake_us = INT64_MAX;
   v->wake.run = wake;
   v->answer.run = take_answer;
-  if (m->is_waiting)
+  if (m->endpoint->is_waiting)
     return 0;
   begin(v, RESTART, SLICE(""));
   return end(v, e);

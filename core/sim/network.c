@@ -38,8 +38,19 @@ static void drop(struct message *m)
   free(m);
 }
 
+/* Ends the wait for a client's message. The early ones follow it. */
+static void stop_waiting(struct endpoint *e)
+{
+  e->is_waiting = 0;
+  while (e->early.first != NULL) {
+    struct heap_item *item = heap_pop(&e->early);
+    heap_insert(&e->queue, item, item->deadline_us);
+  }
+}
+
 static void free_endpoint(struct endpoint *e)
 {
+  stop_waiting(e);
   while (e->queue.first != NULL)
     free(heap_pop(&e->queue)); /* a message begins with its item */
   free(e->under_way);
@@ -196,8 +207,8 @@ static void arrive(struct event *self)
     counts_for(n, m->src, dest)->received++;
     record(n, "recv", m->id, line);
     n->delivered_id = m->id;
-    n->delivered_from = m->src;
     dest->deliver(dest->ctx, line);
+    stop_waiting(dest);
   }
   drop(m);
   wait_for_next(dest);
@@ -268,7 +279,8 @@ static int put(struct endpoint *src, struct endpoint *dest, struct slice line, i
   memcpy(m->line, line.data, line.length);
   src->pending_bytes += sizeof *m + m->length;
   src->network->under_way++;
-  heap_insert(&dest->queue, &m->item, due_us);
+  const int is_early = dest->is_waiting && src->kind != ENDPOINT_CLIENT;
+  heap_insert(is_early ? &dest->early : &dest->queue, &m->item, due_us);
   wait_for_next(dest);
   return 0;
 }

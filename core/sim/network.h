@@ -45,11 +45,13 @@ struct endpoint {
   void *ctx;
   int is_closed;    /* messages to it are dropped */
   int is_paused;    /* messages to it wait */
+  int is_waiting;   /* messages to it wait until it has got one from a client */
   int64_t piped_us; /* when its last message leaves its pipe */
 
   struct network *network;
   size_t pending_bytes;       /* of its messages that are under way */
   struct heap queue;          /* of messages, by when they are due */
+  struct heap early;          /* the same while it is waiting, except for those of clients */
   struct message *under_way;  /* the one that the receiver waits for */
   struct endpoint *next_same; /* another whose name has the same hash */
   struct endpoint *next;      /* the one that was added before it */
@@ -98,8 +100,7 @@ struct network {
   struct network_counts servers; /* all others */
   struct network_longest longest;
   uint64_t next_message_id;
-  uint64_t delivered_id; /* of the message that is being delivered, and its sender: */
-  const struct endpoint *delivered_from;
+  uint64_t delivered_id;   /* of the message that is being delivered */
   uint64_t fingerprint;    /* a hash of all messages and their times */
   size_t under_way;        /* messages that were sent and not yet delivered */
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */

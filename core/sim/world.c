@@ -103,7 +103,7 @@ static void mute_for(struct member *m, const char *what, struct slice name, stru
 /* Maelstrom starts n0 after the others. It stops reading a node that wrote to n0 before. */
 static void warn_if_early(struct member *m, const struct endpoint *to)
 {
-  if (to->kind != ENDPOINT_NODE || !((const struct member *)to->ctx)->is_waiting || to->ctx == m)
+  if (!to->is_waiting || to->ctx == m)
     return;
   for (const struct member *other = m->world->members; other != NULL; other = other->next)
     if (strcmp(other->name, to->name.data) < 0)
@@ -170,15 +170,10 @@ void world_take_line(struct member *m, struct slice line)
     world_fail(w, "out of memory");
 }
 
-/* A node stands still until init, the first message from a client. Maelstrom sends it at once, so
- * programs need not be ready to run without it. */
 static void deliver(void *ctx, struct slice line)
 {
   struct member *m = ctx;
-  if (m->is_waiting && m->world->network.delivered_from->kind != ENDPOINT_CLIENT)
-    return;
   m->vtable->receive(m, line);
-  m->is_waiting = 0;
 }
 
 /* --- members ------------------------------------------------------------ */
@@ -204,7 +199,6 @@ int world_add_node(struct world *w, struct slice id, int word_count, char *const
     return error_set(e, "out of memory");
   m->vtable = w->options.kind;
   m->world = w;
-  m->is_waiting = 1;
   if (copy_words(m, word_count, words) != 0 ||
       (m->endpoint = network_add(&w->network, ENDPOINT_NODE, id, deliver, m)) == NULL) {
     free_member(m);
@@ -214,6 +208,9 @@ int world_add_node(struct world *w, struct slice id, int word_count, char *const
   m->next = w->members;
   w->members = m; /* the world owns it even if it fails to start */
   m->endpoint->is_closed = 1;
+  /* A node stands still until init, the first message from a client. Maelstrom sends it at once, so
+   * programs need not be ready to run without it. */
+  m->endpoint->is_waiting = 1;
   return world_start(m, e);
 }
 

@@ -113,7 +113,7 @@ function Cluster:ask(id, body, seconds)
     return nil, is_nobody and ("there is no %s in the cluster %s"):format(id, self.name)
       or ("%s did not reply: %s"):format(id, why), is_nobody
   end
-  return json.decode(answer), answer
+  return json.decode(answer, false, true), answer
 end
 
 return cluster

@@ -154,7 +154,7 @@ function Host:take_message(text, reply)
   if not src or self.cuts[src] then
     return
   elseif body:find('"live_', 1, true) then
-    local request = json.decode(body) or {} -- it may have an integer of more than 64 bits
+    local request = json.decode(body, false, true) or {}
     if request.type == "live_here" then
       self.here[src] = true
       return request.is_answer or self:call(src, true)
@@ -174,7 +174,7 @@ function Host:take_line(line)
     return nil, ("wrote a line that is no message (%s): %s"):format(dest, line:sub(1, 200))
   elseif dest ~= INIT then
     return self.cluster:send(dest, line, body)
-  elseif (json.decode(body) or {}).type ~= "init_ok" then
+  elseif (json.decode(body, false, true) or {}).type ~= "init_ok" then
     return nil, "did not answer init with init_ok: " .. body
   end
   self:say("runs")

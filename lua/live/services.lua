@@ -12,6 +12,7 @@ local json = require "hearsay.json"
 local kv = require "sim.services.kv"
 local live = require "live.core"
 local names = require("sim.services").names
+local value = require "sim.checkers.value"
 
 local NONE = "" -- the value of a key that was only read: no JSON text is empty
 
@@ -40,7 +41,7 @@ local function use_store(connection, name, request)
       return nil, errors.new("temporarily_unavailable", revision)
     end
     local reply, cell = kv.apply(request,
-      text and text ~= NONE and { text = text, value = json.decode(text) } or nil)
+      text and text ~= NONE and { text = text, value = value.decode(text) } or nil)
     local done, why = connection:put(key, cell and cell.text or text or NONE, revision or 0)
     if done then
       return reply
@@ -68,14 +69,14 @@ local function serve(cluster, name, text, inbox)
   if not inbox then
     src, _, text = live.envelope(text)
   end
-  local body = src and json.decode(text)
+  local body = src and value.decode(text)
   if type(body) ~= "table" then
     return
   end
   local reply, err = answer(cluster.connection, name, body)
   reply = reply or err and errors.body(err)
   if reply then
-    reply.in_reply_to = body.msg_id
+    reply.in_reply_to = body.msg_id or json.null
     cluster:send(src, json.encode({ src = name, dest = src, body = reply }), json.encode(reply))
   end
 end

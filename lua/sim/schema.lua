@@ -88,7 +88,7 @@ end
 function schema.object(fields, optional, others)
   local names = sorted.keys(fields)
   return function(v, path)
-    if type(v) ~= "table" or json.is_array(v) then
+    if type(v) ~= "table" or value.is_array(v) or value.is_wide(v) then
       return expected("an object", v, path)
     end
     for i = 1, #names do
@@ -121,7 +121,10 @@ function schema.either(first, second, what)
   end
 end
 
-local ENVELOPE = { msg_id = schema.integer, in_reply_to = schema.integer }
+local ENVELOPE = {
+  msg_id = function(v, path) return not value.is_wide(v) and schema.integer(v, path) or nil end,
+  in_reply_to = schema.integer,
+}
 
 --- The body of a reply of a type. `fields` has the schemas of those beside `type`, `msg_id` and
 -- `in_reply_to`.

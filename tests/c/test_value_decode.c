@@ -49,7 +49,8 @@ TEST(values_and_flags)
     "is_array(v.a) and not is_array(v.b) and v.c == null and 1 / v.d < 0 and v.e == true");
   assert_value(L, "{\"a\":1,\"b\":2,\"a\":3}", 0, "v.a == 3");
   assert_value(L, "[{\"a\":{\"a\":1}},{\"a\":2}]", VALUE_UNIQUE_KEYS, "v[1].a.a == 1");
-  assert_value(L, "[-9223372036854775809]", VALUE_WIDE, "v[1] == '-9223372036854775809'");
+  assert_value(L, "[-9223372036854775809]", VALUE_WIDE,
+               "getmetatable(v[1]) == 'hearsay.raw' and v[1][1] == '-9223372036854775809'");
   state_close(L);
 }
 

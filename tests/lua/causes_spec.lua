@@ -45,6 +45,7 @@ describe("a value is lost because", function()
 
   it("nobody was told", function()
     assert.equal("no message between nodes contains it", cause({}, ""))
+    assert.is_nil(cause({}, event(5000000, "send", 2, "n0", "n1", '{"as Python writes": 7}')))
   end)
 
   it("of something else, when all messages arrived or were dropped for no known cause", function()

@@ -70,8 +70,8 @@ describe("stats", function()
     assert.is_false(stats.check(h.ops)["valid?"])
   end)
 
-  it("is unknown where there was no operation", function()
-    assert.equal("unknown", stats.check({})["valid?"])
+  it("is valid without any operation, as in Maelstrom", function()
+    assert.is_true(stats.check({})["valid?"])
   end)
 end)
 

@@ -34,7 +34,7 @@ describe("a counter", function()
     { "+10 ?3 ?-5 10 13 5 8", true, "[[5,5],[8,8],[10,10],[13,13]]" },
     { "+10 ?3 ?-5 10 9", false }, { "+10 ?3 ?-5 11", false }, { "+10 ?3 ?-5 14", false },
     { "?1 ?1 ?3 ?-2 0", true, "[[-2,5]]" }, { "?0 0", true, "[[0,0]]" },
-    { "+3 =3", "unknown" }, { "+3", "unknown" },
+    { "+3 =4", true }, { "+3", true }, -- as in Maelstrom
   }) do
     it(("is %s after %s"):format(case[2], case[1]), function()
       local result = check(case[1])
@@ -87,6 +87,7 @@ describe("the words on counters", function()
 
   it("praise", function()
     assert.equal("the final read shows the sum of 1 acknowledged add", words.good(check("+3 3")))
+    assert.matches("not checked: no final read succeeded", words.good(check("+3 =3")))
     assert.equal("all 2 final reads show the sum of 2 acknowledged adds and of some of 1 of "
       .. "unknown outcome", words.good(check("+3 +2 ?-2 3 3")))
   end)

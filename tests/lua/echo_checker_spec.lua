@@ -41,13 +41,13 @@ describe("echo", function()
     assert.same({ false, "temporarily_unavailable" }, { result["valid?"], result.errors[1].error })
   end)
 
-  it("lists 48 wrong ones and counts all; is unknown where nothing was sent", function()
+  it("lists 48 wrong ones and counts all; is valid where nothing was sent", function()
     for i = 1, 60 do
       h:did(i, "n1", "echo", i, i + 1)
     end
     local result = echo.check(h.ops)
     assert.same({ 60, 48 }, { result["error-count"], #result.errors })
-    assert.equal("unknown", echo.check({})["valid?"])
+    assert.is_true(echo.check({})["valid?"])
   end)
 end)
 
@@ -86,15 +86,15 @@ describe("unique-ids", function()
     assert.same({ ["[1]"] = 2, ['{"a":1}'] = 2 }, generate({ 1 }, { a = 1 }).duplicated)
   end)
 
-  it("is unknown where Jepsen cannot compare the ids, and where there are none", function()
+  it("is unknown where Jepsen cannot compare the ids", function()
     local null = require("hearsay.json").null
     for _, case in ipairs({ { "unknown", 1, "1" }, { "unknown", { a = 1 }, { a = 2 } },
-      { true, { 1 }, { 2 } }, { true, 1, 2.5 }, { true, null, "x" }, { "unknown" } }) do
+      { true, { 1 }, { 2 } }, { true, 1, 2.5 }, { true, null, "x" }, { true } }) do
       h = history.new()
       assert.equal(case[1], generate(case[2], case[3])["valid?"])
     end
     h:fail(h:invoke(10, "n1", "generate"), 11)
-    assert.same({ "unknown", 1 }, { generate()["valid?"], generate()["attempted-count"] })
+    assert.same({ true, 1 }, { generate()["valid?"], generate()["attempted-count"] })
   end)
 
   it("lists the worst 48, eight of them in detail", function()

@@ -60,6 +60,7 @@ describe("a client", function()
     world:run(0)
     reply(1, { type = "read_ok", n = "late" })
     world:send("n0", "c0", { type = "read_ok", in_reply_to = 7, n = "foreign" })
+    world:send("n0", "c0", { type = "read_ok", in_reply_to = 2.0, n = "float" })
     reply(2, { type = "read_ok", n = "new" })
     reply(2, { type = "read_ok", n = "again" })
     assert.same({ 'no reply from n0 within 2.5 s to {"msg_id":1,"type":"read"}', "new" }, answers)
@@ -225,6 +226,20 @@ describe("a run", function()
       ages[worker] = op.result - op.invoke_us / 1e6
     end
     assert(math.abs(ages[0] - ages[1]) > 0.001 and math.abs(ages[0] - ages[1]) < 0.025)
+  end)
+
+  it("delivers a message from before the receiver's init right after it", function()
+    local result = run([[
+      local greeted = 0
+      node.on_init(function()
+        for _, peer in ipairs(node.peers) do node.send(peer, { type = "hello" }) end
+      end)
+      node.on("hello", function() greeted = greeted + 1 end)
+      node.on("echo", function() return { type = "echo_ok", echo = greeted } end)
+    ]], "--rate 100 --time-limit 1")
+    for _, op in ipairs(result.history) do
+      assert.equal(4, op.result)
+    end
   end)
 
   it("loses as much time as Maelstrom, before, between and after the operations", function()

@@ -156,7 +156,7 @@ describe("the screen", function()
     for t = 1, 2 do
       h:did(t, "n1", "txn", { { "w", 1, 1 } }, { { "w", 1, 1 } })
     end
-    assert.matches("UNKNOWN the workload's checker failed: %S+%.lua:%d+: %w+ ", -- written twice
+    assert.matches("UNKNOWN the workload's checker failed: 1 is written to key 1 twice",
       flat(render(h.ops, { workload = "txn-rw-register" })))
   end)
 

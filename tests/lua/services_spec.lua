@@ -36,8 +36,9 @@ for _, name in ipairs({ "lin-kv", "seq-kv" }) do
       assert.equal(22, cas(kv, "n1", "x", 1, 3, true))
       assert.equal("ok", cas(kv, "n1", "x", 2, 3))
       assert.equal(3, (read(kv, "n1", "x")))
-      assert.same({ type = "error", code = 22, text = 'key "x" has the value 3, not 2' },
+      assert.same({ type = "error", code = 22, text = "current value 3 is not 2" },
         kv({ type = "cas", key = "x", from = 2, to = 3 }, "n1"))
+      assert.equal("key does not exist", kv({ type = "read", key = "y" }, "n1").text)
       assert.is_nil(kv({ type = "delete", key = "x" }, "n1"))
     end)
 
@@ -196,5 +197,16 @@ describe("services in a world", function()
     for ts = 0, 3 do
       assert.equal(ts, ask("n" .. ts % 2, "lin-tso", { type = "ts" }).reply.ts)
     end
+  end)
+
+  it("answer a request without msg_id with null, which a script does not see", function()
+    local nodes = testing.start([[
+      local node = require "hearsay"
+      node.on_init(function() node.send("lin-tso", { type = "ts" }) end)
+      node.on("ts_ok", function(msg) print("got", msg.body.ts, msg.body.in_reply_to) end)
+    ]])
+    nodes:run(1)
+    assert.equal(json.null, table.remove(nodes:journal()).body.in_reply_to)
+    assert.matches("got%s0%snil", nodes:log("n0"))
   end)
 end)

@@ -11,6 +11,7 @@ local CRASH = INVALID -- Maelstrom gives no verdict here, and exits with 255
 local cases = {
   { "echo", "", "echo", 1, VALID },
   { "echo", "crlf", "echo", 1, VALID },
+  { "echo", "threads", "echo", 1, VALID },
   { "echo", "wrong", "echo", 1, INVALID, "echoes wrong" },
   { "echo", "busy", "echo", 1, INVALID, "echoe?s? wrong" },
   { "echo", "extra field", "echo", 1, INVALID, "Malformed replies .-time does not belong there" },
@@ -22,6 +23,7 @@ local cases = {
   { "echo", "id null", "echo", 1, VALID, 'Ignored nodes .-"id" is no whole number' },
   { "echo", "no flush", "echo", 1, CRASH, 'n0 did not answer "init"' },
   { "unique_ids", "", "unique-ids", 1, VALID },
+  { "unique_ids", "64 bits", "unique-ids", 1, VALID },
   { "unique_ids", "floats", "unique-ids", 1, INVALID },
   { "unique_ids", "objects", "unique-ids", 1, UNKNOWN, "Maelstrom's checker fails on objects" },
   { "unique_ids", "mixed", "unique-ids", 1, UNKNOWN, "ids are of these kinds: number, string" },
@@ -30,10 +32,13 @@ local cases = {
   { "broadcast", "alone", "broadcast", 2, INVALID, "no message between nodes contains it" },
   { "broadcast", "extra field", "broadcast", 2, INVALID, "message does not belong there" },
   { "broadcast", "extra in topology", "broadcast", 2, CRASH, "topology does not belong there" },
+  { "broadcast", "topology twice", "broadcast", 2, VALID, "Second replies .-topology_ok" },
   { "broadcast", "doubled", "broadcast", 2, VALID, "Twice" },
   { "broadcast", "late", "broadcast", 2, VALID, "it sent a message to c%d+, which has left" },
   { "g_set", "refuses reads", "g-set", 2, VALID },
   { "counter", "", "g-counter", 2, VALID },
+  { "counter", "wide ids", "g-counter", 2, VALID, "all 4 final reads" },
+  { "counter", "reads errors", "g-counter", 2, VALID, "all 4 final reads" },
   { "counter", "refuses", "g-counter", 2, INVALID, "no add succeeded" },
   { "counter", "floats", "pn-counter", 1, INVALID, "value is %d+.0, not a whole number" },
   { "kafka", "", "kafka", 2, VALID },
@@ -46,6 +51,8 @@ local cases = {
   { "txn", "", "txn-rw-register", 1, VALID },
   { "txn", "forgets", "txn-rw-register", 1, INVALID, "internal" },
   { "txn", "reads only", "txn-rw-register", 1, INVALID },
+  { "txn", "text keys", "txn-rw-register", 1, UNKNOWN, 'key "%d+"; expected a number' },
+  { "txn", "reads only", "txn-list-append", 1, UNKNOWN, "read what nobody wrote" },
   { "txn", "", "txn-list-append", 1, VALID },
 }
 
@@ -82,6 +89,7 @@ describe("a program gets Maelstrom's verdict:", function()
       local text = sh:read("out" .. i):gsub("%s+", " ")
       assert(verdict == tonumber(sh:read("status" .. i)), text)
       assert(text:find(pattern or ""), text)
+      assert.equal(verdict, sh:run("./sim check " .. sh:path("store" .. i .. "/latest")).status)
     end)
   end
 end)

@@ -22,7 +22,7 @@ end
 
 --- Counts operations by kind and outcome. One that was never answered counts as info.
 -- @treturn table the result, with Jepsen's keys. Also by-error, how often each error came; and in
---   by-f the first-error of each kind that never succeeded. Unknown without any operation
+--   by-f the first-error of each kind that never succeeded
 function stats.check(history)
   local all, by_f, by_error, planned, first_error = new_counts(), {}, {}, {}, {}
   for _, op in ipairs(history) do
@@ -44,9 +44,6 @@ function stats.check(history)
     counts["valid?"] = counts["ok-count"] > 0 or planned[f] or false
     counts["first-error"] = not counts["valid?"] and first_error[f] or nil
     valid = valid and counts["valid?"]
-  end
-  if #history == 0 then
-    valid = "unknown"
   end
   all["by-f"] = by_f
   all["by-error"] = by_error

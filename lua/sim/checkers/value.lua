@@ -12,9 +12,19 @@ local value = {}
 -- @function value.array
 value.array = json.array
 
+--- Decodes a text that a node wrote. Returns as json.decode.
+function value.decode(text)
+  return json.decode(text, false, true)
+end
+
+--- Whether a decoded value is an integer of more than 64 bits, which is a table with its digits.
+function value.is_wide(v)
+  return getmetatable(v) == "hearsay.raw"
+end
+
 --- Whether a table is written as an array: it has that mark, or elements.
 function value.is_array(list)
-  return getmetatable(list) ~= nil or list[1] ~= nil
+  return json.is_array(list) or list[1] ~= nil and not value.is_wide(list)
 end
 
 --- The JSON text of a value, without spaces and with sorted keys. Nil counts as null.

@@ -67,7 +67,7 @@ local RUN = {
   { title = "Network and faults" },
   { name = "latency", takes = "MS", parse = kinds.number(0, 1000000), default = 0,
     help = "Mean latency of messages between nodes, in milliseconds. With 0 a message still "
-      .. "takes 0.2 on average in virtual time" },
+      .. "takes 0.2 on average" },
   { name = "latency-dist", takes = "NAME",
     values = { "constant", "uniform", "exponential" }, default = "constant",
     help = "Distribution of latencies: constant, uniform, exponential" },

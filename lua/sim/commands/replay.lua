@@ -4,10 +4,10 @@
 
 local failure = require "sim.failure"
 local format = require "sim.show.format"
-local json = require "hearsay.json"
 local terminal = require "sim.cli.terminal"
 local trace = require "sim.show.trace"
 local trial = require "sim.run.trial"
+local value = require "sim.checkers.value"
 
 local COLUMNS = 120 -- of a line, where standard output is no terminal
 local MINIMUM = 40
@@ -31,8 +31,8 @@ local replay = {
   status = "0 it ran, 254 bad options, 255 could not run",
 }
 
-local function text_of(value)
-  return value == nil and "" or " " .. json.encode(value, true)
+local function text_of(v)
+  return v == nil and "" or " " .. value.text(v)
 end
 
 -- Operations and faults.
@@ -59,7 +59,7 @@ local function each_message(journal, style, add)
     has_arrived[id] = true
   end
   for line in journal:gmatch("[^\n]+") do
-    local step = json.decode(line)
+    local step = value.decode(line)
     local src, dest = step.message.src, step.message.dest
     if not src:find("^c%d") and not dest:find("^c%d") then
       local direction = step.event == "recv" and "in" or has_arrived[tostring(step.id)] and "out"

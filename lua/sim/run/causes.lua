@@ -16,7 +16,7 @@ local SENT = '^{"time":(%d+),"event":"send","id":(%d+),"message":{"src":"([^"]*)
 -- The messages between nodes that contain a value, after a client sent it. Nil if the journal does
 -- not show a client that sent it.
 local function find_carriers(run, value)
-  local pattern, messages, is_added = ('[%%[:,"]%d[,%%]}"]'):format(value), {}, false
+  local pattern, messages, is_added = ('[%%[:," ]%d[,%%]}" ]'):format(value), {}, false
   local nodes = run.opts.nodes
   for line in run.journal:gmatch("[^\n]+") do
     if line:find(pattern) then

@@ -21,7 +21,7 @@ function client.new(world, id, warn)
   local self = setmetatable({ world = world, id = id, last_msg_id = 0, warn = warn,
     answer = function() end }, Client)
   world:add(id, "client", function(body, src)
-    if body.in_reply_to == self.last_msg_id then
+    if math.type(body.in_reply_to) == "integer" and body.in_reply_to == self.last_msg_id then
       self.answer(body, src)
     end
   end)

@@ -9,7 +9,7 @@ local services = require "sim.services"
 local worlds = require "hearsay.world"
 
 local INIT_TIMEOUT = 10 -- seconds, as Maelstrom's
-local PIPE_TIME = 0.0002 -- seconds, on average; in virtual time nodes then compete as in Maelstrom
+local PIPE_TIME = 0.0002 -- seconds, on average; nodes then compete for a key as in Maelstrom
 
 local Cluster = {}
 Cluster.__index = Cluster
@@ -43,7 +43,7 @@ function cluster.new(options)
     seed = options.seed,
     latency = (options.latency or 0) / 1000,
     latency_dist = options.latency_dist,
-    pipe_time = not options.real_time and PIPE_TIME or nil,
+    pipe_time = not options.live and PIPE_TIME or nil,
     head_of_line = options.head_of_line,
     sync_time = options.sync_time and options.sync_time / 1000,
     real_time = options.real_time,
@@ -89,11 +89,14 @@ function Cluster:client()
   return client.new(self.world, id, self.warn)
 end
 
--- Sends a node a request. Calls done with nil, or with what is wrong with the reply.
+-- Sends a node a request from a new client. Calls done with nil, or with what is wrong with the
+-- reply. As in Maelstrom, only the client of init leaves afterwards.
 function Cluster:ask(id, body, timeout, check, done)
   local asker = self:client()
   asker:request(id, body, timeout, function(reply, err)
-    asker:close()
+    if body.type == "init" then
+      asker:close()
+    end
     local wrong = reply and check and check(reply)
     done(err and ("%s did not answer %q: %s"):format(id, body.type, tostring(err))
       or wrong and ("%s answered %q with a malformed reply: %s"):format(id, body.type, wrong))

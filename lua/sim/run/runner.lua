@@ -301,8 +301,9 @@ function runner.run(opts, on_start)
   local run = setmetatable({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = world,
     script = opts.script_name, command = options.command(opts),
-    history = {}, faults = {}, problems = json.array({}), warnings = told, start_us = 0,
-    workers = {}, turn = 0, events = 0, busy = 0, choice = randoms.stream(opts.seed, "workers"),
+    history = {}, faults = {}, problems = json.array({}), warnings = told,
+    start_us = world:now_us(), workers = {}, turn = 0, events = 0, busy = 0,
+    choice = randoms.stream(opts.seed, "workers"),
     timeout = rules.timeout and rules.timeout(opts) or OPERATION_TIMEOUT,
   }, Run)
   message = select(2, failure.catch(run.phases, run))

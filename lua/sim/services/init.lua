@@ -1,6 +1,7 @@
 --- Maelstrom's services, which nodes reach under fixed ids.
 -- @module sim.services
 
+local json = require "hearsay.json"
 local kv = require "sim.services.kv"
 local randoms = require "hearsay.random"
 local value = require "sim.checkers.value"
@@ -131,7 +132,7 @@ function services.add_all(world, seed, warn)
         local text = "%s has no request of type %s, and does not answer it"
         return warn("unknown requests", src, text:format(name, value.text(body.type)))
       end
-      reply.in_reply_to = body.msg_id
+      reply.in_reply_to = body.msg_id or json.null
       world:send(name, src, reply)
     end)
   end

@@ -17,6 +17,7 @@ local kv = {}
 
 local TYPES = { read = true, write = true, cas = true }
 
+-- The texts are Maelstrom's. Some programs read the current value from them.
 local function refuse(name, format, ...)
   return errors.body(errors.new(name, format:format(...)))
 end
@@ -50,12 +51,11 @@ function kv.apply(request, cell)
   if request.type == "write" then
     return { type = "write_ok" }, request.cell
   elseif not cell and not request.create then
-    return refuse("key_does_not_exist", "there is no key %s", request.key)
+    return refuse("key_does_not_exist", "key does not exist")
   elseif request.type == "read" then
     return { type = "read_ok", value = cell.value }
   elseif cell and cell.text ~= request.from then
-    return refuse("precondition_failed", "key %s has the value %s, not %s", request.key, cell.text,
-      request.from)
+    return refuse("precondition_failed", "current value %s is not %s", cell.text, request.from)
   end
   return { type = "cas_ok" }, request.cell
 end

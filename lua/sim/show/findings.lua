@@ -104,7 +104,7 @@ end
 -- `is_figure`. Rows about nodes come first, since an error in a script may cause all the rest.
 function findings.all(run, store)
   local page, results, phrases = findings.of_nodes(run, store), run.results, words[run.workload]
-  if is_invalid(results.workload) then
+  if results.workload["valid?"] ~= true and not results.workload.error then
     phrases.explain(results.workload, page)
   end
   if is_invalid(results.converged) then

@@ -7,8 +7,8 @@
 -- @module sim.show.trace
 
 local format = require "sim.show.format"
-local json = require "hearsay.json"
 local terminal = require "sim.cli.terminal"
+local value = require "sim.checkers.value"
 
 local PEER, TYPE, IDS = 8, 16, 9 -- columns
 local TIME = 11 -- columns of the time that ./node prints first
@@ -19,7 +19,7 @@ local trace = {}
 
 -- Returns the message and its body, or nil if the line is not a message.
 local function parts_of(line)
-  local message = json.decode(line)
+  local message = value.decode(line)
   local body = type(message) == "table" and message.body
   if type(body) == "table" and type(body.type) == "string" and type(message.src) == "string"
     and type(message.dest) == "string" then
@@ -30,10 +30,10 @@ end
 local function ids_of(body)
   local words = {}
   if body.msg_id then
-    words[1] = "#" .. tostring(body.msg_id)
+    words[1] = "#" .. value.text(body.msg_id)
   end
   if body.in_reply_to then
-    words[#words + 1] = "re " .. tostring(body.in_reply_to)
+    words[#words + 1] = "re " .. value.text(body.in_reply_to)
   end
   return table.concat(words, " ")
 end
@@ -60,7 +60,7 @@ function trace.format(direction, line, style)
     cell(body.type, TYPE, "bold")
     cell(ids_of(body), IDS, "dim")
     body.type, body.msg_id, body.in_reply_to = nil, nil, nil -- they have their columns
-    rest = next(body) and json.encode(body, true) or ""
+    rest = next(body) and value.text(body) or ""
   end
   rest = format.clean(rest)
   if style.columns then

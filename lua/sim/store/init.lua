@@ -16,6 +16,7 @@ local results = require "sim.run.results"
 local schema = require "sim.schema"
 local screen = require "sim.show.screen"
 local system = require "sim.system"
+local value = require "sim.checkers.value"
 local workloads = require "sim.workloads"
 
 local FORMAT = 2 -- the version of run.json
@@ -117,7 +118,7 @@ local OPERATION = object({
 
 -- Decodes an object and checks it. Returns it, or nil and what is wrong.
 local function decode(encoded, check)
-  local v, why = json.decode(encoded, true)
+  local v, why = json.decode(encoded, true, true)
   if type(v) ~= "table" or json.is_array(v) then
     return nil, "not a JSON object" .. (why and ": " .. why or "")
   end
@@ -189,7 +190,7 @@ local function check_messages(journal)
   local number = 0
   for line in journal:gmatch("[^\n]+") do
     number = number + 1
-    local event, why = json.decode(line, true)
+    local event, why = value.decode(line)
     if event == nil then
       return nil, ("messages.jsonl, line %d: not JSON: %s"):format(number, why)
     end

@@ -54,8 +54,8 @@ end
 -- @tparam {operation,...} history
 -- @treturn table the result, with Maelstrom's keys: `acceptable`, a list of intervals [low, high];
 --   final-reads, their values; `errors`, the final reads with another value. Also
---   acknowledged-count, acknowledged-sum, indefinite-count, error-count. Unknown when there is no
---   final read
+--   acknowledged-count, acknowledged-sum, indefinite-count, error-count. As in Maelstrom, a run
+--   without a final read is valid
 function counter.check(history)
   local sum, acknowledged, indefinite, reads = 0, 0, {}, {}
   for _, op in ipairs(history) do
@@ -82,7 +82,7 @@ function counter.check(history)
       process = op.process, time = op.complete_us * 1000 } or nil
   end
   return {
-    ["valid?"] = #reads == 0 and "unknown" or #errors == 0,
+    ["valid?"] = #errors == 0,
     ["acknowledged-count"] = acknowledged,
     ["acknowledged-sum"] = sum,
     ["indefinite-count"] = #indefinite,
@@ -111,10 +111,12 @@ end
 local words = {
   good = function(result)
     local reads = #result["final-reads"]
+    if reads == 0 then
+      return "but the sum was not checked: no final read succeeded"
+    end
     return (reads == 1 and "the final read shows" or "all %s final reads show")
       :format(format.whole(reads)) .. " the sum of " .. adds_text(result)
   end,
-  unknown = "too little to judge: no final read succeeded",
   bad = function(result, wrong)
     wrong[#wrong + 1] = ("%s of %s wrong"):format(format.whole(result["error-count"]),
       format.count(#result["final-reads"], "final read"))

@@ -29,7 +29,7 @@ end
 -- not.
 -- @tparam {operation,...} history
 -- @treturn table `errors`, up to 48 wrong echoes: `expected`, and `received` or the name of the
---   `error`; error-count. Unknown when nothing was sent
+--   `error`; error-count
 function echo.check(history)
   local wrong, errors = 0, value.array({})
   for _, op in ipairs(history) do
@@ -41,15 +41,13 @@ function echo.check(history)
       } or nil
     end
   end
-  return { ["valid?"] = #history == 0 and "unknown" or wrong == 0, ["error-count"] = wrong,
-    errors = errors }
+  return { ["valid?"] = wrong == 0, ["error-count"] = wrong, errors = errors }
 end
 
 echo.words = {
   good = function()
     return "every echo came back as it was sent"
   end,
-  unknown = "too little to judge: nothing was sent",
   bad = function(result, wrong)
     wrong[#wrong + 1] = format.count(result["error-count"], "echo", "echoes") .. " wrong"
   end,

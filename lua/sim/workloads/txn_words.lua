@@ -61,7 +61,7 @@ return {
     return unknown == 0 and text
       or text .. ("; %s more with an unknown outcome"):format(format.whole(unknown))
   end,
-  unknown = "too little to judge: hardly any transaction read what another one wrote",
+  unknown = "hardly any transaction read what another one wrote, or Maelstrom's checker fails",
   bad = function(result, wrong)
     if not anomalies_of(result)[1] then
       wrong[#wrong + 1] = "hardly any transaction read what another one wrote, which Maelstrom "
@@ -93,12 +93,12 @@ return {
           format.whole(result["anomaly-counts"][name]), meaning_of(name)),
         result.anomalies[name][1], "yellow")
     end
-    if result["valid?"] ~= false and result["not"][1] then
+    if result["valid?"] == true and result["not"][1] then
       page:row("Note", ("some anomalies are allowed here, but rule out %s"):format(
         list_of(result["not"])), "yellow")
     end
     local odd = result.unwritten[1]
-    if odd and result["valid?"] ~= false then
+    if odd and result["valid?"] == true then
       page:row("Note", ("%s showed a value that nobody wrote: %s of key %s"):format(
         format.count(result["unwritten-count"], "read"), format.short(odd.value),
         format.short(odd.key)), "yellow")

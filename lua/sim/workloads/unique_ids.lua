@@ -26,7 +26,7 @@ local function kind_of(id)
   if type(id) ~= "table" then
     return type(id)
   end
-  return value.is_array(id) and "list" or "object"
+  return value.is_wide(id) and "number" or value.is_array(id) and "list" or "object"
 end
 
 local function describe(ops)
@@ -40,8 +40,8 @@ end
 -- @tparam {operation,...} history
 -- @treturn table the result, with Jepsen's keys: `duplicated` maps the text of an id to how often
 --   nodes returned it; worst-duplicated has up to eight with these nodes; `kinds` are the types of
---   the ids. Unknown when there is no id, and when Jepsen's checker crashes: it sorts the ids, and
---   cannot compare objects or ids of several kinds
+--   the ids. Unknown when Jepsen's checker crashes: it sorts the ids, and cannot compare
+--   objects or ids of several kinds
 function unique_ids.check(history)
   local by_text, duplicates, all_kinds, acknowledged, range = {}, {}, {}, 0, nil
   for _, op in ipairs(history) do
@@ -68,7 +68,7 @@ function unique_ids.check(history)
     duplicated[duplicates[i].text] = #duplicates[i]
   end
   local kinds = value.array(sorted.keys(all_kinds))
-  local is_unknown = acknowledged == 0 or kinds[2] or kinds[1] == "object"
+  local is_unknown = kinds[2] or kinds[1] == "object"
   return {
     ["valid?"] = is_unknown and "unknown" or #duplicates == 0,
     kinds = kinds,
@@ -85,7 +85,7 @@ unique_ids.words = {
   good = function(result)
     return format.count(result["acknowledged-count"], "id") .. ", all different"
   end,
-  unknown = "no id was handed out, or ids that Maelstrom's checker cannot compare",
+  unknown = "Maelstrom's checker cannot compare these ids",
   bad = function(result, wrong)
     wrong[#wrong + 1] = format.count(result["duplicated-count"], "id")
       .. " handed out more than once"

@@ -14,6 +14,8 @@ def add(value):
 def topology(message):
     extra = {"topology": {}} if node.quirk == "extra in topology" else {}
     node.reply(message, {"type": "topology_ok", **extra})
+    if node.quirk == "topology twice":
+        node.later(1, lambda: node.reply(message, {"type": "topology_ok"}))
 
 
 @node.on("broadcast")

@@ -2,7 +2,7 @@
 
 import node
 
-store = "seq-kv" if node.quirk == "seq-kv" else "lin-kv"
+store = "lin-kv"
 
 
 @node.on("add")
@@ -16,11 +16,15 @@ def add(message):
                     node.reply(message, {"type": "error", "code": 14, "text": "not done"})
                 else:
                     node.reply(message, {"type": "add_ok"})
+            elif node.quirk == "reads errors":
+                compare({"value": int(answer["text"].split()[2])})  # current value 7 is not 0
             else:
                 add(message)
         node.call(store, {"type": "cas", "key": "total", "from": total,
                           "to": total + message["body"]["delta"],
                           "create_if_not_exists": True}, done)
+    if node.quirk == "reads errors":
+        return compare({})
     node.call(store, {"type": "read", "key": "total"}, compare)
 
 

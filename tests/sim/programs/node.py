@@ -9,7 +9,7 @@ import threading
 quirk = sys.argv[1] if len(sys.argv) > 1 else ""
 lock = threading.Lock()
 id, peers = None, []
-handlers, callbacks, last_msg_id = {}, {}, 0
+handlers, callbacks, last_msg_id = {}, {}, 2**63 if quirk == "wide ids" else 0
 
 
 def on(name):
@@ -31,7 +31,7 @@ def send(dest, body, src=None):
 
 
 def reply(request, body):
-    send(request["src"], {**body, "in_reply_to": request["body"]["msg_id"]})
+    send(request["src"], {**body, "msg_id": last_msg_id, "in_reply_to": request["body"]["msg_id"]})
 
 
 def call(dest, body, callback):
@@ -62,5 +62,7 @@ def run():
                 reply(message, {"type": "init_ok"})
             elif "in_reply_to" in body:
                 callbacks.pop(body["in_reply_to"], lambda _: None)(body)
+            elif quirk == "threads":
+                later(0, lambda message=message: handlers[message["body"]["type"]](message))
             else:
                 handlers[body["type"]](message)

@@ -15,7 +15,7 @@ def txn(message):
             values[key] = values.get(key, []) + [value]
         elif node.quirk != "forgets" or value % 3:
             values[key] = value
-        done.append([name, key, value])
+        done.append([name, str(key) if node.quirk == "text keys" else key, value])
     if node.quirk == "reads only":
         done = [op for op in done if op[0] == "r"]
     node.reply(message, {"type": "txn_ok", "txn": done})

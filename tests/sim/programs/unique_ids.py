@@ -9,6 +9,8 @@ def generate(message):
     value = uuid.uuid4().int
     if node.quirk == "floats":
         value = float(value % 7)
+    elif node.quirk == "64 bits":
+        value = value >> 64
     elif node.quirk == "objects":
         value = {"node": node.id, "number": message["body"]["msg_id"] % 3}
     elif node.quirk == "mixed":

@@ -49,8 +49,8 @@ end
 --   see sim.checkers.txn.explain; not, the weakest models that cannot hold (even if nobody asked
 --   for them), and also-not, the others. Besides: anomaly-counts; consistency-models, those asked
 --   for; ok-count, fail-count, info-count; unwritten-count and unwritten, reads of values that
---   nobody wrote, which is only a warning for registers. Without any dependency the verdict is
---   unknown for lists and false for registers, as in Maelstrom
+--   nobody wrote. As in Maelstrom, those make the verdict unknown for lists, and do not change it
+--   for registers. Without any dependency it is unknown for lists and false for registers
 function txn.check(history, options, is_list)
   local asked = options and options.consistency_models or DEFAULT
   local forbidden = models.forbidden(asked)
@@ -81,7 +81,7 @@ function txn.check(history, options, is_list)
     end
   end
   local valid = types[1] == nil
-  if is_list and types[1] == EMPTY and not types[2] then
+  if is_list and (types[1] == EMPTY and not types[2] or book.unwritten[1]) then
     valid = "unknown"
   end
   local ruled_out, also_ruled_out = models.ruled_out(sorted.keys(book.cases))

@@ -58,6 +58,17 @@ function Book:found(name, case)
   end
 end
 
+-- Raises if a reply has a key of another type than its request, as Elle does.
+local function check_keys(op)
+  local asked = op.value[1] and op.value[1][2]
+  for _, micro in ipairs(op.result) do
+    if type(micro[2]) ~= type(asked) then
+      error(("%s answered with the key %s; expected a %s, as in the request"):format(op.node,
+        value.text(micro[2]), type(asked)), 0)
+    end
+  end
+end
+
 --- Collects the transactions of a history.
 -- @tparam {operation,...} history "txn", whose value is the list of micro-operations {f, key,
 --   value}, and whose result, when it is ok, the same with the reads filled in
@@ -89,6 +100,9 @@ function transactions.collect(history, is_list)
         book:abort({ op = op, ops = op.value })
       else
         local is_ok = outcome == "ok"
+        if is_ok then
+          check_keys(op)
+        end
         book.list[id] = { id = id, op = op, is_ok = is_ok, ops = is_ok and op.result or op.value,
           reads = {}, writes = {} }
       end

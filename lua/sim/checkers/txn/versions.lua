@@ -36,7 +36,7 @@ local function collect_writes(book)
     for _, version in ipairs(txn.writes) do
       if book.writer[version] then
         error(("%s is written to key %s twice"):format(tostring(book.value_of[version]),
-          tostring(book.key_name[book.key_of[version]])))
+          tostring(book.key_name[book.key_of[version]])), 0)
       end
       book.writer[version] = id
     end
