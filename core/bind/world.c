@@ -310,8 +310,6 @@ static int flag_field(lua_State *L, const char *name, int otherwise)
  * @tparam integer options.seed
  * @tparam[opt=0] number options.latency mean, in seconds
  * @tparam[opt="constant"] string options.latency_dist `constant`, `uniform` or `exponential`
- * @tparam[opt=0] number options.pipe_time mean of what a message between servers takes at least, in
- *   seconds
  * @tparam[opt=true] boolean options.head_of_line
  * @tparam[opt=0.001] number options.sync_time of a node's disk, in seconds
  * @tparam[opt=false] boolean options.real_time nodes are processes, and time is real
@@ -336,7 +334,6 @@ static int new_world(lua_State *L)
   lua_getfield(L, 1, "latency_dist");
   o.network.latency.kind = (enum latency_kind)luaL_checkoption(L, lua_gettop(L), "constant", kinds);
   o.network.latency.mean_us = duration_field(L, "latency", 0);
-  o.network.pipe_us = duration_field(L, "pipe_time", 0);
   o.network.head_of_line = flag_field(L, "head_of_line", 1);
   o.sync_us = duration_field(L, "sync_time", 1000);
   o.patience_us = duration_field(L, "patience", 10 * 1000 * 1000);

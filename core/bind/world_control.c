@@ -144,6 +144,14 @@ static int skew(lua_State *L)
   return 0;
 }
 
+/*** Sets how long a message between servers takes at least, on average. At first that is 0.
+ * @tparam number mean seconds */
+static int pipe_time(lua_State *L)
+{
+  world_check(L)->world->network.options.pipe_us = bind_check_duration_us(L, 2);
+  return 0;
+}
+
 /*** Sets a fault of the messages between servers.
  * @tparam string name loss, duplicate, reorder or spike
  * @tparam number amount a probability; for spike the added latency as a multiple, such as 9 for ten
@@ -283,13 +291,24 @@ static int sources(lua_State *L)
   return 1;
 }
 
-const luaL_Reg world_control_methods[] = {{"cut", cut},          {"fault", fault},
-                                          {"file", file},        {"files", files},
-                                          {"heal", heal},        {"is_running", is_running},
-                                          {"kill", kill_node},   {"mend", mend},
-                                          {"pause", pause_node}, {"resume", resume_node},
-                                          {"skew", skew},        {"start", start_node},
-                                          {"counts", counts},    {"fingerprint", fingerprint},
-                                          {"journal", journal},  {"log", log_of},
-                                          {"sources", sources},  {"types", types},
-                                          {"warning", warning},  {NULL, NULL}};
+const luaL_Reg world_control_methods[] = {{"cut", cut},
+                                          {"fault", fault},
+                                          {"file", file},
+                                          {"files", files},
+                                          {"heal", heal},
+                                          {"is_running", is_running},
+                                          {"kill", kill_node},
+                                          {"mend", mend},
+                                          {"pause", pause_node},
+                                          {"pipe_time", pipe_time},
+                                          {"resume", resume_node},
+                                          {"skew", skew},
+                                          {"start", start_node},
+                                          {"counts", counts},
+                                          {"fingerprint", fingerprint},
+                                          {"journal", journal},
+                                          {"log", log_of},
+                                          {"sources", sources},
+                                          {"types", types},
+                                          {"warning", warning},
+                                          {NULL, NULL}};

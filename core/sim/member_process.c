@@ -8,15 +8,17 @@
 
 enum {
   BACKLOG_BYTES = 64 << 20, /* of input that a process may leave unread */
-  LONGEST_WAIT_US = 100 * 1000
+  LONGEST_WAIT_US = 100 * 1000,
+  LONGEST_START_US = 1000 * 1000
 };
 
 struct outside {
   struct member member; /* must be first */
   struct process process;
-  struct bytes line;   /* the next line of its input */
-  uint64_t taken;      /* process.taken at the last check */
-  int64_t progress_us; /* when it last read something, or had nothing to read */
+  struct bytes line;       /* the next line of its input */
+  uint64_t taken;          /* process.taken at the last check */
+  int64_t progress_us;     /* when it last read something, or had nothing to read */
+  int64_t starts_until_us; /* see begin_start; 0 once it has started */
 };
 
 static struct outside *outside(struct member *m)
@@ -45,12 +47,30 @@ static void pause_process(struct member *m)
   process_pause(&outside(m)->process, m->endpoint->is_paused);
 }
 
+/* Lets the process run, and holds back other messages until it writes something. Many programs
+ * handle each message in a thread. A slow start would let a second message overtake their init. */
+static void begin_start(struct outside *o)
+{
+  process_pause(&o->process, 0);
+  network_pause(o->member.endpoint, 1);
+  o->starts_until_us = o->member.world->schedule.now_us + LONGEST_START_US;
+}
+
+static void end_start(struct outside *o, int has_written)
+{
+  if (o->starts_until_us != 0 &&
+      (has_written || o->member.world->schedule.now_us > o->starts_until_us)) {
+    o->starts_until_us = 0;
+    network_pause(o->member.endpoint, 0);
+  }
+}
+
 /* Drops the message if the process has left too much unread. */
 static void receive(struct member *m, struct slice line)
 {
   struct outside *o = outside(m);
   if (m->endpoint->is_waiting)
-    process_pause(&o->process, 0);
+    begin_start(o);
   o->line.length = 0;
   if (process_backlog(&o->process) > BACKLOG_BYTES)
     return;
@@ -154,6 +174,7 @@ static void wait_for_all(struct world *w, int64_t until_us)
   for (struct member *m = w->members; m != NULL; m = m->next, i += PROCESS_FDS) {
     if (ready > 0 && (fds[i + PROCESS_OUT].revents != 0 || fds[i + PROCESS_ERR].revents != 0))
       read_output(m);
+    end_start(outside(m), ready > 0 && fds[i + PROCESS_OUT].revents != 0);
     write_input(m);
   }
   free(fds);

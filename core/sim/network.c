@@ -265,7 +265,7 @@ static int64_t due_us(struct network *n, struct endpoint *src, int is_nodes)
     us += rng_unit(&n->fault_random[NETWORK_REORDER]) * fmax(most, least);
   }
   const int64_t arrival_us = n->schedule->now_us + (int64_t)us;
-  const int64_t least_us = n->options.pipe_us == 0 ? 0 : pass_pipe(n, src, is_nodes);
+  const int64_t least_us = pass_pipe(n, src, is_nodes);
   return arrival_us > least_us ? arrival_us : least_us;
 }
 

@@ -95,6 +95,25 @@ TEST(a_process_answers)
   close_scene(&s);
 }
 
+TEST(a_second_message_waits_until_the_process_writes_or_a_second_has_passed)
+{
+  struct scene s;
+  struct error e = {""};
+  assert_int_equal(open_scene(&s, answers, &e), 0);
+  assert_int_equal(converse(&s, 1, &e), 0);
+  assert_false(world_find(s.world, SLICE("n1"))->endpoint->is_paused);
+  close_scene(&s);
+  assert_int_equal(open_scene(&s, "sleep 60", &e), 0);
+  for (uint64_t i = 0; i < 2; i++)
+    assert_int_equal(tell(&s, SLICE("{}")), 0);
+  for (uint64_t i = 0; i < 2; i++) {
+    const int64_t until_us = s.world->schedule.now_us + (int64_t)i * SECOND * 3 / 2;
+    assert_int_equal(world_run(s.world, until_us, NULL, &e), 0);
+    assert_int_equal(s.world->network.clients.received, i + 1);
+  }
+  close_scene(&s);
+}
+
 TEST(a_process_that_ends_ends_the_run)
 {
   static const struct {

@@ -171,7 +171,8 @@ local function describe_cases(kind, cases)
         table.move(beyond, 1, #beyond, #found + 1, found)
         table.sort(found, function(a, b) return a:lower() < b:lower() end)
         assert.equal(anomaly, table.concat(found, " "))
-        assert.equal(anomaly == "unwritten-read" and "unknown" or #beyond == #found, result["valid?"])
+        assert.equal(anomaly == "unwritten-read" and "unknown" or #beyond == #found,
+          result["valid?"])
         if weaker then
           assert.equal("", txns.found(kind, text, weaker))
         end

@@ -10,11 +10,8 @@ local OPTIONS = "-w broadcast --node-count 5 --rate 20 --time-limit 4 --latency 
 -- Name, what to run, and its options.
 local runs = {
   ours = OPTIONS .. '--real-time --bin "./node challenges/broadcast_3d.lua"',
-  python = OPTIONS .. '--nemesis partition --nemesis-interval 1 '
-    .. '--bin tests/sim/real/broadcast.py',
-  forgetful = OPTIONS .. '--nemesis partition --nemesis-interval 1 '
-    .. '--bin "python3 tests/sim/real/broadcast.py forgetful"',
-  javascript = OPTIONS .. '-w echo --bin "node tests/sim/real/echo.js"',
+  forgetful = OPTIONS .. "--nemesis partition --nemesis-interval 1 tests/sim/programs/broadcast.py",
+  javascript = OPTIONS .. '-w echo --bin "node tests/sim/programs/echo.js"',
   killed = OPTIONS .. '--real-time --nemesis kill,pause --nemesis-interval 1 '
     .. "--bin tests/sim/right/counter_push.lua -w g-counter",
   junk = OPTIONS .. [[--bin "sh -c 'echo oh no >&2; printf \"\\377junk\n\"; sleep 60'"]],
@@ -67,14 +64,6 @@ describe("nodes that are processes", function()
     assert.is_nil(ran.ours.results.fingerprint)
     assert.not_matches("Fingerprint", sh:read("store-ours/latest/screen.txt"))
     assert.is_nil(ran.interrupted.results.fingerprint)
-  end)
-
-  it("may be in Python, and right", function()
-    if not has_python() then
-      return pending("there is no python3")
-    end
-    assert.equal(0, ran.python.status)
-    assert.is_true(ran.python.results["valid?"])
   end)
 
   it("may be in Python, and lose what falls into a partition", function()

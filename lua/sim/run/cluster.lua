@@ -43,7 +43,6 @@ function cluster.new(options)
     seed = options.seed,
     latency = (options.latency or 0) / 1000,
     latency_dist = options.latency_dist,
-    pipe_time = not options.live and PIPE_TIME or nil,
     head_of_line = options.head_of_line,
     sync_time = options.sync_time and options.sync_time / 1000,
     real_time = options.real_time,
@@ -65,6 +64,7 @@ function cluster.new(options)
       world:add(name, "service", function() end)
     end
   else
+    world:pipe_time(PIPE_TIME)
     services.add_all(world, options.seed, warn)
   end
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,

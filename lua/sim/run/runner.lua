@@ -169,6 +169,9 @@ end
 -- Runs the final operations of each worker, such as a last read.
 function Run:final_phase()
   local world = self.world
+  if self.opts.real_time then -- without load Maelstrom's pipes are about as quick as the real ones
+    world:pipe_time(0)
+  end
   self:wait(QUIET)
   local generate
   generate, self.observe = self.rules.final(self.opts, self.history,

@@ -11,7 +11,6 @@ local world = {}
 ---@field seed integer
 ---@field latency? number (default 0) mean, in seconds
 ---@field latency_dist? string (default "constant") `constant`, `uniform` or `exponential`
----@field pipe_time? number (default 0) mean of what a message between servers takes at least, in seconds
 ---@field head_of_line? boolean (default true)
 ---@field sync_time? number (default 0.001) of a node's disk, in seconds
 ---@field real_time? boolean (default false) nodes are processes, and time is real
@@ -138,6 +137,10 @@ function a_world:resume(id) end
 ---@param id string
 ---@param offset number seconds, positive or negative
 function a_world:skew(id, offset) end
+
+---Sets how long a message between servers takes at least, on average. At first that is 0.
+---@param mean number seconds
+function a_world:pipe_time(mean) end
 
 ---Sets a fault of the messages between servers.
 ---@param name string loss, duplicate, reorder or spike
