@@ -11,6 +11,7 @@ local options = require "sim.cli.options"
 local results = require "sim.run.results"
 local system = require "sim.system"
 local terminal = require "sim.cli.terminal"
+local workloads = require "sim.workloads"
 
 local INVALID = 1
 
@@ -151,7 +152,7 @@ local function page_of(rows, opts, workload, unit)
   for i, row in ipairs(rows) do
     local name = row.script:gsub("^%./node ", ""):gsub("^challenges/", "")
     points[i] = { kind = "ours", servers = row.msgs_per_op,
-      name = name .. (workload == "broadcast" and ", " .. row.topology or ""),
+      name = name .. (workloads.get(workload).has_topology and ", " .. row.topology or ""),
       median = row.median, most = row.most, verdict = row.valid,
       faults = { servers = row.fault_msgs_per_op, verdict = row.fault_valid } }
   end

@@ -9,6 +9,7 @@ local json = require "hearsay.json"
 local options = require "sim.cli.options"
 local screen = require "sim.show.screen"
 local topology = require "hearsay.topology"
+local workloads = require "sim.workloads"
 
 local data = {}
 
@@ -18,9 +19,6 @@ local function waits(details)
   local list = details.stable_latencies or details.lags
   return list and { latency = json.array(list), known = json.array(details.known_us) }
 end
-
--- By workload: the operation whose value must reach every node.
-local GIVES = { broadcast = "broadcast", ["g-set"] = "add" }
 
 -- Moves the values that are new into `seen`, and returns them.
 local function news(values, seen)
@@ -39,7 +37,7 @@ end
 -- value that an operation `gives` to the cluster, and the values that a read `shows` for the first
 -- time at its node.
 local function operations(run)
-  local list, seen, gives = json.array({}), {}, GIVES[run.workload]
+  local list, seen, gives = json.array({}), {}, workloads.get(run.workload).spreads
   for i, op in ipairs(run.history) do
     local entry = { process = op.process, node = op.node, f = op.f, invoke_us = op.invoke_us,
       complete_us = op.complete_us, outcome = op.outcome }
@@ -90,7 +88,8 @@ function data.build(run)
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run),
     nodes = json.array(opts.nodes), faults = json.array(run.faults),
-    neighbours = run.workload == "broadcast" and topology.build(opts.topology, opts.nodes) or nil,
+    neighbours = workloads.get(run.workload).has_topology
+      and topology.build(opts.topology, opts.nodes) or nil,
     operations = operations(run), logs = logs(run),
   }
 end

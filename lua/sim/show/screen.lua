@@ -7,6 +7,7 @@ local format = require "sim.show.format"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.stats"
 local terminal = require "sim.cli.terminal"
+local workloads = require "sim.workloads"
 
 local screen = {}
 
@@ -58,7 +59,7 @@ function screen.facts(opts, workload)
     opts.latency == 0 and "no latency"
       or string.format("latency %s ms %s", format.milliseconds(opts.latency), opts.latency_dist),
   }
-  if workload == "broadcast" then
+  if workloads.get(workload).has_topology then
     table.insert(facts, 2, opts.topology)
   end
   if opts.nemesis[1] then

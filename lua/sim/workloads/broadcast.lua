@@ -16,6 +16,7 @@ local broadcast = set.new("broadcast", "value", {
 })
 
 broadcast.replies = { topology = {} }
+broadcast.has_topology = true
 
 function broadcast.setup(opts)
   local graph = topology.build(opts.topology, opts.nodes)

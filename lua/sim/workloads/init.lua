@@ -23,6 +23,9 @@
 --                    operations(history, opts)  returns a function from the last operation (nil at
 --                              first) to the name and value of the next one, or nil at the end
 --                    shown(op) a list of {name, value} that an operation showed
+--   spreads        the operation whose value must reach every node. The page plays how it spreads.
+--                  The result of every other operation is a list of such values
+--   has_topology   true if it uses --topology, which the screen and the page then show
 --   is_vague       true if every error leaves the outcome unknown. For some workloads Maelstrom's
 --                  client ignores the error code
 --   is_patient     true if a worker keeps its client after an unknown outcome. Otherwise it gets a

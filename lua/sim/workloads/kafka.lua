@@ -8,8 +8,11 @@
 -- @module sim.workloads.kafka
 
 local errors = require "hearsay.errors"
+local examples = require "sim.show.examples"
+local format = require "sim.show.format"
 local json = require "hearsay.json"
-local kafka_load = require "sim.workloads.kafka_load"
+local key_pool = require "sim.workloads.key_pool"
+local lists = require "sim.lists"
 local schema = require "sim.schema"
 local sorted = require "hearsay.sorted"
 
@@ -31,10 +34,7 @@ local kafka = {
     crash = {},
   },
   replies = { commit_offsets = {}, list_committed_offsets = { offsets = offsets } },
-  generator = kafka_load.generator,
-  final = kafka_load.final,
   check = require("sim.checkers.kafka").check,
-  words = require "sim.workloads.kafka_words",
 }
 
 -- The client's position in each log is `process.positions`: the offset that it asks for next. As in
@@ -115,7 +115,7 @@ local function poll_all(history)
   end
 end
 
-local function shown(op)
+local function entries_of(op)
   local pairs_shown = {}
   if op.f == "poll" then
     for _, key in ipairs(sorted.keys(op.result)) do
@@ -127,6 +127,263 @@ local function shown(op)
   return pairs_shown
 end
 
-kafka.contents = { noun = "offset", operations = poll_all, shown = shown }
+kafka.contents = { noun = "offset", operations = poll_all, shown = entries_of }
+
+-- The load, as in Maelstrom ---------------------------------------------------
+
+local ASSIGN = 64 -- operations for each assign, on average
+local CATCH_UP = 3 -- assigns for each one that adds such keys
+local CRASH_US = 30e6 -- between crashes of one client, on average
+local POLL = 0.2 -- seconds between final polls, on average
+
+-- The highest offset of each key in the result of a send or poll.
+local function highest_offsets(op)
+  local highest = {}
+  if op.outcome == "ok" and op.f == "send" then
+    highest[op.value.key] = op.result
+  elseif op.outcome == "ok" and op.f == "poll" then
+    for key, shown in pairs(op.result) do
+      for _, pair in ipairs(shown) do
+        highest[key] = math.max(highest[key] or pair[1], pair[1])
+      end
+    end
+  end
+  return highest
+end
+
+--- Half of the operations are sends and half are polls, see sim.workloads.key_pool. One in 64 is an
+-- assign of the key that would have been next. A third of the assigns add all keys with unpolled
+-- messages. Each client crashes every 30 s on average, and restarts without logs.
+function kafka.generator(opts, random)
+  local draw = key_pool.new(opts, random)
+  local sent, polled = {}, {} -- the highest offsets of keys with unpolled messages
+  local next_crash_us = 0
+  local key, message = draw()
+
+  local function assign()
+    local keys = json.array({ tostring(key) })
+    if next(sent) and random:upto(CATCH_UP) == 1 then
+      for _, unseen_key in ipairs(sorted.keys(sent, lists.by_number)) do
+        if unseen_key ~= keys[1] then
+          keys[#keys + 1] = unseen_key
+        end
+      end
+    end
+    return "assign", { keys = keys }
+  end
+
+  local function generate(_, time_us)
+    if time_us >= next_crash_us then
+      next_crash_us = time_us + random:unit() * 2 * CRASH_US / opts.concurrency
+      return "crash"
+    elseif random:upto(ASSIGN) == 1 then
+      return assign()
+    end
+    local f = message and "send" or "poll"
+    local value = message and { key = tostring(key), msg = message } or nil
+    key, message = draw()
+    return f, value
+  end
+
+  return generate, function(op)
+    local mine = op.f == "send" and sent or polled
+    for of_key, offset in pairs(highest_offsets(op)) do
+      mine[of_key] = math.max(mine[of_key] or offset, offset)
+      if polled[of_key] and polled[of_key] >= (sent[of_key] or polled[of_key]) then
+        sent[of_key], polled[of_key] = nil, nil
+      end
+    end
+  end
+end
+
+--- In the end each client restarts, is assigned to all keys from the beginning, and polls every
+-- 0.2 s on average, until it has seen the highest offset of each key that the load showed.
+function kafka.final(_, history, random)
+  local last = {}
+  for _, op in ipairs(history) do
+    for key, offset in pairs(highest_offsets(op)) do
+      last[key] = math.max(last[key] or offset, offset)
+    end
+  end
+  local keys = json.array(sorted.keys(last, lists.by_number))
+  local steps, missing = {}, {} -- by worker; missing: the last offsets that it has not seen yet
+
+  local function generate(worker)
+    local index = worker.index
+    local step = (steps[index] or 0) + 1
+    steps[index] = step
+    if #keys == 0 then
+      return nil
+    elseif step == 1 then
+      missing[index] = {}
+      for key, offset in pairs(last) do
+        missing[index][key] = offset
+      end
+      return "crash"
+    elseif step == 2 then
+      return "assign", { keys = keys, seek_to_beginning = true }
+    elseif step == 3 then
+      return "poll"
+    elseif next(missing[index]) then
+      return "poll", nil, random:unit() * 2 * POLL
+    end
+  end
+
+  return generate, function(op)
+    local mine = missing[op.worker]
+    for key, offset in pairs(op.f == "poll" and highest_offsets(op) or {}) do
+      mine[key] = mine[key] and mine[key] > offset and mine[key] or nil
+    end
+  end
+end
+
+-- Words -----------------------------------------------------------------------
+
+local EXAMPLES = 3 -- of each kind of error
+local NAMED = 8 -- messages that are named in one sentence
+
+-- "the poll of process 3 at n1 at 1.250 s"
+local function operation(op)
+  return ("the %s of process %d at %s at %s"):format(op.f, op.process, op.node,
+    format.seconds(op.time))
+end
+
+-- Placeholders for sentences. Any other {name} stands for that field of the error.
+local phrases = {}
+
+function phrases.key(err)
+  return "key " .. format.short(err.key)
+end
+
+function phrases.message(err)
+  return ("message %s of key %s"):format(format.short(err.value), format.short(err.key))
+end
+
+-- "process 3 at n1 polled message 7 at 1.250 s and then, at 1.300 s, message 9"
+function phrases.sequence(err)
+  local before, after = err.ops[1], err.ops[2]
+  local first, second = format.short(err.values[1]), format.short(err.values[2])
+  if not after then
+    return ("%s shows message %s and then %s"):format(operation(before), first, second)
+  end
+  return ("process %d at %s %s message %s at %s and then, at %s, message %s"):format(after.process,
+    after.node, after.f == "poll" and "polled" or "sent", first, format.seconds(before.time),
+    format.seconds(after.time), second)
+end
+
+function phrases.back(err)
+  return err.delta == 0 and "the same again"
+    or ("which is %s before it"):format(format.count(-err.delta, "message"))
+end
+
+function phrases.highest(err)
+  return err.committed and "the highest that had been committed is " .. err.committed
+    or "nothing had been committed"
+end
+
+function phrases.earlier(err)
+  return operation(err.ops[1])
+end
+
+function phrases.later(err)
+  return operation(err.ops[2])
+end
+
+local function say(sentence, err)
+  return sentence:gsub("{([%l-]+)}", function(name)
+    local v = err[name]
+    if phrases[name] then
+      return phrases[name](err)
+    elseif type(v) == "table" then
+      return v.f and operation(v) or format.list(v, NAMED)
+    end
+    return tostring(v or "none")
+  end) .. "."
+end
+
+local BACK, SKIP = "{key}: {sequence}, {back}", "{key}: {sequence}, past {skipped}"
+local EARLY = "{message}: shown by {reader}, before {writer} began"
+
+-- The kinds of errors, the worst first: name, noun, plural, label of the examples, and a
+-- sentence.
+local kinds = {
+  { "lost-write", "message lost", "messages lost", "Lost", "{message}: {writer} got offset "
+    .. "{offset}; no poll shows it, though {max-read} shows offset {max-read-offset}" },
+  { "unseen", "message never polled", "messages never polled", "Never polled" },
+  { "duplicate", "message at several offsets", "messages at several offsets", "Twice",
+    "{message} is at offsets {offsets}" },
+  { "inconsistent-offsets", "offset with several messages", "offsets with several messages",
+    "Inconsistent", "offset {offset} of {key} has messages {values}" },
+  { "G1a", "message polled whose send failed", "messages polled whose sends failed", "Aborted read",
+    "{message}: {writer} failed, and yet {reader} shows it" },
+  { "G1c-process", "message polled before its own process sent it",
+    "messages polled before their own processes sent them", "Too early", EARLY },
+  { "G1c-realtime", "message polled before it was sent", "messages polled before they were sent",
+    "Too early", EARLY },
+  { "poll-skip", "poll that skips messages", "polls that skip messages", "Skipped", SKIP },
+  { "int-poll-skip", "gap within polls", "gaps within polls", "Gap", SKIP },
+  { "nonmonotonic-poll", "poll that goes back", "polls that go back", "Back", BACK },
+  { "int-nonmonotonic-poll", "step back within polls", "steps back within polls", "Back in a poll",
+    BACK },
+  { "nonmonotonic-send", "send that goes back", "sends that go back", "Back in sends", BACK },
+}
+
+-- The same for warnings, which leave a run valid: name, label and sentence.
+local odd = {
+  { "empty-key", "Empty keys", "{key}: {reader} names it, and no poll ever shows a message of it. "
+    .. "Leave such keys out: Maelstrom's checker fails on them" },
+  { "never-sent", "Never sent", "{message}: shown at offset {offset} by {reader}" },
+  { "late-poll-skip", "Skipped", SKIP },
+  { "committed-above", "Committed", "{key}: {op} lists offset {offset}; {highest}" },
+  { "committed-backwards", "Committed",
+    "{key}: {earlier} lists offset {before}, and {later} lists {offset}" },
+}
+
+local function explain(found, page, label, sentence, color)
+  examples(page, label, found.errs, function(err) return say(sentence, err) end, EXAMPLES, color)
+end
+
+local function explain_unseen(unseen, page, label)
+  local keys = sorted.keys(unseen.messages)
+  for i = 1, math.min(EXAMPLES, #keys) do
+    page:row(i == 1 and label or "", ("key %s: %s%s"):format(format.short(keys[i]),
+      format.list(unseen.messages[keys[i]], NAMED), i == EXAMPLES and #keys > i and "; .." or "."))
+  end
+end
+
+kafka.words = {
+  good = function(result)
+    return format.count(result["acknowledged-count"], "message")
+      .. " acknowledged, and every one polled: none lost, none twice, all in order"
+  end,
+  unknown = "no message was both acknowledged and polled, or Maelstrom's checker fails",
+  bad = function(result, wrong)
+    for _, kind in ipairs(kinds) do
+      local found = result[kind[1]]
+      wrong[#wrong + 1] = found and format.count(found.count, kind[2], kind[3]) or nil
+    end
+  end,
+  explain = function(result, page)
+    for _, kind in ipairs(kinds) do
+      local found = result[kind[1]]
+      if found then
+        (kind[5] and explain or explain_unseen)(found, page, kind[4], kind[5])
+      end
+    end
+  end,
+  note = function(result, page)
+    for _, kind in ipairs(odd) do
+      if result[kind[1]] then
+        explain(result[kind[1]], page, kind[2], kind[3], "yellow")
+      end
+    end
+    local lag = result["realtime-lag"]
+    if lag then
+      page:row("Lag of polls", ("median %s ms, 99%% %s ms, most %s ms"):format(
+        format.milliseconds(lag["0.5"]), format.milliseconds(lag["0.99"]),
+        format.milliseconds(lag["1"])))
+    end
+  end,
+}
 
 return kafka

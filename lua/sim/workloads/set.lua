@@ -81,6 +81,7 @@ local words = {
 function set.new(add, noun, operations)
   return {
     operations = operations,
+    spreads = add,
     generator = generator(add),
     final = workloads.once("read"),
     contents = workloads.one_read(noun),
