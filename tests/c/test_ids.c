@@ -223,6 +223,9 @@ TEST(uuid7_at_the_ends_of_time)
   assert_non_null(strstr(uuid7(&f), "does not fit"));
   set_date(&f, ((int64_t)1 << 48) * MILLISECOND - 1);
   assert_memory_equal(uuid7(&f), "ffffffff-ffff-7000-", 19);
+  for (int i = 1; i < 4096; i++) /* the last millisecond has 4096 ids, and none to borrow */
+    assert_memory_equal(uuid7(&f), "ffffffff-ffff-7", 15);
+  assert_non_null(strstr(uuid7(&f), "does not fit"));
   end(&f);
 }
 

@@ -53,6 +53,8 @@ local registers = {
   { "non-monotonic-view", "monotonic-atomic-view", "read-committed", -- older by two versions
     "rx2 wx3 wy1 \n ry1 rx1 \n rx1 wx2 \n wx1",
     { "rx2 wx3 wy1 \n ry1 rx3 \n rx1 wx2 \n wx1" } },
+  { "non-monotonic-view", "monotonic-atomic-view", "read-committed", -- and by three
+    "rx2 wx3 wy1 \n ry1 rx_ \n rx1 wx2 \n wx1", {} },
   { "fractured-read", "read-atomic", "monotonic-atomic-view",
     "wx1 wy1 \n ry_ rx1",
     { "wx1 wy1 \n ry1 rx1", "wx1 \n wy1 \n ry_ rx1" } },
