@@ -19,6 +19,7 @@
 -- nodes, so values get around a lost link.
 -- @module hearsay.topology
 
+local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
 local topology = {}
@@ -37,7 +38,7 @@ local function build(ids, connect)
   end)
   local graph = {}
   for i, id in ipairs(ids) do
-    graph[id] = {}
+    graph[id] = json.array({}) -- a single node has [] in a message
     for at, j in ipairs(sorted.keys(rows[i])) do
       graph[id][at] = ids[j]
     end

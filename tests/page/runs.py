@@ -24,7 +24,7 @@ COMMANDS = {
     "short": ["--bin", "challenges/broadcast_3c.lua", "--rate", "20", "--time-limit", "3"],
     "digests": ["--bin", "challenges/variants/broadcast_anti_entropy.lua", "--node-count", "9",
                 "--rate", "50", "--time-limit", "8", "--latency", "50"],
-    "idle": ["--bin", "challenges/echo_1.lua", "--node-count", "1", "--time-limit", "1",
+    "idle": ["--bin", "challenges/broadcast_3b.lua", "--node-count", "1", "--time-limit", "1",
              "--rate", "0"],
     # 100,000 messages and some more
     "large": ["-w", "broadcast", "--bin", "./node challenges/broadcast_3b.lua", "--node-count", "25",

@@ -6,6 +6,7 @@
 -- @module sim.nemesis
 
 local faults = require "sim.nemesis.faults"
+local json = require "hearsay.json"
 local lists = require "sim.lists"
 local randoms = require "hearsay.random"
 
@@ -24,6 +25,9 @@ local function switch(self, cluster, opts, stream, name, nodes)
       local random = randoms.stream(opts.seed, ("%s %d"):format(stream, count))
       local begin = faults.get(name).begin
       window.text, finish, window.silenced, window.cut = begin(cluster, random, nodes)
+      for _, others in pairs(window.cut or {}) do
+        json.array(others) -- an empty one stays a list in run.json and in the page
+      end
       self.windows[#self.windows + 1] = finish and window
     end
   end

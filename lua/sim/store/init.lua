@@ -69,11 +69,7 @@ function store.encode(run)
       kept[name] = run[name]
     end
   end
-  for _, fault in ipairs(json.array(run.faults)) do
-    for _, others in pairs(fault.cut or {}) do
-      json.array(others)
-    end
-  end
+  json.array(run.faults)
   return json.encode(kept, true) .. "\n"
 end
 

@@ -1,7 +1,6 @@
 --- Workload broadcast: every node learns each value that one node was given.
 -- @module sim.workloads.broadcast
 
-local json = require "hearsay.json"
 local schema = require "sim.schema"
 local set = require "sim.workloads.set"
 local topology = require "hearsay.topology"
@@ -20,9 +19,6 @@ broadcast.has_topology = true
 
 function broadcast.setup(opts)
   local graph = topology.build(opts.topology, opts.nodes)
-  for _, neighbours in pairs(graph) do
-    json.array(neighbours)
-  end
   return function()
     return { type = "topology", topology = graph }
   end
