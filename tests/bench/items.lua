@@ -7,7 +7,7 @@
 --   asks       whether it asks other nodes: the plain one is told where its numbers are to begin
 --   unit       of the figure: us a message, or a rate; each: so many of them a message is
 --   target     the aim, in times the baseline; least: in units
---   rounds     fewer than usual, where the baseline is very slow
+--   fewer      the count for the baseline, where that is very slow
 --   guarded    its instructions are held to tests/bench/instructions.json
 
 local inputs = require "inputs"
@@ -35,8 +35,8 @@ return {
     count = 3000, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
     each = read_bytes(1000), unit = "MB/s" },
   { name = "read of 100,000 values", input = "read100000", body = inputs.read(100000),
-    prepare = 100000, count = 200, script = "challenges/broadcast_3a.lua", plain = "broadcast.lua",
-    each = read_bytes(100000), unit = "MB/s", least = 1000, rounds = 3 },
+    prepare = 100000, count = 2000, fewer = 30, script = "challenges/broadcast_3a.lua",
+    plain = "broadcast.lua", each = read_bytes(100000), unit = "MB/s", least = 1000 },
   { name = "kafka send", input = "kafka_send", body = inputs.kafka_send, count = 50000,
     script = "challenges/kafka_5a.lua", plain = "kafka.lua", target = 2.5 },
   { name = "kafka poll of 100 entries", input = "kafka_poll", body = inputs.kafka_poll,

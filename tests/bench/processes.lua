@@ -26,7 +26,7 @@ local function compare(bench, item, rounds, read)
   for _, program in ipairs(programs(bench, item)) do
     if program.command then
       names[#names + 1] = program.name
-      functions[#functions + 1] = function() return read(program.command) end
+      functions[#functions + 1] = function() return read(program.command, program.name) end
     end
   end
   local result = {}
@@ -40,11 +40,14 @@ end
 -- without that for the ones before, which prepare.
 local function per_message(bench, item)
   local before = item.prepare or 0
-  local all = inputs.write(bench.folder, item.input, before + item.count, item.body)
+  local counts, all = { node = item.count, plain = item.fewer or item.count }, {}
+  for name, count in pairs(counts) do
+    all[name] = inputs.write(bench.folder, item.input, before + count, item.body)
+  end
   local part = inputs.write(bench.folder, item.input, before, item.body)
-  return compare(bench, item, item.rounds or ROUNDS, function(command)
-    local spent = bench.measure("feed", all, command).cpu_s
-    return (spent - bench.measure("feed", part, command).cpu_s) / item.count * 1e6
+  return compare(bench, item, ROUNDS, function(command, name)
+    local spent = bench.measure("feed", all[name], command).cpu_s
+    return (spent - bench.measure("feed", part, command).cpu_s) / counts[name] * 1e6
   end)
 end
 
