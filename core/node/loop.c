@@ -1,21 +1,27 @@
 /* Each turn waits, reads, hands complete lines to the node, runs due timers, and writes all output
- * at once. The loop stops reading while OUTPUT_HIGH bytes of output are unwritten. */
+ * at once. The loop takes no input while OUTPUT_HIGH bytes of output are unwritten. */
 #include "node/loop.h"
 
-enum { OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
+enum { TURN_BYTES = 256 << 10, OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
 
-/* Hands all complete lines to the node. At the end of the input, the last needs no newline. */
-static void feed(struct node *n, struct lines *lines, int is_end)
+/* Hands complete lines to the node. At the end of the input, the last needs no newline. Short
+ * requests may have long replies, so it stops after TURN_BYTES of output, and then returns 1. */
+static int feed(struct node *n, const struct posix *p, struct lines *lines, int is_end)
 {
+  size_t enough = posix_pending(p) + TURN_BYTES;
   struct slice line;
   enum lines_result result;
-  while ((result = lines_next(lines, &line)) != LINES_MORE)
+  while ((result = lines_next(lines, &line)) != LINES_MORE) {
     if (result == LINES_LINE)
       node_receive(n, line);
     else
       node_refuse_long_line(n, line);
+    if (posix_pending(p) >= enough)
+      return 1;
+  }
   if (is_end && lines_last(lines, &line) == LINES_LINE)
     node_receive(n, line);
+  return 0;
 }
 
 int loop_run(struct node *n, struct posix *p, struct error *e)
@@ -23,17 +29,20 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
   struct lines lines;
   enum posix_result in = POSIX_OK, out = POSIX_OK;
   int64_t give_up_us = NODE_NEVER; /* on handlers that outlive the input */
+  int has_lines = 0;               /* that were read, and that the node has not had yet */
   lines_init(&lines, (size_t)n->limits.line_bytes);
   while (in != POSIX_FAILED && (out == POSIX_OK || out == POSIX_AGAIN) &&
          (in != POSIX_END || (n->unfinished > 0 && p->now_us < give_up_us))) {
-    int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0;
-    if (in != POSIX_END && posix_pending(p) < OUTPUT_HIGH)
+    int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0, has_room = posix_pending(p) < OUTPUT_HIGH;
+    if (has_room && !has_lines && in != POSIX_END)
       want |= POSIX_READABLE;
-    int64_t next_us = node_next_deadline_us(n);
+    int64_t next_us = has_room && has_lines ? p->now_us : node_next_deadline_us(n);
     if (posix_wait(p, want, next_us < give_up_us ? next_us : give_up_us) & POSIX_READABLE) {
       in = posix_read(p, &lines, e);
-      feed(n, &lines, in == POSIX_END);
+      has_lines = 1;
     }
+    if (has_room && has_lines)
+      has_lines = feed(n, p, &lines, in == POSIX_END);
     node_advance(n);
     if (in == POSIX_END && !n->input_is_closed) {
       node_close_input(n);

@@ -114,6 +114,16 @@ describe("at the end of input", function()
     assert.equal("", ran.err)
   end)
 
+  it("has written each long reply before it took the next request", function()
+    local long = sh:write("long.lua", [[local node = require "hearsay"
+      node.on("read", function() node.log("asked") return { type = ("x"):rep(1 << 20) } end)]])
+    local read = talk.message({ type = "read", msg_id = 2 }) .. "\n"
+    sh:run(("./node %s >%s 2>&1"):format(long, sh:path("both")),
+      { input = talk.init() .. "\n" .. read:rep(3) })
+    local _, early = sh:read("both"):gsub("}\n[^\n]-asked\n", "") -- a reply, then a request
+    assert.equal(2, early)
+  end)
+
   it("leaves the descriptor of its output as it was", function()
     local ran = sh:run("{ " .. ECHO .. "; yes | head -n 200000; } | { sleep 0.3; wc -l; }",
       { input = talk.init() .. "\n" })
