@@ -63,8 +63,8 @@ local function check_keys(op)
   local asked = op.value[1] and op.value[1][2]
   for _, micro in ipairs(op.result) do
     if type(micro[2]) ~= type(asked) then
-      error(("%s answered with the key %s; expected a %s, as in the request"):format(op.node,
-        value.text(micro[2]), type(asked)), 0)
+      error(("%s answered with the key %s; expected keys like %s, as in the request"):format(
+        op.node, value.text(micro[2]), value.text(asked)), 0)
     end
   end
 end
