@@ -1,7 +1,7 @@
 /* The files of a stored run, which ./sim check and report read: whatever stands in them is either
  * taken or refused with one line that says where it is wrong; and every history that is taken can
- * be judged. The checker of transactions may refuse a value that is written twice, and a key of the
- * wrong type. The first line of an input says what the rest is: run.json, messages.jsonl, or the
+ * be judged, unless two transactions write the same in it, which no run of the bench has and the
+ * checkers name. The first line of an input says what the rest is: run.json, messages.jsonl, or the
  * history of the workload that it names. */
 #include "fuzz_lua.h"
 
@@ -21,8 +21,8 @@ static const char prelude[] =
   "    if history then\n"
   "      local ok, built = xpcall(workloads.get(name).check, debug.traceback, history, opts)\n"
   "      if not ok then\n"
-  "        local said = built:match('^(.*)\\nstack traceback:')\n"
-  "        assert(said:find(' is written to key ') or said:find(' with the key '), built)\n"
+  "        local line = built:match('^[^\\n]*')\n"
+  "        assert(line:find(' is written to key '), built)\n"
   "      else\n"
   "        assert(({ [true] = 1, [false] = 1, unknown = 1 })[built['valid?']])\n"
   "      end\n"

@@ -50,8 +50,13 @@ end
 --   for them), and also-not, the others. Besides: anomaly-counts; consistency-models, those asked
 --   for; ok-count, fail-count, info-count; unwritten-count and unwritten, reads of values that
 --   nobody wrote. As in Maelstrom, those make the verdict unknown for lists, and do not change it
---   for registers. Without any dependency it is unknown for lists and false for registers
+--   for registers. Without any dependency it is unknown for lists and false for registers. If
+--   a reply has a key of the wrong type, the verdict is unknown and the only other key is `error`
 function txn.check(history, options, is_list)
+  local wrong = transactions.wrong_key(history)
+  if wrong then
+    return { ["valid?"] = "unknown", error = wrong }
+  end
   local asked = options and options.consistency_models or DEFAULT
   local forbidden = models.forbidden(asked)
   local book = transactions.collect(history, is_list)

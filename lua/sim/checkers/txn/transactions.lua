@@ -58,13 +58,16 @@ function Book:found(name, case)
   end
 end
 
--- Raises if a reply has a key of another type than its request, as Elle does.
-local function check_keys(op)
-  local asked = op.value[1] and op.value[1][2]
-  for _, micro in ipairs(op.result) do
-    if type(micro[2]) ~= type(asked) then
-      error(("%s answered with the key %s; expected keys like %s, as in the request"):format(
-        op.node, value.text(micro[2]), value.text(asked)), 0)
+--- Describes the first reply with a key of another type than its request, or returns nil. Elle
+-- cannot judge such a history.
+function transactions.wrong_key(history)
+  for _, op in ipairs(history) do
+    for _, micro in ipairs(op.f == "txn" and op.outcome == "ok" and op.result or {}) do
+      local asked = op.value[1] and op.value[1][2]
+      if type(micro[2]) ~= type(asked) then
+        return ("%s answered with the key %s; expected keys like %s, as in the request"):format(
+          op.node, value.text(micro[2]), value.text(asked))
+      end
     end
   end
 end
@@ -100,9 +103,6 @@ function transactions.collect(history, is_list)
         book:abort({ op = op, ops = op.value })
       else
         local is_ok = outcome == "ok"
-        if is_ok then
-          check_keys(op)
-        end
         book.list[id] = { id = id, op = op, is_ok = is_ok, ops = is_ok and op.result or op.value,
           reads = {}, writes = {} }
       end
