@@ -4,8 +4,8 @@
 
 enum { TURN_BYTES = 256 << 10, OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
 
-/* Hands complete lines to the node. At the end of the input, the last needs no newline. Short
- * requests may have long replies, so it stops after TURN_BYTES of output, and then returns 1. */
+/* Hands complete lines to the node. At the end of the input, the last needs no newline. Stops
+ * after TURN_BYTES of output, so long replies do not pile up. Returns whether it stopped early. */
 static int feed(struct node *n, const struct posix *p, struct lines *lines, int is_end)
 {
   size_t enough = posix_pending(p) + TURN_BYTES;
@@ -29,7 +29,7 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
   struct lines lines;
   enum posix_result in = POSIX_OK, out = POSIX_OK;
   int64_t give_up_us = NODE_NEVER; /* on handlers that outlive the input */
-  int has_lines = 0;               /* that were read, and that the node has not had yet */
+  int has_lines = 0;               /* whether unhandled lines may be left */
   lines_init(&lines, (size_t)n->limits.line_bytes);
   while (in != POSIX_FAILED && (out == POSIX_OK || out == POSIX_AGAIN) &&
          (in != POSIX_END || (n->unfinished > 0 && p->now_us < give_up_us))) {

@@ -38,7 +38,7 @@ local function build(ids, connect)
   end)
   local graph = {}
   for i, id in ipairs(ids) do
-    graph[id] = json.array({}) -- a single node has [] in a message
+    graph[id] = json.array({}) -- so an empty list is encoded as []
     for at, j in ipairs(sorted.keys(rows[i])) do
       graph[id][at] = ids[j]
     end

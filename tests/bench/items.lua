@@ -7,7 +7,7 @@
 --   asks       whether it asks other nodes: the plain one is told where its numbers are to begin
 --   unit       of the figure: us a message, or a rate; each: so many of them a message is
 --   target     the aim, in times the baseline; least: in units
---   fewer      the count for the baseline, where that is very slow
+--   fewer      a smaller count for a very slow baseline
 --   guarded    its instructions are held to tests/bench/instructions.json
 
 local inputs = require "inputs"

@@ -114,7 +114,7 @@ describe("at the end of input", function()
     assert.equal("", ran.err)
   end)
 
-  it("has written each long reply before it took the next request", function()
+  it("writes a long reply before it takes the next request", function()
     local long = sh:write("long.lua", [[local node = require "hearsay"
       node.on("read", function() node.log("asked") return { type = ("x"):rep(1 << 20) } end)]])
     local read = talk.message({ type = "read", msg_id = 2 }) .. "\n"

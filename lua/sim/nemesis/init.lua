@@ -26,7 +26,7 @@ local function switch(self, cluster, opts, stream, name, nodes)
       local begin = faults.get(name).begin
       window.text, finish, window.silenced, window.cut = begin(cluster, random, nodes)
       for _, others in pairs(window.cut or {}) do
-        json.array(others) -- an empty one stays a list in run.json and in the page
+        json.array(others) -- so an empty list is encoded as []
       end
       self.windows[#self.windows + 1] = finish and window
     end
