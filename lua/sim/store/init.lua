@@ -8,6 +8,7 @@
 
 local extension = require "sim.run.extension"
 local failure = require "sim.failure"
+local format = require "sim.show.format"
 local json = require "hearsay.json"
 local kinds = require "sim.cli.kinds"
 local lists = require "sim.lists"
@@ -134,7 +135,7 @@ function store.meta(encoded)
     run.opts, why = options.parse(run.arguments)
     why = why and "arguments: " .. why
   end
-  return not why and run or nil, why and "run.json: " .. why
+  return not why and run or nil, why and "run.json: " .. format.clean(why)
 end
 
 -- Checks the times and indexes of an operation. Returns a message if they are wrong.
