@@ -47,7 +47,7 @@ static void pause_process(struct member *m)
   process_pause(&outside(m)->process, m->endpoint->is_paused);
 }
 
-/* Lets the process run, and holds back other messages until it writes something. Many programs
+/* Lets the process run, and holds back other messages until it writes a line. Many programs
  * handle each message in a thread. A slow start would let a second message overtake their init. */
 static void begin_start(struct outside *o)
 {
@@ -56,13 +56,11 @@ static void begin_start(struct outside *o)
   o->starts_until_us = o->member.world->schedule.now_us + LONGEST_START_US;
 }
 
-static void end_start(struct outside *o, int has_written)
+static void end_start(struct outside *o)
 {
-  if (o->starts_until_us != 0 &&
-      (has_written || o->member.world->schedule.now_us > o->starts_until_us)) {
-    o->starts_until_us = 0;
+  if (o->starts_until_us != 0)
     network_pause(o->member.endpoint, 0);
-  }
+  o->starts_until_us = 0;
 }
 
 /* Drops the message if the process has left too much unread. */
@@ -97,13 +95,16 @@ static int read_stream(struct member *m, enum process_stream stream)
   int more;
   do {
     more = process_read(p, stream);
-    while ((result = process_next(p, stream, &line)) != LINES_MORE)
-      if (stream == PROCESS_ERR)
+    while ((result = process_next(p, stream, &line)) != LINES_MORE) {
+      if (stream == PROCESS_ERR) {
         world_take_diagnostics(m, line);
-      else if (result == LINES_LINE)
+      } else if (result == LINES_LINE) {
         world_take_line(m, line);
-      else
+        end_start(outside(m));
+      } else {
         world_fail(m->world, "%s wrote a line of more than 64 MiB", m->name);
+      }
+    }
   } while (more > 0);
   return more;
 }
@@ -174,7 +175,8 @@ static void wait_for_all(struct world *w, int64_t until_us)
   for (struct member *m = w->members; m != NULL; m = m->next, i += PROCESS_FDS) {
     if (ready > 0 && (fds[i + PROCESS_OUT].revents != 0 || fds[i + PROCESS_ERR].revents != 0))
       read_output(m);
-    end_start(outside(m), ready > 0 && fds[i + PROCESS_OUT].revents != 0);
+    if (w->schedule.now_us > outside(m)->starts_until_us)
+      end_start(outside(m));
     write_input(m);
   }
   free(fds);

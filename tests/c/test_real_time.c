@@ -99,8 +99,12 @@ TEST(a_second_message_waits_until_the_process_writes_or_a_second_has_passed)
 {
   struct scene s;
   struct error e = {""};
-  assert_int_equal(open_scene(&s, answers, &e), 0);
+  /* The bench wakes for the diagnostics, and the reply arrives while it reads them. */
+  const char *logs_first = "printf %60000s >&2; sleep 0.01; echo '" REPLY "'; sleep 60";
+  assert_int_equal(open_scene(&s, logs_first, &e), 0);
+  failing_calls_shorten(1);
   assert_int_equal(converse(&s, 1, &e), 0);
+  (void)failing_calls_off();
   assert_false(world_find(s.world, SLICE("n1"))->endpoint->is_paused);
   close_scene(&s);
   assert_int_equal(open_scene(&s, "sleep 60", &e), 0);
