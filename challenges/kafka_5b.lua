@@ -18,7 +18,7 @@ local log = require "hearsay.log"
 local node = require "hearsay"
 
 -- Seconds in which messages collect for a batch, and seconds that polls may lag.
-local parameters = node.parameters({ window = 0.005, refresh = 0.05 }, ...)
+local parameters = node.parameters({ window = 0.0045, refresh = 0.05 }, ...)
 
 local BLOCK, HEAD, EMPTY = 64, "kafka head", { base = 0, records = json.array(), last = {} }
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
