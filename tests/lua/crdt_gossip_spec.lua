@@ -61,6 +61,7 @@ describe("crdt.gossip", function()
       assert(message.time - (last[message.src] or -1) > 0.99)
       last[message.src] = message.time
     end
+    nodes:run(20) -- no more changes: after the partition, only a retry can help
     nodes:heal()
     nodes:settle(6)
   end)
