@@ -8,6 +8,7 @@
 
 enum {
   BACKLOG_BYTES = 64 << 20, /* of input that a process may leave unread */
+  MOST_BEHIND = 100 * 1000, /* messages; a storm piles up here, and not in the network */
   LONGEST_WAIT_US = 100 * 1000,
   LONGEST_START_US = 1000 * 1000
 };
@@ -18,6 +19,7 @@ struct outside {
   struct bytes line;       /* the next line of its input */
   uint64_t taken;          /* process.taken at the last check */
   int64_t progress_us;     /* when it last read something, or had nothing to read */
+  int behind;              /* messages since it last had no backlog */
   int64_t starts_until_us; /* see begin_start; 0 once it has started */
 };
 
@@ -70,6 +72,9 @@ static void receive(struct member *m, struct slice line)
   if (m->endpoint->is_waiting)
     begin_start(o);
   o->line.length = 0;
+  o->behind = process_backlog(&o->process) == 0 ? 0 : o->behind + 1;
+  if (o->behind == MOST_BEHIND)
+    world_storm(m->world, "a node has not caught up for 100,000 messages", line);
   if (process_backlog(&o->process) > BACKLOG_BYTES)
     return;
   if (world_number_line(m->world, &o->line, line) != 0 ||

@@ -61,6 +61,14 @@ void world_fail(struct world *w, const char *format, ...)
   error_flatten(&w->failure);
 }
 
+void world_storm(struct world *w, const char *sign, struct slice line)
+{
+  world_fail(w,
+             "a message storm: %s. Does a node pass on what it has passed on before? One of them: "
+             "%.*s",
+             sign, (int)line.length, line.data);
+}
+
 void world_warn(struct member *m, const char *format, ...)
 {
   if (m->warning.text[0] != '\0')
@@ -121,10 +129,7 @@ static int send(struct member *m, struct endpoint *from, struct endpoint *to, st
   struct world *w = m->world;
   warn_if_early(m, to);
   if (w->network.under_way >= MOST_UNDER_WAY)
-    world_fail(w,
-               "a message storm: half a million messages are under way. Does a node pass on what "
-               "it has passed on before? One of them: %.*s",
-               (int)line.length, line.data);
+    world_storm(w, "half a million messages are under way", line);
   return network_send(&w->network, from, to, line);
 }
 

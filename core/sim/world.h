@@ -93,4 +93,7 @@ void world_warn(struct member *m, const char *format, ...);
 ERROR_FORMATS(2, 3)
 void world_fail(struct world *w, const char *format, ...);
 
+/* Ends the run as a message storm. `sign` is the evidence, and `line` one of the messages. */
+void world_storm(struct world *w, const char *sign, struct slice line);
+
 #endif

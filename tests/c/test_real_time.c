@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 
 #define SECOND ((int64_t)1000000)
+#define TO_ITSELF "{\"src\":\"n1\",\"dest\":\"n1\",\"body\":{}}"
 #define REPLY "{\"src\":\"n1\",\"dest\":\"c\",\"body\":{\"type\":\"x_ok\"}}"
 
 /* Writes REPLY for each line, and a word to stderr. */
@@ -118,7 +119,7 @@ TEST(a_second_message_waits_until_the_process_writes_or_a_second_has_passed)
   close_scene(&s);
 }
 
-TEST(a_process_that_ends_ends_the_run)
+TEST(a_process_that_ends_or_causes_a_storm_ends_the_run)
 {
   static const struct {
     const char *script, *text;
@@ -126,6 +127,9 @@ TEST(a_process_that_ends_ends_the_run)
     {"exit 3", "n1 exited with status 3"},
     {"printf junk", "n1 exited with status 0"},
     {"exec >&-; sleep 60", "n1 closed its standard output"},
+    {"yes '" TO_ITSELF "' | head -n 150000; sleep 60",
+     "a message storm: a node has not caught up for 100,000 messages. Does a node pass on what it "
+     "has passed on before? One of them: " TO_ITSELF},
   };
   for (size_t i = 0; i < COUNT_OF(cases); i++) {
     struct scene s;

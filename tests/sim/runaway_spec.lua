@@ -1,4 +1,4 @@
--- An endless loop ends with an error that names the line.
+-- An endless loop ends with an error that names the line. Endless messages are called a storm.
 
 local shell = dofile("tests/cli/shell.lua")
 
@@ -124,19 +124,26 @@ describe("an endless loop", function()
     assert.equal((probed.out:gsub("max%-instructions %d+", "")),
       (counted.out:gsub("max%-instructions %d+", "")))
   end)
+end)
 
-  it("that ends before is left alone, and costs no fingerprint", function()
-    local script = [[
-      local node = require "hearsay"
+describe("a message storm", function()
+  local findings = require "sim.show.findings"
+
+  -- Runs a node that answers each message from its peer with so many more, for ever.
+  local function storm(copies)
+    local run = dofile("tests/sim/bench.lua").run(([[
+      node.on("ball", function() for _ = 1, %d do node.send(node.peers[1], {type = "ball"}) end end)
       node.on("echo", function(msg)
-        local sum = 0
-        for i = 1, 3e6 do sum = sum + i end
-        return { type = "echo_ok", echo = sum and msg.body.echo }
-      end)
-    ]]
-    local options = "--json --time-limit 5 --rate 20"
-    local one, two = test(script, options), test(script, options)
-    assert.equal(0, one.status)
-    assert.equal(one.out, two.out)
+        node.send(node.peers[1], { type = "ball" })
+        return { type = "echo_ok", echo = msg.body.echo }
+      end)]]):format(copies), "-w echo --node-count 2 --rate 20 --time-limit 4",
+      function(world) world:journal() end)
+    assert(#run.journal < 41 << 20)
+    return ("%s %s"):format(run.results["valid?"], table.concat(findings.sentences(run), " "))
+  end
+
+  it("ends the run if it grows, and is a warning if it does not", function()
+    assert.matches("^false .* a message storm: half a million .* Journal: .* it is full", storm(2))
+    assert.matches("^true Message storm: .* Does a node pass on", storm(1))
   end)
 end)

@@ -8,6 +8,9 @@ local format = require "sim.show.format"
 
 local warnings = {}
 
+-- A storm has at least this many messages in all, and for each operation on each link.
+local STORM, STORM_ON_LINK = 50000, 20
+
 --- Adds a warning to a list, or counts it.
 -- @tparam table list
 -- @tparam string kind a few words, such as "malformed replies"
@@ -80,8 +83,8 @@ function warnings.last_words(log)
   return why or log:match("([^\r\n]+)[\r\n]*$")
 end
 
---- Collects warnings from the world of a run: nodes that are no longer read, errors in logs, a full
--- journal.
+--- Collects warnings from the world of a run: nodes that are no longer read, errors in logs, a
+-- storm that did not end the run, a full journal.
 function warnings.collect(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
   for _, id in ipairs(run.opts.nodes) do
@@ -96,6 +99,12 @@ function warnings.collect(run)
     if count > 0 then
       warnings.add(list, "script errors", id, nil, first, count)
     end
+  end
+  local sent, links = run.counts.servers.sent, (#run.opts.nodes) ^ 2
+  if not run.problems[1] and sent > math.max(STORM, STORM_ON_LINK * links * #run.history) then
+    warnings.add(list, "message storm", "the cluster", nil, format.whole(sent) .. " messages for "
+      .. format.count(#run.history, "operation") .. ". Does a node pass on what it has passed on "
+      .. "before?")
   end
   local full_us = world:counts().journal_full_us
   if full_us then
