@@ -35,7 +35,8 @@ static int start(struct member *m, struct error *e)
   o->progress_us = m->world->schedule.now_us;
   if (process_start(&o->process, m->words, e) != 0)
     return -1;
-  process_pause(&o->process, m->endpoint->is_waiting);
+  if (m->endpoint->is_waiting)
+    process_hold(&o->process);
   return 0;
 }
 

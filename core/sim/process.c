@@ -112,6 +112,12 @@ void process_pause(struct process *p, int is_paused)
     (void)kill(-p->pid, is_paused ? SIGSTOP : SIGCONT);
 }
 
+void process_hold(struct process *p)
+{
+  if (p->pid > 0)
+    (void)kill(p->pid, SIGSTOP);
+}
+
 int process_feed(struct process *p, struct slice line)
 {
   if (bytes_reserve(&p->input, line.length + 1) != 0)

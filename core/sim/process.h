@@ -29,8 +29,12 @@ int process_start(struct process *p, char *const *words, struct error *e);
 /* Kills and reaps the process if it runs, and frees its pipes and buffers. */
 void process_kill(struct process *p);
 
-/* Sends SIGSTOP or SIGCONT. */
+/* Sends SIGSTOP or SIGCONT to the process and its children. */
 void process_pause(struct process *p, int is_paused);
+
+/* Pauses a process that has just started, but not its children. Use it if SIGCONT may follow at
+ * once: if a group gets both signals during one fork, Linux leaves the new child stopped. */
+void process_hold(struct process *p);
 
 /* Queues a line and a newline for its input. Returns 0; or -1 on out of memory, and adds
  * nothing. */

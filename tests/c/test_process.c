@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 enum { PATIENCE_MS = 10000, MOMENT_MS = 50 };
@@ -134,6 +135,19 @@ TEST(a_paused_process_waits)
   process_pause(&p, 0);
   expect(&p, PROCESS_OUT, "meanwhile");
   process_kill(&p);
+}
+
+TEST(a_process_that_was_held_during_a_fork_continues)
+{
+  struct process p;
+  for (long ns = 0; ns < 1500000; ns += 5000) {
+    start(&p, "true | true | echo begun");
+    (void)nanosleep(&(struct timespec){.tv_nsec = ns}, NULL);
+    process_hold(&p);
+    process_pause(&p, 0);
+    expect(&p, PROCESS_OUT, "begun");
+    process_kill(&p);
+  }
 }
 
 TEST(closing_its_pipes_is_no_end)

@@ -27,10 +27,8 @@ describe("an endless loop", function()
     assert.equal(1, ran.status)
     assert.matches("n%d does not come back: %S+script.lua:[45]: over 100000000 instructions",
       (ran.out:gsub("%s+", " ")))
-    assert.matches("in function <%S+script.lua:2>", sh:read("store/latest/screen.txt")
-      .. sh:read("store/latest/node-logs/n1.log") .. sh:read("store/latest/node-logs/n2.log")
-      .. sh:read("store/latest/node-logs/n3.log") .. sh:read("store/latest/node-logs/n4.log")
-      .. sh:read("store/latest/node-logs/n5.log"))
+    assert.matches("in function <%S+script.lua:2>",
+      sh:run("cat " .. quote(sh:path("store")) .. "/latest/node-logs/*").out)
   end)
 
   -- A C function cannot be interrupted, so the process exits and names the line.
