@@ -8,7 +8,7 @@
 --
 -- A node appends a batch of messages with one compare-and-set of the head, so every offset has its
 -- message. If the reply is lost, `last` in the head shows whether the batch was appended. The logs
--- survive a crash of all nodes. A commit is answered before its batch, so a crash may undo it.
+-- survive a crash of all nodes.
 
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
@@ -99,7 +99,7 @@ end
 
 kafka.serve {
   send = function(key, message) return append(key, message) end,
-  commit_all = function(offsets) node.spawn(function() repeat until append(offsets) end) end,
+  commit_all = function(offsets) return append(offsets) end, -- a refused client skips messages
   refresh = function()
     if node.now() - looked_at >= parameters.refresh then
       catch_up(store:read(HEAD, EMPTY) or EMPTY)

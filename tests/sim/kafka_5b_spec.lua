@@ -46,7 +46,6 @@ describe("kafka_5b", function()
       kafka_lab.send(nodes, nodes.ids[1 + i % 2], "a", { i })
     end
     assert(nodes:ask("n0", { type = "commit_offsets", offsets = { a = 4 } }))
-    nodes:run(0.01) -- a commit is answered at once, and goes with the next batch
     for _, id in ipairs(nodes.ids) do
       nodes:restart(id)
     end
