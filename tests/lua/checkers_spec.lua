@@ -87,6 +87,21 @@ describe("checkers", function()
     assert.has_error(function() merge({ true, 1 }) end)
   end)
 
+  it("are composed under their names", function()
+    local ops, opts = {}, {}
+    local results, details = checkers.compose({
+      one = function(history_given, opts_given)
+        assert.equal(ops, history_given)
+        assert.equal(opts, opts_given)
+        return { ["valid?"] = true, n = 1 }, { list = { 5 } }
+      end,
+      two = function() return { ["valid?"] = "unknown" } end,
+    }, ops, opts)
+    assert.same({ ["valid?"] = "unknown", one = { ["valid?"] = true, n = 1 },
+      two = { ["valid?"] = "unknown" } }, results)
+    assert.same({ one = { list = { 5 } }, two = {} }, details)
+  end)
+
   it("do not hide each other's results when one raises", function()
     local results = checkers.compose({
       broken = function() error("no such thing") end,

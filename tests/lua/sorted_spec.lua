@@ -12,4 +12,8 @@ describe("sorted.keys", function()
     assert.same({ "9", "10", "11" }, sorted.keys({ ["10"] = 1, ["9"] = 1, ["11"] = 1 },
       function(a, b) return tonumber(a) < tonumber(b) end))
   end)
+
+  it("are not there where they cannot be compared", function()
+    assert.has_error(function() sorted.keys({ 1, x = 2 }) end)
+  end)
 end)

@@ -122,6 +122,21 @@ describe("an endless loop", function()
     assert.equal((probed.out:gsub("max%-instructions %d+", "")),
       (counted.out:gsub("max%-instructions %d+", "")))
   end)
+
+  it("that ends before is left alone, and costs no fingerprint", function()
+    local script = [[
+      local node = require "hearsay"
+      node.on("echo", function(msg)
+        local sum = 0
+        for i = 1, 3e6 do sum = sum + i end
+        return { type = "echo_ok", echo = sum and msg.body.echo }
+      end)
+    ]]
+    local options = "--json --time-limit 5 --rate 20"
+    local one, two = test(script, options), test(script, options)
+    assert.equal(0, one.status)
+    assert.equal(one.out, two.out)
+  end)
 end)
 
 describe("a message storm", function()
