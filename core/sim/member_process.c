@@ -8,7 +8,7 @@
 
 enum {
   BACKLOG_BYTES = 64 << 20, /* of input that a process may leave unread */
-  MOST_BEHIND = 100 * 1000, /* messages; a storm piles up here, and not in the network */
+  MOST_BEHIND = 100 * 1000, /* messages; a storm piles up in the input of a process */
   LONGEST_WAIT_US = 100 * 1000,
   LONGEST_START_US = 1000 * 1000
 };
@@ -19,7 +19,7 @@ struct outside {
   struct bytes line;       /* the next line of its input */
   uint64_t taken;          /* process.taken at the last check */
   int64_t progress_us;     /* when it last read something, or had nothing to read */
-  int behind;              /* messages since it last had no backlog */
+  int behind;              /* messages received since its backlog was empty */
   int64_t starts_until_us; /* see begin_start; 0 once it has started */
 };
 

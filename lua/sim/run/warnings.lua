@@ -8,7 +8,7 @@ local format = require "sim.show.format"
 
 local warnings = {}
 
--- A storm has at least this many messages in all, and for each operation on each link.
+-- A run is a storm if it exceeds both: messages in all, and messages per operation and link.
 local STORM, STORM_ON_LINK = 50000, 20
 
 --- Adds a warning to a list, or counts it.
