@@ -370,20 +370,18 @@ static int find_values(lua_State *L)
   struct connection *c = check(L);
   const char *name = luaL_checkstring(L, 2);
   kvStore *store = NULL;
-  natsMsg *message;
   natsStatus s = NATS_ERR;
   (void)snprintf(c->bucket, sizeof c->bucket, "%s", name);
-  /* Servers that have just started do not answer until they have elected a leader. */
+  /* The bucket is ready when it takes a put. New servers must elect a leader first. A get would
+   * crash nats-server 2.9 while another node is still creating the bucket. */
   for (int i = 0; i < FIRST_TRIES && s != NATS_OK; i++) {
     if (i > 0)
       nats_Sleep(FIRST_WAIT_MS);
     s = store != NULL ? NATS_OK : js_KeyValue(&store, c->values, name);
     if (s == NATS_NOT_FOUND)
       s = begin_values(c, name, &store);
-    if (s == NATS_OK) {
-      s = find(c, "any", &message);
-      natsMsg_Destroy(message);
-    }
+    if (s == NATS_OK)
+      s = kvStore_PutString(NULL, store, "ready", "");
   }
   const int is_there = store != NULL;
   kvStore_Destroy(store);
