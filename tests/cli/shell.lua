@@ -30,17 +30,30 @@ function shell.lines(text)
   return lines
 end
 
-local function read_pipe(command)
-  local pipe = assert(io.popen(command))
-  local text = pipe:read("a")
-  pipe:close()
-  return (text:gsub("\n$", ""))
+--- What a command prints, without the last newline.
+function shell.output(command)
+  local pipe <close> = assert(io.popen(command))
+  return (pipe:read("a"):gsub("\n$", ""))
+end
+
+--- The contents of a file. Raises if there is none.
+function shell.read(path)
+  local file <close> = assert(io.open(path, "rb"))
+  return file:read("a")
+end
+
+--- Writes a file and returns its path.
+function shell.write(path, text)
+  local file = assert(io.open(path, "wb"))
+  assert(file:write(text))
+  assert(file:close())
+  return path
 end
 
 --- Makes a temporary folder: `sh.folder`. The repository is `sh.root`. With busted's `teardown` the
 -- folder is removed in the end.
 function shell.open(teardown)
-  local sh = setmetatable({ folder = read_pipe("mktemp -d"), root = read_pipe("pwd") }, Shell)
+  local sh = setmetatable({ folder = shell.output("mktemp -d"), root = shell.output("pwd") }, Shell)
   if teardown then
     teardown(function() sh:close() end)
   end
@@ -59,21 +72,13 @@ end
 
 --- Writes a file in the folder and returns its path.
 function Shell:write(name, text)
-  local file = assert(io.open(self:path(name), "wb"))
-  assert(file:write(text))
-  assert(file:close())
-  return self:path(name)
+  return shell.write(self:path(name), text)
 end
 
 --- The contents of a file in the folder; or nil when there is none.
 function Shell:read(name)
-  local file = io.open(self:path(name), "rb")
-  if not file then
-    return nil
-  end
-  local text = file:read("a")
-  file:close()
-  return text
+  local file <close> = io.open(self:path(name), "rb")
+  return file and file:read("a")
 end
 
 --- Runs a command of the shell.

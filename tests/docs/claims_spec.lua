@@ -2,27 +2,13 @@
 
 local claims = dofile("tests/docs/claims.lua")
 local commands = require "sim.commands"
+local shell = dofile("tests/cli/shell.lua")
 
-local function pages()
-  local pipe = assert(io.popen("find . -name '*.md' -not -path './build/*' -not -path './store/*' "
-    .. "-not -path './vendor/local/*' -not -path '*/node_modules/*' | sort"))
-  local list = {}
-  for path in pipe:lines() do
-    list[#list + 1] = path:sub(3)
-  end
-  pipe:close()
-  return list
-end
-
-local function read(path)
-  local file = assert(io.open(path))
-  local text = file:read("a")
-  file:close()
-  return text
-end
+local PAGES = "find . -name '*.md' -not -path './build/*' -not -path './store/*' "
+  .. "-not -path './vendor/local/*' -not -path '*/node_modules/*' | cut -c 3- | sort"
 
 describe("the page", function()
-  for _, path in ipairs(pages()) do
+  for _, path in ipairs(shell.lines(shell.output(PAGES))) do
     it(path .. " claims nothing that is not so", function()
       local complaints = claims.check(path)
       assert(#complaints == 0, table.concat(complaints, "\n"))
@@ -31,14 +17,10 @@ describe("the page", function()
 
   it("of the tests tells of all their folders, and that of the core of all its layers", function()
     local function folders(top)
-      local list, pipe = {}, assert(io.popen("find " .. top .. " -mindepth 1 -maxdepth 1 -type d"))
-      for path in pipe:lines() do
-        list[#list + 1] = path
-      end
-      pipe:close()
+      local list = shell.lines(shell.output("find " .. top .. " -mindepth 1 -maxdepth 1 -type d"))
       return assert(list[1] and list)
     end
-    local tests, core = read("tests/README.md"), read("core/README.md")
+    local tests, core = shell.read("tests/README.md"), shell.read("core/README.md")
     for _, path in ipairs(folders("tests")) do
       assert(tests:find("\n| `" .. path:match("[^/]+$") .. "` |", 1, true), path)
     end
@@ -48,13 +30,11 @@ describe("the page", function()
   end)
 
   it("of the core has every limit of the node, that of the bench every command", function()
-    local core, bench, count = read("core/README.md"), read("lua/sim/README.md"), 0
-    local pipe = assert(io.popen("./node --help"))
-    for limit in pipe:read("a"):gmatch("\n +(%-%-max%-%l+)") do
+    local core, bench, count = shell.read("core/README.md"), shell.read("lua/sim/README.md"), 0
+    for limit in shell.output("./node --help"):gmatch("\n +(%-%-max%-%l+)") do
       assert(core:find("| `" .. limit .. "` |", 1, true), limit)
       count = count + 1
     end
-    pipe:close()
     assert(count >= 7)
     for _, name in ipairs(commands.names) do
       assert(bench:find("\n| `./sim " .. name .. "` |", 1, true),
@@ -67,7 +47,7 @@ describe("the page", function()
     while waiting[1] do
       local path = table.remove(waiting)
       local folder = path:match("^(.*/)") or ""
-      for target in read(path):gmatch("%]%(([^)#%s]+%.md)") do
+      for target in shell.read(path):gmatch("%]%(([^)#%s]+%.md)") do
         local full = folder .. target
         while full:find("[^/]+/%.%./") do
           full = full:gsub("[^/]+/%.%./", "", 1)
@@ -77,7 +57,7 @@ describe("the page", function()
         end
       end
     end
-    for _, path in ipairs(pages()) do
+    for _, path in ipairs(shell.lines(shell.output(PAGES))) do
       assert(reached[path], path .. " is linked from no page")
     end
   end)

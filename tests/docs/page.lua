@@ -10,14 +10,9 @@
 -- A page shows what its commands print, so a figure that changes makes the page wrong. With UPDATE
 -- set in the environment, its lines are replaced by those of the output that begin as they do.
 
-local page = {}
+local shell = dofile("tests/cli/shell.lua")
 
-local function read(path)
-  local file = assert(io.open(path))
-  local text = file:read("a")
-  file:close()
-  return text
-end
+local page = {}
 
 --- The blocks of a text: {language, name, text, line}; the language is "" where there is none.
 function page.blocks(text)
@@ -104,13 +99,11 @@ end
 -- @treturn integer how many blocks of output were compared
 -- @raise with the place and what was printed, where the page shows something else
 function page.run(path, translate, update)
-  local text, folder = read(path), make_folder()
+  local text, folder = shell.read(path), make_folder()
   local commands, compared, failure, updated = nil, 0, nil, text
   for _, block in ipairs(page.blocks(text)) do
     if block.name then
-      local file = assert(io.open(folder .. "/" .. block.name, "w"))
-      file:write(block.text)
-      file:close()
+      shell.write(folder .. "/" .. block.name, block.text)
     elseif block.language == "sh" then
       commands = translate and translate(block.text) or block.text
     elseif block.language == "" and commands then
@@ -133,9 +126,7 @@ function page.run(path, translate, update)
     update = os.getenv("UPDATE") ~= nil
   end
   if failure and update then
-    local file = assert(io.open(path, "w"))
-    file:write(updated)
-    file:close()
+    shell.write(path, updated)
     return page.run(path, translate, false) -- fails for lines that need more than new figures
   elseif failure then
     error(failure, 0)

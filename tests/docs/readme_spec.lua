@@ -6,20 +6,14 @@ local lab = require "hearsay.testing"
 local kinds = require "sim.cli.kinds"
 local options = require "sim.cli.options"
 local page = dofile("tests/docs/page.lua")
+local shell = dofile("tests/cli/shell.lua")
 local watch = require "sim.commands.watch"
 
-local function read(path)
-  local file = assert(io.open(path))
-  local text = file:read("a")
-  file:close()
-  return text
-end
-
-local readme, bench = read("README.md"), read("lua/sim/README.md")
+local readme, bench = shell.read("README.md"), shell.read("lua/sim/README.md")
 
 describe("the README", function()
   it("shows what its commands print", function()
-    local demo = read("Makefile"):match("\ndemo:.-\n\t(%./sim [^\n]*)")
+    local demo = shell.read("Makefile"):match("\ndemo:.-\n\t(%./sim [^\n]*)")
     assert.equal(2, page.run("README.md", function(commands)
       return (commands:gsub("^make demo[^\n]*", (demo:gsub("%%", "%%%%"))))
     end))
@@ -29,15 +23,13 @@ describe("the README", function()
   it("shows what the edit changes", function()
     local shown = readme:match("Write `policies.direct` there.-```\n(.-)```")
     local args = readme:match("\n%./sim watch (challenges/broadcast_3d.lua [^\n]*)")
-    local script = read("challenges/broadcast_3d.lua")
+    local script = shell.read("challenges/broadcast_3d.lua")
     local edited, edits = script:gsub("parameters%(policies%.hub,", "parameters(policies.direct,")
     assert.equal(1, edits)
     local path = os.tmpname() .. ".lua"
     finally(function() os.remove(path) end)
     local function run(text)
-      local file = assert(io.open(path, "w"))
-      file:write(text)
-      file:close()
+      shell.write(path, text)
       local words = kinds.command_words((args:gsub("^%S+", path)))
       return watch.run(assert(options.parse(words, "watch")))
     end
@@ -53,7 +45,7 @@ describe("the README", function()
 
   it("shows the policy's lines as they are in the script", function()
     local lines = readme:match("```lua\n(local policies = .-)```")
-    assert.is_truthy(read("challenges/broadcast_3d.lua"):find(lines, 1, true))
+    assert.is_truthy(shell.read("challenges/broadcast_3d.lua"):find(lines, 1, true))
   end)
 
   it("has all faults and workloads on the bench's page, and no others", function()

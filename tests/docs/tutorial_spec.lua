@@ -1,6 +1,7 @@
 -- The tutorial's scripts are run, by its commands, and print what it shows.
 
 local page = dofile("tests/docs/page.lua")
+local shell = dofile("tests/cli/shell.lua")
 
 describe("the tutorial", function()
   it("shows what its commands print", function()
@@ -11,15 +12,10 @@ end)
 describe("a page", function()
   local function run(text, update)
     local path = os.tmpname()
-    local file = assert(io.open(path, "w"))
-    file:write(text)
-    file:close()
+    shell.write(path, text)
     finally(function() os.remove(path) end)
     local compared = page.run(path, nil, update or false)
-    file = assert(io.open(path))
-    local after = file:read("a")
-    file:close()
-    return compared, after
+    return compared, shell.read(path)
   end
 
   local START = "```txt a.txt\none\ntwo\nthree\n```\n```sh\ncat a.txt\n```\n"

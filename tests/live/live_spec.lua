@@ -17,10 +17,9 @@ describe("./live", function()
   local function serve(name, options)
     local folder = sh:path(name)
     sh:run(("mkdir %s; nats-server -a 127.0.0.1 -p -1 --ports_file_dir %s %s >%s/log 2>&1 & "
-      .. "echo $! >>%s; until cat %s/*.ports 2>/dev/null; do sleep 0.02; done"):format(folder,
+      .. "echo $! >>%s; until grep -qs nats %s/*.ports; do sleep 0.02; done"):format(folder,
       folder, options or "", folder, started, folder))
-    local file = io.popen("cat " .. folder .. "/*.ports")
-    return json.decode(file:read("a")).nats[1]
+    return json.decode(shell.output("cat " .. folder .. "/*.ports")).nats[1]
   end
 
   -- Runs a cluster of three nodes in the background. Their output is in the files h0, h1 and h2.
@@ -42,7 +41,7 @@ describe("./live", function()
       end
       os.execute("sleep 0.1")
     end
-    error("it does not run: " .. sh:read(cluster .. 0))
+    error("it does not run: " .. sh:read(cluster .. 0) .. sh:read("server/log"))
   end
 
   setup(function()
@@ -126,6 +125,13 @@ describe("./live", function()
     local long = [[printf "{\"src\":\"n0\",\"dest\":\"n0\",\"body\":{\"a\":\"%2000000s\"}}\n"]]
     assert.equal("n0 a line of 2000040 bytes is longer than the server allows: max_payload is "
       .. "1048576", (ending(alone, "sh -c '" .. long .. "'")))
+  end)
+
+  -- A get crashes nats-server 2.9 while another node is still creating the bucket.
+  it("reads from a new bucket only after a put", function()
+    ending("--nodes 1 --nats " .. serve("traced", "-V -js -sd " .. sh:path("traced")), "true")
+    local trace = sh:read("traced/log")
+    assert.is_true(trace:find("PUB $KV.", 1, true) < trace:find("STREAM.MSG.GET", 1, true))
   end)
 
   it("starts a program again that ended, when it is told to", function()

@@ -7,22 +7,10 @@ local comments = require "docs.comments"
 local describe_module = dofile("tests/lua/api.lua")
 local files = require "docs.files"
 local json = require "hearsay.json"
-
-local function read(path)
-  local file = assert(io.open(path))
-  local text = file:read("a")
-  file:close()
-  return text
-end
+local shell = dofile("tests/cli/shell.lua")
 
 local function lines_of(command)
-  local pipe = assert(io.popen(command))
-  local list = {}
-  for line in pipe:lines() do
-    list[#list + 1] = line
-  end
-  pipe:close()
-  return list
+  return shell.lines(shell.output(command))
 end
 
 local _, modules = files.modules()
@@ -72,7 +60,7 @@ describe("the reference", function()
     for _, file in ipairs(files.texts()) do
       made[file.path] = true
       assert(os.rename(file.path, file.path), file.path .. " is not there: run `make docs`")
-      assert(read(file.path) == file.text, file.path .. " is out of date: run `make docs`")
+      assert(shell.read(file.path) == file.text, file.path .. " is out of date: run `make docs`")
     end
     for _, path in ipairs(lines_of("find lua/types -name '*.lua'")) do
       assert(made[path], path .. " belongs to no module")
@@ -165,7 +153,7 @@ describe("the reference", function()
       end
     end
     for _, path in ipairs(lines_of("ls challenges/*.lua challenges/variants/*.lua")) do
-      local text = read(path):gsub("%-%-[^\n]*", "")
+      local text = shell.read(path):gsub("%-%-[^\n]*", "")
       for variable, name in text:gmatch('local ([%w_]+) = require "(hearsay[%w_.]*)"') do
         local code = text:gsub('"[^"\n]*"', '""')
         for used in code:gmatch("%f[%w_.]" .. variable .. "%.([%w_]+)") do
@@ -182,7 +170,7 @@ end)
 describe("a definition file", function()
   for _, path in ipairs(lines_of("find lua/types -name '*.lua' | sort")) do
     it("is Lua whose annotations fit its functions: " .. path, function()
-      local text, params = read(path), {}
+      local text, params = shell.read(path), {}
       assert(load(text, path))
       for line in text:gmatch("[^\n]+") do
         local arguments = line:match("^function [%w_.:]+(%b()) end$")
@@ -199,9 +187,7 @@ end)
 describe("doc comments", function()
   local function parse(text, extension)
     local path = os.tmpname() .. (extension or ".lua")
-    local file = assert(io.open(path, "w"))
-    file:write(text)
-    file:close()
+    shell.write(path, text)
     local ok, result = pcall(comments.read, path)
     os.remove(path)
     return ok, result

@@ -2,6 +2,7 @@
 -- the run what is wrong with one.
 
 local options = require "sim.cli.options"
+local shell = dofile("tests/cli/shell.lua")
 local trial = require "sim.run.trial"
 local words = require "sim.show.words"
 
@@ -11,9 +12,7 @@ local count = 0
 local function file(text)
   count = count + 1
   local path = ("%s-%d.lua"):format(os.tmpname(), count)
-  local out = assert(io.open(path, "w"))
-  out:write(text)
-  out:close()
+  shell.write(path, text)
   finally(function() os.remove(path) end)
   return path
 end

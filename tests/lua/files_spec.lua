@@ -2,6 +2,7 @@
 
 local files = require "sim.store.files"
 local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local RUNS = {
@@ -29,11 +30,9 @@ describe("the files of a run", function()
         end
       end
     end
-    local pipe = assert(io.popen(("cd %s/latest/ && find . -type f"):format(root)))
-    for name in pipe:lines() do
+    for name in shell.output(("cd %s/latest/ && find . -type f"):format(root)):gmatch("[^\n]+") do
       names[name:sub(3):gsub("n%d+%.log", "ID.log")] = true
     end
-    pipe:close()
   end)
   teardown(function() os.execute("rm -rf " .. root) end)
 
@@ -53,9 +52,8 @@ describe("the files of a run", function()
   end)
 
   it("have one clock, but for when the load began", function()
-    local file, sent = assert(io.open(root .. "/latest/results.json")), {}
-    local start_us = json.decode(file:read("a"))["start-us"]
-    file:close()
+    local start_us = json.decode(shell.read(root .. "/latest/results.json"))["start-us"]
+    local sent = {}
     for _, line in ipairs(last["messages.jsonl"]) do
       local key = line.time .. line.message.dest .. line.message.body.type
       sent[key] = sent[key] or line.event == "send"

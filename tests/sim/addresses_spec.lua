@@ -21,9 +21,7 @@ describe("the addresses of a node's values", function()
     local ran = sh:run(("%s %s test %s --time-limit 2 --seed %d --json --store %s"):format(
       around or "", sim or "./sim", OPTIONS, seed, store))
     assert.equal(0, ran.status, ran.err)
-    local file = assert(io.open(store .. "/latest/messages.jsonl"))
-    local messages = file:read("a")
-    file:close()
+    local messages = shell.read(store .. "/latest/messages.jsonl")
     return assert(json.decode(ran.out)).fingerprint, messages, ran.err
   end
 

@@ -5,6 +5,7 @@
 --     assert(run.results.net.servers["msgs-per-op"] < 2)
 
 local kinds = require "sim.cli.kinds"
+local shell = dofile("tests/cli/shell.lua")
 local trial = require "sim.run.trial"
 
 local bench = {}
@@ -13,9 +14,7 @@ local bench = {}
 function bench.with_script(text, fn)
   local name = os.tmpname()
   local path = name .. ".lua"
-  local file = assert(io.open(path, "w"))
-  file:write(text)
-  file:close()
+  shell.write(path, text)
   local results = table.pack(pcall(fn, path))
   os.remove(path)
   os.remove(name)
@@ -62,9 +61,7 @@ end
 
 -- Runs a challenge with another line in place of the one that matches a pattern.
 function bench.edited(script, pattern, line, ...)
-  local file = assert(io.open(script))
-  local text, count = file:read("a"):gsub("[^\n]*" .. pattern .. "[^\n]*", line)
-  file:close()
+  local text, count = shell.read(script):gsub("[^\n]*" .. pattern .. "[^\n]*", line)
   assert(count == 1, ("%s: %d lines match %s"):format(script, count, pattern))
   local options = { ... }
   return bench.with_script(text, function(path) return bench.valid(path, table.unpack(options)) end)

@@ -4,16 +4,14 @@
 -- step. Only latencies and time-outs are random.
 
 local bench = dofile("tests/sim/bench.lua")
+local shell = dofile("tests/cli/shell.lua")
 local testing = require "hearsay.testing"
 
 local SEEDS = 30
 local FIXTURE, LIN_KV = "tests/lua/fixtures/raft.lua", "challenges/lin_kv.lua"
 
 local function read(path)
-  local file = assert(io.open(path))
-  local text = file:read("a"):gsub("^#![^\n]*\n", "")
-  file:close()
-  return text
+  return (shell.read(path):gsub("^#![^\n]*\n", ""))
 end
 
 -- Calls a function with the path of a script that runs after a broken file.

@@ -8,6 +8,7 @@
 -- explore with one thread and with three.
 
 local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
 
 local SEEDS = { 1, 2 }
 local RUNS = {
@@ -25,20 +26,13 @@ local RUNS = {
 }
 local EXPLORED = "challenges/broadcast_3c.lua --seeds 24 --time-limit 3 --collect"
 
-local function output(command)
-  local pipe = assert(io.popen(command))
-  local text = pipe:read("a")
-  pipe:close()
-  return text
-end
-
 local folder = os.tmpname()
 os.remove(folder)
 
 -- The results of a run, in one canonical text.
 local function results(sim, run, seed, around)
-  local text = output(("%s %s test --bin %s --seed %d --time-limit 4 --rate 30 --json --store %s")
-    :format(around or "", sim, run, seed, folder))
+  local command = "%s %s test --bin %s --seed %d --time-limit 4 --rate 30 --json --store %s"
+  local text = shell.output(command:format(around or "", sim, run, seed, folder))
   local value, message = json.decode(text)
   if type(value) ~= "table" or not value.fingerprint then
     return nil, ("%s: no fingerprint: %s"):format(run, message or text)
@@ -80,7 +74,8 @@ for _, run in ipairs(RUNS) do
 end
 
 local function explored(threads)
-  return output(("%s explore --bin %s --threads %d --json"):format(sims[1], EXPLORED, threads))
+  local command = "%s explore --bin %s --threads %d --json"
+  return shell.output(command:format(sims[1], EXPLORED, threads))
 end
 
 local one = explored(1)
