@@ -2,7 +2,9 @@
 
 local bench = dofile("tests/sim/bench.lua")
 local clients = require "sim.run.client"
+local clusters = require "sim.run.cluster"
 local json = require "hearsay.json"
+local testing = require "hearsay.testing"
 local worlds = require "hearsay.world"
 
 local run = bench.try
@@ -226,6 +228,22 @@ describe("a run", function()
       ages[worker] = op.result - op.invoke_us / 1e6
     end
     assert(math.abs(ages[0] - ages[1]) > 0.001 and math.abs(ages[0] - ages[1]) < 0.025)
+  end)
+
+  it("launches programs that start slowly further apart, and the first one late", function()
+    local function last_launch(start_up, first_delay)
+      local cluster = assert(clusters.new({ command = { ECHO }, nodes = testing.ids(25), seed = 2,
+        spread = 0.05, first_delay = first_delay, contend = true }))
+      local before = cluster.world:now_us()
+      function cluster.ask(_, _, _, _, _, done) -- each program answers init after its start-up
+        cluster.world:after(start_up, done)
+      end
+      assert(cluster:init())
+      return (cluster.world:now_us() - before) / 1e6 - start_up
+    end
+    assert.near(0.05, last_launch(0), 0.01)
+    assert.near(0.19, last_launch(3), 0.09) -- the largest of 25 exponential waits of 50 ms
+    assert.is_true(last_launch(0, 1) > 0.1)
   end)
 
   it("delivers a message from before the receiver's init right after it", function()

@@ -22,6 +22,7 @@ local function draw_starts(options)
   for i, id in ipairs(options.nodes) do
     starts[i] = { id = id, place = i, time = random:unit() * (options.spread or 0) }
   end
+  starts[1].time = starts[1].time + random:unit() * (options.first_delay or 0)
   table.sort(starts, function(a, b)
     return a.time < b.time or a.time == b.time and a.place < b.place
   end)
@@ -36,6 +37,8 @@ end
 --   - spread: seconds over which the nodes start, each at a random time of its own; default 0.
 --     Without it, the timers of all nodes fire together, which distorts a script whose period
 --     equals the latency
+--   - first_delay: seconds by which the first node may start later still; default 0
+--   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - warn: called with the kind, node and text of each warning, see sim.run.warnings
 -- @return a cluster with `world` and `nodes`, or nil and why the script does not load
 function cluster.new(options)
@@ -68,7 +71,7 @@ function cluster.new(options)
     services.add_all(world, options.seed, warn)
   end
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
-    starts = draw_starts(options), warn = warn }, Cluster)
+    starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
   local words = lists.append({ table.unpack(options.engine or {}) }, options.command)
   local now = 0
   for _, start in ipairs(self.starts) do
@@ -141,9 +144,28 @@ function Cluster:ask_all(body_for, timeout, checks)
 end
 
 function Cluster:init_one(id, done)
+  self.starting = self.starting + 1
   self:ask(id, { type = "init", node_id = id, node_ids = self.nodes }, INIT_TIMEOUT, function(reply)
     return reply.type ~= "init_ok" and ("type is %s, not init_ok"):format(tostring(reply.type))
-  end, done)
+  end, function(wrong)
+    self.starting = self.starting - 1
+    done(wrong)
+  end)
+end
+
+-- Initialises the nodes from the ith on. Maelstrom launches each one in a thread, and these threads
+-- share the processors with the nodes that are still starting. So slow starts widen the gaps.
+function Cluster:init_from(i, done)
+  local start, threads = self.starts[i], #self.starts - i + 1
+  local gap = start.time - (i > 1 and self.starts[i - 1].time or 0)
+  self.world:after(gap, function()
+    self.world:after(gap * self.starting / threads, function()
+      self:init_one(start.id, done)
+      if threads > 1 then
+        self:init_from(i + 1, done)
+      end
+    end)
+  end)
 end
 
 --- Starts a node that was killed, and initialises it.
@@ -155,12 +177,15 @@ end
 --- Sends init to each node when it starts, and waits for init_ok. Returns as ask_all does.
 function Cluster:init()
   return self:await(function(done)
+    if self.contend then
+      return self:init_from(1, done)
+    end
     for _, start in ipairs(self.starts) do
       self.world:after(start.time, function()
         self:init_one(start.id, done)
       end)
     end
-  end, self.starts[#self.starts].time + INIT_TIMEOUT + 1)
+  end, self.starts[#self.starts].time * #self.starts + INIT_TIMEOUT + 1)
 end
 
 return cluster
