@@ -372,8 +372,8 @@ static int find_values(lua_State *L)
   kvStore *store = NULL;
   natsStatus s = NATS_ERR;
   (void)snprintf(c->bucket, sizeof c->bucket, "%s", name);
-  /* The bucket is ready when it takes a put. New servers must elect a leader first. A get would
-   * crash nats-server 2.9 while another node is still creating the bucket. */
+  /* Retry until a put succeeds, since new servers must elect a leader first. Do not probe with a
+   * get: it crashes nats-server 2.9 while another node is still creating the bucket. */
   for (int i = 0; i < FIRST_TRIES && s != NATS_OK; i++) {
     if (i > 0)
       nats_Sleep(FIRST_WAIT_MS);

@@ -86,10 +86,7 @@ local function make_folder()
 end
 
 local function run(commands, folder)
-  local pipe = assert(io.popen(("cd %s && { %s\n} 2>&1 </dev/null"):format(folder, commands)))
-  local output = pipe:read("a")
-  pipe:close()
-  return output
+  return shell.output(("cd %s && { %s\n} 2>&1 </dev/null"):format(folder, commands)) .. "\n"
 end
 
 --- Runs a page's examples.

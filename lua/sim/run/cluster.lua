@@ -37,7 +37,7 @@ end
 --   - spread: seconds over which the nodes start, each at a random time of its own; default 0.
 --     Without it, the timers of all nodes fire together, which distorts a script whose period
 --     equals the latency
---   - first_delay: seconds by which the first node may start later still; default 0
+--   - first_delay: the longest extra delay of the first node, in seconds; default 0
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - warn: called with the kind, node and text of each warning, see sim.run.warnings
 -- @return a cluster with `world` and `nodes`, or nil and why the script does not load
@@ -153,8 +153,8 @@ function Cluster:init_one(id, done)
   end)
 end
 
--- Initialises the nodes from the ith on. Maelstrom launches each one in a thread, and these threads
--- share the processors with the nodes that are still starting. So slow starts widen the gaps.
+-- Sends init to node i and then to the rest. Maelstrom launches each node in a thread. These
+-- threads share the processors with the nodes that are still starting, which widens the gaps.
 function Cluster:init_from(i, done)
   local start, threads = self.starts[i], #self.starts - i + 1
   local gap = start.time - (i > 1 and self.starts[i - 1].time or 0)
@@ -176,6 +176,7 @@ end
 
 --- Sends init to each node when it starts, and waits for init_ok. Returns as ask_all does.
 function Cluster:init()
+  local latest = self.starts[#self.starts].time * #self.starts -- with the widest gaps
   return self:await(function(done)
     if self.contend then
       return self:init_from(1, done)
@@ -185,7 +186,7 @@ function Cluster:init()
         self:init_one(start.id, done)
       end)
     end
-  end, self.starts[#self.starts].time * #self.starts + INIT_TIMEOUT + 1)
+  end, latest + INIT_TIMEOUT + 1)
 end
 
 return cluster

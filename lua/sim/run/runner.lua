@@ -29,7 +29,7 @@ local LAST_REPLIES = 4 -- time-outs to wait for open operations, which may take 
 -- these change latencies and messages per operation.
 local STARTING, STARTING_ALL = 0.005, 0.25 -- to start one node, and at most to start all
 local LAUNCHING = 0.002 -- replaces STARTING in real time, where a process adds its own delay
-local SERVICES = 0.05 -- at most, to start the services; the first process waits for that
+local SERVICES = 0.05 -- at most, to start the services before the first process
 local PREPARING = 0.1 -- from the setup to the first operation
 local WAKING = 0.00015 -- to wake up for an operation
 local SAVING = 0.5 -- from the last operation until it stops the nodes
