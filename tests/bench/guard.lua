@@ -15,6 +15,7 @@ package.path = arg[0]:gsub("[^/]*$", "?.lua;") .. package.path
 local inputs = require "inputs"
 local items = require "items"
 local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
 
 local TOLERANCE = 0.03
 local SHORT, LONG = 1000, 6000 -- messages
@@ -58,17 +59,8 @@ local function per_second()
   return (instructions(run .. "20") - instructions(run .. "10")) / 10
 end
 
-local function read_figures()
-  local file = assert(io.open(FILE))
-  local text = file:read("a")
-  file:close()
-  return assert(json.decode(text))
-end
-
 local function write_figures(figures)
-  local file = assert(io.open(FILE, "w"))
-  file:write((json.encode(figures, true):gsub("[{}]", "%0\n"):gsub(",\"", ",\n\"")), "\n")
-  file:close()
+  shell.write(FILE, json.encode(figures, true):gsub("[{}]", "%0\n"):gsub(",\"", ",\n\"") .. "\n")
 end
 
 -- Prints one line; returns whether it is good.
@@ -84,7 +76,7 @@ local function judge(name, unit, counted, committed)
 end
 
 assert(os.execute("mkdir -p " .. folder))
-local figures, here = read_figures(), key()
+local figures, here = assert(json.decode(shell.read(FILE))), key()
 local mine = figures[here]
 print(here .. (mine and "" or ": no committed figures, so nothing can fail"))
 local passed, failed, counted = 0, 0, {}

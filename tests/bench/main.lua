@@ -9,6 +9,7 @@
 package.path = arg[0]:gsub("[^/]*$", "?.lua;") .. package.path
 
 local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
 
 local build, only = arg[1] or error("expected the build folder", 0), arg[2]
 local bench = { build = build .. "/tests/bench", folder = build .. "/bench", results = {} }
@@ -73,7 +74,5 @@ for _, group in ipairs({ "processes", "codec", "stores", "simulation", "live" })
   require(group).run(bench)
 end
 
-local file = assert(io.open("build/bench.json", "w"))
-file:write(json.encode({ results = json.array(bench.results) }, true), "\n")
-file:close()
+shell.write("build/bench.json", json.encode({ results = json.array(bench.results) }, true) .. "\n")
 print("as JSON: build/bench.json")

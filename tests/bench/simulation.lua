@@ -5,6 +5,7 @@ local client = require "sim.run.client"
 local clusters = require "sim.run.cluster"
 local json = require "hearsay.json"
 local sample = require "sample"
+local shell = dofile("tests/cli/shell.lua")
 
 local simulation = {}
 
@@ -71,9 +72,7 @@ end
 local function registers(bench, script)
   local command = "./sim test -w lin-kv --bin " .. script .. " --node-count 5 --concurrency 50 "
     .. "--rate 100000 --time-limit 10 --latency 10 --json --store " .. bench.folder .. "/store"
-  local pipe = assert(io.popen(command))
-  local results = assert(json.decode(pipe:read("a")))
-  pipe:close()
+  local results = assert(json.decode(shell.output(command)))
   local count = results.stats.count
   return count / 10, function()
     return bench.measure("feed", "/dev/null", command).cpu_s * 1e6 / count
@@ -96,11 +95,7 @@ function simulation.run(bench)
     raft(bench)
   end
   if bench.wants("simulated") then
-    local path = bench.folder .. "/pass.lua"
-    local file = assert(io.open(path, "w"))
-    assert(file:write(SCRIPT))
-    file:close()
-    growth(bench, path)
+    growth(bench, shell.write(bench.folder .. "/pass.lua", SCRIPT))
   end
   if bench.wants("3e") then
     local command = "./sim test -w broadcast --bin challenges/broadcast_3e.lua --node-count 25 "
