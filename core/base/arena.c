@@ -1,9 +1,9 @@
 /* Small blocks are rounded up to a multiple of 16 bytes, others to a power of two. Each size has a
- * free list. New blocks are cut from the end of the used space. */
+ * free list. Large blocks are cut from the space. An arena cuts small blocks from slabs of its own,
+ * so that the objects of one state lie close together. */
 #include "base/arena.h"
 
 #include <stdatomic.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -20,12 +20,13 @@
 #endif
 
 #define ALIGNMENT ((uint64_t)1 << 32)
-#define MOST_BYTES ((uint64_t)16 << 30) /* the limit assumed for an arena that has none */
+#define MOST_BYTES ((uint64_t)16 << 30) /* a higher limit counts as this one */
 
 enum {
-  ROOM = 4, /* reserve this many times the limit, since rounding wastes space */
-  COLORS = 64,
-  COLOR_BYTES = 4096 + 64,  /* shifts blocks by a page and a cache line */
+  ROOM = 4,            /* reserve this many times the limit, since rounding wastes space */
+  FIRST_OFFSET = 4096, /* an offset of 0 means "outside" */
+  SLAB_BYTES = 16 << 10,
+  HUGE_PAGE_BYTES = 2 << 20,
   RETURNED_BYTES = 1 << 20, /* a free block of this size returns its pages to the system, except */
   KEPT_BYTES = 64 << 10     /* the first ones */
 };
@@ -41,92 +42,118 @@ int arena_was_refused(void)
   return was_refused;
 }
 
-/* Reserves address space from a multiple of ALIGNMENT on. */
-static char *reserve(size_t bytes)
+void arena_space_init(struct arena_space *s, uint64_t most_bytes)
 {
+  const uint64_t room = ROOM * (most_bytes < MOST_BYTES ? most_bytes : MOST_BYTES);
+  const size_t bytes = (size_t)((room + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT);
+  *s = (struct arena_space){.reserved = bytes, .cut = FIRST_OFFSET};
   char *p = IS_OFF ? MAP_FAILED
                    : mmap(NULL, bytes + ALIGNMENT, PROT_READ | PROT_WRITE,
                           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (p == MAP_FAILED) {
     was_refused = !IS_OFF;
-    return NULL;
+    return;
   }
-  size_t before = (size_t)(-(uint64_t)(uintptr_t)p % ALIGNMENT);
+  const size_t before = (size_t)(-(uint64_t)(uintptr_t)p % ALIGNMENT);
+  s->base = p + before;
   if (before > 0)
     (void)munmap(p, before);
-  (void)munmap(p + before + bytes, (size_t)(ALIGNMENT - before));
-  return p + before;
+  (void)munmap(s->base + bytes, (size_t)(ALIGNMENT - before));
+#ifdef MADV_HUGEPAGE /* they spare the TLB; a small heap does not reach the first one */
+  (void)madvise(s->base + HUGE_PAGE_BYTES, bytes - HUGE_PAGE_BYTES, MADV_HUGEPAGE);
+#endif
 }
 
-void arena_init(struct arena *a, size_t most_bytes, unsigned color)
+void arena_space_free(struct arena_space *s)
 {
-  const uint64_t most = most_bytes; /* a size may have only 32 bits */
-  *a = (struct arena){.most_bytes = most_bytes};
-  a->reserved = ROOM * (size_t)(most < MOST_BYTES ? most : MOST_BYTES);
-  a->reserved = (size_t)((a->reserved + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT);
-  a->base = reserve(a->reserved);
-  a->cut = (size_t)(color % COLORS + 1) * COLOR_BYTES;
+  if (s->base != NULL)
+    (void)munmap(s->base, s->reserved);
 }
 
-void arena_free(struct arena *a)
+/* Rounds a size up to that of its block. */
+static inline size_t rounded(size_t bytes)
 {
-  if (a->base != NULL)
-    (void)munmap(a->base, a->reserved);
+  if (bytes <= ARENA_SMALL_BYTES)
+    return (bytes + ARENA_STEP_BYTES - 1) / ARENA_STEP_BYTES * ARENA_STEP_BYTES;
+  return (size_t)1 << (64 - __builtin_clzll(bytes - 1));
 }
 
-/* Returns the free list for a size, and rounds the size up to that of the list's blocks. */
-static inline size_t list_of(size_t *bytes)
+static inline struct arena_block **list_of(struct arena *a, size_t bytes)
 {
-  if (*bytes <= ARENA_SMALL_BYTES) {
-    *bytes = (*bytes + ARENA_STEP_BYTES - 1) / ARENA_STEP_BYTES * ARENA_STEP_BYTES;
-    return *bytes / ARENA_STEP_BYTES;
+  return bytes <= ARENA_SMALL_BYTES ? &a->free[rounded(bytes) / ARENA_STEP_BYTES]
+                                    : &a->space->free[__builtin_ctzll(rounded(bytes))];
+}
+
+static inline void *pop(struct arena_block **list)
+{
+  struct arena_block *block = *list;
+  *list = block->next;
+  __builtin_prefetch(block->next); /* in a large heap it is rarely in the cache */
+  return block;
+}
+
+static void *take(struct arena *a, size_t bytes)
+{
+  struct arena_space *s = a->space;
+  bytes = rounded(bytes);
+  if (*list_of(a, bytes) != NULL)
+    return pop(list_of(a, bytes));
+  if (bytes > ARENA_SMALL_BYTES) {
+    if (bytes > s->reserved - s->cut)
+      return NULL;
+    s->cut += bytes;
+    return s->base + s->cut - bytes;
   }
-  const size_t bits = (size_t)(64 - __builtin_clzll(*bytes - 1));
-  *bytes = (size_t)1 << bits;
-  return ARENA_SMALL_BYTES / ARENA_STEP_BYTES + bits;
-}
-
-static inline void *take(struct arena *a, size_t bytes)
-{
-  size_t list = list_of(&bytes);
-  struct arena_block *block = a->free[list];
-  if (block != NULL) {
-    a->free[list] = block->next;
-    __builtin_prefetch(block->next); /* in a large heap it is rarely in the cache */
-    return block;
+  if (bytes > a->slab_left) {
+    struct arena_block *slab = take(a, SLAB_BYTES);
+    if (slab == NULL)
+      return NULL;
+    slab->next = a->slabs;
+    a->slabs = slab;
+    a->slab_left = SLAB_BYTES - ARENA_STEP_BYTES;
   }
-  if (bytes > a->reserved - a->cut)
-    return NULL;
-  a->cut += bytes;
-  return a->base + a->cut - bytes;
+  a->slab_left -= bytes;
+  return (char *)a->slabs + (SLAB_BYTES - a->slab_left - bytes);
 }
 
 static inline void give(struct arena *a, struct arena_block *block, size_t bytes)
 {
-  size_t list = list_of(&bytes);
-  block->next = a->free[list];
-  a->free[list] = block;
-  if (bytes >= RETURNED_BYTES)
-    (void)madvise((char *)a->base + ((char *)block - a->base + KEPT_BYTES) / 4096 * 4096,
-                  bytes - KEPT_BYTES, MADV_DONTNEED);
+  block->next = *list_of(a, bytes);
+  *list_of(a, bytes) = block;
+  if (rounded(bytes) >= RETURNED_BYTES)
+    (void)madvise((void *)(((uintptr_t)block + KEPT_BYTES) / 4096 * 4096),
+                  rounded(bytes) - KEPT_BYTES, MADV_DONTNEED);
+}
+
+void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space)
+{
+  *a = (struct arena){.most_bytes = most_bytes, .space = space != NULL ? space : &a->own_space};
+  if (space == NULL)
+    arena_space_init(a->space, most_bytes);
+}
+
+void arena_free(struct arena *a)
+{
+  while (a->slabs != NULL)
+    give(a, pop(&a->slabs), SLAB_BYTES);
+  arena_space_free(&a->own_space);
 }
 
 /* The general case of arena_allocate. */
 __attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
-  size_t old_size = from, new_size = to;
   void *moved = NULL;
   if (to > from && a->used_bytes + to - from > a->most_bytes) {
     a->was_refused = 1;
     return NULL;
   }
-  if (a->base == NULL && to == 0) {
+  if (a->space->base == NULL && to == 0) {
     free(block);
-  } else if (a->base == NULL) {
+  } else if (a->space->base == NULL) {
     moved = realloc(block, to);
   } else if (to == 0) {
     give(a, block, from);
-  } else if (list_of(&old_size) == list_of(&new_size)) {
+  } else if (rounded(from) == rounded(to)) {
     moved = block;
   } else if ((moved = take(a, to)) != NULL && block != NULL) {
     memcpy(moved, block, from < to ? from : to);
@@ -143,17 +170,16 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
 void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_bytes)
 {
   struct arena *a = arena;
-  size_t size = new_bytes;
   if (block == NULL) {
-    if (size == 0)
+    if (new_bytes == 0)
       return NULL;
-    if (size > ARENA_SMALL_BYTES || a->used_bytes + size > a->most_bytes ||
-        a->free[list_of(&size)] == NULL)
+    if (new_bytes > ARENA_SMALL_BYTES || a->used_bytes + new_bytes > a->most_bytes ||
+        *list_of(a, new_bytes) == NULL)
       return resize(a, NULL, 0, new_bytes);
     a->used_bytes += new_bytes;
-    return take(a, new_bytes);
+    return pop(list_of(a, new_bytes));
   }
-  if (new_bytes > 0 || old_bytes > ARENA_SMALL_BYTES || a->base == NULL)
+  if (new_bytes > 0 || old_bytes > ARENA_SMALL_BYTES || a->space->base == NULL)
     return resize(a, block, old_bytes, new_bytes);
   a->used_bytes -= old_bytes;
   give(a, block, old_bytes);
@@ -162,6 +188,6 @@ void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_byte
 
 size_t arena_offset(const struct arena *a, const void *address)
 {
-  uintptr_t offset = (uintptr_t)address - (uintptr_t)a->base;
-  return a->base != NULL && offset < a->reserved ? offset : 0;
+  uintptr_t offset = (uintptr_t)address - (uintptr_t)a->space->base;
+  return a->space->base != NULL && offset < a->space->reserved ? offset : 0;
 }

@@ -1,16 +1,22 @@
 /* arena.h - the memory of one Lua state, with a limit and with repeatable addresses.
  *
- * Lua hashes tables and functions by the low 32 bits of their addresses. An arena begins at a
- * multiple of 4 GiB, so the same sequence of allocations always gets the same low bits.
- *
- * An arena reserves all its address space at once, and uses memory only for the pages that it
- * touches. It belongs to one thread at a time. */
+ * Lua hashes tables and functions by the low 32 bits of their addresses. An arena lies in a space
+ * that begins at a multiple of 4 GiB, so the same sequence of allocations always gets the same low
+ * bits. The nodes of a cluster share one space. A space uses memory only for the pages that are
+ * touched, and belongs to one thread at a time. */
 #ifndef HEARSAY_BASE_ARENA_H
 #define HEARSAY_BASE_ARENA_H
 
 #include <stddef.h>
+#include <stdint.h>
 
-enum { ARENA_SMALL_BYTES = 512, ARENA_STEP_BYTES = 16, ARENA_LISTS = 96 };
+enum { ARENA_SMALL_BYTES = 512, ARENA_STEP_BYTES = 16 };
+
+struct arena_space {
+  char *base; /* NULL: its arenas use malloc, as under `ulimit -v` and with sanitizers */
+  size_t reserved, cut;
+  struct arena_block *free[64]; /* by the logarithm of the size */
+};
 
 struct arena {
   size_t used_bytes;
@@ -18,16 +24,21 @@ struct arena {
   int was_refused;   /* the last failure was at this limit; 0: the system had no memory */
 
   /* private */
-  char *base; /* NULL: the arena uses malloc */
-  size_t reserved, cut;
-  struct arena_block *free[ARENA_LISTS]; /* by size */
+  struct arena_space *space;
+  struct arena_block *free[ARENA_SMALL_BYTES / ARENA_STEP_BYTES + 1]; /* small blocks, by size */
+  struct arena_block *slabs;                                          /* the newest first */
+  size_t slab_left;                                                   /* uncut bytes of that one */
+  struct arena_space own_space;
 };
 
-/* Makes an empty arena. The color shifts its blocks, so that the arenas of a cluster do not compete
- * for the same cache lines. It falls back to malloc under `ulimit -v` and with sanitizers. */
-void arena_init(struct arena *a, size_t most_bytes, unsigned color);
+/* Makes a space whose arenas can hold `most_bytes` together, up to 16 GiB. */
+void arena_space_init(struct arena_space *s, uint64_t most_bytes);
+void arena_space_free(struct arena_space *s);
 
-/* Releases the memory. If the arena uses malloc, the caller must free all blocks first. */
+/* Makes an empty arena in a space that outlives it. With NULL it gets a space of its own. */
+void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space);
+
+/* Releases the memory. The caller must free all blocks first. */
 void arena_free(struct arena *a);
 
 /* As lua_Alloc: makes a block (`block` is NULL, and `old_bytes` means nothing), resizes it, or
@@ -35,10 +46,10 @@ void arena_free(struct arena *a);
  * unchanged. O(1), plus the copy. */
 void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_bytes);
 
-/* The distance of an address from the arena's base, or 0 if it is outside. */
+/* The distance of an address from the base of the arena's space, or 0 if it is outside. */
 size_t arena_offset(const struct arena *a, const void *address);
 
-/* Whether any arena has failed to reserve its address space. Safe from any thread. */
+/* Whether any space has failed to reserve its addresses. Safe from any thread. */
 int arena_was_refused(void);
 
 #endif

@@ -52,7 +52,7 @@ static const struct arena *arena_of(lua_State *L)
 {
   void *ctx;
   const struct arena *arena = lua_getallocf(L, &ctx) == arena_allocate ? ctx : NULL;
-  return arena != NULL && arena->base != NULL ? arena : NULL;
+  return arena != NULL && arena->space->base != NULL ? arena : NULL;
 }
 
 const void *__wrap_lua_topointer(lua_State *L, int index)

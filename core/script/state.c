@@ -96,7 +96,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   error_set(e, "out of memory");
   if (d == NULL)
     return NULL;
-  arena_init(&d->memory, most_bytes, (unsigned)options->hash_seed);
+  arena_init(&d->memory, most_bytes, options->space);
   d->owner = options->owner;
   d->open_modules = options->open_modules;
   d->chunks = options->chunks == NULL && options->is_sandboxed ? &d->own_chunks : options->chunks;

@@ -16,6 +16,7 @@ struct state_options {
   int is_plain;                /* an ordinary Lua interpreter: math.randomseed stays */
   int is_sandboxed;            /* see sandbox.h */
   const struct limits *limits; /* NULL: none */
+  struct arena_space *space;   /* must outlive the state; NULL: it has its own */
   struct chunk **chunks; /* a cache for its sandbox, or for its worlds; NULL: none is shared */
 };
 

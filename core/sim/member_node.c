@@ -136,6 +136,7 @@ static int start(struct member *m, struct error *e)
     .hash_seed = rng_next(&v->random),
     .is_sandboxed = 1,
     .limits = &w->options.limits,
+    .space = &w->space,
     .chunks = w->options.chunks != NULL ? w->options.chunks : &w->chunks,
   };
   options.random_seed = rng_next(&v->random);

@@ -17,6 +17,7 @@ struct world *world_new(const struct world_options *options, struct error *e)
     return NULL;
   }
   w->options = *options;
+  arena_space_init(&w->space, UINT64_MAX);
   schedule_init(&w->schedule);
   network_init(&w->network, &w->schedule, &options->network);
   return w;
@@ -41,6 +42,7 @@ void world_free(struct world *w)
     w->members = m->next;
     free_member(m);
   }
+  arena_space_free(&w->space);
   chunks_free(w->chunks);
   network_free(&w->network);
   envelope_free(&w->heard);

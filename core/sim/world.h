@@ -29,7 +29,8 @@ struct world {
   struct schedule schedule;
   struct network network;
   struct world_options options;
-  struct chunk *chunks; /* the Lua files that its nodes have required */
+  struct chunk *chunks;     /* the Lua files that its nodes have required */
+  struct arena_space space; /* of their Lua states */
 
   /* private */
   struct member *members;

@@ -73,49 +73,67 @@ static uint64_t live(struct arena *a, uint64_t seed)
 TEST(blocks_keep_their_content_and_the_limit_holds)
 {
   struct arena a;
-  arena_init(&a, LIMIT, 0);
+  arena_init(&a, LIMIT, NULL);
   (void)live(&a, 1);
   arena_free(&a);
 }
 
 /* Skips the test where no address space can be reserved, as with some sanitizers. */
-static void open_with_space(struct arena *a, size_t most_bytes, unsigned color)
+static void open_with_space(struct arena *a, size_t most_bytes)
 {
-  arena_init(a, most_bytes, color);
-  if (a->base == NULL)
+  arena_init(a, most_bytes, NULL);
+  if (a->space->base == NULL)
     skip();
 }
 
 TEST(addresses_repeat)
 {
-  uint64_t sums[4];
-  for (size_t i = 0; i < 4; i++) {
+  uint64_t sums[3];
+  for (size_t i = 0; i < 3; i++) {
     struct arena a;
-    open_with_space(&a, LIMIT, i == 3 ? 6 : 5);
+    open_with_space(&a, LIMIT);
     sums[i] = live(&a, i == 2 ? 2 : 1);
     arena_free(&a);
   }
   assert_true(sums[0] == sums[1]);
-  assert_true(sums[0] != sums[2] && sums[0] != sums[3]);
+  assert_true(sums[0] != sums[2]);
 }
 
 TEST(a_free_block_is_used_again)
 {
   struct arena a;
-  open_with_space(&a, LIMIT, 0);
+  open_with_space(&a, LIMIT);
   for (size_t i = 0; i < 100000; i++) /* 100 GB in total */
     assert_null(arena_allocate(&a, arena_allocate(&a, NULL, 0, LIMIT), LIMIT, 0));
   assert_int_equal(a.used_bytes, 0);
   arena_free(&a);
 }
 
+TEST(a_node_that_restarts_takes_no_more_space)
+{
+  struct arena a, stays;
+  open_with_space(&stays, LIMIT);
+  struct block b = {0};
+  assert_true(resize(&stays, &b, 100, 1));
+  size_t cuts[2];
+  for (size_t i = 0; i < 2; i++) {
+    arena_init(&a, LIMIT, stays.space);
+    (void)live(&a, 1);
+    arena_free(&a);
+    cuts[i] = stays.space->cut;
+  }
+  assert_int_equal(cuts[0], cuts[1]);
+  check(&b, b.bytes);
+  arena_free(&stays);
+}
+
 TEST(an_offset_is_the_distance_from_the_base)
 {
   struct arena a, other;
-  open_with_space(&a, LIMIT, 0);
-  arena_init(&other, LIMIT, 0);
+  open_with_space(&a, LIMIT);
+  arena_init(&other, LIMIT, NULL);
   char *block = arena_allocate(&a, NULL, 0, 100);
-  assert_int_equal(arena_offset(&a, block), block - a.base);
+  assert_int_equal(arena_offset(&a, block), block - a.space->base);
   assert_int_equal(arena_offset(&a, NULL), 0);
   assert_int_equal(arena_offset(&a, &state), 0);
   assert_int_equal(arena_offset(&a, arena_allocate(&other, NULL, 0, 100)), 0);
@@ -127,7 +145,7 @@ TEST(a_request_may_be_far_too_large)
 {
   static const size_t sizes[] = {(size_t)1 << 40, SIZE_MAX / 4, SIZE_MAX / 2 - 2000};
   struct arena a;
-  open_with_space(&a, SIZE_MAX / 2, 0);
+  open_with_space(&a, SIZE_MAX / 2);
   struct block b = {0};
   assert_true(resize(&a, &b, 1000, 1));
   for (size_t i = 0; i < 3; i++) {
@@ -141,15 +159,15 @@ TEST(a_request_may_be_far_too_large)
 TEST(works_without_address_space)
 {
   struct arena a;
-  open_with_space(&a, LIMIT, 0);
+  open_with_space(&a, LIMIT);
   arena_free(&a);
   assert_false(arena_was_refused());
   struct rlimit limit = {(rlim_t)1 << 30, RLIM_INFINITY};
   assert_int_equal(setrlimit(RLIMIT_AS, &limit), 0);
-  arena_init(&a, LIMIT, 0);
+  arena_init(&a, LIMIT, NULL);
   limit.rlim_cur = RLIM_INFINITY;
   assert_int_equal(setrlimit(RLIMIT_AS, &limit), 0);
-  assert_null(a.base);
+  assert_null(a.space->base);
   assert_true(arena_was_refused());
   (void)live(&a, 1);
   arena_free(&a);
@@ -159,7 +177,7 @@ TEST(works_without_address_space)
 TEST(ignores_the_old_size_of_a_new_block)
 {
   struct arena a;
-  arena_init(&a, 1000, 0);
+  arena_init(&a, 1000, NULL);
   void *block = arena_allocate(&a, NULL, 5, 990);
   assert_non_null(block);
   assert_int_equal(a.used_bytes, 990);

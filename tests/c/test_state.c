@@ -172,7 +172,7 @@ TEST(addresses_repeat_in_an_arena)
     lua_State *L = make_state(&o);
     const char *text = run(L, "return ('%s %s %s %p'):format({}, coroutine.create(print), print, "
                               "function() end)");
-    if (state_data(L)->memory.base == NULL) {
+    if (state_data(L)->memory.space->base == NULL) {
       state_close(L);
       skip();
     }
