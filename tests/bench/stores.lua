@@ -16,9 +16,8 @@ local function value(i)
 end
 
 local function resident()
-  local file = assert(io.open("/proc/self/statm"))
+  local file <close> = assert(io.open("/proc/self/statm"))
   local _, pages = file:read("n", "n")
-  file:close()
   return pages * 4096
 end
 

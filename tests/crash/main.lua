@@ -43,12 +43,9 @@ end
 
 local function lines_of(path)
   local list = {}
-  local file = io.open(path)
+  local file <close> = io.open(path)
   for line in file and file:lines("L") or function() end do
     list[#list + 1] = line
-  end
-  if file then
-    file:close()
   end
   return list
 end

@@ -6,6 +6,7 @@
 local batch = require "sim.run.batch"
 local challenges = require "sim.challenges"
 local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
 
 local SEEDS, CONDITIONS = 3, { "", " --nemesis partition" }
 local EDITED = "build/playground/edited.lua"
@@ -52,10 +53,7 @@ for _, entry in ipairs(dofile("scripts/atlas_catalogue.lua")) do
   for _, row in ipairs(entry.rows) do
     local script, arguments = row[2]:match("^(%S+)(.*)$")
     if row.edit then
-      local from <close> = assert(io.open(script))
-      local to <close> = assert(io.open(EDITED, "w"))
-      to:write((from:read("a"):gsub(row.edit[1], row.edit[2])))
-      script = EDITED
+      script = shell.write(EDITED, (shell.read(script):gsub(row.edit[1], row.edit[2])))
     end
     compare(("%s%s %s"):format(script, arguments, entry.options))
   end

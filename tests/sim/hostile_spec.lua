@@ -158,7 +158,7 @@ local function attack(script, seed)
 end
 
 describe("bodies of every form", function()
-  local list = assert(io.popen("ls challenges/*.lua"))
+  local list <close> = assert(io.popen("ls challenges/*.lua"))
   for script in list:lines() do
     it("do no harm to " .. script, function()
       local refused, types = attack(script, 1)
@@ -168,5 +168,4 @@ describe("bodies of every form", function()
       end
     end)
   end
-  list:close()
 end)

@@ -91,7 +91,7 @@ local CLAIMS = {
 
 local function nodes()
   local found = {}
-  local pipe = assert(io.popen("ls " .. PATHS))
+  local pipe <close> = assert(io.popen("ls " .. PATHS))
   for path in pipe:lines() do
     local file = path:match("[^/]+$")
     local claims = CLAIMS[file] or { but = "kill" }
@@ -100,7 +100,6 @@ local function nodes()
       found[#found + 1] = { path = path, case = case }
     end
   end
-  pipe:close()
   return found
 end
 

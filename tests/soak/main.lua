@@ -19,10 +19,8 @@ if not megabytes or megabytes < 20 then
 end
 
 local function resident_kb(pid)
-  local file = assert(io.open(("/proc/%s/status"):format(pid)))
-  local kb = tonumber(file:read("a"):match("VmRSS:%s+(%d+)"))
-  file:close()
-  return kb
+  local file <close> = assert(io.open(("/proc/%s/status"):format(pid)))
+  return tonumber(file:read("a"):match("VmRSS:%s+(%d+)"))
 end
 
 -- Asks the messages from the i-th on. Returns their length; or nil and the one whose reply is
