@@ -56,8 +56,7 @@ void arena_space_init(struct arena_space *s, uint64_t most_bytes)
   }
   const size_t before = (size_t)(-(uint64_t)(uintptr_t)p % ALIGNMENT);
   s->base = p + before;
-  if (before > 0)
-    (void)munmap(p, before);
+  (void)munmap(p, before); /* does nothing if `before` is 0 */
   (void)munmap(s->base + bytes, (size_t)(ALIGNMENT - before));
 #ifdef MADV_HUGEPAGE /* they spare the TLB; a small heap does not reach the first one */
   (void)madvise(s->base + HUGE_PAGE_BYTES, bytes - HUGE_PAGE_BYTES, MADV_HUGEPAGE);

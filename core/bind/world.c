@@ -340,6 +340,7 @@ static int new_world(lua_State *L)
   o.kind = flag_field(L, "real_time", 0) ? &member_of_process
            : flag_field(L, "wasm", 0)    ? &member_of_wasm
                                          : &member_of_node;
+  o.network.sleeps_ms = o.kind == &member_of_process;
   o.is_lenient = flag_field(L, "lenient", 0);
   lua_getfield(L, 1, "seed");
   o.network.seed = (uint64_t)luaL_checkinteger(L, -1);

@@ -190,8 +190,11 @@ static void wait_for_next(struct endpoint *dest)
   }
   if (dest->under_way == NULL)
     dest->under_way = take(dest, INT64_MAX);
-  if (dest->under_way != NULL && dest->arrival.item.sequence == 0)
-    schedule_at(n->schedule, &dest->arrival, dest->under_way->item.deadline_us);
+  if (dest->under_way == NULL || dest->arrival.item.sequence != 0)
+    return;
+  const int64_t at_us = dest->under_way->item.deadline_us, wait_us = at_us - n->schedule->now_us;
+  const int is_rounded = n->options.sleeps_ms && wait_us > 1000;
+  schedule_at(n->schedule, &dest->arrival, is_rounded ? at_us - wait_us % 1000 : at_us);
 }
 
 static void arrive(struct event *self)

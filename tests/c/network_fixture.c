@@ -31,7 +31,7 @@ void network_open(struct network_fixture *f, int head_of_line)
   current = f;
   schedule_init(&f->schedule);
   f->start_us = f->schedule.now_us;
-  struct network_options options = {{LATENCY_CONSTANT, 0}, head_of_line, 1, 0};
+  struct network_options options = {.head_of_line = head_of_line, .seed = 1};
   network_init(&f->network, &f->schedule, &options);
   for (const char *name = names; *name != '\0'; name++) {
     enum endpoint_kind kind = *name == 's'   ? ENDPOINT_SERVICE

@@ -47,6 +47,19 @@ TEST(clients_have_no_latency_and_their_own_count)
   network_close(&f);
 }
 
+TEST(a_receiver_may_sleep_whole_milliseconds)
+{
+  struct network_fixture f;
+  network_open(&f, 1);
+  f.network.options.sleeps_ms = 1;
+  network_tell(&f, 'a', 'b', "x", 10);
+  f.schedule.now_us += 2700;
+  network_tell(&f, 'a', 'b', "y", 10); /* it is due at 12.7 ms, and taken up at 10 */
+  network_pass(&f, 20);
+  assert_arrived(&f, "b:x@10 b:y@12");
+  network_close(&f);
+}
+
 /* Without latency messages still take a moment, and those of one sender stay in order. */
 TEST(pipes_take_time)
 {
