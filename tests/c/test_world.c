@@ -33,7 +33,7 @@ static void keep(void *ctx, struct slice line)
 static void world_fixture_open(struct world_fixture *b, uint64_t seed, const char *script)
 {
   struct error e;
-  struct world_options options = {.network = {{LATENCY_EXPONENTIAL, 10000}, 1, seed, 0},
+  struct world_options options = {.network = {{LATENCY_EXPONENTIAL, 10000}, 1, seed, 0, 0},
                                   .limits = limits_default,
                                   .root = ".",
                                   .kind = &member_of_node,
