@@ -20,7 +20,7 @@
 #endif
 
 #define ALIGNMENT ((uint64_t)1 << 32)
-#define MOST_BYTES ((uint64_t)16 << 30) /* a higher limit counts as this one */
+#define MOST_BYTES ((uint64_t)16 << 30) /* the highest limit that a space is sized for */
 
 enum {
   ROOM = 4,            /* reserve this many times the limit, since rounding wastes space */
@@ -58,7 +58,7 @@ void arena_space_init(struct arena_space *s, uint64_t most_bytes)
   s->base = p + before;
   (void)munmap(p, before); /* does nothing if `before` is 0 */
   (void)munmap(s->base + bytes, (size_t)(ALIGNMENT - before));
-#ifdef MADV_HUGEPAGE /* they spare the TLB; a small heap does not reach the first one */
+#ifdef MADV_HUGEPAGE /* fewer page faults and TLB misses; a heap below 2 MiB keeps small pages */
   (void)madvise(s->base + HUGE_PAGE_BYTES, bytes - HUGE_PAGE_BYTES, MADV_HUGEPAGE);
 #endif
 }

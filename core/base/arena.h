@@ -15,7 +15,7 @@ enum { ARENA_SMALL_BYTES = 512, ARENA_STEP_BYTES = 16 };
 struct arena_space {
   char *base; /* NULL: its arenas use malloc, as under `ulimit -v` and with sanitizers */
   size_t reserved, cut;
-  struct arena_block *free[64]; /* by the logarithm of the size */
+  struct arena_block *free[64]; /* large blocks, by the logarithm of their size */
 };
 
 struct arena {
@@ -26,8 +26,8 @@ struct arena {
   /* private */
   struct arena_space *space;
   struct arena_block *free[ARENA_SMALL_BYTES / ARENA_STEP_BYTES + 1]; /* small blocks, by size */
-  struct arena_block *slabs;                                          /* the newest first */
-  size_t slab_left;                                                   /* uncut bytes of that one */
+  struct arena_block *slabs;                                          /* a list, newest first */
+  size_t slab_left;                                                   /* bytes free in the newest */
   struct arena_space own_space;
 };
 
@@ -35,7 +35,7 @@ struct arena {
 void arena_space_init(struct arena_space *s, uint64_t most_bytes);
 void arena_space_free(struct arena_space *s);
 
-/* Makes an empty arena in a space that outlives it. With NULL it gets a space of its own. */
+/* Makes an empty arena. The space must outlive it. If `space` is NULL, it makes its own. */
 void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space);
 
 /* Releases the memory. The caller must free all blocks first. */

@@ -81,7 +81,7 @@ static void receive(struct member *m, struct slice line)
   if (world_number_line(m->world, &o->line, line) != 0 ||
       process_feed(&o->process, bytes_slice(&o->line)) != 0)
     world_fail(m->world, "out of memory");
-  if (o->behind == 0) /* one write a message, as in Maelstrom; else programs batch more here */
+  if (o->behind == 0) /* Maelstrom writes each message alone, so programs batch less there */
     (void)process_flush(&o->process);
 }
 

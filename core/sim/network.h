@@ -83,7 +83,7 @@ struct network_options {
   int head_of_line;
   uint64_t seed;
   int64_t pipe_us; /* the mean time that a message between servers spends in pipes */
-  int sleeps_ms;   /* a receiver rounds a wait above 1 ms down to whole ones, as Maelstrom does */
+  int sleeps_ms;   /* waits above 1 ms are rounded down to whole milliseconds, as in Maelstrom */
 };
 
 struct network {

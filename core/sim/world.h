@@ -30,7 +30,7 @@ struct world {
   struct network network;
   struct world_options options;
   struct chunk *chunks;     /* the Lua files that its nodes have required */
-  struct arena_space space; /* of their Lua states */
+  struct arena_space space; /* the memory of its nodes' Lua states */
 
   /* private */
   struct member *members;
