@@ -47,9 +47,9 @@ static int check_pending(struct node *n, struct error *e)
 /* Puts one more field in front of the closing brace. */
 static int add_field(struct bytes *out, struct slice field, int64_t value)
 {
-  out->length--;
-  if (bytes_append(out, ",\"", 2) != 0 || bytes_append_slice(out, field) != 0 ||
-      bytes_append(out, "\":", 2) != 0 || json_write_int(out, value) != 0)
+  out->data[out->length - 1] = ',';
+  if (json_write_string(out, field) != 0 || bytes_append_byte(out, ':') != 0 ||
+      json_write_int(out, value) != 0)
     return -1;
   return bytes_append_byte(out, '}');
 }

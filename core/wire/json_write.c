@@ -41,20 +41,34 @@ __attribute__((noinline)) static int write_mixed(struct bytes *out, struct slice
   return result;
 }
 
+/* Copies 1 to 8 bytes without a call; the pieces may overlap. Returns whether all are plain. */
+ALWAYS_INLINE int copy_plain(char *to, const char *from, size_t length)
+{
+  const uint64_t word = slice_word((struct slice){from, length});
+  if (length < 4) {
+    to[0] = from[0];
+    to[length / 2] = from[length / 2];
+    to[length - 1] = from[length - 1];
+  } else {
+    memcpy(to, from, 4);
+    memcpy(to + length - 4, from + length - 4, 4);
+  }
+  return utf8_special(word) == 0;
+}
+
 int json_write_string(struct bytes *out, struct slice string)
 {
   if (string.length == 0 || string.length + 2 > out->capacity - out->length)
     return write_mixed(out, string, 0);
-  struct slice rest = string;
-  for (; rest.length > 8; rest.data += 8, rest.length -= 8)
-    if (utf8_special(slice_word((struct slice){rest.data, 8})) != 0)
-      return write_mixed(out, string, 0);
-  if (utf8_special(slice_word(rest)) != 0)
-    return write_mixed(out, string, 0);
   char *to = out->data + out->length;
-  out->length += string.length + 2;
+  size_t i = 0;
+  for (; string.length - i > 8; i += 8)
+    if (!copy_plain(to + 1 + i, string.data + i, 8))
+      return write_mixed(out, string, 0);
+  if (!copy_plain(to + 1 + i, string.data + i, string.length - i))
+    return write_mixed(out, string, 0);
   to[0] = to[string.length + 1] = '"';
-  memcpy(to + 1, string.data, string.length);
+  out->length += string.length + 2;
   return 0;
 }
 
