@@ -1,7 +1,6 @@
 #include "bind/bind.h"
 
-void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods,
-                   int is_spliced)
+void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
 {
   static const luaL_Reg none[] = {{NULL, NULL}};
   luaL_newmetatable(L, name); // metatable
@@ -9,12 +8,8 @@ void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const l
   luaL_setfuncs(L, meta == NULL ? none : meta, 1);
   lua_newtable(L); // metatable methods
   lua_pushvalue(L, -2);
-  luaL_setfuncs(L, methods == NULL ? none : methods, 1);
+  luaL_setfuncs(L, methods, 1);
   lua_setfield(L, -2, "__index"); // metatable
-  if (is_spliced) {
-    lua_pushboolean(L, 1);
-    lua_setfield(L, -2, VALUE_SPLICE_FIELD);
-  }
   lua_pushstring(L, name);
   lua_setfield(L, -2, "__metatable"); /* what getmetatable returns */
   lua_pop(L, 1);

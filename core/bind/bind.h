@@ -22,10 +22,8 @@ int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
 /* Registers the modules with require. A node does not get the bench's modules. Raises. */
 void bind_modules(lua_State *L);
 
-/* Registers a userdata type with a hidden metatable. Either list may be NULL. A spliced type can be
- * part of a message, and begins with a struct value_splice (script/value.h). Raises. */
-void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods,
-                   int is_spliced);
+/* Registers a userdata type with a hidden metatable. `meta` may be NULL. Raises. */
+void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods);
 
 /* Pushes true; or nil and the error if the result is -1. Returns the number of values. */
 int bind_push_result(lua_State *L, int result, const struct error *e);

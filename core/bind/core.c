@@ -227,8 +227,8 @@ int bind_core(lua_State *L)
   if (node_of(L) == NULL)
     return luaL_error(L, "there is no node here: run the script by ./node, or in the bench by "
                          "./sim");
-  bind_new_type(L, TIMER_TYPE, NULL, timer_methods, 0);
-  bind_new_type(L, CONDITION_TYPE, NULL, condition_methods, 0);
+  bind_new_type(L, TIMER_TYPE, NULL, timer_methods);
+  bind_new_type(L, CONDITION_TYPE, NULL, condition_methods);
   luaL_newlib(L, functions);
   return 1;
 }

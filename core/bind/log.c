@@ -439,7 +439,7 @@ int bind_log(lua_State *L)
                                   {"__close", close_logs},
                                   {NULL, NULL}};
   static const luaL_Reg functions[] = {{"new", new_logs}, {"open", open_logs}, {NULL, NULL}};
-  bind_new_type(L, LOG_TYPE, meta, methods, 0);
+  bind_new_type(L, LOG_TYPE, meta, methods);
   luaL_newlib(L, functions);
   return 1;
 }

@@ -73,7 +73,7 @@ int bind_random(lua_State *L)
   static const luaL_Reg methods[] = {
     {"shuffle", shuffle}, {"unit", unit}, {"upto", upto}, {NULL, NULL}};
   static const luaL_Reg functions[] = {{"stream", stream}, {NULL, NULL}};
-  bind_new_type(L, RANDOM_TYPE, NULL, methods, 0);
+  bind_new_type(L, RANDOM_TYPE, NULL, methods);
   luaL_newlib(L, functions);
   return 1;
 }

@@ -230,10 +230,13 @@ int bind_seen(lua_State *L)
     {"add", add},       {"difference", difference}, {"digest", digest},
     {"has", has},       {"merge", merge},           {"since", since},
     {"values", values}, {"version", version},       {NULL, NULL}};
-  static const luaL_Reg meta[] = {
-    {"__len", version}, {"__tostring", to_string}, {"__gc", collect}, {NULL, NULL}};
+  static const luaL_Reg meta[] = {{"__len", version},
+                                  {"__tostring", to_string},
+                                  {"__gc", collect},
+                                  {VALUE_SPLICE_FIELD, NULL},
+                                  {NULL, NULL}};
   static const luaL_Reg functions[] = {{"new", new_set}, {NULL, NULL}};
-  bind_new_type(L, SEEN_TYPE, meta, methods, 1);
+  bind_new_type(L, SEEN_TYPE, meta, methods);
   luaL_newlib(L, functions);
   return 1;
 }

@@ -383,12 +383,12 @@ int bind_world(lua_State *L)
   static const luaL_Reg functions[] = {
     {"find_script", find_script}, {"new", new_world}, {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", collect}, {"__close", collect}, {NULL, NULL}};
-  bind_new_type(L, WORLD_TYPE, meta, methods, 0);
+  bind_new_type(L, WORLD_TYPE, meta, methods);
   luaL_getmetatable(L, WORLD_TYPE);
   lua_getfield(L, -1, "__index");
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_control_methods, 1);
-  bind_new_type(L, EVENT_TYPE, NULL, event_methods, 0);
+  bind_new_type(L, EVENT_TYPE, NULL, event_methods);
   luaL_newlib(L, functions);
   return 1;
 }

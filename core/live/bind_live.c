@@ -42,12 +42,11 @@ static int start(lua_State *L)
  * @treturn process */
 static int parent(lua_State *L)
 {
-  enum { LINE_BYTES = 64 << 20 };
   struct process *p = new_process(L);
   p->in = dup(STDOUT_FILENO);
   p->from[PROCESS_OUT] = dup(STDIN_FILENO);
   for (int i = 0; i < PROCESS_STREAMS; i++)
-    lines_init(&p->lines[i], LINE_BYTES);
+    lines_init(&p->lines[i], PROCESS_LINE_BYTES);
   return 1;
 }
 
@@ -144,7 +143,7 @@ int bind_live(lua_State *L)
     {"ended", ended}, {"err", err},          {"feed", feed}, {"kill", kill_process},
     {"out", out},     {"pause", set_paused}, {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", kill_process}, {NULL, NULL}};
-  bind_new_type(L, PROCESS_TYPE, meta, methods, 0);
+  bind_new_type(L, PROCESS_TYPE, meta, methods);
   luaL_newlib(L, functions);
   bind_connection(L);
   lua_setfield(L, -2, "connect");

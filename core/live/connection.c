@@ -54,10 +54,8 @@ static struct connection *check(lua_State *L)
  * values. */
 static int push_result(lua_State *L, const char *what, natsStatus status)
 {
-  if (status == NATS_OK) {
-    lua_pushboolean(L, 1);
-    return 1;
-  }
+  if (status == NATS_OK)
+    return bind_push_result(L, 1, NULL);
   const char *why = nats_GetLastError(NULL), *place = why == NULL ? NULL : strstr(why, "): ");
   if (place != NULL)
     why = place + 3;
@@ -489,6 +487,6 @@ void bind_connection(lua_State *L)
                                      {"wait", wait},
                                      {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", close_connection}, {NULL, NULL}};
-  bind_new_type(L, CONNECTION_TYPE, meta, methods, 0);
+  bind_new_type(L, CONNECTION_TYPE, meta, methods);
   lua_pushcfunction(L, connect_to);
 }

@@ -53,8 +53,7 @@ void node_free(struct node *n)
 {
   if (n == NULL)
     return;
-  if (n->L != NULL)
-    state_close(n->L);
+  state_close(n->L);
   map_free(&n->rpcs);
   bytes_free(&n->id);
   bytes_free(&n->head);

@@ -10,8 +10,7 @@
 
 #define CLOCK_SPREAD_US 1000000000u /* the largest offset of a monotonic clock */
 
-struct virtual
-{
+struct virtual_node {
   struct member member; /* must be first */
   struct event wake;    /* when the node wants to run */
   struct node *node;    /* NULL: not running */
@@ -21,50 +20,50 @@ struct virtual
   int64_t clock_offset_us;
 };
 
-static int64_t now_us(const struct virtual *v)
+static int64_t now_us(const struct virtual_node *v)
 {
   return v->member.world->schedule.now_us;
 }
 
 static int64_t monotonic_us(void *ctx)
 {
-  const struct virtual *v = ctx;
+  const struct virtual_node *v = ctx;
   return now_us(v) + v->clock_offset_us;
 }
 
 static int64_t wall_us(void *ctx)
 {
-  const struct virtual *v = ctx;
+  const struct virtual_node *v = ctx;
   return VIRTUAL_EPOCH_US + now_us(v) + v->member.wall_offset_us;
 }
 
 static uint64_t random_bits(void *ctx)
 {
-  struct virtual *v = ctx;
+  struct virtual_node *v = ctx;
   return rng_next(&v->random);
 }
 
 static int send_line(void *ctx, struct slice dest, struct slice line)
 {
-  struct virtual *v = ctx;
+  struct virtual_node *v = ctx;
   return world_send(&v->member, dest, line);
 }
 
 static size_t pending(void *ctx)
 {
-  return ((const struct virtual *)ctx)->member.endpoint->pending_bytes;
+  return ((const struct virtual_node *)ctx)->member.endpoint->pending_bytes;
 }
 
 static void log_line(void *ctx, struct slice line)
 {
-  world_take_diagnostics(&((struct virtual *)ctx)->member, line);
+  world_take_diagnostics(&((struct virtual_node *)ctx)->member, line);
 }
 
 /* Each node has a disk of its own. */
 static struct file *open_file(void *ctx, struct slice node, struct slice name, struct error *e)
 {
   (void)node;
-  return disk_open(&((struct virtual *)ctx)->disk, name, e);
+  return disk_open(&((struct virtual_node *)ctx)->disk, name, e);
 }
 
 static const struct platform_vtable platform_vtable = {
@@ -80,7 +79,7 @@ static const struct platform_vtable platform_vtable = {
 /* Schedules the node's next deadline. */
 static void follow(struct member *m)
 {
-  struct virtual *v = (struct virtual *)m;
+  struct virtual_node *v = (struct virtual_node *)m;
   struct schedule *s = &m->world->schedule;
   int64_t deadline_us = NODE_NEVER;
   if (v->node != NULL && !m->endpoint->is_paused)
@@ -99,7 +98,7 @@ static void synced(void *ctx)
 
 static void run(struct member *m)
 {
-  struct node *n = ((struct virtual *)m)->node;
+  struct node *n = ((struct virtual_node *)m)->node;
   node_advance(n);
   follow(m);
   if (n->run_away.text[0] != '\0')
@@ -108,7 +107,7 @@ static void run(struct member *m)
 
 static void wake(struct event *self)
 {
-  run((struct member *)((char *)self - offsetof(struct virtual, wake)));
+  run((struct member *)((char *)self - offsetof(struct virtual_node, wake)));
 }
 
 static void receive(struct member *m, struct slice line)
@@ -119,7 +118,7 @@ static void receive(struct member *m, struct slice line)
 
 static int start(struct member *m, struct error *e)
 {
-  struct virtual *v = (struct virtual *)m;
+  struct virtual_node *v = (struct virtual_node *)m;
   struct world *w = m->world;
   v->wake.run = wake;
   if (!v->has_random) {
@@ -154,7 +153,7 @@ static int start(struct member *m, struct error *e)
 
 static void kill_node(struct member *m)
 {
-  struct virtual *v = (struct virtual *)m;
+  struct virtual_node *v = (struct virtual_node *)m;
   node_free(v->node);
   v->node = NULL;
   disk_crash(&v->disk);
@@ -163,14 +162,14 @@ static void kill_node(struct member *m)
 
 static void free_node(struct member *m)
 {
-  struct virtual *v = (struct virtual *)m;
+  struct virtual_node *v = (struct virtual_node *)m;
   schedule_cancel(&m->world->schedule, &v->wake); /* the heap must not point to freed memory */
   node_free(v->node);
   disk_free(&v->disk);
 }
 
 const struct member_vtable member_of_node = {
-  .bytes = sizeof(struct virtual),
+  .bytes = sizeof(struct virtual_node),
   .start = start,
   .kill = kill_node,
   .pause = follow,
@@ -180,10 +179,10 @@ const struct member_vtable member_of_node = {
 
 struct disk *member_disk(struct member *m)
 {
-  return m->vtable == &member_of_node ? &((struct virtual *)m)->disk : NULL;
+  return m->vtable == &member_of_node ? &((struct virtual_node *)m)->disk : NULL;
 }
 
 struct node *member_node(const struct member *m)
 {
-  return m->vtable == &member_of_node ? ((const struct virtual *)m)->node : NULL;
+  return m->vtable == &member_of_node ? ((const struct virtual_node *)m)->node : NULL;
 }

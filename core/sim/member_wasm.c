@@ -24,8 +24,7 @@
 
 enum {
   QUICK_LOOKS = 1000, /* polls before sleeping: most answers come faster than a wake-up */
-  LOOK_US = 100 * 1000,
-  LINE_BYTES = 64 << 20
+  LOOK_US = 100 * 1000
 };
 
 struct worker {
@@ -135,7 +134,7 @@ static struct worker *take_worker(char *const *words, struct error *e)
   }
   w->engine = engine.process.pid;
   w->pipes = (struct process){.in = open_pipe(to), .from = {open_pipe(from), -1}};
-  lines_init(&w->pipes.lines[PROCESS_OUT], LINE_BYTES);
+  lines_init(&w->pipes.lines[PROCESS_OUT], PROCESS_LINE_BYTES);
   (void)process_flush(&engine.process);
   int result = read_answer(w, 1, &ready, e);
   (void)unlink(to);

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 enum {
-  LINE_BYTES = 64 << 20,
   READ_BYTES = 64 << 10,
   LAST_MOMENTS = 100, /* checks for its exit, after its output has ended */
   MOMENT_NS = 1000 * 1000
@@ -76,7 +75,7 @@ int process_start(struct process *p, char *const *words, struct error *e)
   p->from[PROCESS_OUT] = out[0];
   p->from[PROCESS_ERR] = err[0];
   for (int i = 0; i < PROCESS_STREAMS; i++)
-    lines_init(&p->lines[i], LINE_BYTES);
+    lines_init(&p->lines[i], PROCESS_LINE_BYTES);
   if (pid > 0) {
     (void)setpgid(pid, pid); /* the child does this too, since either may run first */
     p->pid = pid;

@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+enum { PROCESS_LINE_BYTES = 64 << 20 }; /* the longest line that it may write */
 enum process_stream { PROCESS_OUT, PROCESS_ERR, PROCESS_STREAMS };
 
 struct process {
@@ -53,11 +54,9 @@ static inline size_t process_backlog(const struct process *p)
 enum { PROCESS_FDS = 3 };
 void process_list(const struct process *p, struct pollfd *fds);
 
-/* Of process_read. */
-enum { PROCESS_NO_MEMORY = -2 };
-
 /* Reads once from a stream. Returns 1 if it read something, 0 if nothing is there, -1 at the end,
  * or PROCESS_NO_MEMORY, which loses no data. */
+enum { PROCESS_NO_MEMORY = -2 };
 int process_read(struct process *p, enum process_stream stream);
 
 /* Takes the next line of a stream, as lines_next does. The last line needs no newline. */

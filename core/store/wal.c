@@ -204,15 +204,13 @@ static int write_pending(struct wal_file *f, struct error *e)
 
 void wal_write(struct wal *w, const struct log_record *r)
 {
-  struct error e;
   int is_kept = add_record(&w->current, r) == 0;
   w->refusal.text[0] = '\0';
   w->last++;
-  if (write_pending(&w->current, &w->refusal) == 0)
-    w->refusal.text[0] = '\0';
+  (void)write_pending(&w->current, &w->refusal);
   if (w->next.file != NULL) {
     is_kept &= add_record(&w->next, r) == 0;
-    (void)write_pending(&w->next, &e); /* the next write retries */
+    (void)write_pending(&w->next, NULL); /* the next write retries */
   }
   if (!is_kept)
     error_set(&w->failure, "out of memory: a record of the log is lost");
