@@ -1,7 +1,7 @@
 /* crc32c.h - the Castagnoli checksum (RFC 3720, appendix B.4).
  *
  * It finds every burst of up to 32 flipped bits, and every pair and triple of flipped bits in a
- * record of ordinary size. It is no protection against somebody who changes bytes on purpose. */
+ * record of ordinary size. It does not protect against deliberate changes. */
 #ifndef HEARSAY_BASE_CRC32C_H
 #define HEARSAY_BASE_CRC32C_H
 

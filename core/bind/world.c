@@ -87,7 +87,7 @@ static int call(lua_State *L)
   }
   /* Every line here has a src and a body. The function judges the rest. */
   if (value_decode(L, c->line, VALUE_WIDE, &e) != 0) // function message
-    return luaL_error(L, "a line that is no message: %s", e.text);
+    return luaL_error(L, "a line that is not a message: %s", e.text);
   (void)value_field(L, -1, "body");
   (void)value_field(L, -2, "src"); // function message body src
   lua_remove(L, -3);

@@ -60,7 +60,7 @@ int program_run(const char *module, int argc, char **argv, void (*open_modules)(
   if (arena_was_refused())
     fputs("hearsay: the address space had no room for the memory of nodes (ulimit -v?): runs with "
           "equal seeds may differ where scripts show addresses, or go by pairs() over keys that "
-          "are no strings, numbers or booleans\n",
+          "are not strings, numbers or booleans\n",
           stderr);
   return status;
 }

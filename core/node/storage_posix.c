@@ -282,7 +282,7 @@ static int open_path(struct posix_file *f, struct error *e)
                      errno == EWOULDBLOCK ? "it is in use, by this node or another process"
                                           : strerror(errno));
   if (fstat(f->fd, &s) != 0 || !S_ISREG(s.st_mode))
-    return error_set(e, "%s is no file", f->path);
+    return error_set(e, "%s is not a file", f->path);
   if (stat(f->path, &named) != 0 || named.st_dev != s.st_dev || named.st_ino != s.st_ino)
     return error_set(e, "cannot lock %s: another process has just replaced it", f->path);
   f->length = (uint64_t)s.st_size;

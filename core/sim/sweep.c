@@ -96,7 +96,7 @@ static int take(lua_State *L)
 {
   const struct slot *slot = lua_touserdata(L, 3);
   if (slot->result.length == 0 && slot->has_failed)
-    return luaL_error(L, "%I: out of memory, or the result is no string",
+    return luaL_error(L, "%I: out of memory, or the result is not a string",
                       (LUAI_UACINT)lua_tointeger(L, 2));
   lua_pushlstring(L, slot->result.data, slot->result.length);
   if (slot->has_failed)

@@ -161,7 +161,7 @@ void world_take_line(struct member *m, struct slice line)
     return;
   if (envelope_read(&w->heard, line, &e) != 0) {
     struct error why;
-    error_set(&why, "it wrote a line that is no message (%s)", e.text);
+    error_set(&why, "it wrote a line that is not a message (%s)", e.text);
     mute(m, why.text, line);
     return;
   }

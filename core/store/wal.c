@@ -98,7 +98,7 @@ static int is_new(struct slice data)
 static int check_header(struct slice data, struct error *e)
 {
   if (data.length < HEADER_BYTES || memcmp(data.data, header, 8) != 0)
-    return error_set(e, "it is no log");
+    return error_set(e, "it is not a log");
   uint64_t version = get(data.data + 8, 4);
   if (version != VERSION)
     return error_set(e, "its format is version %llu, and this program knows version %d",

@@ -10,10 +10,10 @@ static const struct {
   enum json_kind kind;
   const char *wrong;
 } fields[FIELDS] = {
-  {"src", JSON_STRING, "\"src\" is no text"},
-  {"dest", JSON_STRING, "\"dest\" is no text"},
-  {"body", JSON_OBJECT, "\"body\" is no object"},
-  {"id", JSON_NUMBER, "\"id\" is no whole number"},
+  {"src", JSON_STRING, "\"src\" is not a string"},
+  {"dest", JSON_STRING, "\"dest\" is not a string"},
+  {"body", JSON_OBJECT, "\"body\" is not an object"},
+  {"id", JSON_NUMBER, "\"id\" is not an integer"},
 };
 
 /* Copies a string, since the reader reuses its scratch. `names` is large enough, and never
@@ -95,9 +95,9 @@ int envelope_read(struct envelope *e, struct slice line, struct error *why)
     while ((more = json_next_key(&r, &key)) == 1 && read_field(e, &r, key, why) == 0) {
     }
   if (r.error != NULL)
-    error_set(why, "it is no JSON: byte %zu: %s", r.error_position, r.error);
+    error_set(why, "it is not JSON: byte %zu: %s", r.error_position, r.error);
   else if (more != 0)
-    error_set(why, kind == JSON_OBJECT ? "out of memory" : "it is no JSON object");
+    error_set(why, kind == JSON_OBJECT ? "out of memory" : "it is not a JSON object");
   else if (why->text[0] == '\0' && (e->src.length == 0 || e->dest.length == 0))
     error_set(why, "it has no \"%s\"", e->src.length == 0 ? "src" : "dest");
   bytes_free(&scratch);

@@ -171,7 +171,7 @@ end
 function Host:take_line(line)
   local src, dest, body = live.envelope(line)
   if not src then
-    return nil, ("wrote a line that is no message (%s): %s"):format(dest, line:sub(1, 200))
+    return nil, ("wrote a line that is not a message (%s): %s"):format(dest, line:sub(1, 200))
   elseif dest ~= INIT then
     return self.cluster:send(dest, line, body)
   elseif (json.decode(body, false, true) or {}).type ~= "init_ok" then

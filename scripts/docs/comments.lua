@@ -84,7 +84,7 @@ function readers.tparam(item, text)
   local last = item.params[#item.params]
   if owner then
     if not last or last.name ~= owner then
-      error(("line %d: %s is no field of the parameter before it"):format(item.line, name), 0)
+      error(("line %d: %s is not a field of the parameter before it"):format(item.line, name), 0)
     end
     param.name = field
   end

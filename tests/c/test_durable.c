@@ -302,7 +302,7 @@ TEST_WITH(files_that_cannot_be_opened, struct fixture *b)
   const struct slice other = SLICE("something else, and long enough");
   ask(b, "\"type\":\"close\"", "\"type\":\"close_ok\"");
   assert_int_equal(disk_replace(&b->disk.disk, SLICE("log"), other), 0);
-  ask(b, OPEN, OPENED ",\"why\":\"cannot use log: it is no log\"");
+  ask(b, OPEN, OPENED ",\"why\":\"cannot use log: it is not a log\"");
   b->disk.refused = "read";
   ask(b, OPEN, OPENED ",\"why\":\"cannot use log: cannot read\"");
   assert_true(slice_equal(disk_content(&b->disk.disk, SLICE("log")), other));

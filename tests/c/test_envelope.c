@@ -56,18 +56,18 @@ TEST(explains_errors_and_keeps_the_fields)
     const char *line, *why, *src, *dest;
     int64_t msg_id;
   } cases[] = {
-    {"hello", "it is no JSON: byte 0: expected a value", NULL, NULL, 0},
-    {"[1]", "it is no JSON object", NULL, NULL, 0},
+    {"hello", "it is not JSON: byte 0: expected a value", NULL, NULL, 0},
+    {"[1]", "it is not a JSON object", NULL, NULL, 0},
     {"{\"dest\":\"n1\",\"body\":{\"msg_id\":5}}", "it has no \"src\"", NULL, "n1", 5},
     {"{\"src\":\"c1\"}", "it has no \"dest\"", "c1", NULL, 0},
-    {"{\"src\":1,\"dest\":\"n1\"}", "\"src\" is no text", NULL, "n1", 0},
-    {"{\"src\":\"c1\",\"dest\":[]}", "\"dest\" is no text", "c1", NULL, 0},
-    {"{\"src\":\"c1\",\"dest\":\"n1\",\"body\":[]}", "\"body\" is no object", "c1", "n1", 0},
-    {"{\"id\":null,\"src\":\"c1\",\"dest\":\"n1\"}", "\"id\" is no whole number", "c1", "n1", 0},
+    {"{\"src\":1,\"dest\":\"n1\"}", "\"src\" is not a string", NULL, "n1", 0},
+    {"{\"src\":\"c1\",\"dest\":[]}", "\"dest\" is not a string", "c1", NULL, 0},
+    {"{\"src\":\"c1\",\"dest\":\"n1\",\"body\":[]}", "\"body\" is not an object", "c1", "n1", 0},
+    {"{\"id\":null,\"src\":\"c1\",\"dest\":\"n1\"}", "\"id\" is not an integer", "c1", "n1", 0},
     {"{\"src\":\"c1\",\"x\":1,\"body\":{\"msg_id\":5},\"dest\":\"n1\"}",
      "it has the field \"x\" beside src, dest and body", "c1", "n1", 5},
     {"{\"src\":\"c1\",\"dest\":\"n1\",\"body\":{\"msg_id\":5,\"a\"}}",
-     "it is no JSON: byte 46: expected ':' after a key", "c1", "n1", 5},
+     "it is not JSON: byte 46: expected ':' after a key", "c1", "n1", 5},
   };
   struct envelope e = {0};
   struct error why;

@@ -151,7 +151,7 @@ TEST(a_fault_that_does_not_end_the_run_is_a_warning)
     int is_heard;
   } cases[] = {
     {"echo junk; echo '" REPLY "'; sleep 60",
-     "it wrote a line that is no message (it is no JSON: ", 0},
+     "it wrote a line that is not a message (it is not JSON: ", 0},
     {"echo '{\"src\":\"n2\",\"dest\":\"c\"}'; echo '" REPLY "'; sleep 60",
      "it sent a message with the src n2, which does not exist, and was ignored", 0},
     {"echo '" REPLY "'; sleep 60", "it does not read its input: ", 1},

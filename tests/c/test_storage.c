@@ -161,7 +161,7 @@ TEST_WITH(files_that_cannot_be_opened, struct fixture *p)
   assert_open_fails(p, SLICE("n1"), "folder", "Is a directory");
   (void)snprintf(path, sizeof path, "%s/n1/fifo", p->folder);
   assert_int_equal(mkfifo(path, 0666), 0);
-  assert_open_fails(p, SLICE("n1"), "fifo", "is no file");
+  assert_open_fails(p, SLICE("n1"), "fifo", "is not a file");
 }
 
 TEST_WITH(out_of_memory, struct fixture *p)

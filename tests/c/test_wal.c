@@ -210,8 +210,8 @@ TEST(other_files_are_left_alone)
     struct slice content;
     const char *why;
   } cases[] = {
-    {SLICE("my notes"), "it is no log"},
-    {SLICE("my notes, which are longer than a header"), "it is no log"},
+    {SLICE("my notes"), "it is not a log"},
+    {SLICE("my notes, which are longer than a header"), "it is not a log"},
     {SLICE("HEARSAY\n\2\0\0\0\1\2\3\4\5\6\7\x08"),
      "its format is version 2, and this program knows version 3"},
     {SLICE("HEARSAY\n\3\0\0\0\1\2\3\4\5\6\7\x08"), "its header is damaged"},

@@ -69,7 +69,7 @@ describe("./node", function()
     dropped("", ": byte 0: expected a value")
   end)
 
-  it("answers JSON that is no message", function()
+  it("answers JSON that is not a message", function()
     for line, text in pairs({
       ['{"src":"c1","body":{"type":"echo","msg_id":7}}'] = 'expected "src" and "dest", strings',
       ['{"src":"c1","dest":"n1","body":{"msg_id":7}}'] = 'expected a string "type" in the body',

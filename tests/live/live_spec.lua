@@ -120,7 +120,7 @@ describe("./live", function()
     assert.same({ "n0 nothing could not be started: No such file or directory", 1 },
       { ending(alone, "nothing") })
     assert.same({ "n0 exited with status 3", 1 }, { ending(alone, "sh -c 'exit 3'") })
-    assert.matches("^n0 wrote a line that is no message %(it is no JSON: .*%): hi$",
+    assert.matches("^n0 wrote a line that is not a message %(it is not JSON: .*%): hi$",
       (ending(alone, "echo hi")))
     local long = [[printf "{\"src\":\"n0\",\"dest\":\"n0\",\"body\":{\"a\":\"%2000000s\"}}\n"]]
     assert.equal("n0 a line of 2000040 bytes is longer than the server allows: max_payload is "

@@ -237,7 +237,7 @@ function Class:run(...) end
     assert.is_truthy(message:find("%.lua: line 4: unknown tag @parm$"), message)
     ok, message = parse("--- A.\n-- @tparam integer o.x\nfunction a.b(x) end\n")
     assert.is_false(ok)
-    assert.is_truthy(message:find("o.x is no field of the parameter before it", 1, true), message)
+    assert.matches("o.x is not a field of the parameter before it", message, 1, true)
     ok, message = parse("--- A.\n-- @param x\n-- @tparam integer x\nfunction a.b(x, x) end\n")
     assert.is_false(ok)
     assert.is_truthy(message:find("line 1: x is there twice", 1, true), message)

@@ -20,10 +20,6 @@ local runs = {
   missing = OPTIONS .. "--bin no-such-program-anywhere",
 }
 
-local function has_python()
-  return os.execute("python3 -c 1 2>/dev/null") == true
-end
-
 describe("nodes that are processes", function()
   local sh = shell.open(teardown)
   local ran, left = {}, nil
@@ -67,7 +63,7 @@ describe("nodes that are processes", function()
   end)
 
   it("may be in Python, and lose what falls into a partition", function()
-    if not has_python() then
+    if not os.execute("python3 -c 1 2>/dev/null") then
       return pending("there is no python3")
     end
     assert.equal(1, ran.forgetful.status)
@@ -86,24 +82,25 @@ describe("nodes that are processes", function()
     assert.same({}, ran.killed.results.exceptions.exceptions)
   end)
 
-  it("that write what is no message are told with the line", function()
+  it("that write anything but a message are reported with the line", function()
     assert.equal(1, ran.junk.status)
-    assert.matches("^n%d did not answer .init.: .*; it wrote a line that is no message %(it is no "
-      .. "JSON: byte 0: .*%), and was ignored .-: %?junk; its stderr ends: oh no$", problem("junk"))
+    assert.matches("^n%d did not answer .init.: .*; it wrote a line that is not a message %(it is "
+      .. "not JSON: byte 0: .*%), and was ignored .-: %?junk; its stderr ends: oh no$",
+      problem("junk"))
     assert.equal(1, sh:run("./sim check " .. sh:path("store-junk/latest")).status)
   end)
 
-  it("that die are told with how, and their last words", function()
+  it("that die are reported with their status and last words", function()
     assert.equal(1, ran.dead.status)
     assert.matches("^n%d exited with status 3; its stderr ends: oh no$", problem("dead"))
   end)
 
-  it("that never answer init are told", function()
+  it("that never answer init are reported", function()
     assert.equal(1, ran.silent.status)
     assert.matches('n%d did not answer "init"', problem("silent"))
   end)
 
-  it("that are no program are told", function()
+  it("that cannot be started are reported", function()
     assert.equal(255, ran.missing.status)
     assert.equal("hearsay: no-such-program-anywhere could not be started: "
       .. "No such file or directory\n", sh:read("missing.err"))

@@ -9,7 +9,7 @@ local trace = require "sim.show.trace"
 local trial = require "sim.run.trial"
 local value = require "sim.checkers.value"
 
-local COLUMNS = 120 -- of a line, where standard output is no terminal
+local COLUMNS = 120 -- of a line, if standard output is not a terminal
 local MINIMUM = 40
 local TIME = 13 -- columns of the time
 
