@@ -90,6 +90,9 @@ TEST(a_process_answers)
   assert_int_equal(world_pause(n1, 1), 0);
   assert_int_equal(world_pause(n1, 0), 0);
   assert_int_equal(converse(&s, 2, &e), 0);
+  failing_calls_set(CALL_WRITE, 2, EINTR); /* as in Maelstrom, three messages take three writes */
+  assert_int_equal(converse(&s, 3, &e), 0);
+  assert_int_equal(failing_calls_off(), 1);
   int64_t now_us = s.world->schedule.now_us; /* time passes without events, too */
   assert_int_equal(world_run(s.world, now_us + 20000, NULL, &e), 0);
   assert_true(s.world->schedule.now_us >= now_us + 20000);
