@@ -6,8 +6,9 @@
 #include <stdint.h>
 #include <string.h>
 
-/* For small functions that run for every token of a message. */
+/* Hints for small functions that run for every token of a message. */
 #define ALWAYS_INLINE __attribute__((always_inline)) static inline
+#define USUALLY(condition) __builtin_expect(condition, 1)
 
 /* A view of bytes. It is valid as long as they are. */
 struct slice {

@@ -22,7 +22,7 @@ ALWAYS_INLINE unsigned push_string(lua_State *L, struct slice s, int flags)
   const uint64_t word = slice_word(s);
   const unsigned slot = (unsigned)(word * 0x9e3779b97f4a7c15u >> (64 - STATE_NAME_BITS));
   struct state_name *name = &state_data(L)->names[slot];
-  if (name->word == word && name->length == s.length) {
+  if (USUALLY(name->word == word && name->length == s.length)) {
     lua_rawgeti(L, LUA_REGISTRYINDEX, name->reference);
     return slot;
   }

@@ -5,7 +5,6 @@
 #include "sim/disk.h"
 #include "sim/world.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define CLOCK_SPREAD_US 1000000000u /* the largest offset of a monotonic clock */

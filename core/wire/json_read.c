@@ -66,8 +66,8 @@ int json_read_number(struct json_reader *r, struct number *out)
   const int is_negative = *r->at == '-';
   const char *digits = r->at + is_negative, *p = digits;
   uint64_t value = 0;
-  for (; is_digit(p, r->end); p++)
-    value = value * 10 + (unsigned char)*p - '0';
+  for (uint64_t digit; p < r->end && (digit = (unsigned char)*p - (uint64_t)'0') < 10; p++)
+    value = value * 10 + digit;
   if (p == digits)
     return json_fail(r, p, "expected a digit");
   if (*digits == '0' && p - digits > 1)

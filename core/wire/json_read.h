@@ -62,7 +62,7 @@ static inline int json_fail(struct json_reader *r, const char *at, const char *w
 /* Skips white space. Returns the next byte, or 0 at the end. */
 ALWAYS_INLINE char json_next_byte(struct json_reader *r)
 {
-  if (__builtin_expect(r->end > r->at && *r->at > ' ', 1)) /* usually there is none */
+  if (USUALLY(r->end > r->at) && USUALLY(*r->at > ' '))
     return *r->at;
   for (; r->at < r->end; r->at++) {
     const char c = *r->at;
@@ -102,7 +102,7 @@ int json_read_mixed_string(struct json_reader *r,
 ALWAYS_INLINE int json_read_string(struct json_reader *r, struct slice *out)
 {
   const char *begin = r->at + 1, *p = utf8_plain_end(begin, r->end);
-  if (p == r->end || *p != '"')
+  if (!USUALLY(p != r->end && *p == '"'))
     return json_read_mixed_string(r, out);
   *out = (struct slice){begin, (size_t)(p - begin)};
   r->at = p + 1;
