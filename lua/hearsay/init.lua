@@ -17,17 +17,13 @@
 
 local brief = require "hearsay.brief"
 local dispatch = require "hearsay.dispatch"
+local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local node = require "hearsay.core"
 
 local core_rpc, core_log = node.rpc, node.log
 
 rawset(_G, "print", core_log) -- standard output is the network
-
--- Loads the module at the first error, so a node starts sooner.
-local function errors()
-  return require "hearsay.errors"
-end
 
 -- A value is of a kind if the function returns the result beside it.
 local kinds = {
@@ -61,10 +57,10 @@ end
 -- Raises the error for a missing field, or for one of the wrong type.
 local function refuse(body, field, value)
   if value == nil then
-    error(errors().new("malformed_request", ("%s: expected a field %q (%s)")
+    error(errors.new("malformed_request", ("%s: expected a field %q (%s)")
       :format(body.type, field.name, field.kind)), 0)
   end
-  error(errors().new("malformed_request", ("%s: expected %q to be of type %s, got %s")
+  error(errors.new("malformed_request", ("%s: expected %q to be of type %s, got %s")
     :format(body.type, field.name, field.kind, brief(value))), 0)
 end
 
@@ -154,10 +150,10 @@ end
 function node.rpc(dest, body, timeout)
   local reply, has_ended = results("rpc", pcall(core_rpc, dest, body, timeout))
   if not reply then
-    return nil, errors().from_body({ type = "error", code = 0,
+    return nil, errors.from_body({ type = "error", code = 0,
       text = has_ended and "the input has ended: no reply can come" or "no reply in time" })
   elseif reply.type == "error" then
-    return nil, errors().from_body(reply)
+    return nil, errors.from_body(reply)
   end
   return reply
 end
