@@ -5,7 +5,7 @@
 #include "node/node_data.h"
 #include "script/value.h"
 
-/* The codes of Maelstrom that the host sends. lua/hearsay/errors.lua has all of them. */
+/* The codes of Maelstrom that the host sends. lua/hearsay/codes.lua has all of them. */
 enum { ERROR_TEMPORARILY_UNAVAILABLE = 11, ERROR_MALFORMED_REQUEST = 12, ERROR_CRASH = 13 };
 
 /* Sends the table at index `body`. Adds `field`, which is "msg_id", "in_reply_to" or empty. Returns

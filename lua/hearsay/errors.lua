@@ -12,60 +12,22 @@
 -- on.
 -- @module hearsay.errors
 
+local codes = require "hearsay.codes"
+
 local errors = {}
 
 local FIRST_CUSTOM_CODE = 1000
 
-local by_code = {}
-local by_name = {}
-
-local function add(code, name, definite, text)
-  local kind = { code = code, name = name, definite = definite, text = text }
-  by_code[code] = kind
-  by_name[name] = kind
-end
-
-add(0, "timeout", false, "no reply in time")
-add(1, "node_not_found", true, "there is no such node")
-add(10, "not_supported", true, "this node does not support that operation")
-add(11, "temporarily_unavailable", true, "not possible now, perhaps later")
-add(12, "malformed_request", true, "the request is not of the form that was expected")
-add(13, "crash", false, "the operation ended in an unexpected way")
-add(14, "abort", true, "the operation was given up and did not happen")
-add(20, "key_does_not_exist", true, "the key does not exist")
-add(21, "key_already_exists", true, "the key already exists")
-add(22, "precondition_failed", true, "the value is not the one that was expected")
-add(30, "txn_conflict", true, "the transaction conflicts with another")
-
-local mark = { __name = "hearsay.error" }
-
-function mark.__tostring(err)
-  return string.format("%s (%d): %s", err.name, err.code, err.text)
-end
-
-local function make(kind, text)
-  return setmetatable({
-    code = kind.code,
-    name = kind.name,
-    definite = kind.definite,
-    text = text or kind.text,
-  }, mark)
-end
-
--- Unknown codes are indefinite.
-local function kind_of_code(code)
-  return by_code[code]
-    or { code = code, name = "code_" .. code, definite = false, text = "error code " .. code }
-end
+local by_code, by_name = codes.by_code, codes.by_name
 
 local function known_names()
-  local codes = {}
+  local sorted = {}
   for code in pairs(by_code) do
-    codes[#codes + 1] = code
+    sorted[#sorted + 1] = code
   end
-  table.sort(codes)
+  table.sort(sorted)
   local names = {}
-  for i, code in ipairs(codes) do
+  for i, code in ipairs(sorted) do
     names[i] = by_code[code].name
   end
   return table.concat(names, ", ")
@@ -89,12 +51,11 @@ function errors.new(name_or_code, text)
   end
   local code = math.tointeger(name_or_code)
   if type(name_or_code) == "string" then
-    local kind = by_name[name_or_code]
-    if not kind then
+    if not by_name[name_or_code] then
       error(string.format("errors.new: unknown name %q; known are %s",
         name_or_code, known_names()), 2)
     end
-    return make(kind, text)
+    return codes.make(name_or_code, text)
   elseif not code then
     error("errors.new: expected the name or the integer code of an error, got "
       .. (type(name_or_code) == "number" and tostring(name_or_code) or type(name_or_code)), 2)
@@ -102,14 +63,14 @@ function errors.new(name_or_code, text)
     error(string.format("errors.new: unknown code %d; codes of your own start at %d",
       code, FIRST_CUSTOM_CODE), 2)
   end
-  return make(kind_of_code(code), text)
+  return codes.make(code, text)
 end
 
 --- Tells whether a value is an error object of this module.
 -- @param value anything
 -- @treturn boolean
 function errors.is(value)
-  return getmetatable(value) == mark
+  return getmetatable(value) == codes.mark
 end
 
 --- Makes an error object from the body of an error reply. An unknown code counts as indefinite, and
@@ -121,13 +82,7 @@ function errors.from_body(body)
   if type(body) ~= "table" or body.type ~= "error" then
     error("errors.from_body: expected a body of type \"error\"", 2)
   end
-  local text = type(body.text) == "string" and body.text or nil
-  local code = type(body.code) == "number" and math.tointeger(body.code)
-  if not code then
-    return make(by_name.crash,
-      "an error reply without an integer code" .. (text and ": " .. text or ""))
-  end
-  return make(kind_of_code(code), text)
+  return codes.from_body(body)
 end
 
 --- Makes the body of an error reply.
@@ -163,7 +118,7 @@ function errors.define(code, name, options)
   elseif by_name[name] then
     error(string.format("errors.define: name %s is taken by code %d", name, by_name[name].code), 2)
   end
-  add(integer, name, options.definite == true, options.text or (name:gsub("_", " ")))
+  codes.add(integer, name, options.definite == true, options.text or (name:gsub("_", " ")))
   return integer
 end
 

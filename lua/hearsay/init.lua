@@ -16,8 +16,8 @@
 -- @module hearsay
 
 local brief = require "hearsay.brief"
+local codes = require "hearsay.codes"
 local dispatch = require "hearsay.dispatch"
-local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local node = require "hearsay.core"
 
@@ -57,10 +57,10 @@ end
 -- Raises the error for a missing field, or for one of the wrong type.
 local function refuse(body, field, value)
   if value == nil then
-    error(errors.new("malformed_request", ("%s: expected a field %q (%s)")
+    error(codes.make("malformed_request", ("%s: expected a field %q (%s)")
       :format(body.type, field.name, field.kind)), 0)
   end
-  error(errors.new("malformed_request", ("%s: expected %q to be of type %s, got %s")
+  error(codes.make("malformed_request", ("%s: expected %q to be of type %s, got %s")
     :format(body.type, field.name, field.kind, brief(value))), 0)
 end
 
@@ -150,10 +150,9 @@ end
 function node.rpc(dest, body, timeout)
   local reply, has_ended = results("rpc", pcall(core_rpc, dest, body, timeout))
   if not reply then
-    return nil, errors.from_body({ type = "error", code = 0,
-      text = has_ended and "the input has ended: no reply can come" or "no reply in time" })
+    return nil, codes.make("timeout", has_ended and "the input has ended: no reply can come")
   elseif reply.type == "error" then
-    return nil, errors.from_body(reply)
+    return nil, codes.from_body(reply)
   end
   return reply
 end

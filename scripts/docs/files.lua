@@ -25,8 +25,8 @@ local GROUPS = {
 
 --- Internal Lua modules. A C file is internal unless its first comment has @module.
 files.internal = {
-  "brief", "dispatch", "malformed", "raft.election", "raft.follower", "raft.log", "raft.machine",
-  "raft.messages", "raft.replication", "raft.requests", "take_options",
+  "brief", "codes", "dispatch", "malformed", "raft.election", "raft.follower", "raft.log",
+  "raft.machine", "raft.messages", "raft.replication", "raft.requests", "take_options",
 }
 
 local function exists(path)
