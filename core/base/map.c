@@ -58,15 +58,12 @@ void *map_get(const struct map *m, uint64_t key)
 
 void *map_remove(struct map *m, uint64_t key)
 {
-  if (m->capacity == 0)
-    return NULL;
-  struct map_slot *slot = find(m, key);
-  void *removed = slot->value;
+  void *removed = map_get(m, key);
   if (removed == NULL)
     return NULL;
   m->count--;
   size_t mask = m->capacity - 1;
-  size_t hole = (size_t)(slot - m->slots);
+  size_t hole = (size_t)(find(m, key) - m->slots);
   for (size_t i = (hole + 1) & mask; m->slots[i].value != NULL; i = (i + 1) & mask) {
     size_t home = (size_t)hash_u64(m->slots[i].key) & mask;
     /* An entry may move into the hole unless its home slot comes after the hole. */

@@ -233,7 +233,7 @@ int bind_seen(lua_State *L)
   static const luaL_Reg meta[] = {{"__len", version},
                                   {"__tostring", to_string},
                                   {"__gc", collect},
-                                  {VALUE_SPLICE_FIELD, NULL},
+                                  {VALUE_SPLICE_FIELD, NULL}, /* a mark, not a function */
                                   {NULL, NULL}};
   static const luaL_Reg functions[] = {{"new", new_set}, {NULL, NULL}};
   bind_new_type(L, SEEN_TYPE, meta, methods);

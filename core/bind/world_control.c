@@ -187,8 +187,7 @@ static void set_counts(lua_State *L, const char *field, const struct network_cou
 
 static void set_name(lua_State *L, const char *field, const struct endpoint *e)
 {
-  struct slice name = bytes_slice(&e->name);
-  lua_pushlstring(L, name.data, name.length);
+  lua_pushlstring(L, e->name.data, e->name.length);
   lua_setfield(L, -2, field);
 }
 

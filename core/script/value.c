@@ -34,7 +34,7 @@ void value_open(lua_State *L)
   lua_pushcclosure(L, raw_length, 0);
   lua_setfield(L, -2, "__len");
   lua_pop(L, 1);
-  for (int i = 0; i < STATE_NAMES; i++) { /* all at once, to get into the registry's array part */
+  for (int i = 0; i < STATE_NAMES; i++) { /* in a row, so the registry uses its array part */
     lua_pushboolean(L, 0);
     d->names[i].reference = luaL_ref(L, LUA_REGISTRYINDEX);
   }

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-enum { PROCESS_LINE_BYTES = 64 << 20 }; /* the longest line that it may write */
+enum { PROCESS_LINE_BYTES = 64 << 20 }; /* the longest line that a process may write */
 enum process_stream { PROCESS_OUT, PROCESS_ERR, PROCESS_STREAMS };
 
 struct process {

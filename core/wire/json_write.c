@@ -41,7 +41,7 @@ __attribute__((noinline)) static int write_mixed(struct bytes *out, struct slice
   return result;
 }
 
-/* Copies 1 to 8 bytes without a call; the pieces may overlap. Returns whether all are plain. */
+/* Copies 1 to 8 bytes, faster than a call of memcpy. Returns whether all of them are plain. */
 ALWAYS_INLINE int copy_plain(char *to, const char *from, size_t length)
 {
   const uint64_t word = slice_word((struct slice){from, length});

@@ -27,11 +27,11 @@ static inline int utf8_is_plain(char byte)
 
 /* Tests eight bytes at once. The lowest set bit of the result is in the first byte that is not
  * plain; 0 means that all are plain ("Determine if a word has a byte less than n", in S. E.
- * Anderson's "Bit Twiddling Hacks"). Bytes beyond ASCII keep their top bit in one of the terms. */
+ * Anderson's "Bit Twiddling Hacks"). A byte above 0x7f sets the top bit in one of the terms. */
 static inline uint64_t utf8_special(uint64_t x)
 {
   const uint64_t ones = 0x0101010101010101u;
-  const uint64_t control_or_quote = (x ^ (ones * 2)) - ones * 0x21; /* the XOR makes '"' 0x20 */
+  const uint64_t control_or_quote = (x ^ (ones * 2)) - ones * 0x21; /* XOR maps '"' to 0x20 */
   const uint64_t backslash = (x ^ (ones * '\\')) - ones;
   return (control_or_quote | backslash) & (ones * 0x80);
 }
