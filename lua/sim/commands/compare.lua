@@ -8,10 +8,10 @@ local csv = require "sim.compare.csv"
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local output = require "sim.compare.output"
 local page = require "sim.compare.page"
 local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
@@ -83,8 +83,10 @@ local compare = {
     .. "255 could not run",
 }
 
---- The tables as text, see sim.compare.tables.
-compare.render = tables.text
+--- The tables as text, for rows as --json writes them.
+function compare.render(rows, style, needs_faults)
+  return tables.text(lists.map(rows, output.decode), style, { needs_faults = needs_faults })
+end
 
 -- The options of a challenge are defaults.
 function compare.presets(opts)
@@ -136,7 +138,7 @@ local function run(opts, goal)
       end
     end
     rows_of.add_run(rows[(i - 1) // (2 * opts.seeds) + 1],
-      (i - 1) // opts.seeds % 2 == 0 and "" or "fault_", outcome)
+      (i - 1) // opts.seeds % 2 == 0 and "plain" or "faulty", outcome)
   end
   for i, row in ipairs(rows) do
     parts.label(row, opts, runs[2 * i - 1], opts.seeds, { "topology", "--", table.unpack(swept) })
@@ -187,7 +189,7 @@ function compare.main(opts)
   local result = opts.merge and { rows = rows_of.merge(opts.args), goal = goal } or run(opts, goal)
   local rows, status = result.rows, 0
   for _, row in ipairs(rows) do
-    status = row.valid == "valid" and row.fault_valid == "valid" and status or INVALID
+    status = row.plain.valid == "valid" and row.faulty.valid == "valid" and status or INVALID
     goal.needs_faults = goal.needs_faults or opts.merge and parts.has_faults(row)
   end
   local unknown = why_unknown(rows, goal)
@@ -198,11 +200,11 @@ function compare.main(opts)
     status = best and 0 or INVALID
   end
   if opts.json then
-    io.stdout:write(results.encode(json.array(rows)), "\n")
+    io.stdout:write(results.encode(lists.map(rows, output.encode)), "\n")
   elseif opts.csv then
-    io.stdout:write(csv.text(rows, opts.wide))
+    io.stdout:write(csv.text(rows, { is_wide = opts.wide }))
   else
-    io.stdout:write(tables.text(rows, terminal.style(opts), goal.needs_faults),
+    io.stdout:write(tables.text(rows, terminal.style(opts), goal),
       has_limits and conclusion(best, opts) or "")
   end
   if opts.page then

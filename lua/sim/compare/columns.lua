@@ -27,13 +27,13 @@ columns.NAMES = { columns.of_text("script", "script"), columns.of_text("topology
 -- Returns the lines, beginning with the headings, and their width.
 ---@param rows table[]
 ---@param list sim.compare.Column[]
----@param is_short? boolean
+---@param headings? "short"
 ---@return string[]
 ---@return integer
-local function align(rows, list, is_short)
+local function align(rows, list, headings)
   local lines, total = {}, -2
   for _, one in ipairs(list) do
-    local cells, width = { is_short and one.short or one.heading }, 0
+    local cells, width = { headings == "short" and one.short or one.heading }, 0
     for _, cell in ipairs(lists.append(cells, lists.map(rows, one.text))) do
       width = math.max(width, format.columns(cell))
     end
@@ -66,7 +66,7 @@ end
 function columns.render(rows, list, style)
   local lines, width = align(rows, lists.append(lists.append({}, columns.NAMES), list))
   if width > (style.width or math.huge) then
-    lines = align(rows, list, true)
+    lines = align(rows, list, "short")
     for r, line in ipairs(lines) do
       local row = rows[r - 1]
       lines[r] = (row and format.clean(row.script .. "  " .. row.topology) .. "\n  " or "  ")

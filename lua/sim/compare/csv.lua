@@ -8,12 +8,19 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local mix = require "sim.options.mix"
+local output = require "sim.compare.output"
 local sorted = require "hearsay.sorted"
 local statistics = require "sim.compare.statistics"
 local tables = require "sim.compare.tables"
-local true_figures = require "sim.compare.true_figures"
 
 local csv = {}
+
+-- The true figures in the order of their columns. The second list was added later.
+local TRUE_FIGURES = {
+  { "graph", "half-median", "p99-median", "all-median", "all", "reached", "hops", "copies", "bytes",
+    "busiest-messages", "median-messages", "busiest", "median-bytes" },
+  { "per-value", "reach-ms", "shown" },
+}
 
 ---@param heading string
 ---@param value_of fun(row: table): any a number, a string or nil
@@ -26,20 +33,25 @@ local function column(heading, value_of)
 end
 
 ---@param list sim.compare.Column[]
----@param keys string[]
-local function add_true_figures(list, keys)
-  for _, field in ipairs({ "spread", "fault_spread" }) do
-    for _, key in ipairs(keys) do
-      list[#list + 1] = column(field .. "." .. key, function(row)
-        return row[field] and row[field][key]
-      end)
+---@param names string[] of figures, or "graph"
+local function add_true_figures(list, names)
+  for _, one in ipairs(output.SIDES) do
+    for _, name in ipairs(names) do
+      local figure = figures.by_name[name]
+      list[#list + 1] = column(one.prefix .. "spread." .. (figure and figure.output_key or name),
+        function(row)
+          if figure then
+            return row[one.side].worst[name]
+          end
+          return row[one.side].graph
+        end)
     end
   end
 end
 
 -- Adds the columns of the figures and the measures that some row has in one of its samples.
 ---@param list sim.compare.Column[]
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@param how {prefix: string, ours: sim.compare.Figure[], keys: string[], has_seeds: boolean}
 ---@param sample_of fun(row: table): sim.compare.Sample?
 local function add_estimates(list, rows, how, sample_of)
@@ -63,21 +75,23 @@ local function add_estimates(list, rows, how, sample_of)
 end
 
 ---@param list sim.compare.Column[]
----@param rows table[]
----@param is_wide boolean
-local function add_statistics(list, rows, is_wide)
+---@param rows sim.compare.Row[]
+---@param how {is_wide: boolean?}
+local function add_statistics(list, rows, how)
+  local is_wide = how.is_wide
   local sides = statistics.of_rows(rows)
   local has_seeds = lists.filter(sides, function(side) return side.seeds > 1 end)[1] ~= nil
   local keys = is_wide and measures.KEYS or { "mean", "count", "p99" }
-  for _, prefix in ipairs({ "", "fault_" }) do
+  for _, one in ipairs(output.SIDES) do
+    local prefix = one.prefix
     add_estimates(list, rows, { prefix = prefix, keys = keys, has_seeds = has_seeds,
       ours = lists.filter(figures.all, function(figure)
         return has_seeds and (is_wide or not figure.is_true)
-      end) }, function(row) return row[prefix .. "stats"] end)
+      end) }, function(row) return row[one.side].stats end)
     for number = 0, is_wide and mix.MAX_GROUPS or -1 do
       add_estimates(list, rows, { prefix = ("%sgroup%d."):format(prefix, number), keys = keys,
         has_seeds = has_seeds, ours = figures.of_group }, function(row)
-        return lists.filter((row[prefix .. "stats"] or {}).groups or {}, function(group)
+        return lists.filter((row[one.side].stats or {}).groups or {}, function(group)
           return group.number == number
         end)[1]
       end)
@@ -86,15 +100,16 @@ local function add_statistics(list, rows, is_wide)
 end
 
 --- The text of the table.
----@param rows table[]
----@param is_wide boolean whether it has the true figures under the names that JSON gives them, the
+---@param rows sim.compare.Row[]
+---@param how {is_wide: boolean?} a wide table has the true figures under their keys in JSON, the
 --- settings, the groups, and all figures of the measures
 ---@return string
-function csv.text(rows, is_wide)
+function csv.text(rows, how)
   local list = lists.append(lists.append({}, columns.NAMES), tables.figure_columns(rows))
-  if is_wide then
-    add_true_figures(list, lists.append({ "graph" }, true_figures.KEYS))
-    add_true_figures(list, true_figures.LATER_KEYS)
+  if how.is_wide then
+    for _, names in ipairs(TRUE_FIGURES) do
+      add_true_figures(list, names)
+    end
     local is_set = {}
     for _, row in ipairs(rows) do
       for name in pairs(row.setting or {}) do
@@ -107,8 +122,8 @@ function csv.text(rows, is_wide)
       end)
     end
   end
-  add_statistics(list, rows, is_wide)
-  if rows[1].limits and rows[1].stats and rows[1].stats.seeds > 1 then
+  add_statistics(list, rows, how)
+  if rows[1].limits and rows[1].plain.stats and rows[1].plain.stats.seeds > 1 then
     list[#list + 1] = column("overlaps", function(row) return row.overlaps and #row.overlaps end)
   end
   local lines = {}

@@ -7,56 +7,104 @@ local measures = require "sim.run.measures"
 local figures = {}
 
 ---@class sim.compare.Figure
----@field name string in --limits and --cost, and among the `figures` of sim.compare.Statistics
----@field key string of its worst value in a row, or in its `spread`; or of a measure or a group
----@field about string
----@field heading string in a table
+---@field name string the only name inside compare; also in --limits and --cost
+---@field about string?
+---@field heading string? in a table
 ---@field unit "ms"|"bytes"|"share"|nil
----@field is_true boolean? it is one of sim.compare.true_figures
+---@field is_true boolean? it comes from sim.spread, not from Maelstrom's checkers
 ---@field is_gain boolean? more of it is better
+---@field is_detail boolean? it has only a worst value: no mean, and no limit
+---@field from string[]? its path in the figures of a run, of its spread, or of a group
+---@field output_key string? the key of its worst value in JSON and CSV, see sim.compare.output
 ---@field measure string? the name of the measure that it is a figure of
+---@field key string? which figure of that measure, such as p99
 
+--- Every figure that a row keeps.
 ---@type sim.compare.Figure[]
-figures.all = {
-  { name = "messages", key = "msgs_per_op", about = "messages per operation",
-    heading = "messages/op" },
-  { name = "median", key = "median", about = "median ms", heading = "median ms", unit = "ms" },
-  { name = "max", key = "most", about = "max ms", heading = "max ms", unit = "ms" },
-  { name = "reached", key = "reached", about = "nodes that a value reaches", heading = "reached",
-    unit = "share", is_true = true, is_gain = true },
-  { name = "reach-ms", key = "mean_ms", about = "mean ms to a node", heading = "mean ms",
-    unit = "ms", is_true = true },
-  { name = "all-median", key = "all_median", about = "median ms to all nodes",
-    heading = "all: median ms", unit = "ms", is_true = true },
-  { name = "all", key = "all_max", about = "max ms to all nodes", heading = "all: max ms",
-    unit = "ms", is_true = true },
-  { name = "hops", key = "hops", about = "hops", heading = "hops", is_true = true },
-  { name = "per-value", key = "msgs_per_value", about = "messages per value",
-    heading = "messages/value", is_true = true },
-  { name = "copies", key = "redundancy", about = "redundancy", heading = "copies",
-    is_true = true },
-  { name = "bytes", key = "bytes_per_value", about = "bytes per value", heading = "bytes/value",
-    unit = "bytes", is_true = true },
-  { name = "busiest", key = "busiest_bytes", about = "bytes at the busiest node",
-    heading = "busiest node", unit = "bytes", is_true = true },
+figures.kept = {
+  { name = "messages", from = { "servers" }, output_key = "msgs_per_op",
+    about = "messages per operation", heading = "messages/op" },
+  { name = "median", from = { "median" }, output_key = "median", about = "median ms",
+    heading = "median ms", unit = "ms" },
+  { name = "max", from = { "most" }, output_key = "most", about = "max ms", heading = "max ms",
+    unit = "ms" },
+  { name = "reached", from = { "reached-fraction" }, output_key = "reached", is_true = true,
+    about = "nodes that a value reaches", heading = "reached", unit = "share", is_gain = true },
+  { name = "reach-ms", from = { "mean-ms" }, output_key = "mean_ms", is_true = true,
+    about = "mean ms to a node", heading = "mean ms", unit = "ms" },
+  { name = "all-median", from = { "all-ms", "0.5" }, output_key = "all_median", is_true = true,
+    about = "median ms to all nodes", heading = "all: median ms", unit = "ms" },
+  { name = "all", from = { "all-ms", "1" }, output_key = "all_max", is_true = true,
+    about = "max ms to all nodes", heading = "all: max ms", unit = "ms" },
+  { name = "hops", from = { "hops", "1" }, output_key = "hops", is_true = true, about = "hops",
+    heading = "hops" },
+  { name = "per-value", from = { "messages-per-value" }, output_key = "msgs_per_value",
+    is_true = true, about = "messages per value", heading = "messages/value" },
+  { name = "copies", from = { "redundancy" }, output_key = "redundancy", is_true = true,
+    about = "redundancy", heading = "copies" },
+  { name = "bytes", from = { "bytes-per-value" }, output_key = "bytes_per_value", is_true = true,
+    about = "bytes per value", heading = "bytes/value", unit = "bytes" },
+  { name = "busiest", from = { "node-bytes", "busiest" }, output_key = "busiest_bytes",
+    is_true = true, about = "bytes at the busiest node", heading = "busiest node", unit = "bytes" },
+  { name = "shown", from = { "shown-fraction" }, output_key = "shown", is_true = true,
+    is_gain = true, is_detail = true },
+  { name = "half-median", from = { "half-ms", "0.5" }, output_key = "half_median", is_true = true,
+    is_detail = true },
+  { name = "p99-median", from = { "p99-ms", "0.5" }, output_key = "p99_median", is_true = true,
+    is_detail = true },
+  { name = "busiest-messages", from = { "node-messages", "busiest" }, is_true = true,
+    output_key = "busiest_messages", is_detail = true },
+  { name = "median-messages", from = { "node-messages", "median" }, is_true = true,
+    output_key = "median_messages", is_detail = true },
+  { name = "median-bytes", from = { "node-bytes", "median" }, output_key = "median_bytes",
+    is_true = true, is_detail = true },
 }
 
---- Those of a group of a mixed cluster, see sim.run.groups.
+--- The figures that have a mean, and can be a limit or the cost.
+figures.all = lists.filter(figures.kept, function(figure) return not figure.is_detail end)
+
+--- The figures that a row keeps, by name.
+---@type table<string, sim.compare.Figure>
+figures.by_name = {}
+for _, figure in ipairs(figures.kept) do
+  figures.by_name[figure.name] = figure
+end
+
+--- The figures of a group of a mixed cluster, see sim.run.groups.
 ---@type sim.compare.Figure[]
 figures.of_group = {
-  { name = "reached", key = "reached-fraction", about = "nodes that a value reaches",
+  { name = "reached", from = { "reached-fraction" }, about = "nodes that a value reaches",
     heading = "reached", unit = "share" },
-  { name = "reach-ms", key = "mean-ms", about = "mean ms to a node", heading = "mean ms",
+  { name = "reach-ms", from = { "mean-ms" }, about = "mean ms to a node", heading = "mean ms",
     unit = "ms" },
-  { name = "sent", key = "messages-sent", about = "messages that a node sends",
+  { name = "sent", from = { "messages-sent" }, about = "messages that a node sends",
     heading = "sent/node" },
-  { name = "received", key = "messages-received", about = "messages that a node receives",
+  { name = "received", from = { "messages-received" }, about = "messages that a node receives",
     heading = "received/node" },
-  { name = "bytes", key = "bytes-sent", about = "bytes that a node sends", heading = "bytes/node",
-    unit = "bytes" },
-  { name = "ok", key = "ok-fraction", about = "operations that succeed", heading = "ops ok",
+  { name = "bytes", from = { "bytes-sent" }, about = "bytes that a node sends",
+    heading = "bytes/node", unit = "bytes" },
+  { name = "ok", from = { "ok-fraction" }, about = "operations that succeed", heading = "ops ok",
     unit = "share" },
 }
+
+--- Reads figures from the results of one run or group. A figure that is not known is left out.
+---@param list sim.compare.Figure[]
+---@param source table the figures of a run (see sim.run.results), or a group
+---@return table<string, number> by name
+function figures.read(list, source)
+  local values = {}
+  for _, figure in ipairs(list) do
+    local found = source
+    if figure.is_true then
+      found = source.spread
+    end
+    for _, key in ipairs(figure.from) do
+      found = found and found[key]
+    end
+    values[figure.name] = found
+  end
+  return values
+end
 
 --- The names of ours.
 figures.names = lists.map(figures.all, function(figure) return figure.name end)

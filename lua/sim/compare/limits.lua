@@ -20,54 +20,62 @@ local limits = {}
 ---@field cost sim.compare.Figure
 ---@field needs_faults boolean whether the runs under faults count too
 
--- The statistics that count for a measure. It may occur only under faults.
----@param row table
----@param needs_faults boolean
----@return sim.compare.Statistics[]
-local function sides_of(row, needs_faults)
-  return { row.stats, row.stats and needs_faults and row.fault_stats or nil }
-end
-
--- The share of the nodes that a value reached. A node that got it must also show it in the end.
----@param spread table?
----@return number?
-local function reached(spread)
-  return spread and (spread.reached or spread.shown) and math.min(spread.reached or 1,
-    spread.shown or 1)
-end
-
---- The worst value of a figure in a row; nil if the row does not have it. Measures and `reached`
---- count under faults too, if those runs count. Our other figures are those without faults.
----@param row table
+-- The sides of a row that count for a figure. A measure may occur only under faults. Our own
+-- figures, except for `reached`, count only without faults.
+---@param row sim.compare.Row
 ---@param figure sim.compare.Figure
----@param needs_faults boolean
----@param is_floor boolean? the lowest value is the worst
----@return number?
-function limits.worst(row, figure, needs_faults, is_floor)
-  if row.is_empty and not figure.measure then
-    return nil
-  elseif figure.is_gain and is_floor then
-    local calm, faulty = reached(row.spread), not needs_faults and 1 or reached(row.fault_spread)
-    return calm and faulty and math.min(calm, faulty)
-  elseif not figure.measure and not is_floor then
-    return (figure.is_true and (row.spread or {}) or row)[figure.key]
+---@param goal sim.compare.Goal
+---@return sim.compare.Side[]
+local function sides_of(row, figure, goal)
+  if goal.needs_faults and (figure.measure or figure.is_gain) then
+    return { row.plain, row.faulty }
   end
-  local values = lists.map(sides_of(row, needs_faults and figure.measure ~= nil), function(side)
-    local estimate = statistics.get(side, figure)
-    return estimate and (is_floor and estimate.min or estimate.max)
-  end)
-  return values[1] and (is_floor and math.min or math.max)(table.unpack(values))
+  return { row.plain }
 end
 
---- The mean of a figure in a row, on the side that decides its cost: of a measure, the higher one.
----@param row table
+-- The lowest share of the nodes that a value reached. A node must also show the value in the end.
+---@param sides sim.compare.Side[]
+---@return number?
+local function reached(sides)
+  local share = 1
+  for _, side in ipairs(sides) do
+    if not (side.worst.reached or side.worst.shown) then
+      return nil
+    end
+    share = math.min(share, side.worst.reached or 1, side.worst.shown or 1)
+  end
+  return share
+end
+
+--- The worst value of a figure in a row; nil if the row does not have it.
+---@param row sim.compare.Row
 ---@param figure sim.compare.Figure
----@param needs_faults boolean
+---@param goal sim.compare.Goal
+---@param extreme? "min"|"max" which value is the worst; by default the costliest
+---@return number?
+function limits.worst(row, figure, goal, extreme)
+  extreme = extreme or figure.is_gain and "min" or "max"
+  if row.plain.is_empty and not figure.measure then
+    return nil
+  elseif figure.is_gain and extreme == "min" then
+    return reached(sides_of(row, figure, goal))
+  elseif not figure.measure and extreme == "max" then
+    return row.plain.worst[figure.name]
+  end
+  local values = lists.map(sides_of(row, figure, goal), function(side)
+    return (statistics.get(side.stats, figure) or {})[extreme]
+  end)
+  return values[1] and math[extreme](table.unpack(values))
+end
+
+--- The mean of the cost of a row, on the side on which it costs more.
+---@param row sim.compare.Row
+---@param goal sim.compare.Goal
 ---@return sim.Estimate?
-function limits.estimate(row, figure, needs_faults)
-  local found, has_two = nil, needs_faults and (figure.measure or figure.is_gain) ~= nil
-  for _, side in ipairs(sides_of(row, has_two)) do
-    local estimate = statistics.get(side, figure)
+function limits.cost(row, goal)
+  local figure, found = goal.cost, nil
+  for _, side in ipairs(sides_of(row, figure, goal)) do
+    local estimate = statistics.get(side.stats, figure)
     if estimate and (not found or (estimate.mean < found.mean) == (figure.is_gain == true)) then
       found = estimate
     end
@@ -76,12 +84,12 @@ function limits.estimate(row, figure, needs_faults)
 end
 
 --- Sorts rows by the worst value of their cost, the cheapest first.
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 function limits.sort(rows, goal)
   local costs = {}
   for _, row in ipairs(rows) do
-    local worst = limits.worst(row, goal.cost, goal.needs_faults, goal.cost.is_gain)
+    local worst = limits.worst(row, goal.cost, goal)
     costs[row] = worst and (goal.cost.is_gain and -worst or worst) or math.huge
   end
   table.sort(rows, function(a, b)
@@ -125,37 +133,34 @@ function limits.kind(text)
   return bounds
 end
 
----@param row table
----@param prefix ""|"fault_"
----@param may_miss boolean whether a limit says how many nodes a value must reach
+---@param side sim.compare.Side
+---@param allowed {misses: boolean} whether a limit says how many nodes a value must reach
 ---@return string? why the runs of this side rule the row out
-local function why_out(row, prefix, may_miss)
-  local stats = row[prefix .. "stats"]
-  if may_miss and stats and stats.not_only_misses == 0 then
+local function why_out(side, allowed)
+  if allowed.misses and side.stats and side.stats.not_only_misses == 0 then
     return nil
   end
-  return row[prefix .. "valid"] ~= "valid" and "not valid"
-    or row[prefix .. "defect"] and "has a defect" or nil
+  return side.valid ~= "valid" and "not valid" or side.defect and "has a defect" or nil
 end
 
----@param row table
+---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return string # "within", or what the row fails
 local function judge(row, goal)
-  local failed, may_miss = { over = {}, under = {} }, false
+  local failed, allowed = { over = {}, under = {} }, { misses = false }
   for _, bound in ipairs(goal.bounds) do
     local figure = figures.named(bound.name)
-    local worst = limits.worst(row, figure, goal.needs_faults, bound.is_floor)
+    local worst = limits.worst(row, figure, goal, bound.is_floor and "min" or "max")
     local margin = worst and (bound.is_floor and worst - bound.number or bound.number - worst)
-    may_miss = may_miss or figure.is_gain and bound.is_floor or false
+    allowed.misses = allowed.misses or figure.is_gain and bound.is_floor or false
     if not margin or margin < 0 or margin == 0 and bound.is_open then
       table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
     end
   end
-  local calm = why_out(row, "", may_miss)
-  local faulty = goal.needs_faults and why_out(row, "fault_", may_miss)
-  if calm or faulty then
-    return faulty == "not valid" and faulty or calm or faulty --[[@as string]]
+  local plain = why_out(row.plain, allowed)
+  local faulty = goal.needs_faults and why_out(row.faulty, allowed)
+  if plain or faulty then
+    return faulty == "not valid" and faulty or plain or faulty --[[@as string]]
   end
   local texts = lists.map({ "over", "under" }, function(way)
     return failed[way][1] and way .. ": " .. table.concat(failed[way], " ")
@@ -164,13 +169,12 @@ local function judge(row, goal)
 end
 
 -- Whether the seeds fail to show that a row costs more than the best one.
----@param row table
----@param best table
+---@param row sim.compare.Row
+---@param best sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return boolean
 local function overlaps(row, best, goal)
-  local a = limits.estimate(best, goal.cost, goal.needs_faults)
-  local b = limits.estimate(row, goal.cost, goal.needs_faults)
+  local a, b = limits.cost(best, goal), limits.cost(row, goal)
   if not (a and b and a.ci95 and b.ci95) then
     return false
   end
@@ -180,7 +184,7 @@ end
 --- Sets `limits` in each row: "best", "within", "over: median max", "under: reached", "not valid"
 --- or "has a defect". The best row gets `overlaps` if it is not clearly cheaper than others within
 --- the limits: their `script` and `topology`. The row that --mix adds is never the best.
----@param rows table[] the cheapest first
+---@param rows sim.compare.Row[] the cheapest first
 ---@param goal sim.compare.Goal
 ---@return table? best
 function limits.mark(rows, goal)

@@ -11,11 +11,11 @@ local statistics = require "sim.compare.statistics"
 
 local means = {}
 
-local SIDES = { { key = "stats", title = "" }, { key = "fault_stats", title = " under faults" } }
+local SIDES = { { key = "plain", title = "" }, { key = "faulty", title = " under faults" } }
 
 --- Short names for some rows: without the words at the beginning that all share, and without the
 --- topology if all have the same.
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@return table<table, string> by row
 function means.names(rows)
   local first = rows[1].script:match("^%S*")
@@ -124,7 +124,7 @@ end
 -- The table of a measure, without and with faults. A checker's number is one in each run, so it has
 -- no quantiles.
 ---@param main sim.compare.Figure
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@param names table<table, string>
 ---@param style table
 ---@return string
@@ -143,20 +143,20 @@ local function measure_table(main, rows, names, style)
       own[#own + 1] = column_of(figures.of_measure(name, key), style)
     end
     local is_there = lists.filter(rows, function(row)
-      return statistics.get(row[side.key], main)
+      return statistics.get(row[side.key].stats, main)
     end)[1]
     for i, column in ipairs(is_there and own or {}) do
       list[#list + 1] = { is_number = true,
         heading = (side.title == "" and "" or i == 1 and "under faults: " or "faults: ")
           .. column.heading,
-        text = function(line) return column.text({ sample = line.row[side.key] }) end }
+        text = function(line) return column.text({ sample = line.row[side.key].stats }) end }
     end
   end
   return titled("Measure: " .. name,
     lists.map(rows, function(row) return { name = names[row], row = row } end), list, style)
 end
 
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@param names table<table, string>
 ---@param side {key: string, title: string}
 ---@param style table
@@ -164,15 +164,17 @@ end
 local function mix_tables(rows, names, side, style)
   local changes, groups = {}, {}
   for _, row in ipairs(rows) do
-    local base, stats = rows_of.unmixed(row, rows), row[side.key]
-    changes[#changes + 1] = base and { name = names[row], sample = stats, base = base[side.key] }
+    local base, stats = rows_of.unmixed(row, rows), row[side.key].stats
+    if base then
+      changes[#changes + 1] = { name = names[row], sample = stats, base = base[side.key].stats }
+    end
     for i, group in ipairs(stats and stats.groups or {}) do
       table.insert(groups, { name = i == 1 and names[row] or "", group = group.name,
         sample = group })
     end
   end
   local of_groups = means.main_figures(lists.map(groups, function(line) return line.sample end))
-  local stars = rows[1].stats.seeds > 1 and " (* its interval does not include 0)" or ""
+  local stars = rows[1].plain.stats.seeds > 1 and " (* its interval does not include 0)" or ""
   return titled("Change by --mix" .. side.title .. stars, changes,
     all_columns(change_of, figures.all, means.main_figures(statistics.of_rows(rows)), style), style)
     .. titled("Groups" .. side.title, groups,
@@ -180,26 +182,28 @@ local function mix_tables(rows, names, side, style)
 end
 
 --- The tables that the rows have something for.
----@param all table[]
+---@param all sim.compare.Row[]
 ---@param style table `color`, `width`, `ascii`: see cli.terminal
----@param needs_faults boolean? whether the user cares about the runs under faults
+---@param goal {needs_faults: boolean?} whether the user cares about the runs under faults
 ---@return string
-function means.text(all, style, needs_faults)
-  local rows = rows_of.by_name(lists.filter(all, function(row) return row.stats end))
+function means.text(all, style, goal)
+  local rows = rows_of.by_name(lists.filter(all, function(row) return row.plain.stats end))
   if not rows[1] then
     return ""
   end
-  local names, texts, seeds = means.names(rows), {}, rows[1].stats.seeds
+  local names, texts, seeds = means.names(rows), {}, rows[1].plain.stats.seeds
   for _, side in ipairs(seeds > 1 and SIDES or {}) do
     texts[#texts + 1] = titled(("Means of %s%s, with 95%% confidence intervals"):format(
       format.count(seeds, "seed"), side.title),
-      lists.map(rows, function(row) return { name = names[row], sample = row[side.key] } end),
+      lists.map(rows, function(row)
+        return { name = names[row], sample = row[side.key].stats }
+      end),
       all_columns(column_of, figures.all, {}, style), style)
   end
   for _, main in ipairs(means.main_figures(statistics.of_rows(rows))) do
     texts[#texts + 1] = measure_table(main, rows, names, style)
   end
-  for _, side in ipairs({ SIDES[1], needs_faults and SIDES[2] or nil }) do
+  for _, side in ipairs({ SIDES[1], goal.needs_faults and SIDES[2] or nil }) do
     texts[#texts + 1] = mix_tables(rows, names, side, style)
   end
   return table.concat(texts)

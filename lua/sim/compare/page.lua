@@ -16,7 +16,7 @@ local workloads = require "sim.workloads"
 
 --- What a comparison has found.
 ---@class sim.compare.Result
----@field rows table[]
+---@field rows sim.compare.Row[]
 ---@field goal sim.compare.Goal
 ---@field faulty sim.Description? the last run under faults; this and the rest are nil after --merge
 ---@field swept string[]? the options that differ between rows
@@ -43,7 +43,7 @@ local function limits_of(opts, goal, challenge)
 end
 
 -- The name of a row, without a folder that all share. In a sweep of one script it is what differs.
----@param row table
+---@param row sim.compare.Row
 ---@param opts sim.CommandLine
 ---@param workload string
 ---@return string
@@ -54,7 +54,7 @@ local function name_of(row, opts, workload)
     return bin:gsub("^%S*node ", ""):sub(1, #folder) ~= folder
   end)[1]
   name = is_shared and name:sub(#folder + 1) or name:gsub("^challenges/", "")
-  local graph = ", " .. (row.spread and row.spread.graph or row.topology)
+  local graph = ", " .. (row.plain.graph or row.topology)
   local setting = not opts.several.bin[2] and row.script:sub(#opts.several.bin[1] + 2) or nil
   if setting == "" and row.unmixed then
     setting = "without --mix"
@@ -65,26 +65,26 @@ local function name_of(row, opts, workload)
   return name .. (workloads.get(workload).has_topology and graph or "")
 end
 
----@param row table
+---@param row sim.compare.Row
 ---@param name string
 ---@param goal sim.compare.Goal
 ---@return table? point see frontier.js; nil if the row has no cost
 local function point_of(row, name, goal)
-  local cost = limits.estimate(row, goal.cost, goal.needs_faults)
-  local worst = limits.worst(row, goal.cost, goal.needs_faults, goal.cost.is_gain)
-  if not (cost and worst) then
+  local cost = limits.cost(row, goal)
+  if not (cost and limits.worst(row, goal.cost, goal)) then
     return nil
   end
-  local own = row.stats.figures
+  local plain, faulty = row.plain, row.faulty
+  local own = plain.stats.figures
   ---@type table<string, any>
   local point = { kind = "ours", name = name, limits = row.limits, overlaps = row.overlaps,
-    verdict = rows_of.verdict(row, ""), why = statistics.why_invalid(row.stats) or row.defect,
-    faults = { servers = row.fault_msgs_per_op, verdict = rows_of.verdict(row, "fault_"),
-      why = statistics.why_invalid(row.fault_stats) or row.fault_defect,
-      names = row.fault_stats.failure and row.fault_stats.failure.faults },
+    verdict = rows_of.verdict(plain), why = statistics.why_invalid(plain.stats) or plain.defect,
+    faults = { servers = faulty.worst.messages, verdict = rows_of.verdict(faulty),
+      why = statistics.why_invalid(faulty.stats) or faulty.defect,
+      names = faulty.stats.failure and faulty.stats.failure.faults },
     errors = {} }
   for key, estimate in pairs({ servers = cost, median = own.median, most = own.max,
-    all = row.spread and row.spread.all_max and own.all }) do
+    all = plain.worst.all and own.all }) do
     point[key], point.errors[key] = estimate.mean, estimate.ci95
   end
   return point
@@ -95,14 +95,14 @@ end
 ---@param result sim.compare.Result
 ---@return string[]
 local function conditions_of(opts, result)
-  local calm = description.vary(result.faulty,
+  local plain = description.vary(result.faulty,
     { nemesis = false, faults = false, ambush = false, adversary = false, mix = false })
   local is_swept = { ["node-count"] = " nodes?$", rate = "operations/s", latency = "latency",
     loss = " loss$" }
-  local facts = lists.append(lists.append({}, calm.args), screen.facts(calm, result.workload))
+  local facts = lists.append(lists.append({}, plain.args), screen.facts(plain, result.workload))
   facts[#facts + 1] = result.faulty.given.faults and "faults " .. result.faulty.given.faults
   return lists.filter(facts, function(fact)
-    return not (opts.several.topology[2] and fact == calm.topology)
+    return not (opts.several.topology[2] and fact == plain.topology)
       and not lists.filter(result.swept, function(name)
         return is_swept[name] and fact:find(is_swept[name])
       end)[1]
@@ -110,7 +110,7 @@ local function conditions_of(opts, result)
 end
 
 -- What a row is apart from its settings, for the legend.
----@param row table
+---@param row sim.compare.Row
 ---@param opts sim.CommandLine
 ---@return string
 local function series_of(row, opts)
@@ -123,6 +123,13 @@ local function series_of(row, opts)
   return table.concat(words, ", ")
 end
 
+---@param figure sim.compare.Figure
+---@return table figure see curves.js
+local function drawn_figure(figure)
+  return { name = figure.name, about = figure.about, heading = figure.heading, unit = figure.unit,
+    is_true = figure.is_true, is_gain = figure.is_gain }
+end
+
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
 ---@return table study see curves.js
@@ -133,8 +140,8 @@ local function study_of(opts, result)
   end
   return {
     seeds = opts.seeds, faults = table.concat(faults, " and "),
-    showsFaults = result.goal.needs_faults, figures = figures.all, ofGroup = figures.of_group,
-    cost = result.goal.cost.name,
+    showsFaults = result.goal.needs_faults, figures = lists.map(figures.all, drawn_figure),
+    ofGroup = lists.map(figures.of_group, drawn_figure), cost = result.goal.cost.name,
     measures = means.main_figures(sides),
     bounds = lists.map(result.goal.bounds, function(bound)
       return { name = figures.named(bound.name).name, number = bound.number }
@@ -142,7 +149,7 @@ local function study_of(opts, result)
     rows = lists.map(rows_of.by_name(result.rows), function(row)
       return { name = name_of(row, opts, result.workload), series = series_of(row, opts),
         setting = row.setting or {}, isBest = row.limits == "best",
-        sides = { row.stats, row.fault_stats } }
+        sides = { row.plain.stats, row.faulty.stats } }
     end),
   }
 end

@@ -1,71 +1,85 @@
---- The rows of compare. A row has the worst figures and verdicts of its seeds, and their `stats`.
---- Those of its runs under faults have the prefix `fault_`. `--json` prints the rows as they are.
+--- The rows of compare. A row has two sides: its runs without faults, and those under faults.
 
 local failure = require "sim.base.failure"
+local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local output = require "sim.compare.output"
 local parts = require "sim.store.parts"
-local schema = require "sim.base.schema"
 local statistics = require "sim.compare.statistics"
-local true_figures = require "sim.compare.true_figures"
+
+---@class sim.compare.Side the seeds of a row, without faults or under faults
+---@field valid "valid"|"unknown"|"INVALID" the worst verdict
+---@field defect string? of the first seed that has one
+---@field is_empty boolean? in some seed no operation succeeded
+---@field worst table<string, number> by the name of the figure. A true figure is missing if one
+--- seed lacks it, as when its values never reached all nodes
+---@field graph string? the topology that the nodes used; nil without true figures
+---@field stats sim.compare.Statistics? files of early releases have none
+
+---@class sim.compare.Row
+---@field script string
+---@field topology string
+---@field plain sim.compare.Side
+---@field faulty sim.compare.Side
+---@field setting table<string, number|string>? the swept values
+---@field unmixed string? the script of the row that is the same without --mix
+---@field limits string? see sim.compare.limits
+---@field overlaps {script: string, topology: string}[]? the same
+---@field format integer? the row also has the label of sim.store.parts
 
 local rows = {}
 
 local VERDICTS = { [true] = "valid", [false] = "INVALID", unknown = "unknown" }
 local RANKS = { valid = 1, unknown = 2, INVALID = 3 }
 
--- Adds the seeds of one side of a row. `from` has its fields under `from_prefix`.
----@param row table
----@param prefix ""|"fault_"
----@param from table
----@param from_prefix ""|"fault_"
-local function add_side(row, prefix, from, from_prefix)
-  local is_first = row[prefix .. "valid"] == nil
-  local function join(key, both)
-    local old, new = row[prefix .. key], from[from_prefix .. key]
-    if is_first then
-      row[prefix .. key] = new
-    else
-      row[prefix .. key] = both(old, new)
+-- Returns the side that has the seeds of two others.
+---@param a sim.compare.Side?
+---@param b sim.compare.Side
+---@return sim.compare.Side
+local function add_sides(a, b)
+  if not a then
+    return b
+  end
+  local worst = {}
+  for _, figure in ipairs(figures.kept) do
+    local x, y = a.worst[figure.name], b.worst[figure.name]
+    if x and y then
+      worst[figure.name] = (figure.is_gain and math.min or math.max)(x, y)
+    elseif not figure.is_true then
+      worst[figure.name] = x or y
     end
   end
-  join("valid", function(old, new) return RANKS[old] > RANKS[new] and old or new end)
-  for _, key in ipairs({ "msgs_per_op", "median", "most" }) do
-    join(key, function(old, new) return old and new and math.max(old, new) or old or new end)
-  end
-  for _, key in ipairs({ "defect", "is_empty" }) do
-    join(key, function(old, new) return old or new end)
-  end
-  join("spread", true_figures.worse)
-  join("stats", function(old, new) return old and new and statistics.add(old, new) end)
+  return { valid = RANKS[a.valid] > RANKS[b.valid] and a.valid or b.valid,
+    defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
+    graph = a.graph and b.graph and (a.graph == b.graph and a.graph or "varies"),
+    stats = a.stats and b.stats and statistics.add(a.stats, b.stats) }
 end
 
---- Adds a run to a row.
----@param row table
----@param prefix ""|"fault_"
+--- Adds a run to a side of a row.
+---@param row sim.compare.Row
+---@param side "plain"|"faulty"
 ---@param outcome table see sim.compare.task
-function rows.add_run(row, prefix, outcome)
-  local figures = outcome.figures
-  local flat = { valid = VERDICTS[figures.valid], msgs_per_op = figures.servers,
-    median = figures.median, most = figures.most, spread = true_figures.of(figures.spread),
-    defect = figures.defect, is_empty = figures.is_empty }
-  flat.stats = statistics.of(outcome, flat)
-  add_side(row, prefix, flat, "")
+function rows.add_run(row, side, outcome)
+  local of_run, spread = outcome.figures, outcome.figures.spread
+  local values = figures.read(figures.kept, of_run)
+  row[side] = add_sides(row[side], { valid = VERDICTS[of_run.valid], defect = of_run.defect,
+    is_empty = of_run.is_empty, worst = values,
+    graph = spread and (spread.graph and spread.graph.name or "none"),
+    stats = statistics.of(outcome, of_run.is_empty and {} or values) })
 end
 
---- The verdict of a row, with the mark of a defect that Maelstrom overlooks.
----@param row table
----@param prefix ""|"fault_"
+--- The verdict of a side, with the mark of a defect that Maelstrom overlooks.
+---@param side sim.compare.Side
 ---@return string
-function rows.verdict(row, prefix)
-  local verdict = row[prefix .. "valid"]
-  return (row[prefix .. "defect"] and verdict ~= "INVALID" and "! " or "") .. verdict
+function rows.verdict(side)
+  return (side.defect and side.valid ~= "INVALID" and "! " or "") .. side.valid
 end
 
 --- The row with which a mixed one is compared; nil for any other.
----@param row table
----@param all table[]
+---@param row sim.compare.Row
+---@param all sim.compare.Row[]
 ---@return table?
 function rows.unmixed(row, all)
   return row.unmixed and lists.filter(all, function(other)
@@ -74,7 +88,7 @@ function rows.unmixed(row, all)
 end
 
 --- A copy of some rows in the order of their names, in which window=2 comes before window=10.
----@param all table[]
+---@param all sim.compare.Row[]
 ---@return table[]
 function rows.by_name(all)
   local keys = {}
@@ -87,23 +101,6 @@ function rows.by_name(all)
   table.sort(list, function(a, b) return keys[a] < keys[b] end)
   return list
 end
-
-local figure = schema.number
-
-local function verdict(v, path)
-  return not RANKS[v] and path .. " is not a verdict" or nil
-end
-
--- A row in a file for --merge.
-local ROW = schema.object({
-  script = schema.text, topology = schema.text,
-  valid = verdict, msgs_per_op = figure, median = figure, most = figure,
-  fault_valid = verdict, fault_msgs_per_op = figure, fault_most = figure,
-}, { fault_median = figure, spread = true_figures.schema, fault_spread = true_figures.schema,
-  defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
-  stats = statistics.schema, fault_stats = statistics.schema,
-  setting = schema.map(schema.either(schema.number, schema.text, "a number or a string")),
-}, schema.any)
 
 -- Earlier releases wrote no statistics, and the means of only some seeds would mislead.
 ---@param list sim.Part[]
@@ -120,21 +117,23 @@ end
 ---@param paths string[]
 ---@return table[]
 function rows.merge(paths)
-  local list = parts.read(paths, "compare", ROW)
+  local list = parts.read(paths, "compare", output.schema)
   parts.check_options(list)
   warn_of_missing_statistics(list)
   local merged, by_name = {}, {}
   for _, part in ipairs(list) do
     local name = part.data.script .. "\0" .. part.data.topology
-    merged[#merged + 1] = not by_name[name] and part.data or nil
+    if not by_name[name] then
+      merged[#merged + 1] = output.decode(part.data)
+    end
     lists.add(by_name, name, part)
   end
   local first
   for _, row in ipairs(merged) do
     local same = by_name[row.script .. "\0" .. row.topology]
     for i = 2, #same do
-      add_side(row, "", same[i].data, "")
-      add_side(row, "fault_", same[i].data, "fault_")
+      local more = output.decode(same[i].data)
+      row.plain, row.faulty = add_sides(row.plain, more.plain), add_sides(row.faulty, more.faulty)
     end
     row.limits, row.overlaps = nil, nil -- the figures are judged anew
     parts.join(row, same)

@@ -27,13 +27,13 @@ local sorted = require "hearsay.sorted"
 local statistics = {}
 
 ---@param list sim.compare.Figure[]
----@param value_of fun(figure: sim.compare.Figure): number?
+---@param values table<string, number> by name
 ---@param measured table<string, sim.Measure>?
 ---@return table
-local function sample_of(list, value_of, measured)
+local function sample_of(list, values, measured)
   local sample = { seeds = 1, figures = {}, measures = {} }
   for _, figure in ipairs(list) do
-    local x = value_of(figure)
+    local x = values[figure.name]
     sample.figures[figure.name] = x and estimates.of(x)
   end
   for name, measure in pairs(measured or {}) do
@@ -47,15 +47,13 @@ end
 
 --- The statistics of one run.
 ---@param outcome table see sim.compare.task
----@param flat table its figures by the keys that a row has without faults
+---@param values table<string, number> its figures by name
 ---@return sim.compare.Statistics
-function statistics.of(outcome, flat)
-  local self = sample_of(figures.all, function(figure)
-    local from = figure.is_true and (flat.spread or {}) or flat
-    return not flat.is_empty and (from[figure.key] or figure.key == "reached" and from.shown) or nil
-  end, outcome.measures)
+function statistics.of(outcome, values)
+  local self = sample_of(figures.all, values, outcome.measures)
+  self.figures.reached = self.figures.reached or values.shown and estimates.of(values.shown)
   self.groups = outcome.groups and lists.map(outcome.groups, function(group)
-    local sample = sample_of(figures.of_group, function(figure) return group[figure.key] end,
+    local sample = sample_of(figures.of_group, figures.read(figures.of_group, group),
       group.measures)
     sample.name, sample.number = group.name, group.number
     return sample
@@ -101,11 +99,11 @@ function statistics.measure_names(samples)
 end
 
 --- The statistics of some rows, without and with faults.
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@return sim.compare.Statistics[]
 function statistics.of_rows(rows)
-  return lists.append(lists.map(rows, function(row) return row.stats end),
-    lists.map(rows, function(row) return row.fault_stats end))
+  return lists.append(lists.map(rows, function(row) return row.plain.stats end),
+    lists.map(rows, function(row) return row.faulty.stats end))
 end
 
 ---@param a sim.compare.Sample

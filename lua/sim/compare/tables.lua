@@ -15,61 +15,62 @@ local REASONS = 12 -- that are listed
 
 -- A column of numbers. Runs in which nothing succeeded have none.
 ---@param heading string
----@param key string
+---@param side "plain"|"faulty"
+---@param name string of a figure
 ---@param form string
 ---@param more? { short: string?, csv: string? }
 ---@return sim.compare.Column
-local function figure(heading, key, form, more)
-  local is_empty = key:find("^fault_") and "fault_is_empty" or "is_empty"
+local function figure(heading, side, name, form, more)
   return { heading = heading, short = more and more.short, csv = more and more.csv,
-    is_number = true,
-    text = function(row) return row[is_empty] and "" or form:format(row[key]) end }
+    is_number = true, text = function(row)
+      return row[side].is_empty and "" or form:format(row[side].worst[name])
+    end }
 end
 
 local FIGURES = {
-  figure("messages/op", "msgs_per_op", "%.3f"), figure("median ms", "median", "%.0f"),
-  figure("max ms", "most", "%.0f", { csv = "most ms" }),
-  { heading = "verdict", text = function(row) return rows_of.verdict(row, "") end },
-  figure("under faults: messages/op", "fault_msgs_per_op", "%.3f", { short = "faults: msgs/op" }),
-  figure("max ms", "fault_most", "%.0f", { csv = "most ms" }),
-  { heading = "verdict", text = function(row) return rows_of.verdict(row, "fault_") end },
+  figure("messages/op", "plain", "messages", "%.3f"),
+  figure("median ms", "plain", "median", "%.0f"),
+  figure("max ms", "plain", "max", "%.0f", { csv = "most ms" }),
+  { heading = "verdict", text = function(row) return rows_of.verdict(row.plain) end },
+  figure("under faults: messages/op", "faulty", "messages", "%.3f", { short = "faults: msgs/op" }),
+  figure("max ms", "faulty", "max", "%.0f", { csv = "most ms" }),
+  { heading = "verdict", text = function(row) return rows_of.verdict(row.faulty) end },
 }
 
 --- The columns of the first table, after the names.
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@return sim.compare.Column[]
 function tables.figure_columns(rows)
   return lists.append(lists.append({}, FIGURES),
     { rows[1].limits and columns.of_text("limits", "limits") })
 end
 
----@param field string spread or fault_spread
+---@param side "plain"|"faulty"
 ---@return sim.compare.Column[]
-local function true_columns(field)
-  local is_empty = field == "spread" and "is_empty" or "fault_is_empty"
-  local function of(heading, key, show, short)
+local function true_columns(side)
+  local function of(heading, name, show, short)
     return { heading = heading, short = short, is_number = true, text = function(row)
-      local figures = not row[is_empty] and row[field] or {}
-      local is_never = figures.hops and key:find("^all")
-      return figures[key] and show(figures[key]) or is_never and "never" or "?"
+      local worst = row[side].is_empty and {} or row[side].worst
+      local is_never = worst.hops and (name == "all" or name == "all-median")
+      return worst[name] and show(worst[name]) or is_never and "never" or "?"
     end }
   end
   return {
     { heading = "graph used", short = "graph",
-      text = function(row) return format.clean(row[field] and row[field].graph or "?") end },
-    of("all: median ms", "all_median", format.whole, "all ms"),
-    of("max ms", "all_max", format.whole, "max"), of("reached", "reached", format.percent),
+      text = function(row) return format.clean(row[side].graph or "?") end },
+    of("all: median ms", "all-median", format.whole, "all ms"),
+    of("max ms", "all", format.whole, "max"), of("reached", "reached", format.percent),
     of("hops", "hops", format.whole),
-    of("copies", "redundancy", function(x) return ("%.2f"):format(x) end),
-    of("per value", "bytes_per_value", shown.bytes, "a value"),
-    of("busiest node", "busiest_bytes", shown.bytes, "busiest"),
-    of("median node", "median_bytes", shown.bytes, "median"),
-    of("messages/value", "msgs_per_value", format.number, "msgs"),
+    of("copies", "copies", function(x) return ("%.2f"):format(x) end),
+    of("per value", "bytes", shown.bytes, "a value"),
+    of("busiest node", "busiest", shown.bytes, "busiest"),
+    of("median node", "median-bytes", shown.bytes, "median"),
+    of("messages/value", "per-value", format.number, "msgs"),
   }
 end
 
 -- A line for each row that is invalid or has a defect, which says why.
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@param style table
 ---@return string
 local function reasons(rows, style)
@@ -81,29 +82,30 @@ local function reasons(rows, style)
     end
   end
   for _, row in ipairs(rows) do
-    local calm, faulty = statistics.why_invalid(row.stats), statistics.why_invalid(row.fault_stats)
-    add(row, "!", not calm and (row.defect
-      or not faulty and row.fault_defect and "under faults, " .. row.fault_defect))
-    add(row, "INVALID", calm or faulty)
+    local plain = statistics.why_invalid(row.plain.stats)
+    local faulty = statistics.why_invalid(row.faulty.stats)
+    add(row, "!", not plain and (row.plain.defect
+      or not faulty and row.faulty.defect and "under faults, " .. row.faulty.defect))
+    add(row, "INVALID", plain or faulty)
   end
   return table.concat(lines, "", 1, math.min(#lines, REASONS))
     .. (#lines > REASONS and ("and %d more; --json has them all\n"):format(#lines - REASONS) or "")
 end
 
 --- Maelstrom's figures; for broadcast and sets the true ones; and the means.
----@param rows table[]
+---@param rows sim.compare.Row[]
 ---@param style table `color`, `width`: see cli.terminal
----@param needs_faults boolean? see sim.compare.Goal
+---@param goal {needs_faults: boolean?} see sim.compare.Goal
 ---@return string
-function tables.text(rows, style, needs_faults)
+function tables.text(rows, style, goal)
   local text = columns.render(rows, tables.figure_columns(rows), style)
-  if lists.filter(rows, function(row) return row.spread and not row.is_empty end)[1] then
-    text = text .. "\nTrue figures\n" .. columns.render(rows, true_columns("spread"), style)
+  if lists.filter(rows, function(row) return row.plain.graph and not row.plain.is_empty end)[1] then
+    text = text .. "\nTrue figures\n" .. columns.render(rows, true_columns("plain"), style)
       .. "\nTrue figures under faults\n"
-      .. columns.render(rows, true_columns("fault_spread"), style)
+      .. columns.render(rows, true_columns("faulty"), style)
   end
   local why = reasons(rows, style)
-  return text .. (why ~= "" and "\n" .. why or "") .. means.text(rows, style, needs_faults)
+  return text .. (why ~= "" and "\n" .. why or "") .. means.text(rows, style, goal)
 end
 
 return tables

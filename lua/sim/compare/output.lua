@@ -1,0 +1,98 @@
+--- A row of compare as `--json` writes it and `--merge` reads it. Only here and in CSV does a
+--- figure have its `output_key`, and the runs under faults the prefix `fault_`.
+
+local figures = require "sim.compare.figures"
+local schema = require "sim.base.schema"
+local statistics = require "sim.compare.statistics"
+
+local output = {}
+
+--- The two sides of a row, with the prefix of their keys.
+---@type {side: string, prefix: string}[]
+output.SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
+
+-- The fields of a side that keep their names.
+local UNCHANGED = { "valid", "defect", "is_empty", "stats" }
+
+---@param from table
+---@return table
+local function copy(from)
+  local to = {}
+  for key, v in pairs(from) do
+    to[key] = v
+  end
+  return to
+end
+
+--- Returns the object that JSON has for a row.
+---@param row sim.compare.Row
+---@return table
+function output.encode(row)
+  local data = copy(row)
+  for _, one in ipairs(output.SIDES) do
+    local side = row[one.side] --[[@as sim.compare.Side]]
+    local spread = side.graph and { graph = side.graph }
+    data[one.side], data[one.prefix .. "spread"] = nil, spread
+    for _, key in ipairs(UNCHANGED) do
+      data[one.prefix .. key] = side[key]
+    end
+    for _, figure in ipairs(figures.kept) do
+      if not figure.is_true then
+        data[one.prefix .. figure.output_key] = side.worst[figure.name]
+      elseif spread then
+        spread[figure.output_key] = side.worst[figure.name]
+      end
+    end
+  end
+  return data
+end
+
+--- Returns the row of an object that fits `output.schema`.
+---@param data table
+---@return sim.compare.Row
+function output.decode(data)
+  local row = copy(data)
+  for _, one in ipairs(output.SIDES) do
+    local function take(key)
+      row[one.prefix .. key] = nil
+      return data[one.prefix .. key]
+    end
+    local spread = take("spread") or {}
+    local side = { graph = spread.graph, worst = {} }
+    for _, key in ipairs(UNCHANGED) do
+      side[key] = take(key)
+    end
+    for _, figure in ipairs(figures.kept) do
+      if figure.is_true then
+        side.worst[figure.name] = spread[figure.output_key]
+      else
+        side.worst[figure.name] = take(figure.output_key)
+      end
+    end
+    row[one.side] = side
+  end
+  return row
+end
+
+local IS_VERDICT = { valid = true, unknown = true, INVALID = true }
+
+local function verdict(v, path)
+  return not IS_VERDICT[v] and path .. " is not a verdict" or nil
+end
+
+local SPREAD = schema.object({ graph = schema.text }, nil, function(v, path)
+  return (type(v) ~= "number" or v < 0) and path .. " is not a number from 0" or nil
+end)
+
+--- The schema of a row in a file for --merge.
+output.schema = schema.object({
+  script = schema.text, topology = schema.text,
+  valid = verdict, msgs_per_op = schema.number, median = schema.number, most = schema.number,
+  fault_valid = verdict, fault_msgs_per_op = schema.number, fault_most = schema.number,
+}, { fault_median = schema.number, spread = SPREAD, fault_spread = SPREAD,
+  defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
+  stats = statistics.schema, fault_stats = statistics.schema,
+  setting = schema.map(schema.either(schema.number, schema.text, "a number or a string")),
+}, schema.any)
+
+return output
