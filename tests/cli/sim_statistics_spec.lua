@@ -87,4 +87,45 @@ describe("./sim compare", function()
     assert.equal(0, rows["--mix 50%:share=0"].stats.groups[2].figures.sent.max)
     assert.matches("Change by %-%-mix.*Groups\n", (compare(arguments)))
   end)
+
+  -- Runs compare on an echo node that runs `on_init` with the parameter `x`.
+  local function compare_echo(on_init, arguments)
+    sh:write("echo.lua", ([[
+      local node = require "hearsay"
+      local x = node.parameters({ x = 0 }, ...).x
+      node.on_init(function() %s end)
+      node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)
+    ]]):format(on_init))
+    return sh:run(("./sim compare %s --time-limit 1 %s"):format(sh:path("echo.lua"), arguments)).out
+  end
+
+  local NOISY = 'node.measure("delay", math.random(100) + x)'
+
+  it("pairs the seeds of two rows, also after a merge", function()
+    local exact = "Change by %-%-mix.-%+4 %S+ 0 %*"
+    assert.matches(exact, compare_echo(NOISY, "--mix 40%:x=10 --seeds 6"))
+    sh:write("a.json", compare_echo(NOISY, "--mix 40%:x=10 --seeds 3 --json"))
+    sh:write("b.json", compare_echo(NOISY, "--mix 40%:x=10 --seeds 3 --seed 4 --json"))
+    assert.matches(exact,
+      sh:run(("./sim compare --merge %s %s"):format(sh:path("a.json"), sh:path("b.json"))).out)
+  end)
+
+  it("calls a row clearly cheaper if it is so in each seed", function()
+    local text = compare_echo(NOISY, "x=0,1 --seeds 4 --cost delay:max --limits delay=999")
+    assert.matches("The cheapest within the limits[^\n]*x=0\n$", text)
+  end)
+
+  it("leaves the seeds whose nodes did not start out of a measure", function()
+    local stats = json.decode(compare_echo('node.measure("up") assert(math.random() > 0.1)',
+      "--seeds 8 --json"))[1].stats
+    assert.is_true(stats.not_started > 0 and stats.not_started < 8)
+    local count = stats.measures.up.count
+    assert.same({ 8 - stats.not_started, 5, 5 }, { count.seeds, count.min, count.max })
+  end)
+
+  it("takes no rounding error for a difference, or for a broken limit", function()
+    local tenths = 'for _ = 1, x + 2 do node.measure("period", 0.1) end'
+    assert.matches("Change by %-%-mix.- 0 %S+ 0\n", compare_echo(tenths, "--mix 40%:x=3 --seeds 3"))
+    assert.not_matches("over", compare_echo(tenths, "x=0,1 --limits period=0.1"))
+  end)
 end)

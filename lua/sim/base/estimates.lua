@@ -31,6 +31,17 @@ function estimates.t(freedom)
     + (79 * Z ^ 9 + 776 * Z ^ 7 + 1482 * Z ^ 5 - 1920 * Z ^ 3 - 945 * Z) / 92160 / freedom ^ 4
 end
 
+local ROUNDING = 1e-11 -- the relative error of a sum of 100,000 numbers, at worst
+
+--- Returns b - a, or 0 if they differ only by rounding, as 0.1 and (0.1 + 0.1 + 0.1) / 3 do.
+---@param a number
+---@param b number
+---@return number
+function estimates.gap(a, b)
+  local gap, are_whole = b * 1.0 - a, a % 1 == 0 and b % 1 == 0
+  return not are_whole and math.abs(gap) <= ROUNDING * math.abs(a) and 0 or gap
+end
+
 --- The estimate of seeds that all had the same number.
 ---@param x number
 ---@param seeds? integer default 1
@@ -48,7 +59,7 @@ function estimates.add(a, b)
   if not (a and b) then
     return a or b
   end
-  local seeds, gap = a.seeds + b.seeds, b.mean * 1.0 - a.mean
+  local seeds, gap = a.seeds + b.seeds, estimates.gap(a.mean, b.mean)
   local squares = a.sd ^ 2 * (a.seeds - 1) + b.sd ^ 2 * (b.seeds - 1)
     + gap ^ 2 * a.seeds * b.seeds / seeds
   local sd = math.sqrt(squares / (seeds - 1))
@@ -62,7 +73,7 @@ end
 ---@param b sim.Estimate
 ---@return {mean: number, ci95: number?}
 function estimates.difference(a, b)
-  local difference = { mean = b.mean - a.mean }
+  local difference = { mean = estimates.gap(a.mean, b.mean) }
   if a.seeds > 1 and b.seeds > 1 then
     local of_a, of_b = a.sd ^ 2 / a.seeds, b.sd ^ 2 / b.seeds
     local share = of_a + of_b > 0 and of_a / (of_a + of_b) or 0

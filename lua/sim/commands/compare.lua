@@ -138,7 +138,7 @@ local function run(opts, goal)
       end
     end
     rows_of.add_run(rows[(i - 1) // (2 * opts.seeds) + 1],
-      (i - 1) // opts.seeds % 2 == 0 and "plain" or "faulty", outcome)
+      (i - 1) // opts.seeds % 2 == 0 and "plain" or "faulty", outcome, goal.cost)
   end
   for i, row in ipairs(rows) do
     parts.label(row, opts, runs[2 * i - 1], opts.seeds, { "topology", "--", table.unpack(swept) })
@@ -174,8 +174,8 @@ local function conclusion(best, opts)
     return format.clean(row.script
       .. (opts.several.topology[2] and " --topology " .. kinds.quote(row.topology) or ""))
   end
-  local doubt = best.overlaps and ("It is not clearly cheaper than %s: their confidence intervals "
-    .. "overlap. More --seeds may tell them apart.\n"):format(
+  local doubt = best.overlaps and ("It is not clearly cheaper than %s: the interval of the "
+    .. "difference includes 0. More --seeds may tell them apart.\n"):format(
     format.list(best.overlaps, 3, name_of, ", or "))
   return ("\nThe cheapest within the limits, on %s: %s\n%s"):format(
     opts.merge and "all seeds" or format.count(opts.seeds, "seed"), name_of(best), doubt or "")

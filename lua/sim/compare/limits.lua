@@ -1,10 +1,12 @@
 --- Marks the rows of compare that stay within limits, and the cheapest of them.
 -- @module sim.compare.limits
 
+local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local network = require "sim.network"
+local paired = require "sim.compare.paired"
 local statistics = require "sim.compare.statistics"
 
 local limits = {}
@@ -72,15 +74,16 @@ end
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return sim.Estimate?
+---@return sim.compare.Side? side
 function limits.cost(row, goal)
-  local figure, found = goal.cost, nil
+  local figure, found, costlier = goal.cost, nil, nil
   for _, side in ipairs(sides_of(row, figure, goal)) do
     local estimate = statistics.get(side.stats, figure)
     if estimate and (not found or (estimate.mean < found.mean) == (figure.is_gain == true)) then
-      found = estimate
+      found, costlier = estimate, side
     end
   end
-  return found
+  return found, costlier
 end
 
 --- Sorts rows by the worst value of their cost, the cheapest first.
@@ -151,7 +154,7 @@ local function judge(row, goal)
   for _, bound in ipairs(goal.bounds) do
     local figure = figures.named(bound.name)
     local worst = limits.worst(row, figure, goal, bound.is_floor and "min" or "max")
-    local margin = worst and (bound.is_floor and worst - bound.number or bound.number - worst)
+    local margin = worst and estimates.gap(bound.number, worst) * (bound.is_floor and 1 or -1)
     allowed.misses = allowed.misses or figure.is_gain and bound.is_floor or false
     if not margin or margin < 0 or margin == 0 and bound.is_open then
       table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
@@ -174,11 +177,12 @@ end
 ---@param goal sim.compare.Goal
 ---@return boolean
 local function overlaps(row, best, goal)
-  local a, b = limits.cost(best, goal), limits.cost(row, goal)
-  if not (a and b and a.ci95 and b.ci95) then
+  local a, b = select(2, limits.cost(best, goal)), select(2, limits.cost(row, goal))
+  local more = a and b and paired.difference(a, b, goal.cost)
+  if not (more and more.ci95) then
     return false
   end
-  return (b.mean - a.mean) * (goal.cost.is_gain and -1 or 1) <= a.ci95 + b.ci95
+  return more.mean * (goal.cost.is_gain and -1 or 1) <= more.ci95
 end
 
 --- Sets `limits` in each row: "best", "within", "over: median max", "under: reached", "not valid"

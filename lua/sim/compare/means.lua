@@ -2,10 +2,10 @@
 --- of a mixed cluster. Their rows are in the order of their names, so a sweep reads down a column.
 
 local columns = require "sim.compare.columns"
-local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local paired = require "sim.compare.paired"
 local rows_of = require "sim.compare.rows"
 local statistics = require "sim.compare.statistics"
 
@@ -39,7 +39,8 @@ end
 ---@field name string
 ---@field group string?
 ---@field sample sim.compare.Sample?
----@field base sim.compare.Sample? that it is compared with
+---@field before sim.compare.Side? a line of differences has this and the next
+---@field after sim.compare.Side?
 
 -- A column of estimates. One that some seeds lack says how many have it.
 ---@param figure sim.compare.Figure
@@ -63,11 +64,10 @@ end
 local function change_of(figure, style, heading)
   heading = format.clean(heading or figure.heading)
   return { heading = heading, is_number = true, text = function(line)
-    local before, after = statistics.get(line.base, figure), statistics.get(line.sample, figure)
-    if not (before and after) then
+    local change = paired.difference(line.before, line.after, figure)
+    if not change then
       return "-"
     end
-    local change = estimates.difference(before, after)
     return (change.mean > 0 and "+" or "")
       .. figures.text(change, figure.unit, style.ascii and "+-" or nil)
       .. (change.ci95 and math.abs(change.mean) > change.ci95 and " *" or "  ")
@@ -131,7 +131,8 @@ end
 local function measure_table(main, rows, names, style)
   local name, list = main.measure --[[@as string]], {}
   local is_single = main.key == "count" or not lists.filter(statistics.of_rows(rows), function(side)
-    return statistics.measure(side, name, "count").max > 1
+    local count = statistics.measure(side, name, "count")
+    return count and count.max > 1
   end)[1]
   for _, side in ipairs(SIDES) do
     local own = { column_of(main, style), { heading = "worst", is_number = true,
@@ -166,7 +167,7 @@ local function mix_tables(rows, names, side, style)
   for _, row in ipairs(rows) do
     local base, stats = rows_of.unmixed(row, rows), row[side.key].stats
     if base then
-      changes[#changes + 1] = { name = names[row], sample = stats, base = base[side.key].stats }
+      changes[#changes + 1] = { name = names[row], before = base[side.key], after = row[side.key] }
     end
     for i, group in ipairs(stats and stats.groups or {}) do
       table.insert(groups, { name = i == 1 and names[row] or "", group = group.name,

@@ -2,6 +2,7 @@
 --- figure have its `output_key`, and the runs under faults the prefix `fault_`.
 
 local figures = require "sim.compare.figures"
+local paired = require "sim.compare.paired"
 local schema = require "sim.base.schema"
 local statistics = require "sim.compare.statistics"
 
@@ -33,6 +34,7 @@ function output.encode(row)
     local side = row[one.side] --[[@as sim.compare.Side]]
     local spread = side.graph and { graph = side.graph }
     data[one.side], data[one.prefix .. "spread"] = nil, spread
+    data[one.prefix .. "by_seed"] = side.by_seed and paired.encode(side.by_seed)
     for _, key in ipairs(UNCHANGED) do
       data[one.prefix .. key] = side[key]
     end
@@ -57,8 +59,8 @@ function output.decode(data)
       row[one.prefix .. key] = nil
       return data[one.prefix .. key]
     end
-    local spread = take("spread") or {}
-    local side = { graph = spread.graph, worst = {} }
+    local spread, by_seed = take("spread") or {}, take("by_seed")
+    local side = { graph = spread.graph, worst = {}, by_seed = by_seed and paired.decode(by_seed) }
     for _, key in ipairs(UNCHANGED) do
       side[key] = take(key)
     end
@@ -92,6 +94,7 @@ output.schema = schema.object({
 }, { fault_median = schema.number, spread = SPREAD, fault_spread = SPREAD,
   defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
   stats = statistics.schema, fault_stats = statistics.schema,
+  by_seed = paired.schema, fault_by_seed = paired.schema,
   setting = schema.map(schema.either(schema.number, schema.text, "a number or a string")),
 }, schema.any)
 

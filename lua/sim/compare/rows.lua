@@ -6,6 +6,7 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local output = require "sim.compare.output"
+local paired = require "sim.compare.paired"
 local parts = require "sim.store.parts"
 local statistics = require "sim.compare.statistics"
 
@@ -17,6 +18,7 @@ local statistics = require "sim.compare.statistics"
 --- seed lacks it, as when its values never reached all nodes
 ---@field graph string? the topology that the nodes used; nil without true figures
 ---@field stats sim.compare.Statistics? files of early releases have none
+---@field by_seed sim.compare.BySeed? the same
 
 ---@class sim.compare.Row
 ---@field script string
@@ -54,20 +56,23 @@ local function add_sides(a, b)
   return { valid = RANKS[a.valid] > RANKS[b.valid] and a.valid or b.valid,
     defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
     graph = a.graph and b.graph and (a.graph == b.graph and a.graph or "varies"),
-    stats = a.stats and b.stats and statistics.add(a.stats, b.stats) }
+    stats = a.stats and b.stats and statistics.add(a.stats, b.stats),
+    by_seed = a.by_seed and b.by_seed and paired.add(a.by_seed, b.by_seed) }
 end
 
 --- Adds a run to a side of a row.
 ---@param row sim.compare.Row
 ---@param side "plain"|"faulty"
 ---@param outcome table see sim.compare.task
-function rows.add_run(row, side, outcome)
+---@param cost sim.compare.Figure
+function rows.add_run(row, side, outcome, cost)
   local of_run, spread = outcome.figures, outcome.figures.spread
   local values = figures.read(figures.kept, of_run)
+  local stats = statistics.of(outcome, of_run.is_empty and {} or values)
   row[side] = add_sides(row[side], { valid = VERDICTS[of_run.valid], defect = of_run.defect,
     is_empty = of_run.is_empty, worst = values,
     graph = spread and (spread.graph and spread.graph.name or "none"),
-    stats = statistics.of(outcome, of_run.is_empty and {} or values) })
+    stats = stats, by_seed = paired.of(outcome.seed, stats, cost) })
 end
 
 --- The verdict of a side, with the mark of a defect that Maelstrom overlooks.

@@ -12,6 +12,7 @@ local sorted = require "hearsay.sorted"
 
 ---@class sim.compare.Sample of all nodes, or of a group
 ---@field seeds integer
+---@field not_started integer? seeds whose load never began; they have no measures
 ---@field figures table<string, sim.Estimate> by name, of the seeds that have the figure
 ---@field measures sim.compare.Measures
 ---@field name string? of the group
@@ -50,10 +51,16 @@ end
 ---@param values table<string, number> its figures by name
 ---@return sim.compare.Statistics
 function statistics.of(outcome, values)
-  local self = sample_of(figures.all, values, outcome.measures)
+  local function sample_if_started(list, of_list, measured)
+    if outcome.has_started then
+      return sample_of(list, of_list, measured)
+    end
+    return { seeds = 1, not_started = 1, figures = {}, measures = {} }
+  end
+  local self = sample_if_started(figures.all, values, outcome.measures)
   self.figures.reached = self.figures.reached or values.shown and estimates.of(values.shown)
   self.groups = outcome.groups and lists.map(outcome.groups, function(group)
-    local sample = sample_of(figures.of_group, figures.read(figures.of_group, group),
+    local sample = sample_if_started(figures.of_group, figures.read(figures.of_group, group),
       group.measures)
     sample.name, sample.number = group.name, group.number
     return sample
@@ -63,15 +70,16 @@ function statistics.of(outcome, values)
   return self
 end
 
---- A figure of a measure in a sample. A run that never recorded it has a count and a sum of 0.
+--- A figure of a measure in a sample. A run that began and never recorded it has a count and a
+--- sum of 0.
 ---@param sample sim.compare.Sample
 ---@param name string
 ---@param key string
 ---@return sim.Estimate?
 function statistics.measure(sample, name, key)
-  local found = sample.measures[name]
+  local found, started = sample.measures[name], sample.seeds - (sample.not_started or 0)
   return found and found[key]
-    or (key == "count" or key == "sum") and estimates.of(0, sample.seeds) or nil
+    or (key == "count" or key == "sum") and started > 0 and estimates.of(0, started) or nil
 end
 
 --- Any figure of a sample.
@@ -112,6 +120,9 @@ end
 local function add_samples(a, b)
   local sum = { seeds = a.seeds + b.seeds, figures = {}, measures = {}, name = a.name,
     number = a.number }
+  if a.not_started or b.not_started then
+    sum.not_started = (a.not_started or 0) + (b.not_started or 0)
+  end
   for _, sample in ipairs({ a, b }) do
     for name in pairs(sample.figures) do
       sum.figures[name] = sum.figures[name] or estimates.add(a.figures[name], b.figures[name])
@@ -170,6 +181,8 @@ local function sample_schema(fields, optional)
   end
   fields.seeds, fields.figures = seeds, schema.map(estimates.schema)
   fields.measures = schema.map(schema.object(keys, nil, schema.any))
+  optional = optional or {}
+  optional.not_started = count
   return schema.object(fields, optional, schema.any)
 end
 

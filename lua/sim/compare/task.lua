@@ -28,6 +28,7 @@ return {
     local is_invalid = results["valid?"] == false
     local is_ours = not extension.is_file(run.workload)
     return {
+      seed = run.opts.seed, has_started = run.workers[1] ~= nil,
       figures = run.details.figures, workload = run.workload, measures = results.measures,
       checked = is_ours and measures.with_checker(nil, results.workload) or nil,
       groups = results.groups and lists.map(results.groups, function(group)

@@ -56,14 +56,15 @@
   }
 
   /**
-   * A run that never recorded a measure has a count and a sum of 0.
+   * A run that began and never recorded a measure has a count and a sum of 0.
    * @param {any} sample @param {Figure} figure @returns {Estimate|undefined}
    */
   function estimateOf(sample, { name, measure, key }) {
     if (measure === undefined) return sample.figures[name];
     if (Object.hasOwn(sample.measures, measure)) return sample.measures[measure][key];
-    return ["count", "sum"].includes(key) ? { seeds: sample.seeds, mean: 0, min: 0, max: 0,
-      ci95: sample.seeds > 1 ? 0 : undefined } : undefined;
+    const seeds = sample.seeds - (sample.not_started ?? 0);
+    return ["count", "sum"].includes(key) && seeds > 0
+      ? { seeds, mean: 0, min: 0, max: 0, ci95: seeds > 1 ? 0 : undefined } : undefined;
   }
 
   /** @param {number} place of the series @param {number} side */

@@ -76,7 +76,7 @@ hearsay.panel({
           h("span", { class: "rank", hidden: true }, `${i + 1} `), p.name,
           p.who && h("span", { class: "muted" }, ` ${p.who}`),
           p.limits === "best" && h("b", { class: "best" }, " cheapest within the limits"),
-          p.overlaps && `, but its interval overlaps ${p.overlaps.length} more`],
+          p.overlaps && `, but not clearly cheaper than ${p.overlaps.length} more`],
         costText(p),
         ...(axis === "all" ? ["all", "most"] : ["median", "most"]).map((name) => ms(p, name)),
         verdictCell(p)]),
