@@ -296,6 +296,7 @@ static int timed_log(lua_State *L)
  * @treturn[1] string
  * @treturn[1] integer when, as `now_us` has it
  * @treturn[1] boolean whether the world stopped reading the node for it
+ * @treturn[1] boolean whether it is about a message to a node that had not had its init
  * @treturn[2] nil when there is none */
 static int warning(lua_State *L)
 {
@@ -304,8 +305,9 @@ static int warning(lua_State *L)
     return 0;
   lua_pushstring(L, m->warning.text);
   lua_pushinteger(L, m->warned_us);
-  lua_pushboolean(L, m->was_muted);
-  return 3;
+  lua_pushboolean(L, m->warning_kind == WARNING_MUTED);
+  lua_pushboolean(L, m->warning_kind == WARNING_EARLY);
+  return 4;
 }
 
 static const char *name_of_note(enum turn_note kind)
@@ -394,15 +396,59 @@ static int samples(lua_State *L)
   return 1;
 }
 
-/*** Who ended the run, after world:run has failed.
+static const char *name_of_ending(enum ending code)
+{
+  switch (code) {
+  case ENDING_INTERRUPTED:
+    return "interrupted";
+  case ENDING_EXITED:
+    return "exited";
+  case ENDING_ENDLESS_LOOP:
+    return "endless loop";
+  case ENDING_LONG_LINE:
+    return "long line";
+  case ENDING_BROKEN_FACT:
+    return "broken fact";
+  case ENDING_STORM:
+    return "storm";
+  case ENDING_STANDSTILL:
+    return "standstill";
+  case ENDING_NOT_STARTED:
+    return "not started";
+  case ENDING_BLOCKED_CALL:
+    return "blocked call";
+  case ENDING_BUSY_THREAD:
+    return "busy thread";
+  case ENDING_ENGINE:
+    return "engine";
+  case ENDING_NO_MEMORY:
+    return "no memory";
+  case ENDING_NONE:
+    break;
+  }
+  return NULL;
+}
+
+/*** Who ended the run and why, after world:run has failed.
  * @treturn ?string the id of the node at fault, if there is one
- * @treturn boolean whether it was an interrupt (^C) */
+ * @treturn boolean whether it was an interrupt (^C)
+ * @treturn table empty while the run goes on. `code` is "interrupted"; for a fault of the program
+ *   "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of
+ *   the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no
+ *   memory". `reason` is the sentence that follows the id. `example` is a message of a storm */
 static int ending(lua_State *L)
 {
   const struct world *w = world_check(L)->world;
   lua_pushstring(L, w->culprit);
-  lua_pushboolean(L, w->is_interrupted);
-  return 2;
+  lua_pushboolean(L, w->ending == ENDING_INTERRUPTED);
+  lua_newtable(L);
+  lua_pushstring(L, name_of_ending(w->ending));
+  lua_setfield(L, -2, "code");
+  lua_pushstring(L, w->ending != ENDING_NONE ? w->reason.text : NULL);
+  lua_setfield(L, -2, "reason");
+  lua_pushstring(L, w->ending == ENDING_STORM ? w->example.text : NULL);
+  lua_setfield(L, -2, "example");
+  return 3;
 }
 
 static void append_text(void *ctx, struct slice type)

@@ -53,6 +53,12 @@ struct member_kind {
   int group;     /* below MEMBER_GROUPS. The members of a group run the same program */
 };
 
+enum member_warning {
+  WARNING_MUTED, /* it wrote a line that cannot be delivered, and the world stopped reading it */
+  WARNING_EARLY, /* it wrote to the first node before that one had its init */
+  WARNING_UNREAD /* it does not read its input */
+};
+
 /* When a line of a log was written, and where it is. */
 struct log_mark {
   int64_t time_us;
@@ -68,16 +74,16 @@ struct member {
   int word_count;            /* the script or program, and its arguments */
   char **words;
   int is_running;
-  int64_t wall_offset_us;    /* the skew of its wall clock, in virtual time */
-  uint64_t stalls;           /* of a native program in virtual time: see struct turn_head */
-  int64_t sync_us;           /* how long the disk of a program in virtual time takes for a sync */
-  int loses_power;           /* in its next kill */
-  int is_muted;              /* the world ignores what it writes */
-  struct bytes log;          /* its diagnostics */
-  struct bytes log_marks;    /* while there is a journal, a struct log_mark for each line */
-  int64_t warned_us;         /* when `warning` was set */
-  struct error warning;      /* its first fault that did not end the run, or empty */
-  int was_muted;             /* `warning` says why it was muted */
+  int64_t wall_offset_us; /* the skew of its wall clock, in virtual time */
+  uint64_t stalls;        /* of a native program in virtual time: see struct turn_head */
+  int64_t sync_us;        /* how long the disk of a program in virtual time takes for a sync */
+  int loses_power;        /* in its next kill */
+  int is_muted;           /* the world ignores what it writes */
+  struct bytes log;       /* its diagnostics */
+  struct bytes log_marks; /* while there is a journal, a struct log_mark for each line */
+  int64_t warned_us;      /* when `warning` was set */
+  struct error warning;   /* its first fault that did not end the run, or empty */
+  enum member_warning warning_kind;
   struct member_note *notes; /* the newest */
 
   /* Evidence for why a reply did not come. The lines are cut to QUOTED_BYTES. */

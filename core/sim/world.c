@@ -61,28 +61,29 @@ void world_free(struct world *w)
 
 /* --- for members ---------------------------------------------------- */
 
-void world_fail(struct world *w, const char *format, ...)
+void world_fail(struct world *w, enum ending code, const char *format, ...)
 {
-  if (w->failure.text[0] != '\0')
+  if (w->ending != ENDING_NONE)
     return;
+  w->ending = code;
   va_list args;
   va_start(args, format);
-  (void)vsnprintf(w->failure.text, sizeof w->failure.text, format, args);
+  (void)vsnprintf(w->reason.text, sizeof w->reason.text, format, args);
   va_end(args);
-  error_flatten(&w->failure);
+  error_flatten(&w->reason);
 }
 
-void world_blame(struct member *m, const char *format, ...)
+void world_blame(struct member *m, enum ending code, const char *format, ...)
 {
   struct error why;
-  if (m->world->failure.text[0] != '\0')
+  if (m->world->ending != ENDING_NONE)
     return;
   va_list args;
   va_start(args, format);
   (void)vsnprintf(why.text, sizeof why.text, format, args);
   va_end(args);
   m->world->culprit = m->name;
-  world_fail(m->world, "%s %s", m->name, why.text);
+  world_fail(m->world, code, "%s", why.text);
 }
 
 /* Keeps the beginning of some bytes. Out of memory only costs the evidence. */
@@ -100,13 +101,18 @@ void world_take_unfinished(struct member *m, struct slice bytes)
 
 void world_storm(struct world *w, const char *sign, struct slice line)
 {
-  world_fail(w, "a message storm: %s. One of them: %.*s", sign, (int)line.length, line.data);
+  if (w->ending != ENDING_NONE)
+    return;
+  world_fail(w, ENDING_STORM, "a message storm: %s.", sign);
+  error_set(&w->example, "%.*s", (int)line.length, line.data);
+  error_flatten(&w->example);
 }
 
-void world_warn(struct member *m, const char *format, ...)
+void world_warn(struct member *m, enum member_warning kind, const char *format, ...)
 {
   if (m->warning.text[0] != '\0')
     return;
+  m->warning_kind = kind;
   m->warned_us = m->world->schedule.now_us;
   va_list args;
   va_start(args, format);
@@ -118,10 +124,10 @@ void world_warn(struct member *m, const char *format, ...)
 /* Maelstrom stops reading a node after a line that it cannot deliver. The run goes on. */
 static void mute(struct member *m, const char *why, struct slice line)
 {
-  m->is_muted = m->was_muted = 1;
+  m->is_muted = 1;
   m->warning.text[0] = '\0'; /* this one matters more */
-  world_warn(m, "%s, and was ignored from then on, as in Maelstrom: %.*s", why, (int)line.length,
-             line.data);
+  world_warn(m, WARNING_MUTED, "%s, and was ignored from then on, as in Maelstrom: %.*s", why,
+             (int)line.length, line.data);
 }
 
 /* Finds a sender or a receiver. Killed nodes count, since they come back; clients that left do
@@ -152,7 +158,7 @@ static void warn_if_early(struct member *m, const struct endpoint *to)
   for (const struct member *other = m->world->members; other != NULL; other = other->next)
     if (strcmp(other->name, to->name.data) < 0)
       return; /* it is not the first one */
-  world_warn(m,
+  world_warn(m, WARNING_EARLY,
              "it sent a message to %s, which had not had its init yet. Maelstrom starts that node "
              "last, and may then ignore this one for good. Wait for the first message of a client",
              to->name.data);
@@ -229,7 +235,7 @@ void world_take_line(struct member *m, struct slice line)
   w->line.length = 0;
   if (!m->is_muted && (envelope_write(&w->line, src, dest, w->heard.body) != 0 ||
                        send(m, from, to, bytes_slice(&w->line)) != 0))
-    world_fail(w, "out of memory");
+    world_fail(w, ENDING_NO_MEMORY, "out of memory");
 }
 
 static void deliver(void *ctx, struct slice line)
@@ -327,9 +333,9 @@ void world_take_statement(struct member *m, const struct statement *s)
                        ? measures_take(&w->measures, s, m->name, group, w->schedule.now_us)
                        : facts_take(&w->facts, s, m->name, w->schedule.now_us);
   if (result < 0)
-    world_fail(w, "out of memory");
+    world_fail(w, ENDING_NO_MEMORY, "out of memory");
   else if (result > 0 && w->is_strict)
-    world_fail(w, "a broken fact");
+    world_fail(w, ENDING_BROKEN_FACT, "a broken fact");
 }
 
 void world_take_diagnostics(struct member *m, struct slice line)
@@ -358,35 +364,43 @@ void world_take_diagnostics(struct member *m, struct slice line)
 static void check_longest(struct world *w)
 {
   const struct network_longest *l = &w->network.longest;
-  if (w->options.max_line == 0 || l->length <= w->options.max_line || w->failure.text[0] != '\0')
+  if (w->options.max_line == 0 || l->length <= w->options.max_line || w->ending != ENDING_NONE)
     return;
   w->culprit = l->src->name.data;
-  world_fail(w, "%s sent %s a line of %zu bytes, where at most %zu are allowed", l->src->name.data,
+  world_fail(w, ENDING_LONG_LINE, "sent %s a line of %zu bytes, where at most %zu are allowed",
              l->dest->name.data, l->length, w->options.max_line);
 }
 
 /* --- time --------------------------------------------------------------- */
 
+static int describe_ending(const struct world *w, struct error *e)
+{
+  if (w->culprit != NULL)
+    return error_set(e, "%s %s", w->culprit, w->reason.text);
+  if (w->ending == ENDING_STORM)
+    return error_set(e, "%s One of them: %s", w->reason.text, w->example.text);
+  return error_set(e, "%s", w->reason.text);
+}
+
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e)
 {
-  while (w->failure.text[0] == '\0' && (stop == NULL || *stop == 0)) {
+  while (w->ending == ENDING_NONE && (stop == NULL || *stop == 0)) {
     int64_t due_us = until_us;
     if (w->options.kind.vtable->wait != NULL && w->schedule.now_us < until_us)
       due_us = w->schedule.now_us;
     enum schedule_result result = schedule_step(&w->schedule, due_us);
     if (result == SCHEDULE_LIVELOCK)
-      world_fail(w, "time stands still: a million events at one instant. Do nodes pass on without "
-                    "latency what they have passed on before, or sleep for no time?");
+      world_fail(w, ENDING_STANDSTILL,
+                 "time stands still: a million events at one instant. Do nodes pass on without "
+                 "latency what they have passed on before, or sleep for no time?");
     check_longest(w);
-    if (interrupt_came() && w->failure.text[0] == '\0') {
-      w->is_interrupted = 1;
-      world_fail(w, "interrupted");
-    }
-    if (w->failure.text[0] != '\0' || result != SCHEDULE_IDLE)
+    if (interrupt_came())
+      world_fail(w, ENDING_INTERRUPTED, "interrupted");
+    if (w->ending != ENDING_NONE || result != SCHEDULE_IDLE)
       continue;
     if (due_us >= until_us)
       break;
     w->options.kind.vtable->wait(w, until_us);
   }
-  return w->failure.text[0] == '\0' ? 0 : error_set(e, "%s", w->failure.text);
+  return w->ending == ENDING_NONE ? 0 : describe_ending(w, e);
 }

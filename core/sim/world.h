@@ -16,6 +16,7 @@
 #include "sim/observers/facts.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
+#include "wire/ending.h"
 #include "wire/envelope.h"
 
 struct world_options {
@@ -47,15 +48,18 @@ struct world {
   struct lookout lookout;
   struct samples samples;
   struct tap tap;
-  const char *culprit; /* the name of the node that ended the run, or NULL */
-  int is_interrupted;  /* an interrupt ended the run */
+
+  /* Why the run has ended. */
+  enum ending ending;
+  const char *culprit;  /* the name of the node at fault, or NULL */
+  struct error reason;  /* it follows that name */
+  struct error example; /* one of the messages of a storm */
 
   /* private */
   struct member *members;
   struct envelope heard; /* the line that a process wrote */
   struct bytes line;     /* the same line, as it is sent */
   int64_t real_start_us; /* the real time at virtual time 0; 0 before the first wait */
-  struct error failure;  /* why the run has ended, or empty */
 };
 
 struct world *world_new(const struct world_options *options, struct error *e);
@@ -110,19 +114,19 @@ void world_take_line(struct member *m, struct slice line);
 int world_send(struct member *m, struct slice dest, struct slice line);
 
 /* Sets the warning of a member, unless it has one. */
-ERROR_FORMATS(2, 3)
-void world_warn(struct member *m, const char *format, ...);
+ERROR_FORMATS(3, 4)
+void world_warn(struct member *m, enum member_warning kind, const char *format, ...);
 
 /* Notes the bytes that a program has written since its last newline. */
 void world_take_unfinished(struct member *m, struct slice bytes);
 
 /* Ends the run for a reason. Only the first counts. */
-ERROR_FORMATS(2, 3)
-void world_fail(struct world *w, const char *format, ...);
+ERROR_FORMATS(3, 4)
+void world_fail(struct world *w, enum ending code, const char *format, ...);
 
 /* The same for the fault of a member. Its name goes before the reason: "exited with status 1". */
-ERROR_FORMATS(2, 3)
-void world_blame(struct member *m, const char *format, ...);
+ERROR_FORMATS(3, 4)
+void world_blame(struct member *m, enum ending code, const char *format, ...);
 
 /* Ends the run as a message storm. `sign` is the evidence, and `line` one of the messages. */
 void world_storm(struct world *w, const char *sign, struct slice line);

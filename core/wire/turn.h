@@ -11,7 +11,8 @@
  * of stderr may come notes of the worker. Each is a byte of enum turn_note, a text without a newline,
  * and a zero byte.
  *
- * If an engine cannot go on, it writes the reason as the first line of its stderr, and exits. */
+ * If an engine cannot go on, it writes the reason as the first line of its stderr, and exits. If
+ * the program is at fault, that line begins with TURN_CODE_FOLLOWS and an enum ending. */
 #ifndef HEARSAY_WIRE_TURN_H
 #define HEARSAY_WIRE_TURN_H
 
@@ -43,7 +44,7 @@ enum turn_status {
 };
 
 enum turn_note {
-  TURN_NOTE_FAILURE = 'f', /* a sentence that follows the node's name */
+  TURN_NOTE_FAILURE = 'f', /* an enum ending, then a sentence that follows the node's name */
   TURN_NOTE_REFUSAL = 'r', /* what the program did, as in "called mkfifo" */
 
   /* These have a path, and come once in a run. */
@@ -57,7 +58,7 @@ enum turn_note {
   TURN_NOTE_LOST_NAME = 'N' /* a creation or a rename */
 };
 
-enum { TURN_UNFINISHED_BYTES = 400 };
+enum { TURN_UNFINISHED_BYTES = 400, TURN_CODE_FOLLOWS = 1 };
 
 struct turn_answer {
   int64_t wake_ns; /* when the program wants to run again */

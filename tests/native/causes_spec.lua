@@ -35,6 +35,32 @@ for line in sys.stdin:
     assert.matches("storm: .* The latest are 100%% init", results.exceptions.exceptions[1].text)
   end)
 
+  it("cannot be judged when the machine has too few descriptors", function()
+    sh:write("files.py", [[
+import os
+try:
+    for i in range(64):
+        os.close(os.open("f%d" % i, os.O_CREAT | os.O_WRONLY))
+        os.close(os.open("/proc/self/stat", os.O_RDONLY))
+finally:
+    os._exit(1)
+]])
+    local results = sh.test(("-w echo --node-count 1 --bin '%s files.py'"):format(lab.python),
+      "ulimit -n 64;")
+    assert.equal("unknown", results["valid?"])
+    assert.equal("engine", results.exceptions.exceptions[1].code)
+    assert.matches("more than this machine allows of open files", results["cannot-judge"])
+  end)
+
+  it("cannot be judged when it cannot be started", function()
+    sh:write("orphan", "#!./interpreter\n")
+    sh:write("interpreter", "#!/no/such/shell\n")
+    sh:run("chmod +x orphan interpreter", { cwd = sh.folder })
+    local results = sh.test("-w echo --node-count 1 --bin ./orphan")
+    assert.equal("unknown", results["valid?"])
+    assert.matches("^n0: it could not be started: .*No such file", results["cannot-judge"])
+  end)
+
   it("gets real time in a challenge if virtual time cannot judge it", function()
     sh:write("ends.py", 'import socket\nsocket.socket().bind(("127.0.0.1", 0))\n')
     local ran = sh.sim(("challenge 1 '%s ends.py'"):format(lab.python))

@@ -103,7 +103,7 @@ static void receive(struct member *m, struct slice line)
     return;
   if (world_number_line(m->world, &o->line, line) != 0 ||
       process_feed(&o->process, bytes_slice(&o->line)) != 0)
-    world_fail(m->world, "out of memory");
+    world_fail(m->world, ENDING_NO_MEMORY, "out of memory");
   if (o->behind == 0) /* Maelstrom writes each message alone, so programs batch less there */
     (void)process_flush(&o->process);
 }
@@ -133,7 +133,7 @@ static int read_stream(struct member *m, enum process_stream stream)
         world_take_line(m, line);
         end_start(outside(m));
       } else {
-        world_blame(m, "wrote a line of more than 64 MiB");
+        world_blame(m, ENDING_LONG_LINE, "wrote a line of more than 64 MiB");
       }
     }
   } while (more > 0);
@@ -147,12 +147,12 @@ static void read_output(struct member *m)
   int more = read_stream(m, PROCESS_OUT);
   world_take_unfinished(m, lines_rest(&outside(m)->process.lines[PROCESS_OUT]));
   if (more == PROCESS_NO_MEMORY)
-    world_fail(m->world, "out of memory");
+    world_fail(m->world, ENDING_NO_MEMORY, "out of memory");
   if (more != -1)
     return;
   if (process_ended(&outside(m)->process, &how) != 0)
     error_set(&how, "closed its standard output");
-  world_blame(m, "%s", how.text);
+  world_blame(m, ENDING_EXITED, "%s", how.text);
 }
 
 static void write_input(struct member *m)
@@ -166,7 +166,7 @@ static void write_input(struct member *m)
     o->progress_us = now_us;
   o->taken = o->process.taken;
   if (backlog > BACKLOG_BYTES || now_us - o->progress_us > m->world->options.patience_us)
-    world_warn(m, "it does not read its input: %zu bytes wait", backlog);
+    world_warn(m, WARNING_UNREAD, "it does not read its input: %zu bytes wait", backlog);
 }
 
 /* Skips any time for which the bench itself was stalled, so that no reply counts as late. */
@@ -195,7 +195,7 @@ static void wait_for_all(struct world *w, int64_t until_us)
     count += PROCESS_FDS;
   struct pollfd *fds = calloc(count + 1, sizeof *fds);
   if (fds == NULL) {
-    world_fail(w, "out of memory");
+    world_fail(w, ENDING_NO_MEMORY, "out of memory");
     return;
   }
   for (struct member *m = w->members; m != NULL; m = m->next, i += PROCESS_FDS)

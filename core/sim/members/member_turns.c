@@ -41,6 +41,7 @@ struct engine {
   struct bytes program; /* its command line, and the time of its file */
   struct worker *idle;
   int is_native;
+  enum ending ending; /* why it has last ended */
   uint64_t turns;
 };
 
@@ -94,6 +95,16 @@ static int open_pipe(const char *name)
   return mkfifo(name, 0600) == 0 ? open(name, O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
 }
 
+/* Takes the code off the last words of an engine. */
+static enum ending take_code(struct slice *why)
+{
+  if (why->length < 2 || why->data[0] != TURN_CODE_FOLLOWS)
+    return ENDING_ENGINE;
+  const enum ending code = (enum ending)why->data[1];
+  *why = (struct slice){why->data + 2, why->length - 2};
+  return code;
+}
+
 /* Waits for the next `count` bytes from a worker. They are valid until the next call. Returns 0, or
  * -1 with `e` filled if the engine has ended or an interrupt came. */
 static int read_answer(struct worker *w, size_t count, struct slice *bytes, struct error *e)
@@ -120,6 +131,7 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
                                   : engine->is_native ? "its supervisor was killed"
                                                       : "Node.js was killed");
       (void)lines_next(&engine->process.lines[PROCESS_ERR], &why);
+      engine->ending = take_code(&why);
       error_set(e, "%.*s", (int)why.length, why.data);
       stop_engine(engine);
       return -1;
@@ -152,6 +164,7 @@ static struct worker *take_worker(const struct member *m, struct error *e)
   if (start_engine(engine, m->words, e) != 0)
     return NULL;
   engine->is_native = m->is_native;
+  engine->ending = ENDING_ENGINE;
   struct worker *w = engine->idle;
   if (w != NULL) {
     engine->idle = w->next;
@@ -246,8 +259,8 @@ static void take_notes(struct program *v, struct slice rest)
 {
   const char *end;
   while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
-    if (rest.data[0] == TURN_NOTE_FAILURE)
-      world_blame(&v->member, "%s", rest.data + 1);
+    if (rest.data[0] == TURN_NOTE_FAILURE && end > rest.data + 1)
+      world_blame(&v->member, (enum ending)rest.data[1], "%s", rest.data + 2);
     else if (end > rest.data)
       keep_note(&v->member, (enum turn_note)rest.data[0], rest.data + 1);
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};
@@ -271,7 +284,7 @@ static int end(struct program *v, struct error *e)
   const struct slice err = {out.data + out.length, (size_t)answer.err_bytes};
   take_notes(v, take_lines(m, err, world_take_diagnostics));
   if (answer.status >= 0)
-    world_blame(m, "exited with status %d", (int)answer.status);
+    world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0); /* never too early */
   follow(m);
   return 0;
@@ -282,7 +295,7 @@ static void take_answer(struct event *self)
   struct program *v = (struct program *)((char *)self - offsetof(struct program, answer));
   struct error e;
   if (end(v, &e) != 0 && !interrupt_came())
-    world_blame(&v->member, "ended: %s", e.text);
+    world_blame(&v->member, v->worker->engine->ending, "ended: %s", e.text);
 }
 
 /* Nodes first start at different times, but a fault restarts several at one instant. Programs that
@@ -310,7 +323,7 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
   if (bytes_append(&v->turn, &head, sizeof head) != 0 ||
       (line.length > 0 && world_number_line(v->member.world, &v->turn, line) != 0) ||
       process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0)
-    world_fail(v->member.world, "out of memory");
+    world_fail(v->member.world, ENDING_NO_MEMORY, "out of memory");
   schedule_at(s, &v->answer, s->now_us);
   (void)process_flush(&v->worker->pipes);
 }

@@ -128,7 +128,7 @@ long call_signalfd(struct thread *t)
   forget_closed();
   if (fd == -1) {
     if (used == MAX_SIGNAL_FDS)
-      node_fail("has more than %d signalfds", MAX_SIGNAL_FDS);
+      node_fail(ENDING_ENGINE, "has more than %d signalfds", MAX_SIGNAL_FDS);
     fd = stand_in_open(&all[used].file, t, t->args[3]);
     if (fd < 0)
       return fd;

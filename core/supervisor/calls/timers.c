@@ -65,7 +65,7 @@ static struct timer *add(struct process *p, enum kind kind, int clock)
   int i = 0;
   while (timers[i].kind != FREE)
     if (++i == MAX_TIMERS)
-      node_fail("has more than %d timers of the kernel", MAX_TIMERS);
+      node_fail(ENDING_ENGINE, "has more than %d timers of the kernel", MAX_TIMERS);
   used += i == used;
   timers[i] = (struct timer){kind, clock, .due = NEVER, .process = p, .programs = p->programs};
   return &timers[i];

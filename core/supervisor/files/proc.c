@@ -321,7 +321,7 @@ int proc_make_up(const struct thread *t, const char *path)
     return -1;
   const int fd = memfd_create("hearsay-proc", MFD_CLOEXEC);
   if (fd < 0)
-    node_fail("has more than this machine allows of open files");
+    node_fail(ENDING_ENGINE, "has more than this machine allows of open files");
   if (s->write != NULL)
     s->write(fd, p.owner);
   else

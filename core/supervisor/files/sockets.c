@@ -169,7 +169,7 @@ long call_bind(struct thread *t)
   if (is_abstract(&a) ? find(&a, 0) != NULL && is_open(find(&a, 0)) : p.mode != 0)
     return -EADDRINUSE;
   if (used == MAX_BOUND)
-    node_fail("has more than %d Unix sockets with a name", MAX_BOUND);
+    node_fail(ENDING_ENGINE, "has more than %d Unix sockets with a name", MAX_BOUND);
   const int handle = bind_really(copy);
   if (handle < 0)
     return handle;

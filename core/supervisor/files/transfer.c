@@ -97,7 +97,8 @@ char *transfer_extend_output(int stream, size_t count)
   struct bytes *to = &node.output[stream];
   if (count > MAX_OUTPUT_BYTES || to->length + count > MAX_OUTPUT_BYTES) {
     to->length = 0;
-    node_fail("wrote more than %d MiB at once, or without a newline", MAX_OUTPUT_BYTES >> 20);
+    node_fail(ENDING_LONG_LINE, "wrote more than %d MiB at once, or without a newline",
+              MAX_OUTPUT_BYTES >> 20);
   }
   return node_extend(to, count);
 }

@@ -210,7 +210,7 @@ void tree_put(const char *path, struct content *c)
     e->is_void = 1;
     e->path = node_need(strdup(path));
     if (map_set(&by_path, key_of(path), e) != 0)
-      node_fail("ran out of memory");
+      node_fail(ENDING_ENGINE, "ran out of memory");
   }
   remember(e);
   set_content(e, c);
@@ -233,7 +233,7 @@ struct content *tree_make(mode_t mode)
   tree_touch(c);
   c->accessed = c->changed;
   if (map_set(&by_inode, c->real_inode, c) != 0)
-    node_fail("ran out of memory");
+    node_fail(ENDING_ENGINE, "ran out of memory");
   return c;
 }
 

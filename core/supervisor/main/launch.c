@@ -103,7 +103,7 @@ static void make_streams(int streams[3])
       (void)close(*ours[i]);
     *ours[i] = -1;
     if (system_pipe(ends, 0, i == 0 ? O_NONBLOCK : 0) != 0 || fstat(ends[0], &file) != 0)
-      node_fail("could not be started: %s", strerror(errno));
+      node_fail(ENDING_NOT_STARTED, "could not be started: %s", strerror(errno));
     *ours[i] = ends[i == 0];
     streams[i] = ends[i != 0];
     *(i == 0 ? &node.input_inode : &node.output_inodes[i - 1]) = file.st_ino;
@@ -123,13 +123,13 @@ void launch_program(char **words)
   for (int i = 0; i < 3; i++)
     (void)close(streams[i]);
   if (pid < 0)
-    node_fail("could not be started: %s", strerror(why));
+    node_fail(ENDING_NOT_STARTED, "could not be started: %s", strerror(why));
   while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
   if (!WIFSTOPPED(status))
-    node_fail("could not be traced: this system forbids ptrace or personality");
+    node_fail(ENDING_ENGINE, "could not be traced: this system forbids ptrace or personality");
   threads_add_root(pid);
   if (ptrace(PTRACE_SETOPTIONS, pid, NULL, (long)OPTIONS) != 0)
-    node_fail("could not be traced: %s", strerror(errno));
+    node_fail(ENDING_ENGINE, "could not be traced: %s", strerror(errno));
   watchdog_start(call_name);
 }

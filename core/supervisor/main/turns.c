@@ -103,8 +103,10 @@ static int status_of_node(void)
   if (!threads_are_done())
     return TURN_RUNS;
   notes_explain_end(bytes_slice(&node.output[1]));
+  if (node.root->programs == 0) /* its stderr says why */
+    node_fail(ENDING_NOT_STARTED, "could not be started");
   if (WIFSIGNALED(node.root_status))
-    node_fail("was killed by signal %d (%s)", WTERMSIG(node.root_status),
+    node_fail(ENDING_EXITED, "was killed by signal %d (%s)", WTERMSIG(node.root_status),
               strsignal(WTERMSIG(node.root_status)));
   return WEXITSTATUS(node.root_status);
 }

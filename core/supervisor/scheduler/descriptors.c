@@ -20,7 +20,7 @@ int descriptors_watch(struct thread *t, int fd, int events)
 {
   const struct pollfd copy = {fd < 0 ? -1 : tracee_copy_fd(t->process, fd), (short)events, 0};
   if (copy.fd < 0 && fd >= 0 && errno != EBADF)
-    node_fail("could not be traced: pidfd_getfd: %s", strerror(errno));
+    node_fail(ENDING_ENGINE, "could not be traced: pidfd_getfd: %s", strerror(errno));
   memcpy(node_extend(&t->watched, sizeof copy), &copy, sizeof copy);
   return copy.fd;
 }

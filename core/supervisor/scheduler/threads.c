@@ -54,10 +54,10 @@ static struct process *add_process(pid_t pid, struct process *parent)
   if (parent != NULL)
     inherit(p, parent);
   if (p->pidfd < 0)
-    node_fail("could not be traced: pidfd_open: %s", strerror(errno));
+    node_fail(ENDING_ENGINE, "could not be traced: pidfd_open: %s", strerror(errno));
   p->folder = parent != NULL ? strdup(parent->folder) : getcwd(NULL, 0);
   if (p->folder == NULL)
-    node_fail("has no working folder: %s", strerror(errno));
+    node_fail(ENDING_NOT_STARTED, "has no working folder: %s", strerror(errno));
   if (strcmp(p->folder, "/") == 0)
     p->folder[0] = '\0';
   return p;
@@ -66,7 +66,7 @@ static struct process *add_process(pid_t pid, struct process *parent)
 static struct thread *add_thread(pid_t tid, struct process *p)
 {
   if (node.thread_count == MAX_THREADS)
-    node_fail("has more than %d threads", MAX_THREADS);
+    node_fail(ENDING_ENGINE, "has more than %d threads", MAX_THREADS);
   node.threads =
     node_need(reallocarray(node.threads, (size_t)node.thread_count + 1, sizeof *node.threads));
   struct thread *t = node_need(calloc(1, sizeof *t));

@@ -31,7 +31,7 @@ static void run_to(struct thread *t, enum stop stop)
     while (!is_live_thread(watchdog_wait(t, -1, &status))) { /* an orphan that had ended */
     }
     if (!WIFSTOPPED(status))
-      node_fail("was killed from outside, perhaps for lack of memory");
+      node_fail(ENDING_ENGINE, "was killed from outside, perhaps for lack of memory");
   } while (status >> 8 != (int)stop);
 }
 

@@ -6,11 +6,12 @@
 
 struct node node;
 
-void node_fail(const char *format, ...)
+void node_fail(enum ending code, const char *format, ...)
 {
   va_list args;
+  node.failure[0] = (char)code;
   va_start(args, format);
-  (void)vsnprintf(node.failure, sizeof node.failure, format, args);
+  (void)vsnprintf(node.failure + 1, sizeof node.failure - 1, format, args);
   va_end(args);
   longjmp(node.on_failure, 1);
 }
@@ -18,14 +19,14 @@ void node_fail(const char *format, ...)
 void *node_need(void *memory)
 {
   if (memory == NULL)
-    node_fail("ran out of memory");
+    node_fail(ENDING_ENGINE, "ran out of memory");
   return memory;
 }
 
 char *node_extend(struct bytes *b, size_t count)
 {
   if (bytes_reserve(b, count + 1) != 0)
-    node_fail("ran out of memory");
+    node_fail(ENDING_ENGINE, "ran out of memory");
   b->length += count;
   return b->data + b->length - count;
 }

@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/map.h"
 #include "base/rng.h"
+#include "wire/ending.h"
 
 #include <poll.h>
 #include <setjmp.h>
@@ -136,7 +137,7 @@ struct node {
   struct bytes input, output[2];
 
   jmp_buf on_failure; /* where node_fail goes on */
-  char failure[400];
+  char failure[400];  /* the text of a TURN_NOTE_FAILURE */
 
   uint64_t stops, calls[NODE_CALLS]; /* for a profile */
 };
@@ -145,7 +146,8 @@ extern struct node node;
 
 /* Ends the run for a reason, such as "ran out of memory". The supervisor kills the program, and
  * waits for the next turn. */
-__attribute__((format(printf, 1, 2))) _Noreturn void node_fail(const char *format, ...);
+__attribute__((format(printf, 2, 3))) _Noreturn void node_fail(enum ending code, const char *format,
+                                                               ...);
 
 /* Returns memory that was just allocated, and fails if it is NULL. */
 void *node_need(void *memory);

@@ -23,11 +23,11 @@ volatile struct clock *shared_pages_make(void)
   if (shared_fd < 0 || ftruncate(shared_fd, PROCESSOR_SHARED_BYTES) != 0 ||
       (shared = mmap(NULL, PROCESSOR_SHARED_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, shared_fd,
                      0)) == MAP_FAILED)
-    node_fail("could not be given a clock: %s", strerror(errno));
+    node_fail(ENDING_ENGINE, "could not be given a clock: %s", strerror(errno));
   /* The program inherits the traps. We keep them too, or each switch between us would write a
    * control register. So the supervisor must never read the clock through the C library. */
   if (processor_trap_instructions() != 0)
-    node_fail("could not be given a clock: %s", strerror(errno));
+    node_fail(ENDING_ENGINE, "could not be given a clock: %s", strerror(errno));
   return (volatile struct clock *)(void *)(shared + PROCESSOR_CLOCK_AT);
 }
 
@@ -61,7 +61,7 @@ static void redirect(const struct thread *t, const char *name, long vdso, long v
 {
   const long offset = processor_function(name);
   if (offset >= 0 && ptrace(PTRACE_POKEDATA, t->tid, value, PROCESSOR_SHARED + offset - vdso) != 0)
-    node_fail("could not be given a clock: %s", strerror(errno));
+    node_fail(ENDING_ENGINE, "could not be given a clock: %s", strerror(errno));
 }
 
 /* Our own vDSO has the same layout as the program's. */
@@ -90,7 +90,7 @@ static void map_shared_pages(struct thread *t)
   const long fd = inject_at_entry(t, SYS_openat, (long[6]){AT_FDCWD, path_at, O_RDWR});
   const long map[6] = {PROCESSOR_SHARED, PROCESSOR_SHARED_BYTES, all, MAP_SHARED | MAP_FIXED, fd};
   if (inject_at_entry(t, SYS_mmap, map) != PROCESSOR_SHARED)
-    node_fail("could not be given a clock: it cannot map %s", path);
+    node_fail(ENDING_ENGINE, "could not be given a clock: it cannot map %s", path);
   for (int i = 0; i < 2; i++) {
     const long near[6] = {0, PROCESSOR_SHARED_BYTES, all, MAP_SHARED | processor_near_flags(i), fd};
     t->process->near_pages[i] = inject_at_entry(t, SYS_mmap, near);
@@ -107,7 +107,7 @@ void shared_pages_after_exec(struct thread *t)
 {
   (void)inject_finish_call(t);
   if (!processor_is_supported(t))
-    node_fail("is a 32-bit program, which cannot run in virtual time");
+    node_fail(ENDING_ENGINE, "is a 32-bit program, which cannot run in virtual time");
   map_shared_pages(t);
 
   /* The stack has the count of arguments, two lists that end with 0, and the auxiliary vector. */

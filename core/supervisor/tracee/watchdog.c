@@ -68,16 +68,19 @@ pid_t watchdog_wait(const struct thread *t, pid_t which, int *status)
     if (tid > 0)
       return tid;
     if (errno != EINTR)
-      node_fail("lost a thread: %s", strerror(errno));
+      node_fail(ENDING_ENGINE, "lost a thread: %s", strerror(errno));
     const int64_t used = processor_time(t->process);
+    const int is_alone = node.thread_count <= 1;
     first = first < 0 ? used : first;
     if (used - first >= MAX_BUSY_S * SECOND)
-      node_fail("ran for %d s without a system call, as in an endless loop or a spin lock, in its "
+      node_fail(is_alone ? ENDING_ENDLESS_LOOP : ENDING_BUSY_THREAD,
+                "ran for %d s without a system call, as in an endless loop or a spin lock, in its "
                 "thread \"%s\"%s",
-                MAX_BUSY_S, name_of(t, name), node.thread_count > 1 ? OTHERS_WAIT : "");
+                MAX_BUSY_S, name_of(t, name), is_alone ? "" : OTHERS_WAIT);
     blocked_ticks = is_asleep(t) ? blocked_ticks + 1 : 0;
     if (blocked_ticks >= MAX_BLOCKED_TICKS)
-      node_fail("blocked in the system call %s, which cannot wait in virtual time, in its thread "
+      node_fail(ENDING_BLOCKED_CALL,
+                "blocked in the system call %s, which cannot wait in virtual time, in its thread "
                 "\"%s\"",
                 call_name(strtol(tracee_fact(t, "syscall", call), NULL, 10)), name_of(t, name));
   }

@@ -15,10 +15,7 @@ local warnings = require "sim.base.warnings"
 ---@field time_us integer by the clock of the world
 ---@field has_held boolean
 
-local facts = {
-  --- The reason with which a strict world ends at a broken fact.
-  ENDED = "a broken fact",
-}
+local facts = {}
 
 local QUOTED = 60 -- columns of a value in a summary
 local DESCRIBED = 200 -- and in a full sentence

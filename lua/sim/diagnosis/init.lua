@@ -44,7 +44,8 @@ local function warn_of_early_messages(run)
   end
   for _, id in ipairs(run.opts.nodes) do
     local to = run.world:output(id).early_to
-    if to and not (run.world:warning(id) or ""):find("had not had its init", 1, true) then
+    local has_warned = select(4, run.world:warning(id))
+    if to and not has_warned then
       warnings.add(run.warnings, "before init", id, nil, EARLY:format(to))
     end
   end
@@ -88,14 +89,16 @@ end
 ---@param run sim.Run
 ---@param message string? the failure that ended it early
 function diagnosis.conclude(run, message)
-  if message and not run.interrupted and message ~= facts.ENDED then
+  local code = select(3, run.world:ending()).code
+  if message and not run.interrupted and code ~= "broken fact" then
     local node, text = replies.of_end(run, storms.amend(run.world, message))
-    run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text) }
+    run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text),
+      code = code }
   end
   collect_warnings(run)
   warn_of_early_messages(run)
   facts.collect(run)
-  our_limits.collect(run, message)
+  our_limits.collect(run)
   shortfall.collect(run, nemesis.names(run.opts))
 end
 

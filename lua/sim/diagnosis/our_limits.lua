@@ -2,10 +2,11 @@
 --- the program, so every command says it before the verdict. If the limit ended the run, the
 --- verdict is "cannot judge".
 ---
---- To add a kind, add an entry to KINDS. If the evidence is a sentence with which an engine ends a
---- run, a pattern in `ends` is enough. For other evidence, write `find`. The limits of a run are
---- among its warnings, so they are stored and shown without further work.
+--- To add a kind, add an entry to KINDS. If an engine ends the run for it, its `code` is enough (see
+--- world:ending). For other evidence, write `find`. The limits of a run are among its warnings, so
+--- they are stored and shown without further work.
 
+local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local shared_files = require "sim.diagnosis.shared_files"
@@ -21,7 +22,7 @@ local starvation = require "sim.diagnosis.starvation"
 
 ---@class sim.LimitKind
 ---@field name string a few words in lower case; the label on the screen
----@field ends string[]? patterns for the failure that ended the run
+---@field code string? of the failure that ended the run
 ---@field find? fun(run: sim.Run, suspects: string[]): sim.LimitEvidence? it is called while the
 --- world is open, with the nodes that are processes. Those with a problem come first
 
@@ -42,15 +43,13 @@ end
 
 ---@type sim.LimitKind[]
 local KINDS = {
-  { name = "blocked call", ends = { "^%S+ blocked in the system call " } },
-  { name = "busy thread", ends = { "^%S+ ran for %d+ s .* other threads cannot run meanwhile" } },
+  { name = "blocked call", code = "blocked call" },
+  { name = "busy thread", code = "busy thread" },
   { name = "refused call", find = find_refusal },
   { name = "shared file", find = shared_files.find },
-  { name = "supervisor", ends = {
-    "^%S+ could not be traced", "^%S+ could not be given a clock", "^%S+ is a 32%-bit program",
-    "^%S+ has more than %d+ ", "^%S+ was killed from outside", "^%S+ lost a thread",
-    "^%S+ ended: its supervisor ",
-  } },
+  { name = "not started", code = "not started" },
+  { name = "supervisor", code = "engine" },
+  { name = "no memory", code = "no memory" },
   { name = "busy machine", find = starvation.find },
 }
 
@@ -70,26 +69,29 @@ end
 
 ---@param run sim.Run
 ---@param kind sim.LimitKind
----@param message string? the failure that ended the run
 ---@return sim.LimitEvidence?
-local function evidence_of(run, kind, message)
-  local culprit = run.world:ending() or (run.cluster.failed or {}).node
-  for _, pattern in ipairs(kind.ends or {}) do
-    if message and culprit and message:find(pattern) then
-      return { node = culprit, text = "it" .. message:sub(#culprit + 1),
-        time_us = run.world:now_us(), is_the_end = true }
-    end
+local function evidence_of(run, kind)
+  if kind.find then
+    return kind.find(run, suspects_of(run))
   end
-  return kind.find and kind.find(run, suspects_of(run)) or nil
+  local culprit, _, ending = run.world:ending()
+  if ending.code ~= kind.code then
+    return nil
+  elseif not culprit then
+    return { node = "the simulator", text = ending.reason, time_us = run.world:now_us(),
+      is_the_end = true, excuses = "run" }
+  end
+  local why = kind.code == "not started" and crashes.last_words(run.world:log(culprit))
+  return { node = culprit, text = "it " .. ending.reason .. (why and ": " .. why or ""),
+    time_us = run.world:now_us(), is_the_end = true }
 end
 
 --- Puts the limits that a run met in front of its warnings.
 ---@param run sim.Run it has ended, and has its problems
----@param message string? the failure that ended it early
-function our_limits.collect(run, message)
+function our_limits.collect(run)
   local count = 0
   for _, kind in ipairs(KINDS) do
-    local found = evidence_of(run, kind, message)
+    local found = evidence_of(run, kind)
     if found then
       for _, problem in ipairs(found.is_the_end and run.problems or {}) do
         problem["our-limit"] = not problem.rule or nil

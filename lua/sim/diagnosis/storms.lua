@@ -64,14 +64,16 @@ end
 ---@param message string
 ---@return string
 function storms.amend(world, message)
-  local sign, example = message:match("^(a message storm: .-%.)( One of them: .*)$")
-  sign = sign or message:match("^time stands still: [^.]*%.")
-  local lines = sign and world:samples() or {}
-  -- Time also stands still for a node that sleeps for no time, and sends nothing.
-  if not example and world:counts().servers.sent < STANDSTILL or not lines[1] then
-    return message
+  local _, _, ending = world:ending()
+  local lines = world:samples()
+  if ending.code == "storm" and lines[1] then
+    return ("%s %s One of them: %s"):format(ending.reason, storms.explain(lines), ending.example)
   end
-  return ("%s %s%s"):format(sign, storms.explain(lines), example or "")
+  -- Time also stands still for a node that sleeps for no time, and sends nothing.
+  if ending.code == "standstill" and lines[1] and world:counts().servers.sent >= STANDSTILL then
+    return "time stands still: a million events at one instant. " .. storms.explain(lines)
+  end
+  return message
 end
 
 return storms

@@ -23,6 +23,7 @@
 ---@field node string
 ---@field time integer nanoseconds
 ---@field text string
+---@field code string? if the world has ended the run, see world:ending
 ---@field rule string? of --strict or --recovery, if it breaks one
 ---@field summary string? for the verdict; it comes with `rule`
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits

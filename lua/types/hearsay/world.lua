@@ -189,6 +189,7 @@ function a_world:timed_log(id) end
 ---@return string|nil # when there is none
 ---@return integer|nil # when, as `now_us` has it
 ---@return boolean|nil # whether the world stopped reading the node for it
+---@return boolean|nil # whether it is about a message to a node that had not had its init
 function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.
@@ -206,9 +207,10 @@ function a_world:output(id) end
 ---@return string[] # the beginnings of their lines
 function a_world:samples() end
 
----Who ended the run, after world:run has failed.
+---Who ended the run and why, after world:run has failed.
 ---@return string? # the id of the node at fault, if there is one
 ---@return boolean # whether it was an interrupt (^C)
+---@return table # empty while the run goes on. `code` is "interrupted"; for a fault of the program "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` is the sentence that follows the id. `example` is a message of a storm
 function a_world:ending() end
 
 ---The message types that a node handles, in byte order.

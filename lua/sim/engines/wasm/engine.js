@@ -12,8 +12,10 @@ require("node:v8").setFlagsFromString("--no-concurrent-marking"); // saves a ten
 const path = process.argv[2];
 const MOST_S = 5; // seconds of processor time that a turn may take
 
-function fail(why) {
-  fs.writeSync(2, `${path} ${why}\n`);
+const ENDLESS_LOOP = "\x01e"; // TURN_CODE_FOLLOWS, and an enum ending
+
+function fail(why, code = "") {
+  fs.writeSync(2, `${code}${path} ${why}\n`);
   process.exit(1);
 }
 
@@ -60,6 +62,6 @@ setInterval(() => {
     const count = Atomics.load(worker.turns, 0);
     if (count !== worker.seen || count % 2 === 0) [worker.seen, worker.since] = [count, now];
     else if (now - worker.since > MOST_S)
-      fail(`ran for ${MOST_S} s without waiting, as in an endless loop`);
+      fail(`ran for ${MOST_S} s without waiting, as in an endless loop`, ENDLESS_LOOP);
   }
 }, 500);
