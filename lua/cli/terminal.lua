@@ -42,7 +42,7 @@ function terminal.style(opts)
 end
 
 local COLORS = { bold = "1", dim = "2", red = "31", green = "32", yellow = "33", cyan = "36",
-  VALID = "1;32", INVALID = "1;31", UNKNOWN = "1;33", DEFECT = "1;33" }
+  VALID = "1;32", INVALID = "1;31", UNKNOWN = "1;33", DEFECT = "1;33", DOUBT = "1;33" }
 
 --- Whether the code of an escape sequence is one that terminal.paint writes.
 function terminal.is_color(code)
@@ -60,12 +60,12 @@ function terminal.paint(style, color, text)
 end
 
 local UNICODE = {
-  VALID = "✔", INVALID = "✘", UNKNOWN = "?", DEFECT = "!",
+  VALID = "✔", INVALID = "✘", UNKNOWN = "?", DEFECT = "!", DOUBT = "!",
   rule = "─", dot = " · ", to = "–", more = "▲ ",
   less = "▼ ", blocks = { "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█" }, calm = "·", fault = "█",
 }
 local ASCII = {
-  VALID = "*", INVALID = "X", UNKNOWN = "?", DEFECT = "!",
+  VALID = "*", INVALID = "X", UNKNOWN = "?", DEFECT = "!", DOUBT = "!",
   rule = "-", dot = ", ", to = "-", more = "+",
   less = "-", blocks = { ".", ":", "#" }, calm = ".", fault = "#",
 }

@@ -5,23 +5,24 @@
 local arguments = require "sim.cli.arguments"
 local challenges = require "sim.options.challenges"
 local failure = require "sim.base.failure"
-local findings = require "sim.diagnosis.findings"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local report = require "sim.report"
 local runner = require "sim.run.runner"
 local system = require "sim.base.system"
+local verdicts = require "sim.verdict"
 
 local FOLDER = "run"
 
 -- Returns why the run ended early, or the first error in the script, as the terminal says it.
 local function complaint_of(run)
-  local rows = findings.of_nodes(run)
+  local rows = lists.filter(verdicts.of(run).rows, function(row) return row.about == "nodes" end)
   for _, row in ipairs(rows) do
     if row.text:find("mine%.lua:%d") then
       return row.text
     end
   end
-  return run.problems[1] and rows[1].text
+  return run.problems[1] and rows[1] and rows[1].text
 end
 
 -- Prints the part of the load that is done, each second of virtual time.

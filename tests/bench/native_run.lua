@@ -3,7 +3,7 @@
 -- Prints the operations, the memory of the largest supervisor, the stops and each call, as JSON.
 
 local description = require "sim.options.description"
-local findings = require "sim.diagnosis.findings"
+local verdicts = require "sim.verdict"
 local json = require "hearsay.json"
 local options = require "sim.options"
 local runner = require "sim.run.runner"
@@ -22,7 +22,7 @@ local figures = {}
 do
   local run = assert(runner.run(opts))
   local _ <close> = run.world -- the supervisors write their profiles when it closes
-  assert(run.results["valid?"] == true, arg[2] .. ": " .. findings.verdict(run)
+  assert(run.results["valid?"] == true, arg[2] .. ": " .. verdicts.line(verdicts.of(run))
     .. (run.problems[1] and ": " .. run.problems[1].text or ""))
   figures.operations = #run.history
 end

@@ -7,6 +7,7 @@
 local kinds = require "sim.base.kinds"
 local shell = dofile("tests/cli/shell.lua")
 local trial = require "sim.run.trial"
+local verdicts = require "sim.verdict"
 
 local bench = {}
 
@@ -40,7 +41,12 @@ function bench.run(...)
   return assert(bench.try(...))
 end
 
--- The same, for a run that must be valid.
+-- The verdict of a run in one line.
+function bench.verdict(run)
+  return verdicts.line(verdicts.of(run))
+end
+
+-- The same as bench.run, for a run that must be valid.
 function bench.valid(...)
   local run = bench.run(...)
   local problem = run.problems[1]

@@ -1,13 +1,13 @@
 -- A node that does not answer is told why, with the evidence.
 
 local bench = dofile("tests/sim/bench.lua")
-local findings = require "sim.diagnosis.findings"
+local verdicts = require "sim.verdict"
 local shell = dofile("tests/cli/shell.lua")
 local sorted = require "hearsay.sorted"
 
 local function said(run)
-  local texts = { findings.verdict(run) }
-  for _, row in ipairs(findings.all(run)) do
+  local texts = { bench.verdict(run) }
+  for _, row in ipairs(verdicts.of(run).rows) do
     texts[#texts + 1] = row.label .. ": " .. row.text
   end
   return table.concat(texts, "\n")
@@ -195,6 +195,6 @@ describe("an unknown verdict", function()
       end)
     ]], "--node-count 1 --time-limit 2 --rate 50")
     assert.equal("unknown", run.results["valid?"])
-    assert.matches("^UNKNOWN: %d+ messages never polled%. That is wrong", findings.verdict(run))
+    assert.matches("^UNKNOWN: %d+ messages never polled%. That is wrong", bench.verdict(run))
   end)
 end)

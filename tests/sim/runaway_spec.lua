@@ -140,7 +140,7 @@ describe("an endless loop", function()
 end)
 
 describe("a message storm", function()
-  local findings = require "sim.diagnosis.findings"
+  local verdicts = require "sim.verdict"
 
   -- Runs a node that answers each message from its peer with so many more, for ever.
   local function storm(copies)
@@ -152,7 +152,8 @@ describe("a message storm", function()
       end)]]):format(copies), "-w echo --node-count 2 --rate 20 --time-limit 4",
       function(world) world:journal() end)
     assert(#run.journal < 41 << 20)
-    return ("%s %s"):format(run.results["valid?"], table.concat(findings.sentences(run), " "))
+    return ("%s %s"):format(run.results["valid?"],
+      table.concat(verdicts.notes(verdicts.of(run)), " "))
   end
 
   it("ends the run if it grows, and is a warning if it does not", function()

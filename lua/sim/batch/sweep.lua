@@ -23,12 +23,18 @@ local printer = require "sim.options.printer"
 ---@field deadline number? by machine.now
 ---@field patience number? seconds that any run gets; nil: a run is never given up
 ---@field first_grace number? seconds beyond the deadline that the first number may take
----@field stops boolean? the sweep ends at the first outcome whose `valid` is false
+---@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid
 ---@field is_eager boolean? `take` gets outcomes as they come, and also those with a `problem`
 
 local sweep = {}
 
 local GRACE = 2 -- seconds that a failure waits for lower numbers, if these may be given up
+
+---@param outcome table
+---@return boolean
+local function is_invalid(outcome)
+  return outcome.verdict ~= nil and outcome.verdict.valid == false
+end
 
 --- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start.
 ---@param job sim.Job
@@ -48,7 +54,7 @@ function sweep.run(job, range, take, tick)
       if not problem then
         take(next_number, outcome)
       end
-      is_over = problem ~= nil or range.stops and outcome.valid == false
+      is_over = problem ~= nil or range.stops and is_invalid(outcome)
       waiting[next_number], next_number = nil, next_number + 1
     end
   end
@@ -70,7 +76,7 @@ function sweep.run(job, range, take, tick)
     waiting[number] = outcome.interrupted and { is_slow = true, command = outcome.command }
       or outcome
     last_number, done = math.max(last_number, number), done + 1
-    failed_at = failed_at or range.stops and outcome.valid == false and machine.now()
+    failed_at = failed_at or range.stops and is_invalid(outcome) and machine.now()
     hand_over(false)
   end
 

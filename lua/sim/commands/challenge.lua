@@ -75,7 +75,7 @@ end
 local function advise(result)
   local opts = result.opts
   if not result.is_passed then
-    if result.shown.valid == true then
+    if result.shown.verdict.valid == true then
       io.stdout:write(program.sim,
         " help solutions compares ways to send less and be quicker.\n")
     end

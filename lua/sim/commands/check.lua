@@ -2,11 +2,11 @@
 -- @module sim.commands.check
 
 local failure = require "sim.base.failure"
-local findings = require "sim.diagnosis.findings"
 local json = require "hearsay.json"
-local our_limits = require "sim.diagnosis.our_limits"
+local marks = require "sim.verdict.marks"
 local results = require "sim.run.results"
 local store = require "sim.store"
+local verdicts = require "sim.verdict"
 
 local check = {
   summary = "judge a stored run again",
@@ -23,8 +23,6 @@ local check = {
   operand = { name = "DIR" },
   status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not read it",
 }
-
-local WORDS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 
 -- Whether the stored results have only values that the new ones have too. Those of an earlier
 -- release lack some keys.
@@ -43,7 +41,7 @@ end
 
 local function compare(stored, judged)
   if stored["valid?"] ~= judged["valid?"] then
-    return "differs: it has " .. (WORDS[stored["valid?"]] or "no verdict")
+    return "differs: it has " .. (marks.word(stored["valid?"]) or "no verdict")
   elseif judged.defects and not stored.defects then
     return "has the same verdict, and lacks the defects"
   end
@@ -55,18 +53,21 @@ function check.main(opts)
   local run = failure.need(store.open(opts.operand or "store/latest"))
   local before = run.results
   run.results, run.details = results.build(run)
-  local judged = run.results
-  for _, notice in ipairs(our_limits.notices(run)) do
+  local verdict = verdicts.of(run)
+  for _, notice in ipairs(verdicts.limits(verdict)) do
     io.stdout:write("A limit of ours: ", notice, "\n")
   end
-  io.stdout:write(results.mark(judged) == "DEFECT" and "! " or "", findings.verdict(run), "\n")
-  for _, row in ipairs(findings.all(run, run.store)) do
-    if not row.is_figure then
-      io.stdout:write(row.label == "" and "  " or row.label .. ": ", row.text, "\n")
+  io.stdout:write(verdict.mark ~= marks.word(verdict.valid) and "! " or "", verdicts.line(verdict),
+    "\n")
+  for _, row in ipairs(verdict.rows) do
+    if row.severity ~= "figure" and row.severity ~= "limit" then
+      io.stdout:write(row.label == "" and "  " or row.label .. ": ", verdicts.text(row, run.store),
+        "\n")
     end
   end
-  io.stdout:write("results.json ", compare(before, judged), "\n")
-  return results.exit_status(judged)
+  before[verdicts.KEY] = nil -- its words may change from one release to the next
+  io.stdout:write("results.json ", compare(before, run.results), "\n")
+  return marks.status(verdict.valid)
 end
 
 return check

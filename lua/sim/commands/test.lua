@@ -5,6 +5,7 @@ local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
+local marks = require "sim.verdict.marks"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
@@ -12,6 +13,7 @@ local runner = require "sim.run.runner"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.verdict"
 
 local INVALID = 1
 local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
@@ -97,13 +99,13 @@ local function run_once(opts, seed)
   local run = run_with_progress(description.vary(opts.run, { seed = seed }))
   run.has_report = opts.report or opts.open
   local is_shrunk = run.opts.strict or run.opts.load -- or it may be
-  if is_shrunk and (run.results["valid?"] == false or run.results.defects) then
+  if is_shrunk and (verdicts.of(run).mark == "INVALID" or run.results.defects) then
     run.story = require("sim.show.story").tell(run, true)
   end
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)
   run.has_report = run.has_report and not unsaved
   log(run, opts)
-  io.stdout:write(opts.json and results.encode(run.results) .. "\n"
+  io.stdout:write(opts.json and results.encode(verdicts.with_results(run)) .. "\n"
     or screen.render(run, terminal.style(opts)))
   io.stdout:flush() -- the figures need not wait for the page
   if run.has_report then
@@ -116,7 +118,7 @@ function test.main(opts)
   local worst = 0
   for i = 1, opts.test_count do
     local run, unsaved = run_once(opts, opts.run.seed + i - 1)
-    local status = results.exit_status(run.results)
+    local status = marks.status(verdicts.of(run).valid)
     worst = (worst == INVALID or status == INVALID) and INVALID or math.max(worst, status)
     if unsaved then
       return nil, unsaved, worst == INVALID and INVALID or failure.COULD_NOT_RUN

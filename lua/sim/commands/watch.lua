@@ -9,19 +9,18 @@ local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local files = require "hearsay.machine"
-local findings = require "sim.diagnosis.findings"
 local format = require "sim.base.format"
 local groups = require "sim.options.groups"
 local layout = require "sim.options.layout"
 local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
 local nemesis = require "sim.nemesis"
 local options = require "sim.options"
-local our_limits = require "sim.diagnosis.our_limits"
-local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.verdict"
 
 local LOOK = 0.1 -- seconds between two looks at the files
 
@@ -92,7 +91,7 @@ end
 
 --- Runs once, with all files as they are now.
 -- @tparam table opts see sim.options.parser
--- @treturn table verdict, mark, figures, limits, notes (about the nodes), fingerprint, log, files,
+-- @treturn table verdict (see sim.verdict), figures, fingerprint, log, files,
 --   seconds (of processor time, unless other processes did the work), command, interrupted; or
 --   `problem`, why it could not run, and the files that it names
 function watch.run(opts)
@@ -111,8 +110,7 @@ function watch.run(opts)
     logs[i] = run.world:log(id)
   end
   return {
-    verdict = findings.verdict(run), mark = results.mark(run.results), figures = figures_of(run),
-    limits = our_limits.notices(run), notes = findings.sentences(run),
+    verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
     fingerprint = run.fingerprint, log = table.concat(logs),
     files = files_of(run), command = run.command, interrupted = run.interrupted,
     seconds = not run.opts.engine.is_process and os.clock() - start or nil,
@@ -155,17 +153,18 @@ end
 -- @treturn string lines; each ends with a line feed
 function watch.render(before, now, style)
   style = style or {}
-  local word, reason = now.verdict:match("^(%u+): (.*)$")
-  local mark, was = now.mark or word, before and before.verdict:match("^%u+")
-  if before and before.mark == "DEFECT" then
-    was = mark ~= "DEFECT" and "! " .. was
+  local verdict, was = now.verdict, nil
+  if before and before.verdict.mark ~= verdict.mark then
+    local word = marks.word(before.verdict.valid)
+    was = word ~= before.verdict.mark and "! " .. word or word ~= marks.word(verdict.valid) and word
   end
-  local out = lists.map(now.limits or {}, function(notice)
+  local out = lists.map(verdicts.limits(verdict), function(notice)
     return paint(style, "yellow", "A limit of ours: " .. notice)
   end)
-  out[#out + 1] = paint(style, mark, terminal.signs(style)[mark] .. " " .. word
-    .. (was and was ~= word and " (was " .. was .. ")" or "")) .. "  " .. reason
-  for _, note in ipairs(now.notes) do
+  out[#out + 1] = paint(style, verdict.mark, terminal.signs(style)[verdict.mark] .. " "
+    .. marks.word(verdict.valid) .. (was and " (was " .. was .. ")" or ""))
+    .. "  " .. verdict.headline
+  for _, note in ipairs(verdicts.notes(verdict)) do
     out[#out + 1] = paint(style, "red", note)
   end
   if before and now.fingerprint and before.fingerprint == now.fingerprint then

@@ -2,11 +2,11 @@
 
 local extension = require "sim.base.extension"
 local finding = require "sim.diagnosis.finding"
-local findings = require "sim.diagnosis.findings"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local reach = require "sim.diagnosis.reach"
+local verdicts = require "sim.verdict"
 
 -- Whether nothing is wrong with a run but that values missed some nodes.
 ---@param run sim.Run
@@ -37,7 +37,7 @@ return {
       end),
       has_only_misses = has_only_misses(run) or results["valid?"] == true and not finding.kind(run),
       failure = is_invalid and { seed = run.opts.seed, command = run.command,
-        text = findings.verdict(run):gsub("^%u+: ", ""), faults = json.array(reach.kinds(run)) }
+        text = verdicts.of(run).headline, faults = json.array(reach.kinds(run)) }
         or nil,
     }
   end,

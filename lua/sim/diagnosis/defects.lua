@@ -41,7 +41,7 @@ end
 --- Adds a row, as on a page of sim.diagnosis.words.
 ---@param label string
 ---@param text string
----@param _ string? the colour, which evidence does not have
+---@param _ string? the severity; evidence of a defect is an error
 ---@param case table?
 function Proof:row(label, text, _, case)
   local defect = self.found[#self.found]

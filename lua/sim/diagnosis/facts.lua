@@ -96,7 +96,7 @@ local function collect_broken(run, broken)
   local time_us, text = first.time_us - run.start_us, facts.describe_broken(broken, run.start_us)
   if run.opts.strict then
     table.insert(run.problems, 1, { node = first.node, time = time_us * 1000, text = text,
-      summary = summary,
+      summary = summary, code = "broken fact",
       rule = "fact " .. (facts.place(first) or format.clean(first.subject):gsub("%d+", "")) })
   else
     warnings.add(run.warnings, "broken facts", first.node, time_us, text, broken.count)
@@ -111,7 +111,7 @@ function facts.collect(run)
   run.broken = broken
   if run.opts.strict and raised then
     table.insert(run.problems, 1, { node = raised.node, time = raised.time or run:time_us() * 1000,
-      text = raised.text, rule = finding.SCRIPT_ERROR,
+      text = raised.text, rule = finding.SCRIPT_ERROR, code = "script error",
       summary = ("script error on %s: %s"):format(raised.node, raised.text) })
   end
   if broken.first then

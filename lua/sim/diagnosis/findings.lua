@@ -1,5 +1,5 @@
---- Puts the verdict of a run and its reasons into words, for the screen, the page and the other
--- commands. Each function takes a judged run, see sim.run.runner.
+--- Puts the reasons for the verdict of a run into words, for its record (sim.verdict). Each
+-- function takes a judged run, see sim.run.runner.
 -- @module sim.diagnosis.findings
 
 local convergence = require "sim.checkers.convergence"
@@ -7,8 +7,8 @@ local defects = require "sim.diagnosis.defects"
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local losses = require "sim.diagnosis.losses"
 local replies = require "sim.diagnosis.replies"
+local rows = require "sim.diagnosis.rows"
 local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
 local words = require "sim.diagnosis.words"
@@ -17,6 +17,9 @@ local workloads = require "sim.workloads"
 local findings = {}
 
 local QUOTED = 600 -- characters of a node's output
+
+-- Kinds of warnings that are about the conditions of a run, and not about the program.
+local IS_REMARK = { ["idle faults"] = true, ["lower rate"] = true, ["checks off"] = true }
 
 local function is_invalid(result)
   return result and result["valid?"] == false
@@ -76,80 +79,67 @@ local function good(run)
   return caveat and text .. "; " .. caveat or text
 end
 
---- Returns the verdict in one line, such as "INVALID: 3 values lost". Its mark is another matter,
--- see sim.run.results.
-function findings.verdict(run)
+--- Returns the reason for the verdict in one line, such as "3 values lost".
+function findings.headline(run)
   local valid, result = run.results["valid?"], run.results.workload
   local wrong = defects.summary(run.results)
   if valid == true then
-    return "VALID: " .. (wrong and "for Maelstrom, which overlooks a defect: " .. wrong
-      or good(run))
+    return wrong and "for Maelstrom, which overlooks a defect: " .. wrong
+      or run.results.doubt and "for Maelstrom, but " .. run.results.doubt or good(run)
   elseif valid == false then
-    return "INVALID: " .. table.concat(reasons(run), ", ")
+    return table.concat(reasons(run), ", ")
   elseif run.interrupted then
-    return "UNKNOWN: interrupted; these results are incomplete"
-  elseif run.results["cannot-judge"] then
-    return "UNKNOWN: cannot judge, because of a limit of ours. " .. run.results["cannot-judge"]
+    return "interrupted; these results are incomplete"
   end
   if wrong then
-    return ("UNKNOWN: %s. That is wrong, but Maelstrom's checker gives no verdict on this run")
-      :format(wrong)
+    return ("%s. That is wrong, but Maelstrom's checker gives no verdict on this run"):format(wrong)
   elseif result.error then
-    return "UNKNOWN: the workload's checker failed: " .. result.error:match("^[^\n]*")
+    return "the workload's checker failed: " .. result.error:match("^[^\n]*")
   end
   local unknown = words[run.workload].unknown
-  return "UNKNOWN: " .. (type(unknown) == "function" and unknown(result) or unknown)
+  return type(unknown) == "function" and unknown(result) or unknown
 end
 
 local function printable(text)
   return format.cut(format.clean(text), QUOTED)
 end
 
-local function add_row(page, label, text, color, case)
-  page[#page + 1] = { label = label, text = text, color = color, case = case,
-    is_figure = page.is_noting and not color }
-end
-
---- Returns the rows about nodes: why the run ended early, why no operation of some kind succeeded,
--- and warnings. With `store`, the folder of the run, script errors name their log file.
-function findings.of_nodes(run, store)
-  local page, by_f = { row = add_row, run = run }, run.results.stats["by-f"]
-  function page.why_lost(lost)
-    return losses.find(run, lost)
+-- Returns the rows about nodes: why the run ended early, why no operation of some kind succeeded,
+-- and warnings.
+local function of_nodes(run)
+  local found, by_f = {}, run.results.stats["by-f"]
+  local function add(row)
+    row.about = "nodes"
+    found[#found + 1] = row
   end
   for _, problem in ipairs(run.problems) do
     if not problem["our-limit"] then -- else the verdict has said it
-      page:row("Nodes", ("%s at %s: %s"):format(problem.node, format.seconds(problem.time),
-        printable(problem.text)))
+      add({ label = "Nodes", severity = "error", kind = "problem", text = ("%s at %s: %s"):format(
+        problem.node, format.seconds(problem.time), printable(problem.text)) })
     end
   end
   for _, f in ipairs(sorted.keys(by_f)) do
     local first = by_f[f]["first-error"]
     if first and first.name ~= "malformed_reply" then -- a warning covers it
       local cause = replies.of_first(run, f)
-      page:row("No " .. f, ("%s: %s%s"):format(first.node, printable(first.text),
-        cause and "; " .. printable(cause) or ""))
+      add({ label = "No " .. f, severity = "error", kind = "no success", text = ("%s: %s%s"):format(
+        first.node, printable(first.text), cause and "; " .. printable(cause) or "") })
     end
   end
   for _, mistake in ipairs(replies.mistakes(run)) do
-    page:row(mistake.label, printable(mistake.text), "yellow", mistake.case)
+    add({ label = mistake.label, text = printable(mistake.text), severity = "warning",
+      case = mistake.case })
   end
   local mistakes = lists.filter(run.warnings, function(of) return not of["our-limit"] end)
   for _, warning in ipairs(mistakes) do
     local count = warning.count > 1 and format.whole(warning.count) .. ", first: " or ""
     local when = warning.time and " at " .. format.seconds(warning.time) or ""
-    local log = warning.kind == "script errors" and store
-      and (" (%s/node-logs/%s.log)"):format(store, warning.node) or ""
-    local label = warning.kind:gsub("^%l", string.upper)
-    local text = count .. warning.node .. when .. ": " .. printable(warning.text) .. log
-    page:row(label, text, "yellow")
+    add({ label = (warning.kind:gsub("^%l", string.upper)), kind = warning.kind,
+      text = count .. warning.node .. when .. ": " .. printable(warning.text),
+      severity = IS_REMARK[warning.kind] and "remark" or "warning",
+      log = warning.kind == "script errors" and ("node-logs/%s.log"):format(warning.node) or nil })
   end
-  return page
-end
-
---- Returns the rows about nodes as sentences.
-function findings.sentences(run)
-  return lists.map(findings.of_nodes(run), function(row) return row.label .. ": " .. row.text end)
+  return found
 end
 
 -- Warns of a live node whose final operations failed. The verdict says nothing about its data.
@@ -159,18 +149,18 @@ local function note_unchecked(page, run)
   if op then
     page:row("Not checked", ("%sthe last %s at %s got %s."):format(
       failed[2] and format.count(#failed, "node") .. ", first: " or "", op.f, op.node,
-      op.error and op.error.name or "no reply"), "yellow",
+      op.error and op.error.name or "no reply"), "warning",
       { op = { process = op.process, time = op.invoke_us * 1000 } })
   end
 end
 
---- Returns all rows: `{label, text, color, case}`, see sim.diagnosis.words. A note without a
--- colour has `is_figure`. Rows about nodes come first, since an error in a script may cause all the
--- rest.
-function findings.all(run, store)
-  local page, results, phrases = findings.of_nodes(run, store), run.results, words[run.workload]
+--- Returns all rows, see sim.diagnosis.rows. Those about nodes come first, since an error in a
+-- script may cause all the rest.
+function findings.rows(run)
+  local page, results, phrases = rows.page(run), run.results, words[run.workload]
+  page.rows = of_nodes(run)
   if results["cannot-judge"] then -- the history is cut short, or shows the effects of the limit
-    return page
+    return page.rows
   end
   if results.workload["valid?"] ~= true and is_meaningful(run) then
     phrases.explain(results.workload, page)
@@ -188,10 +178,10 @@ function findings.all(run, store)
   end
   note_unchecked(page, run)
   if phrases.note and not results.workload.error then
-    page.is_noting = true
+    page.usual = "figure"
     phrases.note(results.workload, page)
   end
-  return page
+  return page.rows
 end
 
 return findings

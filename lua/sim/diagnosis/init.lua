@@ -11,7 +11,7 @@
 ---   reach      whether Maelstrom could produce the run
 ---   storms     which messages a storm consists of
 ---   finding    which of these counts as the failure of a run
----   findings   all of it in words, with the help of the workload's `words`
+---   findings   all of it in words and `rows`, with the help of the workload's `words`
 
 local crashes = require "sim.program.crashes"
 local facts = require "sim.diagnosis.facts"

@@ -2,9 +2,9 @@
 --- the program, so every command says it before the verdict. If the limit ended the run, the
 --- verdict is "cannot judge".
 ---
---- To add a kind, add an entry to KINDS. If an engine ends the run for it, its `code` is enough (see
---- world:ending). For other evidence, write `find`. The limits of a run are among its warnings, so
---- they are stored and shown without further work.
+--- To add a kind, add an entry to KINDS. If an engine ends the run for it, its `code` is enough
+--- (see world:ending). For other evidence, write `find`. The limits of a run are among its
+--- warnings, so they are stored and shown without further work.
 
 local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"

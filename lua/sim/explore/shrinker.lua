@@ -3,12 +3,10 @@
 local ablation = require "sim.explore.ablation"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
-local findings = require "sim.diagnosis.findings"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local our_limits = require "sim.diagnosis.our_limits"
 local redraw = require "sim.explore.redraw"
 local reduce = require "sim.explore.reduce"
 local repetition = require "sim.run.repetition"
@@ -17,6 +15,7 @@ local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
 local story = require "sim.show.story"
 local trials_of = require "sim.explore.trials"
+local verdicts = require "sim.verdict"
 
 ---@class sim.Shrunk
 ---@field command string
@@ -226,9 +225,11 @@ function shrinker.run(opts, limits, shown)
     return nil
   end
   found = found or ablation.unknown(run)
-  local notices = our_limits.notices(run)
+  local verdict = verdicts.plain(verdicts.of(run))
+  local notices = verdicts.limits(verdict)
   return {
-    command = run.command, verdict = findings.verdict(run), nodes = #run.opts.nodes,
+    command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
+    nodes = #run.opts.nodes,
     faults = #run.faults, ["two-bugs"] = found.rival,
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),

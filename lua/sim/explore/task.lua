@@ -1,19 +1,12 @@
 --- The task of a search, see sim.batch.worker: it draws the run of a seed, and sums it up.
 
-local finding = require "sim.diagnosis.finding"
-local findings = require "sim.diagnosis.findings"
 local format = require "sim.base.format"
-local lists = require "sim.base.lists"
-local our_limits = require "sim.diagnosis.our_limits"
 local repetition = require "sim.run.repetition"
 local style = require "sim.explore.style"
+local verdicts = require "sim.verdict"
 
 ---@class sim.Outcome
----@field valid true|false|"unknown"
----@field verdict string? unless it is valid
----@field reason string? why it is unknown
----@field is_limited boolean? a limit of ours kept it from being judged
----@field limits string[]? other limits of ours that it met
+---@field verdict sim.Verdict see verdicts.in_search
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
 ---@field command string?
@@ -26,17 +19,8 @@ local style = require "sim.explore.style"
 ---@param run sim.Run
 ---@return sim.Outcome
 local function summarize(run)
-  local valid = finding.verdict(run)
-  local outcome = { valid = valid, fingerprint = run.fingerprint, operations = #run.history,
-    sometimes = {}, messages = run.results.net.all["msg-count"],
-    verdict = valid ~= true and findings.verdict(run) or nil,
-    limits = our_limits.notices(run) }
-  if run.results["cannot-judge"] then
-    outcome.reason, outcome.is_limited = run.results["cannot-judge"], true
-  elseif valid == "unknown" then
-    local reasons = lists.append({ (outcome.verdict:gsub("^%u+: ", "")) }, findings.sentences(run))
-    outcome.reason = table.concat(reasons, ". ")
-  end
+  local outcome = { verdict = verdicts.in_search(run), fingerprint = run.fingerprint,
+    operations = #run.history, sometimes = {}, messages = run.results.net.all["msg-count"] }
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held
   end
@@ -46,7 +30,7 @@ end
 ---@param run sim.Run
 ---@param outcome sim.Outcome
 local function check_that_it_repeats(run, outcome)
-  if outcome.valid == false then
+  if outcome.verdict.valid == false then
     local parting, is_known = repetition.check(run)
     outcome.parting = parting
     outcome.may_not_repeat = not (run.opts.engine.is_virtual and is_known) or nil

@@ -5,6 +5,7 @@ local lists = require "sim.base.lists"
 local parts = require "sim.store.parts"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
+local verdicts = require "sim.verdict"
 
 ---@class sim.Failure
 ---@field seed integer
@@ -88,6 +89,14 @@ local function add(self, more)
   self.interrupted = self.interrupted or more.interrupted
 end
 
+-- Says why a run is unknown.
+---@param verdict sim.Verdict
+---@return string
+local function why_unknown(verdict)
+  return verdict.limit
+    or table.concat(lists.append({ verdict.headline }, verdicts.notes(verdict)), ". ")
+end
+
 --- Adds the outcome of a seed.
 ---@param self sim.Totals
 ---@param seed integer
@@ -95,22 +104,26 @@ end
 ---@return sim.Failure? failure if it is one
 function totals.add(self, seed, outcome)
   if outcome.is_slow then
-    outcome = { valid = "unknown", reason = "the run took too long, and was given up",
+    outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was given up"),
       is_slow = true, operations = 0, messages = 0 }
   end
-  local failed = outcome.valid == false
-    and { seed = seed, verdict = outcome.verdict, command = outcome.command,
-      parting = outcome.parting, ["may-not-repeat"] = outcome.may_not_repeat,
-      ["our-limits"] = outcome.limits[1] and outcome.limits } or nil
-  local reason = outcome.reason and ("in seed %d, %s"):format(seed, outcome.reason)
+  local verdict = outcome.verdict
+  local limits = verdicts.limits(verdict)
+  local failed = verdict.valid == false
+    and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
+      command = outcome.command, parting = outcome.parting,
+      ["may-not-repeat"] = outcome.may_not_repeat, ["our-limits"] = limits[1] and limits } or nil
+  local reason = verdict.valid == "unknown"
+    and ("in seed %d, %s"):format(seed, why_unknown(verdict)) or nil
   local sometimes = {}
   for name, has_happened in pairs(outcome.sometimes or {}) do
     sometimes[name] = has_happened and 1 or 0
   end
-  add(self, { seeds = 1, [COUNTS[outcome.valid]] = 1, operations = outcome.operations,
+  add(self, { seeds = 1, [COUNTS[verdict.valid]] = 1, operations = outcome.operations,
     messages = outcome.messages, fingerprint = outcome.fingerprint, failures = { failed },
     sometimes = sometimes, ["slow-seeds"] = outcome.is_slow and { seed },
-    ["unknown-reason"] = reason, ["cannot-judge"] = outcome.is_limited and reason })
+    ["unknown-reason"] = reason,
+    ["cannot-judge"] = verdict.kind == "cannot judge" and reason or nil })
   return failed
 end
 

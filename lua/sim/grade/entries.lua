@@ -54,9 +54,9 @@ local function probe(opts, path, names)
     return grade.run(runs, { threads = not runs[1].engine.is_virtual and #runs or nil }), runs[1]
   end
   local attempts, first = try()
-  if lists.filter(attempts, function(attempt) return attempt.is_limited end)[1]
-    and grade.may_fall_back(entry, first) then
-    grade.fall_back(entry, attempts[1]) -- the challenges say so themselves
+  local limited = lists.filter(attempts, function(attempt) return attempt.verdict.limit end)[1]
+  if limited and grade.may_fall_back(entry, first) then
+    grade.fall_back(entry, limited) -- the challenges say so themselves
     attempts = try()
   end
   local by_name = {}

@@ -83,7 +83,7 @@ end
 function grade.fall_back(entry, limited)
   entry.flags = { "--real-time" }
   return ("%s runs in real time, since virtual time cannot judge it. %s"):format(
-    format.clean(entry.bin), limited.verdict:match("limit of ours%. (.*)") or limited.verdict)
+    format.clean(entry.bin), limited.verdict.limit)
 end
 
 --- Runs tests, see sim.batch.
@@ -101,7 +101,7 @@ end
 ---@return integer
 function grade.seeds(sheet, has_time)
   local first, engine = sheet.attempts[1], sheet.opts.engine
-  if first.is_limited or not engine.is_virtual then
+  if first.verdict.limit or not engine.is_virtual then
     return 1
   elseif has_time then
     return MOST_SEEDS
@@ -175,8 +175,8 @@ function grade.of(sheet)
   local failed = lists.filter(attempts, function(attempt)
     return not challenges.judge(task, attempt.figures)
   end)
-  local blamed = lists.filter(failed, function(attempt) return not attempt.is_limited end)
-  local invalid = lists.filter(blamed, function(attempt) return attempt.valid ~= true end)
+  local blamed = lists.filter(failed, function(attempt) return not attempt.verdict.limit end)
+  local invalid = lists.filter(blamed, function(attempt) return attempt.verdict.valid ~= true end)
   return { task = task, bin = bin, opts = sheet.opts, attempts = attempts, ours = sheet.ours,
     is_passed = not failed[1], passed_count = #attempts - #failed,
     cannot_judge = failed[1] and not blamed[1] or nil,

@@ -106,7 +106,8 @@ local function run_first(sheets, wanted, listener)
   local steps, our_steps, limited = {}, {}, {}
   for _, sheet in ipairs(sheets) do
     local function take(outcome)
-      if outcome.is_limited and grade.may_fall_back(sheet.entry, sheet.opts) then
+      local is_limited = outcome.verdict and outcome.verdict.limit
+      if is_limited and grade.may_fall_back(sheet.entry, sheet.opts) then
         listener.note(grade.fall_back(sheet.entry, outcome))
         table.insert(limited, sheet)
         return

@@ -5,6 +5,7 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
 local LABEL, CELL = 28, 11
@@ -29,7 +30,7 @@ local function agreement(attempts)
   if any(function(attempt) return attempt.agree == false end) then
     return "the nodes differ in the end"
   elseif not any(function(attempt)
-    return not attempt.agree or attempt.valid ~= true or attempt.has_defects
+    return not attempt.agree or attempt.verdict.valid ~= true or attempt.has_defects
   end) then
     return "the nodes agree in the end"
   end
@@ -94,14 +95,15 @@ local function details(result, style)
   local function say(text)
     lists.append(lines, format.wrap(text, width - INDENT))
   end
-  for _, notice in ipairs(shown.limits) do
+  for _, notice in ipairs(verdicts.limits(shown.verdict)) do
     say("A limit of ours: " .. notice)
   end
   if not result.cannot_judge then
     table.insert(lines, summary(result, signs))
   end
-  if shown.valid ~= true then
-    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "") .. shown.verdict)
+  if shown.verdict.valid ~= true then
+    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "")
+      .. verdicts.line(shown.verdict))
   end
   lists.append(lines, figures(result, signs, width))
   for _, note in ipairs(result.is_passed and {} or shown.notes) do
@@ -134,8 +136,8 @@ local function reason(result)
     return result.problem:match("[^\n]*")
   elseif result.is_passed then
     return result.doubts[1] and result.doubts[1].text
-  elseif result.shown.valid ~= true then
-    return result.shown.verdict
+  elseif result.shown.verdict.valid ~= true then
+    return verdicts.line(result.shown.verdict)
   end
   local _, rows = challenges.judge(result.task, result.shown.figures)
   return table.concat(lists.map(rows, function(row)
@@ -198,7 +200,8 @@ end
 function show.data(result)
   local runs = lists.map(result.attempts, function(attempt)
     return { seed = attempt.seed, passed = (challenges.judge(result.task, attempt.figures)),
-      ["valid?"] = attempt.valid, verdict = attempt.verdict, figures = attempt.figures,
+      ["valid?"] = attempt.verdict.valid, verdict = verdicts.line(attempt.verdict),
+      [verdicts.KEY] = attempt.verdict, figures = attempt.figures,
       ["operation-count"] = attempt.operations, ["ok-count"] = attempt.ok,
       ["nodes-agree"] = attempt.agree, notes = attempt.notes, command = attempt.command }
   end)

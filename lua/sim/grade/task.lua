@@ -3,12 +3,11 @@
 local checkers = require "sim.checkers"
 local convergence = require "sim.checkers.convergence"
 local description = require "sim.options.description"
-local findings = require "sim.diagnosis.findings"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local our_limits = require "sim.diagnosis.our_limits"
 local printer = require "sim.options.printer"
+local verdicts = require "sim.verdict"
 
 -- With these errors a node has done its work: a register or a transaction may say no.
 local ANSWERS = {
@@ -16,28 +15,20 @@ local ANSWERS = {
   ["txn-list-append"] = { "txn_conflict", "precondition_failed" },
 }
 
--- Kinds of warnings that are about the conditions of a run, and not about the program.
-local IDLE_FAULTS = "idle faults"
-local OF_THE_RUN = { [IDLE_FAULTS] = true, ["lower rate"] = true }
-
 -- A run is given up if it exceeds both: messages in all, and on each link for each operation.
 local STORM, ON_LINK = 100000, 40
 local TICK = 0.05 -- simulated seconds between two looks at these
-local STORMY = "UNKNOWN: cannot judge, because of a limit of ours. A storm of messages would take "
-  .. "too long in virtual time"
+local STORMY = "A storm of messages would take too long in virtual time"
 
 ---@class sim.Attempt one run of a challenge
 ---@field seed integer
----@field valid boolean|"unknown" Maelstrom's verdict, which knows nothing of `agree`
----@field verdict string
+---@field verdict sim.Verdict it knows nothing of `agree`
 ---@field figures table see sim.run.results
 ---@field operations integer without those that the workload fails on purpose
 ---@field ok integer
 ---@field served integer the ok ones, and those that the node rightly refused
 ---@field messages integer
 ---@field is_judged boolean the checker had enough to judge, and each kind of operation worked
----@field is_limited boolean a limit of ours kept it from being judged
----@field limits string[] other limits of ours that it met
 ---@field agree boolean? whether the nodes have the same data in the end; nil if nobody asked
 ---@field difference string? if they do not
 ---@field notes string[] why the run ended early, why no operation succeeded, and warnings
@@ -61,7 +52,7 @@ end
 -- Takes the comparison of the nodes out of the verdict.
 local function separate_agreement(run, attempt)
   local results = run.results
-  if not results.converged or attempt.is_limited then
+  if not results.converged or results["cannot-judge"] then
     return
   end
   local wrong = {}
@@ -73,28 +64,27 @@ local function separate_agreement(run, attempt)
     function(part) return results[part]["valid?"] end))
 end
 
--- A warning of the workload has a case that supports it. Its other notes are about legal behaviour.
 -- A defect without evidence of its own comes from a warning.
 local function collect_notes(run, attempt)
-  attempt.is_calm = lists.filter(run.warnings, function(of) return of.kind == IDLE_FAULTS end)[1]
-    ~= nil
-  run.warnings = lists.filter(run.warnings, function(of) return not OF_THE_RUN[of.kind] end)
+  local verdict = attempt.verdict
   for _, defect in ipairs(run.results.defects or {}) do
     if defect.evidence then
       table.insert(attempt.warnings, ("%s. %s: %s"):format(defect.summary,
         defect.evidence[1].label, defect.evidence[1].text))
     end
   end
-  local about_nodes = #findings.of_nodes(run)
-  local rows = findings.all(run) --[[@as table[] ]]
-  for i, row in ipairs(rows) do
-    local is_warning = row.color == "yellow" and (i <= about_nodes or row.case and row.label ~= "")
-    if i <= about_nodes or is_warning then
+  if verdict.mark == "DOUBT" then
+    table.insert(attempt.warnings, run.results.doubt)
+  end
+  for _, row in ipairs(verdict.rows) do
+    local is_warning = row.severity == "warning" and row.label ~= ""
+    if is_warning or row.about == "nodes" and row.severity == "error" then
       table.insert(attempt.notes, row.label .. ": " .. row.text)
     end
     if is_warning then
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
+    attempt.is_calm = attempt.is_calm or row.kind == "idle faults"
   end
 end
 
@@ -104,18 +94,16 @@ local function summarize(run)
   local attempt = { seed = run.opts.seed, figures = run.details.figures, operations = 0, ok = 0,
     served = 0, messages = run.results.net.all["msg-count"],
     notes = json.array(), warnings = json.array(),
-    is_limited = run.results["cannot-judge"] ~= nil, limits = our_limits.notices(run),
     -- A node may also end while the nodes are compared.
     command = printer.command(description.vary(run.opts,
       { converge = run.problems[1] ~= nil and run.opts.converge })) }
   count_operations(run, attempt)
   separate_agreement(run, attempt)
+  -- Only on_start interrupts a run; after ^C or the deadline nobody takes the outcome.
+  attempt.verdict = run.interrupted and verdicts.given_up("cannot judge", STORMY)
+    or verdicts.plain(verdicts.of(run))
   collect_notes(run, attempt)
-  attempt.valid, attempt.verdict = run.results["valid?"], findings.verdict(run)
-  attempt.figures.valid, attempt.has_defects = attempt.valid, run.results.defects ~= nil
-  if run.interrupted then -- by on_start; after ^C or the deadline nobody takes the outcome
-    attempt.is_limited, attempt.verdict = true, STORMY
-  end
+  attempt.figures.valid, attempt.has_defects = attempt.verdict.valid, run.results.defects ~= nil
   attempt.is_judged = run.results.stats["valid?"] and run.results.workload["valid?"] ~= "unknown"
   return attempt
 end

@@ -5,12 +5,12 @@
 -- @module sim.report.anomalies
 
 local explain = require "sim.checkers.txn.explain"
-local findings = require "sim.diagnosis.findings"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
+local verdicts = require "sim.verdict"
 
 local anomalies = {}
 
@@ -121,8 +121,8 @@ end
 --   `role` and `wrong`. `stale`: the `node` and `time_us` of an old answer of seq-kv
 function anomalies.list(run)
   local cases, find, last = json.array({}), finder(run.history), nil
-  for _, row in ipairs(findings.all(run)) do
-    if not row.is_figure then -- the page shows figures elsewhere
+  for _, row in ipairs(verdicts.of(run).rows) do
+    if row.severity ~= "figure" and row.severity ~= "limit" then -- the page has them elsewhere
       if row.case == nil or row.case ~= last then
         cases[#cases + 1] = { label = row.label, texts = json.array({}),
           proofs = proofs(run.history, row.case, find),

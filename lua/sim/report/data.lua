@@ -6,16 +6,16 @@ local anomalies = require "sim.report.anomalies"
 local challenges = require "sim.options.challenges"
 local extension = require "sim.base.extension"
 local fault_kinds = require "sim.nemesis.faults"
-local findings = require "sim.diagnosis.findings"
 local graph = require "sim.graph"
 local json = require "hearsay.json"
 local layout = require "sim.options.layout"
 local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
 local measures = require "sim.run.measures"
-local our_limits = require "sim.diagnosis.our_limits"
 local printer = require "sim.options.printer"
 local reads = require "sim.base.reads"
 local screen = require "sim.show.screen"
+local verdicts = require "sim.verdict"
 local workloads = require "sim.workloads"
 
 local data = {}
@@ -131,7 +131,7 @@ end
 -- @tparam table run see sim.report.render
 -- @treturn table for json.encode
 function data.build(run)
-  local opts, results = run.opts, run.results
+  local opts, results, verdict = run.opts, run.results, verdicts.of(run)
   local facts = screen.facts(opts, run.workload, results.spread)
   facts[#facts + 1] = not (opts.nemesis[1] or opts.faults[1] or opts.given.ambush
     or opts.given.adversary) and "no faults" or nil
@@ -141,8 +141,9 @@ function data.build(run)
       date = run.date, fingerprint = results.fingerprint, command = printer.command(opts),
       load_us = math.floor(opts.time_limit * 1e6), duration_us = run.duration_us,
     },
-    verdict = findings.verdict(run), figures = run.details.figures,
-    limits = our_limits.notices(run),
+    verdict = { mark = verdict.mark, word = marks.word(verdict.valid), kind = verdict.kind,
+      headline = verdict.headline },
+    figures = run.details.figures, limits = verdicts.limits(verdict),
     challenge = not (opts.network or opts.loss) and challenges.find(run.workload, opts) or nil,
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run), story = run.story,

@@ -26,7 +26,7 @@ function report.render(run)
   local messages, why = data.messages(journal, run.results["start-us"])
   failure.need(messages, ("%s: %s"):format(run.store, why))
   local built = data.build(run)
-  return page.render(("%s: %s %s"):format(built.verdict:match("^%u+"), run.workload, run.script),
+  return page.render(("%s: %s %s"):format(built.verdict.word, run.workload, run.script),
     built.isLarge and LARGE_PANELS or PANELS, built, messages)
 end
 

@@ -173,9 +173,9 @@ function recovery.check(run)
       stuck.node, stuck.f, run.opts.recovery)
     local warning = run.world:warning(stuck.node)
     run.problems[#run.problems + 1] = { node = stuck.node, time = run:time_us() * 1000,
-      rule = recovery.STUCK, summary = summary, text = format.clean(("is stuck: no %s has "
-        .. "succeeded for %g s without faults; the last one got %s%s"):format(stuck.f,
-        run.opts.recovery, stuck.err and tostring(stuck.err) or "no reply",
+      rule = recovery.STUCK, code = recovery.STUCK, summary = summary, text = format.clean((
+        "is stuck: no %s has succeeded for %g s without faults; the last one got %s%s"):format(
+        stuck.f, run.opts.recovery, stuck.err and tostring(stuck.err) or "no reply",
         warning and "; " .. warning or "")) }
   end
 end

@@ -7,6 +7,7 @@ local defects = require "sim.diagnosis.defects"
 local description = require "sim.options.description"
 local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
+local marks = require "sim.verdict.marks"
 local measures = require "sim.run.measures"
 local operations = require "sim.checkers.stats"
 local our_limits = require "sim.diagnosis.our_limits"
@@ -51,7 +52,7 @@ local function figures_of(built)
     all = built.net.all["msgs-per-op"] or 0, ok = built.availability["ok-fraction"],
     median = points["0.5"], high = points["0.99"], most = points["1"], unit = unit,
     spread = built.spread,
-    defect = results.mark(built) == "DEFECT" and defects.summary(built) or nil,
+    defect = marks.of(built) == "DEFECT" and defects.summary(built) or built.doubt,
     is_empty = built.stats["ok-count"] == 0 or nil,
   }
 end
@@ -132,7 +133,7 @@ end
 --   - unit: what these latencies are
 --   - ok: the share of operations that succeeded
 --   - spread: see sim.spread; only for broadcast and sets
---   - defect: the summary of its defects, if they decide its mark; see sim.diagnosis.defects
+--   - defect: the summary of its defects or its doubt, if that decides its mark
 --   - is_empty: no operation succeeded, so the figures mean nothing and are not shown
 function results.build(run)
   local built, details, found
@@ -164,21 +165,6 @@ function results.build(run)
   end
   details.figures, details.failing = figures_of(built), failing_part(built, run)
   return built, details
-end
-
---- The mark of some results: VALID, INVALID, UNKNOWN, or DEFECT if Maelstrom overlooks one.
--- Nil if they have no verdict.
-function results.mark(built)
-  if built.defects and built["valid?"] ~= false and not built["cannot-judge"] then
-    return "DEFECT"
-  end
-  return ({ [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" })[built["valid?"]]
-end
-
---- The status that `./sim test` exits with for some results: 0 valid, 1 invalid, 2 unknown.
-function results.exit_status(built)
-  local statuses = { [true] = 0, [false] = 1, unknown = 2 }
-  return statuses[built["valid?"]]
 end
 
 local function has_tables(t)

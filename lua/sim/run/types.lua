@@ -23,7 +23,8 @@
 ---@field node string
 ---@field time integer nanoseconds
 ---@field text string
----@field code string? if the world has ended the run, see world:ending
+---@field code string? see world:ending; or "script error" or "stuck". Without it a node has not
+--- answered its init or its setup
 ---@field rule string? of --strict or --recovery, if it breaks one
 ---@field summary string? for the verdict; it comes with `rule`
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits

@@ -2,18 +2,17 @@
 -- @module sim.show.screen
 
 local convergence = require "sim.checkers.convergence"
-local findings = require "sim.diagnosis.findings"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local kinds = require "sim.nemesis.faults"
+local marks = require "sim.verdict.marks"
 local measures = require "sim.show.measures"
-local our_limits = require "sim.diagnosis.our_limits"
 local program = require "cli.program"
-local results_of = require "sim.run.results"
 local sorted = require "hearsay.sorted"
 local spread = require "sim.show.spread"
 local stats = require "sim.base.stats"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.verdict"
 local workloads = require "sim.workloads"
 
 local screen = {}
@@ -23,6 +22,7 @@ local INDENT = 19 -- where everything beside the labels begins
 local CELL = 10
 local BAR_ROWS = 3
 local FAULTS = 6 -- windows that are listed
+local COLORS = { limit = "yellow", warning = "yellow", remark = "yellow" } -- by severity
 
 -- The page under construction: `lines`, `width`, `signs`, and `color`, whether it has colours.
 local Page = { paint = terminal.paint }
@@ -117,19 +117,23 @@ local function header(page, results, run)
 end
 
 local function verdict(page, run)
-  for _, notice in ipairs(our_limits.notices(run)) do
-    page:row("A limit of ours", notice, "yellow")
-    page:line()
+  local record, has_evidence = verdicts.of(run), false
+  for _, row in ipairs(record.rows) do
+    if row.severity == "limit" then
+      page:row(row.label, row.text, COLORS.limit)
+      page:line()
+    end
   end
-  local word, reason = findings.verdict(run):match("^(%u+): (.*)$")
-  local mark = results_of.mark(run.results)
-  page:row(page.signs[mark] .. " " .. word, reason, "bold", mark)
+  page:row(page.signs[record.mark] .. " " .. marks.word(record.valid), record.headline, "bold",
+    record.mark)
   page:line()
-  local rows = findings.all(run, run.store)
-  for _, row in ipairs(rows) do
-    page:row(row.label, row.text, row.color)
+  for _, row in ipairs(record.rows) do
+    if row.severity ~= "limit" then
+      page:row(row.label, verdicts.text(row, run.store), row.color or COLORS[row.severity])
+      has_evidence = true
+    end
   end
-  if rows[1] then
+  if has_evidence then
     page:line()
   end
 end
@@ -232,7 +236,7 @@ local function footer(page, results, run)
   if counts.count > 0 then
     page:row("Availability", text)
   end
-  if results.converged and results_of.mark(results) == "VALID" then
+  if results.converged and verdicts.of(run).mark == "VALID" then
     page:row("Converged", convergence.good(results.converged))
   end
   local errors = {}

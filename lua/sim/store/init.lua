@@ -9,7 +9,6 @@
 local arguments = require "sim.store.arguments"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
-local findings = require "sim.diagnosis.findings"
 local folders = require "sim.store.folder"
 local format = require "sim.base.format"
 local groups = require "sim.run.groups"
@@ -32,6 +31,7 @@ local sources = require "sim.base.sources"
 local spread_schema = require "sim.spread.schema"
 local system = require "sim.base.system"
 local value = require "sim.base.value"
+local verdicts = require "sim.verdict"
 local workloads = require "sim.workloads"
 
 local FORMAT = 2 -- the version of run.json; sim.store.format_1 reads the one before it
@@ -172,10 +172,11 @@ function store.save(run, root, needs_edn)
   local name = run.workload:match("([^/]*)%.lua$") or run.workload -- a workload may be a file
   local place = folders.create(root, name, os.date("%Y%m%dT%H%M%S", now))
   run.store, run.date = root .. "/" .. place, os.date("%Y-%m-%d %H:%M", now)
-  run.verdict = findings.verdict(run)
+  run.verdict = verdicts.line(verdicts.of(run))
   local text_of = read_texts.new()
   local texts = {
-    ["run.json"] = store.encode(run), ["results.json"] = results.encode(run.results) .. "\n",
+    ["run.json"] = store.encode(run),
+    ["results.json"] = results.encode(verdicts.with_results(run)) .. "\n",
     ["history.jsonl"] = history_text(run.history, text_of), ["messages.jsonl"] = run.journal,
     ["screen.txt"] = screen.render(run),
   }

@@ -4,15 +4,17 @@ local escape = require "sim.base.escape"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
+local verdicts = require "sim.verdict"
 
 local EDN_WORDS = { ["true"] = "VALID", ["false"] = "INVALID", [":unknown"] = "UNKNOWN" }
 
 ---@class sim.ListedRun
 ---@field place string WORKLOAD/TIME
 ---@field workload string
----@field verdict string? its mark, see sim.run.results; nil if the files do not say
+---@field verdict string? its mark, see sim.verdict.marks; nil if the files do not say
 ---@field text string the reason for the verdict
 ---@field script string?
 ---@field arguments string? those of the test
@@ -30,8 +32,10 @@ end
 
 -- Fills in a run of ours. Its files may be damaged or from another version.
 local function describe(listed, meta, built)
-  listed.verdict, listed.script = results.mark(built), text_of(meta.script)
-  listed.text = (text_of(meta.verdict) or ""):gsub("^%u+: ", "")
+  listed.verdict, listed.script = marks.of(built), text_of(meta.script)
+  local record = built[verdicts.KEY] -- releases up to 0.4.0 stored only the line
+  listed.text = type(record) == "table" and text_of(record.headline)
+    or (text_of(meta.verdict) or ""):gsub("^%u+: ", "")
   local has_figures, figures = pcall(results.figures, built)
   listed.figures = has_figures and not figures.is_empty and figures or nil
   local has_arguments, arguments = pcall(escape.command, meta.arguments)

@@ -350,8 +350,8 @@ local NEVER_SENT = "{message}: shown at offset {offset} by {reader}"
 local EMPTY_KEY = "{key}: {reader} names it, and no poll ever shows a message of it. Leave such "
   .. "keys out: Maelstrom's checker fails on them"
 
-local function explain(found, page, label, sentence, color)
-  examples(page, label, found.errs, function(err) return say(sentence, err) end, EXAMPLES, color)
+local function explain(found, page, label, sentence, severity)
+  examples(page, label, found.errs, function(err) return say(sentence, err) end, EXAMPLES, severity)
 end
 
 local function explain_unseen(unseen, page, label)
@@ -375,7 +375,7 @@ local function note_lists(page)
   local failed = lists.filter(asked, function(op) return op.error end)
   if failed[1] and #failed == #asked and not page.run.faults[1] then
     page:row("Not checked", ("no list_committed_offsets succeeded; the first got %s at %s."):format(
-      failed[1].error.name, failed[1].node), "yellow",
+      failed[1].error.name, failed[1].node), "warning",
       { op = { process = failed[1].process, time = failed[1].invoke_us * 1000 } })
   end
 end
@@ -409,7 +409,7 @@ kafka.words = {
   note = function(result, page)
     note_lists(page)
     if result["empty-key"] then
-      explain(result["empty-key"], page, "Empty keys", EMPTY_KEY, "yellow")
+      explain(result["empty-key"], page, "Empty keys", EMPTY_KEY, "warning")
     end
     local lag = result["realtime-lag"]
     if lag then

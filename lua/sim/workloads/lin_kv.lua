@@ -207,11 +207,11 @@ lin_kv.words = {
       page:row("Read null", ("%s after a write was acknowledged, first %s of key %s, after %s. "
         .. "Maelstrom lets null match any value."):format(
         format.count(result["null-read-count"], "time"), operation(null.op),
-        format.short(null.key), operation(null["given-by"])), "yellow", null)
+        format.short(null.key), operation(null["given-by"])), "warning", null)
     end
     if result["given-up"][1] then
       page:row("Note", ("the search gave up after %s configurations: key %s."):format(
-        format.whole(result["search-budget"]), format.list(result["given-up"])), "yellow")
+        format.whole(result["search-budget"]), format.list(result["given-up"])), "remark")
     end
   end,
 }

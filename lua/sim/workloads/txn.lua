@@ -170,11 +170,11 @@ local words = {
     if dropped and not is_proven then
       page:row("Dropped writes?", ("%s. %s A replica that lags may do that; --converge looks again "
         .. "after the run."):format(count_dropped(dropped), describe_dropped(dropped.first)),
-        "yellow", dropped.first)
+        "warning", dropped.first)
     end
     if result["valid?"] == true and result["not"][1] then
       page:row("Note", ("some anomalies are allowed here, but rule out %s"):format(
-        list_of(result["not"])), "yellow")
+        list_of(result["not"])), "remark")
     end
   end,
 }

@@ -45,7 +45,7 @@ unique_ids.words = {
   note = function(result, page)
     if result.kinds[2] or result.kinds[1] == "object" then
       page:row("Note", ("the ids are of these kinds: %s. Maelstrom's checker fails on objects, and "
-        .. "on ids of several kinds."):format(table.concat(result.kinds, ", ")), "yellow")
+        .. "on ids of several kinds."):format(table.concat(result.kinds, ", ")), "remark")
     end
   end,
 }

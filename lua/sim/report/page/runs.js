@@ -5,7 +5,7 @@
  * @typedef {object} ListedRun
  * @property {string} place
  * @property {string} workload
- * @property {"VALID" | "INVALID" | "UNKNOWN" | "DEFECT"} [verdict]
+ * @property {"VALID" | "INVALID" | "UNKNOWN" | "DEFECT" | "DOUBT"} [verdict]
  * @property {string} text
  * @property {string} [script]
  * @property {string} [arguments]
@@ -23,7 +23,8 @@ hearsay.panel({
   draw(root, { runs }) {
     const { h, table, choice, count, ratio, milliseconds, themeButton } = hearsay;
     const VERDICTS = { VALID: ["good", "✔ Valid"], INVALID: ["bad", "✘ Invalid"],
-      UNKNOWN: ["unknown", "? Unknown"], DEFECT: ["unknown", "! Defect"] };
+      UNKNOWN: ["unknown", "? Unknown"], DEFECT: ["unknown", "! Defect"],
+      DOUBT: ["unknown", "! Doubt"] };
 
     /** @param {ListedRun} run */
     function cells(run) {

@@ -5,9 +5,9 @@ hearsay.panel({
   draw(root, data, { h, s, whole, ratio, milliseconds, linear, roundUp, responsive, tip,
     themeButton }) {
     const { run, figures } = data, { limits = [], published = [] } = data.challenge || {};
-    const [, word, text] = /^(\w+): (.*)$/s.exec(data.verdict);
+    const { mark, word, headline } = data.verdict;
     const [kind, sign] = { VALID: ["good", "✔"], INVALID: ["bad", "✘"],
-      UNKNOWN: ["unknown", "?"], DEFECT: ["unknown", "!"] }[figures.defect ? "DEFECT" : word];
+      UNKNOWN: ["unknown", "?"], DEFECT: ["unknown", "!"], DOUBT: ["unknown", "!"] }[mark];
     root.append(
       h("div", { class: "top muted" },
         h("p", {}, h("b", {}, run.workload), "  ", h("code", {}, run.script)),
@@ -16,7 +16,7 @@ hearsay.panel({
       h("div", { class: `verdict ${kind}` },
         h("h1", {}, h("span", { "aria-hidden": "true" }, `${sign} `),
           word[0] + word.slice(1).toLowerCase()),
-        h("p", {}, text)),
+        h("p", {}, headline)),
       h("ul", { class: "facts" }, run.facts.map((fact) => h("li", {}, fact)),
         h("li", {}, `seed ${run.seed}`), run.date && h("li", {}, run.date)));
     if (figures.is_empty) return;

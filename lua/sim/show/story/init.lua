@@ -3,7 +3,6 @@
 
 local facts = require "sim.diagnosis.facts"
 local faults = require "sim.nemesis.faults"
-local findings = require "sim.diagnosis.findings"
 local format = require "sim.base.format"
 local journal = require "sim.diagnosis.journal"
 local lists = require "sim.base.lists"
@@ -12,6 +11,7 @@ local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
 local recovery = require "sim.run.recovery"
 local value = require "sim.base.value"
+local verdicts = require "sim.verdict"
 
 ---@class sim.Event
 ---@field time integer nanoseconds since the load began
@@ -149,12 +149,14 @@ local function evidence_of(run)
   if run.problems[1] then
     return {}
   end
-  local rows = lists.filter(findings.all(run), function(row)
-    return not row.color and not row.is_figure
-      and (run.details.failing == "stats" or not row.label:find("^No "))
+  local verdict = verdicts.of(run)
+  local rows = lists.filter(verdict.rows, function(row)
+    return row.severity == "error" and (run.details.failing == "stats" or row.kind ~= "no success")
   end)
   if not rows[1] then -- a defect whose evidence is a warning
-    rows = lists.filter(findings.of_nodes(run), function(row) return row.color end)
+    rows = lists.filter(verdict.rows, function(row)
+      return row.about == "nodes" and row.severity == "warning"
+    end)
   end
   return rows
 end
@@ -228,7 +230,7 @@ end
 
 local function tell_end(run, rows, add)
   local broken, problem = run.broken, run.problems[1]
-  if problem and problem.rule and problem.rule:find("^fact") and broken.first then
+  if problem and problem.code == "broken fact" and broken.first then
     for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do
       add(statement.time_us - run.start_us, "broken",
         statement.node .. " " .. facts.describe(statement,
@@ -240,7 +242,7 @@ local function tell_end(run, rows, add)
       .. problem.text, problem.node)
   else
     add(run.duration_us, "broken", rows[1] and rows[1].label .. ": " .. rows[1].text
-      or findings.verdict(run))
+      or verdicts.line(verdicts.of(run)))
     if rows[2] and rows[2].label == "" then -- it continues the first
       add(run.duration_us, "broken", rows[2].text)
     end
@@ -253,7 +255,7 @@ end
 ---@return sim.Anchor[]
 local function anchors_of(run, operations)
   local broken, problem = run.broken, run.problems[1]
-  if problem and problem.rule and problem.rule:find("^fact") and broken.first then
+  if problem and problem.code == "broken fact" and broken.first then
     return lists.map({ broken.first, broken.earlier }, function(statement)
       return { node = statement.node, time_us = statement.time_us - run.start_us }
     end)

@@ -14,14 +14,14 @@ local FIGURES = { -- name, kind, before, now, the line
 }
 
 -- A run with the figures of one column.
-local function run(column, verdict, notes)
+local function run(column, verdict)
   local figures = {}
   for _, figure in ipairs(FIGURES) do
     figures[#figures + 1] = figure[column]
       and { name = figure[1], kind = figure[2], value = figure[column] } or nil
   end
-  return { verdict = verdict or "VALID: every echo came back", notes = notes or {},
-    fingerprint = tostring(column), figures = figures }
+  return { fingerprint = tostring(column), figures = figures, verdict = verdict
+    or { mark = "VALID", valid = true, headline = "every echo came back", rows = {} } }
 end
 
 describe("./sim watch", function()
@@ -35,7 +35,8 @@ describe("./sim watch", function()
   end)
 
   it("shows a change of the verdict, and what handlers raised", function()
-    local bad = run(4, "INVALID: 3 echoes wrong", { "Script errors: n1: x.lua:3: boom" })
+    local bad = run(4, { mark = "INVALID", valid = false, headline = "3 echoes wrong",
+      rows = { { label = "Script errors", text = "n1: x.lua:3: boom", about = "nodes" } } })
     assert.matches("^ ✘ INVALID %(was VALID%)  3 echoes wrong\n Script errors: n1: x.lua:3: boom\n",
       watch.render(run(3), bad))
     assert.matches("^ X INVALID  3 echoes wrong\n", watch.render(bad, bad, { ascii = true }))

@@ -2,16 +2,18 @@
 -- tests/verdicts has many more wrong programs.
 
 local bench = dofile("tests/sim/bench.lua")
-local findings = require "sim.diagnosis.findings"
+local verdicts = require "sim.verdict"
 local lists = require "sim.base.lists"
 
 -- Runs a script that Maelstrom accepts. Returns the kinds of its defects, and all that is said.
 local function defects_of(script, options)
   local run = bench.run(script, options)
-  assert.is_true(run.results["valid?"], findings.verdict(run))
-  local rows = lists.map(findings.all(run), function(row) return row.label .. ": " .. row.text end)
+  assert.is_true(run.results["valid?"], bench.verdict(run))
+  local rows = lists.map(verdicts.of(run).rows, function(row)
+    return row.label .. ": " .. row.text
+  end)
   return lists.map(run.results.defects or {}, function(defect) return defect.kind end),
-    findings.verdict(run) .. "\n" .. table.concat(rows, "\n")
+    bench.verdict(run) .. "\n" .. table.concat(rows, "\n")
 end
 
 describe("a register", function()
@@ -125,7 +127,7 @@ describe("a log", function()
     local script = LOG:format('nil, errors.new("abort")')
     assert.matches("no list_committed_offsets succeeded", select(2, defects_of(script, OPTIONS)))
     assert.matches("n0 is stuck: no assign succeeds",
-      findings.verdict(bench.run(script, "--node-count 1 --time-limit 2 --recovery 5")))
+      bench.verdict(bench.run(script, "--node-count 1 --time-limit 2 --recovery 5")))
   end)
 end)
 

@@ -1,7 +1,6 @@
 -- node.claim, node.always and node.sometimes, and what a run makes of them.
 
 local bench = dofile("tests/sim/bench.lua")
-local findings = require "sim.diagnosis.findings"
 
 local SHORT = "-w echo --node-count 2 --time-limit 2 "
 
@@ -24,7 +23,7 @@ describe("a fact", function()
 
   it("ends the run at that moment with --strict", function()
     local run = bench.run(RIVALS, SHORT .. "--strict")
-    assert.equal("INVALID: the leader of term 1 is n0 for n0, but n1 for n1", findings.verdict(run))
+    assert.equal("INVALID: the leader of term 1 is n0 for n0, but n1 for n1", bench.verdict(run))
     local last = run.history[#run.history]
     assert.same({ "n1", last.invoke_us * 1000 }, { last.node, run.problems[1].time })
   end)
@@ -43,7 +42,7 @@ describe("a fact", function()
   it("shows where two long values differ", function()
     local run = bench.run(echoing('node.claim("the log", ("é"):rep(500) .. node.id)'),
       SHORT .. "--strict")
-    local verdict = findings.verdict(run)
+    local verdict = bench.verdict(run)
     assert.matches("is %.%.%S+én0 for n0, but %.%.%S+én1 for n1$", verdict)
     assert.is_not_nil(utf8.len(verdict))
   end)
@@ -53,7 +52,7 @@ describe("a fact", function()
       .. echoing("")
     bench.valid(script, SHORT .. "--strict")
     assert.matches("^INVALID: start of n0 is",
-      findings.verdict(bench.run(script, SHORT .. "--strict --faults kill:n0@0.5-0.6")))
+      bench.verdict(bench.run(script, SHORT .. "--strict --faults kill:n0@0.5-0.6")))
   end)
 
   it("that must always hold shows its details", function()
@@ -90,7 +89,7 @@ describe("a fact", function()
       ['node.claim("subject")'] = "value expected", ['node.claim("f", print)'] = "argument #2",
       ['node.worth_trying({ a = 1 })'] = "a: expected a list" }) do
       assert.matches("^INVALID: script error on n0: .*" .. error,
-        findings.verdict(bench.run(echoing(code), SHORT .. "--strict")))
+        bench.verdict(bench.run(echoing(code), SHORT .. "--strict")))
     end
   end)
 end)
@@ -112,7 +111,7 @@ describe("--recovery", function()
     bench.valid(script, PLAIN .. "--faults pause:n1@0.5-1.9")
     local run = bench.run(script, OPTIONS .. "--faults pause:n1@0.5-1.9")
     assert.equal("INVALID: n1 is stuck: no generate succeeds there, 20 s after the last fault",
-      findings.verdict(run))
+      bench.verdict(run))
   end)
 
   it("waits for a node that is only slow, and does not judge its own operations", function()

@@ -16,7 +16,9 @@ local function count(script, nemesis, seeds, workload, rate)
   local counts = { [true] = 0, [false] = 0, unknown = 0 }
   sweep.run({ task = "sim.explore.task", runs = { opts }, data = plan },
     { first = 1, count = seeds },
-    function(_, outcome) counts[outcome.valid] = counts[outcome.valid] + 1 end)
+    function(_, outcome)
+      counts[outcome.verdict.valid] = counts[outcome.verdict.valid] + 1
+    end)
   return counts
 end
 

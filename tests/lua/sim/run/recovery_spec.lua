@@ -1,7 +1,6 @@
 -- What happens after the load: --recovery, and the second chance of a short load.
 
 local bench = dofile("tests/sim/bench.lua")
-local findings = require "sim.diagnosis.findings"
 
 describe("--recovery", function()
   local ORIGINS = [[
@@ -58,7 +57,7 @@ describe("--recovery", function()
       node.on("read", function() return nil, errors.new("key_does_not_exist") end)
       node.on("cas", function() return nil, errors.new("precondition_failed") end)
     ]], "--node-count 1 --concurrency 4 --time-limit 4 --recovery 5")
-    assert.matches("n0 is stuck: no cas succeeds", findings.verdict(run))
+    assert.matches("n0 is stuck: no cas succeeds", bench.verdict(run))
   end)
 end)
 
@@ -73,12 +72,12 @@ describe("a short load", function()
   it("passes with too little for Maelstrom's checker, and says so", function()
     local run = bench.valid("challenges/txn_6a.lua",
       "-w txn-rw-register --node-count 1 --operations 1")
-    assert.matches("nothing is wrong in 1 operation", findings.verdict(run))
+    assert.matches("nothing is wrong in 1 operation", bench.verdict(run))
   end)
 
   it("fails on a node that never answers", function()
     local run = bench.run('for _, f in ipairs({ "read", "write", "cas" }) do\n'
       .. "node.on(f, function() end) end", READ_FIRST)
-    assert.matches("^INVALID: no cas succeeded, no read succeeded", findings.verdict(run))
+    assert.matches("^INVALID: no cas succeeded, no read succeeded", bench.verdict(run))
   end)
 end)
