@@ -15,8 +15,14 @@
 -- Survives loss, crashes, restarts and partitions.
 --
 -- Source: Das, Gupta, Motivala, SWIM, 2002, with its suspicion, piggybacking and round-robin. The
--- members are those of `init`; nobody joins. In the paper the dead stay dead. Here a node pings one
--- of its dead now and then, which can refute that too, so the sides of a partition join again.
+-- members are those of `init`; nobody joins. It departs from the paper so that a cluster heals:
+--
+-- - A node pings one of its dead now and then, which can refute that too. These pings, and the
+--   first one after a start, exchange all that both nodes know, like memberlist's push/pull.
+-- - News of a death only makes a node suspect, as when memberlist merges states. Otherwise a node
+--   that was cut off would bury all the others when it returns.
+-- - A node pings a suspect itself before it buries it. As in Lifeguard (Dadgar, Phillips, Currey,
+--   2018), a ping tells a suspect of the suspicion, so the answer refutes it.
 -- @module hearsay.swim
 
 local dispatch = require "hearsay.dispatch"
@@ -27,7 +33,7 @@ local take_options = require "hearsay.take_options"
 
 local RANK = { alive = 1, suspect = 2, dead = 3 } -- in one incarnation, the higher one holds
 local NEWS = 6 -- items in a message, at most
-local REVISIT = 0.1 -- the chance in a period to ping one of the dead
+local REVISIT = 0.2 -- the chance in a period to ping one of the dead
 
 local OPTIONS = {
   period = { "number", default = 1, above = 0, finite = true },
@@ -51,12 +57,15 @@ local OPTIONS = {
 ---@field options hearsay.swim.start.options
 ---@field known table<string, hearsay.swim.News?> by id; nil: alive in incarnation 0
 ---@field told table<string, integer?> by id, how often its news was passed on, until that is enough
+---@field has_joined boolean another node has told it all that it knows
 ---@field listeners fun(id: string, state: string)[]
 ---@field walk {at: integer, stride: integer, left: integer} through the peers
 local Detector = {}
 Detector.__index = Detector
 
 local swim = {}
+
+local bury_later
 
 ---@param self hearsay.swim.Detector
 ---@param id string
@@ -78,9 +87,7 @@ local function learn(self, news)
   end
   self.known[id], self.told[id] = news, 0
   if news.state == "suspect" then
-    node.after(self.options.suspicion, function()
-      learn(self, { id = id, state = "dead", incarnation = news.incarnation })
-    end)
+    node.spawn(bury_later, self, news)
   end
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
     listener(id, news.state)
@@ -99,18 +106,28 @@ local function learn_all(self, list)
   for _, news in ipairs(type(list) == "table" and list or {}) do
     if type(news) == "table" and is_member(news.id) and RANK[news.state]
       and math.type(news.incarnation) == "integer" then
-      learn(self, news)
+      local is_doubted = news.state == "dead" and self:state(news.id) ~= "dead"
+      learn(self, { id = news.id, state = is_doubted and "suspect" or news.state,
+        incarnation = news.incarnation })
     end
   end
 end
 
 -- Adds news to a message: what was told least often. The receiver always hears if it is in doubt,
--- and that this node has refuted something.
+-- and that this node has refuted something. A message with `all` gets all that this node knows.
 ---@param self hearsay.swim.Detector
 ---@param to string
 ---@param body table
 ---@return table body
 local function with_news(self, to, body)
+  self.sent = self.sent + 1
+  if body.all then
+    body.news = json.array()
+    for i, id in ipairs(sorted.keys(self.known)) do
+      body.news[i] = self.known[id]
+    end
+    return body
+  end
   local ids, told = sorted.keys(self.told), self.told
   local enough = self.options.repeats * math.log(#node.ids + 1, 2)
   table.sort(ids, function(a, b) return told[a] < told[b] or told[a] == told[b] and a < b end)
@@ -125,7 +142,6 @@ local function with_news(self, to, body)
       table.insert(body.news, self.known[id])
     end
   end
-  self.sent = self.sent + 1
   return body
 end
 
@@ -138,7 +154,21 @@ end
 local function ask(self, to, body, timeout)
   local reply = node.rpc(to, with_news(self, to, body), timeout)
   learn_all(self, reply and reply.news)
+  self.has_joined = self.has_joined or reply ~= nil and reply.all == true
   return reply ~= nil
+end
+
+-- Declares a suspect dead unless it refutes that in time. It gets a last ping.
+---@param self hearsay.swim.Detector
+---@param news hearsay.swim.News
+function bury_later(self, news)
+  local last = math.min(self.options.suspicion, self.options.period)
+  node.sleep(self.options.suspicion - last)
+  if self.known[news.id] == news and last > 0 then
+    node.spawn(ask, self, news.id, { type = "swim_ping" }, last)
+    node.sleep(last)
+  end
+  learn(self, { id = news.id, state = "dead", incarnation = news.incarnation })
 end
 
 -- A walk that visits each of so many places once: its stride has no divisor in common with their
@@ -184,7 +214,7 @@ local function probe(self, target)
   local function try(to, body, timeout)
     node.spawn(function() has_answered = ask(self, to, body, timeout) or has_answered end)
   end
-  try(target, { type = "swim_ping" }, options.period)
+  try(target, { type = "swim_ping", all = not self.has_joined or nil }, options.period)
   node.sleep(options.timeout)
   if has_answered then
     return
@@ -210,7 +240,8 @@ local function begin_period(self)
   end
   local dead = (not target or node.random() < REVISIT) and self:all("dead") or {}
   if dead[1] then
-    node.spawn(ask, self, dead[node.random(#dead)], { type = "swim_ping" }, self.options.period)
+    node.spawn(ask, self, dead[node.random(#dead)], { type = "swim_ping", all = true },
+      self.options.period)
   end
 end
 
@@ -223,10 +254,10 @@ function swim.start(options)
     error("swim.start: timeout must be less than period", 2)
   end
   local self = setmetatable({ options = taken, known = {}, told = {}, listeners = {}, sent = 0,
-    walk = { at = 0, stride = 1, left = 0 } }, Detector)
+    has_joined = false, walk = { at = 0, stride = 1, left = 0 } }, Detector)
   node.on("swim_ping", function(msg)
     learn_all(self, msg.body.news)
-    return with_news(self, msg.src, { type = "swim_ack" })
+    return with_news(self, msg.src, { type = "swim_ack", all = msg.body.all })
   end)
   node.on("swim_ping_for", { target = "string" }, function(msg)
     local target = msg.body.target

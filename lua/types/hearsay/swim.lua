@@ -18,8 +18,14 @@
 ---Survives loss, crashes, restarts and partitions.
 ---
 ---Source: Das, Gupta, Motivala, SWIM, 2002, with its suspicion, piggybacking and round-robin. The
----members are those of `init`; nobody joins. In the paper the dead stay dead. Here a node pings one
----of its dead now and then, which can refute that too, so the sides of a partition join again.
+---members are those of `init`; nobody joins. It departs from the paper so that a cluster heals:
+---
+---- A node pings one of its dead now and then, which can refute that too. These pings, and the
+---  first one after a start, exchange all that both nodes know, like memberlist's push/pull.
+---- News of a death only makes a node suspect, as when memberlist merges states. Otherwise a node
+---  that was cut off would bury all the others when it returns.
+---- A node pings a suspect itself before it buries it. As in Lifeguard (Dadgar, Phillips, Currey,
+---  2018), a ping tells a suspect of the suspicion, so the answer refutes it.
 ---@class hearsay.swim
 local swim = {}
 
