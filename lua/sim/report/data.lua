@@ -109,6 +109,25 @@ local function measure_pictures(run)
   return pictures
 end
 
+local VIEWED = 32 -- nodes whose rows the picture of the views has
+
+-- The beliefs about the first nodes that anybody doubted.
+local function views(run)
+  if not run.views then
+    return nil
+  end
+  local is_shown, count = {}, 0
+  local beliefs = lists.filter(run.views.beliefs, function(belief)
+    if is_shown[belief.subject] == nil then
+      count = count + 1
+      is_shown[belief.subject] = count <= VIEWED
+    end
+    return is_shown[belief.subject]
+  end)
+  return { beliefs = beliefs, end_us = run.views.end_us, more = math.max(0, count - VIEWED),
+    subjects = lists.filter(run.opts.nodes, function(id) return is_shown[id] end) }
+end
+
 local TAIL = 1000 -- bytes of a log that the page quotes
 
 -- The last lines of each node's log, of nodes that wrote one.
@@ -150,7 +169,7 @@ function data.build(run)
     nodes = json.array(opts.nodes), faults = faults(run),
     neighbours = neighbours(run), spread = results.spread, picture = picture(run),
     measures = results.measures, measurePictures = measure_pictures(run), groups = results.groups,
-    isLarge = data.is_large(run),
+    isLarge = data.is_large(run), views = views(run),
     operations = operations(run), logs = logs(run),
   }
 end

@@ -8,13 +8,14 @@ local page = require "sim.report.page"
 local system = require "sim.base.system"
 
 local PANELS = {
-  "run", "verdict", "story", "sequence", "anomalies", "measures", "reach", "time", "distribution",
-  "load", "layout", "values", "spread", "lamport", "details",
+  "run", "verdict", "story", "sequence", "anomalies", "views", "measures", "reach", "time",
+  "distribution", "load", "layout", "values", "spread", "lamport", "details",
 }
 
 -- A large cluster has too many messages to show.
 local LARGE_PANELS = {
-  "run", "verdict", "anomalies", "measures", "reach", "load", "time", "distribution", "details",
+  "run", "verdict", "anomalies", "views", "measures", "reach", "load", "time", "distribution",
+  "details",
 }
 
 local report = {}

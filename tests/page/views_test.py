@@ -1,0 +1,18 @@
+"""Who holds whom dead, in a browser."""
+from page_case import DiagramCase
+
+
+class ViewsTest(DiagramCase):
+    def test_each_node_has_a_row_and_only_the_crashed_one_reaches_the_end(self):
+        self.open("members")
+        self.assertEqual("Who holds whom dead. In the end n2 is dead for n0, n1, n3, n4.",
+                         self.label("#views svg.plot"))
+        rows = self.boxes("#views path.held-dead")
+        self.assertEqual(5, len(rows))
+        self.assertEqual(2, max(range(5), key=lambda i: rows[i][2]))
+        for above, below in zip(rows, rows[1:]):
+            self.assertLess(above[3], below[1])
+
+    def test_other_workloads_have_no_views(self):
+        self.open("echo")
+        self.assertEqual(0, self.count("#views"))
