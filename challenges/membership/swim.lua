@@ -1,6 +1,5 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
---- A failure detector: SWIM (Das, Gupta, Motivala, 2002). Its workload is
--- challenges/membership/workload.lua.
+--- A failure detector: SWIM (Das, Gupta, Motivala, 2002). Its workload is membership.
 --
 -- Idea: each node pings one other in a period, through helpers if need be. A node that does not
 -- answer is suspected, and is dead unless it refutes that in time. The news rides on the pings.

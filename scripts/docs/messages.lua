@@ -18,8 +18,10 @@ local SOLUTIONS = {
   echo = "echo_1", ["unique-ids"] = "unique_ids_2", broadcast = "broadcast_3b", ["g-set"] = "g_set",
   ["g-counter"] = "g_counter_4", ["pn-counter"] = "pn_counter", kafka = "kafka_5a",
   ["lin-kv"] = "lin_kv", ["txn-rw-register"] = "txn_6a", ["txn-list-append"] = "txn_list_append",
+  membership = "membership/swim",
 }
-local NODES = { broadcast = 3, ["lin-kv"] = 3 } -- the others have one
+local NODES = { broadcast = 3, ["lin-kv"] = 3, membership = 3 } -- the others have one
+local FAULTS = { membership = " --faults crash:n1@0-1,crash:n2@6-7" }
 local ENVELOPE = { "type", "msg_id", "in_reply_to" }
 local WIDEST = 73 -- columns of a body in an example, if any is so short
 
@@ -28,6 +30,7 @@ local WIDEST = 73 -- columns of a body in an example, if any is so short
 local function run_of(workload)
   local words = ("challenges/%s.lua -w %s --node-count %d --concurrency 2n --rate 40 "
     .. "--time-limit 8"):format(SOLUTIONS[workload], workload, NODES[workload] or 1)
+    .. (FAULTS[workload] or "")
   local run = assert(runner.run(options.describe(lists.matches(words, "%S+")), function(world)
     world:journal() -- turns it on
   end, true))

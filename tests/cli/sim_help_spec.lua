@@ -71,7 +71,8 @@ describe("help", function()
 
   it("shows paths of workloads that work in any folder", function()
     local command = hearsay("new swim").out:match("\n  hearsay ([^\n]*)")
-    assert.matches("-w challenges/membership/workload.lua", command, 1, true)
+    assert.equal("test swim.lua", command)
+    command = command .. " -w challenges/membership/workload.lua"
     assert.equal(0, hearsay(command .. " --time-limit 2 --no-report").status)
   end)
 

@@ -25,11 +25,35 @@ local LUARC = ([[
 local WORKLOADS = {
   counter = "g-counter", g_counter_4 = "g-counter", g_set = "g-set", pn_counter = "pn-counter",
   txn = "txn-rw-register", txn_list_append = "txn-list-append",
-  txn_root_pointer = "txn-list-append", swim = "challenges/membership/workload.lua",
+  txn_root_pointer = "txn-list-append",
 }
 
 local tasks = lists.append({ table.unpack(challenges.tasks) }, challenges.others)
+table.insert(tasks, starters.MEMBERSHIP)
 local task_names = lists.map(tasks, function(task) return task.name end)
+
+--- The task of a name, or of the workload that only one task has.
+---@param word string
+---@return table?
+local function task_of(word)
+  local named = lists.filter(tasks, function(task) return task.name == word end)
+  local using = lists.filter(tasks, function(task)
+    return task.options:match("%-w (%S+)") == word
+  end)
+  return named[1] or not using[2] and using[1] or nil
+end
+
+--- The command that judges a program for a task.
+---@param task table
+---@param path string
+---@return string
+local function next_command(task, path)
+  local word = escape.command({ path:find("^%-") and "./" .. path or path })
+  if challenges.tasks[task.name] then
+    return ("%s challenge %s %s"):format(program.sim, task.name, word)
+  end
+  return ("%s test %s %s"):format(program.sim, word, task.options)
+end
 
 local new = {
   summary = "write a starter script for a challenge, or our solution",
@@ -144,7 +168,7 @@ end
 ---@return string? variant
 ---@return string? file
 local function read_words(opts)
-  local task = lists.contains(task_names, opts.operand) and challenges.tasks[opts.operand] or nil
+  local task = task_of(opts.operand)
   local variant, file = not task and opts.operand or nil, nil
   for _, word in ipairs(opts.args) do
     if word:find("%.lua$") and not file then
@@ -162,16 +186,16 @@ end
 ---@param opts table
 ---@return integer status
 local function write_foreign(opts)
-  failure.need(lists.contains(task_names, opts.operand) and not opts.solution,
+  local task, extension = task_of(opts.operand), foreign.extension(opts.lang)
+  failure.need(task and not opts.solution,
     ("--lang %s: expected a challenge, such as 3b; our solutions and variants are in Lua")
       :format(opts.lang), BAD_OPTIONS)
   failure.need(not opts.args[2], ("unexpected word %q"):format(opts.args[2]), BAD_OPTIONS)
-  local task, extension = challenges.tasks[opts.operand], foreign.extension(opts.lang)
+  ---@cast task -?
   local path = opts.args[1] or ("mine_%s%s"):format(task.name:gsub("%-", "_"), extension or "")
   failure.need(not system.exists(path),
     ("%s exists, and stays as it is; add another name"):format(path))
-  local command = ("%s challenge %s %s"):format(program.sim, task.name,
-    escape.command({ path:find("^%-") and "./" .. path or path }))
+  local command = next_command(task, path)
   local files = foreign.files(opts.lang, task, command)
   for _, rest in ipairs(sorted.keys(files)) do
     if not extension then
@@ -197,12 +221,12 @@ function new.main(opts)
   if variant then
     name, source = find_variant(variant)
   elseif task and opts.solution then
-    name, source = task.script, "challenges/" .. task.script .. ".lua"
+    name, source = task.script:match("[^/]*$"), "challenges/" .. task.script .. ".lua"
   end
   file = file or name .. ".lua"
   local workload = WORKLOADS[name] or WORKLOADS[name:match("^%l*")]
   local test = workload and " test -w " .. workload or " test"
-  local command = program.sim .. (task and " challenge " .. task.name or test) .. " "
+  local command = task and next_command(task, file) or program.sim .. test .. " "
     .. escape.command({ file:find("^%-") and "./" .. file or file })
   local script = source and assert(assets.read(source)):gsub("^#![^\n]*\n", "")
     or starters.script(assert(task), command, file)

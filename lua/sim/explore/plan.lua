@@ -15,6 +15,7 @@ local options = require "sim.options"
 ---@field faults string[] the faults that may be drawn
 ---@field with_disk string[] and those that may if the nodes have a disk
 ---@field of_adversary string[] those that only the adversary may use
+---@field for_workload string[] and those that may if the workload asks for them
 ---@field also string[] the faults that the user has asked for and the adversary cannot use
 ---@field added string[] faults that are drawn apart from all others, by their `own_share`
 ---@field is_maelstrom boolean keeps to the network of Maelstrom
@@ -127,6 +128,8 @@ function plan.new(opts, wanted, challenge)
     return is_allowed(name) and not lists.contains(self.faults, name)
   end)
   self.of_adversary = lists.filter(self.of_adversary, is_allowed)
+  self.for_workload = lists.filter((challenge or opts.given.nemesis) and {} or faults.all,
+    function(name) return is_allowed(name) and not lists.contains(self.faults, name) end)
   local extra = lists.filter(self.faults, function(name) return has_fault(wanted.also, name) end)
   self.also = lists.filter(extra, function(name) return not faults.get(name).adversary end)
   if extra[1] then
@@ -135,13 +138,24 @@ function plan.new(opts, wanted, challenge)
   return self
 end
 
+--- The faults that only some programs get: those with a disk, or with a certain workload.
+---@param self sim.Plan
+---@param has_disk boolean
+---@return string[]
+function plan.special_faults(self, has_disk)
+  local names = lists.append({}, has_disk and self.with_disk or {})
+  return lists.append(names, lists.filter(self.survey.faults, function(name)
+    return lists.contains(self.for_workload, name) and not lists.contains(names, name)
+  end))
+end
+
 --- The faults that a search may use, for the shrinker.
 ---@param self sim.Plan
 ---@param failing sim.Description the run that it has found
 ---@return string[]
 function plan.allowed(self, failing)
   local names = lists.append(nemesis.names(failing), self.faults)
-  return lists.append(names, self.survey.has_disk and self.with_disk or {})
+  return lists.append(names, plan.special_faults(self, self.survey.has_disk))
 end
 
 return plan

@@ -123,6 +123,10 @@ local function shrink(trials, limits)
   if not limits.given["node-count"] and not limits.given.nodes then
     reduce.node_count(trials)
   end
+  local census = trials.run.rules.census
+  if census and census.settling then -- without that time a slow node would fail too
+    limits = scenario.with(limits, { given = scenario.with(limits.given, { recovery = true }) })
+  end
   if not limits.given.recovery then -- its operations could stand in for those of the story
     reduce.options(trials, { "recovery" }, trials.best.opts.args)
   end

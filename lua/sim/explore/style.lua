@@ -10,6 +10,7 @@ local clock = require "sim.explore.clock"
 local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local outages = require "sim.explore.outages"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 
@@ -94,7 +95,7 @@ local function allowed_faults(plan, is_maelstrom, has_disk)
       return lists.contains(faults.of_maelstrom, name)
     end)
   end
-  return lists.append(lists.append({}, has_disk and plan.with_disk or {}), plan.faults)
+  return lists.append(plans.special_faults(plan, has_disk), plan.faults)
 end
 
 -- Draws a seed whose faults come at random times, or as ambushes.
@@ -148,12 +149,19 @@ end
 function style.vary(opts, seed, plan)
   local is_small = seed <= (opts.engine.is_script and SMALL_SEEDS or SMALL_SEEDS_OF_PROGRAMS)
   local args, has_disk = draw_arguments(seed, plan)
-  local drawn = draw_adversarial(seed, plan, is_small, has_disk)
+  local recovery = RECOVERY * math.ceil(plan.survey.clock.scale / 2)
+  local long = plan.survey.needs_outages and seed > 1
+    and not (plan.fixed.faults or plan.fixed.nemesis)
+    and outages.draw(seed, allowed_faults(plan, false, has_disk), opts.recovery or recovery,
+      opts.engine.is_virtual) or nil
+  local uptime = long and long["warm-up"]
+  local drawn = long or draw_adversarial(seed, plan, is_small, has_disk)
     or draw_swarm(seed, plan, is_small, has_disk)
   for name, value in pairs(seed == 1 and not opts.engine.is_script and SMALLEST or {}) do
     drawn[name] = value
   end
   clock.fit(plan.survey.clock, drawn)
+  drawn["warm-up"] = uptime or drawn["warm-up"]
   for _, fault in ipairs(opts.faults) do -- the load must outlast --faults
     drawn["time-limit"] = math.max(drawn["time-limit"], fault.to)
   end
@@ -166,7 +174,7 @@ function style.vary(opts, seed, plan)
     drawn["nemesis-interval"] = nil
   end
   drawn.strict = true
-  drawn.recovery = plan.survey.serves and RECOVERY * math.ceil(plan.survey.clock.scale / 2) or nil
+  drawn.recovery = plan.survey.serves and recovery or nil
   drawn["may-refuse"] = drawn.recovery and plan.survey.may_refuse or nil
   for name in pairs(plan.fixed) do
     drawn[name] = nil

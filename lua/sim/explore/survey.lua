@@ -23,6 +23,8 @@ local system = require "sim.base.system"
 ---@field clock sim.Clock
 ---@field load_styles string[] those of its workload
 ---@field reads_back boolean its workload takes --read-back
+---@field faults string[] those that its workload needs, beyond the usual ones
+---@field needs_outages boolean its workload wants long faults, see sim.explore.outages
 ---@field choices sim.Choice[]
 ---@field sometimes string[] the situations that the source code names
 
@@ -132,7 +134,10 @@ local function observe(opts, changes, tick)
   local _ <close> = run.world
   local sources = opts.engine.is_script
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {}
+  local wishes = run.rules.explore or {}
   return {
+    faults = lists.append(json.array(), wishes.faults or {}),
+    needs_outages = wishes.needs_outages or false,
     has_disk = has_disk(run), choices = choices_of(opts, run, tick),
     serves = run.results.stats["valid?"] and not run.problems[1] and not run.interrupted,
     sometimes = declared_in(sources), may_refuse = changes["may-refuse"] or false,
@@ -171,7 +176,7 @@ end
 function survey.blank()
   return { has_disk = false, serves = false, may_refuse = false, reads_back = false,
     choices = json.array(), sometimes = json.array(), load_styles = json.array(),
-    clock = clocks.usual() }
+    faults = json.array(), needs_outages = false, clock = clocks.usual() }
 end
 
 --- Surveys a program. Raises a failure if it cannot run.

@@ -55,6 +55,8 @@ local STUBS = {
     { type = "cas", todo = "set key to `to` if it is `from`; else answer error 22", code = 10 } },
   ["txn-rw-register"] = {
     { type = "txn", todo = "apply txn, and answer txn_ok with its reads filled in", code = 10 } },
+  membership = { { type = "members", todo = "list the peers that have been silent for too long",
+    fields = { { "suspect", "[]" }, { "dead", "[]" } } } },
 }
 STUBS["txn-list-append"] = STUBS["txn-rw-register"]
 
@@ -124,7 +126,7 @@ end
 ---@return table<string, string>
 function foreign.files(language, task, command)
   local dialect, workload = DIALECTS[language], task.options:match("%-w (%S+)")
-  local lines = { ("Challenge %s: %s"):format(task.name, task.title), "" }
+  local lines = { starters.heading(task), "" }
   for _, paragraph in ipairs(starters.task_text(task)) do
     lists.append(lines, layout.wrap(paragraph:gsub("hearsay%.kv has", "You may use"), WIDTH))
     table.insert(lines, "")

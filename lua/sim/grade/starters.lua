@@ -4,7 +4,12 @@
 local layout = require "cli.layout"
 local program = require "cli.program"
 
-local starters = {}
+local starters = {
+  --- A task with a starter that is no challenge, since Maelstrom lacks its workload.
+  MEMBERSHIP = { name = "membership", title = "Failure detector", script = "membership/swim",
+    options = "-w membership --node-count 5 --time-limit 30 "
+      .. "--faults partition:n0+n1@5-15,crash:n2@20-21" },
+}
 
 local WIDTH = 97 -- columns of a comment's text
 
@@ -42,6 +47,8 @@ local TASKS = {
     .. "the other, each between its request and its reply.",
   ["lin-kv"] = "Three nodes keep registers as if there were one copy of each, through partitions. "
     .. "A missing key is error 20, and a cas that finds another value is error 22.",
+  membership = "Each node finds out which others are down. In the end every running node must hold "
+    .. "the crashed ones dead and all others alive, also after a partition or a restart.",
 }
 
 -- By workload: requests with their replies, one request for a test, and the code.
@@ -234,6 +241,32 @@ FORMS["txn-list-append"] = {
     'store the value of an "append"; put the list'),
 }
 
+FORMS.membership = {
+  request = '{ type = "members" }',
+  messages = { { "members", 'members_ok {suspect = {"n1"}, dead = {"n2"}}' } },
+  code = [[
+local json = require "hearsay.json"
+local node = require "hearsay"
+
+node.on_init(function()
+  node.every(1, function()
+    for _, id in ipairs(node.peers) do
+      node.send(id, { type = "heartbeat" })
+    end
+  end)
+end)
+
+node.on("heartbeat", function(msg)
+  node.log("%s is alive at %s", msg.src, node.now()) -- TODO: remember that
+end)
+
+node.on("members", function()
+  -- TODO: list the peers that have been silent for too long.
+  return { type = "members_ok", suspect = json.array(), dead = json.array() }
+end)
+]],
+}
+
 ---@param lines string[] gets the comment
 ---@param text string
 local function add_paragraph(lines, text)
@@ -241,6 +274,14 @@ local function add_paragraph(lines, text)
     lines[#lines + 1] = "-- " .. line
   end
   lines[#lines + 1] = "--"
+end
+
+--- The first line of a starter.
+---@param task table one of sim.options.challenges.tasks
+---@return string
+function starters.heading(task)
+  return ("%s %s: %s"):format(task == starters.MEMBERSHIP and "Workload" or "Challenge", task.name,
+    task.title)
 end
 
 --- The paragraphs that say what a challenge asks for.
@@ -260,7 +301,7 @@ end
 ---@return string
 function starters.script(task, command, path)
   local form = FORMS[task.options:match("%-w (%S+)")]
-  local lines = { ("-- Challenge %s: %s"):format(task.name, task.title), "--" }
+  local lines = { "-- " .. starters.heading(task), "--" }
   for _, paragraph in ipairs(starters.task_text(task)) do
     add_paragraph(lines, paragraph)
   end

@@ -12,6 +12,7 @@ local partition = require "sim.nemesis.partition"
 ---@field from_us integer since the load began
 ---@field to_us number infinite if the nodes never return, or while the fault is still on
 ---@field is_down boolean the nodes cannot reply meanwhile
+---@field erases_memory boolean? of the nodes that are down
 ---@field cut sim.Grudge?
 
 ---@class sim.Strikes
@@ -63,6 +64,7 @@ end
 function strikes.of(windows, ids)
   local list, places = {}, {}
   local function add(strike)
+    strike.erases_memory = faults.traits(strike.fault).erases_memory
     list[#list + 1], places[strike] = strike, #list
   end
   for _, window in ipairs(windows) do

@@ -2,6 +2,7 @@
 --- measures. These requests are no operations, so the history does not have them.
 
 local format = require "sim.base.format"
+local laboratory = require "sim.run.laboratory"
 local measures = require "sim.run.measures"
 local sorted = require "hearsay.sorted"
 local strikes = require "sim.nemesis.strikes"
@@ -12,6 +13,12 @@ local warnings = require "sim.base.warnings"
 ---@field every number seconds
 ---@field request table the body that each node gets
 ---@field measure fun(replies: table<string, table>, moment: sim.Moment): table<string, any>?
+---@field begin? fun(memory: table): sim.Views the run keeps these, and its checker gets them
+---@field settling? fun(memory: table): sim.Settling whether the run may end
+---@field finish? fun(memory: table): table<string, any> the last measures
+
+--- Whether the replies are as they must be in the end, and have been so for long enough.
+---@alias sim.Settling "wrong"|"unproven"|"settled"
 
 ---@class sim.Moment
 ---@field time_us integer when the requests were sent, since the load began
@@ -25,6 +32,7 @@ local census = {}
 
 local TIMEOUT = 1 -- seconds
 local SHORTEST = 0.001
+local GRACE = 5 -- seconds for wrong replies to become right, without --recovery
 
 --- Says what is wrong with the census of a workload, if anything is.
 ---@param given any
@@ -106,9 +114,23 @@ local function ask_all(run, clients, done)
   count_down()
 end
 
+-- Lets a run go on, with a fast network, until the replies have settled or their time is over.
+---@param run sim.Run
+---@param state fun(): sim.Settling
+local function settle(run, state)
+  if state() == "settled" then
+    return
+  end
+  laboratory.calm(run)
+  local limit_us = run:time_us() + (run.opts.recovery or GRACE) * 1e6
+  while state() == "unproven" or state() == "wrong" and run:time_us() < limit_us do
+    run:wait(run.rules.census.every)
+  end
+end
+
 --- Begins the census of a run whose load begins, if its workload has one.
 ---@param run sim.Run
----@return fun() stop
+---@return fun() stop may let time pass first; raises a failure if the run ends meanwhile
 function census.start(run)
   local given, world, ids = run.rules.census, run.world, run.opts.nodes
   local clients, by_name, memory, is_over = {}, {}, {}, false
@@ -120,6 +142,9 @@ function census.start(run)
     local moment = { time_us = began_us - run.start_us, nodes = ids, answered = {},
       faults = faults, down = faults:down_at(began_us - run.start_us), memory = memory }
     ask_all(run, clients, function(replies)
+      if is_over and given.settling then -- the checker judges the replies that ended the run
+        return
+      end
       for _, id in ipairs(ids) do
         if replies[id] then
           table.insert(moment.answered, id)
@@ -127,6 +152,7 @@ function census.start(run)
       end
       local is_done, found = pcall(given.measure, replies, moment)
       if not is_done then
+        is_over = true
         return warnings.add(run.warnings, "census", run.workload, moment.time_us,
           "its function measure failed, which ends the census: " .. tostring(found))
       end
@@ -135,10 +161,18 @@ function census.start(run)
     end)
   end
   if given then
-    run.census = {}
+    run.census, run.views = {}, given.begin and given.begin(memory)
     world:after(0, take)
   end
-  return function() is_over = true end
+  return function()
+    if given and given.settling then
+      settle(run, function() return is_over and "settled" or given.settling(memory) end)
+    end
+    if given and given.finish then
+      record(run, by_name, given.finish(memory), world:now_us())
+    end
+    is_over = true
+  end
 end
 
 return census

@@ -107,12 +107,13 @@ end
 -- The results and the details of all checkers.
 local function check(run)
   local workload = workloads.get(run.workload)
+  local function check_workload(history, opts)
+    return workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)
+  end
   return checkers.compose({
     availability = operations.availability,
-    workload = not extension.is_file(run.workload) and workload.check
-      or patience.watched(function(history, opts)
-        return workload.check(history, opts, strikes.of(run.faults, run.opts.nodes))
-      end),
+    workload = extension.is_file(run.workload) and patience.watched(check_workload)
+      or workload.census and check_workload or workload.check,
     stats = function(history) return operations.check(history, run.has_recovered) end,
     converged = run.contents and function()
       return convergence.check(run.contents, workload.contents.noun)

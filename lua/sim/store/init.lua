@@ -18,6 +18,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
+local membership = require "sim.checkers.membership"
 local partition = require "sim.nemesis.partition"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
@@ -82,6 +83,7 @@ local KEPT_IF_THERE = {
       { received = integer })) })),
   spread = spread_schema.figures, picture = spread_schema.picture,
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
+  views = membership.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,

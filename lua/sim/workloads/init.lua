@@ -35,6 +35,9 @@
 --                              first) to the name and value of the next one, or nil at the end
 --                    shown(op) a list of {name, value} that an operation showed
 --   census         looks at all nodes at intervals, see sim.run.census
+--   explore        what a search needs beyond the usual: `faults` that it draws too; needs_outages,
+--                  if faults must last for many seconds (see sim.explore.outages)
+--   is_fallback    true if it is inferred only for a script that fits no other workload
 --   spreads        the operation whose value must reach every node. The page plays how it spreads.
 --                  The result of every other operation is a list of such values
 --   has_topology   true if it uses --topology, which the screen and the page then show
@@ -84,7 +87,7 @@ local workloads = {
   --- The workloads of the bench, in the order of the help. The file of "g-set" is g_set.lua.
   names = {
     "echo", "unique-ids", "broadcast", "g-set", "g-counter", "pn-counter", "kafka", "lin-kv",
-    "txn-rw-register", "txn-list-append",
+    "txn-rw-register", "txn-list-append", "membership",
   },
   --- The name of the error for a malformed reply.
   MALFORMED = "malformed_reply",
@@ -146,7 +149,9 @@ function workloads.infer(types)
         known[f], fits = true, fits and lists.contains(types, f)
       end
     end
-    fit[#fit + 1] = fits and name or nil
+    if fits and not (fit[1] and workloads.get(name).is_fallback) then
+      fit[#fit + 1] = name
+    end
   end
   if #fit == 1 then
     return fit[1]

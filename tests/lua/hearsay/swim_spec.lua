@@ -4,7 +4,7 @@ local bench = dofile("tests/sim/bench.lua")
 local testing = require "hearsay.testing"
 
 local SWIM = "challenges/membership/swim.lua"
-local WORKLOAD = "-w challenges/membership/workload.lua --latency 10 --rate 0 "
+local WORKLOAD = "-w membership --latency 10 --rate 0 "
 
 describe("SWIM", function()
   local function dead_at(nodes, id)
@@ -62,6 +62,27 @@ describe("SWIM", function()
     for _, id in ipairs(testing.ids(4)) do
       assert.equal("", dead_at(nodes, id))
     end
+  end)
+
+  it("does not let a node that was cut off bury the healthy ones", function()
+    for seed = 1, 3 do
+      local run = bench.valid(SWIM, WORKLOAD .. "--node-count 16 --time-limit 25 "
+        .. "--faults partition:n0@5-20 --seed " .. seed)
+      local buried = 0
+      for _, belief in ipairs(run.views.beliefs) do
+        if belief.state == "dead" then
+          buried = buried + 1
+          assert.is_true(belief.observer == "n0" or belief.subject == "n0", belief.subject)
+        end
+      end
+      assert.is_true(buried > 15)
+    end
+  end)
+
+  it("tells a node that restarts of an earlier crash", function()
+    local run = bench.valid(SWIM, WORKLOAD .. "--node-count 40 --time-limit 16 "
+      .. "--faults crash:n1@1-2,kill:n2@14-15")
+    assert.is_true(run.results.measures["healing ms"].max < 7500)
   end)
 
   it("ignores news that makes no sense, and refuses a timeout beyond its period", function()

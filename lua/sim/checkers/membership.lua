@@ -1,0 +1,202 @@
+--- The checker of failure detectors: in the end, each running node holds all running nodes alive
+--- and all crashed ones dead.
+
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local schema = require "sim.base.schema"
+
+--- A stretch of time in which one node held another suspect or dead.
+---@class sim.Belief
+---@field observer string
+---@field subject string
+---@field state "suspect"|"dead"
+---@field from_us integer
+---@field to_us integer? nil if it lasted until the end
+
+--- What the nodes believed in a run. A node holds alive whom it has no belief about.
+---@class sim.Views
+---@field beliefs sim.Belief[] in the order in which they began
+---@field answered string[] the nodes that showed their view in the end
+---@field end_us integer
+
+---@alias sim.ViewError "unnoticed"|"came-back"|"split"|"stayed-dead"|"false-alarm"|"suspected"
+
+--- One node's wrong view of another in the end.
+---@class sim.WrongView
+---@field kind sim.ViewError
+---@field observer string
+---@field subject string
+---@field since integer? nanoseconds: when the observer took this view, if it ever had another
+---@field event integer? nanoseconds: when the subject crashed or restarted, or the last fault ended
+
+local membership = {
+  --- The kinds of errors, the most telling first.
+  ---@type sim.ViewError[]
+  KINDS = { "came-back", "unnoticed", "stayed-dead", "split", "false-alarm", "suspected" },
+  --- The schema of sim.Views in a stored run.
+  schema = schema.object({
+    beliefs = schema.list(schema.object({ observer = schema.text, subject = schema.text,
+      state = schema.text, from_us = schema.integer }, { to_us = schema.integer })),
+    answered = schema.list(schema.text), end_us = schema.integer,
+  }),
+}
+
+local LISTED = 8 -- cases of each kind in the result
+
+local SENTENCES = {
+  unnoticed = "%s has not noticed that %s crashed",
+  ["came-back"] = "%s held %s dead after its crash, and took it back",
+  split = "%s still holds %s dead, which is running",
+  ["stayed-dead"] = "%s still holds %s dead, which has restarted",
+  ["false-alarm"] = "%s holds %s dead, which is running",
+  suspected = "%s suspects %s, which is running",
+}
+
+--- Says what is wrong with a view, without its times.
+---@param case sim.WrongView
+---@return string
+function membership.describe(case)
+  return SENTENCES[case.kind]:format(case.observer, case.subject)
+end
+
+-- The views in the final operations, for a history that comes without a census.
+---@param history sim.Operation[]
+---@return sim.Views
+local function views_of(history)
+  local views, has_answered = { beliefs = {}, answered = {}, end_us = 0 }, {}
+  for _, op in ipairs(history) do
+    if op.final and op.outcome == "ok" and not has_answered[op.node] then
+      has_answered[op.node], views.end_us = true, op.invoke_us
+      table.insert(views.answered, op.node)
+      for _, state in ipairs({ "suspect", "dead" }) do
+        for _, id in ipairs(op.result[state]) do
+          table.insert(views.beliefs,
+            { observer = op.node, subject = id, state = state, from_us = op.invoke_us })
+        end
+      end
+    end
+  end
+  return views
+end
+
+---@class sim.MembershipEvents
+---@field crashed_us table<string, integer> by node
+---@field restarted_us table<string, integer> by node, the last time
+---@field stopped_us table<string, integer> by node, when it last went down
+---@field healed_us integer? when the last fault ended
+
+---@param faults sim.Strike[]
+---@param end_us integer
+---@return sim.MembershipEvents
+local function events_of(faults, end_us)
+  local events = { crashed_us = {}, restarted_us = {}, stopped_us = {} }
+  for _, strike in ipairs(faults) do
+    local is_over = strike.to_us <= end_us
+    if is_over then
+      events.healed_us = math.max(events.healed_us or 0, strike.to_us)
+    end
+    for _, id in ipairs(strike.is_down and strike.nodes or {}) do
+      events.stopped_us[id] = strike.from_us
+      if not is_over then
+        events.crashed_us[id] = events.crashed_us[id] or strike.from_us
+      elseif strike.erases_memory then
+        events.restarted_us[id] = strike.to_us
+      end
+    end
+  end
+  return events
+end
+
+---@class sim.Opinion all that one node believed of another
+---@field last sim.Belief? the one that lasted until the end
+---@field revoked_us integer? when it last stopped holding the other dead
+
+---@param views sim.Views
+---@param events sim.MembershipEvents
+---@return fun(observer: string, subject: string): sim.Opinion
+local function opinions_of(views, events)
+  local by_observer, none = {}, {}
+  for _, belief in ipairs(views.beliefs) do
+    local of_observer = by_observer[belief.observer] or {}
+    local opinion = of_observer[belief.subject] or {}
+    by_observer[belief.observer], of_observer[belief.subject] = of_observer, opinion
+    if not belief.to_us then
+      opinion.last = belief
+    elseif belief.state == "dead"
+      and belief.from_us > (events.stopped_us[belief.observer] or -1) then
+      opinion.revoked_us = belief.to_us -- it changed its mind, and did not just lose its memory
+    end
+  end
+  return function(observer, subject)
+    return (by_observer[observer] or none)[subject] or none
+  end
+end
+
+-- Judges one node's final view of another.
+---@param observer string
+---@param subject string
+---@param opinion_of fun(observer: string, subject: string): sim.Opinion
+---@param events sim.MembershipEvents
+---@return sim.ViewError? kind nil if the view is right
+---@return integer? since_us
+---@return integer? event_us
+local function judge(observer, subject, opinion_of, events)
+  local opinion, crashed_us = opinion_of(observer, subject), events.crashed_us[subject]
+  local last, revoked_us = opinion.last, opinion.revoked_us
+  if crashed_us then
+    if last and last.state == "dead" then
+      return nil
+    elseif revoked_us and revoked_us > crashed_us then
+      return "came-back", revoked_us, crashed_us
+    end
+    return "unnoticed", nil, crashed_us
+  elseif not last then
+    return nil
+  elseif last.state == "suspect" then
+    return "suspected", last.from_us, events.healed_us
+  elseif not events.healed_us or revoked_us and revoked_us > events.healed_us then
+    return "false-alarm", last.from_us, events.healed_us
+  end
+  local back = opinion_of(subject, observer).last
+  if events.restarted_us[subject] and not (back and back.state == "dead") then
+    return "stayed-dead", last.from_us, events.restarted_us[subject]
+  end
+  return "split", last.from_us, events.healed_us
+end
+
+--- Judges a run.
+---@param history sim.Operation[]
+---@param opts {nodes: string[]}
+---@param faults sim.Strike[]?
+---@param views sim.Views? from the census; by default those of the final operations
+---@return table result `counts` of the wrong views by kind; `cases`, some of each kind, see
+--- sim.WrongView; the same as sentences in `errors`; and the `running` and `crashed` nodes
+function membership.check(history, opts, faults, views)
+  views = views or views_of(history)
+  local events = events_of(faults or {}, views.end_us)
+  local opinion_of, counts, by_kind = opinions_of(views, events), {}, {}
+  for _, observer in ipairs(views.answered) do
+    for _, subject in ipairs(events.crashed_us[observer] and {} or opts.nodes) do
+      local kind, since_us, event_us = judge(observer, subject, opinion_of, events)
+      if kind then
+        counts[kind], by_kind[kind] = (counts[kind] or 0) + 1, by_kind[kind] or {}
+        if counts[kind] <= LISTED then
+          table.insert(by_kind[kind], { kind = kind, observer = observer, subject = subject,
+            since = since_us and since_us * 1000, event = event_us and event_us * 1000 })
+        end
+      end
+    end
+  end
+  local cases = json.array()
+  for _, kind in ipairs(membership.KINDS) do
+    lists.append(cases, by_kind[kind] or {})
+  end
+  return {
+    ["valid?"] = not views.answered[1] and "unknown" or cases[1] == nil,
+    counts = counts, cases = cases, errors = lists.map(cases, membership.describe),
+    running = lists.filter(opts.nodes, function(id) return not events.crashed_us[id] end),
+    crashed = lists.filter(opts.nodes, function(id) return events.crashed_us[id] end),
+  }
+end
+
+return membership

@@ -1,0 +1,187 @@
+--- The census of the workload membership. Ten times a second it notes who holds whom suspect or
+--- dead (see sim.Views), and measures:
+---
+---   first suspicion ms  from when a node went down until some node suspected it, or held it dead
+---   detection ms        from then until a node held it dead, for each node
+---   false alarms        how often some node began to hold a running one dead, when none did before
+---   healing ms          from the end of a partition, a pause or a kill until all nodes hold
+---                       exactly the crashed ones dead, and go on doing so until the next fault
+
+local faults = require "sim.nemesis.faults"
+local json = require "hearsay.json"
+local schema = require "sim.base.schema"
+
+---@class sim.MembershipMemory
+---@field views sim.Views
+---@field open table<string, sim.Belief[]> by observer, its beliefs at the last census
+---@field noticed table<string, integer> by observer and subject, the stop that it has noticed
+---@field is_buried table<string, true> the nodes that somebody held dead at the last census
+---@field is_right boolean all views were right at the last census
+---@field agreed_us integer? since when all have held exactly the nodes dead that are down
+---@field relapsed_us integer? when a node last buried a running one, or revived one that is down
+---@field healed_us integer? when the faults ended, if no other has begun since
+
+local IDS = schema.list(schema.text)
+local VIEW = schema.object({ suspect = IDS, dead = IDS }, nil, schema.any)
+
+local STABLE_US = 10000000 -- without a relapse, until right views count as settled
+
+local census = { every = 0.1, request = { type = "members" } }
+
+---@param memory table
+---@return sim.Views
+function census.begin(memory)
+  memory.views = { beliefs = json.array(), answered = json.array(), end_us = 0 }
+  memory.open, memory.noticed, memory.is_buried, memory.is_right = {}, {}, {}, false
+  return memory.views
+end
+
+-- Brings the beliefs of one node up to date.
+---@param memory sim.MembershipMemory
+---@param observer string
+---@param reply {suspect: string[], dead: string[]}
+---@param moment sim.Moment
+local function update(memory, observer, reply, moment)
+  local states, open = {}, {}
+  for _, state in ipairs({ "suspect", "dead" }) do
+    for _, id in ipairs(reply[state]) do
+      states[id] = state
+    end
+  end
+  for _, belief in ipairs(memory.open[observer] or {}) do
+    if states[belief.subject] == belief.state then
+      open[#open + 1], states[belief.subject] = belief, nil
+    else
+      belief.to_us = moment.time_us
+      if belief.state == "dead" and moment.down[belief.subject] and not moment.down[observer] then
+        memory.relapsed_us = moment.time_us
+      end
+    end
+  end
+  for _, id in ipairs(next(states) and moment.nodes or {}) do
+    if states[id] then
+      open[#open + 1] = { observer = observer, subject = id, state = states[id],
+        from_us = moment.time_us }
+      table.insert(memory.views.beliefs, open[#open])
+      if states[id] == "dead" and not moment.down[id] then
+        memory.relapsed_us = moment.time_us
+      end
+    end
+  end
+  memory.open[observer] = open
+end
+
+-- Sets `is_right` and `agreed_us`.
+---@param memory sim.MembershipMemory
+---@param moment sim.Moment
+local function compare_views(memory, moment)
+  local down_count, is_agreed, has_doubt = 0, true, false
+  for _ in pairs(moment.down) do
+    down_count = down_count + 1
+  end
+  for _, observer in ipairs(memory.views.answered) do
+    local found = 0
+    for _, belief in ipairs(memory.open[observer]) do
+      if belief.state == "suspect" then
+        has_doubt = true
+      elseif moment.down[belief.subject] then
+        found = found + 1
+      else
+        is_agreed = false
+      end
+    end
+    is_agreed = is_agreed and found == down_count
+  end
+  memory.is_right = is_agreed and not has_doubt
+  memory.agreed_us = is_agreed and (memory.agreed_us or moment.time_us) or nil
+end
+
+-- When the last fault ended that cut links or stopped nodes; nil if one is on, or began since.
+---@param moment sim.Moment
+---@return integer?
+local function healed_us_of(moment)
+  local healed_us, began_us = nil, 0
+  for _, strike in ipairs(moment.faults) do
+    if strike.cut or strike.is_down then
+      if strike.to_us <= moment.time_us then
+        healed_us = math.max(healed_us or 0, strike.to_us)
+      elseif not faults.traits(strike.fault).is_permanent then
+        return nil
+      end
+      began_us = strike.from_us
+    end
+  end
+  return healed_us and healed_us >= began_us and healed_us or nil
+end
+
+--- The time that the views took to heal since the last fault, if they have.
+---@param memory sim.MembershipMemory
+---@return table<string, number>
+function census.finish(memory)
+  local healed_us, agreed_us = memory.healed_us, memory.agreed_us
+  return { ["healing ms"] = healed_us and agreed_us and math.max(0, agreed_us - healed_us) / 1000 }
+end
+
+-- Adds the measures of detection.
+---@param memory sim.MembershipMemory
+---@param moment sim.Moment
+---@param found table<string, any>
+local function measure_detection(memory, moment, found)
+  local suspicions, detections, alarms, is_buried = {}, {}, {}, {}
+  local function note_once(list, who, subject) -- for each time that the subject goes down
+    local since, key = moment.down[subject], who .. " " .. subject
+    if since and memory.noticed[key] ~= since then
+      memory.noticed[key] = since
+      table.insert(list, (moment.time_us - since) / 1000)
+    end
+  end
+  for _, observer in ipairs(memory.views.answered) do
+    for _, belief in ipairs(memory.open[observer]) do
+      local subject = belief.subject
+      note_once(suspicions, "", subject)
+      if belief.state == "dead" then
+        note_once(detections, observer, subject)
+        if not (moment.down[subject] or is_buried[subject] or memory.is_buried[subject]) then
+          table.insert(alarms, 1)
+        end
+        is_buried[subject] = true
+      end
+    end
+  end
+  memory.is_buried = is_buried
+  found["first suspicion ms"], found["detection ms"] = suspicions, detections
+  found["false alarms"] = alarms
+end
+
+---@param replies table<string, table>
+---@param moment sim.Moment
+---@return table<string, number|number[]>
+function census.measure(replies, moment)
+  local memory, healed_us = moment.memory, healed_us_of(moment)
+  local found = healed_us ~= memory.healed_us and census.finish(memory) or {}
+  local answered = json.array()
+  for _, id in ipairs(moment.nodes) do
+    if moment.down[id] then
+      update(memory, id, { suspect = {}, dead = {} }, moment)
+    elseif replies[id] and not VIEW(replies[id]) then
+      update(memory, id, replies[id], moment)
+      table.insert(answered, id)
+    end
+  end
+  memory.views.answered, memory.views.end_us, memory.healed_us = answered, moment.time_us, healed_us
+  compare_views(memory, moment)
+  measure_detection(memory, moment, found)
+  return found
+end
+
+---@param memory sim.MembershipMemory
+---@return sim.Settling
+function census.settling(memory)
+  if not memory.is_right then
+    return "wrong"
+  end
+  local is_recent = memory.relapsed_us and memory.views.end_us - memory.relapsed_us < STABLE_US
+  return is_recent and "unproven" or "settled"
+end
+
+return census
