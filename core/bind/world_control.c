@@ -12,7 +12,8 @@
 
 /*** Cuts a link: the receiver no longer gets messages from the sender.
  * @tparam string receiver
- * @tparam string sender */
+ * @tparam string sender
+ * @treturn integer the messages that the cuts of this link have lost so far */
 static int cut(lua_State *L)
 {
   struct box *b = world_check(L);
@@ -20,17 +21,22 @@ static int cut(lua_State *L)
                   *sender = world_check_endpoint(L, b, 3);
   if (network_cut(&b->world->network, receiver, sender) != 0)
     return luaL_error(L, "out of memory");
-  return 0;
+  lua_pushinteger(L, (lua_Integer)network_cut_losses(receiver, sender));
+  return 1;
 }
 
 /*** Ends one cut of a link.
  * @tparam string receiver
- * @tparam string sender */
+ * @tparam string sender
+ * @treturn integer as for `cut` */
 static int mend(lua_State *L)
 {
   struct box *b = world_check(L);
-  network_mend(&b->world->network, world_check_endpoint(L, b, 2), world_check_endpoint(L, b, 3));
-  return 0;
+  const struct endpoint *receiver = world_check_endpoint(L, b, 2),
+                        *sender = world_check_endpoint(L, b, 3);
+  network_mend(&b->world->network, receiver, sender);
+  lua_pushinteger(L, (lua_Integer)network_cut_losses(receiver, sender));
+  return 1;
 }
 
 /*** Ends all cuts. */
@@ -178,7 +184,8 @@ static int pipe_time(lua_State *L)
 /*** Sets a fault of the messages between servers.
  * @tparam string name loss, peer-loss (between nodes only), duplicate, reorder or spike
  * @tparam number amount a probability; for spike the added latency as a multiple, such as 9 for ten
- *   times as long. 0 ends the fault */
+ *   times as long. 0 ends the fault
+ * @treturn integer the messages that this fault has struck so far */
 static int fault(lua_State *L)
 {
   static const char *const names[] = {"loss", "duplicate", "reorder", "spike", "peer-loss", NULL};
@@ -188,7 +195,8 @@ static int fault(lua_State *L)
   luaL_argcheck(L, amount >= 0 && amount <= (kind == NETWORK_SPIKE ? 1e6 : 1), 3,
                 "expected a probability, 0 to 1, or for spike a part from 0");
   b->world->network.faults[kind] = amount;
-  return 0;
+  lua_pushinteger(L, (lua_Integer)b->world->network.struck[kind]);
+  return 1;
 }
 
 /* --- what happened ----------------------------------------------------- */
@@ -351,6 +359,19 @@ static int notes(lua_State *L)
   return 1;
 }
 
+/*** Counts what a node has done so far, for the faults that slow it down.
+ * @tparam string id
+ * @treturn table `syncs` of its disk, and `stalls` of its threads */
+static int activity(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  const struct disk *d = member_disk(m);
+  lua_createtable(L, 0, 2);
+  set_integer(L, "syncs", d != NULL ? d->syncs : m->sync_count);
+  set_integer(L, "stalls", m->stall_count);
+  return 1;
+}
+
 static void set_unless_empty(lua_State *L, const char *field, const struct bytes *b)
 {
   if (b->length == 0)
@@ -481,7 +502,8 @@ static int sources(lua_State *L)
   return 1;
 }
 
-const luaL_Reg world_control_methods[] = {{"cut", cut},
+const luaL_Reg world_control_methods[] = {{"activity", activity},
+                                          {"cut", cut},
                                           {"fault", fault},
                                           {"file", file},
                                           {"files", files},

@@ -353,11 +353,13 @@ static int wall(lua_State *L)
 }
 
 /*** Removes a wall.
- * @tparam integer number */
+ * @tparam integer number
+ * @treturn integer the messages that it has lost */
 static int remove_wall(lua_State *L)
 {
-  walls_remove(&world_check(L)->world->network.walls, luaL_checkinteger(L, 2));
-  return 0;
+  struct walls *walls = &world_check(L)->world->network.walls;
+  lua_pushinteger(L, (lua_Integer)walls_remove(walls, luaL_checkinteger(L, 2)));
+  return 1;
 }
 
 const luaL_Reg world_network_methods[] = {{"arrivals", arrivals},

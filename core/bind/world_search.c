@@ -41,17 +41,20 @@ static int hold(lua_State *L)
 
 /*** Ends a hold. Its messages arrive at once.
  * @tparam integer number
- * @treturn ?integer the id in the journal of the first message that it has caught */
+ * @treturn ?integer the id in the journal of the first message that it has caught
+ * @treturn integer how many it has caught */
 static int release(lua_State *L)
 {
   struct holds *h = &world_check(L)->world->holds;
   const uint64_t number = (uint64_t)luaL_checkinteger(L, 2);
   uint64_t id;
-  if (holds_first_caught(h, number, &id))
+  const uint64_t caught = holds_caught(h, number, &id);
+  if (caught > 0)
     lua_pushinteger(L, (lua_Integer)id);
   else
     lua_pushnil(L);
-  return holds_end(h, number) == 0 ? 1 : luaL_error(L, "out of memory");
+  lua_pushinteger(L, (lua_Integer)caught);
+  return holds_end(h, number) == 0 ? 2 : luaL_error(L, "out of memory");
 }
 
 /*** Calls a function once, right after a node has sent a message that is unusual for it. The

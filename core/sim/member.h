@@ -84,7 +84,8 @@ struct member {
   int64_t warned_us;      /* when `warning` was set */
   struct error warning;   /* its first fault that did not end the run, or empty */
   enum member_warning warning_kind;
-  struct member_note *notes; /* the newest */
+  struct member_note *notes;        /* the newest */
+  uint64_t sync_count, stall_count; /* of a program in virtual time */
 
   /* Evidence for why a reply did not come. The lines are cut to QUOTED_BYTES. */
   int64_t wrote_us;        /* when it last wrote a whole line; 0: never */

@@ -47,6 +47,10 @@ enum turn_note {
   TURN_NOTE_FAILURE = 'f', /* an enum ending, then a sentence that follows the node's name */
   TURN_NOTE_REFUSAL = 'r', /* what the program did, as in "called mkfifo" */
 
+  /* These have no text. The simulator counts them. */
+  TURN_NOTE_SYNC = 'Y',
+  TURN_NOTE_STALL = 'T',
+
   /* These have a path, and come once in a run. */
   TURN_NOTE_WROTE = 'w',
   TURN_NOTE_SOUGHT =

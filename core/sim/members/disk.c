@@ -104,6 +104,7 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
   struct disk_file *f = disk_file(file);
   struct schedule *s = f->disk->schedule;
   (void)e;
+  f->disk->syncs++;
   schedule_at(s, &f->event, s->now_us + f->disk->sync_us);
   f->request = request;
   f->wanted = f->content.length;

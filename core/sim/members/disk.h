@@ -25,7 +25,7 @@ struct disk_file {
   int is_open;
 };
 
-/* Callers may read `files`; the rest is private. All zeroes is a valid unused disk. */
+/* Callers may read `files` and `syncs`; the rest is private. All zeroes is a valid unused disk. */
 struct disk {
   struct schedule *schedule;
   struct rng random;
@@ -33,6 +33,7 @@ struct disk {
   void (*synced)(void *ctx);
   void *ctx;
   struct disk_file *files; /* in the order in which they were made */
+  uint64_t syncs;          /* that have begun */
 };
 
 /* Each sync takes `sync_us`. Then the disk calls the request's callback, and then `synced`. */

@@ -261,6 +261,10 @@ static void take_notes(struct program *v, struct slice rest)
   while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
     if (rest.data[0] == TURN_NOTE_FAILURE && end > rest.data + 1)
       world_blame(&v->member, (enum ending)rest.data[1], "%s", rest.data + 2);
+    else if (rest.data[0] == TURN_NOTE_SYNC)
+      v->member.sync_count++;
+    else if (rest.data[0] == TURN_NOTE_STALL)
+      v->member.stall_count++;
     else if (end > rest.data)
       keep_note(&v->member, (enum turn_note)rest.data[0], rest.data + 1);
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};

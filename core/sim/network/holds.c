@@ -10,6 +10,7 @@ struct hold {
   enum hold_kind kind;
   struct endpoint *src, *dest;
   struct bytes kept; /* for each message a struct header and its line */
+  uint64_t caught;   /* their number */
   size_t only_length;
   char only[];
 };
@@ -23,9 +24,12 @@ struct header {
 static int keep(struct hold *hold, uint64_t id, struct slice line)
 {
   const struct header header = {id, line.length};
-  return bytes_reserve(&hold->kept, sizeof header + line.length) == 0 &&
-         bytes_append(&hold->kept, &header, sizeof header) == 0 &&
-         bytes_append_slice(&hold->kept, line) == 0;
+  if (bytes_reserve(&hold->kept, sizeof header + line.length) != 0 ||
+      bytes_append(&hold->kept, &header, sizeof header) != 0 ||
+      bytes_append_slice(&hold->kept, line) != 0)
+    return 0;
+  hold->caught++;
+  return 1;
 }
 
 static int is_for(const struct hold *hold, struct slice line)
@@ -71,7 +75,7 @@ static void unlink_and_free(struct hold **link)
   free(hold);
 }
 
-int holds_first_caught(const struct holds *h, uint64_t number, uint64_t *id)
+uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id)
 {
   const struct hold *hold = h->newest;
   while (hold != NULL && hold->number != number)
@@ -81,7 +85,7 @@ int holds_first_caught(const struct holds *h, uint64_t number, uint64_t *id)
   struct header header;
   memcpy(&header, hold->kept.data, sizeof header);
   *id = header.id;
-  return 1;
+  return hold->caught;
 }
 
 int holds_end(struct holds *h, uint64_t number)

@@ -27,8 +27,8 @@ struct holds {
 uint64_t holds_begin(struct holds *h, struct endpoint *src, struct endpoint *dest,
                      enum hold_kind kind, struct slice only);
 
-/* Returns whether the hold with this number has caught a message, and the id of the first. */
-int holds_first_caught(const struct holds *h, uint64_t number, uint64_t *id);
+/* Returns how many messages the hold with this number has caught, and the id of the first. */
+uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id);
 
 /* Ends a hold, if there is one with this number. Its messages are due at once, in their order.
  * Returns 0, or -1 on out of memory. */

@@ -100,6 +100,7 @@ void network_free(struct network *n)
   release_body(n->body);
   bytes_free(&n->joined);
   map_free(&n->by_name);
+  map_free(&n->cut_losses);
   map_free(&n->cuts);
   walls_free(&n->walls);
 }
@@ -163,11 +164,21 @@ void network_mend(struct network *n, const struct endpoint *receiver, const stru
     (void)map_set(&n->cuts, link, (void *)(count - 1)); /* there is room */
 }
 
+uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoint *sender)
+{
+  return (uintptr_t)map_get(&receiver->network->cut_losses, link_of(receiver, sender));
+}
+
+/* Returns whether a cut or a wall loses a message, and counts it. Out of memory costs the count. */
 static int is_cut(const struct endpoint *receiver, const struct endpoint *sender)
 {
-  const struct network *n = receiver->network;
-  return (n->cuts.count > 0 && map_get(&n->cuts, link_of(receiver, sender)) != NULL) ||
-         (n->walls.newest != NULL && walls_block(&n->walls, receiver->index, sender->index));
+  struct network *n = receiver->network;
+  const uint64_t link = link_of(receiver, sender);
+  const int has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != NULL;
+  if (has_cut)
+    (void)map_set(&n->cut_losses, link, (void *)((uintptr_t)map_get(&n->cut_losses, link) + 1));
+  return (n->walls.newest != NULL && walls_block(&n->walls, receiver->index, sender->index)) ||
+         has_cut;
 }
 
 void network_heal(struct network *n)
@@ -352,7 +363,10 @@ int64_t latency_draw_us(const struct latency *l, struct rng *random)
 /* Draws whether a fault hits this message. */
 static int strikes(struct network *n, enum network_fault fault)
 {
-  return n->faults[fault] > 0 && rng_unit(&n->fault_random[fault]) < n->faults[fault];
+  if (n->faults[fault] <= 0 || rng_unit(&n->fault_random[fault]) >= n->faults[fault])
+    return 0;
+  n->struck[fault]++;
+  return 1;
 }
 
 /* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe.
@@ -385,6 +399,7 @@ static int64_t due_us(struct network *n, struct endpoint *src, const struct endp
   if (n->faults[NETWORK_SPIKE] > 0) {
     const double missing = fmax(0, (double)(SPIKE_BASE_US - n->options.latency.mean_us));
     us = (us + missing) * (1 + n->faults[NETWORK_SPIKE]);
+    n->struck[NETWORK_SPIKE]++;
   }
   if (strikes(n, NETWORK_REORDER)) {
     double most = (double)(link_us >= 0 ? link_us : n->options.latency.mean_us) * stretch;

@@ -102,12 +102,14 @@ struct network {
   struct rng pipe_random;
   double faults[NETWORK_FAULTS]; /* 0: does not happen */
   struct rng fault_random[NETWORK_FAULTS];
+  uint64_t struck[NETWORK_FAULTS]; /* the messages that each has struck so far */
   struct links links;
   struct traffic *traffic; /* NULL: it is not measured */
   struct long_body *body;  /* of the latest long line of a client, or NULL */
   struct bytes joined;     /* such a line while it is delivered */
   struct map by_name;
-  struct map cuts; /* of links */
+  struct map cuts;       /* of links */
+  struct map cut_losses; /* by link, the messages that its cuts have lost */
   struct walls walls;
   struct endpoint *newest;
   size_t count;                  /* of endpoints */
@@ -160,6 +162,9 @@ int network_put_back(struct endpoint *src, struct endpoint *dest, uint64_t id, s
 int network_cut(struct network *n, const struct endpoint *receiver, const struct endpoint *sender);
 void network_mend(struct network *n, const struct endpoint *receiver,
                   const struct endpoint *sender);
+
+/* The messages that the cuts of a link have lost so far. */
+uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoint *sender);
 
 /* Ends all cuts, and removes all walls. */
 void network_heal(struct network *n);

@@ -23,23 +23,28 @@ struct wall *walls_add(struct walls *w, size_t count)
   return wall;
 }
 
-void walls_remove(struct walls *w, int64_t number)
+uint64_t walls_remove(struct walls *w, int64_t number)
 {
   struct wall **link = &w->newest;
   while (*link != NULL && (*link)->number != number)
     link = &(*link)->older;
   struct wall *wall = *link;
-  if (wall != NULL) {
-    *link = wall->older;
-    free(wall);
-  }
+  if (wall == NULL)
+    return 0;
+  const uint64_t blocked = wall->blocked;
+  *link = wall->older;
+  free(wall);
+  return blocked;
 }
 
-int walls_block(const struct walls *w, size_t receiver, size_t sender)
+int walls_block(struct walls *w, size_t receiver, size_t sender)
 {
-  for (const struct wall *wall = w->newest; wall != NULL; wall = wall->older)
+  int is_blocked = 0;
+  for (struct wall *wall = w->newest; wall != NULL; wall = wall->older)
     if (receiver < wall->count && sender < wall->count &&
-        (wall->roles[receiver] & WALL_RECEIVER) != 0 && (wall->roles[sender] & WALL_SENDER) != 0)
-      return 1;
-  return 0;
+        (wall->roles[receiver] & WALL_RECEIVER) != 0 && (wall->roles[sender] & WALL_SENDER) != 0) {
+      wall->blocked++;
+      is_blocked = 1;
+    }
+  return is_blocked;
 }

@@ -41,6 +41,7 @@ long storage_await_sync(struct thread *t)
 /* Syncs a file, or with NULL all files. */
 static long begin_sync(struct thread *t, struct content *c)
 {
+  notes_add(TURN_NOTE_SYNC, "");
   t->synced = c;
   t->sync_mark = unsynced_begin_sync(c);
   t->deadline = node.clock->now + node.sync_time;

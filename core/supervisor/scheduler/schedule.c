@@ -2,6 +2,7 @@
 
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/monitor.h"
+#include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
 
 #include <unistd.h>
@@ -45,6 +46,7 @@ static int64_t draw_delay(uint64_t scales)
  * after the next message, so that two handlers overlap even under a light load. */
 static void stall(struct thread *t)
 {
+  notes_add(TURN_NOTE_STALL, "");
   t->is_awaiting_input = one_in(2);
   t->stalled_until = node.clock->now + (t->is_awaiting_input ? LONG_STALL : draw_delay(11));
 }

@@ -11,6 +11,7 @@ local nemesis = require "sim.nemesis"
 local pages = require "sim.report.page"
 local rows_of = require "sim.compare.rows"
 local screen = require "sim.show.screen"
+local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
 local workloads = require "sim.workloads"
 
@@ -95,12 +96,13 @@ end
 ---@param result sim.compare.Result
 ---@return string[]
 local function conditions_of(opts, result)
-  local plain = description.vary(result.faulty,
-    { nemesis = false, faults = false, ambush = false, adversary = false, mix = false })
+  local plain = description.vary(result.faulty, sources.none({ mix = false }))
   local is_swept = { ["node-count"] = " nodes?$", rate = "operations/s", latency = "latency",
     loss = " loss$" }
   local facts = lists.append(lists.append({}, plain.args), screen.facts(plain, result.workload))
-  facts[#facts + 1] = result.faulty.given.faults and "faults " .. result.faulty.given.faults
+  for _, source in ipairs(sources.describe(result.faulty)) do
+    table.insert(facts, "faults " .. source)
+  end
   return lists.filter(facts, function(fact)
     return not (opts.several.topology[2] and fact == plain.topology)
       and not lists.filter(result.swept, function(name)

@@ -10,6 +10,7 @@ local machine = require "hearsay.machine"
 local mix = require "sim.options.mix"
 local option_table = require "sim.options.table"
 local options = require "sim.options"
+local sources = require "sim.nemesis.sources"
 local sweep = require "sim.compare.sweep"
 
 --- One value of something that is swept.
@@ -26,8 +27,7 @@ local plan = {
 local MAX_RUNS = 2000000
 
 -- The changes to the options that make a run calm.
-local CALM = { nemesis = false, faults = false, ambush = false, adversary = false,
-  ["fault-windows"] = false }
+local CALM = sources.none()
 
 local function refuse(message, ...)
   failure.raise(format.clean(message:format(...)), failure.BAD_OPTIONS)
@@ -37,7 +37,7 @@ end
 ---@param run sim.Description
 ---@return boolean
 function plan.has_own_faults(run)
-  return (run.given.nemesis or run.given.faults or run.given.ambush or run.given.adversary) ~= nil
+  return sources.is_given(run)
 end
 
 -- A value as a number, if it is one. A share is in per cent.

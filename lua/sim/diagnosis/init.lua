@@ -16,7 +16,6 @@
 local crashes = require "sim.program.crashes"
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
-local nemesis = require "sim.nemesis"
 local our_limits = require "sim.diagnosis.our_limits"
 local replies = require "sim.diagnosis.replies"
 local shortfall = require "sim.diagnosis.shortfall"
@@ -99,7 +98,7 @@ function diagnosis.conclude(run, message)
   warn_of_early_messages(run)
   facts.collect(run)
   our_limits.collect(run)
-  shortfall.collect(run, nemesis.names(run.opts))
+  shortfall.collect(run)
 end
 
 return diagnosis

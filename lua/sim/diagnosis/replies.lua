@@ -139,7 +139,7 @@ local function struck(windows, op)
       local span = ending.span(fault)
       if lists.contains(fault.silenced or {}, op.node) then
         return ("the nemesis had %s it %s"):format(faults.traits(fault.fault).stopped, span)
-      elseif not cut and is_cut_off(fault, op.node) then
+      elseif not cut and fault.effects ~= 0 and is_cut_off(fault, op.node) then
         cut = ("it was cut off from other nodes %s (%s)"):format(span, fault.text)
       end
     end

@@ -1,10 +1,12 @@
 --- Warns when a run did less than its options asked for: a fault without an effect, or a lower
 -- rate. Such a run may be valid only because it was too gentle.
 
+local effects = require "sim.nemesis.effects"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
+local sources = require "sim.nemesis.sources"
 local warnings = require "sim.base.warnings"
 
 -- A run is slow if it has less than this share of its operations. With fewer planned operations
@@ -13,29 +15,38 @@ local SHARE, PLANNED = 0.8, 1000
 
 local shortfall = {}
 
-local function is_only_late(opts, name)
-  local is_in_time = lists.contains(opts.nemesis, name) or lists.contains(opts.ambush, name)
-  for _, fault in ipairs(opts.faults) do
-    is_in_time = is_in_time or fault.name == name and fault.from < opts.time_limit
+---@param run sim.Run
+---@param of sim.Effects of a fault that has not struck
+---@return string
+local function why_idle(run, of)
+  local fault, opts = faults.get(of.fault), run.opts
+  local is_of_messages = fault.needs_traffic or fault.strikes == "links"
+  if of.windows == 0 and #opts.nodes == 1 then
+    return "there is only one node"
+  elseif is_of_messages and run.counts.servers.sent == 0 then
+    return "the nodes sent messages only to clients"
+  elseif of.windows == 0 then
+    return "it never found a node to strike"
+  elseif fault.strikes == "disks" and opts.engine.is_script
+    and not run.world:files(opts.nodes[1])[1] then
+    return "the nodes have no disk"
   end
-  return not is_in_time
+  return fault.effect and fault.effect.idle or "it struck nothing"
 end
 
-local function check_fault(run, name)
-  local why
-  if not lists.filter(run.faults, function(window) return window.fault == name end)[1] then
-    if is_only_late(run.opts, name) then
-      return
-    end
-    why = #run.opts.nodes == 1 and "there is only one node" or "it never found a node to strike"
-  elseif faults.get(name).needs_traffic and run.counts.servers.sent == 0 then
-    why = "the nodes sent messages only to clients"
-  elseif faults.get(name).strikes == "disks" and run.opts.engine.is_script
-    and not run.world:files(run.opts.nodes[1])[1] then
-    why = "the nodes have no disk"
-  end
-  if why then
-    warnings.add(run.warnings, "idle faults", name, nil, "no effect, since " .. why)
+-- One warning names all idle faults.
+---@param run sim.Run
+local function check_faults(run)
+  local all = effects.of(sources.names(run.opts, { in_time = true }), run.faults)
+  local idle = lists.filter(all, function(of)
+    local has_no_traffic = faults.get(of.fault).needs_traffic and run.counts.servers.sent == 0
+    return has_no_traffic or not effects.has_struck(of)
+  end)
+  if idle[1] then
+    local others = lists.map({ table.unpack(idle, 2) }, function(of) return of.fault end)
+    local more = others[1] and ". Also idle: " .. table.concat(others, ", ") or ""
+    warnings.add(run.warnings, "idle faults", idle[1].fault, nil,
+      "no effect, since " .. why_idle(run, idle[1]) .. more, #idle)
   end
 end
 
@@ -55,20 +66,16 @@ end
 
 --- Adds the warnings to a run that has reached its end.
 ---@param run table see sim.run.runner
----@param names string[] of the faults that its options ask for
-function shortfall.collect(run, names)
+function shortfall.collect(run)
   if run.problems[1] or run.interrupted or run.opts.fault_windows then
     return
   end
-  local seen, late = {}, limits.late_fault(run.opts)
+  local late = limits.late_fault(run.opts)
   if late then
     warnings.add(run.warnings, "late faults", "--faults", nil, late)
   end
-  for _, name in ipairs(names) do
-    if not seen[name] and run.opts.engine.is_simulated then
-      check_fault(run, name)
-    end
-    seen[name] = true
+  if run.opts.engine.is_simulated then
+    check_faults(run)
   end
   if not run.faults[1] then -- faults are meant to slow the clients down
     check_rate(run)

@@ -8,6 +8,7 @@ local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local sources = require "sim.nemesis.sources"
 local value = require "sim.base.value"
 
 ---@class sim.TimedFault
@@ -65,7 +66,7 @@ function scenario.without(self, names)
     return copy(self, { faults = lists.filter(self.faults, stays) })
   end
   local changes = { ["fault-windows"] = false } ---@type sim.Changes
-  for _, option in ipairs({ "nemesis", "ambush", "adversary", "faults" }) do
+  for _, option in ipairs(sources.options) do
     local rest = lists.filter(self.opts[option], stays)
     changes[option] = #rest > 0 and rest
   end
@@ -86,8 +87,8 @@ end
 function scenario.describe(self)
   local changes = {}
   if self.faults then
-    changes = { nemesis = false, ambush = false, adversary = false, ["nemesis-interval"] = false,
-      ["fault-windows"] = false, faults = #self.faults > 0 and lists.map(self.faults, scheduled) }
+    changes = sources.none({ ["nemesis-interval"] = false,
+      faults = #self.faults > 0 and lists.map(self.faults, scheduled) })
   end
   if self.load then
     changes = copy(changes, { rate = false, operations = false, ["key-count"] = false,

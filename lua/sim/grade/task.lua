@@ -84,8 +84,8 @@ local function collect_notes(run, attempt)
     if is_warning then
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
-    attempt.is_calm = attempt.is_calm or row.kind == "idle faults"
   end
+  attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
 ---@param run sim.Run

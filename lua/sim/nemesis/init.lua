@@ -11,6 +11,7 @@ local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
+local sources = require "sim.nemesis.sources"
 
 --- One stretch of time in which a fault was on.
 ---@class sim.Window
@@ -24,6 +25,7 @@ local randoms = require "hearsay.random"
 ---@field struck string[]? the nodes that it affected, if they could still reply
 ---@field absences {node: string, from_us: integer, to_us: integer?}[]? of nodes that came and went,
 --- since the window began
+---@field effects integer? see sim.nemesis.effects. What overlapping windows strike counts for each
 
 --- Returns the functions that begin and end a fault of some nodes.
 ---@alias sim.Switch fun(name: string, nodes: string[], others: string[]?, kind: string?):
@@ -39,7 +41,7 @@ local nemesis = {}
 -- leaves it out, or if the fault finds no node to strike in so many `tries` (default 1).
 local function switch(self, cluster, opts, stream, fault, tries)
   local world, name, nodes, others = cluster.world, fault.name, fault.nodes, fault.others
-  local count, window, finish = fault.turn and fault.turn - 1 or 0, nil, nil
+  local count, window, finish, more = fault.turn and fault.turn - 1 or 0, nil, nil, nil
 
   local function open()
     self.count, count = self.count + 1, count + 1
@@ -50,7 +52,6 @@ local function switch(self, cluster, opts, stream, fault, tries)
         turn = stream == "nemesis " .. name and count or nil }
       local begin = faults.get(name).begin
       for _ = 1, tries or 1 do
-        local more
         window.text, finish, window.silenced, window.cut, more =
           begin(cluster, random, nodes, others, fault.kind)
         window.struck, window.absences = more and more.struck, more and more.absences
@@ -69,6 +70,10 @@ local function switch(self, cluster, opts, stream, fault, tries)
     if finish then
       local caught, origin = finish(), self.origins[window.number]
       window.to_us = world:now_us() - self.start_us
+      window.effects = more and more.effects and math.tointeger(more.effects())
+      if window.effects == 0 and not window.silenced then
+        window.text = more.idle_text or window.text .. " (idle)"
+      end
       if faults.get(name).takes_kind then
         origin.caught, origin.is_idle = caught, not caught
       end
@@ -100,9 +105,7 @@ end
 
 --- The names of all faults of a run.
 function nemesis.names(opts)
-  local names = lists.map(opts.faults, function(fault) return fault.name end)
-  lists.append(names, opts.nemesis)
-  return lists.append(lists.append(names, opts.ambush or {}), opts.adversary or {})
+  return sources.names(opts)
 end
 
 --- Whether the record of some fault of a run passes a test.

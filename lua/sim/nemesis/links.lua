@@ -34,16 +34,23 @@ function links.holding(which, text)
         holds[#holds + 1] = cluster.world:hold(src, dest, which, kind)
       end
     end
-    if holds[1] then
-      return text:format(what, partition.names(from, "nodes"), partition.names(to, "others")),
-        function()
-          local caught
-          for _, hold in ipairs(holds) do
-            caught = cluster.world:release(hold) or caught
-          end
-          return caught
-        end, nil, nil, { struck = lists.append(lists.append({}, from), to) }
+    if not holds[1] then
+      return nil
     end
+    local count = 0
+    local function release()
+      local caught
+      for _, hold in ipairs(holds) do
+        local first, held = cluster.world:release(hold)
+        caught, count = first or caught, count + held
+      end
+      return caught
+    end
+    local senders, receivers = partition.names(from, "nodes"), partition.names(to, "others")
+    return text:format(what, senders, receivers), release, nil, nil, {
+      struck = lists.append(lists.append({}, from), to), effects = function() return count end,
+      idle_text = ("no %s came from %s to %s (idle)"):format(kind or "message", senders, receivers),
+    }
   end
 end
 
@@ -54,9 +61,10 @@ end
 ---@return sim.Begin
 function links.disturbing(name, amount, text)
   return function(cluster)
-    cluster.world:fault(name, amount)
+    local before, after = cluster.world:fault(name, amount), nil
     local release = overlap.hold(cluster, name, amount)
-    return text, function() cluster.world:fault(name, release() or 0) end
+    return text, function() after = cluster.world:fault(name, release() or 0) end, nil, nil,
+      { effects = function() return after - before end }
   end
 end
 

@@ -154,27 +154,44 @@ function partition.of_walls(walls)
   return grudge
 end
 
---- Applies a grudge to a cluster. Returns the function that heals the partition.
+--- Applies a grudge to a cluster. Returns the function that heals the partition, and one that
+-- then counts the messages that it has lost.
 function partition.apply(cluster, grudge)
+  local lost = 0
   if #cluster.nodes > partition.MANY and cluster.world.wall then -- real machines have no walls
     local numbers = lists.map(partition.walls(grudge, cluster.nodes), function(wall)
       return cluster.world:wall(wall.receivers, wall.senders)
     end)
     return function()
       for _, number in ipairs(numbers) do
-        cluster.world:remove_wall(number)
+        lost = lost + cluster.world:remove_wall(number)
       end
-    end
+    end, function() return lost end
   end
   local function each_pair(method)
+    local sum = 0
     for _, receiver in ipairs(cluster.nodes) do
       for _, sender in ipairs(grudge[receiver] or {}) do
-        cluster.world[method](cluster.world, receiver, sender)
+        sum = sum + (cluster.world[method](cluster.world, receiver, sender) or 0)
       end
     end
+    return sum
   end
-  each_pair("cut")
-  return function() each_pair("mend") end
+  local before = each_pair("cut")
+  return function() lost = each_pair("mend") - before end,
+    cluster.world.wall and function() return lost end -- and they do not count
+end
+
+--- What the faults that cut links count, see sim.nemesis.record.
+partition.EFFECT = { verb = "lost", noun = "message", idle = "no message took a link that it cut" }
+
+--- Cuts links, and returns all that the `begin` of a fault returns.
+-- @tparam cluster cluster
+-- @tparam table grudge
+-- @tparam string text the description of the window
+function partition.begin(cluster, grudge, text)
+  local heal, count_lost = partition.apply(cluster, grudge)
+  return text, heal, nil, grudge, { effects = count_lost }
 end
 
 return partition

@@ -5,8 +5,9 @@
 
 --- Starts a fault. It returns a description, the function that ends the fault, the nodes that
 --- cannot reply meanwhile, the links that it cuts, and a table that may have `struck` and
---- `absences` of its window (see sim.nemesis); or nothing if it has nothing to strike. If it takes
---- a kind, the function that ends it returns the id of the message that it has caught, if any.
+--- `absences` of its window (see sim.nemesis), and `effects`, a function that counts them once the
+--- window has ended; or nothing if it has nothing to strike. If it takes a kind, the
+--- function that ends it returns the id of the message that it has caught, if any.
 ---@alias sim.Begin fun(cluster: table, random: table, nodes: string[]?, others: string[]?,
 ---  kind: string?): string?, function?, string[]?, sim.Grudge?, table?
 
@@ -45,6 +46,8 @@
 ---@field help string? one line for the manual
 ---@field strikes "links"|"messages"|"nodes"|"clocks"|"threads"|"disks"? default: links. A fault of
 --- "messages" strikes all of them alike, and draws nothing
+---@field effect {verb: string, noun: string, idle: string?}? what `effects` counts, as in "lost"
+--- and "message"; and why it may have none
 ---@field takes_nodes boolean? --faults may name its nodes
 ---@field takes_others boolean? and a second group
 ---@field takes_services boolean? and services among them
@@ -79,7 +82,7 @@ local record = {
 local TYPES = {
   { "strikes", "string" }, { "engines", "table" }, { "ambush", "table" }, { "explore", "table" },
   { "shrink", "table" }, { "why_not", "function" }, { "why_not_on", "function" },
-  { "adversary", "string" },
+  { "adversary", "string" }, { "effect", "table" },
 }
 
 --- Fills in the defaults of a fault, and returns it. Raises if a field has the wrong type.
@@ -94,6 +97,10 @@ function record.complete(fault)
   end
   if fault.ambush and type(fault.ambush.aim) ~= "function" then
     error("ambush of a fault: expected a table with aim, a function", 0)
+  end
+  local effect = fault.effect
+  if effect and (type(effect.verb) ~= "string" or type(effect.noun) ~= "string") then
+    error("effect of a fault: expected a table with the strings verb and noun", 0)
   end
   fault.strikes = fault.strikes or "links"
   fault.engines = fault.engines or record.SIMULATED

@@ -14,12 +14,13 @@ local stops = {}
 function stops.for_a_while(name, verb, stop, go_on)
   return function(cluster, random, nodes)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
-    local stopped, releases = {}, {}
+    local stopped, releases, count = {}, {}, 0
     for _, id in ipairs(group) do
       local key = name .. " " .. id
       local is_running = cluster.world:is_running(id) -- another fault may have killed it
       if is_running then
         stop(cluster, id)
+        count = count + 1
       end
       if is_running or overlap.is_held(cluster, key) then
         stopped[#stopped + 1] = id
@@ -33,7 +34,7 @@ function stops.for_a_while(name, verb, stop, go_on)
             go_on(cluster, id)
           end
         end
-      end, stopped
+      end, stopped, nil, { effects = function() return count end }
     end
   end
 end

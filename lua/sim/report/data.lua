@@ -15,6 +15,7 @@ local measures = require "sim.run.measures"
 local printer = require "sim.options.printer"
 local reads = require "sim.base.reads"
 local screen = require "sim.show.screen"
+local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.verdict"
 local workloads = require "sim.workloads"
 
@@ -152,8 +153,7 @@ end
 function data.build(run)
   local opts, results, verdict = run.opts, run.results, verdicts.of(run)
   local facts = screen.facts(opts, run.workload, results.spread)
-  facts[#facts + 1] = not (opts.nemesis[1] or opts.faults[1] or opts.given.ambush
-    or opts.given.adversary) and "no faults" or nil
+  facts[#facts + 1] = not sources.names(opts)[1] and "no faults" or nil
   return {
     run = {
       workload = run.workload, script = run.script, seed = results.seed, facts = facts,

@@ -2,13 +2,16 @@
 -- @module sim.show.screen
 
 local convergence = require "sim.checkers.convergence"
+local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local kinds = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local measures = require "sim.show.measures"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
+local sources = require "sim.nemesis.sources"
 local spread = require "sim.show.spread"
 local stats = require "sim.base.stats"
 local terminal = require "cli.terminal"
@@ -87,18 +90,7 @@ function screen.facts(opts, workload, figures)
   if opts.quiet_time then
     table.insert(facts, ("quiet for %g s"):format(opts.quiet_time))
   end
-  if opts.nemesis[1] then
-    local has_interval = false
-    for _, name in ipairs(opts.nemesis) do
-      has_interval = has_interval or not kinds.traits(name).is_lasting
-    end
-    facts[#facts + 1] = table.concat(opts.nemesis, " and ")
-      .. (has_interval and (" every %s s"):format(opts.nemesis_interval) or "")
-  end
-  facts[#facts + 1] = opts.given.faults
-  facts[#facts + 1] = opts.given.ambush and "ambush by " .. opts.given.ambush
-  facts[#facts + 1] = opts.given.adversary and "an adversary with " .. opts.given.adversary
-  return facts
+  return lists.append(facts, sources.describe(opts))
 end
 
 local function header(page, results, run)
@@ -252,6 +244,12 @@ local function footer(page, results, run)
       longest.src, longest.dest))
   end
   fault_windows(page, run.faults, run.duration_us)
+  local struck = lists.filter(verdicts.of(run).faults, function(of)
+    return (of.effects or 0) > 0
+  end)
+  if struck[1] then
+    page:row("Effects", table.concat(lists.map(struck, effects.describe), page.signs.dot))
+  end
   if results.fingerprint then
     page:row("Fingerprint", results.fingerprint)
   end

@@ -71,7 +71,7 @@ local KEPT = {
     number = whole, fault = text, text = text, from_us = integer, to_us = integer,
   }, { silenced = schema.list(text), cut = schema.map(schema.list(text)),
     walls = schema.list(object({ receivers = schema.list(text), senders = schema.list(text) })),
-    struck = schema.list(text),
+    struck = schema.list(text), effects = whole,
     absences = schema.list(object({ node = text, from_us = whole }, { to_us = whole })) })),
   problems = schema.list(object({ node = text, time = integer, text = text })),
   warnings = schema.list(object({ kind = text, count = whole, node = text, text = text },

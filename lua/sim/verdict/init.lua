@@ -1,6 +1,7 @@
 --- The verdict of a run, as one record. Commands, pages and files only render such records, or add
 --- them up. None of them reads a sentence or a colour to learn what happened.
 
+local effects = require "sim.nemesis.effects"
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.diagnosis.finding"
 local findings = require "sim.diagnosis.findings"
@@ -8,6 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local our_limits = require "sim.diagnosis.our_limits"
+local sources = require "sim.nemesis.sources"
 
 ---@class sim.Verdict
 ---@field mark sim.Mark
@@ -16,6 +18,7 @@ local our_limits = require "sim.diagnosis.our_limits"
 ---@field headline string the reason, in one line
 ---@field limit string? the limit of ours that kept the run from being judged
 ---@field rows sim.Row[] the evidence
+---@field faults sim.Effects[] what each fault of the options did
 
 local verdicts = {
   --- The key under which JSON has a record.
@@ -62,7 +65,8 @@ local function build(run)
   end)
   return { mark = mark, valid = results["valid?"], kind = kind_of(run, mark), limit = limit,
     headline = limit and CANNOT_JUDGE .. limit or findings.headline(run),
-    rows = lists.append(rows, findings.rows(run)) }
+    rows = lists.append(rows, findings.rows(run)),
+    faults = effects.of(sources.names(run.opts), run.faults) }
 end
 
 --- The verdict of a judged run. It is built once, when somebody first asks for it.
@@ -79,7 +83,7 @@ end
 ---@return sim.Verdict
 function verdicts.given_up(kind, limit)
   return { mark = "UNKNOWN", valid = "unknown", kind = kind, limit = limit,
-    headline = CANNOT_JUDGE .. limit, rows = json.array() }
+    headline = CANNOT_JUDGE .. limit, rows = json.array(), faults = json.array() }
 end
 
 --- A record for JSON and for other threads. Its rows do not refer to the results.

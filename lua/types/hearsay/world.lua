@@ -91,11 +91,13 @@ function a_world:now_us() end
 ---Cuts a link: the receiver no longer gets messages from the sender.
 ---@param receiver string
 ---@param sender string
+---@return integer # the messages that the cuts of this link have lost so far
 function a_world:cut(receiver, sender) end
 
 ---Ends one cut of a link.
 ---@param receiver string
 ---@param sender string
+---@return integer # as for `cut`
 function a_world:mend(receiver, sender) end
 
 ---Ends all cuts.
@@ -157,6 +159,7 @@ function a_world:pipe_time(mean) end
 ---Sets a fault of the messages between servers.
 ---@param name string loss, peer-loss (between nodes only), duplicate, reorder or spike
 ---@param amount number a probability; for spike the added latency as a multiple, such as 9 for ten times as long. 0 ends the fault
+---@return integer # the messages that this fault has struck so far
 function a_world:fault(name, amount) end
 
 ---Messages so far. `longest` is there when servers have sent any between them.
@@ -197,6 +200,11 @@ function a_world:warning(id) end
 ---@param kind string "refusal", of a call; or for the paths of files "wrote", "sought" or "locked", and after a power failure "lost writes" or "lost name"
 ---@return table # array of `{text, time_us}`
 function a_world:notes(id, kind) end
+
+---Counts what a node has done so far, for the faults that slow it down.
+---@param id string
+---@return table # `syncs` of its disk, and `stalls` of its threads
+function a_world:activity(id) end
 
 ---Evidence for why a node does not reply. Each field may be missing.
 ---@param id string
@@ -292,6 +300,7 @@ function a_world:wall(receivers, senders) end
 
 ---Removes a wall.
 ---@param number integer
+---@return integer # the messages that it has lost
 function a_world:remove_wall(number) end
 
 ---Begins to hold messages back, including those that are under way.
@@ -305,6 +314,7 @@ function a_world:hold(src, dest, which, kind) end
 ---Ends a hold. Its messages arrive at once.
 ---@param number integer
 ---@return integer? # the id in the journal of the first message that it has caught
+---@return integer # how many it has caught
 function a_world:release(number) end
 
 ---Calls a function once, right after a node has sent a message that is unusual for it. The

@@ -9,7 +9,7 @@
 //   wait(until)     comes back when there is input, or at that time
 //   input           bytes that the program has not read yet
 //   write(fd, data)
-//   syncTime()      ns that the disk takes for a sync
+//   beginSync()     returns the ns that the disk takes for this sync
 //   disk            see disk.js
 "use strict";
 const { NONBLOCK } = require("./descriptors.js");
@@ -94,7 +94,7 @@ function run(program, node) {
   }
 
   function awaitSync() {
-    for (const until = node.now() + node.syncTime(); node.now() < until;) wait(until);
+    for (const until = node.now() + node.beginSync(); node.now() < until;) wait(until);
   }
 
   // Lets time pass for a program that is busy-waiting.

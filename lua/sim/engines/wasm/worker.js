@@ -10,7 +10,7 @@ const wasi = require("./wasi.js");
 const ABORTED = 134; // the status of a program that traps
 const { program, words, turns } = workerData;
 const START = 0n, KILL = 2n, POWER_OFF = 4n; // enum turn_todo
-const LOST_WRITES = "W", LOST_NAME = "N"; // enum turn_note
+const LOST_WRITES = "W", LOST_NAME = "N", SYNC = "Y"; // enum turn_note
 const HEAD = 48; // bytes
 const QUOTED = 400; // bytes of an unfinished line
 const frame = Buffer.alloc(1 << 16), head = new BigUint64Array(frame.buffer, frame.byteOffset, 6);
@@ -31,7 +31,10 @@ const node = { // see wasi.js
   words, isPolled: isGo,
   now: () => now,
   wall: () => wall,
-  syncTime: () => syncTime,
+  beginSync() {
+    node.note(SYNC, "");
+    return syncTime;
+  },
   wait(until) {
     end(until, -1);
     begin();

@@ -19,6 +19,7 @@ return {
   help = "nodes join late, leave and return without their memory, at --churn-rate",
   strikes = "nodes", takes_nodes = true, is_lasting = true, is_special = true,
   erases_memory = true, repeats_setup = true,
+  effect = { verb = "killed", noun = "node" },
   begin = function(cluster, random, nodes)
     local world, ids = cluster.world, nodes or cluster.nodes
     local rate = cluster.churn_rate or DEFAULT_RATE * #ids
@@ -61,6 +62,6 @@ return {
         for _, id in ipairs(ids) do
           come_back(id)
         end
-      end, nil, nil, { absences = absences }
+      end, nil, nil, { absences = absences, effects = function() return #absences end }
   end,
 }

@@ -19,6 +19,7 @@ return {
   help = "some links are cut, and the others still work",
   strikes = "links", takes_nodes = true, takes_others = true, needs_traffic = true,
   variant_of = "partition",
+  effect = partition.EFFECT,
   begin = function(cluster, random, nodes, others)
     local left, right = links.ends(cluster, random, nodes, others)
     if not nodes and #right > 1 then
@@ -26,7 +27,7 @@ return {
     end
     if right[1] then
       local grudge, text = partition.split(left, right)
-      return text, partition.apply(cluster, grudge), nil, grudge
+      return partition.begin(cluster, grudge, text)
     end
   end,
   rank = 2,

@@ -8,6 +8,7 @@ return {
   help = "one message waits, and later ones overtake it",
   strikes = "links", takes_nodes = true, takes_others = true, takes_services = true,
   takes_kind = true, needs_traffic = true, variant_of = "reorder",
+  effect = { verb = "delayed", noun = "message", idle = "it met no message" },
   begin = links.holding("first", "%s from %s to %s waits"),
   rank = 7,
   ambush = { aim = targets.link, catches = true, weight = 0.25 },

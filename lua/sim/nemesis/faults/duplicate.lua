@@ -6,6 +6,7 @@ local links = require "sim.nemesis.links"
 return {
   help = "a fifth of the messages between nodes arrive twice",
   strikes = "messages", needs_traffic = true, copies_messages = true,
+  effect = { verb = "copied", noun = "message", idle = "it met no message" },
   begin = links.disturbing("duplicate", 0.2, "20% twice"),
   rank = 10,
   explore = { drawn = "always" },

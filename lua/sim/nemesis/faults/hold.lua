@@ -19,6 +19,7 @@ return {
   help = "the messages on some links wait, and then arrive together",
   strikes = "links", takes_nodes = true, takes_others = true, takes_services = true,
   needs_traffic = true, variant_of = "spike",
+  effect = { verb = "held", noun = "message", idle = "it met no message" },
   begin = links.holding("all", "%s from %s to %s wait"),
   rank = 6,
   ambush = { aim = aim, catches = true, weight = 0.5 },

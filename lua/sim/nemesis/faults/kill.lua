@@ -15,6 +15,7 @@ return {
   help = "nodes are killed, and restart with empty memory",
   strikes = "nodes", takes_nodes = true, engines = record.ALL,
   stopped = "killed", erases_memory = true,
+  effect = { verb = "killed", noun = "node" },
   begin = stops.for_a_while("kill", "killed",
     function(cluster, id) cluster.world:kill(id) end,
     function(cluster, id) cluster:restart(id) end),

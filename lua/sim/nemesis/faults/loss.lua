@@ -6,5 +6,6 @@ local links = require "sim.nemesis.links"
 return {
   help = "a fifth of the messages are lost",
   strikes = "messages", needs_traffic = true, loses_messages = true,
+  effect = { verb = "lost", noun = "message", idle = "it met no message" },
   begin = links.disturbing("loss", 0.2, "20% lost"),
 }

@@ -9,6 +9,7 @@ local targets = require "sim.nemesis.targets"
 return {
   help = "some nodes can send but not receive",
   strikes = "links", takes_nodes = true, engines = record.ALL,
+  effect = partition.EFFECT,
   begin = function(cluster, random, nodes)
     local deaf, text = targets.chosen_or_drawn(cluster.nodes, random, nodes)
     if #deaf == #cluster.nodes then -- at least one node must stay outside the group
@@ -21,7 +22,7 @@ return {
     for _, id in ipairs(deaf) do
       grudge[id] = unheard
     end
-    return text .. " deaf", partition.apply(cluster, grudge), nil, grudge
+    return partition.begin(cluster, grudge, text .. " deaf")
   end,
   rank = 3,
   ambush = { aim = targets.either_end },

@@ -37,6 +37,7 @@ end
 return {
   help = "nodes cannot reach each other, in four shapes",
   strikes = "links", takes_nodes = true, maelstrom = "nemesis", engines = record.ALL,
+  effect = partition.EFFECT,
   begin = function(cluster, random, nodes)
     local grudge, text
     if nodes then
@@ -46,7 +47,7 @@ return {
     end
     for _, unheard in pairs(grudge) do
       if unheard[1] then
-        return text, partition.apply(cluster, grudge), nil, grudge
+        return partition.begin(cluster, grudge, text)
       end
     end
   end,

@@ -8,6 +8,7 @@ local targets = require "sim.nemesis.targets"
 return {
   help = "nodes stop for a while, and then continue",
   strikes = "nodes", takes_nodes = true, engines = record.ALL, stopped = "paused",
+  effect = { verb = "paused", noun = "node" },
   begin = stops.for_a_while("pause", "paused",
     function(cluster, id) cluster.world:pause(id) end,
     function(cluster, id)

@@ -6,6 +6,7 @@ local links = require "sim.nemesis.links"
 return {
   help = "the same between nodes only; services lose nothing",
   strikes = "messages", needs_traffic = true, loses_messages = true, variant_of = "loss",
+  effect = { verb = "lost", noun = "message", idle = "it met no message" },
   begin = links.disturbing("peer-loss", 0.2, "20% lost"),
   rank = 9,
   explore = { drawn = "always" },

@@ -8,13 +8,14 @@ local partition = require "sim.nemesis.partition"
 return {
   help = "one region of --network is cut off from the others",
   strikes = "links", is_special = true,
+  effect = partition.EFFECT,
   begin = function(cluster, random)
     local net = cluster.net
     local region = net.region_of[cluster.nodes[random:upto(#cluster.nodes)]]
     local outside = lists.filter(cluster.nodes, function(id) return net.region_of[id] ~= region end)
     if outside[1] then
       local grudge = partition.split(groups.of_region(region, cluster.nodes, net), outside)
-      return region .. " cut off", partition.apply(cluster, grudge), nil, grudge
+      return partition.begin(cluster, grudge, region .. " cut off")
     end
   end,
   why_not = function(layout)

@@ -6,6 +6,7 @@ local links = require "sim.nemesis.links"
 return {
   help = "a fifth of the messages arrive after later ones",
   strikes = "messages", needs_traffic = true,
+  effect = { verb = "delayed", noun = "message", idle = "it met no message" },
   begin = links.disturbing("reorder", 0.2, "20% late"),
   rank = 11,
   explore = { drawn = "always" },

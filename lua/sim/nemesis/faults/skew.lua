@@ -10,6 +10,7 @@ local SKEW = 120 -- seconds at most
 return {
   help = "the wall clocks of some nodes jump, in either direction, and back",
   strikes = "clocks", takes_nodes = true, engines = record.VIRTUAL,
+  effect = { verb = "moved", noun = "clock" },
   begin = function(cluster, random, nodes)
     local group, text = targets.chosen_or_drawn(cluster.nodes, random, nodes)
     local releases = {}
@@ -22,7 +23,7 @@ return {
       for i, id in ipairs(group) do
         cluster.world:skew(id, releases[i]() or 0)
       end
-    end, nil, nil, { struck = group }
+    end, nil, nil, { struck = group, effects = function() return #group end }
   end,
   rank = 13,
   explore = { drawn = "always" },

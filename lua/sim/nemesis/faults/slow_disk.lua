@@ -1,5 +1,6 @@
 --- The fault slow-disk. It widens the time in which a kill takes what a node has not synced.
 
+local activity = require "sim.nemesis.activity"
 local overlap = require "sim.nemesis.overlap"
 local record = require "sim.nemesis.record"
 local targets = require "sim.nemesis.targets"
@@ -11,6 +12,7 @@ return {
   help = "a sync takes 100 ms on the disks of some nodes",
   strikes = "disks", takes_nodes = true, is_special = true, maelstrom = "by chance",
   engines = record.VIRTUAL,
+  effect = { verb = "slowed", noun = "sync", idle = "the nodes synced nothing meanwhile" },
   begin = function(cluster, random, nodes)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
     local releases = {}
@@ -22,7 +24,7 @@ return {
       for i, id in ipairs(group) do
         cluster.world:sync_time(id, releases[i]())
       end
-    end, nil, nil, { struck = group }
+    end, nil, nil, { struck = group, effects = activity.counter(cluster, group, "syncs") }
   end,
   adversary = "slow",
   explore = { drawn = "by the adversary", implies = "kill" },

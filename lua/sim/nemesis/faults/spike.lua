@@ -6,6 +6,7 @@ local links = require "sim.nemesis.links"
 return {
   help = "latencies are ten times as long, and 100 ms or more on average",
   strikes = "messages", needs_traffic = true,
+  effect = { verb = "slowed", noun = "message", idle = "it met no message" },
   begin = links.disturbing("spike", 9, "10 x latency"),
   rank = 12,
   explore = { drawn = "always" },

@@ -1,5 +1,6 @@
 --- The fault stall. Any busy machine stalls threads, so it can also happen under Maelstrom.
 
+local activity = require "sim.nemesis.activity"
 local overlap = require "sim.nemesis.overlap"
 local targets = require "sim.nemesis.targets"
 
@@ -10,6 +11,7 @@ return {
   help = "single threads of a native program wait for up to 250 ms, while the others run",
   strikes = "threads", takes_nodes = true, is_special = true, maelstrom = "by chance",
   engines = { "supervised" },
+  effect = { verb = "stalled", noun = "call", idle = "it struck no call" },
   begin = function(cluster, random, nodes)
     local group, one_in, releases = nodes or cluster.nodes, targets.pick(random, STALLS), {}
     for i, id in ipairs(group) do
@@ -21,7 +23,7 @@ return {
       for i, id in ipairs(group) do
         cluster.world:stall(id, releases[i]() or 0)
       end
-    end, nil, nil, { struck = group }
+    end, nil, nil, { struck = group, effects = activity.counter(cluster, group, "stalls") }
   end,
   explore = { own_share = 0.6 },
 }

@@ -1,0 +1,103 @@
+--- The sources of faults: the options that make a nemesis cause some. Whatever must know of all of
+--- them asks here.
+
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
+
+---@class sim.FaultSource
+---@field option string its name, and its field in a description. The value is a list
+---@field name_of fun(item: any): string the fault of an item in that list
+---@field is_in_time? fun(item: any, opts: sim.Description): boolean whether it can begin before the
+--- load ends; default: always
+---@field describe fun(opts: sim.Description): string for the heading of a run
+
+local sources = {}
+
+---@param name string
+---@return string
+local function itself(name)
+  return name
+end
+
+---@type sim.FaultSource[]
+sources.all = {
+  {
+    option = "nemesis",
+    name_of = itself,
+    describe = function(opts)
+      local toggled = lists.filter(opts.nemesis, function(name)
+        return not faults.traits(name).is_lasting
+      end)
+      return table.concat(opts.nemesis, " and ")
+        .. (toggled[1] and (" every %s s"):format(opts.nemesis_interval) or "")
+    end,
+  },
+  {
+    option = "faults",
+    name_of = function(fault) return fault.name end,
+    is_in_time = function(fault, opts) return fault.from < opts.time_limit end,
+    describe = function(opts) return tostring(opts.given.faults) end,
+  },
+  {
+    option = "ambush",
+    name_of = itself,
+    describe = function(opts) return "ambush by " .. opts.given.ambush end,
+  },
+  {
+    option = "adversary",
+    name_of = itself,
+    describe = function(opts) return "an adversary with " .. opts.given.adversary end,
+  },
+}
+
+--- The names of the options.
+---@type string[]
+sources.options = lists.map(sources.all, function(source) return source.option end)
+
+--- The faults that a run asks for. A name may be there more than once.
+---@param opts sim.Description
+---@param how? {in_time: boolean} only those that can begin before the load ends
+---@return string[]
+function sources.names(opts, how)
+  local names = {}
+  for _, source in ipairs(sources.all) do
+    for _, item in ipairs(opts[source.option] or {}) do
+      if not (how and how.in_time and source.is_in_time) or source.is_in_time(item, opts) then
+        table.insert(names, source.name_of(item))
+      end
+    end
+  end
+  return names
+end
+
+--- Whether the user has given one of the options.
+---@param opts sim.Description
+---@return boolean
+function sources.is_given(opts)
+  return lists.filter(sources.options, function(option) return opts.given[option] end)[1] ~= nil
+end
+
+--- Returns changes to the options that also take all faults away.
+---@param changes sim.Changes? they may name faults anew
+---@return sim.Changes
+function sources.none(changes)
+  local all = { ["fault-windows"] = false } ---@type sim.Changes
+  for _, option in ipairs(sources.options) do
+    all[option] = false
+  end
+  for name, value in pairs(changes or {}) do
+    all[name] = value
+  end
+  return all
+end
+
+--- A few words for each source that a run has.
+---@param opts sim.Description
+---@return string[]
+function sources.describe(opts)
+  return lists.map(sources.all, function(source)
+    return opts[source.option][1] and source.describe(opts) or nil
+  end)
+end
+
+return sources
