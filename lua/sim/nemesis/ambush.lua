@@ -59,7 +59,7 @@ function Ambush:strike(sighting)
   end
   -- At once, or when the message may have had its effect.
   local delay = (traits.catches or random:unit() < 0.5) and 0
-    or random:unit() * (0.002 + 0.003 * self.opts.latency)
+    or random:unit() * (0.002 + 0.003 * self.cluster.max_latency)
   local is_blink = random:unit() < (traits.blink_share or 0.1)
   local duration = random:unit() * (is_blink and 0.02 or self.longest)
   if world:now_us() + delay * 1e6 + 2 >= self.to_us then
@@ -121,7 +121,7 @@ end
 
 --- Lies in wait for as long as the load lasts.
 ---@param cluster table see sim.run.cluster
----@param opts table ambush (names of faults), seed, latency, time_limit and fault_scale
+---@param opts table ambush (names of faults), seed, time_limit and fault_scale
 ---@param switch sim.Switch
 function ambush.start(cluster, opts, switch)
   local random, now_us = randoms.stream(opts.seed, "ambush"), cluster.world:now_us()

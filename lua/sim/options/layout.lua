@@ -18,6 +18,7 @@ local network = require "sim.network"
 ---@field faults sim.Scheduled[] those of --faults, with nodes in place of groups
 ---@field groups sim.Group[]? with --mix
 ---@field group_of table<string, sim.Group>? the same, by id
+---@field max_latency number milliseconds: the mean latency of the slowest link
 ---@field is_large boolean
 ---@field has_uneven_links boolean then a slow link does not hold up a fast one
 local Layout = {}
@@ -72,6 +73,19 @@ function Layout:scripts()
   end)
 end
 
+---@param self sim.Layout
+---@return number milliseconds
+local function max_latency_of(self)
+  local max = self.opts.latency
+  for _, row in ipairs(self.net and self.net.latencies or {}) do
+    max = math.max(max, table.unpack(row))
+  end
+  for _, edge in ipairs(self.graph and self.graph.latencies or {}) do
+    max = math.max(max, edge.latency)
+  end
+  return max + (self.net and self.net.jitter or 0)
+end
+
 --- Reads the files that the options name, as they are now, and finds the nodes of each fault.
 --- Raises a failure if something is wrong.
 ---@param opts sim.Description
@@ -85,6 +99,7 @@ function layout.read(opts)
   if graph.is_file(opts.topology) then
     self:neighbours()
   end
+  self.max_latency = max_latency_of(self)
   self.has_uneven_links = (self.net or self.graph and self.graph.latencies[1]) ~= nil
   failure.need(opts.engine.is_simulated or not (self.has_uneven_links or opts.loss),
     "--live: real machines have their own network", failure.BAD_OPTIONS)

@@ -88,7 +88,7 @@ function drawn_load.start(run, is_over)
 
   local function add_rival(node)
     local latencies = rivalry:unit() < 0.3 and 0 or rivalry:unit() * RIVAL_LATENCIES
-    world:after(latencies * opts.latency / 1000, function() begin(node) end)
+    world:after(latencies * run.layout.max_latency / 1000, function() begin(node) end)
   end
 
   local function issue()

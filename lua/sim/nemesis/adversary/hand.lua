@@ -38,7 +38,7 @@ function hand.new(cluster, opts, switch)
   return setmetatable({
     world = cluster.world, nodes = cluster.nodes, roles = roles, switch = switch,
     random = randoms.stream(opts.seed, "adversary"), left = MAX_FAULTS,
-    latency = math.max(opts.latency / 1000, LEAST_LATENCY), scale = opts.fault_scale,
+    latency = math.max(cluster.max_latency / 1000, LEAST_LATENCY), scale = opts.fault_scale,
     gap = math.min(1 / opts.rate, opts.fault_scale),
     from_us = now_us, to_us = now_us + opts.time_limit * 1e6,
   }, Hand)

@@ -117,7 +117,7 @@ local function tell_losses(run, messages, add)
   for _, message in ipairs(messages) do
     local key = ("%s to %s"):format(message.src, message.dest) .. message.kind
     local is_lost = not message.received_us and message.sent_us < last_us
-      and message.sent_us + (1 + 10 * run.opts.latency) * 1000 < run.duration_us
+      and message.sent_us + (1 + 10 * run.layout.max_latency) * 1000 < run.duration_us
     if is_lost and not by_key[key] then
       by_key[key] = { first = message, count = 0 }
       groups[#groups + 1] = by_key[key]

@@ -98,7 +98,7 @@ function Teller:causes(anchors, run)
       local answer = self:answer_to(message, "which")
       local last = answer ~= "" and message.reply or message
       local is_late = last.received_us
-        and last.received_us - message.sent_us > LATE_US + 4000 * run.opts.latency
+        and last.received_us - message.sent_us > LATE_US + 4000 * run.layout.max_latency
       self.add(message.sent_us, "message", ("%s sends %s to %s%s%s"):format(message.src,
         self.describe(message), message.dest, answer,
         is_late and "; that arrives at " .. format.seconds(last.received_us * 1000) or ""),
