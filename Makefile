@@ -51,6 +51,7 @@ TESTS := $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildc
 TEST_HELPERS = $(patsubst %.c,$(BUILD)/%.o,$(filter-out tests/c/test_%,$(wildcard tests/c/*.c)))
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
 SPECS = $(sort $(shell find tests -name '*_spec.lua' 2>/dev/null))
+SLOW_SPECS = $(shell grep '^tests/' tests/slow.txt 2>/dev/null)
 
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
 FAILING_ALLOC = malloc calloc realloc strdup
@@ -62,13 +63,13 @@ TEST_LINK = $(addprefix -Wl$(comma)--wrap=,$(FAILING_ALLOC) $(FAILING_CALLS))
 ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS)),0)
   MAKEFLAGS += -j$(shell getconf _NPROCESSORS_ONLN || echo 2)
 endif
-ifneq ($(filter demo test test-c test-lua test-page test-threads test-checked check lint,$(MAKECMDGOALS)),)
+ifneq ($(filter demo test test-slow test-c test-lua test-page test-threads test-checked check lint,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 
 .DELETE_ON_ERROR:
-.PHONY: all FORCE help deps docs demo test test-c test-lua test-threads test-checked test-page \
-  test-programs executables check fuzz fuzz-programs playground atlas planted survive survive-long \
+.PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-threads test-checked \
+  test-page test-programs executables check fuzz fuzz-programs playground atlas planted survive survive-long \
   libraries planted-libraries combinations saboteurs crash soak hosts twice valgrind \
   test-native releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-dist uninstall clean
@@ -196,10 +197,15 @@ demo: ## 25 nodes broadcast over a slow and partitioned network
 	@$(MAKE) -s all
 	./sim test -w broadcast --bin "./node challenges/broadcast_3e.lua" --node-count 25 --time-limit 20 --rate 100 --latency 100 --nemesis partition
 
-test: ## run the tests, except the long ones (ONLY=string: those with it in their names)
+test: ## run the C tests and the quick specs (ONLY=string: all with it in their names)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(TESTS) $(SPECS)
+	@scripts/test $(BUILD) $(TESTS) $(filter-out $(if $(ONLY),,$(SLOW_SPECS)),$(SPECS))
+
+test-slow: ## run the other specs, which tests/slow.txt lists
+	@scripts/deps build test
+	@$(MAKE) -s all executables
+	@scripts/test $(BUILD) $(SLOW_SPECS)
 
 test-c: ## run the unit tests of the C code
 	@scripts/deps build test

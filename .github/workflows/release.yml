@@ -32,7 +32,7 @@ jobs:
         run: |
           brew install cmocka coreutils lua@5.4 luarocks
           luarocks --lua-version=5.4 --lua-dir="$(brew --prefix lua@5.4)" --tree="$(brew --prefix)" install busted
-      - run: make test
+      - run: make test test-slow
       - run: make dist
       - uses: actions/upload-artifact@v4
         with:

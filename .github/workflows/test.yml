@@ -4,7 +4,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev make
       - uses: actions/checkout@v4
@@ -12,4 +12,5 @@ jobs:
           fetch-depth: 0 # make releases builds the releases from the history
       - run: make deps
       - run: make test
+      - run: make test-slow
       - run: git config --global --add safe.directory "$PWD" && make releases

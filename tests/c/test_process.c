@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { PATIENCE_MS = 10000, MOMENT_MS = 50 };
+enum { PATIENCE_MS = 90000, MOMENT_MS = 50 };
 
 /* Whether there are data, or an end, within this time. */
 static int is_readable(int fd, int timeout_ms)

@@ -7,7 +7,7 @@
 --     local ran = sh:run("./node --version")
 --     ran.out, ran.err, ran.status
 
-local TIMEOUT = 60 -- seconds; far above what anything here takes, sanitizers included
+local TIMEOUT = 600 -- seconds; only a hang takes so long, even with sanitizers on a busy machine
 
 local Shell = {}
 Shell.__index = Shell
@@ -103,6 +103,23 @@ function Shell:run(command, options)
     error("took too long: " .. command, 2)
   end
   return { out = self:read(".out"), err = self:read(".err"), status = status }
+end
+
+-- The signal waits for processor time, since a busy machine may take any time to start a program.
+local INTERRUPT = [[
+%s &
+pid=$!
+if [ -e /proc/self/stat ]; then
+  while [ "$(awk '$3 != "Z" { print $14 + $15 }' /proc/$pid/stat)" -lt 50 ]; do sleep 0.02; done
+else
+  sleep 5
+fi 2>/dev/null
+kill -INT $pid
+wait $pid]]
+
+--- Runs one program as Shell:run does, and interrupts it after half a second of computing.
+function Shell:interrupt(command, options)
+  return self:run(INTERRUPT:format(command), options)
 end
 
 return shell

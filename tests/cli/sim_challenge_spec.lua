@@ -112,7 +112,7 @@ describe("./sim challenge", function()
   end)
 
   it("prints what is known after an interrupt", function()
-    local ran = sh:run(("timeout --preserve-status -s INT 3 %s/sim challenge 3d "
+    local ran = sh:interrupt(("%s/sim challenge 3d "
       .. "challenges/broadcast_3d.lua --seeds 500 --json"):format(sh.root),
       { cwd = sh:path("work") })
     local results = json.decode(ran.out)

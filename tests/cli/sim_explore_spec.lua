@@ -170,7 +170,7 @@ describe("./sim explore", function()
 
   it("says that it was interrupted, as compare does", function()
     local function interrupt(command)
-      return sh:run("timeout --preserve-status -s INT 1 ./sim " .. command
+      return sh:interrupt("./sim " .. command
         .. " challenges/echo_1.lua --rate 100 --time-limit 100000")
     end
     local ran = interrupt("explore --seeds 100000")

@@ -24,7 +24,7 @@ await() {
   tries=0
   until [ "$(grep -c '; ^C ends$' out)" -ge "$1" ]; do
     tries=$((tries + 1))
-    [ $tries -lt 400 ] || missing "$1"
+    [ $tries -lt 6000 ] || missing "$1"
     sleep 0.05
   done
 }

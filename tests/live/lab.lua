@@ -18,7 +18,7 @@ return function(sh)
 
   -- Waits until a function returns a true value, and returns that.
   function lab.await(what, look)
-    local deadline = os.time() + 60
+    local deadline = os.time() + 300
     while os.time() < deadline do
       local found = look()
       if found then

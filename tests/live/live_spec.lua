@@ -31,7 +31,7 @@ describe("./live", function()
   end
 
   local function wait_for(cluster)
-    for _ = 1, 200 do
+    for _ = 1, 3000 do
       if ask(cluster, "n0", '{"type": "live_status"}').out:find('"is_ready":true') then
         return
       end
@@ -60,8 +60,10 @@ describe("./live", function()
     wait_for("one")
     assert.equal('{"type":"broadcast_ok","in_reply_to":1}\n',
       ask("one", "n1", '{"type": "broadcast", "message": 7}').out)
-    os.execute("sleep 1")
-    assert.same({ 7 }, json.decode(ask("one", "n2", '{"type": "read"}').out).messages)
+    assert.same({ 7 }, lab.await("the arrival of the value", function()
+      local values = json.decode(ask("one", "n2", '{"type": "read"}').out).messages
+      return values[1] and values
+    end))
     local refused = ask("one", "n2", '{"type": "live_kill"}')
     assert.same({ 1, "n2 runs without --allow-faults" },
       { refused.status, json.decode(refused.out).text })
@@ -128,8 +130,10 @@ describe("./live", function()
   end)
 
   it("starts a program again that ended, when it is told to", function()
-    os.execute(("timeout 3 ./live node --restart --nodes 1 --cluster again --nats %s -- false "
-      .. "2>%s"):format(url, sh:path("again")))
+    local pid = lab.spawn(("./live node --restart --nodes 1 --cluster again --nats %s -- false")
+      :format(url), "again")
+    lab.await("the second end", function() return (sh:read("again") or ""):find("in 2 s\n") end)
+    sh:run("kill " .. pid)
     assert.matches("n0 exited with status 1; it starts again in 1 s\n.*it starts again in 2 s\n",
       sh:read("again"))
   end)

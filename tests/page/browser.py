@@ -71,7 +71,7 @@ class Browser:
         """Runs JavaScript; what it returns comes back."""
         return self.ask("POST", "/execute/sync", {"script": script, "args": list(arguments)})
 
-    def wait(self, condition, seconds=20):
+    def wait(self, condition, seconds=120):
         end = time.monotonic() + seconds
         while not self.run("return Boolean(%s)" % condition):
             if time.monotonic() > end:
