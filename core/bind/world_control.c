@@ -60,6 +60,16 @@ static int kill_node(lua_State *L)
   return 0;
 }
 
+/*** How many unsynced writes, creations and renames a node's disk has lost so far. For a script every
+ * kill counts, and for a program every power failure. It is 0 in real time.
+ * @tparam string id
+ * @treturn integer */
+static int lost_writes(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)world_check_node(L)->lost_writes);
+  return 1;
+}
+
 /*** Whether a node runs.
  * @tparam string id
  * @treturn boolean */
@@ -327,6 +337,8 @@ static const char *name_of_note(enum turn_note kind)
     return "wrote";
   case TURN_NOTE_SOUGHT:
     return "sought";
+  case TURN_NOTE_READ_BACK:
+    return "read back";
   case TURN_NOTE_LOCKED:
     return "locked";
   case TURN_NOTE_LOST_WRITES:
@@ -340,8 +352,8 @@ static const char *name_of_note(enum turn_note kind)
 
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
- * @tparam string kind "refusal", of a call; or for the paths of files "wrote", "sought" or "locked",
- *   and after a power failure "lost writes" or "lost name"
+ * @tparam string kind "refusal", of a call; or for the paths of files "wrote", "sought", "locked"
+ *   or "read back", and after a power failure "lost writes" or "lost name"
  * @treturn table array of `{text, time_us}` */
 static int notes(lua_State *L)
 {
@@ -510,6 +522,7 @@ const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"heal", heal},
                                           {"is_running", is_running},
                                           {"kill", kill_node},
+                                          {"lost_writes", lost_writes},
                                           {"mend", mend},
                                           {"pause", pause_node},
                                           {"pipe_time", pipe_time},

@@ -86,6 +86,7 @@ struct member {
   enum member_warning warning_kind;
   struct member_note *notes;        /* the newest */
   uint64_t sync_count, stall_count; /* of a program in virtual time */
+  uint64_t lost_writes;             /* of its disk, in power failures */
 
   /* Evidence for why a reply did not come. The lines are cut to QUOTED_BYTES. */
   int64_t wrote_us;        /* when it last wrote a whole line; 0: never */

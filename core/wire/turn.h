@@ -55,7 +55,8 @@ enum turn_note {
   TURN_NOTE_WROTE = 'w',
   TURN_NOTE_SOUGHT =
     's', /* it looked for a file that is missing, or opened or read one of its own */
-  TURN_NOTE_LOCKED = 'l', /* with a call that would wait for the lock */
+  TURN_NOTE_READ_BACK = 'b', /* it read what it wrote before a restart */
+  TURN_NOTE_LOCKED = 'l',    /* with a call that would wait for the lock */
 
   /* These have a path, and answer TURN_POWER_OFF. */
   TURN_NOTE_LOST_WRITES = 'W',
@@ -68,6 +69,7 @@ struct turn_answer {
   int64_t wake_ns; /* when the program wants to run again */
   int64_t status;  /* its exit status, or an enum turn_status */
   int64_t out_bytes, err_bytes;
+  int64_t lost_writes; /* after TURN_POWER_OFF: how many changes of bytes or names it has undone */
 };
 
 #endif

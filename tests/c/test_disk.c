@@ -75,6 +75,28 @@ static struct file *crash(struct fixture *b, struct file *f)
   return open_file(b, "log");
 }
 
+TEST(a_crash_counts_the_appends_that_it_spoils)
+{
+  for (uint64_t seed = 1; seed <= 200; seed++) {
+    struct fixture b;
+    struct error e;
+    begin(&b, seed);
+    struct file *f = open_file(&b, "log");
+    assert_int_equal(f->vtable->append(f, SLICE("abc"), &e), 0);
+    assert_int_equal(f->vtable->flush(f, &e), 0);
+    for (int i = 0; i < 5; i++)
+      assert_int_equal(f->vtable->append(f, SLICE("abc"), &e), 0);
+    f->vtable->close(f);
+    const size_t lost = disk_crash(&b.disk);
+    const struct slice left = disk_content(&b.disk, SLICE("log"));
+    size_t whole = 0;
+    for (size_t at = 0; at + 3 <= left.length; at += 3)
+      whole += memcmp(left.data + at, "abc", 3) == 0;
+    assert_int_equal(lost, 6 - whole);
+    end(&b);
+  }
+}
+
 TEST(a_sync_takes_its_time)
 {
   struct fixture b;

@@ -17,10 +17,29 @@ static int read_all(struct file *file, struct bytes *into, struct error *e)
                                                                  : error_set(e, "out of memory");
 }
 
+/* Counts the appends that end after `length`. Only unsynced ones are known. */
+static size_t count_appends_after(const struct disk_file *f, size_t length)
+{
+  const size_t *ends = (const size_t *)(void *)f->ends.data, all = f->ends.length / sizeof *ends;
+  size_t count = 0;
+  while (count < all && ends[all - 1 - count] > length)
+    count++;
+  return count;
+}
+
+static void make_durable(struct disk_file *f, size_t length)
+{
+  f->durable = length;
+  bytes_consume(&f->ends, f->ends.length - count_appends_after(f, length) * sizeof length);
+}
+
 static int append(struct file *file, struct slice data, struct error *e)
 {
   struct disk_file *f = disk_file(file);
-  return bytes_append_slice(&f->content, data) == 0 ? 0 : error_set(e, "out of memory");
+  const size_t end = f->content.length + data.length;
+  if (bytes_reserve(&f->ends, sizeof end) != 0 || bytes_append_slice(&f->content, data) != 0)
+    return error_set(e, "out of memory");
+  return data.length > 0 ? bytes_append(&f->ends, &end, sizeof end) : 0;
 }
 
 static int truncate_file(struct file *file, uint64_t length, struct error *e)
@@ -29,6 +48,7 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
   (void)e;
   if (length < f->content.length) {
     f->content.length = (size_t)length;
+    f->ends.length -= count_appends_after(f, f->content.length) * sizeof(size_t);
     if (f->durable > length)
       f->durable = (size_t)length;
     if (f->wanted > length)
@@ -81,7 +101,7 @@ static int flush(struct file *file, struct error *e)
 {
   struct disk_file *f = disk_file(file);
   (void)e;
-  f->durable = f->content.length;
+  make_durable(f, f->content.length);
   persist_name(f);
   return 0;
 }
@@ -93,7 +113,7 @@ static void end_sync(struct event *self)
   struct file_sync *request = f->request;
   f->request = NULL;
   if (f->durable < f->wanted)
-    f->durable = f->wanted;
+    make_durable(f, f->wanted);
   persist_name(f); /* it was not renamed since the sync began */
   request->done(request, NULL);
   d->synced(d->ctx);
@@ -139,6 +159,7 @@ void disk_init(struct disk *d, struct schedule *schedule, uint64_t seed, int64_t
 static void free_file(struct disk_file *f)
 {
   bytes_free(&f->content);
+  bytes_free(&f->ends);
   free(f);
 }
 
@@ -233,36 +254,49 @@ static size_t survivors(struct rng *random, size_t count)
   }
 }
 
-/* A disk may reorder writes. So a range of the surviving bytes may read as zeroes. */
-static void lose_some(struct rng *random, char *data, size_t length)
+/* A disk may reorder writes. So a range of the surviving bytes of a file may read as zeroes. Returns
+ * the number of whole appends that this spoils. */
+static size_t lose_some(struct rng *random, struct disk_file *f, size_t length)
 {
   if (length == 0 || rng_below(random, 4) > 0)
-    return;
-  size_t begin = (size_t)rng_below(random, length);
-  memset(data + begin, 0, (size_t)rng_below(random, length - begin) + 1);
+    return 0;
+  const size_t skipped = (size_t)rng_below(random, length), begin = f->durable + skipped;
+  const size_t count = (size_t)rng_below(random, length - skipped) + 1;
+  memset(f->content.data + begin, 0, count);
+  const size_t later = count_appends_after(f, begin + count - 1);
+  const size_t cut = count_appends_after(f, f->durable + length);
+  return count_appends_after(f, begin) - later + (later > cut);
 }
 
-/* Unsynced changes of names survive together or not at all. Files left without a name are lost. */
-static void crash_names(struct disk *d)
+/* Unsynced changes of names survive together or not at all. Files left without a name are lost.
+ * Returns the number of names that it undoes. */
+static size_t crash_names(struct disk *d)
 {
+  size_t lost = 0;
   if (rng_below(&d->random, 2) == 0)
     persist_names(d);
-  for (struct disk_file *f = d->files; f != NULL; f = f->next)
+  for (struct disk_file *f = d->files; f != NULL; f = f->next) {
+    lost += strcmp(f->name, f->durable_name) != 0;
     memcpy(f->name, f->durable_name, sizeof f->name);
+  }
   free_lost(d);
+  return lost;
 }
 
-void disk_crash(struct disk *d)
+size_t disk_crash(struct disk *d)
 {
-  crash_names(d);
+  size_t lost = crash_names(d);
   for (struct disk_file *f = d->files; f != NULL; f = f->next) {
     if (f->content.length == f->durable)
       continue;
     size_t left = survivors(&d->random, f->content.length - f->durable);
-    lose_some(&d->random, f->content.data + f->durable, left);
+    lost += lose_some(&d->random, f, left);
     f->durable += left;
+    lost += count_appends_after(f, f->durable);
     f->content.length = f->durable;
+    f->ends.length = 0;
   }
+  return lost;
 }
 
 struct slice disk_content(const struct disk *d, struct slice name)
@@ -281,6 +315,7 @@ int disk_replace(struct disk *d, struct slice name, struct slice content)
   f->content.length = 0;
   (void)bytes_append_slice(&f->content, content); /* there is room */
   f->durable = content.length;
+  f->ends.length = 0;
   persist_name(f);
   return 0;
 }

@@ -20,6 +20,7 @@ struct disk_file {
   char durable_name[DISK_NAME_BYTES + 1]; /* after a crash */
   struct bytes content;
   size_t durable;            /* length of the synced prefix */
+  struct bytes ends;         /* of size_t: where each unsynced append ends */
   struct file_sync *request; /* of the sync under way, or NULL */
   size_t wanted;             /* the length that this sync makes durable */
   int is_open;
@@ -48,8 +49,9 @@ struct file *disk_open(struct disk *d, struct slice name, struct error *e);
 int disk_list(const struct disk *d, struct bytes *names, struct error *e);
 void disk_remove(struct disk *d, struct slice name);
 
-/* Decides which data survive a kill. All files must be closed. */
-void disk_crash(struct disk *d);
+/* Decides which data survive a kill. All files must be closed. Returns the number of appends
+ * that did not survive whole, and of names that were undone. */
+size_t disk_crash(struct disk *d);
 
 /* The current content of a file, valid until its next write. NULL data: there is no such file. */
 struct slice disk_content(const struct disk *d, struct slice name);

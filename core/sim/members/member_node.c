@@ -223,7 +223,7 @@ static void kill_node(struct member *m)
   v->node = NULL;
   v->is_busy = 0;
   v->batch_end_us = 0;
-  disk_crash(&v->disk);
+  m->lost_writes += disk_crash(&v->disk);
   follow(m);
 }
 

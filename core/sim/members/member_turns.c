@@ -287,6 +287,7 @@ static int end(struct program *v, struct error *e)
   world_take_unfinished(m, take_lines(m, out, world_take_line));
   const struct slice err = {out.data + out.length, (size_t)answer.err_bytes};
   take_notes(v, take_lines(m, err, world_take_diagnostics));
+  m->lost_writes += (uint64_t)answer.lost_writes;
   if (answer.status >= 0)
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0); /* never too early */

@@ -39,6 +39,7 @@ long call_truncate(struct thread *t);
 long call_ftruncate(struct thread *t);
 long call_fallocate(struct thread *t);
 long call_map(struct thread *t);
+long call_madvise(struct thread *t);
 long call_msync(struct thread *t);
 long call_sync(struct thread *t);
 

@@ -123,6 +123,8 @@ static void note_open(const struct place *p, int flags)
   const int is_read = p->own != NULL && S_ISREG(p->mode) && (flags & O_ACCMODE) == O_RDONLY;
   if (p->mode == 0 && flags & O_CREAT)
     usage_note(TURN_NOTE_WROTE, p->path);
+  if (p->own != NULL && S_ISREG(p->mode))
+    usage_note_open(p->own, flags);
   if (is_read || (p->mode == 0 && (!(flags & O_CREAT) || flags & O_EXCL)))
     usage_note(TURN_NOTE_SOUGHT, p->path);
 }

@@ -3,6 +3,7 @@
 
 #include "supervisor/files/buffers.h"
 #include "supervisor/files/place.h"
+#include "supervisor/files/touched.h"
 #include "supervisor/files/unsynced.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/scheduler/descriptors.h"
@@ -33,19 +34,24 @@ long storage_await_sync(struct thread *t)
 {
   if (node.clock->now < t->deadline)
     return CALL_PARK;
-  unsynced_end_sync(t->synced, t->sync_mark);
-  t->sync_mark = 0;
+  unsynced_end_sync(t);
   return (long)t->moved;
+}
+
+static long begin_range_sync(struct thread *t, struct content *c, off_t at, off_t end)
+{
+  notes_add(TURN_NOTE_SYNC, "");
+  if (c != NULL)
+    c->is_synced = 1;
+  unsynced_begin_sync(t, c, at, end);
+  t->deadline = node.clock->now + node.sync_time;
+  return storage_await_sync(t);
 }
 
 /* Syncs a file, or with NULL all files. */
 static long begin_sync(struct thread *t, struct content *c)
 {
-  notes_add(TURN_NOTE_SYNC, "");
-  t->synced = c;
-  t->sync_mark = unsynced_begin_sync(c);
-  t->deadline = node.clock->now + node.sync_time;
-  return storage_await_sync(t);
+  return begin_range_sync(t, c, 0, INT64_MAX);
 }
 
 /* A real file or folder has no changes, but its sync also makes names durable. */
@@ -67,24 +73,37 @@ long call_sync(struct thread *t)
 
 /* --- mappings ----------------------------------------------------------- */
 
-/* The filter stops only for a shared mapping. */
+/* The filter stops only for a shared mapping. We do not see mprotect, so a mapping counts as written
+ * if its descriptor may write. */
 long call_map(struct thread *t)
 {
   struct stat file;
-  const int is_written = t->args[2] & PROT_WRITE && !(t->args[3] & MAP_ANONYMOUS);
-  struct content *own =
-    is_written ? writable(descriptors_watch(t, (int)t->args[4], 0), &file) : NULL;
-  if (own != NULL) {
+  const int copy = t->args[3] & MAP_ANONYMOUS ? -1 : descriptors_watch(t, (int)t->args[4], 0);
+  struct content *own = copy >= 0 && fstat(copy, &file) == 0 ? tree_content_of(&file) : NULL;
+  if (own == NULL)
+    return CALL_KERNEL;
+  usage_note_read(own);
+  if (writable(copy, &file) != NULL) {
     usage_note_write(own);
     unsynced_map(own);
   }
   return CALL_KERNEL;
 }
 
+/* The filter stops only for advice that removes pages from the page tables. */
+long call_madvise(struct thread *t)
+{
+  (void)t;
+  for (struct content *c = tree_contents(); c != NULL; c = c->next)
+    touched_forget(c);
+  return CALL_KERNEL;
+}
+
 struct search {
-  long start, end;
+  long start, end; /* addresses */
   struct content *found;
-  int count; /* of different files */
+  int count;         /* of different files */
+  off_t first, last; /* the range of the file that they map */
 };
 
 static int find_mapped(const struct mapping *m, void *ctx)
@@ -92,23 +111,29 @@ static int find_mapped(const struct mapping *m, void *ctx)
   struct search *s = ctx;
   struct content *own = tree_content_of(&(struct stat){.st_dev = m->device, .st_ino = m->inode});
   if (own != NULL && m->is_shared && m->start < s->end && m->end > s->start) {
+    const off_t first = (off_t)m->offset + (s->start > m->start ? s->start - m->start : 0);
+    const off_t last = (off_t)m->offset + (s->end < m->end ? s->end : m->end) - m->start;
+    s->first = first < s->first ? first : s->first;
+    s->last = last > s->last ? last : s->last;
     s->count += own != s->found;
     s->found = own;
   }
   return 0;
 }
 
-/* This syncs whole files, though the call names only a range. */
+/* A range that maps several files syncs all files. */
 long call_msync(struct thread *t)
 {
-  struct search s = {t->args[0], t->args[0] + t->args[1], NULL, 0};
   if (t->sync_mark != 0)
     return storage_await_sync(t);
   const long error = t->args[2] & MS_SYNC ? inject_call(t, SYS_msync, t->args) : CALL_KERNEL;
-  if (error != 0)
+  if (error != 0 || t->args[1] == 0)
     return error;
+  struct search s = {.start = t->args[0], .end = t->args[0] + t->args[1], .first = INT64_MAX};
   (void)tracee_visit_mappings(t->process, find_mapped, &s);
-  return s.count == 0 ? 0 : begin_sync(t, s.count == 1 ? s.found : NULL);
+  if (s.count == 1)
+    return begin_range_sync(t, s.found, s.first, s.last);
+  return s.count == 0 ? 0 : begin_sync(t, NULL);
 }
 
 /* --- writes ------------------------------------------------------------- */
@@ -157,7 +182,7 @@ long storage_write(struct thread *t, int copy, const struct stat *file)
   if (written < 0)
     return written;
   t->moved = (size_t)written;
-  return begin_sync(t, own);
+  return begin_range_sync(t, own, at, at + written);
 }
 
 /* --- sizes -------------------------------------------------------------- */
@@ -166,6 +191,8 @@ int storage_resize(struct content *own, off_t size)
 {
   if (size < 0)
     return -EINVAL;
+  if (size == 0)
+    usage_note_emptied(own);
   unsynced_resize(own, lseek(own->fd, 0, SEEK_END), size);
   tree_touch(own);
   return ftruncate(own->fd, size) == 0 ? 0 : -errno;

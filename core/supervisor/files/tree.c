@@ -43,6 +43,7 @@ void tree_forget_changes(struct content *c)
   if (c->image >= 0)
     (void)close(c->image);
   c->image = -1;
+  c->stale_at = c->stale_end = 0;
 }
 
 void tree_close_unnamed(struct content *c)

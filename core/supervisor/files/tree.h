@@ -26,10 +26,16 @@ struct content {
   dev_t original_device;
   ino_t original_inode;
 
-  struct bytes changes; /* pointers from malloc: see unsynced.h */
-  int image;            /* a memfd with an earlier state of a mapped file, or -1 */
+  struct bytes changes;      /* pointers from malloc: see unsynced.h */
+  int image;                 /* a memfd with an earlier state of a mapped file, or -1 */
+  off_t stale_at, stale_end; /* the latest write by a call, which the image does not have yet */
+  uint64_t layout;           /* of its mappings: see touched.c */
 
-  int is_written, is_read, is_log; /* see usage.h */
+  int is_synced;           /* ever */
+  int is_log;              /* see usage.h */
+  int is_changed_by_input; /* it was written after the program had read its input */
+  int written_in, read_in; /* the latest start of the program that did so, from 1; or 0 */
+  int kept_since;          /* the start that first wrote its present bytes, or 0 */
 };
 
 struct entry {

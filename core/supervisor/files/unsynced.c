@@ -1,7 +1,9 @@
 #include "supervisor/files/unsynced.h"
 
+#include "supervisor/files/touched.h"
 #include "supervisor/tracee/notes.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -59,23 +61,44 @@ static void keep(struct content *c, int from, off_t at, off_t end, off_t size, o
   memcpy(node_extend(&c->changes, sizeof change), &change, sizeof change);
 }
 
-/* Keeps the pages in which a mapped file differs from its image, and updates that. A hole in the file
- * was never written. */
-static void compare(struct content *c)
+static void copy_to_image(const struct content *c, off_t at, off_t end)
+{
+  char page[PAGE];
+  while (at < end && (at = lseek(c->fd, at, SEEK_DATA)) >= 0 && at < end) {
+    const ssize_t n = pread(c->fd, page, end - at < PAGE ? (size_t)(end - at) : PAGE, at);
+    if (n <= 0)
+      return;
+    (void)!pwrite(c->image, page, (size_t)n, at);
+    at += n;
+  }
+}
+
+/* We hear of a write before the kernel makes it, so the image gets its bytes later. */
+static void update_image(struct content *c)
+{
+  if (c->stale_end == c->stale_at)
+    return;
+  (void)!ftruncate(c->image, size_of(c->fd));
+  (void)fallocate(c->image, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, c->stale_at,
+                  c->stale_end - c->stale_at);
+  copy_to_image(c, c->stale_at, c->stale_end);
+  c->stale_at = c->stale_end = 0;
+}
+
+/* Keeps the pages of a range in which a mapped file differs from its image, and updates that. A hole
+ * in the file was never written. */
+static void compare(struct content *c, off_t at, off_t end)
 {
   char now[PAGE], before[PAGE];
   if (c->image < 0)
     return;
-  const off_t size = size_of(c->fd), old_size = size_of(c->image);
-  if (size > old_size) {
-    keep(c, c->image, old_size, size, old_size, size);
-    (void)!ftruncate(c->image, size);
-  }
-  for (off_t at = 0; (at = lseek(c->fd, at, SEEK_DATA)) >= 0; at += PAGE) {
+  update_image(c);
+  for (at -= at % PAGE; at < end && (at = lseek(c->fd, at, SEEK_DATA)) >= 0 && at < end;
+       at += PAGE) {
     const ssize_t n = pread(c->fd, now, PAGE, at);
     if (n > 0 && pread(c->image, before, (size_t)n, at) == n &&
         memcmp(now, before, (size_t)n) != 0) {
-      keep(c, c->image, at, at + n, size, size);
+      keep(c, c->image, at, at + n, at + n, at + n);
       (void)!pwrite(c->image, now, (size_t)n, at);
     }
   }
@@ -83,20 +106,22 @@ static void compare(struct content *c)
 
 void unsynced_map(struct content *c)
 {
-  char page[PAGE];
+  touched_forget(c);
   if (c->fd < 0 || c->image >= 0 || (c->image = memfd_create("hearsay-image", MFD_CLOEXEC)) < 0)
     return;
   (void)!ftruncate(c->image, size_of(c->fd));
-  for (off_t at = 0; (at = lseek(c->fd, at, SEEK_DATA)) >= 0; at += PAGE) {
-    const ssize_t n = pread(c->fd, page, PAGE, at);
-    (void)!pwrite(c->image, page, n > 0 ? (size_t)n : 0, at);
-  }
+  copy_to_image(c, 0, INT64_MAX);
 }
 
 void unsynced_write(struct content *c, off_t size, off_t at, size_t count)
 {
-  if (c->fd < 0 || c->image >= 0 || at < 0 || at > INT64_MAX / 2)
+  if (c->fd < 0 || at < 0 || at > INT64_MAX / 2 || count > INT64_MAX / 2)
     return;
+  if (c->image >= 0) {
+    compare(c, at, at + (off_t)count);
+    c->stale_at = at;
+    c->stale_end = at + (off_t)count;
+  }
   if (count > MAX_CHANGE_BYTES) {
     forget_oldest(c, count_of(c));
     return;
@@ -116,7 +141,7 @@ void unsynced_resize(struct content *c, off_t size, off_t new_size)
 {
   if (c->fd < 0 || new_size == size)
     return;
-  compare(c);
+  compare(c, new_size, size);
   if (size - new_size > MAX_CHANGE_BYTES)
     forget_oldest(c, count_of(c));
   else if (new_size < size)
@@ -129,30 +154,67 @@ void unsynced_resize(struct content *c, off_t size, off_t new_size)
 
 /* --- syncing ------------------------------------------------------------ */
 
-uint64_t unsynced_begin_sync(struct content *c)
+static void find_mapped_changes(struct thread *t, struct content *c)
 {
-  if (c != NULL)
-    compare(c);
-  for (struct content *each = c == NULL ? tree_contents() : NULL; each != NULL; each = each->next)
-    compare(each);
-  return node.tries;
+  if (c->image >= 0) {
+    update_image(c);
+    touched_visit(t, c, compare);
+  }
 }
 
-static void settle(struct content *c, uint64_t mark)
-{
-  size_t count = 0;
-  while (count < count_of(c) && changes_of(c)[count]->mark <= mark)
-    count++;
-  forget_oldest(c, count);
-}
-
-void unsynced_end_sync(struct content *c, uint64_t mark)
+void unsynced_begin_sync(struct thread *t, struct content *c, off_t at, off_t end)
 {
   if (c != NULL)
-    settle(c, mark);
+    find_mapped_changes(t, c);
   for (struct content *each = c == NULL ? tree_contents() : NULL; each != NULL; each = each->next)
-    settle(each, mark);
-  tree_settle_names(mark);
+    find_mapped_changes(t, each);
+  t->synced = c;
+  t->sync_at = at;
+  t->sync_end = end;
+  t->sync_mark = node.tries;
+}
+
+static int share_a_page(const struct change *a, const struct change *b)
+{
+  return a->at / PAGE <= (b->end - 1) / PAGE && b->at / PAGE <= (a->end - 1) / PAGE;
+}
+
+/* Forgets the changes that a sync has made durable: those of its range and of the size, and the
+ * earlier ones that lie under them, since undoing these would spoil them. */
+static void settle(struct content *c, const struct change *sync)
+{
+  static unsigned char is_durable[MAX_CHANGES];
+  struct change **all = changes_of(c);
+  const size_t count = count_of(c);
+  struct change outside = {.at = INT64_MAX}; /* spans the durable changes that stick out */
+  for (size_t i = count; i-- > 0;) {
+    const struct change *one = all[i];
+    is_durable[i] = one->mark <= sync->mark && (one->size >= 0 || share_a_page(one, sync) ||
+                                                (outside.end > 0 && share_a_page(one, &outside)));
+    if (is_durable[i] && (one->at < sync->at || one->end > sync->end)) {
+      outside.at = one->at < outside.at ? one->at : outside.at;
+      outside.end = one->end > outside.end ? one->end : outside.end;
+    }
+  }
+  size_t kept = 0;
+  for (size_t i = 0; i < count; i++)
+    if (is_durable[i])
+      free(all[i]);
+    else
+      all[kept++] = all[i];
+  c->changes.length = kept * sizeof(struct change *);
+}
+
+void unsynced_end_sync(struct thread *t)
+{
+  const struct change sync = {.mark = t->sync_mark, .at = t->sync_at, .end = t->sync_end};
+  struct content *c = t->synced;
+  if (c != NULL)
+    settle(c, &sync);
+  for (struct content *each = c == NULL ? tree_contents() : NULL; each != NULL; each = each->next)
+    settle(each, &sync);
+  tree_settle_names(sync.mark);
+  t->sync_mark = 0;
 }
 
 /* --- losing ------------------------------------------------------------- */
@@ -162,11 +224,6 @@ static void undo(const struct content *c, const struct change *change)
   if (change->size >= 0)
     (void)!ftruncate(c->fd, change->size);
   (void)!pwrite(c->fd, change->old, change->saved, change->at);
-}
-
-static int share_a_page(const struct change *a, const struct change *b)
-{
-  return a->at / PAGE <= (b->end - 1) / PAGE && b->at / PAGE <= (a->end - 1) / PAGE;
 }
 
 /* A disk may reorder writes. This undoes some of the first `count` changes, and returns how many. */
@@ -194,9 +251,10 @@ static size_t draw_survivors(struct rng *random, size_t count)
   return rng_below(random, 2) == 0 ? 0 : (size_t)rng_below(random, count + 1);
 }
 
-static void lose_in_file(struct content *c, struct rng *random)
+/* Returns the number of changes that a file with a name has lost. */
+static size_t lose_in_file(struct content *c, struct rng *random)
 {
-  compare(c);
+  compare(c, 0, INT64_MAX);
   size_t lost = 0;
   if (count_of(c) > 0) {
     const size_t survivors = draw_survivors(random, count_of(c));
@@ -208,6 +266,7 @@ static void lose_in_file(struct content *c, struct rng *random)
   if (lost > 0 && c->links > 0)
     notes_add(TURN_NOTE_LOST_WRITES, tree_path_of(c));
   tree_forget_changes(c);
+  return c->links > 0 ? lost : 0;
 }
 
 static void tell_name(const char *path)
@@ -215,11 +274,14 @@ static void tell_name(const char *path)
   notes_add(TURN_NOTE_LOST_NAME, path);
 }
 
-void unsynced_lose(uint64_t seed)
+size_t unsynced_lose(uint64_t seed)
 {
   struct rng random;
   rng_init(&random, seed, "power");
-  tree_undo_names(draw_survivors(&random, tree_count_unsettled_names()), tell_name);
+  const size_t names = tree_count_unsettled_names(), survivors = draw_survivors(&random, names);
+  size_t lost = names - survivors;
+  tree_undo_names(survivors, tell_name);
   for (struct content *c = tree_contents(); c != NULL; c = c->next)
-    lose_in_file(c, &random);
+    lost += lose_in_file(c, &random);
+  return lost;
 }

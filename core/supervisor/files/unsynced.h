@@ -7,6 +7,7 @@
  *   one may be torn at a page.
  * - A file keeps its changes up to some point. It may also lose an earlier write in place, if no
  *   surviving one shares a page with it.
+ * - msync, and a write with O_DSYNC, sync only their own pages, and the size of the file.
  * - Creations and renames survive in their order, up to some point. A sync of any file or folder
  *   makes them all durable, and so does a removal.
  *
@@ -20,16 +21,18 @@
 void unsynced_write(struct content *c, off_t size, off_t at, size_t count);
 void unsynced_resize(struct content *c, off_t size, off_t new_size);
 
-/* The program has mapped the file for writing. From now on we find its changes by comparing. */
+/* The program has a shared mapping that it may write, perhaps after mprotect. From now on we also
+ * find its changes by comparing. */
 void unsynced_map(struct content *c);
 
-/* Begins a sync of a file, or with NULL of all files. Returns its mark. */
-uint64_t unsynced_begin_sync(struct content *c);
+/* Begins the thread's sync of a range of a file, or with NULL of all files. This may inject calls. */
+void unsynced_begin_sync(struct thread *t, struct content *c, off_t at, off_t end);
 
 /* Ends it. What was written meanwhile is not durable yet. */
-void unsynced_end_sync(struct content *c, uint64_t mark);
+void unsynced_end_sync(struct thread *t);
 
-/* Decides what survives a power failure, and notes what does not. All processes must have ended. */
-void unsynced_lose(uint64_t seed);
+/* Decides what survives a power failure, and notes what does not. All processes must have ended.
+ * Returns the number of changes that it has undone, of bytes and of names. */
+size_t unsynced_lose(uint64_t seed);
 
 #endif

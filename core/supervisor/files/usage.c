@@ -1,35 +1,90 @@
 #include "supervisor/files/usage.h"
 
+#include "base/hash.h"
+#include "base/map.h"
 #include "supervisor/tracee/notes.h"
+
+#include <fcntl.h>
+
+static int start; /* counts the starts of the program */
+
+/* Paths that this start has read, and that an earlier one wrote only before its first input. Such a
+ * file may be something that a runtime unpacks once. It is state if the program writes it again. */
+static struct map reread;
 
 static int is_cache(const char *path)
 {
-  return strstr(path, "/.cache/") != NULL;
+  return strstr(path, "/.cache/") != NULL || strstr(path, "/__pycache__/") != NULL ||
+         strstr(path, "/hsperfdata_") != NULL;
+}
+
+static uint64_t key_of(const char *path)
+{
+  return hash_bytes(path, strlen(path), 0);
+}
+
+void usage_restart(void)
+{
+  start++;
+  map_free(&reread);
 }
 
 /* A runtime looks for hundreds of files as it starts. */
 void usage_note(enum turn_note kind, const char *path)
 {
-  if (!is_cache(path) && (kind != TURN_NOTE_SOUGHT || node.has_read_input))
+  if (is_cache(path))
+    return;
+  if (kind == TURN_NOTE_WROTE && map_get(&reread, key_of(path)) != NULL)
+    notes_add_once(TURN_NOTE_READ_BACK, path);
+  if (kind != TURN_NOTE_SOUGHT || node.has_read_input)
     notes_add_once(kind, path);
 }
 
-/* Finding the path is slow, so only the first write does that. */
+/* Finding the path is slow, so only the first write of a start does that. */
 void usage_note_write(struct content *c)
 {
-  const char *path = c->is_written ? NULL : tree_path_of(c);
+  const char *path = c->written_in == start ? NULL : tree_path_of(c);
   if (path != NULL) {
     const char *extension = strrchr(path, '.');
     c->is_log = extension != NULL && strcmp(extension, ".log") == 0;
     usage_note(TURN_NOTE_WROTE, path);
   }
-  c->is_written = 1;
+  c->written_in = start;
+  c->kept_since = c->kept_since != 0 ? c->kept_since : start;
+  c->is_changed_by_input |= node.has_read_input;
+}
+
+void usage_note_emptied(struct content *c)
+{
+  c->kept_since = 0;
+}
+
+static void note_if_read_back(const struct content *c, const char *path)
+{
+  if (path == NULL || c->kept_since == 0 || c->kept_since == start)
+    return;
+  if (c->is_changed_by_input)
+    usage_note(TURN_NOTE_READ_BACK, path);
+  else
+    (void)map_set(&reread, key_of(path), &reread); /* out of memory only costs the note */
+}
+
+/* We do not see pread, so opening a file for reading counts. Loggers open theirs for both reading and
+ * writing, most often to append. */
+void usage_note_open(struct content *c, int flags)
+{
+  const int access = flags & O_ACCMODE;
+  const int is_updated = access == O_RDWR && !(flags & (O_APPEND | O_TRUNC));
+  if (c->kept_since != start &&
+      (access == O_RDONLY || (is_updated && (!c->is_log || c->is_synced))))
+    note_if_read_back(c, tree_path_of(c));
 }
 
 void usage_note_read(struct content *c)
 {
-  const char *path = c->is_read ? NULL : tree_path_of(c);
+  const char *path = c->read_in == start ? NULL : tree_path_of(c);
   if (path != NULL)
     usage_note(TURN_NOTE_SOUGHT, path);
-  c->is_read = 1;
+  note_if_read_back(c, path);
+  c->read_in = start;
 }

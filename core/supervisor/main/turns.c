@@ -4,6 +4,7 @@
 #include "supervisor/calls/calls.h"
 #include "supervisor/files/files.h"
 #include "supervisor/files/unsynced.h"
+#include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
 #include "supervisor/main/launch.h"
 #include "supervisor/main/placement.h"
@@ -58,11 +59,15 @@ static int move_lines(struct bytes *to, struct bytes *stream, int is_last)
   return 0;
 }
 
+static size_t lost_writes; /* for the next answer */
+
 static void answer(int to, int64_t wake, int status)
 {
   static struct bytes all;
   const int is_last = status != TURN_RUNS;
-  struct turn_answer head = {wake, status, 0, 0};
+  struct turn_answer head = {
+    .wake_ns = wake, .status = status, .lost_writes = (int64_t)lost_writes};
+  lost_writes = 0;
   all.length = 0;
   bytes_trim(&all, KEPT_BYTES);
   if (bytes_append(&all, &head, sizeof head) != 0 ||
@@ -118,6 +123,7 @@ static void start(const struct turn_head *head, char **words)
   signal_fds_reset();
   sockets_reset();
   notes_restart();
+  usage_restart();
   tree_sweep();
   if (head->todo == TURN_START) {
     tree_reset();
@@ -143,7 +149,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
     write_profile(profile);
     threads_kill_all();
     if (head.todo == TURN_POWER_OFF)
-      unsynced_lose(head.seed);
+      lost_writes = unsynced_lose(head.seed);
     answer(to, NEVER, TURN_RUNS);
     return;
   }

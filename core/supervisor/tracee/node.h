@@ -96,12 +96,13 @@ struct thread {
   int is_parked; /* until something wakes it, or until the deadline */
   int64_t deadline;
   struct futex_wait futex;
-  struct bytes watched;   /* of struct pollfd: our copies of its descriptors */
-  uint64_t tried_at;      /* unless 0: it tries again once node.resumes has passed this */
-  int is_signalled;       /* a signal may be pending */
-  uint64_t sync_mark;     /* unless 0: it waits for a sync, see files/unsynced.h */
-  struct content *synced; /* the file of that sync */
-  struct process *holder; /* its child of vfork */
+  struct bytes watched;    /* of struct pollfd: our copies of its descriptors */
+  uint64_t tried_at;       /* unless 0: it tries again once node.resumes has passed this */
+  int is_signalled;        /* a signal may be pending */
+  uint64_t sync_mark;      /* unless 0: it waits for a sync, see files/unsynced.h */
+  struct content *synced;  /* the file of that sync */
+  off_t sync_at, sync_end; /* and its range */
+  struct process *holder;  /* its child of vfork */
 
   int64_t used;          /* processor time */
   int64_t stalled_until; /* it gets no processor before */

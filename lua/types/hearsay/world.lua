@@ -111,6 +111,12 @@ function a_world:heal() end
 ---@param loses_power? boolean then a program in virtual time loses unsynced writes too
 function a_world:kill(id, loses_power) end
 
+---How many unsynced writes, creations and renames a node's disk has lost so far. For a script every
+---kill counts, and for a program every power failure. It is 0 in real time.
+---@param id string
+---@return integer
+function a_world:lost_writes(id) end
+
 ---Whether a node runs.
 ---@param id string
 ---@return boolean
@@ -197,7 +203,7 @@ function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.
 ---@param id string
----@param kind string "refusal", of a call; or for the paths of files "wrote", "sought" or "locked", and after a power failure "lost writes" or "lost name"
+---@param kind string "refusal", of a call; or for the paths of files "wrote", "sought", "locked" or "read back", and after a power failure "lost writes" or "lost name"
 ---@return table # array of `{text, time_us}`
 function a_world:notes(id, kind) end
 

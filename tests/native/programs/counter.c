@@ -1,6 +1,7 @@
 /* Unique ids from a counter on disk, natively and in WebAssembly. The argument names the way in which
  * it stores the counter; those that end with "-unsynced" omit one sync. */
 #include <fcntl.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +9,10 @@
 #include <unistd.h>
 #ifndef __wasi__
 #include <sys/mman.h>
+#include <sys/wait.h>
 #endif
+
+enum { PAGE = 4096, SIZE = 32 * PAGE };
 
 static const char *way;
 static char path[64];
@@ -23,7 +27,7 @@ static int has(const char *word)
 static void load(const char *id)
 {
   struct stat file;
-  (void)snprintf(path, sizeof path, "%s.count", id);
+  (void)snprintf(path, sizeof path, has("log") ? "%s.log" : "%s.count", id);
   if (stat(path, &file) == 0 && file.st_size > 0 && !has("forget")) {
     fd = open(path, O_RDONLY);
     (void)!pread(fd, &count, sizeof count, file.st_size - (off_t)sizeof count);
@@ -32,8 +36,22 @@ static void load(const char *id)
   fd = open(path, O_CREAT | O_RDWR | (has("append") ? O_APPEND : 0) | (has("dsync") ? O_DSYNC : 0),
             0644);
 #ifndef __wasi__
-  if (has("map") && ftruncate(fd, sizeof count) == 0)
-    mapped = mmap(NULL, sizeof count, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  if (has("pages")) { /* the counter is in the last of many pages */
+    static const char zeroes[PAGE];
+    const int is_new = lseek(fd, 0, SEEK_END) < SIZE;
+    for (int i = 0; is_new && i < SIZE / PAGE; i++)
+      (void)!write(fd, zeroes, PAGE);
+    (void)fsync(fd);
+  } else if (has("map")) {
+    (void)!ftruncate(fd, sizeof count);
+  }
+  if (has("map")) {
+    const size_t size = has("pages") ? SIZE : sizeof count;
+    mapped =
+      mmap(NULL, size, has("protect") ? PROT_READ : PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    (void)mprotect(mapped, size, PROT_READ | PROT_WRITE);
+    mapped += size / sizeof count - 1;
+  }
 #endif
 }
 
@@ -52,14 +70,38 @@ static void replace(void)
   (void)close(folder);
 }
 
+#ifndef __wasi__
+static void store_mapped(void)
+{
+  char *page = (char *)mapped - (uintptr_t)mapped % PAGE;
+  const int is_other = count % 3 == 0; /* these hide the page from the page tables of the parent */
+  if (is_other && has("child")) {
+    if (fork() == 0) {
+      *mapped = count;
+      _exit(0);
+    }
+    (void)wait(NULL);
+  } else {
+    *mapped = count;
+  }
+  if (is_other && has("advice"))
+    (void)madvise(page, PAGE, MADV_DONTNEED);
+  (void)msync(has("elsewhere") ? page - PAGE : page, PAGE, has("unsynced") ? MS_ASYNC : MS_SYNC);
+}
+#endif
+
 static void store(void)
 {
   if (has("replace")) {
     replace();
-  } else if (mapped != NULL) {
-    *mapped = count;
 #ifndef __wasi__
-    (void)msync(mapped, sizeof count, has("unsynced") ? MS_ASYNC : MS_SYNC);
+  } else if (mapped != NULL && !(has("mixed") && count % 2 == 0)) {
+    store_mapped();
+  } else if (has("pages")) {
+    const int other = open(path, O_WRONLY | O_DSYNC);
+    (void)!pwrite(fd, &count, sizeof count, SIZE - sizeof count);
+    (void)!pwrite(other, "x", 1, has("elsewhere") ? 0 : SIZE - PAGE);
+    (void)close(other);
 #endif
   } else {
     (void)!pwrite(fd, &count, sizeof count, has("append") ? lseek(fd, 0, SEEK_END) : 0);
@@ -72,17 +114,21 @@ int main(int word_count, char **words)
 {
   char line[4096], src[32], dest[32];
   way = words[word_count - 1];
+  if (has("early"))
+    load("node");
   while (fgets(line, sizeof line, stdin) != NULL) {
     const int is_init = strstr(line, "\"init\"") != NULL;
     (void)sscanf(strstr(line, "\"src\":"), "\"src\":\"%31[^\"]", src);
     (void)sscanf(strstr(line, "\"dest\":"), "\"dest\":\"%31[^\"]", dest);
     if (is_init) {
-      load(dest);
+      if (!has("early"))
+        load(dest);
     } else if (path[0] == '\0') { /* from before a restart */
       continue;
     } else {
       count++;
-      store();
+      if (!has("lazy") || count % 4 == 1)
+        store();
     }
     (void)printf("{\"src\":\"%s\",\"dest\":\"%s\",\"body\":{\"in_reply_to\":%ld,", dest, src,
                  strtol(strstr(line, "\"msg_id\":") + 9, NULL, 10));

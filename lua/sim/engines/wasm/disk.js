@@ -48,6 +48,8 @@ class Inode {
 class File extends Inode {
   data = Buffer.alloc(0);
   unsynced = new Unsynced();
+  /** @type {object | undefined} stands for the start of the program that wrote its first bytes */
+  writer;
 
   /** @param {number} size */
   #setSize(size) {
@@ -293,15 +295,21 @@ class Disk {
   /**
    * Decides what survives a power failure.
    * @param {() => number} random
-   * @returns {{names: string[], writes: string[]}} the paths that have lost these
+   * @returns {{names: string[], writes: string[], count: number}} the paths that have lost these,
+   *   and the number of all lost changes
    */
   losePower(random) {
     const before = this.list();
-    this.names.lose(random);
+    let count = this.names.lose(random);
     const after = new Map(this.list());
     const names = before.filter(([path, inode]) => after.get(path) !== inode);
-    const writes = [...after].filter(([, of]) => of instanceof File && of.unsynced.lose(random));
-    return { names: names.map(([path]) => path), writes: writes.map(([path]) => path) };
+    const writes = [];
+    for (const [path, inode] of after) {
+      const lost = inode instanceof File ? inode.unsynced.lose(random) : 0;
+      if (lost > 0) writes.push(path);
+      count += lost;
+    }
+    return { names: names.map(([path]) => path), writes, count };
   }
 }
 

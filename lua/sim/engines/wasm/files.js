@@ -49,18 +49,22 @@ function files(memory, disk, streams, awaitSync) {
     disk.find(folderOf(fd), memory.text(name, length), isCreating);
   const inodeAt = (fd, name, length) => find(fd, name, length).inode ?? refuse("NOENT");
 
-  // A program that writes a file which it has looked for keeps its state there. It says so once, as
-  // any program may (core/node/statement.h), and explore then kills it.
+  // A program keeps its state on disk if it writes a file that it has looked for, or reads one that
+  // it wrote before a restart. It says so once, as any program may (core/node/statement.h), and
+  // explore then kills it.
   let wanted = new Set();
-  function noteWrite(name) {
-    if (!wanted?.has(name)) return;
-    streams.write(2, Buffer.from("hearsay: has disk = true\n"));
+  function noteDisk() {
+    if (wanted) streams.write(2, Buffer.from("hearsay: has disk = true\n"));
     wanted = null;
+  }
+  function noteWrite(name) {
+    if (wanted?.has(name)) noteDisk();
   }
 
   function read(fd, list, count, total, place) {
     const entry = get(fd);
     if (entry.name) wanted?.add(entry.name);
+    if (entry.inode?.writer && entry.inode.writer !== open) noteDisk();
     let done = 0;
     memory.each(list, count, total, (part) => {
       if (done > 0 && !entry.inode) return 0; // a stream must not wait again
@@ -78,13 +82,17 @@ function files(memory, disk, streams, awaitSync) {
       done += part.length;
       return part.length;
     });
-    if (entry.inode) entry.inode.modified = disk.now();
+    if (entry.inode) {
+      entry.inode.modified = disk.now();
+      entry.inode.writer ??= open;
+    }
     noteWrite(entry.name);
     if (entry.inode && entry.flags & SYNCED) sync(fd);
   }
 
   function resize(file, size) {
     file.resize(size);
+    if (size === 0) file.writer = undefined;
     file.modified = disk.now();
   }
 

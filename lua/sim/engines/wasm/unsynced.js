@@ -22,14 +22,14 @@ class Unsynced {
   /**
    * Undoes the changes from some point on; most often all, which finds a missing sync soonest.
    * @param {() => number} random
-   * @returns {boolean} whether any was undone
+   * @returns {number} how many were undone
    */
   lose(random) {
     const { undos } = this;
     const survivors = random() & 1 ? 0 : (random() >>> 0) % (undos.length + 1);
     for (let i = undos.length; i-- > survivors;) undos[i]();
     this.sync();
-    return survivors < undos.length;
+    return undos.length - survivors;
   }
 }
 

@@ -18,11 +18,11 @@ const isGo = WebAssembly.Module.customSections(program, "go:buildid").length > 0
 
 class Killed extends Error {}
 
-const answer = new BigInt64Array(4);
+const answer = new BigInt64Array(5);
 const output = [[], []]; // what stdout and stderr got, in pieces
 let from, to; // the pipes
 let todo = START, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
-let notes = ""; // for its answer
+let notes = "", lostWrites = 0; // for its answer
 
 const isEnd = () => todo === KILL || todo === POWER_OFF;
 const halves = (bits) => [Number(bits & 0xffffffffn), Number(bits >> 32n)];
@@ -72,14 +72,15 @@ function end(wake, status) {
     return data.subarray(0, i === 0 ? length + QUOTED : length);
   });
   const rest = notes === "" ? err : Buffer.concat([err, Buffer.from(notes)]);
-  notes = "";
-  answer.set([wake, BigInt(status), BigInt(out.length), BigInt(rest.length)]);
+  answer.set([wake, BigInt(status), BigInt(out.length), BigInt(rest.length), BigInt(lostWrites)]);
+  [notes, lostWrites] = ["", 0];
   Atomics.add(turns, 0, 1);
   fs.writevSync(to, [answer, out, rest]);
 }
 
 function losePower() {
-  const { names, writes } = node.disk.losePower(wasi.randomNumbers(halves(~seed)));
+  const { names, writes, count } = node.disk.losePower(wasi.randomNumbers(halves(~seed)));
+  lostWrites = count;
   for (const path of names) node.note(LOST_NAME, path);
   for (const path of writes) node.note(LOST_WRITES, path);
 }

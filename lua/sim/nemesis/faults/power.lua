@@ -39,18 +39,31 @@ local function losses_of(world, ids)
   return texts
 end
 
+---@param cluster table
+---@return integer count of the writes that all disks have lost so far
+local function count_lost(cluster)
+  local count = 0
+  for _, id in ipairs(cluster.nodes) do
+    count = count + cluster.world:lost_writes(id)
+  end
+  return count
+end
+
 ---@type sim.Fault
 return {
   help = "a kill that also loses what was not synced to disk",
   strikes = "nodes", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   stopped = "killed", erases_memory = true,
+  effect = { verb = "took back", noun = "write", idle = "all was synced, so it acted as a kill" },
   begin = function(cluster, random, nodes)
+    local before = count_lost(cluster)
     local text, finish, stopped = stop(cluster, random, nodes)
+    local lost = count_lost(cluster) - before
     local losses = losses_of(cluster.world, stopped or {})
     if losses[1] then
       text = ("%s, and with it %s"):format(text, format.list(losses, SHOWN, tostring))
     end
-    return text, finish, stopped
+    return text, finish, stopped, nil, { effects = function() return lost end }
   end,
   ambush = kill.ambush,
   adversary = "stopped",
