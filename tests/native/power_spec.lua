@@ -15,6 +15,11 @@ local function often(...)
   return "--faults " .. table.concat(windows, ",")
 end
 
+local function survey_has_disk(...)
+  local opts = require("sim.options").describe({ "--node-count", "1", ... })
+  return require("sim.explore.survey").run(opts, nil, function() end).has_disk
+end
+
 -- `program` has a place for the argument of counter.c.
 local function specify(sh, program, safe_ways, unsafe_ways)
   local function run(way, options)
@@ -36,6 +41,19 @@ local function specify(sh, program, safe_ways, unsafe_ways)
       assert.same({ way, false }, { way, run(way, often("power")).workload["valid?"] })
       assert.matches("lost power, and with it [^\n]*" .. loss, sh:read("store/latest/run.json"))
     end
+  end)
+
+  it("counts the writes that it takes back", function()
+    local function effects(way)
+      run(way, often("power") .. " --rate 20 --concurrency 2 --sync-time 0")
+      local count = 0
+      for _, window in ipairs(json.decode(sh:read("store/latest/run.json")).faults) do
+        count = count + window.effects
+      end
+      return count
+    end
+    assert.is_true(effects("append-unsynced") > 5)
+    assert.is_true(effects("append-dsync") <= 2) -- the names of files that are still empty
   end)
 
   it("repeats, and is more than a kill", function()
@@ -64,20 +82,33 @@ describe("a power failure under the supervisor", function()
   local sh = lab.open(teardown)
   assert(lab.can(("cc -o %s %s"):format(sh:path("counter"), sh:path("counter.c"))))
   specify(sh, "--virtual-time --bin './counter %s'",
-    { "append", "in-place", "dsync", "replace", "map" }, UNSAFE)
+    { "append", "in-place", "dsync", "replace", "map", "map-protect", "pages", "map-pages",
+      "map-pages-mixed", "map-pages-child", "map-pages-advice" }, UNSAFE)
 
-  it("loses writes to a mapped file", function()
-    local results = sh.test(LOAD .. often("power") .. " --bin './counter map-unsynced'")
-    assert.is_false(results.workload["valid?"])
+  it("loses writes to a mapped file, and those outside the pages of a sync", function()
+    for _, way in ipairs({ "map-unsynced", "map-protect-unsynced", "map-pages-unsynced",
+      "map-pages-elsewhere", "pages-elsewhere" }) do
+      local results = sh.test(("%s%s --bin './counter %s'"):format(LOAD, often("power"), way))
+      assert.same({ way, false }, { way, results.workload["valid?"] })
+    end
   end)
 
-  it("is for programs that write a file which they have looked for", function()
-    local function has_disk(...)
-      local opts = require("sim.options").describe({ "--virtual-time", "--node-count", "1", ... })
-      return require("sim.explore.survey").run(opts, nil, function() end).has_disk
+  it("is for programs that read back what they write", function()
+    local function has_disk(workload, command)
+      return survey_has_disk("--virtual-time", "-w", workload, "--bin", command)
     end
-    assert.is_true(has_disk("-w", "unique-ids", "--bin", sh:path("counter") .. " append"))
-    assert.is_false(has_disk("-w", "echo", "--bin", lab.python .. " " .. sh:path("quirks.py")))
+    for _, way in ipairs({ "append", "early", "early-replace", "early-map", "append-log" }) do
+      assert.same({ way, true }, { way, has_disk("unique-ids", sh:path("counter") .. " " .. way) })
+    end
+    assert.is_false(has_disk("unique-ids", sh:path("counter") .. " append-log-forget"))
+    assert.is_false(has_disk("echo", lab.python .. " " .. sh:path("quirks.py")))
+  end)
+
+  it("is found without a word of shared files, if no node looks for another's", function()
+    local ran = sh.sim("explore -w unique-ids --seeds 40 --no-shrink --node-count 2 "
+      .. "--bin './counter early-lazy'")
+    assert.equal(1, ran.status)
+    assert.not_matches("A limit of ours", ran.out)
   end)
 
   it("does not take the text of a log file, which is in the node's log too", function()
@@ -99,4 +130,11 @@ describe("a power failure in WebAssembly", function()
     return
   end
   specify(sh, "counter.wasm -- %s", { "append-dsync", "replace" }, UNSAFE)
+
+  it("is for programs that read a file only if it is there", function()
+    local function has_disk(way)
+      return survey_has_disk("-w", "unique-ids", sh:path("counter.wasm"), "--", way)
+    end
+    assert.same({ true, false }, { has_disk("append"), has_disk("append-forget") })
+  end)
 end)

@@ -52,6 +52,9 @@ end
 ---@return sim.LimitEvidence?
 local function evidence_of(run, way, ids)
   local users = users_of(run, way.other)
+  for path in pairs(way.own == "locked" and {} or users_of(run, "read back")) do
+    users[path] = nil -- it is each node's own disk
+  end
   for _, id in ipairs(ids) do
     for _, note in ipairs(run.world:notes(id, way.own)) do
       local other = lists.filter(users[note.text] or {}, function(user) return user ~= id end)[1]

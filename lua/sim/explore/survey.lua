@@ -2,6 +2,7 @@
 
 local clocks = require "sim.explore.clock"
 local description = require "sim.options.description"
+local disk = require "sim.explore.disk"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -64,32 +65,6 @@ local function run_calm(opts, changes, args, tick)
   return failure.need(runner.run(description.vary(opts, all), watch, true)), sent
 end
 
--- Whether a node under the supervisor writes a file that it has looked for. Loggers look for
--- theirs too.
-local function keeps_state(world, id)
-  local sought = lists.map(world:notes(id, "sought"), function(note) return note.text end)
-  return lists.filter(world:notes(id, "wrote"), function(note)
-    return lists.contains(sought, note.text) and not note.text:find("%.log$")
-  end)[1] ~= nil
-end
-
-local function has_disk(run)
-  for _, statement in ipairs(run.world:facts("has")) do
-    if statement.subject == "disk" then
-      return statement.has_held
-    end
-  end
-  for _, group in ipairs(run.layout.groups or { run.opts }) do -- a kill may strike any group
-    local id = group.nodes[1]
-    local is_script = run.layout:engine_of(id).is_script
-    if is_script and not run.world:files(id)[1] or not is_script and not keeps_state(run.world, id)
-    then
-      return false
-    end
-  end
-  return true
-end
-
 -- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that
 -- never run.
 local function declared_in(paths)
@@ -122,13 +97,13 @@ local function choices_of(opts, run, tick)
       local other = run_calm(opts, { ["time-limit"] = 0.2, recovery = false },
         { choice.name .. "=" .. value }, tick)
       local _ <close> = other.world
-      choice.changes_disk[value] = has_disk(other) ~= has_disk(run) or nil
+      choice.changes_disk[value] = disk.is_shown(other) ~= disk.is_shown(run) or nil
     end
   end
   return choices
 end
 
--- What a calm run shows; its world is closed afterwards.
+-- What a calm run shows; its world is closed afterwards. The last result is that of disk.probe.
 local function observe(opts, changes, tick)
   local run, sent = run_calm(opts, changes, {}, tick)
   local _ <close> = run.world
@@ -138,12 +113,12 @@ local function observe(opts, changes, tick)
   return {
     faults = lists.append(json.array(), wishes.faults or {}),
     needs_outages = wishes.needs_outages or false,
-    has_disk = has_disk(run), choices = choices_of(opts, run, tick),
+    has_disk = disk.is_shown(run), choices = choices_of(opts, run, tick),
     serves = run.results.stats["valid?"] and not run.problems[1] and not run.interrupted,
     sometimes = declared_in(sources), may_refuse = changes["may-refuse"] or false,
     load_styles = json.array(sorted.keys(run.rules.styles or {})),
     reads_back = run.rules.read_back ~= nil, clock = clocks.usual(),
-  }, run, sent
+  }, run, sent, disk.probe(run)
 end
 
 -- Calls `keep` with each better survey, since the time may end at any step.
@@ -153,19 +128,25 @@ local function learn(opts, tick, keep)
     local _ <close> = run.world
     return run, sent
   end
-  local found, run, sent = observe(opts, {}, tick)
+  local found, run, sent, probe = observe(opts, {}, tick)
   keep(found)
   local clock, changes = clocks.start(run, calm), {}
   if clock.warm_up > 0 then
     changes = { ["warm-up"] = opts.warm_up + clock.warm_up, recovery = CALM.recovery * clock.scale }
-    found, run, sent = observe(opts, changes, tick)
+    found, run, sent, probe = observe(opts, changes, tick)
   end
   if run.results.stats["valid?"] and run.problems[1] then
     changes["may-refuse"] = true
-    found, run, sent = observe(opts, changes, tick)
+    found, run, sent, probe = observe(opts, changes, tick)
   end
   found.clock = clock
   keep(found)
+  if probe then
+    probe["warm-up"], probe["may-refuse"] = changes["warm-up"], changes["may-refuse"]
+    local restarted = run_calm(opts, probe, {}, tick)
+    local _ <close> = restarted.world
+    found.has_disk = disk.is_shown(restarted)
+  end
   if opts.engine.is_simulated and not run.problems[1] and not run.interrupted then
     clocks.add_failover(clock, run, sent, calm)
   end

@@ -1,0 +1,73 @@
+--- Finds out whether the nodes keep state on disk. Only then does explore kill them.
+
+local lists = require "sim.base.lists"
+local schedule = require "sim.nemesis.schedule"
+
+local disk = {}
+
+-- One node of each group, since a kill may strike any group.
+---@param run sim.Run
+---@return string[]
+local function samples_of(run)
+  return lists.map(run.layout.groups or { run.opts }, function(group) return group.nodes[1] end)
+end
+
+-- Whether a node under the supervisor has read back what it wrote before a restart, or writes a
+-- file that it has looked for. Loggers look for theirs too.
+---@param world table
+---@param id string
+---@return boolean
+local function keeps_state(world, id)
+  local sought = lists.map(world:notes(id, "sought"), function(note) return note.text end)
+  local found = lists.filter(world:notes(id, "wrote"), function(note)
+    return lists.contains(sought, note.text) and not note.text:find("%.log$")
+  end)
+  return (found[1] or world:notes(id, "read back")[1]) ~= nil
+end
+
+-- What the program says itself, if it does.
+---@param run sim.Run
+---@return boolean?
+local function stated(run)
+  for _, statement in ipairs(run.world:facts("has")) do
+    if statement.subject == "disk" then
+      return statement.has_held
+    end
+  end
+end
+
+--- Whether a run shows that all groups of nodes have a disk.
+---@param run sim.Run its world is open
+---@return boolean
+function disk.is_shown(run)
+  local says = stated(run)
+  if says ~= nil then
+    return says
+  end
+  for _, id in ipairs(samples_of(run)) do
+    local is_script = run.layout:engine_of(id).is_script
+    if is_script and not run.world:files(id)[1] or not is_script and not keeps_state(run.world, id)
+    then
+      return false
+    end
+  end
+  return true
+end
+
+--- Returns the options for a run that restarts the programs, if only that can show their disks. A
+--- program may read its files only as it starts, or only if they are there.
+---@param run sim.Run a run without faults; its world is open
+---@return sim.Changes?
+function disk.probe(run)
+  if not run.opts.engine.is_virtual or stated(run) ~= nil or disk.is_shown(run) then
+    return nil
+  end
+  local programs = lists.filter(samples_of(run), function(id)
+    local engine = run.layout:engine_of(id) -- only the supervisor lists the files that a node wrote
+    return not engine.is_script and (not engine.is_process or run.world:notes(id, "wrote")[1])
+  end)
+  return programs[1] and { recovery = false,
+    faults = assert(schedule.parse(("kill:%s@1-1.1"):format(table.concat(programs, "+")))) }
+end
+
+return disk
