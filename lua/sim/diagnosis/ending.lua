@@ -4,7 +4,10 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
-local ending = {}
+local ending = {
+  --- Why a check that needs answers was off.
+  NO_MAJORITY = "no node has to answer, since half of them or more have crashed",
+}
 
 local NAMED = 4 -- nodes in a sentence
 
@@ -70,6 +73,17 @@ function ending.unchecked(run)
     end
   end
   return failed, unasked
+end
+
+--- Says why a run that Maelstrom accepts shows too little; nil if it shows enough.
+---@param run sim.Run
+---@return string?
+function ending.doubt(run)
+  local finals = lists.filter(run.history, function(op) return op.final and not op.planned end)
+  local has_succeeded = lists.filter(finals, function(op) return op.outcome == "ok" end)[1]
+  if finals[1] and not has_succeeded or run.has_no_read_back then
+    return "no final read succeeded, so nothing shows what the nodes have kept"
+  end
 end
 
 --- Says which live nodes were not checked in the end; nil if all were.

@@ -1,8 +1,10 @@
 --- The census of a workload: at intervals it asks all nodes at once, and turns their replies into
 --- measures. These requests are no operations, so the history does not have them.
 
+local asking = require "sim.run.asking"
 local format = require "sim.base.format"
 local laboratory = require "sim.run.laboratory"
+local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local sorted = require "hearsay.sorted"
 local strikes = require "sim.nemesis.strikes"
@@ -83,35 +85,28 @@ local function record(run, by_name, found, time_us)
   end
 end
 
--- Asks the nodes that run, and calls `done` with the replies by id.
+-- Asks the nodes that run, and calls `done` with the replies by id. The next census is the retry.
 ---@param run sim.Run
 ---@param clients table<string, table> by the id of the node that each one asks
 ---@param done fun(replies: table<string, table>)
 local function ask_all(run, clients, done)
-  local replies, open = {}, 1
-  local function count_down()
-    open = open - 1
-    if open == 0 then
-      done(replies)
+  local replies = {}
+  local function ask(id, finish)
+    local body = {}
+    for key, field in pairs(run.rules.census.request) do
+      body[key] = field
     end
-  end
-  for _, id in ipairs(run.opts.nodes) do
-    if run.world:is_running(id) then
-      local body = {}
-      for key, field in pairs(run.rules.census.request) do
-        body[key] = field
+    clients[id] = clients[id] or run.cluster:client()
+    clients[id]:request(id, body, TIMEOUT, function(reply, err)
+      if err and err.name == "not_supported" then
+        warnings.add(run.warnings, "census", id, run:time_us(), tostring(err))
       end
-      open, clients[id] = open + 1, clients[id] or run.cluster:client()
-      clients[id]:request(id, body, TIMEOUT, function(reply, err)
-        if err and err.name == "not_supported" then
-          warnings.add(run.warnings, "census", id, run:time_us(), tostring(err))
-        end
-        replies[id] = reply
-        count_down()
-      end)
-    end
+      replies[id] = reply
+      finish()
+    end)
   end
-  count_down()
+  local running = lists.filter(run.opts.nodes, function(id) return run.world:is_running(id) end)
+  asking.all(running, ask, function() done(replies) end)
 end
 
 -- Lets a run go on, with a fast network, until the replies have settled or their time is over.

@@ -7,11 +7,11 @@
 ---
 --- The workload says what to ask for, see `contents` in sim.workloads.
 
+local asking = require "sim.run.asking"
 local ending = require "sim.diagnosis.ending"
-local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local workloads = require "sim.workloads"
+local warnings = require "sim.base.warnings"
 
 ---@class sim.Contents
 ---@field node string
@@ -21,56 +21,57 @@ local workloads = require "sim.workloads"
 local contents = {}
 
 local QUIET = 10 -- seconds before nodes are asked
-local ATTEMPTS = 3 -- for each operation
-local PAUSE = 0.5 -- seconds between two attempts
+local CATCH_UP, CATCH_UP_IN_REAL_TIME = 60, 5 -- seconds in which an operation is retried
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 -- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
--- Retries a failed operation, since a node may refuse one at any time.
+-- Retries a failed operation, since a node may refuse one at any time, or still be catching up.
 local function ask_node(run, found, done)
   local asked, client, process = run.rules.contents, run.cluster:client(), {}
   local generate = asked.operations(run.history, run.workload_opts)
-  local function request(body, answer)
-    client:request(found.node, body, run.timeout, answer)
-  end
-  local function perform(attempt, f, v)
+  local seconds = run.opts.engine.is_virtual and CATCH_UP or CATCH_UP_IN_REAL_TIME
+  local function ask(f, v)
     if not f then
       client:close()
       return done()
     end
-    local op = { f = f, value = v, node = found.node }
-    workloads.perform(run.rules, op, request, function(result, err)
-      local has_failed = err and err.name ~= "key_does_not_exist" -- a missing key is an answer
-      if has_failed and attempt < ATTEMPTS then
-        return run.world:after(PAUSE, function() perform(attempt + 1, f, v) end)
-      elseif has_failed then
+    local op, has_result = { f = f, value = v, node = found.node }, false
+    local function question(finish)
+      asking.perform(run, client, op, process, function(result, err)
+        op.result, has_result = result, not err
+        finish(f, err)
+      end)
+    end
+    asking.until_answered(run, asking.backoff(run, seconds), question, function(err)
+      if err then
         found.error = tostring(err)
-        return perform()
+        return ask()
       end
-      op.result = result
-      lists.append(found.values, not err and asked.shown(op) or {})
-      perform(1, generate(op))
-    end, process)
+      lists.append(found.values, has_result and asked.shown(op) or {})
+      ask(generate(op))
+    end)
   end
-  perform(1, generate())
+  ask(generate())
 end
 
 --- Waits, and then asks all nodes that are up at once. Raises a failure if the run ends meanwhile.
 ---@param run sim.Run with all faults healed
 ---@return sim.Contents[]? all in the order of the nodes; nil if none answers, and none has to
 function contents.ask(run)
-  local all, nodes = json.array({}), ending.live_nodes(run)
+  local all = lists.map(ending.live_nodes(run), function(id)
+    return { node = id, values = json.array({}) }
+  end)
   run:wait(QUIET)
-  failure.need(run.cluster:await(function(done)
-    for i, id in ipairs(nodes) do
-      all[i] = { node = id, values = json.array({}) }
-      ask_node(run, all[i], done)
-    end
-  end, LIMIT, #nodes))
+  asking.await(run, LIMIT, function(done)
+    asking.all(all, function(found, finish) ask_node(run, found, finish) end, done)
+  end)
   if ending.has_majority(run) then
     return all
   end
   all = json.array(lists.filter(all, function(found) return not found.error end))
+  if not all[1] then
+    warnings.add(run.warnings, "checks off", "--converge", nil, ending.NO_MAJORITY)
+  end
   return all[1] and all or nil
 end
 

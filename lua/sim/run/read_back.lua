@@ -4,6 +4,7 @@
 --- The workload says what to read, see `read_back` in sim.workloads. The reads are ordinary
 --- operations of the load, so --load can repeat them.
 
+local asking = require "sim.run.asking"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
@@ -111,36 +112,43 @@ end
 --- Reads what was changed. Raises a failure if the run ends meanwhile.
 ---@param run sim.Run whose load and faults are over
 function read_back.finish(run)
-  local by_node, asked, retries, working, last = deal(run), {}, {}, #run.workers, nil
-  local function go_on(worker)
-    local read = has_room(run) and table.remove(by_node[worker.node] or {})
-    asked[worker] = read
-    if read then
-      return run:invoke(worker, read.f, read.value)
-    end
-    working = working - 1
-    if working == 0 then
-      run.world:stop()
-    end
-  end
+  local by_node, on_end, last = deal(run), {}, nil
+  local has_asked, has_answer = false, false
   run.observe = function(op) last = op end
-  run.when_free = function(worker)
-    local op = assert(last)
-    if not op.error or lists.contains(run.rules.operations[op.f].answers or {}, op.error.name) then
-      return soon(run, function() go_on(worker) end)
+  run.when_free = function(worker) on_end[worker](assert(last)) end
+
+  -- The workers of a node share its reads. One that fails goes back to the others.
+  local function read_all(worker, done)
+    local retries = { pause = PAUSE * run.opts.fault_scale, left = RETRIES }
+    local function question(finish)
+      local read = has_room(run) and table.remove(by_node[worker.node] or {})
+      if not read then
+        return done()
+      end
+      on_end[worker] = function(op)
+        if not asking.is_answer(run, op.f, op.error) then
+          table.insert(by_node[worker.node], read)
+        end
+        finish(op.f, op.error)
+      end
+      has_asked = true
+      run:invoke(worker, read.f, read.value)
     end
-    retries[worker] = (retries[worker] or 0) + 1
-    if retries[worker] > RETRIES then
-      by_node[worker.node] = {}
-    else
-      table.insert(by_node[worker.node], asked[worker])
+    local function ask()
+      asking.until_answered(run, retries, question, function(err)
+        if err then
+          by_node[worker.node] = {}
+          return run.world:after(retries.pause, ask)
+        end
+        has_answer = true
+        soon(run, ask)
+      end)
     end
-    run.world:after(PAUSE * run.opts.fault_scale, function() go_on(worker) end)
+    soon(run, ask)
   end
-  for _, worker in ipairs(run.workers) do
-    soon(run, function() go_on(worker) end)
-  end
-  run:wait(LIMIT)
+
+  asking.await(run, LIMIT, function(done) asking.all(run.workers, read_all, done) end)
+  run.has_no_read_back = has_asked and not has_answer or nil
 end
 
 return read_back

@@ -5,28 +5,23 @@
 -- The network and the disks are fast meanwhile: a node whose time-outs are too short for them is
 -- not stuck for good.
 
+local asking = require "sim.run.asking"
 local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local fresh = require "sim.run.fresh"
 local laboratory = require "sim.run.laboratory"
 local lists = require "sim.base.lists"
-local workloads = require "sim.workloads"
+local warnings = require "sim.base.warnings"
 
 local recovery = {
   --- The rule of a problem when a node does not recover.
   STUCK = "stuck",
 }
 
--- Seconds between two attempts. They double, so that a cluster that is only behind can catch up.
-local FIRST_PAUSE, MAX_PAUSE = 0.25, 8
-
-local CALM_PIPE_TIME = 0.002 -- seconds
+local MIN_PIPE_TIME = 0.002 -- seconds
 
 local SECOND_CHANCE, SECOND_CHANCE_IN_REAL_TIME = 60, 10 -- seconds
-
--- Errors that count as answers in a user's workload, unless its operations say which do.
-local ANSWERS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
 
 -- The last operation of each kind, in the order of their first appearance.
 local function samples_of(history)
@@ -48,49 +43,40 @@ end
 ---@field is_spent boolean? the workload has no more operations of this kind
 ---@field err table? the last error
 
-local function is_own(run)
-  return not lists.contains(workloads.names, run.workload)
-end
-
--- Sends operations until one is answered, and calls `done` after each.
-local function repeat_probe(run, probe, done)
-  local client, pause = run.cluster:client(), FIRST_PAUSE
-  local answers = run.rules.operations[probe.f].answers or is_own(run) and ANSWERS or {}
-  local function request(body, answer)
-    client:request(probe.node, body, run.timeout, answer)
-  end
+-- Sends operations until one is answered, and calls `on_attempt` after each.
+local function repeat_probe(run, probe, on_attempt)
+  local client = run.cluster:client()
   local function perform(steps, at, finish)
     local step = steps[at]
     local op = { f = step.f, value = step.value, node = probe.node }
-    workloads.perform(run.rules, op, request, function(_, err)
+    asking.perform(run, client, op, step.process or {}, function(_, err)
       if err or at == #steps then
         return finish(err)
       end
       perform(steps, at + 1, finish)
-    end, step.process or {})
+    end)
   end
-  local function attempt()
+  local function question(finish)
     local steps = probe.draw()
     if not steps then
       probe.is_spent = true
-      return done()
+      return on_attempt()
     end
     perform(steps, 1, function(err)
-      probe.err, probe.is_answered = err, not err or lists.contains(answers, err.name)
-      if not probe.is_answered then
-        run.world:after(pause, attempt)
-        pause = math.min(2 * pause, MAX_PAUSE)
-      end
-      done()
+      probe.err = err
+      finish(probe.f, err)
+      on_attempt()
     end)
   end
-  attempt()
+  asking.until_answered(run, asking.backoff(run), question, function()
+    probe.is_answered = true
+  end)
 end
 
 -- Probes some nodes until `is_enough(probes)`, or for so many seconds. Returns the probes. Raises a
 -- failure if the run ends meanwhile.
 local function run_probes(run, samples, nodes, seconds, is_enough)
-  local probes, is_waiting, draw = {}, false, fresh.drawer(run)
+  local probes, draw = {}, fresh.drawer(run)
   local places = {}
   for place, id in ipairs(run.opts.nodes) do
     places[id] = place
@@ -103,20 +89,19 @@ local function run_probes(run, samples, nodes, seconds, is_enough)
   end
   laboratory.calm(run)
   if run.opts.latency_dist == "exact" then -- it has no pipes, and now no latency either
-    run.world:pipe_time(CALM_PIPE_TIME)
+    run.world:pipe_time(MIN_PIPE_TIME)
   end
-  for _, probe in ipairs(probes) do
-    repeat_probe(run, probe, function()
-      if is_waiting and is_enough(probes) then
-        run.world:stop()
+  asking.await(run, seconds, function(done)
+    local function check()
+      if is_enough(probes) then
+        done()
       end
-    end)
-  end
-  is_waiting = not is_enough(probes)
-  if is_waiting then
-    failure.need(run.world:run(seconds))
-  end
-  is_waiting = false
+    end
+    for _, probe in ipairs(probes) do
+      repeat_probe(run, probe, check)
+    end
+    check()
+  end)
   return probes
 end
 
@@ -124,7 +109,7 @@ end
 -- design, like taking a lock, so any answer of its node will do.
 local function is_excused(run, probe, probes)
   local has_refused = run.opts.may_refuse and probe.err and probe.err.definite
-  local is_lenient = is_own(run)
+  local is_lenient = asking.is_own_workload(run)
   for _, other in ipairs((is_lenient or has_refused) and probes or {}) do
     if other.is_answered and (is_lenient and other.node == probe.node
       or has_refused and (is_lenient or other.f == probe.f)) then
@@ -151,16 +136,30 @@ local function are_all_served(samples, probes)
   return not lists.filter(samples, function(sample) return not is_served[sample.f] end)[1]
 end
 
+-- Whether a node that has served is silent now. A node may refuse or ignore requests by design, but
+-- no design does that.
+local function has_hung(run, probes)
+  local has_served = {}
+  for _, op in ipairs(run.history) do
+    has_served[op.node] = has_served[op.node] or op.outcome == "ok"
+      or op.error and op.error.name ~= "temporarily_unavailable" and op.error.definite
+  end
+  return lists.filter(probes, function(probe)
+    local is_silent = not probe.is_answered and (not probe.err or probe.err.name == "timeout")
+    return is_silent and not probe.is_spent and has_served[probe.node]
+  end)[1] ~= nil
+end
+
 local function nodes_up(run)
   return lists.filter(ending.live_nodes(run), function(id) return run.world:is_running(id) end)
 end
 
 --- Waits until all nodes that are up answer, and adds a problem to the run if one does not. Sets
--- `has_recovered`. Raises a failure if the run ends meanwhile.
+-- `has_recovered` and `has_hung`. Raises a failure if the run ends meanwhile.
 ---@param run sim.Run with all faults healed
 function recovery.check(run)
   if not ending.has_majority(run) then
-    return
+    return warnings.add(run.warnings, "checks off", "--recovery", nil, ending.NO_MAJORITY)
   end
   local samples = samples_of(run.history)
   local probes = run_probes(run, samples, nodes_up(run), run.opts.recovery, function(all)
@@ -169,6 +168,7 @@ function recovery.check(run)
   local stuck = first_stuck(run, probes)
   run.has_recovered = not stuck and are_all_served(samples, probes) or nil
   if stuck then
+    run.has_hung = has_hung(run, probes) or nil
     local summary = ("%s is stuck: no %s succeeds there, %g s after the last fault"):format(
       stuck.node, stuck.f, run.opts.recovery)
     local warning = run.world:warning(stuck.node)

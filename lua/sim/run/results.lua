@@ -159,6 +159,7 @@ function results.build(run)
     built.defects = found[1] and found or nil
     built["too-little"] = has_too_little(built.workload, run) or nil
     built["valid?"] = verdict_of(built, run)
+    built.doubt = built["valid?"] == true and not built.defects and ending.doubt(run) or nil
     local obstacle = built["valid?"] ~= true and our_limits.obstacle(run)
     if obstacle then
       built["valid?"], built["cannot-judge"] = "unknown", our_limits.describe(obstacle)

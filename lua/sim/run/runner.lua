@@ -5,6 +5,7 @@
 -- stream, so adding a fault does not change the load.
 -- @module sim.run.runner
 
+local asking = require "sim.run.asking"
 local census = require "sim.run.census"
 local clusters = require "sim.run.cluster"
 local contents = require "sim.run.contents"
@@ -137,7 +138,8 @@ function Run:main_phase(nemesis)
   end
 end
 
--- Runs the final operations of each worker, such as a last read.
+-- Runs the final operations of each worker, such as a last read. As in Maelstrom, only the
+-- workload retries one.
 function Run:final_phase()
   local world = self.world
   if not self.opts.engine.is_virtual then
@@ -148,15 +150,14 @@ function Run:final_phase()
   generate, self.observe = self.rules.final(self.workload_opts, self.history,
     randoms.stream(self.opts.seed, "final"))
   local limit_us = world:now_us() + FINAL_LIMIT * 1e6
+  local finishes = {} -- by worker
   self.when_free = function(worker)
     local f, value, wait = generate(worker)
-    self.busy = self.busy + 1 -- also while it waits
     local function act()
-      self.busy = self.busy - 1
       if f and world:now_us() < limit_us then
         self:invoke(worker, f, value, true)
-      elseif self.busy == 0 then
-        world:stop()
+      else
+        finishes[worker]()
       end
     end
     if wait then
@@ -165,12 +166,12 @@ function Run:final_phase()
       act()
     end
   end
-  for _, worker in ipairs(self.workers) do
-    self.when_free(worker)
-  end
-  if self.busy > 0 then
-    self:wait(FINAL_LIMIT + LAST_REPLIES * self.timeout)
-  end
+  asking.await(self, FINAL_LIMIT + LAST_REPLIES * self.timeout, function(done)
+    asking.all(self.workers, function(worker, finish)
+      finishes[worker] = finish
+      self.when_free(worker)
+    end, done)
+  end)
 end
 
 function Run:phases()

@@ -66,6 +66,8 @@
 ---@field broken table see world:broken
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.recovery
+---@field has_hung true? a node that had served is silent in the end, see sim.run.recovery
+---@field has_no_read_back true? no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal

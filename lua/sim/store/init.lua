@@ -85,7 +85,7 @@ local KEPT_IF_THERE = {
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
   views = membership.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
-  has_recovered = schema.exactly(true),
+  has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
     newest = text, effect = text }, { read = object({ process = integer, time = integer }) })),
   contents = schema.list(object({ node = text, values = schema.list(schema.tuple(any, any)) },

@@ -58,7 +58,7 @@
 --                  object, true if there is none. After a malformed reply the outcome is unknown
 --   misfit(value, result)  returns a sentence if a reply of the right form does not fit its
 --                  request. That is a defect
---   answers        the names of errors that only a working node gives, for --recovery
+--   answers        the names of errors that only a working node gives, see sim.run.asking
 --   probe(history, number)  for --recovery: a list of operations, `{f, value, process}`, that a
 --                  working node does one after another without an error. `number` differs in each
 --                  call. By default the generator draws one operation
