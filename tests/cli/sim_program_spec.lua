@@ -68,6 +68,21 @@ describe("--bin", function()
     assert.equal(0, sh:run(sh.root .. "/sim check", { cwd = sh.folder }).status)
   end)
 
+  it("keeps a build under its content, so that another command cannot change it", function()
+    local function build(status)
+      write("kept/main.c", ("int main(void) { return %d; }\n"):format(status))
+      test("kept/main.c", "--real-time")
+      return sh:path("store/programs/")
+        .. sh:run("readlink " .. sh:path("store/programs/kept-main-c.bin")).out:gsub("\n", "")
+    end
+    local first = build(3)
+    local inode = sh:run("ls -i " .. first).out
+    local second = build(4)
+    assert.same({ 3, 4 }, { sh:run(first).status, sh:run(second).status })
+    assert.same({ first, inode }, { build(3), sh:run("ls -i " .. first).out })
+    assert.not_matches("new%-", sh:run("ls " .. sh:path("store/programs/builds")).out)
+  end)
+
   it("does not take a folder for the command in front of a script", function()
     write("sh/mine", NODE)
     runs("sh sh/mine")

@@ -95,8 +95,8 @@ describe("programs in WebAssembly", function()
 
   it("end the run when they end, or never wait", function()
     assert.equal("n0 exited with status 3; its stderr ends: no more", ending("exit"))
-    assert.equal("n0 ended: store/programs/tests-sim-programs-quirks.wasm ran for 5 s "
-      .. "without waiting, as in an endless loop", ending("loop"))
+    assert.matches("^n0 ended: store/programs/builds/%x+/tests%-sim%-programs%-quirks.wasm ran for "
+      .. "5 s without waiting, as in an endless loop$", ending("loop"))
   end)
 
   it("may be in C", function()

@@ -1,4 +1,7 @@
 -- Builds source code in Go, Rust or C, for this machine or for WebAssembly.
+--
+-- A build happens in a folder of its own, and is then renamed to builds/HASH/NAME in the cache.
+-- So a program never changes under a command that runs it. NAME links to the newest build.
 
 local engine = require "sim.engines.wasm"
 local failure = require "sim.base.failure"
@@ -12,6 +15,21 @@ local tree = require "sim.program.tree"
 local CACHE = "store/programs"
 local THREADS = "it uses threads, which WebAssembly does not have"
 local LONGEST_NAME = 100 -- bytes
+
+-- Commands for a shell in the cache. The first makes the folder of a build, with a copy of the last
+-- one, since Go does not link a program again that is up to date. It also removes builds that no
+-- command has asked for in a week.
+local PREPARE = [[
+mkdir -p builds && work=$(mktemp -d builds/new-XXXXXX) || exit
+find builds -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} + 2>/dev/null
+cp "$name" "$work/" 2>/dev/null
+echo "$work"]]
+local PUBLISH = [[
+hash=$({ sha256sum || shasum -a 256; } <"$work/$name" 2>/dev/null | cut -c 1-16)
+[ -n "$hash" ] && mkdir -p "builds/$hash" && touch "builds/$hash" || exit
+[ -e "builds/$hash/$name" ] || mv "$work/$name" "builds/$hash/" || exit
+ln -s "builds/$hash/$name" "$work/link" && mv -f "$work/link" "$name"
+echo "builds/$hash/$name"]]
 
 --- What to build for. "any": WebAssembly if the program can run there, and otherwise this machine.
 ---@alias sim.Target "native"|"wasm"|"any"
@@ -72,39 +90,48 @@ local function make_cache()
   return cache
 end
 
--- Returns a file in the cache that no other source of this command has.
-local function output_for(path, extension)
+local function name_for(path, extension)
   local name = path:gsub("%W+", "-"):gsub("^%-", ""):gsub("%-$", "")
-  name = name == "" and "main" or name:sub(-LONGEST_NAME)
-  local output = ("%s/%s%s"):format(make_cache(), name, extension)
-  for _, built in pairs(build.built) do
-    if built.path == output then
-      return output_for(path .. "-2", extension)
-    end
-  end
-  return output
+  return (name == "" and "main" or name:sub(-LONGEST_NAME):gsub("^%-", "")) .. extension
 end
 
--- Runs a command of a language. Returns as system.run does.
+local function need_no_interrupt()
+  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+end
+
+-- Runs a command of a language. `output` is a path in the cache. Returns as system.run does.
 local function run(language, source, command, output)
   local text, why = system.run(("cache=$(cd %s && pwd) || exit\nprogram=$cache/%s\n"
-    .. "cd -- %s || exit\n%s\n%s"):format(kinds.quote(make_cache()), tree.name(output or ""),
+    .. "cd -- %s || exit\n%s\n%s"):format(kinds.quote(make_cache()), kinds.quote(output or "none"),
     kinds.quote(source.folder), language.set or "", command))
-  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+  need_no_interrupt()
   return text, why
 end
 
+-- Runs PREPARE or PUBLISH, and returns the path that it prints.
+local function in_cache(command, name, work)
+  local path, why = system.run(("cd %s || exit\nname=%s work=%s\n%s"):format(
+    kinds.quote(make_cache()), name, kinds.quote(work or "none"), command))
+  need_no_interrupt()
+  return failure.need(path, ("cannot build in %s: %s"):format(make_cache(), why))
+end
+
 -- Returns the program's path, or nil and the errors of the last attempt.
-local function compile(language, source, command, output)
+local function compile(language, source, command, name)
+  io.stderr:write(("building %s/%s\n"):format(make_cache(), name))
   local printed, errors
-  io.stderr:write(("building %s\n"):format(output))
+  local work = in_cache(PREPARE, name)
+  local _ <close> = setmetatable({}, { __close = function()
+    system.run("rm -rf " .. kinds.quote(make_cache() .. "/" .. work))
+  end })
   for _, arguments in ipairs(source.attempts) do
-    printed, errors = run(language, source, ("set -- %s\n%s"):format(arguments, command), output)
+    printed, errors = run(language, source, ("set -- %s\n%s"):format(arguments, command),
+      work .. "/" .. name)
     if printed then
       for warning in printed:gmatch("hearsay: warning: [^\n]*") do
         io.stderr:write(warning, "\n")
       end
-      return output
+      return make_cache() .. "/" .. in_cache(PUBLISH, name, work)
     end
   end
   return nil, errors
@@ -132,7 +159,7 @@ local function try_wasm(language, source, path)
   if not has_engine then
     return nil, why
   end
-  local program, errors = compile(language, source, language.wasm, output_for(path, ".wasm"))
+  local program, errors = compile(language, source, language.wasm, name_for(path, ".wasm"))
   if not program then
     return nil, ("it does not build for WebAssembly (%s)"):format(first_error(language, errors))
   elseif uses_threads(language, program) then
@@ -144,7 +171,7 @@ end
 local function build_native(language, source, path)
   failure.need(run(language, source, "command -v " .. language.compiler),
     ("%s is in %s, and %s is not installed"):format(path, language.name, language.compiler))
-  local program, errors = compile(language, source, language.native, output_for(path, ".bin"))
+  local program, errors = compile(language, source, language.native, name_for(path, ".bin"))
   if program then
     return program
   end

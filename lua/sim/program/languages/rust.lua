@@ -12,11 +12,13 @@ local tree = require "sim.program.tree"
 -- The arguments are the name of a program and more options of Cargo, or a file without a package.
 -- All packages share one folder for their builds, so common dependencies are compiled once.
 -- There Cargo takes local packages of one name for the same, as it does with copies of a first
--- solution. So we note whose build it has, and remove that of another folder.
+-- solution. So we note whose build it has, and remove that of another folder. The lock keeps
+-- another command from doing that before we have copied our program.
 local BUILD = [[
 for=${target:+--target $target}
 case $1 in *.rs) exec rustc -O --edition 2021 $for -o "$program" "$1"; esac
 mkdir -p "$cache/cargo"
+! command -v flock >/dev/null || { exec 9>"$cache/cargo/lock" && flock 9; }
 cargo tree --prefix none 2>/dev/null | sed -n 's/ (\*)$//; / (\//p' | while read -r name place; do
   owner=$cache/cargo/owner-$target-$name
   [ "$(cat "$owner" 2>/dev/null)" = "$place" ] && continue
