@@ -70,7 +70,7 @@ function engines.for_native(opts, command, is_source)
   local is_needed = opts.virtual_time or opts.native or command.in_virtual_time
   local is_wanted = is_needed or command.prefers_virtual_time
   if opts.real_time or not is_wanted and not (is_source and engines.supervised.find()) then
-    return engines.process, {}, {}
+    return engines.process, { ["real-time"] = is_source or nil }, {}
   end
   local found, why = engines.supervised.find()
   if found then

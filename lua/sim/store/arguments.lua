@@ -4,6 +4,7 @@
 
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
+local lists = require "sim.base.lists"
 local parser = require "sim.options.parser"
 local sources = require "sim.base.sources"
 local urls = require "sim.base.urls"
@@ -46,6 +47,19 @@ local function take_apart(words)
   return table.move(words, i, #words, #rest + 1, rest), taken, faults
 end
 
+-- Up to 0.3.0, source code ran in WebAssembly without an option. Any other run in virtual time
+-- names its engine by an option, or by the extension of its program.
+---@param run table the content of run.json
+---@param opts sim.Description
+---@return boolean
+local function is_unnamed_wasm(run, opts)
+  local words = lists.append(lists.append({}, opts.bin or {}), opts.args)
+  return run.fingerprint ~= nil and not (opts.native or opts.virtual_time or opts.real_time)
+    and not lists.filter(words, function(word)
+      return word:find("%.lua$") or word:find("%.wasm$")
+    end)[1]
+end
+
 --- Returns the description of a run, without its program.
 ---@param run table the content of run.json
 ---@param copies table<string, string> the user's files that the run has kept, see sim.base.sources
@@ -70,7 +84,7 @@ function arguments.parse(run, copies, live_nodes)
   if not line then
     return nil, why
   end
-  local changes = {}
+  local changes = { wasm = is_unnamed_wasm(run, line.run) or nil }
   for name, text in pairs(taken) do
     changes[name] = tonumber(text)
   end
