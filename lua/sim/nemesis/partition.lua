@@ -189,9 +189,19 @@ partition.EFFECT = { verb = "lost", noun = "message", idle = "no message took a 
 -- @tparam cluster cluster
 -- @tparam table grudge
 -- @tparam string text the description of the window
-function partition.begin(cluster, grudge, text)
+function partition.open_window(cluster, grudge, text)
   local heal, count_lost = partition.apply(cluster, grudge)
   return text, heal, nil, grudge, { effects = count_lost }
+end
+
+--- The `begin` of a fault that draws a partition. Faults that were written for 94863cd use it.
+function partition.begin(cluster, random)
+  local grudge, text = partition.draw(cluster.nodes, random)
+  for _, id in ipairs(cluster.nodes) do
+    if grudge[id] and grudge[id][1] then
+      return partition.open_window(cluster, grudge, text)
+    end
+  end
 end
 
 return partition

@@ -13,6 +13,14 @@ local warnings = require "sim.base.warnings"
 
 local laboratory = {}
 
+--- The graph of a run, for workloads that were written for 0.3.0.
+---@param opts table the options that a workload gets
+---@return {neighbours: table<string, string[]>}
+function laboratory.graph(opts)
+  return { neighbours = opts.layout and opts.layout:neighbours()
+    or graph.build(opts.topology, opts.nodes, opts.seed).neighbours }
+end
+
 ---@param run sim.Run
 ---@return boolean
 local function can_measure(run)

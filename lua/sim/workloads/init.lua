@@ -78,7 +78,6 @@ local command_line = require "hearsay.command_line"
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local old_names = require "hearsay.old_names"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
@@ -268,6 +267,10 @@ function workloads.one_read(noun, shown)
   }
 end
 
-old_names.fields(workloads, "workload", { "elements", "malformed" })
+setmetatable(workloads, { __index = function(_, name) -- two functions of 94863cd
+  if name == "elements" or name == "malformed" then
+    return require("sim.workloads.old_form")[name]
+  end
+end })
 
 return workloads

@@ -12,7 +12,7 @@ local KEYS = 10 -- live keys, by default
 --- Creates a pool.
 -- @tparam table opts key_count (live keys; default 10), max_writes_per_key, see sim.options.table
 -- @param random stream, see hearsay.random
--- @treturn function that draws a read or a write, with the same probability. It returns the key,
+-- @treturn table a call of it draws a read or a write, with the same probability. It returns the key,
 --   and the value to write, or nil for a read
 function key_pool.new(opts, random)
   local keys, last_value, next_key = {}, {}, 0
@@ -32,7 +32,7 @@ function key_pool.new(opts, random)
     return draw_place()
   end
 
-  return function()
+  local function draw()
     while true do
       local is_write, at = random:upto(2) == 1, draw_place()
       if not is_write then
@@ -44,6 +44,7 @@ function key_pool.new(opts, random)
       refresh(at) -- and draw again
     end
   end
+  return setmetatable({ draw = draw }, { __call = draw }) -- workloads for 94863cd call pool:draw()
 end
 
 return key_pool

@@ -27,7 +27,7 @@ return {
     end
     if right[1] then
       local grudge, text = partition.split(left, right)
-      return partition.begin(cluster, grudge, text)
+      return partition.open_window(cluster, grudge, text)
     end
   end,
   rank = 2,

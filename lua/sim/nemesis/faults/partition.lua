@@ -47,7 +47,7 @@ return {
     end
     for _, unheard in pairs(grudge) do
       if unheard[1] then
-        return partition.begin(cluster, grudge, text)
+        return partition.open_window(cluster, grudge, text)
       end
     end
   end,

@@ -15,7 +15,7 @@ return {
     local outside = lists.filter(cluster.nodes, function(id) return net.region_of[id] ~= region end)
     if outside[1] then
       local grudge = partition.split(groups.of_region(region, cluster.nodes, net), outside)
-      return partition.begin(cluster, grudge, region .. " cut off")
+      return partition.open_window(cluster, grudge, region .. " cut off")
     end
   end,
   why_not = function(layout)
