@@ -72,4 +72,14 @@ function layout.cut(text, width)
   return text:sub(1, ending - 1) .. ".."
 end
 
+--- Rounds a number and adds commas: 1,700.
+function layout.whole(n)
+  local text = math.type(n) == "integer" and tostring(n) or ("%.0f"):format(math.floor(n + 0.5))
+  local changed
+  repeat
+    text, changed = text:gsub("^(-?%d+)(%d%d%d)", "%1,%2")
+  until changed == 0
+  return text
+end
+
 return layout

@@ -28,9 +28,11 @@ local GROUPS = {
 
 --- Internal Lua modules. A C file is internal unless its first comment has @module.
 files.internal = {
-  "brief", "codes", "dispatch", "malformed", "old_names", "raft.election", "raft.follower",
-  "raft.log", "raft.machine", "raft.messages", "raft.replication", "raft.requests", "raft.transfer",
-  "random_graphs", "regular_graph", "take_options", "topology_names",
+  "brief", "codes", "dispatch", "failure", "gossip.graph", "graph_file", "graph_file.adjacency",
+  "graph_file.edge_list", "graph_file.latencies", "graph_file.matrix", "graph_file.rows", "lists",
+  "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
+  "raft.messages", "raft.replication", "raft.requests", "raft.transfer", "random_graphs",
+  "regular_graph", "take_options", "topology_names",
 }
 
 local function exists(path)

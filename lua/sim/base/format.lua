@@ -9,17 +9,8 @@ local value = require "sim.base.value"
 local format = {
   clean = layout.clean, columns = layout.columns, cut = layout.cut, pad = layout.pad,
   pad_left = layout.pad_left, shell_lines = layout.shell_lines, wrap = layout.wrap,
+  whole = layout.whole,
 }
-
---- Rounds a number and adds commas: 1,700.
-function format.whole(n)
-  local text = math.type(n) == "integer" and tostring(n) or ("%.0f"):format(math.floor(n + 0.5))
-  local changed
-  repeat
-    text, changed = text:gsub("^(-?%d+)(%d%d%d)", "%1,%2")
-  until changed == 0
-  return text
-end
 
 --- A time in milliseconds, with as many digits as matter.
 function format.milliseconds(ms)

@@ -14,6 +14,7 @@ local MOVED = {
   ["sim.extension"] = "sim.base.extension",
   ["sim.failure"] = "sim.base.failure",
   ["sim.format"] = "sim.base.format",
+  ["sim.graph.file"] = "hearsay.graph_file",
   ["sim.lists"] = "sim.base.lists",
   ["sim.run.extension"] = "sim.base.extension",
   ["sim.run.sources"] = "sim.base.sources",

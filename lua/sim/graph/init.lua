@@ -3,7 +3,7 @@
 
 local failure = require "sim.base.failure"
 local figures = require "sim.graph.figures"
-local file = require "sim.graph.file"
+local file = require "hearsay.graph_file"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
@@ -15,6 +15,8 @@ local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology_names"
 
 local graph = {}
+
+local numbered = file.id_of
 
 local NAMED = 8 -- nodes that a message lists
 
@@ -36,7 +38,7 @@ function graph.is_file(name)
   return not lists.contains(topology.names, name) and not topology_names.read(name)
 end
 
---- Whether a topology is an edge list, or another text file of sim.graph.file.
+--- Whether a topology is an edge list, or another text file of hearsay.graph_file.
 ---@param name string
 ---@return boolean
 function graph.is_edge_list(name)
@@ -105,15 +107,6 @@ end
 local function read(path)
   local text, why = sources.read(path)
   return failure.need(text, "cannot read it: " .. tostring(why):match("[^: ][^:]*$"))
-end
-
--- The id of a node in a file. networkx numbers its nodes, so 3 stands for n3. An id has no comma.
----@param name string
----@return string
-local function numbered(name)
-  local is_float = name:find("^%d+%.0+$") or name:find("^%d[%d.]*[eE]%+%d+$") -- as numpy writes it
-  local digits = name:match("^%d+$") or is_float and math.tointeger(tonumber(name))
-  return digits and "n" .. digits or (name:gsub("%s*,%s*", " "))
 end
 
 ---@param path string
@@ -206,6 +199,27 @@ function graph.build(name, ids, seed, regions)
     return { neighbours = topology.build(name, ids), latencies = {} }
   end
   return { neighbours = topology.build(name, ids, seed), latencies = {} }
+end
+
+--- About how many links a built-in graph has, without building it; nil for a file.
+---@param name string
+---@param count integer of nodes
+---@return number?
+function graph.link_count(name, count)
+  local all, family, parameters = count * (count - 1) / 2, topology_names.read(name)
+  if graph.is_file(name) then
+    return nil
+  elseif name == "total" then
+    return all
+  elseif name == "hypercube" then
+    return count * math.log(count, 2) / 2
+  elseif not (family and parameters and family.make) then
+    return count * (name == "grid" and 2 or 1)
+  elseif family.name == "clusters" then
+    local hubs = math.min(parameters[1], count)
+    return count * math.min(parameters[2], count / hubs) / 2 + hubs * (hubs - 1) / 2
+  end
+  return math.min(all, count * parameters[1] / (family.name == "scale-free" and 1 or 2))
 end
 
 --- Names the nodes that are apart from the largest part of a graph.

@@ -3,10 +3,10 @@
 --- Only a heading that says so gives latencies. A weight does too if it varies: Gephi and networkx
 --- give every link the weight 1 when nobody chose one.
 
-local failure = require "sim.base.failure"
-local format = require "sim.base.format"
-local lists = require "sim.base.lists"
-local rows = require "sim.graph.file.rows"
+local failure = require "hearsay.failure"
+local layout = require "cli.layout"
+local lists = require "hearsay.lists"
+local rows = require "hearsay.graph_file.rows"
 
 local MAX_MS = 1000000
 
@@ -137,7 +137,7 @@ function latencies.take(edges, texts, source, meaning)
       local hint = is_ambiguous(text, has_commas)
         and "it could have thousands or decimals; write it as 1200 or as 1.2"
         or not (ms and ms >= 0 and ms <= MAX_MS)
-        and ("expected %s from 0 to %s"):format(unit.name, format.whole(MAX_MS / unit.ms))
+        and ("expected %s from 0 to %s"):format(unit.name, layout.whole(MAX_MS / unit.ms))
       if hint then
         failure.raise(("line %d: the latency %s: %s"):format(edge.line, rows.shown(text), hint))
       end
@@ -202,7 +202,8 @@ function latencies.choose(edges, fields)
   end)
   if ignored[1] then
     notes[#notes + 1] = ("%signored %s%s"):format(best and "" or "no latencies: ",
-      format.list(ignored, 5, tostring), best and "" or '; name it "latency" if it is one')
+      table.concat(ignored, ", ", 1, math.min(#ignored, 5)) .. (ignored[6] and ", .." or ""),
+      best and "" or '; name it "latency" if it is one')
   end
   return notes
 end

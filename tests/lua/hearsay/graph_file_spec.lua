@@ -1,7 +1,7 @@
 -- Graphs in text files: edge lists, matrices and adjacency lists.
 
 local failure = require "sim.base.failure"
-local file = require "sim.graph.file"
+local file = require "hearsay.graph_file"
 local lists = require "sim.base.lists"
 
 local function parse(text)

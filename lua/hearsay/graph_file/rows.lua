@@ -1,6 +1,6 @@
 --- Splits the text of a graph file into rows and cells, as networkx and spreadsheets write them.
 
-local format = require "sim.base.format"
+local layout = require "cli.layout"
 
 ---@class sim.graph.Row
 ---@field number integer of its line
@@ -139,7 +139,7 @@ end
 ---@param text string
 ---@return string
 function rows.shown(text)
-  return format.cut(format.clean(text), 60)
+  return layout.cut(layout.clean(text), 60)
 end
 
 return rows

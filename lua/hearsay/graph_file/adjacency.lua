@@ -5,9 +5,9 @@
 ---     1 2            b: c            1 {'weight': 5}
 ---     2                              2 {}
 
-local failure = require "sim.base.failure"
-local latencies = require "sim.graph.file.latencies"
-local lists = require "sim.base.lists"
+local failure = require "hearsay.failure"
+local latencies = require "hearsay.graph_file.latencies"
+local lists = require "hearsay.lists"
 
 local NOTE = "read as an adjacency list: a node and its neighbours on each line"
 

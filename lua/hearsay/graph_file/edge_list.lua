@@ -3,10 +3,10 @@
 ---     # a comment          source;target;latency          0 1 {'weight': 2.5}
 ---     n0 n1 20             n0;n1;12,5                     1 2 {}
 
-local failure = require "sim.base.failure"
-local latencies = require "sim.graph.file.latencies"
-local lists = require "sim.base.lists"
-local rows_of = require "sim.graph.file.rows"
+local failure = require "hearsay.failure"
+local latencies = require "hearsay.graph_file.latencies"
+local lists = require "hearsay.lists"
+local rows_of = require "hearsay.graph_file.rows"
 
 local edge_list = {}
 

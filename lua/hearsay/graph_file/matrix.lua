@@ -6,9 +6,9 @@
 ---     1 0 0          b,5,0,
 ---                    c,9,,0
 
-local failure = require "sim.base.failure"
-local latencies = require "sim.graph.file.latencies"
-local lists = require "sim.base.lists"
+local failure = require "hearsay.failure"
+local latencies = require "hearsay.graph_file.latencies"
+local lists = require "hearsay.lists"
 
 local TITLES = 5 -- rows that may stand above a matrix
 local NO_LINK = { [""] = true, ["-"] = true, inf = true, infinity = true, nan = true, na = true,

@@ -1,11 +1,11 @@
 --- Reads a graph from a text file: an edge list, a matrix or an adjacency list. The content decides
 --- which it is, and notes tell the user how it was read.
 
-local adjacency = require "sim.graph.file.adjacency"
-local edge_list = require "sim.graph.file.edge_list"
-local failure = require "sim.base.failure"
-local matrix = require "sim.graph.file.matrix"
-local rows_of = require "sim.graph.file.rows"
+local adjacency = require "hearsay.graph_file.adjacency"
+local edge_list = require "hearsay.graph_file.edge_list"
+local failure = require "hearsay.failure"
+local matrix = require "hearsay.graph_file.matrix"
+local rows_of = require "hearsay.graph_file.rows"
 
 ---@class sim.graph.Edge
 ---@field from string
@@ -88,6 +88,15 @@ local function alike_names(edges)
     end
   end
   return nil
+end
+
+--- The id of a node in a file. networkx numbers its nodes, so 3 stands for n3. An id has no comma.
+---@param name string
+---@return string
+function file.id_of(name)
+  local is_float = name:find("^%d+%.0+$") or name:find("^%d[%d.]*[eE]%+%d+$") -- as numpy writes it
+  local digits = name:match("^%d+$") or is_float and math.tointeger(tonumber(name))
+  return digits and "n" .. digits or (name:gsub("%s*,%s*", " "))
 end
 
 --- Reads a graph. Raises a failure that names a bad line, or what the file seems to be.
