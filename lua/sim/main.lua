@@ -61,7 +61,8 @@ local function run(guard, name, ...)
     io.stderr:write("hearsay: ", note, "\n")
   end
   guard.stdout.has_color = terminal.has_color(1, opts.color)
-  return opts.help and show_help(name) or failure.need(memory.call(command.main, opts))
+  return opts.help and show_help(name)
+    or failure.need(memory.call(command.main, opts, command.memory))
 end
 
 --- Takes the name of a command and its arguments, runs it, and returns the exit status.

@@ -100,6 +100,22 @@ Single points of failure  n0
       assert.matches('  "a\\"x" -- "b\\\\" [label="7 ms"];\n', text, 1, true)
     end)
 
+    it("ends at the first ^C, while it builds and while it measures", function()
+      for _, words in ipairs({ "random:8 --node-count 100000", "ring --node-count 20000" }) do
+        local ran = sh:interrupt("./sim topology " .. words)
+        assert.same({ 2, "" }, { ran.status, ran.out })
+        assert.matches("hearsay: interrupted\n$", ran.err)
+      end
+    end)
+
+    it("is refused at once if it cannot fit into memory", function()
+      if io.open("/proc/meminfo") then
+        local ran = sh:run("./sim topology total --node-count 100000")
+        assert.equal(254, ran.status)
+        assert.matches("the 4,999,950,000 links of total need at least", ran.err)
+      end
+    end)
+
     it("has status 1 if it is not connected", function()
       local ran = sh:run("./sim topology " .. file("two.txt", "a b\nc d\n"))
       assert.equal(1, ran.status)

@@ -56,6 +56,15 @@ function memory.why_too_large(run, bytes)
     format.whole(SHARE * bytes // NODE_BYTES))
 end
 
+---@param bytes integer that are available
+---@param needed number
+---@param what string
+---@return string?
+local function why_over(bytes, needed, what)
+  return needed > SHARE * bytes and ("%s need at least %.1f GB of memory, and %.1f GB are "
+    .. "available; lower --node-count"):format(what, needed / 1e9, SHARE * bytes / 1e9) or nil
+end
+
 local function explain(opts, text)
   local has_threads = opts.seeds ~= nil and not opts.several
   return opts.run and text .. ". " .. limits.advice(opts.run, has_threads) or text
@@ -70,13 +79,16 @@ end
 --- Calls a command's main function. If memory runs out, names the options that make the run large.
 ---@param main fun(opts: table): integer?, string?, integer?
 ---@param opts sim.CommandLine
+---@param needs? fun(opts: table): number, string the bytes that a command without a run needs at
+--- least, and what for
 ---@return integer? status
 ---@return string? message
 ---@return integer? failed_status
-function memory.call(main, opts)
-  local bytes = opts.run and memory.available()
+function memory.call(main, opts, needs)
+  local bytes = (opts.run or needs) and memory.available()
   if bytes then
-    local why = memory.why_too_large(opts.run, bytes)
+    local why = opts.run and memory.why_too_large(opts.run, bytes)
+      or needs and why_over(bytes, needs(opts))
     failure.need(not why, why, failure.BAD_OPTIONS)
     local text = ("out of memory at %s MB"):format(format.whole(SHARE * bytes / 1e6))
     machine.watch_memory(math.floor(SHARE * bytes), "hearsay: " .. explain(opts, text) .. "\n")

@@ -14,6 +14,7 @@
 --   - takes_run: whether it takes the options of a run, see sim.options.table
 --   - in_virtual_time: whether it runs native programs in virtual time, and refuses real time
 --   - prefers_virtual_time: the same, but it takes real time where the supervisor cannot run
+--   - memory(opts): for a command without a run, the bytes that it needs at least, and what for
 --   - takes_several: whether --bin and --topology may be given several times
 --   - options: its own options, in the form of those in sim.options.table
 --   - presets(opts): returns the texts of options that count unless they are given, by name

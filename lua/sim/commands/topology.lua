@@ -8,14 +8,18 @@ local format = require "sim.base.format"
 local graph = require "sim.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
 local network = require "sim.network"
 local node_ids = require "sim.options.node_ids"
 local program = require "cli.program"
+local progress = require "sim.base.progress"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
 
 local DEFAULT_NODES, LABEL = 25, 26
 local NOT_CONNECTED = 1
+local LINK_BYTES = 400 -- less than a link takes, so no graph that fits is refused
+local STEPS = 2000000 -- of Lua between two looks for ^C
 
 local topology = {
   summary = "print the figures of a graph, or write it for Graphviz",
@@ -43,8 +47,57 @@ local topology = {
     { name = "dot", help = "Print the graph in the DOT language and nothing else" },
     { name = "json", help = "Print the figures as JSON and nothing else" },
   },
-  status = "0 connected, 1 not connected, 254 bad options, 255 could not read the run",
+  status = "0 connected, 1 not connected, 2 interrupted, 254 bad options, "
+    .. "255 could not read the run",
 }
+
+--- The memory that a graph needs at least.
+---@param opts table
+---@return number bytes
+---@return string what needs them
+function topology.memory(opts)
+  local count = opts.node_count or opts.nodes and #opts.nodes or DEFAULT_NODES
+  local links = opts.operand and graph.link_count(opts.operand, count) or 0
+  return links * LINK_BYTES, ("the %s links of %s"):format(format.whole(links), opts.operand)
+end
+
+local function stop_if_interrupted()
+  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+end
+
+-- Calls a function that goes through all nodes, and shows its progress.
+---@param what string
+---@param fn fun(rows: sim.graph.Rows, tick: fun(done: integer)): any, any
+---@param rows sim.graph.Rows
+---@return any, any
+local function with_progress(what, fn, rows)
+  local shown <close> = progress.eager("nodes", #rows)
+  return fn(rows, function(done)
+    stop_if_interrupted()
+    if done > 0 then
+      shown:step(done, what)
+    end
+  end)
+end
+
+-- Calls a function that cannot tell its progress, such as a user's file, and ends it at ^C.
+---@param fn fun(opts: table): sim.graph.Drawing
+---@param opts table
+---@return sim.graph.Drawing
+local function while_building(fn, opts)
+  local shown <close> = progress.eager("building the graph, second")
+  local began = machine.now()
+  debug.sethook(function()
+    stop_if_interrupted()
+    if machine.now() - began >= 1 then
+      shown:step(math.floor(machine.now() - began))
+    end
+  end, "", STEPS)
+  local drawing, why, status = failure.catch(fn, opts)
+  debug.sethook()
+  stop_if_interrupted()
+  return failure.need(drawing, why, status)
+end
 
 ---@param opts table
 ---@return string[]
@@ -100,11 +153,11 @@ end
 ---@return table
 local function measure(drawing)
   local rows = drawing.rows
-  local diameter, mean = figures.distances(rows)
+  local diameter, mean = with_progress("measuring paths", figures.distances, rows)
   return {
     name = drawing.name, nodes = #rows, links = #figures.links(rows), parts = #figures.parts(rows),
     degree = figures.degree(rows), diameter = diameter, ["mean-path"] = mean,
-    clustering = figures.clustering(rows),
+    clustering = with_progress("measuring the clustering", figures.clustering, rows),
     ["cut-nodes"] = lists.map(figures.cut_nodes(rows), function(i) return drawing.ids[i] end),
   }
 end
@@ -139,7 +192,7 @@ function topology.main(opts)
   failure.need(opts.operand, ("expected a graph, as in %s topology random:4"):format(program.sim),
     failure.BAD_OPTIONS)
   local is_run = graph.is_file(opts.operand) and system.exists(opts.operand .. "/run.json")
-  local drawing = is_run and of_run(opts.operand) or of_name(opts)
+  local drawing = is_run and of_run(opts.operand) or while_building(of_name, opts)
   if opts.dot then
     io.stdout:write(dot.write(drawing))
   elseif opts.json then

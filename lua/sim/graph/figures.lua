@@ -114,11 +114,15 @@ end
 
 --- The longest and the mean of the shortest paths between all nodes that reach each other.
 ---@param rows sim.graph.Rows
+---@param tick? fun(done: integer) gets the number of nodes so far, now and then
 ---@return integer diameter
 ---@return number mean
-function figures.distances(rows)
+function figures.distances(rows, tick)
   local pairs_at, sum, count = {}, 0, 0
   for first = 1, #rows, 64 do
+    if tick then
+      tick(first - 1)
+    end
     search(rows, first, pairs_at)
   end
   for distance, found in ipairs(pairs_at) do
@@ -129,10 +133,14 @@ end
 
 --- The share of the pairs of a node's neighbours that are linked, as a mean over all nodes.
 ---@param rows sim.graph.Rows
+---@param tick? fun(done: integer) as for figures.distances
 ---@return number
-function figures.clustering(rows)
+function figures.clustering(rows, tick)
   local sum, neighbour_of = 0, {}
   for node, row in ipairs(rows) do
+    if tick and (#row > 64 or node % 64 == 1) then
+      tick(node - 1)
+    end
     local ends = 0
     for _, neighbour in ipairs(row) do
       neighbour_of[neighbour] = node
