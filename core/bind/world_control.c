@@ -234,8 +234,10 @@ static void set_name(lua_State *L, const char *field, const struct endpoint *e)
 
 /*** Messages so far. `longest` is there when servers have sent any between them.
  * `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before that.
+ * If scripts have sent a chain of 32 messages or more, each while handling the one before,
+ * `chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
  * @treturn table {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src,
- *   dest}, journal_full_us} */
+ *   dest}, journal_full_us, chain_hops, chain_us} */
 static int counts(lua_State *L)
 {
   const struct network *n = &world_check(L)->world->network;
@@ -244,6 +246,10 @@ static int counts(lua_State *L)
   set_counts(L, "servers", &n->servers);
   if (n->journal_full_us != 0)
     set_integer(L, "journal_full_us", (uint64_t)n->journal_full_us);
+  if (n->chain_hops != 0) {
+    set_integer(L, "chain_hops", n->chain_hops);
+    set_integer(L, "chain_us", (uint64_t)n->chain_us);
+  }
   if (n->longest.src == NULL)
     return 1;
   lua_createtable(L, 0, 3);

@@ -352,6 +352,49 @@ static int wall(lua_State *L)
   return 1;
 }
 
+static enum network_fault check_weak_fault(lua_State *L, int index)
+{
+  static const char *const names[] = {"loss", "spike", NULL};
+  return luaL_checkoption(L, index, NULL, names) == 0 ? NETWORK_LOSS : NETWORK_SPIKE;
+}
+
+/*** Sets a fault only for the messages from some servers to some others.
+ * @tparam string name loss or spike
+ * @tparam number amount as for `fault`; it also holds for the other links that have this fault
+ * @tparam {string,...} receivers
+ * @tparam {string,...} senders
+ * @treturn integer a number for `restore` */
+static int weaken(lua_State *L)
+{
+  struct network *n = &world_check(L)->world->network;
+  const enum network_fault fault = check_weak_fault(L, 2);
+  const lua_Number amount = luaL_checknumber(L, 3);
+  luaL_argcheck(L, amount >= 0 && amount <= (fault == NETWORK_SPIKE ? 1e6 : 1), 3,
+                "expected a probability, 0 to 1, or for spike a part from 0");
+  mark_roles(L, 4, NULL, 0);
+  mark_roles(L, 5, NULL, 0);
+  struct wall *w = walls_add(&n->weak[fault], n->count);
+  if (w == NULL)
+    return luaL_error(L, "out of memory");
+  mark_roles(L, 4, w, WALL_RECEIVER);
+  mark_roles(L, 5, w, WALL_SENDER);
+  n->weak_faults[fault] = amount;
+  lua_pushinteger(L, w->number);
+  return 1;
+}
+
+/*** Ends what `weaken` has begun.
+ * @tparam string name of the fault
+ * @tparam integer number
+ * @treturn integer the messages that it has struck */
+static int restore(lua_State *L)
+{
+  struct network *n = &world_check(L)->world->network;
+  struct walls *weak = &n->weak[check_weak_fault(L, 2)];
+  lua_pushinteger(L, (lua_Integer)walls_remove(weak, luaL_checkinteger(L, 3)));
+  return 1;
+}
+
 /*** Removes a wall.
  * @tparam integer number
  * @treturn integer the messages that it has lost */
@@ -372,4 +415,6 @@ const luaL_Reg world_network_methods[] = {{"arrivals", arrivals},
                                           {"traffic", traffic},
                                           {"uplink", uplink},
                                           {"wall", wall},
+                                          {"weaken", weaken},
+                                          {"restore", restore},
                                           {NULL, NULL}};

@@ -60,6 +60,65 @@ describe("a network", function()
       math.max(by_link["n1 n0"][1], by_link["n2 n0"][1]) // 1, by_link["n0 n3"][1] })
   end)
 
+  it("takes as long as the slower of upload and download needs", function()
+    for rates, ms in pairs({ ["8, download = 8"] = 110, ["8, download = 80"] = 110,
+      ["80, download = 8"] = 110, ["80, download = 80"] = 20 }) do
+      local by_link = delays(on_network(("{ latency = 10, bandwidth = %s }"):format(rates),
+        [[--node-count 2 --payload 100kB --time-limit 1 --load '[ [0,0,"broadcast",1000001] ]']]))
+      assert.equal(ms, by_link["n0 n1"][1] // 1, rates)
+    end
+  end)
+
+  it("slows only the links that a spike names, in both directions", function()
+    for where, pattern in pairs({ n0 = "n0", ["n0/n1"] = "^n[01] n[01]$" }) do
+      for link, list in pairs((delays(on_network("{ latency = 20 }",
+        MESH .. " --faults spike:" .. where .. "@0-2")))) do
+        assert.equal(link:find(pattern) and 200 or 20, list[#list // 2] // 1, link)
+      end
+    end
+  end)
+
+  it("loses only messages of the node that a loss names, and counts them", function()
+    local run = on_network("{ latency = 20 }", MESH .. " --faults loss:n0@0-2")
+    local pending, lost = {}, { from = 0, to = 0 }
+    for line in run.journal:gmatch("[^\n]+") do
+      local event = json.decode(line)
+      pending[event.id] = event.event == "send" and event.message or nil
+    end
+    for _, message in pairs(pending) do
+      assert.is_true(message.src == "n0" or message.dest == "n0")
+      local way = message.src == "n0" and "from" or "to"
+      lost[way] = lost[way] + 1
+    end
+    assert.is_true(lost.from > 10 and lost.to > 10)
+    assert.same({ "20% lost at n0", lost.from + lost.to },
+      { run.faults[1].text, run.faults[1].effects })
+  end)
+
+  it("warns of values that circle for ever, but not of gossip on a timer", function()
+    local options = "--topology ring --node-count 8 --latency 100 --time-limit 10 "
+      .. "--faults hold:n1/n2@2-4 --no-head-of-line"
+    local script = "tests/sim/broken/broadcast_seen_expires.lua ttl="
+    local warning = bench.valid(script .. "0.5", options).warnings[1]
+    assert.matches("^messages still circle 1%d s after the load", warning.text)
+    assert.same({}, bench.valid(script .. "60", options).warnings)
+    assert.same({}, bench.valid([[
+      local values = require("hearsay.seen").new()
+      node.on("topology", function()
+        node.every(0.1, function()
+          for _, id in ipairs(node.peers) do node.send(id, { type = "all", values = values }) end
+        end)
+        return { type = "topology_ok" }
+      end)
+      node.on("all", function(msg) values:merge(msg.body.values) end)
+      node.on("broadcast", function(msg)
+        values:add(msg.body.message)
+        return { type = "broadcast_ok" }
+      end)
+      node.on("read", function() return { type = "read_ok", messages = values } end)]],
+      "--node-count 2 --latency 100 --time-limit 1").warnings)
+  end)
+
   it("stays quiet for --quiet-time before the final reads", function()
     local history = bench.run(FLOOD, "--time-limit 1 --quiet-time 42").history
     assert.near(43e6, history[#history].invoke_us, 1e4)

@@ -2,7 +2,8 @@
  *
  * A message first waits for its sender's earlier messages, then takes its size over the sender's
  * bandwidth to leave, and then travels for the latency of its link. If the receiver has a bandwidth
- * too, the message waits there for those that arrived before it, and takes its size over that. */
+ * too, it takes the bytes as they come, after those of messages that began to arrive earlier. So
+ * the slower side decides how long a message takes. */
 #ifndef HEARSAY_SIM_NETWORK_LINKS_H
 #define HEARSAY_SIM_NETWORK_LINKS_H
 

@@ -20,9 +20,11 @@ struct long_body {
 };
 
 struct sending {
-  int64_t sent_us; /* when it was sent */
-  int64_t left_us; /* when it had left the sender's queue */
-  uint64_t bytes;  /* with the payload of its values */
+  int64_t sent_us;  /* when it was sent */
+  int64_t began_us; /* when its first byte left */
+  int64_t left_us;  /* when it had left the sender's queue */
+  uint64_t bytes;   /* with the payload of its values */
+  uint64_t hops;    /* between nodes, see NETWORK_LONG_CHAIN; else 0 */
 };
 
 struct message {
@@ -30,7 +32,8 @@ struct message {
   uint64_t id;
   struct endpoint *src;
   struct sending sending;
-  int is_downloading;     /* it has arrived, and is due when the receiver has all its bytes */
+  int64_t whole_us;   /* when its last byte arrives */
+  int is_downloading; /* it has begun to arrive, and is due when the receiver has all its bytes */
   struct long_body *body; /* the rest of the line, or NULL */
   size_t length;
   char line[];
@@ -103,6 +106,8 @@ void network_free(struct network *n)
   map_free(&n->cut_losses);
   map_free(&n->cuts);
   walls_free(&n->walls);
+  for (int i = 0; i < NETWORK_FAULTS; i++)
+    walls_free(&n->weak[i]);
 }
 
 /* --- endpoints ------------------------------------------------------- */
@@ -291,16 +296,21 @@ static void measure_arrival(struct network *n, const struct message *m, const st
                     m->sending.sent_us, now_us);
 }
 
-/* Puts a message that has just arrived back into the queue, if the receiver's bandwidth is limited.
- * Returns whether it did. */
+static int needs_download(const struct endpoint *src, const struct endpoint *dest)
+{
+  return dest->uplink.in.bytes_per_us > 0 && src != dest && src->kind != ENDPOINT_CLIENT;
+}
+
+/* Puts a message whose first byte has just arrived back into the queue, if the receiver's bandwidth
+ * is limited. Returns whether it did. */
 static int begin_download(struct endpoint *dest, struct message *m)
 {
-  if (dest->uplink.in.bytes_per_us <= 0 || m->is_downloading || m->src == dest ||
-      m->src->kind == ENDPOINT_CLIENT)
+  if (m->is_downloading || !needs_download(m->src, dest))
     return 0;
   m->is_downloading = 1;
   const int64_t now_us = dest->network->schedule->now_us;
-  heap_insert(&dest->queue, &m->item, links_pass_us(&dest->uplink.in, now_us, m->sending.bytes));
+  const int64_t taken_us = links_pass_us(&dest->uplink.in, now_us, m->sending.bytes);
+  heap_insert(&dest->queue, &m->item, taken_us > m->whole_us ? taken_us : m->whole_us);
   return 1;
 }
 
@@ -321,7 +331,9 @@ static void arrive(struct event *self)
     if (n->traffic != NULL)
       measure_arrival(n, m, dest, line);
     n->delivered_id = m->id;
+    n->delivered_hops = m->sending.hops;
     dest->deliver(dest->ctx, line);
+    n->delivered_hops = 0;
     stop_waiting(dest);
   }
   drop(m);
@@ -369,6 +381,13 @@ static int strikes(struct network *n, enum network_fault fault)
   return 1;
 }
 
+/* Whether a fault that has only some links is on between two endpoints. It counts a message. */
+static int is_weak(enum network_fault fault, const struct endpoint *src,
+                   const struct endpoint *dest)
+{
+  return src != dest && walls_block(&src->network->weak[fault], dest->index, src->index);
+}
+
 /* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe.
  * Between nodes it stalls now and then, like a process that waits for a processor; many races need
  * that. A stall at a service would hold up all nodes, for longer than in Maelstrom. */
@@ -396,9 +415,11 @@ static int64_t due_us(struct network *n, struct endpoint *src, const struct endp
   const double stretch = 10, least = 100000;
   double us = (double)(link_us >= 0 ? link_us : latency_draw_us(&n->options.latency, &n->random));
   us += (double)links_jitter_us(&n->links);
-  if (n->faults[NETWORK_SPIKE] > 0) {
+  const int is_spiked = is_weak(NETWORK_SPIKE, src, dest);
+  const double spike = is_spiked ? n->weak_faults[NETWORK_SPIKE] : n->faults[NETWORK_SPIKE];
+  if (spike > 0) {
     const double missing = fmax(0, (double)(SPIKE_BASE_US - n->options.latency.mean_us));
-    us = (us + missing) * (1 + n->faults[NETWORK_SPIKE]);
+    us = (us + missing) * (1 + spike);
     n->struck[NETWORK_SPIKE]++;
   }
   if (strikes(n, NETWORK_REORDER)) {
@@ -444,6 +465,9 @@ static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct 
   *m = (struct message){.id = id, .src = src, .length = line.length};
   m->sending = sending;
   m->body = body;
+  m->whole_us = due_us;
+  if (needs_download(src, dest)) /* the receiver takes the bytes while they are sent */
+    due_us -= sending.left_us - sending.began_us;
   memcpy(m->line, line.data, line.length);
   src->pending_bytes += sizeof *m + m->length;
   src->network->under_way++;
@@ -453,25 +477,42 @@ static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct 
   return 0;
 }
 
+static struct sending at_once(int64_t now_us, struct slice line)
+{
+  return (struct sending){now_us, now_us, now_us, line.length, 0};
+}
+
 int network_put_back(struct endpoint *src, struct endpoint *dest, uint64_t id, struct slice line)
 {
   const int64_t now_us = src->network->schedule->now_us;
-  return put(src, dest, id, line, (struct sending){now_us, now_us, line.length}, now_us);
+  return put(src, dest, id, line, at_once(now_us, line), now_us);
 }
 
 /* Queues a line between servers at its sender. */
 static struct sending depart(struct endpoint *src, const struct endpoint *dest, struct slice line)
 {
-  const struct network *n = src->network;
+  struct network *n = src->network;
   const int64_t now_us = n->schedule->now_us;
   const uint64_t bytes = n->traffic ? traffic_send(n->traffic, src->place, line) : line.length;
+  const int64_t began_us = src == dest ? now_us : links_pass_us(&src->uplink.out, now_us, 0);
   const int64_t left_us = src == dest ? now_us : links_pass_us(&src->uplink.out, now_us, bytes);
-  return (struct sending){now_us, left_us, bytes};
+  const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  const uint64_t hops = is_nodes ? n->delivered_hops + 1 : 0;
+  if (hops >= NETWORK_LONG_CHAIN) {
+    n->chain_hops = hops;
+    n->chain_us = now_us;
+  }
+  return (struct sending){now_us, began_us, left_us, bytes, hops};
 }
 
 /* Draws whether a message between servers is lost. */
-static int is_lost(struct network *n, int is_nodes)
+static int is_lost(struct network *n, const struct endpoint *src, const struct endpoint *dest)
 {
+  const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  if (n->weak[NETWORK_LOSS].newest != NULL &&
+      rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
+      is_weak(NETWORK_LOSS, src, dest))
+    return 1;
   return strikes(n, NETWORK_LOSS) || (is_nodes && strikes(n, NETWORK_PEER_LOSS)) ||
          links_lose(&n->links);
 }
@@ -489,9 +530,8 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
     n->observe(n->observe_ctx, src, dest, line);
   if (n->tap != NULL)
     n->tap(n->tap_ctx, src, dest, line);
-  const struct sending sending =
-    is_clients ? (struct sending){now_us, now_us, line.length} : depart(src, dest, line);
-  if (is_clients || !is_lost(n, is_nodes)) {
+  const struct sending sending = is_clients ? at_once(now_us, line) : depart(src, dest, line);
+  if (is_clients || !is_lost(n, src, dest)) {
     const int64_t at_us = is_clients ? now_us : due_us(n, src, dest, sending.left_us);
     if (put(src, dest, n->next_message_id, line, sending, at_us) != 0)
       return -1;

@@ -76,6 +76,9 @@ struct network_longest {
   const struct endpoint *dest;
 };
 
+/* A message that a node sends while it handles one from a node has one hop more than that one. */
+enum { NETWORK_LONG_CHAIN = 32 };
+
 /* Faults of messages between servers, besides cuts. Each has its own random stream. */
 enum network_fault {
   NETWORK_LOSS,      /* with this probability it is lost */
@@ -102,7 +105,9 @@ struct network {
   struct rng pipe_random;
   double faults[NETWORK_FAULTS]; /* 0: does not happen */
   struct rng fault_random[NETWORK_FAULTS];
-  uint64_t struck[NETWORK_FAULTS]; /* the messages that each has struck so far */
+  uint64_t struck[NETWORK_FAULTS];    /* the messages that each has struck so far */
+  struct walls weak[NETWORK_FAULTS];  /* the links on which a fault strikes although it is 0 */
+  double weak_faults[NETWORK_FAULTS]; /* its amount there; only loss and spike look at it */
   struct links links;
   struct traffic *traffic; /* NULL: it is not measured */
   struct long_body *body;  /* of the latest long line of a client, or NULL */
@@ -117,6 +122,9 @@ struct network {
   struct network_counts servers; /* all others */
   struct network_longest longest;
   uint64_t next_message_id;
+  uint64_t delivered_hops; /* of the message that is being delivered, or 0 */
+  uint64_t chain_hops;     /* of the latest message in a chain of NETWORK_LONG_CHAIN or more */
+  int64_t chain_us;        /* when that message was sent */
   uint64_t delivered_id;   /* of the message that is being delivered */
   uint64_t fingerprint;    /* a hash of all messages and their times */
   size_t under_way;        /* messages that were sent and not yet delivered */

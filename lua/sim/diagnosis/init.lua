@@ -73,9 +73,14 @@ local function collect_warnings(run)
     end
   end
   local sent, links = run.counts.servers.sent, (#run.opts.nodes) ^ 2
-  if not run.problems[1] and sent > math.max(STORM, STORM_ON_LINK * links * #run.history) then
+  local is_storm = sent > math.max(STORM, STORM_ON_LINK * links * #run.history)
+  if not run.problems[1] and is_storm then
     warnings.add(list, "message storm", "the cluster", nil, format.whole(sent) .. " messages for "
       .. format.count(#run.history, "operation") .. ". " .. storms.explain(world:samples()))
+  end
+  local circling = not run.problems[1] and storms.circling(run)
+  if circling and not is_storm then
+    warnings.add(list, "message storm", "the cluster", nil, circling)
   end
   local full_us = world:counts().journal_full_us
   if full_us then

@@ -6,6 +6,9 @@ local lists = require "sim.base.lists"
 local SHOWN = 3 -- types
 local MOST = 0.5 -- of the messages, for a kind of them to be the cause
 local STANDSTILL = 100000 -- messages that suggest that they stopped the time
+local LONG_AFTER_US = 5000000 -- after the load, when no value should be under way any more
+local RECENT_US = 2000000 -- before the end of a run
+local ROUNDS = 2 -- times the number of nodes: hops that no value needs to reach them all
 
 local storms = {}
 
@@ -57,6 +60,21 @@ function storms.explain(lines)
   end, SHOWN)
   return types[1] and ("The latest are %s. %s"):format(format.join(shares, " and "),
     cause(lines, types[1])) or ""
+end
+
+--- Says if values were still being passed from node to node when a run ended, long after its load.
+--- Only messages that a script sends while it handles another count, so gossip on a timer does not.
+---@param run sim.Run
+---@return string? sentences
+function storms.circling(run)
+  local hops, last_us = run.counts.chain_hops, (run.counts.chain_us or 0) - run.start_us
+  local after_us = last_us - run.opts.time_limit * 1e6
+  if not (hops and run.rules.spreads) or hops <= ROUNDS * #run.opts.nodes
+    or after_us < LONG_AFTER_US or last_us < run.duration_us - RECENT_US then
+    return nil
+  end
+  return ("messages still circle %.0f s after the load, one of them for %s. %s"):format(
+    after_us / 1e6, format.count(hops, "hop"), storms.explain(run.world:samples()))
 end
 
 --- Adds the explanation to the failure that ended a run, if that was a storm.

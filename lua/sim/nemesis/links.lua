@@ -4,6 +4,7 @@
 local lists = require "sim.base.lists"
 local overlap = require "sim.nemesis.overlap"
 local partition = require "sim.nemesis.partition"
+local services = require "sim.services"
 local targets = require "sim.nemesis.targets"
 
 local links = {}
@@ -54,13 +55,39 @@ function links.holding(which, text)
   end
 end
 
---- Returns the `begin` of a fault that may strike any message between servers.
+-- Begins a fault of messages on some links, in both directions.
+---@param cluster table
+---@param name string
+---@param amount number
+---@param nodes string[]
+---@param others string[]? default: all links of these nodes, also those to services
+---@return fun(): integer finish returns the messages that it struck
+local function weaken(cluster, name, amount, nodes, others)
+  local world, rest = cluster.world, targets.others(others or cluster.nodes, nodes)
+  lists.append(rest, others and {} or services.names)
+  local inward = world:weaken(name, amount, nodes,
+    others or lists.append(lists.append({}, rest), nodes))
+  local outward = world:weaken(name, amount, rest, nodes)
+  return function() return world:restore(name, inward) + world:restore(name, outward) end
+end
+
+--- Returns the `begin` of a fault that may strike any message between servers, or only those on the
+--- links that --faults names.
 ---@param name string see world:fault
 ---@param amount number
 ---@param text string its description
 ---@return sim.Begin
 function links.disturbing(name, amount, text)
-  return function(cluster)
+  return function(cluster, _, nodes, others)
+    if nodes then
+      local finish, count = weaken(cluster, name, amount, nodes, others), 0
+      local where = not others and "at " .. partition.names(nodes, "nodes")
+        or ("between %s and %s"):format(partition.names(nodes, "nodes"),
+          partition.names(others, "others"))
+      return text .. " " .. where, function() count = finish() end, nil, nil, {
+        struck = lists.append(lists.append({}, nodes), targets.others(others or {}, nodes)),
+        effects = function() return count end }
+    end
     local before, after = cluster.world:fault(name, amount), nil
     local release = overlap.hold(cluster, name, amount)
     return text, function() after = cluster.world:fault(name, release() or 0) end, nil, nil,

@@ -45,7 +45,7 @@
 ---@field begin sim.Begin
 ---@field help string? one line for the manual
 ---@field strikes "links"|"messages"|"nodes"|"clocks"|"threads"|"disks"? default: links. A fault of
---- "messages" strikes all of them alike, and draws nothing
+--- "messages" strikes all of them alike, unless --faults names its links; it draws nothing
 ---@field effect {verb: string, noun: string, idle: string?}? what `effects` counts, as in "lost"
 --- and "message"; and why it may have none
 ---@field takes_nodes boolean? --faults may name its nodes

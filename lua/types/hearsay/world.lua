@@ -170,7 +170,9 @@ function a_world:fault(name, amount) end
 
 ---Messages so far. `longest` is there when servers have sent any between them.
 ---`journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before that.
----@return table # {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src, dest}, journal_full_us}
+---If scripts have sent a chain of 32 messages or more, each while handling the one before,
+---`chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
+---@return table # {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src, dest}, journal_full_us, chain_hops, chain_us}
 function a_world:counts() end
 
 ---A hash of all messages and their times. Equal runs have equal fingerprints.
@@ -303,6 +305,20 @@ function a_world:share(field, text) end
 ---@param senders string[]
 ---@return integer # the number of this wall
 function a_world:wall(receivers, senders) end
+
+---Sets a fault only for the messages from some servers to some others.
+---@param name string loss or spike
+---@param amount number as for `fault`; it also holds for the other links that have this fault
+---@param receivers string[]
+---@param senders string[]
+---@return integer # a number for `restore`
+function a_world:weaken(name, amount, receivers, senders) end
+
+---Ends what `weaken` has begun.
+---@param name string of the fault
+---@param number integer
+---@return integer # the messages that it has struck
+function a_world:restore(name, number) end
 
 ---Removes a wall.
 ---@param number integer

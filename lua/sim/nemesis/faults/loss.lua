@@ -5,7 +5,8 @@ local links = require "sim.nemesis.links"
 ---@type sim.Fault
 return {
   help = "a fifth of the messages are lost",
-  strikes = "messages", needs_traffic = true, loses_messages = true,
+  strikes = "messages", takes_nodes = true, takes_others = true, takes_services = true,
+  needs_traffic = true, loses_messages = true,
   effect = { verb = "lost", noun = "message", idle = "it met no message" },
   begin = links.disturbing("loss", 0.2, "20% lost"),
 }

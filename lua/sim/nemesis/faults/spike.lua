@@ -1,11 +1,12 @@
---- The fault spike: all messages are late.
+--- The fault spike: messages are late.
 
 local links = require "sim.nemesis.links"
 
 ---@type sim.Fault
 return {
   help = "latencies are ten times as long, and 100 ms or more on average",
-  strikes = "messages", needs_traffic = true,
+  strikes = "messages", takes_nodes = true, takes_others = true, takes_services = true,
+  needs_traffic = true,
   effect = { verb = "slowed", noun = "message", idle = "it met no message" },
   begin = links.disturbing("spike", 9, "10 x latency"),
   rank = 12,
