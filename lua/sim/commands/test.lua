@@ -1,6 +1,7 @@
 --- `./sim test`: runs a test, or several, judges them, shows and stores what they found.
 -- @module sim.commands.test
 
+local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -36,6 +37,7 @@ local test = {
     { "25 nodes that broadcast through partitions", "test challenges/broadcast_3e.lua "
       .. "--node-count 25 --rate 100 --time-limit 20 --latency 100 --nemesis partition" },
     { "a parameter of the script", "test challenges/broadcast_3e.lua window=0.5" },
+    { "as challenge 3e runs it", "test --challenge 3e challenges/broadcast_3e.lua" },
     { "arguments of the script", "test challenges/unique_ids_2.lua -- counter" },
     { "as for Maelstrom", 'test -w broadcast --bin "' .. program.node
       .. ' challenges/broadcast_3c.lua" --topology tree4 --seed 7' },
@@ -43,7 +45,9 @@ local test = {
     { "a program in any language", 'test -w echo --bin "python3 mine.py" --time-limit 5' },
   },
   takes_run = true,
+  presets = challenges.presets_of,
   options = {
+    challenges.option,
     { name = "test-count", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
       help = "Number of runs, with seeds from --seed up" },
     { name = "json", help = "Print the results as JSON and nothing else" },
@@ -107,6 +111,8 @@ local function run_once(opts, seed)
   log(run, opts)
   io.stdout:write(opts.json and results.encode(verdicts.with_results(run)) .. "\n"
     or screen.render(run, terminal.style(opts)))
+  local standing = not opts.json and challenges.standing(opts.challenge, run.details.figures)
+  io.stdout:write(standing and " " .. standing .. "\n" or "")
   io.stdout:flush() -- the figures need not wait for the page
   if run.has_report then
     _, unsaved = failure.catch(require("sim.report").make, run, opts.open)

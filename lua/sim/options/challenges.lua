@@ -227,6 +227,31 @@ function challenges.presets(name, given)
   return presets
 end
 
+--- The `presets` of a command that has the option --challenge.
+function challenges.presets_of(opts)
+  return opts.challenge and challenges.presets(opts.challenge, opts.given) or {}
+end
+
+--- That option, for commands that do single runs.
+challenges.option = { name = "challenge", takes = "NAME", shown = "none",
+  values = lists.map(challenges.all, function(task) return task.name end),
+  help = "Take the options of a challenge, such as 3e, and show which of its limits a run exceeds" }
+
+--- Says in one line how a run stands against the limits of a challenge; nil if that has none.
+-- @tparam[opt] string name
+-- @tparam table figures see sim.run.results
+function challenges.standing(name, figures)
+  local task = challenges.tasks[name]
+  if not (task and task.limits) or figures.is_empty then
+    return nil
+  end
+  local over = lists.map(select(2, challenges.judge(task, figures)), function(row)
+    return not row.is_met and ("%s %s (limit %s)"):format(row.label, row.value, row.limit) or nil
+  end)
+  return over[1] and ("over the limits of %s: %s"):format(name, table.concat(over, "; "))
+    or "within the limits of " .. name
+end
+
 -- Figures are comparable where these options are the same. The time limit changes little.
 local CONDITIONS = { "workload", "node_count", "concurrency", "rate", "latency", "latency_dist" }
 
