@@ -127,11 +127,18 @@ static int suggest(lua_State *L)
   return is_checked(L) ? state(L, STATEMENT_TRY, name, values) : 0;
 }
 
+/* declare(subject, value): the statement "has", for the library. */
+static int declare(lua_State *L)
+{
+  const struct slice subject = bind_check_slice(L, 1), value = bind_check_slice(L, 2);
+  return is_checked(L) ? state(L, STATEMENT_HAS, subject, value) : 0;
+}
+
 void bind_statements(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"always", always},   {"claim", claim},
-                                       {"measure", measure}, {"sometimes", sometimes},
-                                       {"suggest", suggest}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {
+    {"always", always},   {"claim", claim},     {"measure", measure}, {"sometimes", sometimes},
+    {"suggest", suggest}, {"declare", declare}, {NULL, NULL}};
   luaL_setfuncs(L, functions, 0);
   lua_pushboolean(L, is_checked(L));
   lua_setfield(L, -2, "is_checked");

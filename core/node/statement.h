@@ -8,6 +8,7 @@
  *     hearsay: sometimes SUBJECT = true  this should happen in some runs, and just did
  *     hearsay: try SUBJECT = A,B,C       these values of a parameter are worth trying
  *     hearsay: has disk = true           the node keeps its state on disk, and survives a kill
+ *     hearsay: has topology = NAME       the node sends along this built-in graph
  *     hearsay: measure SUBJECT = 12.5    one more number of this measure */
 #ifndef HEARSAY_NODE_STATEMENT_H
 #define HEARSAY_NODE_STATEMENT_H

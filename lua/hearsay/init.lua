@@ -22,7 +22,7 @@ local json = require "hearsay.json"
 local node = require "hearsay.core"
 
 local core_rpc, core_log, suggest = node.rpc, node.log, node.suggest
-node.suggest = nil
+dispatch.declare, node.declare, node.suggest = node.declare, nil, nil
 
 rawset(_G, "print", core_log) -- standard output is the network
 
@@ -186,14 +186,15 @@ local from_text = {
 --     local policy = node.parameters({ policy = "hub", window = 0.3 }, ...)
 --
 --     ./sim compare --bin "./node mine.lua window=0.1" --bin "./node mine.lua window=1"
--- @tparam table defaults name to a number, string or boolean
+-- @tparam table defaults name to a number, string or boolean; or to a function, which an argument
+--   replaces by a string
 -- @tparam string ... the script's arguments, each `name=value`
 -- @treturn table a copy of the defaults with the changed values
 -- @raise on a name that is not in the table, and on a value of another type
 function node.parameters(defaults, ...)
   local all, names = {}, {}
   for name, value in pairs(defaults) do
-    if not from_text[type(value)] then
+    if not from_text[type(value)] and type(value) ~= "function" then
       error(("node.parameters: %s must be a number, a string or a boolean, not a %s")
         :format(tostring(name), type(value)), 2)
     end
@@ -210,7 +211,7 @@ function node.parameters(defaults, ...)
         :format(table.concat(names, ", "), argument), 0)
     elseif name then
       local kind = type(defaults[name])
-      all[name] = from_text[kind](text)
+      all[name] = (from_text[kind] or tostring)(text)
       if all[name] == nil then
         error(("argument %s: expected a %s for %s, as in %s=%s"):format(argument, kind, name, name,
           tostring(defaults[name])), 0)

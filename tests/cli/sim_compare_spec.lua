@@ -32,7 +32,8 @@ describe("./sim compare", function()
       by_name[row.script:match("3%l") .. " " .. row.topology] = row
       local figures = ("%s %.3f %.0f %.0f %s %.3f %.0f %s"):format(row.topology, row.msgs_per_op,
         row.median, row.most, row.valid, row.fault_msgs_per_op, row.fault_most, row.fault_valid)
-      assert.equal(row.script .. " " .. figures, (lines[i + 1]:gsub(" +", " ")))
+      local used = row.script:find("3d") and "star, not " or ""
+      assert.equal(row.script .. " " .. used .. figures, (lines[i + 1]:gsub(" +", " ")))
       local script = row.script:find('"') and '"' .. row.script:gsub('"', '""') .. '"' or row.script
       assert.equal(script .. "," .. figures:gsub(" ", ","), csv[i + 1])
     end

@@ -12,7 +12,6 @@
 -- depends on its hub.
 -- @module hearsay.gossip.batch
 
-local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
@@ -34,6 +33,8 @@ local OPTIONS = {
 ---   round trip and a window
 
 ---@class hearsay.gossip.batch.Batch: hearsay.gossip.spread
+---@field set_window fun(self: hearsay.gossip.batch.Batch, window: number) changes the window, after
+---   init
 local Batch = {}
 Batch.__index = Batch
 
@@ -46,15 +47,24 @@ function batch.start(options)
   options = take_options("gossip.start", OPTIONS, options)
   local self = setmetatable({ values = seen.new() }, Batch)
   local links = link.all(self.values)
-  node.on_init(function()
-    gossip.every(options.window, options.jitter, function()
-      for _, id in ipairs(self.neighbours or node.peers) do
-        if links[id] and links[id]:is_due(options.retry) then
-          links[id]:send("batch")
-        end
+  local round
+  local function send_due()
+    for _, id in ipairs(self.neighbours or node.peers) do
+      if links[id] and links[id]:is_due(options.retry) then
+        links[id]:send("batch")
       end
+    end
+  end
+  function self.set_window(_, window)
+    if round then
+      round:cancel()
+    end
+    round = node.after(window * node.random(), function()
+      round = node.every(window, send_due, options.jitter)
+      send_due()
     end)
-  end)
+  end
+  node.on_init(function() self:set_window(options.window) end)
   link.on(links, "batch")
   return self
 end

@@ -85,6 +85,13 @@ function hub.start(options)
   return self
 end
 
+-- Checks the options, and returns the window and the retry. hearsay.gossip needs them on a graph
+-- that is no star.
+function hub.times(options)
+  options = take_options("gossip.start", OPTIONS, options)
+  return options.window, options.retry
+end
+
 -- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
 function Hub:send(peer)
   local now = node.now()

@@ -26,12 +26,25 @@
 --     rumor         to random nodes until they know it already; a few never get it
 --     gossipsub     to a mesh of some neighbours, and announced to others: 6n messages a value
 --
--- Each is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what it
--- survives. hearsay.gossip.link helps you write a policy of your own.
+-- The option `topology` names the graph of neighbours:
+--
+--     "tree4", "random:4", ..   any name of hearsay.topology; a random graph has the seed 1
+--     "./links.txt"             a file, as for --topology
+--     function(ids, random)     returns each id's list of neighbours, with each link at both ends
+--     "given"                   the graph of Maelstrom's topology message
+--
+-- For a file and for "given", pass that message on with `spread:take_topology(msg)`. Only a star
+-- has a hub. On any other graph the policy hub becomes batch, and divides its window by the hops
+-- across the graph. So a value still waits about one window at most, on its whole way.
+--
+-- Each policy is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what
+-- it survives. hearsay.gossip.link helps you write a policy of your own.
 -- @module hearsay.gossip
 
+local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local topology = require "hearsay.topology"
 
 local gossip = {}
 
@@ -47,9 +60,22 @@ local names = {
 --   time, and until then all other nodes are neighbours
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
+-- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
+--   the option `topology` asks for that
+
+-- Starts the policy hub on a graph that is no star.
+local function start_batches(options, wanted)
+  local window, retry = require("hearsay.gossip.hub").times(options)
+  local spread = require("hearsay.gossip.batch").start({ window = window, retry = window + retry })
+  graph.follow(spread, wanted, function(found)
+    spread.neighbours = topology.neighbors(found, node.id)
+    spread:set_window(window / graph.hops(found))
+  end)
+  return spread
+end
 
 --- Starts a policy. Call once, in the script's main part.
--- @tparam table options `policy`, a name, and the options of that policy
+-- @tparam table options `policy`, a name; perhaps `topology`; and the options of that policy
 -- @treturn spread
 -- @raise on an unknown policy or option, or an option out of its range
 function gossip.start(options)
@@ -63,7 +89,31 @@ function gossip.start(options)
     error(("gossip.start: expected a policy (%s), not %s")
       :format(table.concat(names, ", "), tostring(options.policy)), 2)
   end
-  return policy.start(options) -- a tail call, so that errors name the script's line
+  local wanted, own = options.topology, {}
+  local wrong = wanted ~= nil and graph.why_not(wanted)
+  if wrong then
+    error("gossip.start: " .. wrong, 2)
+  end
+  for name, value in pairs(options) do
+    own[name] = value
+  end
+  own.topology = nil
+  local is_batched = options.policy == "hub" and wanted and wanted ~= "star"
+  local has_started, spread = pcall(is_batched and start_batches or policy.start, own,
+    is_batched and wanted or nil)
+  if not has_started then -- an error about an option names the script's line
+    local text = tostring(spread):match("gossip%.start: .*")
+    error(text or spread, text and 2 or 0)
+  elseif options.policy == "direct" and wanted and wanted ~= "total" then
+    node.log("hearsay: warning the policy direct sends to all nodes, whatever its topology is")
+    wanted = nil
+  end
+  if not is_batched then
+    graph.follow(spread, wanted, function(found)
+      spread.neighbours = topology.neighbors(found, node.id)
+    end)
+  end
+  return spread
 end
 
 --- Calls a function once a window, at times that differ from node to node: the first time is

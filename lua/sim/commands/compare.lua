@@ -32,7 +32,7 @@ local compare = {
     "--merge FILE .. [--csv | --json]" },
   about = {
     "Runs each script with each --topology, without faults and then with those of --nemesis and "
-      .. "--faults (default: partition). Both --bin and --topology may be given several times. "
+      .. "--faults (default: partition). --bin may be given several times, and --topology a list. "
       .. "Prints a table, the cheapest script first. With several seeds it shows the worst of each "
       .. "figure, and below that the means with their 95% confidence intervals.",
     "A parameter with a range or a list has a row for each value, and several have one for each "
@@ -42,8 +42,8 @@ local compare = {
   },
   examples = {
     { "two scripts, two topologies", "compare challenges/broadcast_3b.lua "
-      .. "challenges/broadcast_3c.lua --node-count 25 --rate 100 --latency 100 --topology grid "
-      .. "--topology tree4" },
+      .. "challenges/broadcast_3c.lua --node-count 25 --rate 100 --latency 100 --topology "
+      .. "grid,tree4" },
     { "two values of a parameter",
       "compare challenges/broadcast_3d.lua window=0.1,1 --latency 100" },
     { "the best window for a challenge", "compare challenges/broadcast_3e.lua window=0.1..3 "
@@ -89,9 +89,7 @@ function compare.render(rows, style, needs_faults)
 end
 
 -- The options of a challenge are defaults.
-function compare.presets(opts)
-  return opts.challenge and challenges.presets(opts.challenge, opts.given) or {}
-end
+compare.presets = challenges.presets_of
 
 local function say(note)
   io.stderr:write("hearsay: ", format.clean(note), "\n")
@@ -171,11 +169,12 @@ local function conclusion(best, opts)
     return "\nNo row stays within the limits.\n"
   end
   local function name_of(row)
+    local has_mattered = opts.several.topology[2] and not best.unused_topology
     return format.clean(row.script
-      .. (opts.several.topology[2] and " --topology " .. kinds.quote(row.topology) or ""))
+      .. (has_mattered and " --topology " .. kinds.quote(row.topology) or ""))
   end
-  local doubt = best.overlaps and ("It is not clearly cheaper than %s: the interval of the "
-    .. "difference includes 0. More --seeds may tell them apart.\n"):format(
+  local doubt = best.overlaps and not best.unused_topology and ("It is not clearly cheaper than "
+    .. "%s: the interval of the difference includes 0. More --seeds may tell them apart.\n"):format(
     format.list(best.overlaps, 3, name_of, ", or "))
   return ("\nThe cheapest within the limits, on %s: %s\n%s"):format(
     opts.merge and "all seeds" or format.count(opts.seeds, "seed"), name_of(best), doubt or "")

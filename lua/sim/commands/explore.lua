@@ -204,6 +204,10 @@ local function run(opts)
     shown:clear()
     io.stdout:write(table.concat(format.wrap(totals.clock, COLUMNS), "\n"), "\n")
   end
+  if plan.survey.unused_topology then
+    shown:clear()
+    io.stderr:write("hearsay: warning: ", plan.survey.unused_topology, "\n")
+  end
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
   sweep.run(job, range, function(seed, outcome)
     local failed = totals_of.add(totals, seed, outcome)

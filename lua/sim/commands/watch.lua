@@ -5,6 +5,7 @@
 -- @module sim.commands.watch
 
 local build = require "sim.program.build"
+local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
@@ -34,10 +35,16 @@ local watch = {
   },
   examples = {
     { "edit a policy and see what it costs", "watch challenges/broadcast_3d.lua --latency 100" },
+    { "edit a topology, against the limits of 3e",
+      "watch challenges/broadcast_3e.lua --challenge 3e" },
     { "under faults", "watch mine.lua --nemesis partition,loss --time-limit 20" },
   },
   takes_run = true,
-  options = { { name = "log-stderr", help = "Print what nodes write to stderr" } },
+  presets = challenges.presets_of,
+  options = {
+    challenges.option,
+    { name = "log-stderr", help = "Print what nodes write to stderr" },
+  },
   status = "0 ended by ^C, 254 bad options, 255 could not run",
 }
 
@@ -86,14 +93,14 @@ local function files_of(run)
   for _, name in ipairs({ run.workload, table.unpack(nemesis.names(opts)) }) do
     list[#list + 1] = extension.is_file(name) and name or nil
   end
-  return list
+  return lists.append(list, layout.files(opts))
 end
 
 --- Runs once, with all files as they are now.
 -- @tparam table opts see sim.options.parser
--- @treturn table verdict (see sim.verdict), figures, fingerprint, log, files,
---   seconds (of processor time, unless other processes did the work), command, interrupted; or
---   `problem`, why it could not run, and the files that it names
+-- @treturn table verdict (see sim.verdict), figures, graph, standing,
+--   fingerprint, log, files, seconds (of processor time, unless other processes did the work),
+--   command, interrupted; or `problem`, why it could not run, and the files that it names
 function watch.run(opts)
   local start = os.clock()
   extension.forget()
@@ -111,7 +118,9 @@ function watch.run(opts)
   end
   return {
     verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
-    fingerprint = run.fingerprint, log = table.concat(logs),
+    standing = challenges.standing(opts.challenge, run.details.figures),
+    graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
+    log = table.concat(logs),
     files = files_of(run), command = run.command, interrupted = run.interrupted,
     seconds = not run.opts.engine.is_process and os.clock() - start or nil,
   }
@@ -146,6 +155,16 @@ local function change(before, now, kind, style)
     terminal.signs(style)[now > before and "more" or "less"] .. amount)
 end
 
+-- The graph that the values took: "tree4, 24 links (was star, 24 links)".
+local function describe_graph(before, now, style)
+  local function text_of(graph)
+    return ("%s, %s"):format(format.clean(graph.name), format.count(graph.links, "link"))
+  end
+  local is_new = before and text_of(before) ~= text_of(now)
+  return "topology " .. paint(style, is_new and "bold", text_of(now))
+    .. (is_new and (" (was %s)"):format(text_of(before)) or "")
+end
+
 --- Shows a run beside the run before.
 -- @tparam[opt] table before what watch.run returned
 -- @tparam table now the same
@@ -167,6 +186,9 @@ function watch.render(before, now, style)
   for _, note in ipairs(verdicts.notes(verdict)) do
     out[#out + 1] = paint(style, "red", note)
   end
+  if now.graph then
+    out[#out + 1] = describe_graph(before and before.graph, now.graph, style)
+  end
   if before and now.fingerprint and before.fingerprint == now.fingerprint then
     out[#out + 1] = paint(style, "dim", "the same run, to the last message")
   elseif now.figures[1] then
@@ -185,6 +207,7 @@ function watch.render(before, now, style)
         .. moved
     end
   end
+  out[#out + 1] = now.standing
   return " " .. table.concat(out, "\n ") .. "\n"
 end
 

@@ -2,6 +2,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local rows_of = require "sim.compare.rows"
 local terminal = require "cli.terminal"
 
 local columns = {}
@@ -22,7 +23,8 @@ function columns.of_text(heading, key)
 end
 
 --- The columns that name a row.
-columns.NAMES = { columns.of_text("script", "script"), columns.of_text("topology", "topology") }
+columns.NAMES = { columns.of_text("script", "script"),
+  { heading = "topology", text = function(row) return format.clean(rows_of.topology(row)) end } }
 
 -- Returns the lines, beginning with the headings, and their width.
 ---@param rows table[]
@@ -69,8 +71,8 @@ function columns.render(rows, list, style)
     lines = align(rows, list, "short")
     for r, line in ipairs(lines) do
       local row = rows[r - 1]
-      lines[r] = (row and format.clean(row.script .. "  " .. row.topology) .. "\n  " or "  ")
-        .. line
+      lines[r] = (row and format.clean(row.script .. "  " .. rows_of.topology(row)) .. "\n  "
+        or "  ") .. line
     end
   end
   return painted(lines, rows, style)

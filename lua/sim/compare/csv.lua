@@ -105,7 +105,8 @@ end
 --- settings, the groups, and all figures of the measures
 ---@return string
 function csv.text(rows, how)
-  local list = lists.append(lists.append({}, columns.NAMES), tables.figure_columns(rows))
+  local list = lists.append({ columns.NAMES[1], columns.of_text("topology", "topology") },
+    tables.figure_columns(rows))
   if how.is_wide then
     for _, names in ipairs(TRUE_FIGURES) do
       add_true_figures(list, names)

@@ -93,6 +93,7 @@ output.schema = schema.object({
   fault_valid = verdict, fault_msgs_per_op = schema.number, fault_most = schema.number,
 }, { fault_median = schema.number, spread = SPREAD, fault_spread = SPREAD,
   defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
+  unused_topology = schema.text,
   stats = statistics.schema, fault_stats = statistics.schema,
   by_seed = paired.schema, fault_by_seed = paired.schema,
   setting = schema.map(schema.either(schema.number, schema.text, "a number or a string")),

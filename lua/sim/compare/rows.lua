@@ -22,7 +22,8 @@ local statistics = require "sim.compare.statistics"
 
 ---@class sim.compare.Row
 ---@field script string
----@field topology string
+---@field topology string the one that the nodes were given
+---@field unused_topology string? the warning if --topology named it, and no value followed it
 ---@field plain sim.compare.Side
 ---@field faulty sim.compare.Side
 ---@field setting table<string, number|string>? the swept values
@@ -35,6 +36,16 @@ local rows = {}
 
 local VERDICTS = { [true] = "valid", [false] = "INVALID", unknown = "unknown" }
 local RANKS = { valid = 1, unknown = 2, INVALID = 3 }
+
+---@param a string
+---@param b string
+---@return string
+local function common_graph(a, b)
+  if a == b or a == "part of " .. b then
+    return a
+  end
+  return b == "part of " .. a and b or "varies"
+end
 
 -- Returns the side that has the seeds of two others.
 ---@param a sim.compare.Side?
@@ -55,7 +66,7 @@ local function add_sides(a, b)
   end
   return { valid = RANKS[a.valid] > RANKS[b.valid] and a.valid or b.valid,
     defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
-    graph = a.graph and b.graph and (a.graph == b.graph and a.graph or "varies"),
+    graph = a.graph and b.graph and common_graph(a.graph, b.graph),
     stats = a.stats and b.stats and statistics.add(a.stats, b.stats),
     by_seed = a.by_seed and b.by_seed and paired.add(a.by_seed, b.by_seed) }
 end
@@ -68,6 +79,9 @@ end
 function rows.add_run(row, side, outcome, cost)
   local of_run, spread = outcome.figures, outcome.figures.spread
   local values = figures.read(figures.kept, of_run)
+  if side == "plain" then
+    row.unused_topology = row.unused_topology or outcome.unused_topology
+  end
   local stats = statistics.of(outcome, of_run.is_empty and {} or values)
   row[side] = add_sides(row[side], { valid = VERDICTS[of_run.valid], defect = of_run.defect,
     is_empty = of_run.is_empty, worst = values,
@@ -80,6 +94,20 @@ end
 ---@return string
 function rows.verdict(side)
   return (side.defect and side.valid ~= "INVALID" and "! " or "") .. side.valid
+end
+
+--- The graph that the values of a row took without faults; where that is not known, the one that
+--- the nodes were given.
+---@param row sim.compare.Row
+---@return string
+function rows.topology(row)
+  local used = row.plain.graph
+  if not used or used == "none" then
+    return row.topology
+  elseif used == "varies" then
+    return "varies, given " .. row.topology
+  end
+  return row.unused_topology and ("%s, not %s"):format(used, row.topology) or used
 end
 
 --- The row with which a mixed one is compared; nil for any other.

@@ -69,7 +69,7 @@ local function true_columns(side)
   }
 end
 
--- A line for each row that is invalid or has a defect, which says why.
+-- A line for each row that is invalid, has a defect or ignores --topology, which says why.
 ---@param rows sim.compare.Row[]
 ---@param style table
 ---@return string
@@ -77,7 +77,8 @@ local function reasons(rows, style)
   local lines = {}
   local function add(row, sign, text)
     if text then
-      local line = format.clean(("%s %s on %s: %s"):format(sign, row.script, row.topology, text))
+      local line = format.clean(("%s %s on %s: %s"):format(sign, row.script, rows_of.topology(row),
+        text))
       lines[#lines + 1] = format.cut(line, 2 * (style.width or 200)) .. "\n"
     end
   end
@@ -87,6 +88,9 @@ local function reasons(rows, style)
     add(row, "!", not plain and (row.plain.defect
       or not faulty and row.faulty.defect and "under faults, " .. row.faulty.defect))
     add(row, "INVALID", plain or faulty)
+    if row.unused_topology then
+      lines[#lines + 1] = format.clean(("! %s %s"):format(row.script, row.unused_topology)) .. "\n"
+    end
   end
   return table.concat(lines, "", 1, math.min(#lines, REASONS))
     .. (#lines > REASONS and ("and %d more; --json has them all\n"):format(#lines - REASONS) or "")

@@ -5,6 +5,7 @@ local finding = require "sim.diagnosis.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
+local own_topology = require "sim.run.own_topology"
 local reach = require "sim.diagnosis.reach"
 local verdicts = require "sim.verdict"
 
@@ -35,6 +36,7 @@ return {
         group.nodes = nil -- they may be thousands
         return group
       end),
+      unused_topology = own_topology.warning(run),
       has_only_misses = has_only_misses(run) or results["valid?"] == true and not finding.kind(run),
       failure = is_invalid and { seed = run.opts.seed, command = run.command,
         text = verdicts.of(run).headline, faults = json.array(reach.kinds(run)) }

@@ -7,6 +7,7 @@ local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local own_topology = require "sim.run.own_topology"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
@@ -26,6 +27,7 @@ local system = require "sim.base.system"
 ---@field reads_back boolean its workload takes --read-back
 ---@field faults string[] those that its workload needs, beyond the usual ones
 ---@field needs_outages boolean its workload wants long faults, see sim.explore.outages
+---@field unused_topology string? the warning if its values do not follow an explicit --topology
 ---@field choices sim.Choice[]
 ---@field sometimes string[] the situations that the source code names
 
@@ -62,7 +64,8 @@ local function run_calm(opts, changes, args, tick)
     step()
     count()
   end
-  return failure.need(runner.run(description.vary(opts, all), watch, true)), sent
+  return failure.need(runner.run(description.vary(opts, all), watch,
+    not opts.given.topology)), sent
 end
 
 -- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that
@@ -114,6 +117,7 @@ local function observe(opts, changes, tick)
     faults = lists.append(json.array(), wishes.faults or {}),
     needs_outages = wishes.needs_outages or false,
     has_disk = disk.is_shown(run), choices = choices_of(opts, run, tick),
+    unused_topology = own_topology.warning(run),
     serves = run.results.stats["valid?"] and not run.problems[1] and not run.interrupted,
     sometimes = declared_in(sources), may_refuse = changes["may-refuse"] or false,
     load_styles = json.array(sorted.keys(run.rules.styles or {})),

@@ -85,6 +85,13 @@ end
 -- Sets an option from its text. A flag has no text.
 local function take_option(opts, option, text, command)
   local whole = text
+  if opts.several and option.name == "topology" and text and text:find(",")
+    and not system.exists(text) then
+    for name in (text .. ","):gmatch("(.-),") do
+      take_option(opts, option, name, command)
+    end
+    return
+  end
   if text and command and lists.contains(command.swept or {}, option.name) then
     text = command.first_value(option.name, text)
   end

@@ -7,6 +7,7 @@ local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local nemesis = require "sim.nemesis"
 local network = require "sim.network"
+local own_topology = require "sim.run.own_topology"
 local spread = require "sim.spread"
 local topology = require "hearsay.topology"
 local warnings = require "sim.base.warnings"
@@ -79,7 +80,8 @@ function laboratory.finish(run)
   local opts, layout = run.opts, run.layout
   local reaches
   if can_measure(run) and not run.without_spread then
-    run.spread, run.picture, reaches = spread.measure(run)
+    run.spread, run.picture, reaches = spread.measure(run, own_topology.name(run.world))
+    own_topology.check(run)
     run.spread["has-link-latencies"] = layout.graph and layout.graph.latencies[1] and true
     if opts.payload and run.spread["value-count"] > 0 and not run.spread.hops then
       warnings.add(run.warnings, "payload", "the cluster", nil, "the values could not be followed "

@@ -20,6 +20,7 @@ local laboratory = require "sim.run.laboratory"
 local load = require "sim.options.load"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
+local own_topology = require "sim.run.own_topology"
 local printer = require "sim.options.printer"
 local randoms = require "hearsay.random"
 local read_back = require "sim.run.read_back"
@@ -256,6 +257,16 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     return nil, message
   end
   local world = cluster.world
+  local file = opts.engine.is_script and own_topology.file(world)
+  if file and file ~= opts.topology then -- the script has no files, so it gets that graph from us
+    local _ <close> = world
+    local run, why = runner.run(description.vary(opts, { topology = file }), on_start,
+      without_spread, without_second_chance)
+    if run and opts.given.topology then
+      own_topology.warn(run, opts.topology, file)
+    end
+    return run, why
+  end
   local name, unknown = workload_of(opts, layout, world)
   if not name then
     return nil, unknown

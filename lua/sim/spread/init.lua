@@ -193,11 +193,12 @@ end
 
 --- Measures a run that has ended.
 ---@param run table see sim.run.runner
+---@param chosen string? the name of the graph that its nodes say they use
 ---@return table figures for results.json
 ---@return table picture for the page and for the command topology: `loads` as in world:traffic,
 ---  `links` as places in pairs, `curves`, and the `way` of one value
 ---@return table<sim.Group, table>? by_group see sim.spread.groups
-function spread.measure(run)
+function spread.measure(run, chosen)
   local opts, traffic = run.opts, run.world:traffic()
   local outages, sent, bytes = outages_of(traffic.changes), 0, 0
   for _, load in ipairs(traffic.loads) do
@@ -221,7 +222,8 @@ function spread.measure(run)
   if links[1] then
     local built = run.layout.graph
     local given = run.rules.has_topology and built and built.neighbours or nil
-    figures.graph = { name = shape.name(links, opts.nodes, opts.topology, given), links = #links }
+    local name, is_given = shape.name(links, opts.nodes, opts.topology, given, chosen)
+    figures.graph = { name = name, links = #links, ["is-given"] = is_given }
   end
   if #links <= KEPT_LINKS then
     picture.links = json.array()

@@ -25,7 +25,7 @@ local FIGURES = schema.object({
   redundancy = number, ["redundancy-by-value"] = QUANTILES, ["bytes-per-value"] = number,
   ["messages-per-value"] = number, ["mean-ms"] = number, ["shown-fraction"] = number,
   ["reached-fraction"] = number, ["incomplete-count"] = integer,
-  graph = schema.object({ name = text, links = integer }),
+  graph = schema.object({ name = text, links = integer }, { ["is-given"] = schema.exactly(true) }),
 }, schema.any)
 
 ---@param v any

@@ -50,22 +50,38 @@ end
 ---@param ids string[]
 ---@param name? string of the topology that the nodes were given
 ---@param given? sim.graph.Neighbours
----@return string
-function shape.name(links, ids, name, given)
-  if name and given and follows(links, graph.rows(given, ids), USED_IF_GIVEN) then
-    return name
+---@param chosen? string the built-in graph that the nodes say they use
+---@return string name
+---@return true? is_given the messages followed `given`, or a part of it
+function shape.name(links, ids, name, given, chosen)
+  local function is_built(known, used)
+    local is_known, built = pcall(topology.build, known, ids)
+    return is_known and follows(links, graph.rows(built, ids), used)
+  end
+  local is_given = name and given and follows(links, graph.rows(given, ids), USED_IF_GIVEN)
+  if chosen and is_built(chosen, USED_IF_GIVEN) then
+    return chosen, is_given or nil
+  elseif name and is_given then
+    return name, true
   elseif #links >= USED * #ids * (#ids - 1) / 2 then
     return "total"
   elseif follows(links, graph.rows(topology.star(ids, ids[busiest(links)]), ids), USED) then
     return "star"
   end
+  local best, least -- a ring also follows a line, but for one link
   for _, known in ipairs(KNOWN) do
-    if follows(links, graph.rows(topology.build(known, ids), ids), USED) then
-      return known
+    local gap = is_built(known, USED)
+      and math.abs(topology.edges(topology.build(known, ids)) - #links)
+    if gap and gap < (least or math.huge) then
+      best, least = known, gap
     end
   end
-  return name and given and follows(links, graph.rows(given, ids), 0) and "part of " .. name
-    or shape.OWN
+  if best then
+    return best
+  elseif not chosen and name and given and follows(links, graph.rows(given, ids), 0) then
+    return "part of " .. name, true
+  end
+  return shape.OWN
 end
 
 return shape

@@ -6,6 +6,7 @@
 ---@field values hearsay.seen.seen all values that this node has
 ---@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours
 ---@field add fun(self:hearsay.gossip.spread,value:any):boolean takes a value from a client; returns whether it is new
+---@field take_topology fun(self:hearsay.gossip.spread,msg:table) takes a topology message, and uses its graph if the option `topology` asks for that
 
 ---Gossip: ways to spread values so that in the end every node has them all.
 ---
@@ -35,15 +36,26 @@
 ---    rumor         to random nodes until they know it already; a few never get it
 ---    gossipsub     to a mesh of some neighbours, and announced to others: 6n messages a value
 ---
----Each is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what it
----survives. hearsay.gossip.link helps you write a policy of your own.
+---The option `topology` names the graph of neighbours:
+---
+---    "tree4", "random:4", ..   any name of hearsay.topology; a random graph has the seed 1
+---    "./links.txt"             a file, as for --topology
+---    function(ids, random)     returns each id's list of neighbours, with each link at both ends
+---    "given"                   the graph of Maelstrom's topology message
+---
+---For a file and for "given", pass that message on with `spread:take_topology(msg)`. Only a star
+---has a hub. On any other graph the policy hub becomes batch, and divides its window by the hops
+---across the graph. So a value still waits about one window at most, on its whole way.
+---
+---Each policy is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what
+---it survives. hearsay.gossip.link helps you write a policy of your own.
 ---@class hearsay.gossip
 local gossip = {}
 
 ---Starts a policy. Call once, in the script's main part.
 ---
 ---Raises on an unknown policy or option, or an option out of its range
----@param options table `policy`, a name, and the options of that policy
+---@param options table `policy`, a name; perhaps `topology`; and the options of that policy
 ---@return hearsay.gossip.spread
 function gossip.start(options) end
 
