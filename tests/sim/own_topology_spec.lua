@@ -94,7 +94,7 @@ describe("the topology of a script", function()
       .. "--store %s"):format(SCRIPT, sh:path("store")))
     assert.matches("25 nodes.*\n over the limits of 3e: stable everywhere, median ms", ran.out)
     local opts = require("sim.options.parser").parse({ SCRIPT, "--challenge", "3e", "--time-limit",
-      "2" }, watch)
+      "2" }, require("sim.commands").find("watch"))
     assert.matches("\n within the limits of 3e\n$", watch.render(nil, watch.run(opts)))
   end)
 end)

@@ -85,8 +85,10 @@ function hub.start(options)
   return self
 end
 
--- Checks the options, and returns the window and the retry. hearsay.gossip needs them on a graph
--- that is no star.
+--- Checks the options of hub.start. hearsay.gossip calls this on a graph that is no star.
+-- @tparam table options
+-- @treturn number the window
+-- @treturn number the retry
 function hub.times(options)
   options = take_options("gossip.start", OPTIONS, options)
   return options.window, options.retry

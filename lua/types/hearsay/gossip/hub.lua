@@ -46,6 +46,12 @@ local hub = {}
 ---@return hearsay.gossip.spread
 function hub.start(options) end
 
+---Checks the options of hub.start. hearsay.gossip calls this on a graph that is no star.
+---@param options table
+---@return number # the window
+---@return number # the retry
+function hub.times(options) end
+
 ---@class hearsay.gossip.hub.Hub
 local a_hub = {}
 
