@@ -251,7 +251,7 @@ function watch.main(opts)
       print_line("INVALID", terminal.signs(style).INVALID .. " " .. outcome.problem)
     else
       io.stdout:write(outcome.log, watch.render(good, outcome, style))
-      if outcome.mark == "INVALID" or outcome.mark == "DEFECT" then
+      if outcome.verdict.mark == "INVALID" or outcome.verdict.mark == "DEFECT" then
         print_line("dim", "to see more: " .. outcome.command)
       end
       good = outcome
