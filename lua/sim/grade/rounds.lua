@@ -24,7 +24,7 @@ local MINUTE = 60 -- seconds, without --for and --seeds
 ---@field more fun(seconds: number?) more seeds begin
 ---@field done fun() a sheet has become final
 
----@class sim.Turn a run, and who waits for its outcome
+---@class sim.RunJob a run, and who waits for its outcome
 ---@field opts sim.Description
 ---@field take fun(outcome: table)
 ---@field place integer? among the first seeds
@@ -33,7 +33,7 @@ local rounds = {}
 
 -- Runs steps. Equal ones run once, as do those of 3d and 3e with one program. Runs in real time
 -- take turns, since they would slow each other down.
----@param steps sim.Turn[]
+---@param steps sim.RunJob[]
 ---@param deadline number?
 local function run(steps, deadline)
   for _, is_virtual in ipairs({ true, false }) do
@@ -87,8 +87,8 @@ local function prepare(sheet, wanted, listener, earlier)
 end
 
 -- Light runs go first, so that their verdicts do not wait for the heavy ones.
----@param a sim.Turn
----@param b sim.Turn
+---@param a sim.RunJob
+---@param b sim.RunJob
 ---@return boolean
 local function is_lighter(a, b)
   local function weight(opts)
@@ -137,7 +137,7 @@ end
 -- The later seeds: the second of each sheet, then the third, and so on.
 ---@param sheets sim.Sheet[]
 ---@param listener sim.Listener
----@return sim.Turn[]
+---@return sim.RunJob[]
 local function later_steps(sheets, listener)
   local steps, offset = {}, 1
   repeat

@@ -13,7 +13,7 @@ local drawn_load = {}
 
 local WAKING = 0.00015 -- seconds that Maelstrom needs to wake up for an operation
 local FASTEST = 1000 -- operations/s; Maelstrom reaches no more, so above it WAKING fades out
-local RIVAL_LATENCIES = 4 -- by which a rival comes later, at most
+local CONTENTION_LATENCIES = 4 -- by which a competing operation comes later, at most
 
 --- Says why a workload cannot draw the load that the options ask for; nil if it can.
 ---@param opts sim.Description
@@ -79,15 +79,16 @@ end
 ---@return fun() issue begins the operation that is due, if a client is free
 function drawn_load.start(run, is_over)
   local world, opts, deal, is_due = run.world, run.opts, dealer(run), true
-  local pace, rivalry = randoms.stream(opts.seed, "pace"), randoms.stream(opts.seed, "contention")
+  local pace = randoms.stream(opts.seed, "pace")
+  local contention = randoms.stream(opts.seed, "contention")
   local mean_gap = 1 / opts.rate + WAKING * math.min(1, FASTEST / opts.rate) ^ 2
 
   local function begin(spared)
     return not is_over() and #run.history ~= opts.operations and deal(spared)
   end
 
-  local function add_rival(node)
-    local latencies = rivalry:unit() < 0.3 and 0 or rivalry:unit() * RIVAL_LATENCIES
+  local function add_competing(node)
+    local latencies = contention:unit() < 0.3 and 0 or contention:unit() * CONTENTION_LATENCIES
     world:after(latencies * run.layout.max_latency / 1000, function() begin(node) end)
   end
 
@@ -103,8 +104,8 @@ function drawn_load.start(run, is_over)
         is_due = true
         issue()
       end)
-      if opts.contention and rivalry:unit() < opts.contention then
-        add_rival(worker.node)
+      if opts.contention and contention:unit() < opts.contention then
+        add_competing(worker.node)
       end
     end
   end

@@ -5,7 +5,7 @@
 --- fault with a time and nodes, so --faults can repeat it and the shrinker can take it away.
 
 local faults = require "sim.nemesis.faults"
-local hand = require "sim.nemesis.adversary.hand"
+local injectors = require "sim.nemesis.adversary.injector"
 local messages = require "sim.nemesis.adversary.messages"
 local nodes = require "sim.nemesis.adversary.nodes"
 local traffic = require "sim.nemesis.adversary.traffic"
@@ -31,11 +31,11 @@ end
 ---@param opts sim.Description
 ---@param switch sim.Switch
 function adversary.start(cluster, opts, switch)
-  local world, means = cluster.world, hand.new(cluster, opts, switch)
-  local seen = traffic.new(cluster.nodes, means)
-  local moves = { messages.new(means), nodes.new(means) }
+  local world, injector = cluster.world, injectors.new(cluster, opts, switch)
+  local seen = traffic.new(cluster.nodes, injector)
+  local moves = { messages.new(injector), nodes.new(injector) }
   local function decide()
-    if not means:may_strike() then
+    if not injector:may_strike() then
       return world:tap(nil)
     end
     for _, message in ipairs(seen:study(world:tapped())) do

@@ -10,23 +10,23 @@ local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
 --- A message that is kept until another one passes.
----@class sim.Lurker
+---@class sim.HeldMessage
 ---@field skips integer messages that it lets pass first
 ---@field release fun()
 
 ---@class sim.MessageMoves
----@field private means sim.Hand
----@field private temper table what this seed has drawn
+---@field private injector sim.Injector
+---@field private swarm table what this seed has drawn
 ---@field private chances table<integer, table<sim.Role, number>> by shape
 ---@field private left_out table<sim.Burst, string[]>
----@field private lurkers table<string, sim.Lurker[]> by what they wait for
+---@field private held table<string, sim.HeldMessage[]> by what they wait for
 local Moves = {}
 Moves.__index = Moves
 
 local messages = {}
 
 local ROLES = { "lost", "late", "copied" }
-local LURKING = 12 -- operations, at most
+local MAX_HOLD = 12 -- operations, at most
 
 ---@param src string
 ---@param dest string
@@ -42,20 +42,20 @@ local function receiver_key(message)
   return message.dest .. " " .. message.shape
 end
 
----@param means sim.Hand
+---@param injector sim.Injector
 ---@return sim.MessageMoves
-function messages.new(means)
-  local has_quorums = not means:has("cut") or means:happens(0.2)
-  local temper = {
-    bare = has_quorums and means:any({ 0.7, 1, 1, 1 }) or 0, -- of the broadcasts
-    short = has_quorums and means:any({ 0, 0.1, 0.25 }) or 0, -- those that reach no majority
-    lost = means:any({ 0, 0.5 }), -- of the messages that a broadcast leaves out
-    reach = means:any({ 2, 2, 5 }), -- operations by which the others are late, at most
-    level = has_quorums and means:any({ 0, 0, 0.05, 0.15 }) or means:any({ 0.02, 0.1, 0.3 }),
-    is_by_shape = means:happens(0.5),
-    lurking = means:any({ 0.2, 0.5, 0.5, 1 }), -- of the late messages
+function messages.new(injector)
+  local has_quorums = not injector:has("cut") or injector:happens(0.2)
+  local swarm = {
+    bare = has_quorums and injector:any({ 0.7, 1, 1, 1 }) or 0, -- of the broadcasts
+    short = has_quorums and injector:any({ 0, 0.1, 0.25 }) or 0, -- those that reach no majority
+    lost = injector:any({ 0, 0.5 }), -- of the messages that a broadcast leaves out
+    reach = injector:any({ 2, 2, 5 }), -- operations by which the others are late, at most
+    level = has_quorums and injector:any({ 0, 0, 0.05, 0.15 }) or injector:any({ 0.02, 0.1, 0.3 }),
+    is_by_shape = injector:happens(0.5),
+    held_share = injector:any({ 0.2, 0.5, 0.5, 1 }), -- of the late messages
   }
-  return setmetatable({ means = means, temper = temper, chances = {}, lurkers = {},
+  return setmetatable({ injector = injector, swarm = swarm, chances = {}, held = {},
     left_out = setmetatable({}, { __mode = "k" }) }, Moves)
 end
 
@@ -64,14 +64,14 @@ end
 ---@param src string
 ---@return string[]
 function Moves:draw_left_out(src)
-  local means = self.means
-  local count, most = 0, (#means.nodes - 1) // 2
-  if means:happens(self.temper.short) then
-    count = #means.nodes // 2 + means.random:upto(math.max(most, 1))
-  elseif means:happens(self.temper.bare) then
+  local injector = self.injector
+  local count, most = 0, (#injector.nodes - 1) // 2
+  if injector:happens(self.swarm.short) then
+    count = #injector.nodes // 2 + injector.random:upto(math.max(most, 1))
+  elseif injector:happens(self.swarm.bare) then
     count = most
   end
-  local others = means.random:shuffle(targets.others(means.nodes, { src }))
+  local others = injector.random:shuffle(targets.others(injector.nodes, { src }))
   return table.move(others, 1, math.min(count, #others), 1, {})
 end
 
@@ -92,13 +92,13 @@ end
 ---@param message sim.Sent
 ---@return sim.Role?
 function Moves:draw_fate(message)
-  local means, temper = self.means, self.temper
+  local injector, swarm = self.injector, self.swarm
   local chances = self.chances[message.shape] or {}
   self.chances[message.shape] = chances
   for _, role in ipairs(ROLES) do
     chances[role] = chances[role]
-      or temper.level * (temper.is_by_shape and means:any({ 0, 0, 1.5, 4 }) or 1.5)
-    if means:has(role) and means:happens(chances[role] * math.max(message.rarity, 0.1)) then
+      or swarm.level * (swarm.is_by_shape and injector:any({ 0, 0, 1.5, 4 }) or 1.5)
+    if injector:has(role) and injector:happens(chances[role] * math.max(message.rarity, 0.1)) then
       return role
     end
   end
@@ -108,20 +108,20 @@ end
 ---@param message sim.Sent
 ---@param role sim.Role
 function Moves:strike(message, role)
-  local means = self.means
-  local fault = { name = means:fault_for(role), nodes = { message.src }, others = { message.dest },
-    kind = message.kind }
-  local way = 2 * means.latency -- time enough for it to arrive
+  local injector = self.injector
+  local fault = { name = injector:fault_for(role), nodes = { message.src },
+    others = { message.dest }, kind = message.kind }
+  local way = 2 * injector.latency -- time enough for it to arrive
   if role == "lost" then
-    means:strike(fault, way)
-  elseif means:happens(self.temper.lurking) then
-    local is_answer = not message.is_broadcast and message.asked_by and means:happens(0.7)
+    injector:strike(fault, way)
+  elseif injector:happens(self.swarm.held_share) then
+    local is_answer = not message.is_broadcast and message.asked_by and injector:happens(0.7)
     local awaited = is_answer and link_key(message.dest, message.src, message.asked_by)
       or receiver_key(message)
-    lists.add(self.lurkers, awaited, { skips = means:any({ 0, 0, 0, 1 }),
-      release = means:strike(fault, way + LURKING * means.gap) })
+    lists.add(self.held, awaited, { skips = injector:any({ 0, 0, 0, 1 }),
+      release = injector:strike(fault, way + MAX_HOLD * injector.gap) })
   else
-    means:strike(fault, way + (0.3 + means.random:unit() * self.temper.reach) * means.gap)
+    injector:strike(fault, way + (0.3 + injector.random:unit() * self.swarm.reach) * injector.gap)
   end
 end
 
@@ -130,12 +130,12 @@ end
 ---@private
 ---@param awaited string
 function Moves:wake(awaited)
-  local means, lurkers = self.means, self.lurkers[awaited] or {}
-  for i = #lurkers, 1, -1 do
-    lurkers[i].skips = lurkers[i].skips - 1
-    if lurkers[i].skips < 0 then
-      means.world:after((1.1 + 0.8 * means.random:unit()) * means.latency,
-        table.remove(lurkers, i).release)
+  local injector, held = self.injector, self.held[awaited] or {}
+  for i = #held, 1, -1 do
+    held[i].skips = held[i].skips - 1
+    if held[i].skips < 0 then
+      injector.world:after((1.1 + 0.8 * injector.random:unit()) * injector.latency,
+        table.remove(held, i).release)
     end
   end
 end
@@ -143,7 +143,7 @@ end
 --- Decides the fate of a message.
 ---@param message sim.Sent
 function Moves:consider(message)
-  local means = self.means
+  local injector = self.injector
   if not message.peer then
     return
   end
@@ -151,14 +151,15 @@ function Moves:consider(message)
   if message.src == message.dest then
     role = nil
   elseif self:is_left_out(message) then
-    local is_lost = means:has("lost") and (not means:has("late") or means:happens(self.temper.lost))
+    local is_lost = injector:has("lost")
+      and (not injector:has("late") or injector:happens(self.swarm.lost))
     role = is_lost and "lost" or "late"
   else
     role = self:draw_fate(message)
   end
-  if role and means:has(role) then
+  if role and injector:has(role) then
     self:strike(message, role)
-  elseif next(self.lurkers) then
+  elseif next(self.held) then
     self:wake(link_key(message.src, message.dest, message.shape))
     self:wake(receiver_key(message))
   end

@@ -9,8 +9,8 @@ local faults = require "sim.nemesis.faults"
 local targets = require "sim.nemesis.targets"
 
 ---@class sim.NodeMoves
----@field private means sim.Hand
----@field private temper table what this seed has drawn
+---@field private injector sim.Injector
+---@field private swarm table what this seed has drawn
 ---@field private chances table<integer, {cut: number, stop: number}> by shape
 ---@field private stops integer so far
 ---@field private next_cut_us number the first broadcast from then on moves the cut
@@ -24,22 +24,22 @@ local STOPS = 7 -- in a run, spread over its load; a restart costs as much as ma
 local LATE_RANGE = 6 -- held messages wait from a sixth of a second to a whole one
 local BLINK = 0.002 -- seconds
 
----@param means sim.Hand
+---@param injector sim.Injector
 ---@return sim.NodeMoves
-function nodes.new(means)
-  local temper = {
-    span = means:any({ 0.6, 1.2 }) * means.scale, -- mean seconds from one cut to the next
-    turn = means:any({ 0, 0.2 }), -- how often a rare message moves the cut early
-    stop = means:any({ 0.03, 0.1, 0.3 }), -- how often one sets off a stop
+function nodes.new(injector)
+  local swarm = {
+    span = injector:any({ 0.6, 1.2 }) * injector.scale, -- mean seconds from one cut to the next
+    turn = injector:any({ 0, 0.2 }), -- how often a rare message moves the cut early
+    stop = injector:any({ 0.03, 0.1, 0.3 }), -- how often one sets off a stop
   }
-  local has_slow_disks = means:has("slow") and means:happens(2 / 3)
-  for _, id in ipairs(has_slow_disks and means.nodes or {}) do
-    if means:happens(0.5) then
-      means:strike({ name = means:fault_for("slow"), nodes = { id } }, means:time_left())
+  local has_slow_disks = injector:has("slow") and injector:happens(2 / 3)
+  for _, id in ipairs(has_slow_disks and injector.nodes or {}) do
+    if injector:happens(0.5) then
+      injector:strike({ name = injector:fault_for("slow"), nodes = { id } }, injector:time_left())
     end
   end
-  return setmetatable({ means = means, temper = temper, chances = {}, stops = 0, heals = {},
-    next_cut_us = means.world:now_us() + means.random:unit() * temper.span * 1e6 }, Moves)
+  return setmetatable({ injector = injector, swarm = swarm, chances = {}, stops = 0, heals = {},
+    next_cut_us = injector.world:now_us() + injector.random:unit() * swarm.span * 1e6 }, Moves)
 end
 
 -- The faults that cut some nodes off from the others.
@@ -47,19 +47,19 @@ end
 ---@param side string[]
 ---@return table[]
 function Moves:draw_cut(side)
-  local means = self.means
-  local rest = targets.others(means.nodes, side)
-  local out, back = means:any({ "deaf", "deaf", "deaf", "held", "held" }),
-    means:any({ "deaf", false, "held", "held" })
-  if means:happens(0.2) then
+  local injector = self.injector
+  local rest = targets.others(injector.nodes, side)
+  local out, back = injector:any({ "deaf", "deaf", "deaf", "held", "held" }),
+    injector:any({ "deaf", false, "held", "held" })
+  if injector:happens(0.2) then
     out, back = back, out
   end
-  if out == back and out == "deaf" or out and not means:has(out) or back and not means:has(back)
-  then
-    return { { name = means:fault_for("cut"), nodes = side, others = rest } }
+  if out == back and out == "deaf" or out and not injector:has(out)
+    or back and not injector:has(back) then
+    return { { name = injector:fault_for("cut"), nodes = side, others = rest } }
   end
   local function one_way(role, from, to)
-    return { name = role and means:fault_for(role) or nil, nodes = role == "held" and from or to,
+    return { name = role and injector:fault_for(role) or nil, nodes = role == "held" and from or to,
       others = role == "held" and to or nil }
   end
   return { one_way(out, side, rest), one_way(back, rest, side) }
@@ -68,59 +68,60 @@ end
 ---@private
 ---@param center string
 function Moves:cut_off(center)
-  local means, side = self.means, { center }
+  local injector, side = self.injector, { center }
   for _, heal in ipairs(self.heals) do
     heal()
   end
-  if #means.nodes > 4 and means:happens(0.5) then
-    side[2] = means:any(targets.others(means.nodes, side))
+  if #injector.nodes > 4 and injector:happens(0.5) then
+    side[2] = injector:any(targets.others(injector.nodes, side))
   end
-  local span = means.random:unit() * 2 * self.temper.span
-  local wait = means:happens(0.8) and 1.5 * means.latency or 0 -- the message gets through
-  self.heals, self.next_cut_us = {}, means.world:now_us() + span * 1e6
+  local span = injector.random:unit() * 2 * self.swarm.span
+  local wait = injector:happens(0.8) and 1.5 * injector.latency or 0 -- the message gets through
+  self.heals, self.next_cut_us = {}, injector.world:now_us() + span * 1e6
   for _, fault in ipairs(self:draw_cut(side)) do
     local start = wait
     if fault.name and faults.get(fault.name).adversary == "held" then -- what is under way is late
-      local late = means.scale / LATE_RANGE ^ means.random:unit()
-      table.insert(self.heals, means:strike(fault, late, wait))
-      start = wait + late + means.latency
+      local late = injector.scale / LATE_RANGE ^ injector.random:unit()
+      table.insert(self.heals, injector:strike(fault, late, wait))
+      start = wait + late + injector.latency
     end
-    table.insert(self.heals, means:strike(fault, span + self.temper.span, start))
+    table.insert(self.heals, injector:strike(fault, span + self.swarm.span, start))
   end
 end
 
 ---@private
 ---@param message sim.Sent
 function Moves:stop(message)
-  local means, src = self.means, message.src
-  local name = assert(means:fault_for("stopped"))
+  local injector, src = self.injector, message.src
+  local name = assert(injector:fault_for("stopped"))
   local peer = message.peer ~= src and message.peer or nil
   local is_restart = faults.get(name).erases_memory
-  local group = is_restart and means:any({ { src }, { src }, { src }, { src, peer }, means.nodes })
-  local is_blink = is_restart and means:happens(0.7)
+  local group = is_restart
+    and injector:any({ { src }, { src }, { src }, { src, peer }, injector.nodes })
+  local is_blink = is_restart and injector:happens(0.7)
   self.stops = self.stops + 1
-  means:strike({ name = name, nodes = group or { src } },
-    is_blink and BLINK or means.random:unit() * self.temper.span,
-    means:happens(0.7) and 0 or means.random:unit() * 3 * means.latency)
+  injector:strike({ name = name, nodes = group or { src } },
+    is_blink and BLINK or injector.random:unit() * self.swarm.span,
+    injector:happens(0.7) and 0 or injector.random:unit() * 3 * injector.latency)
 end
 
 --- Decides whether a message sets off a fault of its sender.
 ---@param message sim.Sent
 function Moves:consider(message)
-  local means, temper = self.means, self.temper
-  local chances = self.chances[message.shape] or { cut = temper.turn * means:any({ 0, 1, 2 }),
-    stop = temper.stop * means:any({ 0, 0, 1, 3 }) }
+  local injector, swarm = self.injector, self.swarm
+  local chances = self.chances[message.shape] or { cut = swarm.turn * injector:any({ 0, 1, 2 }),
+    stop = swarm.stop * injector:any({ 0, 0, 1, 3 }) }
   self.chances[message.shape] = chances
-  if means:has("stopped") and self.stops < 1 + (STOPS - 1) * means:progress()
-    and means:happens(chances.stop * message.rarity) then
+  if injector:has("stopped") and self.stops < 1 + (STOPS - 1) * injector:progress()
+    and injector:happens(chances.stop * message.rarity) then
     self:stop(message)
   end
-  if not means:has("cut") or #means.nodes == 1 then
+  if not injector:has("cut") or #injector.nodes == 1 then
     return
-  elseif message.is_broadcast and means.world:now_us() >= self.next_cut_us then
+  elseif message.is_broadcast and injector.world:now_us() >= self.next_cut_us then
     self:cut_off(message.src)
-  elseif means:happens(chances.cut * message.rarity) then
-    self:cut_off(targets.mostly_sender(means.random, message))
+  elseif injector:happens(chances.cut * message.rarity) then
+    self:cut_off(targets.mostly_sender(injector.random, message))
   end
 end
 

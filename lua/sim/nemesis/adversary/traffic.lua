@@ -25,7 +25,7 @@
 local schedule = require "sim.nemesis.schedule"
 
 ---@class sim.Traffic
----@field private means sim.Hand
+---@field private injector sim.Injector
 ---@field private is_node table<string, true>
 ---@field private shapes table<integer, sim.ShapeHistory>
 ---@field private last_shapes table<string, integer> by link
@@ -38,14 +38,15 @@ local RARE_US = 300000 -- a shape that a link has not carried for so long is as 
 local BURST_US = 3000
 
 ---@param nodes string[]
----@param means sim.Hand
+---@param injector sim.Injector
 ---@return sim.Traffic
-function traffic.new(nodes, means)
+function traffic.new(nodes, injector)
   local is_node = {}
   for _, id in ipairs(nodes) do
     is_node[id] = true
   end
-  return setmetatable({ means = means, is_node = is_node, shapes = {}, last_shapes = {} }, Traffic)
+  return setmetatable({ injector = injector, is_node = is_node, shapes = {}, last_shapes = {} },
+    Traffic)
 end
 
 ---@param history sim.ShapeHistory
@@ -75,7 +76,7 @@ function Traffic:note(message, now_us)
   message.peer = self.is_node[message.dest] and message.dest or nil
   local link = message.src .. " " .. (message.peer or "")
   local silence_us = now_us - (history.seen_us[link] or -math.huge)
-  message.rarity = math.min(1, silence_us / (RARE_US * self.means.scale)) ^ 2
+  message.rarity = math.min(1, silence_us / (RARE_US * self.injector.scale)) ^ 2
   history.seen_us[link] = now_us
   if message.peer then
     message.burst = add_to_burst(history, message, now_us)
@@ -88,7 +89,7 @@ end
 ---@param messages table[] see world:tapped
 ---@return sim.Sent[]
 function Traffic:study(messages)
-  local now_us = self.means.world:now_us()
+  local now_us = self.injector.world:now_us()
   for _, message in ipairs(messages) do
     self:note(message, now_us)
   end

@@ -1,11 +1,11 @@
---- The means of an adversary: its random numbers, its sense of time, and the faults it may use.
+--- The state that an adversary's moves share: random stream, time scale and allowed faults.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
----@class sim.Hand
+---@class sim.Injector
 ---@field world table
 ---@field nodes string[]
 ---@field random hearsay.random.random
@@ -17,10 +17,10 @@ local targets = require "sim.nemesis.targets"
 ---@field private from_us integer
 ---@field private to_us number
 ---@field private left integer faults
-local Hand = {}
-Hand.__index = Hand
+local Injector = {}
+Injector.__index = Injector
 
-local hand = {}
+local injectors = {}
 
 local MOMENT = 1e-6 -- seconds; a fault begins after the event that sent the message
 local LEAST_LATENCY = 0.001 -- seconds
@@ -29,8 +29,8 @@ local MAX_FAULTS = 2000
 ---@param cluster table see sim.run.cluster
 ---@param opts sim.Description
 ---@param switch sim.Switch
----@return sim.Hand
-function hand.new(cluster, opts, switch)
+---@return sim.Injector
+function injectors.new(cluster, opts, switch)
   local roles, now_us = {}, cluster.world:now_us()
   for _, name in ipairs(opts.adversary) do
     lists.add(roles, faults.get(name).adversary, name)
@@ -41,51 +41,51 @@ function hand.new(cluster, opts, switch)
     latency = math.max(cluster.max_latency / 1000, LEAST_LATENCY), scale = opts.fault_scale,
     gap = math.min(1 / opts.rate, opts.fault_scale),
     from_us = now_us, to_us = now_us + opts.time_limit * 1e6,
-  }, Hand)
+  }, Injector)
 end
 
 ---@generic T
 ---@param list T[]
 ---@return T
-function Hand:any(list)
+function Injector:any(list)
   return targets.pick(self.random, list)
 end
 
 ---@param chance number
 ---@return boolean
-function Hand:happens(chance)
+function Injector:happens(chance)
   return self.random:unit() < chance
 end
 
 --- Draws one of the faults that play a role; nil if it may use none.
 ---@param role sim.Role
 ---@return string?
-function Hand:fault_for(role)
+function Injector:fault_for(role)
   return self.roles[role] and self:any(self.roles[role])
 end
 
 ---@param role sim.Role
 ---@return boolean
-function Hand:has(role)
+function Injector:has(role)
   return self.roles[role] ~= nil
 end
 
 --- The part of the load that is over, from 0 to 1.
 ---@return number
-function Hand:progress()
+function Injector:progress()
   return (self.world:now_us() - self.from_us) / (self.to_us - self.from_us)
 end
 
 --- The seconds until the load ends.
 ---@return number
-function Hand:time_left()
+function Injector:time_left()
   return (self.to_us - self.world:now_us()) / 1e6
 end
 
 --- Whether a fault may still begin.
 ---@param wait number? after so many seconds
 ---@return boolean
-function Hand:may_strike(wait)
+function Injector:may_strike(wait)
   return self.left > 0 and self.world:now_us() + ((wait or 0) + 2 * MOMENT) * 1e6 < self.to_us
 end
 
@@ -94,7 +94,7 @@ end
 ---@param seconds number that it lasts
 ---@param wait number? seconds before it begins
 ---@return fun()
-function Hand:strike(fault, seconds, wait)
+function Injector:strike(fault, seconds, wait)
   if not fault.name or not self:may_strike(wait) then
     return function() end
   end
@@ -111,4 +111,4 @@ function Hand:strike(fault, seconds, wait)
   end
 end
 
-return hand
+return injectors
