@@ -8,9 +8,12 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local own_topology = require "sim.run.own_topology"
+local recovery = require "sim.run.recovery"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
+local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
+local verdicts = require "sim.verdict"
 
 ---@class sim.Choice
 ---@field name string of a parameter
@@ -19,7 +22,9 @@ local system = require "sim.base.system"
 
 ---@class sim.Survey
 ---@field has_disk boolean the nodes write files
----@field serves boolean each kind of operation succeeds, so a search may expect that after faults
+---@field serves boolean a search may expect each kind of operation to succeed after faults
+---@field why_not_serving string if it may not
+---@field needs_converge boolean only --converge would compare the data of its nodes
 ---@field may_refuse boolean some nodes refuse operations by design, like followers that do not
 ---  forward
 ---@field clock sim.Clock
@@ -33,17 +38,18 @@ local system = require "sim.base.system"
 
 local survey = {}
 
-local CALM = { nemesis = false, faults = false, ambush = false, adversary = false, load = false,
-  operations = false, converge = false, availability = false, strict = false, latency = false,
-  seed = 1, rate = 40, ["time-limit"] = 2, recovery = 10 }
+local PLAIN = sources.none({ load = false, operations = false, converge = false,
+  availability = false, strict = false, latency = false, seed = 1, rate = 40, ["time-limit"] = 2,
+  recovery = 10 })
+local OUT_OF_TIME = "the time ended during the first run without faults"
 local TICK = 0.05 -- simulated seconds between two calls of `tick`
 
--- Returns a calm run with some more options and arguments. The caller closes its world. Also
--- returns how many messages each node has sent to the others.
-local function run_calm(opts, changes, args, tick)
+-- Returns a run without faults, with some more options and arguments. The caller closes its
+-- world. Also returns how many messages each node has sent to the others.
+local function run_plain(opts, changes, args, tick)
   local sent = {}
   local all = { args = lists.append(lists.append({}, opts.args), args) } ---@type sim.Changes
-  for _, from in ipairs({ CALM, changes }) do
+  for _, from in ipairs({ PLAIN, changes }) do
     for name, value in pairs(from) do
       all[name] = value
     end
@@ -97,7 +103,7 @@ local function choices_of(opts, run, tick)
   end
   for _, choice in ipairs(opts.engine.is_script and choices or {}) do
     for _, value in ipairs(choice.values) do
-      local other = run_calm(opts, { ["time-limit"] = 0.2, recovery = false },
+      local other = run_plain(opts, { ["time-limit"] = 0.2, recovery = false },
         { choice.name .. "=" .. value }, tick)
       local _ <close> = other.world
       choice.changes_disk[value] = disk.is_shown(other) ~= disk.is_shown(run) or nil
@@ -106,20 +112,24 @@ local function choices_of(opts, run, tick)
   return choices
 end
 
--- What a calm run shows; its world is closed afterwards. The last result is that of disk.probe.
+-- What a run without faults shows; its world is closed afterwards. The last result is that of
+-- disk.probe.
 local function observe(opts, changes, tick)
-  local run, sent = run_calm(opts, changes, {}, tick)
+  local run, sent = run_plain(opts, changes, {}, tick)
   local _ <close> = run.world
-  local sources = opts.engine.is_script
+  local paths = opts.engine.is_script
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {}
-  local wishes = run.rules.explore or {}
+  local wishes, problem = run.rules.explore or {}, run.problems[1]
   return {
     faults = lists.append(json.array(), wishes.faults or {}),
     needs_outages = wishes.needs_outages or false,
     has_disk = disk.is_shown(run), choices = choices_of(opts, run, tick),
     unused_topology = own_topology.warning(run),
-    serves = run.results.stats["valid?"] and not run.problems[1] and not run.interrupted,
-    sometimes = declared_in(sources), may_refuse = changes["may-refuse"] or false,
+    serves = not run.interrupted and (not problem or run.has_hung == true),
+    why_not_serving = problem and "a run without faults fails: " .. verdicts.of(run).headline
+      or OUT_OF_TIME,
+    needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back),
+    sometimes = declared_in(paths), may_refuse = changes["may-refuse"] or false,
     load_styles = json.array(sorted.keys(run.rules.styles or {})),
     reads_back = run.rules.read_back ~= nil, clock = clocks.usual(),
   }, run, sent, disk.probe(run)
@@ -128,7 +138,7 @@ end
 -- Calls `keep` with each better survey, since the time may end at any step.
 local function learn(opts, tick, keep)
   local function calm(changes)
-    local run, sent = run_calm(opts, changes, {}, tick)
+    local run, sent = run_plain(opts, changes, {}, tick)
     local _ <close> = run.world
     return run, sent
   end
@@ -136,10 +146,11 @@ local function learn(opts, tick, keep)
   keep(found)
   local clock, changes = clocks.start(run, calm), {}
   if clock.warm_up > 0 then
-    changes = { ["warm-up"] = opts.warm_up + clock.warm_up, recovery = CALM.recovery * clock.scale }
+    changes = { ["warm-up"] = opts.warm_up + clock.warm_up,
+      recovery = PLAIN.recovery * clock.scale }
     found, run, sent, probe = observe(opts, changes, tick)
   end
-  if run.results.stats["valid?"] and run.problems[1] then
+  if run.problems[1] and run.problems[1].code == recovery.STUCK and not run.has_hung then
     changes["may-refuse"] = true
     found, run, sent, probe = observe(opts, changes, tick)
   end
@@ -147,7 +158,7 @@ local function learn(opts, tick, keep)
   keep(found)
   if probe then
     probe["warm-up"], probe["may-refuse"] = changes["warm-up"], changes["may-refuse"]
-    local restarted = run_calm(opts, probe, {}, tick)
+    local restarted = run_plain(opts, probe, {}, tick)
     local _ <close> = restarted.world
     found.has_disk = disk.is_shown(restarted)
   end
@@ -159,7 +170,8 @@ end
 --- The survey of a program of which nothing is known.
 ---@return sim.Survey
 function survey.blank()
-  return { has_disk = false, serves = false, may_refuse = false, reads_back = false,
+  return { has_disk = false, serves = false, why_not_serving = OUT_OF_TIME, may_refuse = false,
+    reads_back = false, needs_converge = false,
     choices = json.array(), sometimes = json.array(), load_styles = json.array(),
     faults = json.array(), needs_outages = false, clock = clocks.usual() }
 end

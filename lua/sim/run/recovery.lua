@@ -136,17 +136,18 @@ local function are_all_served(samples, probes)
   return not lists.filter(samples, function(sample) return not is_served[sample.f] end)[1]
 end
 
--- Whether a node that has served is silent now. A node may refuse or ignore requests by design, but
--- no design does that.
+-- Whether a node has fallen silent on a kind of operation that it served before. A node may refuse
+-- or ignore some kinds by design, but no design does that.
 local function has_hung(run, probes)
   local has_served = {}
   for _, op in ipairs(run.history) do
-    has_served[op.node] = has_served[op.node] or op.outcome == "ok"
+    local key = op.node .. " " .. op.f
+    has_served[key] = has_served[key] or op.outcome == "ok"
       or op.error and op.error.name ~= "temporarily_unavailable" and op.error.definite
   end
   return lists.filter(probes, function(probe)
     local is_silent = not probe.is_answered and (not probe.err or probe.err.name == "timeout")
-    return is_silent and not probe.is_spent and has_served[probe.node]
+    return is_silent and not probe.is_spent and has_served[probe.node .. " " .. probe.f]
   end)[1] ~= nil
 end
 
