@@ -42,7 +42,8 @@ local function unknown(name)
   return ("unknown command %q; %s"):format(name, kinds.suggest(name, commands.names))
 end
 
-local function run(guard, name, ...)
+-- `parsed` gets the options of the command, for the caller to report a failure.
+local function run(guard, parsed, name, ...)
   if not name then
     io.stderr:write(help.overview())
     return BAD_OPTIONS
@@ -56,7 +57,7 @@ local function run(guard, name, ...)
     return 0
   end
   local command = commands.find(name) or failure.raise(unknown(name), BAD_OPTIONS)
-  local opts = arguments.read({ ... }, name)
+  local opts = arguments.read({ ... }, name, function(line) parsed.opts = line end)
   for _, note in ipairs(opts.notes) do
     io.stderr:write("hearsay: ", note, "\n")
   end
@@ -68,13 +69,17 @@ end
 --- Takes the name of a command and its arguments, runs it, and returns the exit status.
 return function(...)
   local guard <close> = output.guard()
+  local parsed = {}
   local status, message, failed_status = failure.catch(function(...)
-    local status = run(guard, ...)
+    local status = run(guard, parsed, ...)
     io.stdout:flush()
     return status
   end, ...)
   if not status and message ~= "" then
     io.stderr:write("hearsay: ", message, "\n")
+    if parsed.opts and (parsed.opts.junit or parsed.opts.markdown) then
+      failure.catch(require("sim.ci").write_problem, parsed.opts, (...), message)
+    end
   end
   if message == "interrupted" then -- also where only the message was passed on, as in a build
     return failure.INTERRUPTED

@@ -21,7 +21,7 @@ local printer = require "sim.options.printer"
 ---@field count integer
 ---@field threads integer?
 ---@field deadline number? by machine.now
----@field patience number? seconds that any run gets; nil: a run is never given up
+---@field min_seconds number? seconds that any run gets; nil: a run is never given up
 ---@field first_grace number? seconds beyond the deadline that the first number may take
 ---@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid
 ---@field is_eager boolean? `take` gets outcomes as they come, and also those with a `problem`
@@ -86,7 +86,7 @@ function sweep.run(job, range, take, tick)
     -- A thread has a Lua state of its own, so a description goes there as its command line.
     argument = json.encode({ task = job.task, lines = lists.map(job.runs, printer.words),
       seeds = job.seeds, data = job.data, built = build.built, deadline = range.deadline,
-      patience = range.patience, first = range.first, first_grace = range.first_grace }),
+      min_seconds = range.min_seconds, first = range.first, first_grace = range.first_grace }),
   }, function(number, text)
     if number then
       receive(number, json.decode(text))
@@ -95,7 +95,7 @@ function sweep.run(job, range, take, tick)
       tick(done)
     end
     return is_over or is_late()
-      or range.patience and failed_at and machine.now() >= failed_at + GRACE
+      or range.min_seconds and failed_at and machine.now() >= failed_at + GRACE
   end)
   hand_over(true)
   failure.need(not problem, problem)

@@ -62,8 +62,9 @@ return function(argument)
   return function(number)
     collectgarbage() -- cheapest between runs, when little is alive
     local start = machine.now()
-    local patience = job.patience and math.max(job.patience, SLOWER * seconds / math.max(runs, 1))
-    local deadline = patience and math.min(job.deadline, start + patience) or job.deadline
+    local mean = seconds / math.max(runs, 1)
+    local allowed = job.min_seconds and math.max(job.min_seconds, SLOWER * mean)
+    local deadline = allowed and math.min(job.deadline, start + allowed) or job.deadline
     machine.deadline(number == job.first and job.first_grace and job.deadline + job.first_grace
       or deadline)
     local outcome, run = run_once(task, describe, number)

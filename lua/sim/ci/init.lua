@@ -4,14 +4,14 @@ local failure = require "sim.base.failure"
 local junit = require "sim.ci.junit"
 local markdown = require "sim.ci.markdown"
 local system = require "sim.base.system"
+local verdicts = require "sim.verdict"
 
 --- One row of the table, and one test case of the XML.
 ---@class sim.Case
 ---@field name string
 ---@field program string?
----@field result "passed"|"passed, with doubts"|"failed"|"cannot judge"|"could not run"|"not run"
+---@field verdict sim.Verdict its kind may be "could not run" or "not run"
 ---@field seeds string such as "9 of 10"; may be empty
----@field reason string? one line
 ---@field details string? any number of lines
 ---@field command string? repeats it
 
@@ -37,9 +37,9 @@ end
 
 --- The options of a command that has such results, see sim.options.table.
 ci.junit = { name = "junit", takes = "FILE", parse = file_to_write, shown = "none",
-  help = "Also write the results as JUnit XML" }
+  is_neutral = true, help = "Also write the results as JUnit XML" }
 ci.markdown = { name = "markdown", takes = "FILE", parse = file_to_write, shown = "none",
-  help = "Also write the results as a table in Markdown" }
+  is_neutral = true, help = "Also write the results as a table in Markdown" }
 
 --- Writes the files that the options ask for. Raises a failure if it cannot.
 ---@param opts {junit: string?, markdown: string?}
@@ -51,6 +51,16 @@ function ci.write(opts, suite)
   if opts.markdown then
     failure.need(system.write(opts.markdown, markdown.render(suite)))
   end
+end
+
+--- Writes the files for a command that could not run, so that no older result stays in them.
+---@param opts {junit: string?, markdown: string?}
+---@param command string its name
+---@param problem string
+function ci.write_problem(opts, command, problem)
+  local verdict = verdicts.new("UNKNOWN", "could not run", problem:match("[^\n]*"))
+  ci.write(opts, { name = "hearsay " .. command,
+    cases = { { name = command, verdict = verdict, seeds = "", details = problem } } })
 end
 
 return ci

@@ -5,12 +5,6 @@ local lists = require "sim.base.lists"
 
 local ENTITIES = { ["&"] = "&amp;", ["<"] = "&lt;", [">"] = "&gt;", ['"'] = "&quot;" }
 
--- The element in a test case that has not passed, by its result.
-local ELEMENTS = {
-  failed = "failure", ["cannot judge"] = "error", ["could not run"] = "error",
-  ["not run"] = "skipped",
-}
-
 local junit = {}
 
 -- XML cannot hold control characters, U+FFFE, U+FFFF or invalid UTF-8, not even as entities.
@@ -20,17 +14,28 @@ local function xml(text)
   return (escape.terminal(text):gsub("\xEF\xBF[\xBE\xBF]", "?"):gsub('[&<>"]', ENTITIES))
 end
 
+-- The element in a test case that has not passed.
+---@param case sim.Case
+---@return string?
+local function element_of(case)
+  local verdict = case.verdict
+  if verdict.mark == "UNKNOWN" then
+    return verdict.kind == "not run" and "skipped" or "error"
+  end
+  return verdict.mark == "INVALID" and "failure" or nil
+end
+
 ---@param suite sim.Suite
 ---@param case sim.Case
 ---@return string
 local function test_case(suite, case)
-  local element, lines = ELEMENTS[case.result], {}
+  local element, lines = element_of(case), {}
   for _, key in ipairs({ "details", "command" }) do
     lines[#lines + 1] = case[key]
   end
   local text = xml(table.concat(lines, "\n"))
   local inner = element and ('<%s message="%s">%s</%s>'):format(element,
-    xml(case.reason or case.result), text, element) or ("<system-out>%s</system-out>"):format(text)
+    xml(case.verdict.headline), text, element) or ("<system-out>%s</system-out>"):format(text)
   return ('    <testcase name="%s" classname="%s">\n      %s\n    </testcase>\n'):format(
     xml(case.name), xml(case.program or suite.name), inner)
 end
@@ -39,7 +44,7 @@ end
 ---@return string
 function junit.render(suite)
   local function count(element)
-    return #lists.filter(suite.cases, function(case) return ELEMENTS[case.result] == element end)
+    return #lists.filter(suite.cases, function(case) return element_of(case) == element end)
   end
   local cases = lists.map(suite.cases, function(case) return test_case(suite, case) end)
   return ('<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="%s" tests="%d" '

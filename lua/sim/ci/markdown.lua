@@ -3,10 +3,9 @@
 local escape = require "sim.base.escape"
 local lists = require "sim.base.lists"
 
-local MARKS = {
-  passed = "✔", ["passed, with doubts"] = "!", failed = "✘", ["cannot judge"] = "?",
-  ["could not run"] = "✘", ["not run"] = "–",
-}
+local BY_MARK = { VALID = "✔ passed", DOUBT = "! passed, with doubts",
+  DEFECT = "! passed, with doubts", INVALID = "✘ failed", UNKNOWN = "? cannot judge" }
+local BY_KIND = { ["could not run"] = "✘ could not run", ["not run"] = "– not run" }
 
 local markdown = {}
 
@@ -32,8 +31,9 @@ end
 ---@param case sim.Case
 ---@return string
 local function row(case)
-  local cells = { case.name, case.program or "", MARKS[case.result] .. " " .. case.result,
-    case.seeds, case.reason or "" }
+  local verdict = case.verdict
+  local cells = { case.name, case.program or "", BY_KIND[verdict.kind] or BY_MARK[verdict.mark],
+    case.seeds, verdict.mark ~= "VALID" and verdict.headline or "" }
   return "| " .. table.concat(lists.map(cells, plain), " | ") .. " |\n"
 end
 
@@ -41,7 +41,7 @@ end
 ---@return string
 function markdown.render(suite)
   local commands = lists.map(suite.cases, function(case)
-    return case.result ~= "passed" and case.command
+    return case.verdict.mark ~= "VALID" and case.command
       and ("# %s\n%s"):format(case.name:gsub("%s+", " "), case.command) or nil
   end)
   return "| test | program | result | seeds passed | why |\n| --- | --- | --- | --- | --- |\n"

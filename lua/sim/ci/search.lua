@@ -1,6 +1,8 @@
 --- The results of `explore` as cases: one for each failure, or else one for the whole search.
 
 local lists = require "sim.base.lists"
+local tried = require "sim.verdict.tried"
+local verdicts = require "sim.verdict"
 
 local search = {}
 
@@ -14,20 +16,20 @@ end
 
 ---@param totals table what `explore --json` prints
 ---@param program string?
----@param unjudged string? why no run was judged
+---@param verdict sim.Verdict of the whole search
 ---@return sim.Suite
-function search.suite(totals, program, unjudged)
+function search.suite(totals, program, verdict)
   local seeds = ("%d of %d"):format(totals["valid-count"], totals.seeds)
   local cases = lists.map(totals.failures, function(failed)
-    return { name = ("explore, seed %d"):format(failed.seed), program = program, result = "failed",
-      seeds = seeds, reason = failed.verdict, details = failed.shrunk and story(failed.shrunk),
+    return { name = ("explore, seed %d"):format(failed.seed), program = program, seeds = seeds,
+      verdict = verdicts.new("INVALID", "failure", failed.verdict),
+      details = failed.shrunk and story(failed.shrunk),
       command = (failed.shrunk or failed).command }
   end)
   if not cases[1] then
-    local reason = totals.interrupted and "interrupted" or unjudged or totals["cannot-judge"]
-    cases[1] = { name = "explore", program = program, seeds = seeds, reason = reason,
-      result = totals["invalid-count"] > 0 and "failed" or reason and "cannot judge" or "passed",
-      details = seeds .. " seeds passed" }
+    local lines = lists.append({ seeds .. " seeds passed" }, tried.lines(totals.tried))
+    cases[1] = { name = "explore", program = program, seeds = seeds, verdict = verdict,
+      details = table.concat(lines, "\n") }
   end
   return { name = "hearsay explore", cases = cases }
 end

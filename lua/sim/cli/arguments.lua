@@ -35,11 +35,15 @@ end
 --- Raises a failure if they are wrong.
 ---@param args string[] what follows the name of the command
 ---@param name string
+---@param on_parsed? fun(opts: sim.CommandLine) called before the program is looked for
 ---@return sim.CommandLine
-function arguments.read(args, name)
+function arguments.read(args, name, on_parsed)
   local command = assert(commands.find(name))
   local opts, why = parser.parse(args, command, commands)
   opts = failure.need(opts, why, failure.BAD_OPTIONS)
+  if on_parsed then
+    on_parsed(opts)
+  end
   if opts.help or opts.merge then
     return opts
   end

@@ -18,6 +18,7 @@ local rounds = require "sim.grade.rounds"
 local screen = require "sim.grade.screen"
 local show = require "sim.grade.show"
 local system = require "sim.base.system"
+local verdicts = require "sim.verdict"
 
 local NOT_PASSED, CANNOT_JUDGE, BAD_OPTIONS = 1, 2, failure.BAD_OPTIONS
 local PASSED = "store/challenges.json" -- by challenge: the last program, and whether it passed
@@ -151,7 +152,7 @@ end
 
 local function skipped_case(entry)
   return { name = entry.task.name .. " " .. entry.task.title, program = entry.bin,
-    result = "not run", seeds = "", reason = "interrupted" }
+    seeds = "", verdict = verdicts.new("UNKNOWN", "not run", "interrupted") }
 end
 
 function challenge.main(opts)

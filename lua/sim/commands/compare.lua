@@ -57,27 +57,29 @@ local compare = {
   first_value = plan.first_value,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
-      help = "Number of seeds for each run, from --seed up" },
+      is_neutral = true, help = "Number of seeds for each run, from --seed up" },
     { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
-      help = "Threads that run the tests" },
+      is_neutral = true, help = "Threads that run the tests" },
     { name = "steps", takes = "N", parse = kinds.integer(2, 1000), default = 12,
-      help = "Number of values in a range such as window=0.1..3" },
+      is_neutral = true, help = "Number of values in a range such as window=0.1..3" },
     { name = "challenge", takes = "NAME", shown = "none",
       values = lists.map(challenges.tasks, function(task) return task.name end),
       help = "Take the options and the limits of a challenge" },
     { name = "limits", key = "bounds", takes = "LIST", parse = limits.kind, shown = "none",
+      is_neutral = true,
       help = "Limits such as messages=20,reached=99%, for your measures and the figures "
         .. table.concat(figures.names, ", ") },
     { name = "cost", takes = "FIGURE", values = figures.names, parse = kinds.any_text,
-      shown = "messages, or bytes with --payload",
+      shown = "messages, or bytes with --payload", is_neutral = true,
       help = "The figure or measure by which a row is cheap" },
-    { name = "csv", help = "Print the table as CSV" },
-    { name = "wide", help = "With --csv: add the true figures, the settings and the groups" },
-    { name = "json", help = "Print the results as JSON and nothing else" },
-    { name = "page", takes = "FILE", shown = "none",
+    { name = "csv", is_neutral = true, help = "Print the table as CSV" },
+    { name = "wide", is_neutral = true,
+      help = "With --csv: add the true figures, the settings and the groups" },
+    { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
+    { name = "page", takes = "FILE", shown = "none", is_neutral = true,
       help = "Also write a page with plots: each figure against the parameter, and cost against "
         .. "latency" },
-    { name = "merge", help = "Combine the --json files of several machines" },
+    { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
   status = "0 all valid, or with limits one within them, 1 not so, 2 interrupted, 254 bad options, "
     .. "255 could not run",
@@ -185,7 +187,7 @@ function compare.main(opts)
     return nil, "--page shows runs; it does not go with --merge", failure.BAD_OPTIONS
   end
   local goal = goal_of(opts)
-  local result = opts.merge and { rows = rows_of.merge(opts.args), goal = goal } or run(opts, goal)
+  local result = opts.merge and { rows = rows_of.merge(opts), goal = goal } or run(opts, goal)
   local rows, status = result.rows, 0
   for _, row in ipairs(rows) do
     status = row.plain.valid == "valid" and row.faulty.valid == "valid" and status or INVALID

@@ -13,6 +13,8 @@ local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local marks = require "sim.verdict.marks"
+local omissions = require "sim.explore.omissions"
 local parts = require "sim.store.parts"
 local plans = require "sim.explore.plan"
 local progress = require "sim.base.progress"
@@ -25,12 +27,12 @@ local survey = require "sim.explore.survey"
 local sweep = require "sim.batch.sweep"
 local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
-
-local INVALID, UNKNOWN = 1, 2
+local tried = require "sim.verdict.tried"
+local verdicts = require "sim.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
 local MINUTE = 60 -- seconds of a search without --seeds and --for
-local PATIENCE = 10 -- seconds that a seed gets at least, unless the whole search is short
+local MIN_SEED_TIME = 10 -- seconds that a seed gets at least, unless the whole search is short
 local COLUMNS = 100
 local FIRST_GRACE = 60 -- seconds by which the first seed of a program may exceed the time
 local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
@@ -64,9 +66,9 @@ local explore = {
   takes_run = true, prefers_virtual_time = true,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000000),
-      shown = "1000, for a minute at most",
+      shown = "1000, for a minute at most", is_neutral = true,
       help = "Number of seeds, from --seed up. The result is the same on every machine" },
-    { name = "for", takes = "S", parse = kinds.seconds, key = "duration",
+    { name = "for", takes = "S", parse = kinds.seconds, key = "duration", is_neutral = true,
       help = "Search for this many seconds of real time, shrinking included" },
     { name = "challenge", takes = "NAME",
       values = lists.map(challenges.all, function(task) return task.name end),
@@ -77,13 +79,13 @@ local explore = {
     { name = "without", takes = "FAULTS", values = faults.all, many = true, load = faults.load,
       default = {}, shown = "none", help = "Do not draw these faults" },
     { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
-      help = "Threads that run the tests" },
-    { name = "collect", help = "Continue after a failure, and list them all" },
-    { name = "no-shrink", key = "shrinks", default = true,
+      is_neutral = true, help = "Threads that run the tests" },
+    { name = "collect", is_neutral = true, help = "Continue after a failure, and list them all" },
+    { name = "no-shrink", key = "shrinks", default = true, is_neutral = true,
       help = "Print the first failure as it was found" },
-    { name = "json", help = "Print the results as JSON and nothing else" },
+    { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     ci.junit, ci.markdown,
-    { name = "merge", help = "Add up the --json files of several machines" },
+    { name = "merge", is_neutral = true, help = "Add up the --json files of several machines" },
   },
   status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged or a limit of ours "
     .. "ended one, 254 bad options, 255 could not run",
@@ -123,7 +125,18 @@ local function print_failure(failed, opts, has_command)
   end
 end
 
-local function print_totals(totals, opts)
+local function print_tried(totals, verdict, look)
+  if verdict.valid == true then
+    io.stdout:write(terminal.paint(look, verdict.mark, ("%s %s."):format(
+      terminal.signs(look)[verdict.mark], verdict.headline:gsub("^%l", string.upper))), "\n")
+  end
+  for _, line in ipairs(tried.lines(totals.tried)) do
+    local wrapped = format.wrap(line, math.min(COLUMNS, look.width or COLUMNS) - 2)
+    io.stdout:write(table.concat(wrapped, "\n  "), "\n")
+  end
+end
+
+local function print_totals(totals, verdict, opts)
   local failed, unjudged = totals.failures[1], totals_of.why_unjudged(totals)
   if totals["cannot-judge"] then
     io.stdout:write("Cannot judge, because of a limit of ours: ",
@@ -135,6 +148,9 @@ local function print_totals(totals, opts)
     totals.fingerprint))
   if totals["slow-seeds"] then
     io.stdout:write("Too slow, and given up: seed ", format.list(totals["slow-seeds"], 8), ".\n")
+  end
+  if verdict.mark ~= "INVALID" and totals.seeds > 0 then
+    print_tried(totals, verdict, terminal.style(opts))
   end
   if failed and failed.shrunk then
     io.stdout:write("\n", shrunk.render(failed.shrunk, terminal.style(opts)))
@@ -172,8 +188,8 @@ local function range_of(opts)
     threads = opts.threads or real_threads, stops = not opts.collect,
     deadline = seconds and machine.now() + seconds,
     first_grace = seconds and not opts.run.engine.is_script and FIRST_GRACE or nil,
-    patience = not opts.seeds and not is_real_time(opts)
-      and math.min(PATIENCE, math.max(seconds / 3, 1)) or nil }
+    min_seconds = not opts.seeds and not is_real_time(opts)
+      and math.min(MIN_SEED_TIME, math.max(seconds / 3, 1)) or nil }
 end
 
 local function shrink(failing, opts, range, plan)
@@ -198,7 +214,7 @@ local function run(opts)
   plan.survey = survey.run(small, range.first_grace and (machine.now() + range.deadline) / 2
     or range.deadline, function() shown:step(0) end)
   local began = machine.now()
-  local totals = totals_of.new(plan.survey.sometimes)
+  local totals = totals_of.new(plan.survey.sometimes, omissions.of(plan, opts.run, opts))
   totals.clock = clock.describe(plan.survey.clock)
   if totals.clock and not opts.json then
     shown:clear()
@@ -236,22 +252,21 @@ local function run(opts)
 end
 
 function explore.main(opts)
-  local totals = opts.merge and totals_of.merge(opts.args) or run(opts)
+  local totals = opts.merge and totals_of.merge(opts) or run(opts)
   for _, failed in ipairs(opts.merge and totals.failures or {}) do
     print_failure(failed, opts, true)
   end
   local unjudged = totals_of.why_unjudged(totals)
   totals["unknown-reason"] = unjudged and totals["unknown-reason"]
+  local verdict = totals_of.verdict(totals)
+  totals[verdicts.KEY] = verdict
   if opts.json then
     io.stdout:write(results.encode(totals), "\n")
   else
-    print_totals(totals, opts)
+    print_totals(totals, verdict, opts)
   end
-  ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], unjudged))
-  if totals.failures[1] or totals["invalid-count"] > 0 then
-    return INVALID
-  end
-  return (totals.interrupted or unjudged or totals["cannot-judge"]) and UNKNOWN or 0
+  ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict))
+  return marks.status(verdict.valid)
 end
 
 return explore

@@ -2,11 +2,14 @@
 -- fails. See sim.explore.shrinker.
 -- @module sim.commands.shrink
 
+local failure = require "sim.base.failure"
 local nemesis = require "sim.nemesis"
 local progress = require "sim.base.progress"
+local runner = require "sim.run.runner"
 local shrinker = require "sim.explore.shrinker"
 local shrunk = require "sim.show.shrunk"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.verdict"
 
 local FAILS = 1
 
@@ -26,12 +29,26 @@ local shrink = {
     .. "254 bad options, 255 could not run",
 }
 
+-- A run may pass only because its faults were idle, or because it had too little to judge.
+local function print_caveats(opts)
+  local run = failure.need(runner.run(opts))
+  local _ <close> = run.world
+  local verdict = verdicts.of(run)
+  if verdict.mark ~= "VALID" then
+    io.stdout:write(verdicts.line(verdict), "\n")
+  end
+  for _, note in ipairs(verdicts.notes(verdict)) do
+    io.stdout:write(note, "\n")
+  end
+end
+
 function shrink.main(opts)
   local shown <close> = progress.new("run")
   local found = shrinker.run(opts.run,
     { given = {}, args = opts.args, faults = nemesis.names(opts.run) }, shown)
   if not found then
     io.stdout:write("This run does not fail: there is nothing to shrink.\n")
+    print_caveats(opts.run)
     return 0
   end
   io.stdout:write(shrunk.render(found, terminal.style(opts)))

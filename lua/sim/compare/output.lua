@@ -5,6 +5,8 @@ local figures = require "sim.compare.figures"
 local paired = require "sim.compare.paired"
 local schema = require "sim.base.schema"
 local statistics = require "sim.compare.statistics"
+local tried = require "sim.verdict.tried"
+local verdicts = require "sim.verdict"
 
 local output = {}
 
@@ -13,7 +15,7 @@ local output = {}
 output.SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
 
 -- The fields of a side that keep their names.
-local UNCHANGED = { "valid", "defect", "is_empty", "stats" }
+local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", verdicts.KEY }
 
 ---@param from table
 ---@return table
@@ -95,6 +97,8 @@ output.schema = schema.object({
   defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
   unused_topology = schema.text,
   stats = statistics.schema, fault_stats = statistics.schema,
+  tried = tried.schema, fault_tried = tried.schema,
+  [verdicts.KEY] = verdicts.schema, ["fault_" .. verdicts.KEY] = verdicts.schema,
   by_seed = paired.schema, fault_by_seed = paired.schema,
   setting = schema.map(schema.either(schema.number, schema.text, "a number or a string")),
 }, schema.any)

@@ -5,14 +5,20 @@ local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
 local output = require "sim.compare.output"
 local paired = require "sim.compare.paired"
 local parts = require "sim.store.parts"
 local statistics = require "sim.compare.statistics"
+local tried = require "sim.verdict.tried"
+local verdicts = require "sim.verdict"
 
 ---@class sim.compare.Side the seeds of a row, without faults or under faults
 ---@field valid "valid"|"unknown"|"INVALID" the worst verdict
 ---@field defect string? of the first seed that has one
+---@field verdict-record sim.Verdict? of the first seed with the worst mark; it has that `seed`.
+--- Files of releases up to 0.4.0 have none
+---@field tried sim.Tried? the same
 ---@field is_empty boolean? in some seed no operation succeeded
 ---@field worst table<string, number> by the name of the figure. A true figure is missing if one
 --- seed lacks it, as when its values never reached all nodes
@@ -47,6 +53,26 @@ local function common_graph(a, b)
   return b == "part of " .. a and b or "varies"
 end
 
+---@param a sim.Verdict?
+---@param b sim.Verdict?
+---@return sim.Verdict?
+local function worse_of(a, b)
+  if a and b then
+    local is_first = marks.is_worse(a.mark, b.mark) or a.mark == b.mark and a.seed <= b.seed
+    return is_first and a or b
+  end
+end
+
+---@param a sim.Tried?
+---@param b sim.Tried?
+---@return sim.Tried?
+local function add_tried(a, b)
+  if a and b then
+    tried.add(a, b)
+    return a
+  end
+end
+
 -- Returns the side that has the seeds of two others.
 ---@param a sim.compare.Side?
 ---@param b sim.compare.Side
@@ -66,6 +92,8 @@ local function add_sides(a, b)
   end
   return { valid = RANKS[a.valid] > RANKS[b.valid] and a.valid or b.valid,
     defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
+    [verdicts.KEY] = worse_of(a[verdicts.KEY], b[verdicts.KEY]),
+    tried = add_tried(a.tried, b.tried),
     graph = a.graph and b.graph and common_graph(a.graph, b.graph),
     stats = a.stats and b.stats and statistics.add(a.stats, b.stats),
     by_seed = a.by_seed and b.by_seed and paired.add(a.by_seed, b.by_seed) }
@@ -82,8 +110,12 @@ function rows.add_run(row, side, outcome, cost)
   if side == "plain" then
     row.unused_topology = row.unused_topology or outcome.unused_topology
   end
+  local verdict, tried_once = outcome.verdict, tried.new()
+  tried.add_run(tried_once, verdict, outcome.seed)
+  verdict.seed = outcome.seed
   local stats = statistics.of(outcome, of_run.is_empty and {} or values)
-  row[side] = add_sides(row[side], { valid = VERDICTS[of_run.valid], defect = of_run.defect,
+  row[side] = add_sides(row[side], { valid = VERDICTS[verdict.valid], defect = of_run.defect,
+    [verdicts.KEY] = verdict, tried = tried_once,
     is_empty = of_run.is_empty, worst = values,
     graph = spread and (spread.graph and spread.graph.name or "none"),
     stats = stats, by_seed = paired.of(outcome.seed, stats, cost) })
@@ -147,10 +179,10 @@ local function warn_of_missing_statistics(list)
 end
 
 --- Merges the rows of several machines. They may have shared the seeds, or the scripts.
----@param paths string[]
+---@param line sim.CommandLine
 ---@return table[]
-function rows.merge(paths)
-  local list = parts.read(paths, "compare", output.schema)
+function rows.merge(line)
+  local list = parts.read(line, "compare", output.schema)
   parts.check_options(list)
   warn_of_missing_statistics(list)
   local merged, by_name = {}, {}

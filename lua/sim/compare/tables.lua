@@ -2,12 +2,14 @@
 -- @module sim.compare.tables
 
 local columns = require "sim.compare.columns"
+local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local means = require "sim.compare.means"
 local rows_of = require "sim.compare.rows"
 local shown = require "sim.show.spread"
 local statistics = require "sim.compare.statistics"
+local verdicts = require "sim.verdict"
 
 local tables = {}
 
@@ -69,7 +71,25 @@ local function true_columns(side)
   }
 end
 
--- A line for each row that is invalid, has a defect or ignores --topology, which says why.
+---@param side sim.compare.Side
+---@param prefix string
+---@return string?
+local function why_unknown(side, prefix)
+  local verdict = side[verdicts.KEY]
+  return verdict and verdict.mark == "UNKNOWN"
+    and ("%sseed %d: %s"):format(prefix, verdict.seed, verdict.headline) or nil
+end
+
+---@param side sim.compare.Side
+---@return string?
+local function idle_faults(side)
+  local names = lists.map(side.tried and side.tried.faults or {}, function(of)
+    return not effects.has_struck(of) and of.fault or nil
+  end)
+  return names[1] and "idle faults: " .. table.concat(names, ", ")
+end
+
+-- A line for each row that is not plainly valid, has idle faults or ignores --topology.
 ---@param rows sim.compare.Row[]
 ---@param style table
 ---@return string
@@ -88,6 +108,8 @@ local function reasons(rows, style)
     add(row, "!", not plain and (row.plain.defect
       or not faulty and row.faulty.defect and "under faults, " .. row.faulty.defect))
     add(row, "INVALID", plain or faulty)
+    add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
+    add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty) or nil)
     if row.unused_topology then
       lines[#lines + 1] = format.clean(("! %s %s"):format(row.script, row.unused_topology)) .. "\n"
     end

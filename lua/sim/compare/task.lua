@@ -1,7 +1,6 @@
 --- What compare wants from each run of its batch, see sim.batch.worker.
 
 local extension = require "sim.base.extension"
-local finding = require "sim.diagnosis.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
@@ -26,20 +25,21 @@ end
 return {
   summarize = function(run)
     local results = run.results
-    local is_invalid = results["valid?"] == false
+    local verdict = verdicts.plain(verdicts.of(run))
     local is_ours = not extension.is_file(run.workload)
     return {
       seed = run.opts.seed, has_started = run.workers[1] ~= nil,
-      figures = run.details.figures, workload = run.workload, measures = results.measures,
+      verdict = verdict, figures = run.details.figures, workload = run.workload,
+      measures = results.measures,
       checked = is_ours and measures.with_checker(nil, results.workload) or nil,
       groups = results.groups and lists.map(results.groups, function(group)
         group.nodes = nil -- they may be thousands
         return group
       end),
       unused_topology = own_topology.warning(run),
-      has_only_misses = has_only_misses(run) or results["valid?"] == true and not finding.kind(run),
-      failure = is_invalid and { seed = run.opts.seed, command = run.command,
-        text = verdicts.of(run).headline, faults = json.array(reach.kinds(run)) }
+      has_only_misses = has_only_misses(run) or verdict.mark == "VALID",
+      failure = verdict.mark == "INVALID" and { seed = run.opts.seed, command = run.command,
+        text = verdict.headline, faults = json.array(reach.kinds(run)) }
         or nil,
     }
   end,

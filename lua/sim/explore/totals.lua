@@ -1,10 +1,12 @@
 --- The results of a search: what `explore --json` prints, and `--merge` adds up.
 
+local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local parts = require "sim.store.parts"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
+local tried = require "sim.verdict.tried"
 local verdicts = require "sim.verdict"
 
 ---@class sim.Failure
@@ -24,6 +26,7 @@ local verdicts = require "sim.verdict"
 ---@field failures sim.Failure[]
 ---@field sometimes table<string, integer> each situation, and in how many seeds it happened
 ---@field cannot-judge string? the first seed that a limit of ours ended, and why
+---@field tried sim.Tried
 ---@field [string] any
 
 local totals = {}
@@ -53,14 +56,16 @@ local PART = schema.object({
   failures = schema.list(schema.object({ seed = integer, verdict = text, command = text },
     { shrunk = SHRUNK, parting = PARTING, ["our-limits"] = schema.list(text) }, any)),
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
-  ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text }, any)
+  ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema }, any)
 
 --- Totals of no seeds.
 ---@param situations string[] the names of those that should sometimes happen
+---@param planned table? see tried.new
 ---@return sim.Totals
-function totals.new(situations)
+function totals.new(situations, planned)
   ---@type table<string, any>
-  local self = { failures = json.array({}), sometimes = {}, fingerprint = ("0"):rep(16) }
+  local self = { failures = json.array({}), sometimes = {}, fingerprint = ("0"):rep(16),
+    tried = tried.new(planned) }
   for _, name in ipairs(SUMS) do
     self[name] = 0
   end
@@ -109,6 +114,7 @@ function totals.add(self, seed, outcome)
   end
   local verdict = outcome.verdict
   local limits = verdicts.limits(verdict)
+  tried.add_run(self.tried, verdict, seed)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
       command = outcome.command, parting = outcome.parting,
@@ -128,13 +134,15 @@ function totals.add(self, seed, outcome)
 end
 
 --- Adds up the files of several machines. Raises a failure unless they belong together.
----@param paths string[]
+---@param line sim.CommandLine
 ---@return sim.Totals
-function totals.merge(paths)
-  local self, list = totals.new({}), parts.read(paths, "explore", PART)
+function totals.merge(line)
+  local self, list = totals.new({}), parts.read(line, "explore", PART)
   parts.join(self, list)
   for _, part in ipairs(list) do
     add(self, part.data)
+    tried.add(self.tried, part.data.tried or tried.new())
+    self.tried["is-partial"] = self.tried["is-partial"] or not part.data.tried or nil
   end
   table.sort(self.failures, function(a, b) return a.seed < b.seed end)
   for i = 2, #self.failures do
@@ -152,6 +160,27 @@ function totals.why_unjudged(self)
       or "the verdict of each is unknown"
   end
   return self.operations == 0 and not self.failures[1] and "they had no operations" or nil
+end
+
+--- The verdict of the whole search.
+---@param self sim.Totals
+---@return sim.Verdict
+function totals.verdict(self)
+  local failed, unjudged = self.failures[1], totals.why_unjudged(self)
+  local seeds = format.count(self.seeds, "seed")
+  if failed or self["invalid-count"] > 0 then
+    return verdicts.new("INVALID", "failure", ("%s of %s failed"):format(
+      format.whole(self["invalid-count"]), seeds))
+  elseif self.interrupted then
+    return verdicts.new("UNKNOWN", "interrupted", "interrupted")
+  elseif unjudged or self["cannot-judge"] then
+    return verdicts.new("UNKNOWN", self["cannot-judge"] and "cannot judge" or "too little",
+      unjudged or self["cannot-judge"] --[[@as string]])
+  elseif 2 * self["unknown-count"] > self.seeds then
+    return verdicts.new("DOUBT", "too little", ("no failure, but %s of %s could not be judged")
+      :format(format.whole(self["unknown-count"]), seeds))
+  end
+  return verdicts.new("VALID", "valid", "no failure in " .. seeds)
 end
 
 --- The situations that no seed has reached.

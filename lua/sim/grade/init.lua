@@ -12,6 +12,8 @@ local lists = require "sim.base.lists"
 local options = require "sim.options"
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
+local tried = require "sim.verdict.tried"
+local verdicts = require "sim.verdict"
 local workloads = require "sim.workloads"
 
 -- How many seeds run follows from the size of the first run, so that a command gives the same
@@ -38,11 +40,14 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field awaits_ours boolean?
 ---@field seeds integer? how many should run; known after the first
 ---@field is_final boolean? nothing more will run
+---@field is_interrupted boolean? before its last seed
 
 ---@class sim.Grade
 ---@field task table
 ---@field bin string
----@field is_passed boolean
+---@field verdict sim.Verdict of all its seeds
+---@field tried sim.Tried
+---@field is_passed boolean in the seeds that ran
 ---@field cannot_judge boolean? only limits of ours kept it from passing
 ---@field problem string? why the program could not run; then there is nothing more
 ---@field opts sim.Description? of the first run
@@ -162,6 +167,49 @@ function grade.prepare(sheet, wanted)
   return notes
 end
 
+-- Says which limits of the challenge a run exceeds.
+---@param task table
+---@param attempt sim.Attempt
+---@return string
+local function exceeded(task, attempt)
+  local _, rows = challenges.judge(task, attempt.figures)
+  return table.concat(lists.map(rows, function(row)
+    return not row.is_met and ("%s: %s, limit %s"):format(row.label, row.value, row.limit) or nil
+  end), "; ")
+end
+
+---@param result sim.Grade
+---@param sheet sim.Sheet
+---@return sim.Verdict
+local function verdict_of(result, sheet)
+  local shown, seeds = assert(result.shown), format.count(#result.attempts, "seed")
+  if result.is_passed and sheet.is_interrupted then
+    return verdicts.new("UNKNOWN", "interrupted", ("interrupted after %d of %s, which passed")
+      :format(#result.attempts, format.count(sheet.seeds, "seed")))
+  elseif result.is_passed and result.doubts[1] then
+    return verdicts.new("DOUBT", "doubt", result.doubts[1].text)
+  elseif result.is_passed then
+    return verdicts.new("VALID", "valid", seeds .. " passed")
+  elseif shown.verdict.valid == true then
+    return verdicts.new("INVALID", "over the limits", exceeded(result.task, shown))
+  end
+  return verdicts.new(result.cannot_judge and "UNKNOWN" or "INVALID", shown.verdict.kind,
+    verdicts.line(shown.verdict))
+end
+
+---@param attempts sim.Attempt[]
+---@return sim.Tried
+local function tried_in(attempts)
+  local sum = tried.new()
+  for _, attempt in ipairs(attempts) do
+    tried.add_run(sum, attempt.verdict, attempt.seed)
+  end
+  if not sum.faults[1] then
+    table.insert(sum["left-out"], { name = "faults", why = "the challenge has none" })
+  end
+  return sum
+end
+
 --- Grades a sheet by the attempts that it has so far.
 ---@param sheet sim.Sheet with an attempt or a problem
 ---@return sim.Grade
@@ -169,7 +217,8 @@ function grade.of(sheet)
   local task, bin, attempts = sheet.entry.task, sheet.entry.bin, sheet.attempts
   if sheet.problem then
     return { task = task, bin = bin, is_passed = false, problem = sheet.problem, attempts = {},
-      passed_count = 0, doubts = {} }
+      passed_count = 0, doubts = {}, tried = tried.new(),
+      verdict = verdicts.new("UNKNOWN", "could not run", sheet.problem:match("[^\n]*")) }
   end
   table.sort(attempts, function(a, b) return a.seed < b.seed end)
   local failed = lists.filter(attempts, function(attempt)
@@ -177,11 +226,14 @@ function grade.of(sheet)
   end)
   local blamed = lists.filter(failed, function(attempt) return not attempt.verdict.limit end)
   local invalid = lists.filter(blamed, function(attempt) return attempt.verdict.valid ~= true end)
-  return { task = task, bin = bin, opts = sheet.opts, attempts = attempts, ours = sheet.ours,
+  local result = { task = task, bin = bin, opts = sheet.opts, attempts = attempts,
+    ours = sheet.ours, tried = tried_in(attempts),
     is_passed = not failed[1], passed_count = #attempts - #failed,
     cannot_judge = failed[1] and not blamed[1] or nil,
     shown = invalid[1] or blamed[1] or failed[1] or attempts[1],
     doubts = failed[1] and json.array() or find_doubts(task, attempts, sheet.opts) }
+  result.verdict = verdict_of(result, sheet)
+  return result
 end
 
 return grade

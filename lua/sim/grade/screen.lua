@@ -5,6 +5,7 @@
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local grade = require "sim.grade"
+local machine = require "hearsay.machine"
 local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
 
@@ -101,6 +102,9 @@ function screen.new(sheets, opts, has_program, shows_problems)
 
   function self.finish()
     local graded, not_run = {}, {}
+    for _, sheet in ipairs(sheets) do
+      sheet.is_interrupted = not machine.wait(0) and #sheet.attempts < (sheet.seeds or 0)
+    end
     while printed < #sheets do
       print_next()
     end

@@ -5,11 +5,13 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local terminal = require "cli.terminal"
+local tried = require "sim.verdict.tried"
 local verdicts = require "sim.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
 local LABEL, CELL = 28, 11
 local HEAD, TAIL = 10, 2 -- lines of a long problem
+local REMARKS = { DOUBT = " (passed, with doubts)", UNKNOWN = " (cannot judge)" } -- by mark
 
 local show = {}
 
@@ -109,6 +111,9 @@ local function details(result, style)
   for _, note in ipairs(result.is_passed and {} or shown.notes) do
     say(note)
   end
+  for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
+    say(line)
+  end
   for i, doubt in ipairs(result.doubts) do
     say("Doubt: " .. doubt.text)
     if doubt.command ~= (result.doubts[i + 1] or {}).command then
@@ -118,31 +123,14 @@ local function details(result, style)
   return lines
 end
 
--- The sign, the challenge and its title. A pass with doubts has its own sign and colour.
+-- The sign, the challenge and its title. A program that could not run has not passed.
 local function headline(result, style)
-  local signs, is_doubted = terminal.signs(style), result.doubts[1] ~= nil
-  local word = (is_doubted or result.cannot_judge) and "UNKNOWN" or result.is_passed and "VALID"
-    or "INVALID"
-  local remark = is_doubted and " (passed, with doubts)"
-    or result.cannot_judge and " (cannot judge)"
-  local mark = (" %s %-2s "):format(signs[is_doubted and "DEFECT" or word], result.task.name)
-  return terminal.paint(style, word, mark) .. result.task.title
-    .. (remark and terminal.paint(style, word, remark) or "")
-end
-
--- Says in one line why a grade is not a plain pass.
-local function reason(result)
-  if result.problem then
-    return result.problem:match("[^\n]*")
-  elseif result.is_passed then
-    return result.doubts[1] and result.doubts[1].text
-  elseif result.shown.verdict.valid ~= true then
-    return verdicts.line(result.shown.verdict)
-  end
-  local _, rows = challenges.judge(result.task, result.shown.figures)
-  return table.concat(lists.map(rows, function(row)
-    return not row.is_met and ("%s: %s, limit %s"):format(row.label, row.value, row.limit) or nil
-  end), "; ")
+  local verdict = result.verdict
+  local mark = result.problem and "INVALID" or verdict.mark
+  local remark = verdict.kind == "interrupted" and " (interrupted)" or REMARKS[mark]
+  local sign = (" %s %-2s "):format(terminal.signs(style)[mark], result.task.name)
+  return terminal.paint(style, mark, sign) .. result.task.title
+    .. (remark and terminal.paint(style, mark, remark) or "")
 end
 
 --- Returns one line for a grade whose text comes later.
@@ -150,7 +138,7 @@ end
 ---@param style table see cli.terminal
 ---@return string
 function show.brief(result, style)
-  local line, why = headline(result, style), not result.is_passed and reason(result)
+  local line, why = headline(result, style), not result.is_passed and result.verdict.headline
   local room = (style.width or WIDTH) - #result.task.name - #result.task.title - 2 * INDENT
   why = why and ": " .. format.cut(format.clean(why), math.max(room, LABEL))
   return line .. (why or "") .. "\n"
@@ -187,10 +175,9 @@ end
 function show.case(result)
   local doubt, shown = result.doubts[1], result.shown
   return { name = result.task.name .. " " .. result.task.title, program = result.bin,
-    result = result.problem and "could not run" or result.cannot_judge and "cannot judge"
-      or not result.is_passed and "failed" or doubt and "passed, with doubts" or "passed",
+    verdict = result.verdict,
     seeds = shown and ("%d of %d"):format(result.passed_count, #result.attempts) or "",
-    reason = reason(result), details = result.problem or table.concat(details(result, {}), "\n"),
+    details = result.problem or table.concat(details(result, {}), "\n"),
     command = doubt and doubt.command or shown and shown.command }
 end
 
@@ -209,6 +196,7 @@ function show.data(result)
     passed = result.is_passed, ["seed-count"] = #runs, ["passed-count"] = result.passed_count,
     limits = result.task.limits, doubts = json.array(result.doubts), runs = runs,
     ["cannot-judge"] = result.cannot_judge, engine = result.opts and result.opts.engine.name,
+    [verdicts.KEY] = result.verdict, tried = result.tried,
     problem = result.problem and format.clean(result.problem) }
 end
 

@@ -39,6 +39,7 @@ local workloads = require "sim.workloads"
 ---@field args string[] words such as window=0.1, and what follows --
 ---@field parameter_count integer? how many of them came before --
 ---@field several table<string, string[]>? all texts of --bin, --topology and the `swept` options
+---@field is_neutral table<string, true> by name, the options that decide nothing in a run
 ---@field notes string[] sentences for the user about what was ignored, chosen or passed on
 ---@field [string] any
 
@@ -193,20 +194,29 @@ local function describe_run(opts, command)
   limits.check_named_nodes(opts.run, may_count and append({ "n0" }, opts.run.nodes) or nil)
 end
 
--- Whether --bin is among the options.
-local function has_bin(args)
+-- Whether an option such as --bin is among the arguments.
+local function has_option(args, flag)
   for _, word in ipairs(args) do
-    if word == "--" or word == "--bin" or word:find("^%-%-bin=") then
+    if word == "--" or word:match("^[^=]*") == flag then
       return word ~= "--"
     end
   end
   return false
 end
 
+-- Whether a word before --merge names one of its files. A script or a program is none.
+local function is_part(word)
+  if word:find("^%-") or word:find("^[%a_][%w_]*=") then
+    return false
+  end
+  local text = system.is_file(word) and system.read(word)
+  return word:lower():find("%.json$") or text and (text:find("^%s*[{[]") or not text:find("%S"))
+end
+
 local function parse(args, command, commands)
   local flags = flags_of(command)
   ---@type table<string, any>
-  local opts = { args = {}, given = {}, notes = {},
+  local opts = { args = {}, given = {}, notes = {}, is_neutral = {},
     several = command.takes_several and { bin = {}, topology = {} } or nil }
   for _, name in ipairs(command.swept or {}) do
     opts.several[name] = {}
@@ -214,6 +224,7 @@ local function parse(args, command, commands)
   for _, option in pairs(flags) do
     if not option.ignored then
       opts[key_of(option)] = option_table.default(option)
+      opts.is_neutral[option.name] = option.is_neutral
     end
   end
   local rest = append({}, args)
@@ -224,8 +235,10 @@ local function parse(args, command, commands)
       break
     elseif maelstrom.typographic(word:match("^[^=]*")) then
       refuse("%s", maelstrom.typographic(word:match("^[^=]*")))
+    elseif flags["--merge"] and has_option(args, "--merge") and is_part(word) then
+      table.insert(opts.args, word)
     elseif word:sub(1, 1) ~= "-" then
-      take_word(opts, word, command, flags["--bin"], has_bin(args))
+      take_word(opts, word, command, flags["--bin"], has_option(args, "--bin"))
     elseif flags["-w"] and lists.contains(workloads.names, word:match("^%-w(.*)")) then -- -wecho
       take_option(opts, flags["-w"], word:sub(3))
     else
@@ -239,6 +252,9 @@ local function parse(args, command, commands)
       end
       take_option(opts, option, text, command)
     end
+  end
+  if opts.merge and opts.given.bin then
+    table.insert(opts.notes, ("--merge only reads files; %s does not run"):format(opts.given.bin))
   end
   local presets = command.presets and command.presets(opts) or {}
   for _, preset in ipairs(sorted.keys(presets)) do

@@ -33,7 +33,8 @@ local options = {}
 --   - parse: the kind of value, see sim.base.kinds; or values, a list of the allowed words, with
 --     `many` for several of them with commas, and `load` for files, see kinds.one_of. Default: text
 --   - format: the reverse of parse; needed unless the value is a number, a word or a list of words
---   - is_of_output: it changes nothing in a run, and is no part of its description
+--   - is_neutral: it decides nothing in a run. So it is no part of the run's description, and the
+--     parts of a merge may differ in it
 --   - hide: returns the text without its secrets, for all that is printed or stored
 --   - default; shown: the default as the help shows it
 --   - repeats: whether it may be given several times, which makes its value a list
@@ -72,7 +73,7 @@ local RUN = {
       .. "That is the default on Linux on x86-64" },
   { name = "wasm",
     help = "Build Go, Rust or C for WebAssembly, which runs in virtual time on any machine" },
-  { name = "build", is_of_output = true,
+  { name = "build", is_neutral = true,
     help = "First run the build of the project in the program's folder, such as make" },
   { name = "topology", takes = "NAME", values = graph.names, parse = graph.kind, load = true,
     default = "grid", help = "Neighbours of each node in broadcast: "
@@ -178,7 +179,7 @@ local RUN = {
   { name = "operations", takes = "N", parse = kinds.integer(1, 1000000000), shown = "no limit",
     help = "End the load after this many operations" },
   { name = "color", takes = "WHEN", values = { "auto", "always", "never" }, default = "auto",
-    is_of_output = true,
+    is_neutral = true,
     help = "Colours: auto, on a terminal unless NO_COLOR is set; always; never" },
 }
 
@@ -186,7 +187,7 @@ local HELP = { name = "help", short = "h", help = "Show this help" }
 
 --- The options of a run, without the titles.
 options.of_run = lists.filter(RUN, function(option)
-  return option.name and not option.is_of_output
+  return option.name and not option.is_neutral
 end)
 
 --- The options of a command in the order of the help, with section titles.

@@ -20,15 +20,13 @@ local lists = require "sim.base.lists"
 local program = require "cli.program"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
+local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
 
 local FORMAT = 2
 
--- Options that may differ between parts: they choose seeds or output, or the hash covers them.
-local NEUTRAL = { "bin", "collect", "color", "cost", "limits", "steps", "wide",
-  "csv", "for", "json", "no-shrink", "page",
-  "seed", "seeds", "store",
-  "threads" }
+-- The label has these options as fields of their own: the hash, and the ranges of seeds.
+local LABELLED = { "bin", "seed" }
 
 local LABEL = schema.object({
   ["script-hash"] = schema.text, options = schema.list(schema.text),
@@ -99,7 +97,8 @@ function parts.label(data, line, opts, count, apart)
   end
   for _, name in ipairs(sorted.keys(given)) do
     local text = given[name]
-    if not lists.contains(NEUTRAL, name) and not lists.contains(apart or {}, name) then
+    local is_apart = lists.contains(LABELLED, name) or lists.contains(apart or {}, name)
+    if not (line.is_neutral[name] or is_apart) then
       local number = text ~= true and tonumber(text)
       local shown = number and ("%.17g"):format(number) or text ~= true and kinds.quote(text)
       words[#words + 1] = "--" .. name .. (shown and " " .. shown or "")
@@ -112,12 +111,19 @@ function parts.label(data, line, opts, count, apart)
   data["seed-ranges"] = json.array({ count > 0 and { opts.seed, opts.seed + count - 1 } or nil })
 end
 
+-- The name of the option in a word of a label; nil for an argument of the program.
+---@param word string
+---@return string?
+local function option_of(word)
+  return word:match("^%-%-([%l-]+)")
+end
+
 --- Whether the user named the faults of a part.
 ---@param data table
 ---@return boolean
 function parts.has_faults(data)
   return lists.filter(data.format and data.options or {}, function(word)
-    return lists.contains({ "nemesis", "faults", "ambush", "challenge" }, word:match("^%-%-(%l+) "))
+    return option_of(word) == "challenge" or lists.contains(sources.options, option_of(word))
   end)[1] ~= nil
 end
 
@@ -136,11 +142,12 @@ local function check_part(data, path, command, figures)
 end
 
 --- Reads the files of --merge. Raises a failure for a file that is not a part of this command.
----@param paths string[]
+---@param line sim.CommandLine its `args` are the files
 ---@param command string explore, whose file is one part, or compare, whose file is a list of them
 ---@param figures function the schema of a part, see sim.base.schema
 ---@return sim.Part[]
-function parts.read(paths, command, figures)
+function parts.read(line, command, figures)
+  local paths = line.args
   failure.need(paths[1],
     ("--merge: expected files that %s %s --json wrote"):format(program.sim, command),
     failure.BAD_OPTIONS)
@@ -157,6 +164,11 @@ function parts.read(paths, command, figures)
     end
     for _, data in ipairs(is_list and content or { content }) do
       check_part(data, path, command, figures)
+      if data.format then -- earlier releases listed some neutral options
+        data.options = lists.filter(data.options, function(word)
+          return not line.is_neutral[option_of(word)]
+        end)
+      end
       found[#found + 1] = { path = path, data = data }
     end
     unlabelled[#unlabelled + 1] = not found[#found].data.format and path or nil

@@ -9,6 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local our_limits = require "sim.diagnosis.our_limits"
+local schema = require "sim.base.schema"
 local sources = require "sim.nemesis.sources"
 
 ---@class sim.Verdict
@@ -16,14 +17,24 @@ local sources = require "sim.nemesis.sources"
 ---@field valid sim.Validity
 ---@field kind string a code for the reason; docs/verdicts.md lists them
 ---@field headline string the reason, in one line
+---@field seed integer? of the run, where the record stands for several
 ---@field limit string? the limit of ours that kept the run from being judged
 ---@field rows sim.Row[] the evidence
 ---@field faults sim.Effects[] what each fault of the options did
+---@field checks-off sim.Omission[]
 
 local verdicts = {
   --- The key under which JSON has a record.
   KEY = "verdict-record",
 }
+
+local function any_mark(v, path)
+  return not lists.contains(marks.all, v) and path .. " is not a mark" or nil
+end
+
+--- The schema of a record in a file, as far as a merge reads it.
+verdicts.schema = schema.object({ mark = any_mark, headline = schema.text, seed = schema.integer },
+  nil, schema.any)
 
 local CANNOT_JUDGE = "cannot judge, because of a limit of ours. "
 
@@ -66,7 +77,10 @@ local function build(run)
   return { mark = mark, valid = results["valid?"], kind = kind_of(run, mark), limit = limit,
     headline = limit and CANNOT_JUDGE .. limit or findings.headline(run),
     rows = lists.append(rows, findings.rows(run)),
-    faults = effects.of(sources.names(run.opts), run.faults) }
+    faults = effects.of(sources.names(run.opts), run.faults),
+    ["checks-off"] = lists.map(run.warnings, function(warning)
+      return warning.kind == "checks off" and { name = warning.node, why = warning.text } or nil
+    end) }
 end
 
 --- The verdict of a judged run. It is built once, when somebody first asks for it.
@@ -77,13 +91,24 @@ function verdicts.of(run)
   return built[run.results]
 end
 
+--- A verdict without evidence, such as that of a whole search.
+---@param mark sim.Mark
+---@param kind string
+---@param headline string
+---@return sim.Verdict
+function verdicts.new(mark, kind, headline)
+  return { mark = mark, valid = marks.validity(mark), kind = kind, headline = headline,
+    rows = json.array(), faults = json.array(), ["checks-off"] = json.array() }
+end
+
 --- The verdict of a run that was given up.
 ---@param kind string
 ---@param limit string why, in a sentence
 ---@return sim.Verdict
 function verdicts.given_up(kind, limit)
-  return { mark = "UNKNOWN", valid = "unknown", kind = kind, limit = limit,
-    headline = CANNOT_JUDGE .. limit, rows = json.array(), faults = json.array() }
+  local verdict = verdicts.new("UNKNOWN", kind, CANNOT_JUDGE .. limit)
+  verdict.limit = limit
+  return verdict
 end
 
 --- A record for JSON and for other threads. Its rows do not refer to the results.

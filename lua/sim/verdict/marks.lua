@@ -7,11 +7,11 @@
 ---@alias sim.Validity true|false|"unknown" Maelstrom's verdict
 
 local marks = {
-  --- From the best to the worst.
   ---@type sim.Mark[]
   all = { "VALID", "DOUBT", "DEFECT", "UNKNOWN", "INVALID" },
 }
 
+local RANKS = { VALID = 1, DOUBT = 2, DEFECT = 3, UNKNOWN = 4, INVALID = 5 }
 local WORDS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 local STATUSES = { [true] = 0, [false] = 1, unknown = 2 }
 
@@ -27,6 +27,24 @@ end
 ---@return integer
 function marks.status(valid)
   return STATUSES[valid]
+end
+
+--- Maelstrom's verdict for a mark. A run with a defect may also be unknown.
+---@param mark sim.Mark
+---@return sim.Validity
+function marks.validity(mark)
+  if mark == "UNKNOWN" then
+    return "unknown"
+  end
+  return mark ~= "INVALID"
+end
+
+--- Whether one mark is worse than another.
+---@param a sim.Mark
+---@param b sim.Mark
+---@return boolean
+function marks.is_worse(a, b)
+  return RANKS[a] > RANKS[b]
 end
 
 --- The mark of some results, also those of an earlier release. Nil if they have no verdict.

@@ -1,0 +1,178 @@
+--- What a series of runs has tried: the faults that struck, those that were left out, the checks
+--- that were off, and why seeds were unknown. A result without a failure means little without it.
+
+local effects = require "sim.nemesis.effects"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local schema = require "sim.base.schema"
+
+--- A fault that was left out, or a check that was off.
+---@class sim.Omission
+---@field name string
+---@field why string it also says how to change that
+---@field seeds integer? in which it was so; nil: in all
+
+--- The seeds that were unknown for one kind of reason.
+---@class sim.Unknowns
+---@field kind string see sim.Verdict
+---@field seeds integer
+---@field seed integer the first
+---@field headline string of that one
+
+---@class sim.Tried
+---@field faults sim.Effects[]
+---@field left-out sim.Omission[]
+---@field checks-off sim.Omission[]
+---@field unknown sim.Unknowns[]
+---@field is-partial true? some seeds ran with a release that did not record this
+
+local tried = {}
+
+local FEW = 2 -- faults; each of them gets its effects too
+local QUOTED = 160 -- columns of a headline
+
+local integer, text = schema.integer, schema.text
+local OMISSIONS = schema.list(schema.object({ name = text, why = text }, { seeds = integer }))
+
+--- The schema of the record in a file.
+tried.schema = schema.object({
+  faults = schema.list(schema.object({ fault = text, windows = integer, seeds = integer },
+    { effects = integer })),
+  ["left-out"] = OMISSIONS, ["checks-off"] = OMISSIONS,
+  unknown = schema.list(schema.object({ kind = text, seeds = integer, seed = integer,
+    headline = text })),
+}, nil, schema.any)
+
+--- The record of no runs.
+---@param planned? {faults: string[]?, left_out: sim.Omission[]?, checks_off: sim.Omission[]?} what
+--- is known before the first one; `faults` are those that may be drawn
+---@return sim.Tried
+function tried.new(planned)
+  planned = planned or {}
+  local self = { faults = json.array(), unknown = json.array(),
+    ["left-out"] = lists.append(json.array(), planned.left_out or {}),
+    ["checks-off"] = lists.append(json.array(), planned.checks_off or {}) }
+  effects.add(self.faults, effects.of(planned.faults or {}, {}))
+  return self
+end
+
+---@param sum sim.Omission[]
+---@param more sim.Omission[]
+local function add_omissions(sum, more)
+  for _, omission in ipairs(more) do
+    local same = lists.filter(sum, function(other)
+      return other.name == omission.name and other.why == omission.why
+    end)[1]
+    if not same then
+      table.insert(sum, { name = omission.name, why = omission.why, seeds = omission.seeds })
+    elseif same.seeds then
+      same.seeds = omission.seeds and same.seeds + omission.seeds
+    end
+  end
+end
+
+---@param sum sim.Unknowns[]
+---@param more sim.Unknowns[]
+local function add_unknowns(sum, more)
+  for _, of in ipairs(more) do
+    local same = lists.filter(sum, function(other) return other.kind == of.kind end)[1]
+    if not same then
+      same = { kind = of.kind, seeds = 0, seed = of.seed, headline = of.headline }
+      table.insert(sum, same)
+    elseif of.seed < same.seed then
+      same.seed, same.headline = of.seed, of.headline
+    end
+    same.seeds = same.seeds + of.seeds
+  end
+  table.sort(sum, function(a, b) return a.seed < b.seed end)
+end
+
+--- Adds another record.
+---@param self sim.Tried
+---@param more sim.Tried
+function tried.add(self, more)
+  effects.add(self.faults, more.faults)
+  add_omissions(self["left-out"], more["left-out"])
+  add_omissions(self["checks-off"], more["checks-off"])
+  add_unknowns(self.unknown, more.unknown)
+  self["is-partial"] = self["is-partial"] or more["is-partial"]
+end
+
+--- Adds a run.
+---@param self sim.Tried
+---@param verdict sim.Verdict
+---@param seed integer
+function tried.add_run(self, verdict, seed)
+  effects.add(self.faults, verdict.faults)
+  add_omissions(self["checks-off"], lists.map(verdict["checks-off"], function(off)
+    return { name = off.name, why = off.why, seeds = 1 }
+  end))
+  if verdict.valid == "unknown" then
+    add_unknowns(self.unknown, { { kind = verdict.kind, seeds = 1, seed = seed,
+      headline = verdict.limit or verdict.headline } })
+  end
+end
+
+---@param list sim.Effects[]
+---@return string
+local function names_of(list)
+  return table.concat(lists.map(list, function(of) return of.fault end), ", ")
+end
+
+---@param self sim.Tried
+---@return string[]
+local function fault_lines(self)
+  local struck = lists.filter(self.faults, effects.has_struck)
+  local idle = lists.filter(self.faults, function(of) return not effects.has_struck(of) end)
+  local texts = lists.map(struck, function(of)
+    return ("%s in %s"):format(#struck <= FEW and effects.describe(of) or of.fault,
+      (of == struck[1] or #struck <= FEW) and format.count(of.seeds, "seed")
+        or format.whole(of.seeds))
+  end)
+  local lines = { struck[1] and "Faults that struck: " .. table.concat(texts, ", ") .. "."
+    or idle[1] and "No fault struck." or nil }
+  if idle[1] then
+    table.insert(lines, "Idle or never drawn: " .. names_of(idle) .. ".")
+  end
+  return lines
+end
+
+-- One line for each reason. A fault that some seeds had after all was not left out.
+---@param self sim.Tried
+---@return string[]
+local function left_out_lines(self)
+  local names_by_why, whys = {}, {}
+  for _, omission in ipairs(self["left-out"]) do
+    if not lists.filter(self.faults, function(of) return of.fault == omission.name end)[1] then
+      if not names_by_why[omission.why] then
+        table.insert(whys, omission.why)
+      end
+      lists.add(names_by_why, omission.why, omission.name)
+    end
+  end
+  return lists.map(whys, function(why)
+    return ("No %s: %s."):format(format.join(names_by_why[why], " or "), why)
+  end)
+end
+
+--- Says what was tried, in a few lines.
+---@param self sim.Tried
+---@return string[]
+function tried.lines(self)
+  local lines = lists.append(fault_lines(self), left_out_lines(self))
+  for _, off in ipairs(self["checks-off"]) do
+    table.insert(lines, ("Not checked%s: %s, since %s."):format(
+      off.seeds and " in " .. format.count(off.seeds, "seed") or "", off.name, off.why))
+  end
+  for _, of in ipairs(self.unknown) do
+    table.insert(lines, ("Unknown in %s, first in seed %d: %s."):format(
+      format.count(of.seeds, "seed"), of.seed, format.cut(of.headline, QUOTED)))
+  end
+  if self["is-partial"] then
+    table.insert(lines, "Some seeds ran with an earlier release, which did not record all this.")
+  end
+  return lists.map(lines, format.clean)
+end
+
+return tried
