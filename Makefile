@@ -70,7 +70,7 @@ endif
 .DELETE_ON_ERROR:
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas planted survive survive-long \
-  libraries planted-libraries combinations saboteurs crash soak hosts twice valgrind \
+  libraries planted-libraries combinations canaries saboteurs crash soak hosts twice valgrind \
   test-native releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-dist uninstall clean
 
@@ -346,6 +346,11 @@ combinations: ## correct nodes under any command, fault, network and engine: not
 	@scripts/deps build test
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/verdicts/main.lua combinations
+
+canaries: ## a program that only one fault breaks: it dies, or the result calls the fault idle (COUNT=300 SEED=1)
+	@scripts/deps build test
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/verdicts/main.lua canaries
 
 saboteurs: ## spoil one kind of reply of each correct node, and see it caught (COUNT=300 SEED=1 ONLY=text)
 	@scripts/deps build test

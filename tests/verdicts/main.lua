@@ -1,11 +1,13 @@
--- Runs the two seeded tests of verdicts at length:
+-- Runs the three seeded tests of verdicts at length:
 --
 --     make combinations [COUNT=300] [SEED=1]
+--     make canaries [COUNT=300] [SEED=1]
 --     make saboteurs [COUNT=300] [SEED=1] [ONLY=text]
 --
--- A combination depends only on its seed. The saboteurs are drawn from all whose names have the
--- text; a large COUNT takes them all. VERBOSE=1 prints a line for each.
+-- A combination or a canary depends only on its seed. The saboteurs are drawn from all whose names
+-- have the text; a large COUNT takes them all. VERBOSE=1 prints a line for each.
 
+local canaries = dofile("tests/verdicts/canaries.lua")
 local combinations = dofile("tests/verdicts/combinations.lua")
 local desk = dofile("tests/verdicts/desk.lua")
 local saboteurs = dofile("tests/verdicts/saboteurs.lua")
@@ -34,9 +36,11 @@ local function try(name, test, ...)
   at:clear()
 end
 
-if arg[1] == "combinations" then
+local BY_SEED = { combinations = combinations, canaries = canaries }
+
+if BY_SEED[arg[1]] then
   for seed = SEED, SEED + COUNT - 1 do
-    try("SEED=" .. seed, combinations.try, seed, false)
+    try("SEED=" .. seed, BY_SEED[arg[1]].try, seed, false)
   end
 else
   for i, saboteur in ipairs(saboteurs.draw(COUNT, SEED, setting("ONLY", ""))) do

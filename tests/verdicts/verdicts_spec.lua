@@ -1,7 +1,9 @@
--- A few of the combinations and saboteurs. main.lua runs many more.
+-- A few of the combinations, canaries and saboteurs. main.lua runs many more.
 
+local canaries = dofile("tests/verdicts/canaries.lua")
 local combinations = dofile("tests/verdicts/combinations.lua")
 local desk = dofile("tests/verdicts/desk.lua")
+local faults = require "sim.nemesis.faults"
 local saboteurs = dofile("tests/verdicts/saboteurs.lua")
 
 local FIRST_SEED = 100001 -- beyond those of the long runs
@@ -13,6 +15,12 @@ describe("the verdict", function()
   for seed = FIRST_SEED, FIRST_SEED + COMBINATIONS - 1 do
     it("finds nothing in the combination of seed " .. seed, function()
       combinations.try(at, seed, true)
+    end)
+  end
+
+  for seed = FIRST_SEED, FIRST_SEED + #faults.all - 1 do
+    it("lets the canary of seed " .. seed .. " die, or says that its fault was idle", function()
+      canaries.try(at, seed, true)
     end)
   end
 

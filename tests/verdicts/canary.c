@@ -1,0 +1,104 @@
+/* An echo node that exits as soon as it notices one symptom of a fault of its machine. Its argument
+ * names the symptom: restarted, unsynced, paused, skewed, slow-sync or stalled. */
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { TICK_MS = 1, PERIOD_MS = 50 };
+
+static const char *symptom;
+
+static int is(const char *name)
+{
+  return strcmp(symptom, name) == 0;
+}
+
+static void notice(const char *name, int has_happened)
+{
+  if (!is(name) || !has_happened)
+    return;
+  (void)fprintf(stderr, "the canary has died: %s\n", name);
+  exit(1);
+}
+
+static long long now_us(clockid_t clock)
+{
+  struct timespec t;
+  clock_gettime(clock, &t);
+  return t.tv_sec * 1000000LL + t.tv_nsec / 1000;
+}
+
+/* The file is durable from the first start on, and its one byte is not. */
+static int open_file(void)
+{
+  char byte;
+  int file = open("mark", O_RDWR);
+  notice("restarted", file >= 0);
+  if (file >= 0) {
+    notice("unsynced", read(file, &byte, 1) != 1);
+    return file;
+  }
+  file = open("mark", O_RDWR | O_CREAT, 0600);
+  if (file < 0 || fsync(file) != 0 || write(file, "x", 1) != 1)
+    exit(2);
+  return file;
+}
+
+static void answer(const char *line)
+{
+  char src[32], dest[32], type[32], echo[64] = "";
+  const char *given = strstr(line, "\"echo\":\"");
+  if (sscanf(strstr(line, "\"src\":"), "\"src\":\"%31[^\"]", src) != 1 ||
+      sscanf(strstr(line, "\"dest\":"), "\"dest\":\"%31[^\"]", dest) != 1 ||
+      sscanf(strstr(line, "\"type\":"), "\"type\":\"%31[^\"]", type) != 1 ||
+      (given != NULL && sscanf(given, "\"echo\":\"%63[^\"]", echo) != 1))
+    exit(2);
+  printf("{\"src\":\"%s\",\"dest\":\"%s\",\"body\":{\"type\":\"%s_ok\",", dest, src, type);
+  if (given != NULL)
+    printf("\"echo\":\"%s\",", echo);
+  printf("\"in_reply_to\":%ld}}\n", strtol(strstr(line, "\"msg_id\":") + 9, NULL, 10));
+  (void)fflush(stdout);
+}
+
+/* Answers all whole lines that have come. */
+static void serve(void)
+{
+  static char input[1 << 16];
+  static size_t length;
+  const ssize_t count = read(STDIN_FILENO, input + length, sizeof input - length);
+  if (count <= 0)
+    exit(2);
+  length += (size_t)count;
+  for (char *end; (end = memchr(input, '\n', length)) != NULL;) {
+    *end = '\0';
+    answer(input);
+    length -= (size_t)(end + 1 - input);
+    memmove(input, end + 1, length);
+  }
+}
+
+int main(int argc, char **argv)
+{
+  symptom = argv[argc - 1];
+  const int file = open_file(), wait_ms = is("paused") ? TICK_MS : PERIOD_MS;
+  const long long offset_us = now_us(CLOCK_REALTIME) - now_us(CLOCK_MONOTONIC);
+  struct pollfd in = {.fd = STDIN_FILENO, .events = POLLIN};
+  for (;;) {
+    const long long before_us = now_us(CLOCK_MONOTONIC);
+    const int has_input = poll(&in, 1, wait_ms) > 0;
+    const long long woken_us = now_us(CLOCK_MONOTONIC);
+    notice("paused", woken_us - before_us > 2000);
+    notice("skewed", llabs(now_us(CLOCK_REALTIME) - woken_us - offset_us) > 1000);
+    if (has_input)
+      serve();
+    if (is("slow-sync") && fsync(file) != 0)
+      exit(2);
+    const long long busy_us = now_us(CLOCK_MONOTONIC) - woken_us;
+    notice("slow-sync", busy_us > 50000);
+    notice("stalled", busy_us > 1000);
+  }
+}

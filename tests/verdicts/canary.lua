@@ -1,0 +1,64 @@
+-- An echo node that raises an error as soon as it notices one symptom of a fault. Its argument
+-- names the symptom: lost, copied, late, paused or restarted.
+
+local node = require "hearsay"
+
+local symptom = ...
+
+local PERIOD, GIVEN_UP = 0.05, 1.5 -- seconds
+local FIRST_PINGS = 14 -- they may wait for the init of their receiver
+local TICK, SLACK = 0.001, 0.0001
+
+local has_died = false
+
+local function notice(what, has_happened)
+  if what == symptom and has_happened and not has_died then
+    has_died = true
+    error("the canary has died: " .. what)
+  end
+end
+
+node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)
+
+local sent_at, is_answered, round_trips = {}, {}, {}
+
+node.on("ping", function(msg) node.send(msg.src, { type = "pong", number = msg.body.number }) end)
+
+node.on("pong", function(msg)
+  local number = msg.body.number
+  local key, took = msg.src .. " " .. number, node.now() - sent_at[number]
+  notice("copied", is_answered[key])
+  is_answered[key] = true
+  if number > FIRST_PINGS then
+    round_trips[msg.src] = round_trips[msg.src] or took
+    notice("late", math.abs(took - round_trips[msg.src]) > SLACK)
+  end
+end)
+
+local function ping()
+  table.insert(sent_at, node.now())
+  local due = #sent_at - GIVEN_UP // PERIOD
+  for _, peer in ipairs(node.peers) do
+    node.send(peer, { type = "ping", number = #sent_at })
+    notice("lost", due > 0 and not is_answered[("%s %d"):format(peer, due)])
+  end
+end
+
+node.on_init(function()
+  if symptom == "paused" then
+    local last = node.now()
+    node.every(TICK, function()
+      notice("paused", node.now() - last > 2 * TICK)
+      last = node.now()
+    end)
+  end
+  if symptom == "restarted" then
+    node.spawn(function()
+      local _, err = node.rpc("lin-kv", { type = "cas", key = node.id, from = 0, to = 1,
+        create_if_not_exists = true }, 60)
+      notice("restarted", err ~= nil)
+    end)
+  else
+    node.every(PERIOD, ping)
+  end
+end)
