@@ -154,9 +154,8 @@ function partition.of_walls(walls)
   return grudge
 end
 
---- Applies a grudge to a cluster. Returns the function that heals the partition, and one that
--- then counts the messages that it has lost.
-function partition.apply(cluster, grudge)
+-- Returns the function that heals the partition, and one that then counts the messages it has lost.
+local function cut_links(cluster, grudge)
   local lost = 0
   if #cluster.nodes > partition.MANY and cluster.world.wall then -- real machines have no walls
     local numbers = lists.map(partition.walls(grudge, cluster.nodes), function(wall)
@@ -182,6 +181,11 @@ function partition.apply(cluster, grudge)
     cluster.world.wall and function() return lost end -- and they do not count
 end
 
+--- Applies a grudge to a cluster. Returns the function that heals the partition.
+function partition.apply(cluster, grudge)
+  return (cut_links(cluster, grudge))
+end
+
 --- What the faults that cut links count, see sim.nemesis.record.
 partition.EFFECT = { verb = "lost", noun = "message", idle = "no message took a link that it cut" }
 
@@ -190,7 +194,7 @@ partition.EFFECT = { verb = "lost", noun = "message", idle = "no message took a 
 -- @tparam table grudge
 -- @tparam string text the description of the window
 function partition.open_window(cluster, grudge, text)
-  local heal, count_lost = partition.apply(cluster, grudge)
+  local heal, count_lost = cut_links(cluster, grudge)
   return text, heal, nil, grudge, { effects = count_lost }
 end
 
