@@ -25,7 +25,7 @@ function usage.examples(out, program, list)
 end
 
 --- Builds a help text. `command` is empty or begins with a space, `about` is a table as in
--- sim.commands, and `list` has the options.
+-- sim.commands, and `list` has the options. A text without `about.status` ends after them.
 function usage.page(program, command, about, list)
   local out = {}
   for i, form in ipairs(about.usage) do
@@ -52,8 +52,10 @@ function usage.page(program, command, about, list)
         option.help .. (default and (" (default: %s)"):format(default) or ""), column)
     end
   end
-  out[#out + 1] = ""
-  usage.row(out, "", "Exit status: " .. about.status .. ".", 0)
+  if about.status then
+    out[#out + 1] = ""
+    usage.row(out, "", "Exit status: " .. about.status .. ".", 0)
+  end
   return table.concat(out, "\n") .. "\n"
 end
 

@@ -20,7 +20,7 @@ local function show_help(topic)
   local topics = require "sim.cli.topics"
   local text = topic == nil and help.overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help.format()
-    or (topic == "node" or commands.find(topic)) and help.command(topic)
+    or (topic == "node" or commands.find(topic)) and help.brief(topic)
     or topics.show(topic)
   if not text then
     local meant = command_line.nearest(topic,
@@ -62,8 +62,11 @@ local function run(guard, parsed, name, ...)
     io.stderr:write("hearsay: ", note, "\n")
   end
   guard.stdout.has_color = terminal.has_color(1, opts.color)
-  return opts.help and show_help(name)
-    or failure.need(memory.call(command.main, opts, command.memory))
+  if opts.help then
+    io.stdout:write(help.command(name))
+    return 0
+  end
+  return failure.need(memory.call(command.main, opts, command.memory))
 end
 
 --- Takes the name of a command and its arguments, runs it, and returns the exit status.

@@ -3,12 +3,15 @@
 
 local commands = require "sim.commands"
 local files = require "sim.store.files"
+local lists = require "sim.base.lists"
 local node = require "cli.node"
 local options = require "sim.options.table"
 local program = require "cli.program"
 local usage = require "cli.usage"
 
 local FILE = 20 -- columns of a file name
+local WAY = 19 -- and of what a way in is for
+local EXAMPLES = 3 -- in a brief help
 
 local help = {}
 
@@ -23,16 +26,43 @@ function help.command(name)
     .. (topic and ("\nThe manual: %s help %s\n"):format(program.sim, topic) or "")
 end
 
+-- An option with only the first sentence of its help.
+local function shortened(option)
+  return setmetatable({ help = option.help:match("^(.-%l)[.;] ") }, { __index = option })
+end
+
+--- The text of `./sim help COMMAND`. Of a command with many options it has the common ones.
+function help.brief(name)
+  local command, common = commands.find(name), (commands.common or {})[name]
+  if not common then
+    return help.command(name)
+  end
+  local all = lists.filter(options.of(command), function(option) return option.name end)
+  local list = { { title = "Common options" } }
+  for _, wanted in ipairs(common) do
+    local option = lists.filter(all, function(option) return option.name == wanted end)[1]
+    table.insert(list, shortened(assert(option, wanted)))
+  end
+  local about = { usage = { command.usage[1] }, about = { command.about[1] },
+    examples = { table.unpack(command.examples, 1, math.min(EXAMPLES, #command.examples)) } }
+  return usage.page(commands.program, " " .. name, about, list)
+    .. ("\nAll %d options: %s %s --help\nThe manual: %s help %s\n"):format(#all, commands.program,
+      name, program.sim, commands.topics[name])
+end
+
 --- The text of `./sim --help`, which fits on a terminal of 24 lines.
 function help.overview()
   local first = {}
-  local out = { "Usage: " .. commands.program .. " COMMAND [OPTIONS]", commands.purpose, "",
-    "Commands:" }
+  local out = { "Usage: " .. commands.program .. " COMMAND [OPTIONS]", commands.purpose, "" }
+  for _, way in ipairs(commands.ways or {}) do
+    usage.row(out, way[1], way[2], WAY)
+  end
+  out[#out + 1] = (commands.ways and "\n" or "") .. "Commands:"
   for _, name in ipairs(commands.names) do
     usage.row(out, "  " .. name, commands.find(name).summary, 14)
   end
-  out[#out + 1] = "\nTo begin:"
-  for i, name in ipairs(commands.first) do
+  out[#out + 1] = commands.first and "\nTo begin:"
+  for i, name in ipairs(commands.first or {}) do
     first[i] = commands.find(name).examples[1]
   end
   usage.examples(out, commands.program, first)

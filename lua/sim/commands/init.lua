@@ -27,11 +27,18 @@
 local lists = require "sim.base.lists"
 local program = require "cli.program"
 
+local SIM = program.sim
+
 local commands = {
   program = program.sim,
   folder = "sim.commands.",
   purpose = "Runs clusters of Hearsay nodes in virtual time, with faults, and judges them.",
-  first = { "test" }, -- whose examples the overview shows
+  -- The ways in, with which the README begins too.
+  ways = {
+    { "Solve a challenge", SIM .. " new 3b; " .. SIM .. " challenge 3b mine_3b.lua" },
+    { "Try a topology", SIM .. " new 3e --solution; " .. SIM .. " watch broadcast_3e.lua" },
+    { "Find a bug", SIM .. " explore PROGRAM, or in a server: " .. SIM .. " new etcd" },
+  },
   more = program.sim .. " help COMMAND explains a command, and help alone lists the manual.\n"
     .. program.node .. " SCRIPT runs a single node, which reads and writes messages.",
 }
@@ -47,6 +54,17 @@ commands.topics = {
   test = "results", new = "install", challenge = "challenges", watch = "policies",
   explore = "bugs", shrink = "bugs", replay = "go-bug", compare = "sweeps", topology = "graphs",
   check = "results", report = "results", serve = "results", completion = "install",
+}
+
+--- The options that `help COMMAND` shows, for the commands that have many.
+commands.common = {
+  test = { "workload", "node-count", "rate", "time-limit", "latency", "nemesis", "seed", "open" },
+  watch = { "challenge", "node-count", "rate", "time-limit", "latency", "nemesis" },
+  explore = { "workload", "seeds", "for", "challenge", "also", "without", "collect" },
+  shrink = { "workload", "node-count", "rate", "nemesis", "faults", "seed" },
+  replay = { "node-count", "operations", "faults", "seed", "full" },
+  compare = { "topology", "challenge", "limits", "seeds", "csv", "page" },
+  challenge = { "seeds", "for", "build", "junit", "json" },
 }
 
 --- Loads a command and returns its table, or nil if there is no such command.
