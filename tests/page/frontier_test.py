@@ -22,6 +22,12 @@ class FrontierTest(PageCase):
         figures = self.all("#frontier tbody tr", "Number(e.cells[1].textContent)")
         self.assertEqual(sorted(figures), figures)
 
+    def test_it_begins_with_the_winner_and_the_frontier(self):
+        self.open(broadcasts())
+        self.assertRegex(self.text(".verdict"), r"^broadcast_3e.lua, star\s+The best valid row: 0\.\d+")
+        self.assertEqual(["heading", "frontier"], self.all("main > section", "e.id")[:2])
+        self.assertLess(self.boxes(".picture svg")[0][1], 500)
+
     def test_nothing_on_the_frontier_is_beaten_in_both(self):
         b, svg = self.open(broadcasts()), ".picture svg"
         self.assertRegex(self.label(svg), "median latency.* On the frontier: .*broadcast_3e.lua")

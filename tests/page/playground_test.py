@@ -42,6 +42,14 @@ class PlaygroundTest(PageCase):
         self.browser.wait("document.querySelector('.result').dataset.runs >= %d" % number, 60)
         return self.browser
 
+    def test_the_allowed_area_reaches_to_the_limits(self):
+        self.open()
+        self.browser.wait("document.querySelector('rect.allowed')")
+        left, top, right, bottom = self.boxes("rect.allowed")[0]
+        asked = self.all("rect.allowed", "Number(e.getAttribute('width'))")[0]
+        self.assertGreater(asked, 50)
+        self.assertAlmostEqual(asked, right - left, delta=0.1 * asked)
+
     def in_result(self, script, *arguments):
         return self.browser.run("const page = document.querySelector('.result iframe').contentDocument;"
                                 + script, *arguments)

@@ -38,6 +38,19 @@ class ReportTest(RunCase):
         self.assertIn("n1 lacks", self.text(".verdict"))
         self.assertEqual("What went wrong", self.text("#anomalies h2"))
 
+    def test_a_failing_run_begins_with_what_went_wrong_and_folds_equal_cases(self):
+        self.open("lossy")
+        self.assertEqual(["verdict", "anomalies", "figures"], self.all("main > section", "e.id")[:3])
+        self.assertLess(self.boxes("#anomalies .case")[0][1], 450)
+        self.assertRegex(self.text("#anomalies summary"), r"^\d+ more cases? like this")
+        self.open(CALM)
+        self.assertEqual(["verdict", "figures"], self.all("main > section", "e.id")[:2])
+
+    def test_the_range_that_a_limit_allows_reaches_to_its_mark(self):
+        self.open(CALM)
+        allowed, mark = self.boxes(".measure rect.allowed")[0], self.boxes(".measure .mark")[1]
+        self.assertAlmostEqual(mark[0], allowed[2], delta=2)
+
     def test_figures_stand_beside_limits_and_published_ones(self):
         b = self.open(CALM)
         label = self.label(".measure svg")

@@ -3,6 +3,7 @@
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local figures = require "sim.compare.figures"
+local format = require "sim.base.format"
 local json = require "hearsay.json"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
@@ -156,6 +157,34 @@ local function study_of(opts, result)
   }
 end
 
+-- The row that the page begins with. The rows are in the order of their cost.
+---@param opts sim.CommandLine
+---@param result sim.compare.Result
+---@return {name: string?, why: string}
+local function winner_of(opts, result)
+  local goal, has_limits = result.goal, result.rows[1].limits ~= nil
+  local best = lists.filter(result.rows, function(row)
+    if has_limits then
+      return row.limits == "best"
+    end
+    return limits.cost(row, goal) and rows_of.verdict(row.plain) == "valid"
+      and (not goal.needs_faults or rows_of.verdict(row.faulty) == "valid")
+  end)[1]
+  if not best then
+    return { why = has_limits and "No row stays within the limits." or "No row is valid." }
+  end
+  local why = ("The best %s: %s %s."):format(has_limits and "within the limits" or "valid row",
+    figures.text(assert(limits.cost(best, goal)), goal.cost.unit), goal.cost.about)
+  if best.overlaps then
+    why = ("%s It is not clearly better than %s."):format(why,
+      format.count(#best.overlaps, "other row"))
+  end
+  if rows_of.verdict(best.faulty) ~= "valid" then
+    why = why .. " Under faults it is not valid."
+  end
+  return { name = name_of(best, opts, assert(result.workload)), why = why }
+end
+
 --- The HTML of the page. It includes published results if the runs have the options of a challenge.
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
@@ -173,11 +202,10 @@ function page.render(opts, result)
     title = opts.several.bin[2] and "A comparison" or opts.several.bin[1]:match("[^/]*$")
   end
   local limits_first = drawn and drawn[1] and (drawn[1].median or drawn[1].most)
-  return pages.render(title,
-    is_study and { "heading", "curves", "frontier" } or { "heading", "frontier", "curves" }, { {
+  return pages.render(title, { "heading", "frontier", "curves" }, { {
     title = is_study and cost.about:gsub("^%l", string.upper) .. " against latency"
       or opts.several.bin[2] and workload or workload .. ": " .. opts.several.bin[1],
-    unit = result.unit, limits = drawn, study = study,
+    unit = result.unit, limits = drawn, study = study, winner = winner_of(opts, result),
     points = lists.map(result.rows, function(row)
       return point_of(row, name_of(row, opts, workload), result.goal)
     end),

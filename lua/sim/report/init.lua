@@ -8,7 +8,7 @@ local page = require "sim.report.page"
 local system = require "sim.base.system"
 
 local PANELS = {
-  "run", "verdict", "story", "sequence", "anomalies", "views", "measures", "reach", "time",
+  "run", "verdict", "anomalies", "story", "sequence", "views", "measures", "reach", "time",
   "distribution", "load", "layout", "values", "spread", "lamport", "details",
 }
 

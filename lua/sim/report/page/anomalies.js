@@ -1,8 +1,8 @@
 // anomalies.js - what went wrong. Each case has a timeline of the operations that prove it.
 hearsay.panel({
   name: "anomalies",
-  title: (data) => data.figures.valid === true && !data.figures.defect ? "Notes"
-    : "What went wrong",
+  title: (data) => data.verdict.mark === "VALID" ? "Notes" : "What went wrong",
+  isFirst: (data) => data.verdict.mark !== "VALID",
   when: (data) => data.anomalies.length > 0,
   draw(root, data, shared) {
     const { h, s, frame, shade, responsive, seconds } = shared;
@@ -66,18 +66,31 @@ hearsay.panel({
       return [box, button];
     }
 
+    const caseOf = (item) => h("div", { class: "case" }, item.texts.map((text, i) =>
+      h("p", {}, i === 0 && item.texts.length > 1 ? h("b", {}, text) : text)),
+      item.proofs.length ? timeline(item.proofs, item.texts) : null,
+      item.stale && data.messages.length > 0 ? shared.button("Show this answer",
+        () => shared.showMessages(item.stale.time_us - 500, item.stale.time_us + 1000),
+        { class: "no-print" }) : null);
+
+    // Cases of one label are equal if they differ only in their numbers.
+    const groups = new Map();
     let label = "";
     for (const item of data.anomalies) {
-      if (item.label && item.label !== label) {
-        label = item.label;
-        root.append(h("h3", { class: "kind" }, label));
+      label = item.label || label;
+      const form = [label, ...item.texts].join("\n").replace(/\d[\d,.]*/g, "0");
+      if (!groups.has(form)) groups.set(form, { label, items: [] });
+      groups.get(form).items.push(item);
+    }
+    let shown = "";
+    for (const { label: own, items: [first, ...others] } of groups.values()) {
+      if (own !== shown) root.append(h("h3", { class: "kind" }, shown = own));
+      root.append(caseOf(first));
+      if (others.length > 0) {
+        root.append(h("details", {},
+          h("summary", {}, `${shared.count(others.length, "more case")} like this`),
+          others.map(caseOf)));
       }
-      root.append(h("div", { class: "case" }, item.texts.map((text, i) =>
-        h("p", {}, i === 0 && item.texts.length > 1 ? h("b", {}, text) : text)),
-        item.proofs.length ? timeline(item.proofs, item.texts) : null,
-        item.stale && data.messages.length > 0 ? shared.button("Show this answer",
-          () => shared.showMessages(item.stale.time_us - 500, item.stale.time_us + 1000),
-          { class: "no-print" }) : null));
     }
   },
 });

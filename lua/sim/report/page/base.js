@@ -101,7 +101,8 @@ const hearsay = (() => {
     const data = hearsay.data = JSON.parse(text("data"));
     if (hearsay.prepare) hearsay.prepare(data, text("journal"));
     main.replaceChildren();
-    for (const p of panels) {
+    const rank = (p) => p.isFirst?.(data) ? 0 : 1;
+    for (const p of [...panels].sort((a, b) => rank(a) - rank(b))) {
       if (p.when && !p.when(data)) continue;
       const root = h("div", { class: "panel" });
       const title = typeof p.title === "function" ? p.title(data) : p.title;

@@ -6,6 +6,7 @@
 
 hearsay.panel({
   name: "sequence", title: "The messages of the story",
+  isFirst: () => true,
   when: (/** @type {any} */ data) => data.story?.some((/** @type {Told} */ e) => e.arrows),
   /**
    * @param {HTMLElement} root

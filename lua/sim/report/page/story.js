@@ -1,7 +1,7 @@
 // story.js - the few events that matter in a shrunk run, as a numbered list. The space-time diagram
 // marks them with the same numbers.
 hearsay.panel({
-  name: "story", title: "The story",
+  name: "story", title: "The story", isFirst: () => true,
   when: (/** @type {any} */ data) => data.story?.length > 0,
   /**
    * @param {HTMLElement} root

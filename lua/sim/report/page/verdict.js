@@ -1,10 +1,9 @@
 // verdict.js - the head of the page: what ran, the verdict, and the main figures beside the limits
 // of the challenge and published figures.
 hearsay.panel({
-  name: "verdict", title: "Verdict", bare: true,
-  draw(root, data, { h, s, whole, ratio, milliseconds, linear, roundUp, responsive, tip,
-    themeButton }) {
-    const { run, figures } = data, { limits = [], published = [] } = data.challenge || {};
+  name: "verdict", title: "Verdict", bare: true, isFirst: () => true,
+  draw(root, data, { h, themeButton }) {
+    const { run } = data;
     const { mark, word, headline } = data.verdict;
     const [kind, sign] = { VALID: ["good", "✔"], INVALID: ["bad", "✘"],
       UNKNOWN: ["unknown", "?"], DEFECT: ["unknown", "!"], DOUBT: ["unknown", "!"] }[mark];
@@ -19,7 +18,13 @@ hearsay.panel({
         h("p", {}, headline)),
       h("ul", { class: "facts" }, run.facts.map((fact) => h("li", {}, fact)),
         h("li", {}, `seed ${run.seed}`), run.date && h("li", {}, run.date)));
-    if (figures.is_empty) return;
+  },
+});
+
+hearsay.panel({
+  name: "figures", title: "Figures", bare: true, when: (data) => !data.figures.is_empty,
+  draw(root, data, { h, s, whole, ratio, milliseconds, linear, roundUp, responsive, tip }) {
+    const { figures } = data, { limits = [], published = [] } = data.challenge || {};
 
     // The true figures lead. Maelstrom's come from reads, which may miss all values under way.
     const { spread } = data, hasTrue = spread?.hops && spread["node-messages"].busiest > 0;
