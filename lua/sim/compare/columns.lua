@@ -60,22 +60,55 @@ local function painted(lines, rows, style)
   return table.concat(lines, "\n") .. "\n"
 end
 
---- A table in which each row takes two lines, if one is too wide for the terminal.
+-- The names of rows differ at their ends, so a long one loses its start.
+---@param name string
+---@param width integer
+---@return string
+local function cut_start(name, width)
+  local over = format.columns(name) - width
+  return over > 0 and ".." .. name:sub(utf8.offset(name, over + 3)) or name
+end
+
+-- Splits columns into parts, each of which fits a width beside the names.
+---@param rows table[]
+---@param names sim.compare.Column[] that each part begins with
+---@param list sim.compare.Column[]
+---@param width integer
+---@param headings? "short"
+---@return sim.compare.Column[][]
+local function parts_of(rows, names, list, width, headings)
+  local parts, part = {}, lists.append({}, names)
+  for _, column in ipairs(list) do
+    part[#part + 1] = column
+    if #part > #names + 1 and select(2, align(rows, part, headings)) > width then
+      part[#part] = nil
+      parts[#parts + 1], part = part, lists.append(lists.append({}, names), { column })
+    end
+  end
+  parts[#parts + 1] = part
+  return parts
+end
+
+--- A table that fits the terminal. If one line is too narrow for a row, its names get a line of
+--- their own, and the columns that still have no room go on in a table below.
 ---@param rows table[]
 ---@param list sim.compare.Column[] after the names
 ---@param style table `color`, `width`: see cli.terminal
 ---@return string
 function columns.render(rows, list, style)
   local lines, width = align(rows, lists.append(lists.append({}, columns.NAMES), list))
-  if width > (style.width or math.huge) then
-    lines = align(rows, list, "short")
+  if width <= (style.width or math.huge) then
+    return painted(lines, rows, style)
+  end
+  return table.concat(lists.map(parts_of(rows, {}, list, style.width - 2, "short"), function(part)
+    lines = align(rows, part, "short")
     for r, line in ipairs(lines) do
       local row = rows[r - 1]
-      lines[r] = (row and format.clean(row.script .. "  " .. rows_of.topology(row)) .. "\n  "
-        or "  ") .. line
+      local name = row and format.clean(row.script .. "  " .. rows_of.topology(row))
+      lines[r] = (name and cut_start(name, style.width) .. "\n" or "") .. "  " .. line
     end
-  end
-  return painted(lines, rows, style)
+    return painted(lines, rows, style)
+  end), "\n")
 end
 
 local WIDE = 132 -- columns at which a table goes on below, if the output is no terminal
@@ -87,16 +120,14 @@ local WIDE = 132 -- columns at which a table goes on below, if the output is no 
 ---@param style table
 ---@return string
 function columns.render_in_parts(rows, names, list, style)
-  local parts, part = {}, lists.append({}, names)
-  for _, column in ipairs(list) do
-    part[#part + 1] = column
-    if #part > #names + 1 and select(2, align(rows, part)) > (style.width or WIDE) then
-      part[#part] = nil
-      parts[#parts + 1], part = part, lists.append(lists.append({}, names), { column })
-    end
-  end
-  parts[#parts + 1] = part
-  return table.concat(lists.map(parts, function(one)
+  local width = style.width or WIDE
+  local fitted = lists.map(names, function(column)
+    local room = style.width and width // (#names + 1) or math.maxinteger
+    return { heading = column.heading, text = function(row)
+      return cut_start(column.text(row), room)
+    end }
+  end)
+  return table.concat(lists.map(parts_of(rows, fitted, list, width), function(one)
     return painted((align(rows, one)), rows, style)
   end))
 end

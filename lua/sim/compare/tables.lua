@@ -95,11 +95,15 @@ end
 ---@return string
 local function reasons(rows, style)
   local lines = {}
+  local function fitted(line)
+    return (style.width and table.concat(format.wrap(line, style.width - 2), "\n  ") or line)
+      .. "\n"
+  end
   local function add(row, sign, text)
     if text then
       local line = format.clean(("%s %s on %s: %s"):format(sign, row.script, rows_of.topology(row),
         text))
-      lines[#lines + 1] = format.cut(line, 2 * (style.width or 200)) .. "\n"
+      lines[#lines + 1] = fitted(format.cut(line, 2 * (style.width or 200)))
     end
   end
   for _, row in ipairs(rows) do
@@ -111,7 +115,7 @@ local function reasons(rows, style)
     add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
     add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty) or nil)
     if row.unused_topology then
-      lines[#lines + 1] = format.clean(("! %s %s"):format(row.script, row.unused_topology)) .. "\n"
+      lines[#lines + 1] = fitted(format.clean(("! %s %s"):format(row.script, row.unused_topology)))
     end
   end
   return table.concat(lines, "", 1, math.min(#lines, REASONS))
