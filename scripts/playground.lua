@@ -91,21 +91,18 @@ local function completions()
   return modules
 end
 
-local examples, files, kinds = {}, {}, {}
+local examples, kinds = {}, {}
 tasks(examples)
 tutorial(examples)
 variants(examples)
-for _, path in ipairs(lines_of("find lua/cli lua/hearsay lua/sim lua/playground/init.lua -type f "
-  .. "! -name '*.md' | LC_ALL=C sort")) do
-  files[path] = read(path)
-end
 
 for i, name in ipairs(faults.names) do
   kinds[i] = { name = name, help = faults.get(name).help }
 end
 
 local data = {
-  examples = examples, files = files, completions = completions(),
+  examples = examples, files = dofile("scripts/playground_files.lua")(),
+  completions = completions(),
   faults = kinds,
   wasm = lines_of("base64 -w0 " .. BUILT .. "core.wasm")[1],
   worker = read(BUILT .. "core.js") .. read("lua/playground/bench.js"),
