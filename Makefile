@@ -72,7 +72,7 @@ endif
   test-page test-programs executables check fuzz fuzz-programs playground atlas planted survive survive-long \
   libraries planted-libraries combinations canaries saboteurs crash soak hosts twice valgrind \
   test-native releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
-  cross site test-dist uninstall clean
+  cross site test-site test-dist uninstall clean
 
 all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with the library of NATS ./live (the default)
 	@[ -L "node challenges" ] || ln -s challenges "node challenges"
@@ -282,6 +282,10 @@ playground: ## write build/playground.html, the simulator in a browser
 site: playground ## write build/site: the manual with search, and the playground
 	@scripts/deps site
 	@. scripts/env && scripts/site/build
+
+test-site: site ## try the search of the site in a headless Chromium
+	@scripts/deps page
+	@FILES=site_check.py python3 tests/page/main.py
 
 docs: all ## write the reference pages and lua/types from the code
 	@./node --lua scripts/docs.lua

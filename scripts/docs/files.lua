@@ -1,5 +1,6 @@
 --- The reference and the editor's types, made from the doc comments: `make docs` writes
--- lua/README.md and lua/types. tests/docs/reference_spec.lua checks that they are up to date.
+-- lua/README.md, lua/api and lua/types. tests/docs/reference_spec.lua checks that they are up to
+-- date.
 -- @module docs.files
 
 local comments = require "docs.comments"
@@ -101,7 +102,7 @@ end
 function files.texts()
   local groups, all = files.modules()
   local index = types.index(all)
-  local texts = { { path = "lua/README.md", text = page.render(groups) } }
+  local texts = page.texts(groups)
   for _, module in ipairs(all) do
     texts[#texts + 1] = {
       path = "lua/types/" .. module.name:gsub("%.", "/") .. ".lua",
@@ -116,7 +117,8 @@ end
 
 --- Writes them.
 function files.write()
-  os.execute("mkdir -p lua/types/hearsay/gossip lua/types/hearsay/crdt lua/types/hearsay/clock")
+  os.execute("mkdir -p lua/api lua/types/hearsay/gossip lua/types/hearsay/crdt "
+    .. "lua/types/hearsay/clock")
   for _, file in ipairs(files.texts()) do
     local out = assert(io.open(file.path, "w"))
     assert(out:write(file.text))

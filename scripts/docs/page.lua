@@ -1,5 +1,5 @@
---- The reference, lua/README.md: the modules in the order in which a script meets them, each with
--- what its doc comments say.
+--- The reference: lua/README.md lists the modules in the order in which a script meets them, and
+-- each has a page in lua/api with what its doc comments say.
 -- @module docs.page
 
 local types = require "docs.types"
@@ -78,7 +78,7 @@ end
 
 local function write_item(module, item, out)
   if item.kind == "table" then
-    out[#out + 1] = ("### %s\n\n%s\n"):format(item.name, item.text)
+    out[#out + 1] = ("## %s\n\n%s\n"):format(item.name, item.text)
     for _, field in ipairs(item.fields) do
       out[#out + 1] = described(field.name, types.plain(field.type), field.text)
     end
@@ -90,7 +90,7 @@ local function write_item(module, item, out)
     end
   else
     local is_called = item.kind == "function" or item.params[1]
-    out[#out + 1] = ("### %s%s%s%s\n\n%s\n"):format(subject(module, item.class),
+    out[#out + 1] = ("## %s%s%s%s\n\n%s\n"):format(subject(module, item.class),
       item.class and ":" or ".", item.name, is_called and arguments(item) or "", item.text)
     write_params(item.params, out, "")
     write_returns(item, out)
@@ -109,18 +109,19 @@ local function summary(module)
   return text:match("^(.-[^.])%. ") or text:match("^(.-)[.:]?$")
 end
 
-local INTRODUCTION = [[
-# API reference
+local GENERATED =
+  "<!-- Written by `make docs` from the doc comments in lua/hearsay and core/bind: edit those. -->"
+local BACK = "[All modules](../README.md)\n"
 
-<!-- Written by `make docs` from the doc comments in lua/hearsay and core/bind: edit those. -->
-
+local INTRODUCTION = "# API reference\n\n" .. GENERATED .. "\n\n" .. [[
 Require only the modules that you need. Times are in seconds unless stated otherwise. A wrong
 argument raises an error at the line of the call. A failure of the network or the disk returns `nil`
 and an error. Arguments in brackets are optional.
+`hearsay help MODULE` prints the page of a module.
 
 Your editor can show this reference while you type. The
 [Lua language server](https://luals.github.io) reads it from [types](types), and `.luarc.json` at
-the top of this repository points there. In any other folder, `./sim new` writes a `.luarc.json` and
+the top of this repository points there. In any other folder, `hearsay new` writes a `.luarc.json` and
 the types beside the script.
 ]]
 
@@ -130,7 +131,7 @@ local function linked(text, anchors)
     return (prose:gsub("%f[%w_.](hearsay%.[%l_.]+)(%w?)", function(name, more)
       local module, rest = name:match("^(.-)(%.*)$")
       return more == "" and anchors[module]
-        and ("[%s](#%s)%s"):format(module, anchors[module], rest) or nil
+        and ("[%s](%s)%s"):format(module, anchors[module], rest) or nil
     end))
   end
   local is_code = false
@@ -147,37 +148,55 @@ local function linked(text, anchors)
   end))
 end
 
---- The text of the page.
--- @tparam {table,...} groups of {title, modules}, each module {name, text, items}
--- @treturn string
-function page.render(groups)
-  local out = { INTRODUCTION }
-  for _, group in ipairs(groups) do
-    out[#out + 1] = ("**%s**\n"):format(group.title)
-    for _, module in ipairs(group.modules) do
-      out[#out + 1] = ("- [%s](#%s): %s"):format(module.name, module.name:gsub("%.", ""),
-        summary(module))
-    end
-    out[#out + 1] = ""
-  end
-  local start, anchors = #out, {}
-  for _, group in ipairs(groups) do
-    for _, module in ipairs(group.modules) do
-      anchors[module.name] = module.name ~= "hearsay" and module.name:gsub("%.", "") or nil
-    end
-  end
-  for _, group in ipairs(groups) do
-    for _, module in ipairs(group.modules) do
-      out[#out + 1] = ("## %s\n\n%s\n"):format(module.name, module.text)
-      for _, item in ipairs(module.items) do
-        write_item(module, item, out)
-      end
-    end
-  end
-  for i = start + 1, #out do
-    out[i] = linked(out[i], anchors)
-  end
+-- Turns indented examples into blocks of code, which a site can colour.
+local function fenced(text)
+  return ((text .. "\n\n"):gsub("\n\n(    .-)\n\n%f[^ \n]", function(block)
+    local code = ("\n" .. block):gsub("\n    ", "\n"):sub(2)
+    local is_lua = load(code) or code:find("%f[%w]local ") or code:find("%f[%w]function%f[%W]")
+    return ("\n\n```%s\n%s\n```\n\n"):format(is_lua and "lua" or "text", code)
+  end))
+end
+
+local function joined(out)
   return (table.concat(out, "\n"):gsub("\n\n\n+", "\n\n"):gsub("%s+$", "\n"))
+end
+
+local function module_page(module, links)
+  local out = { ("# %s\n\n%s\n\n%s\n"):format(module.name, GENERATED, module.text) }
+  for _, item in ipairs(module.items) do
+    write_item(module, item, out)
+  end
+  for i = 1, #out do
+    out[i] = linked(out[i], links)
+  end
+  return joined({ fenced(joined(out) .. "\n" .. BACK) })
+end
+
+--- The pages.
+-- @tparam {table,...} groups of {title, modules}, each module {name, text, items}
+-- @treturn {table,...} {path, text}
+function page.texts(groups)
+  local index, links, texts = { INTRODUCTION }, {}, {}
+  for _, group in ipairs(groups) do
+    index[#index + 1] = ("## %s\n"):format(group.title)
+    for _, module in ipairs(group.modules) do
+      index[#index + 1] = ("- [%s](api/%s.md): %s"):format(module.name, module.name,
+        summary(module))
+      links[module.name] = module.name ~= "hearsay" and module.name .. ".md" or nil
+    end
+    index[#index + 1] = ""
+  end
+  for _, group in ipairs(groups) do
+    for _, module in ipairs(group.modules) do
+      local own = links[module.name]
+      links[module.name] = nil
+      texts[#texts + 1] = { path = "lua/api/" .. module.name .. ".md",
+        text = module_page(module, links) }
+      links[module.name] = own
+    end
+  end
+  table.insert(texts, 1, { path = "lua/README.md", text = joined(index) })
+  return texts
 end
 
 return page

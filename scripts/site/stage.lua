@@ -21,7 +21,7 @@ local ACTIONS = [[
 local PLAYGROUND = '```{container} actions\n<a href="play.html">Open the playground</a>\n```'
 
 local names = { ["README.md"] = "index" } -- of the files in the folder, by path
-for _, page in ipairs(pages) do
+for _, page in ipairs(manual.all()) do
   names[page.path] = names[page.path] or page.topic == "index" and "contents" or page.topic
 end
 
@@ -103,6 +103,9 @@ for path, name in pairs(names) do
   local text = convert(path)
   if name == "index" then
     text = first_page(text)
+  elseif name == "api" then
+    local modules = lists.map(manual.modules(), function(page) return page.topic .. ".md" end)
+    text = text .. ("\n```{toctree}\n:hidden:\n\n%s\n```\n"):format(table.concat(modules, "\n"))
   elseif name == "playground" then
     text = text:gsub("\n\n", "\n\n" .. PLAYGROUND .. "\n\n", 1)
   end

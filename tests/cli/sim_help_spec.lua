@@ -11,7 +11,7 @@ local EXECUTABLE = (os.getenv("HEARSAY_BUILD") or "build/cc") .. "/hearsay"
 describe("the index", function()
   it("lists every page once, under a topic that is no command", function()
     local listed = {}
-    for _, page in ipairs(manual.pages()) do
+    for _, page in ipairs(manual.all()) do
       assert.is_nil(listed[page.path], page.path)
       assert.is_nil(listed[page.topic] or require("sim.commands").find(page.topic), page.topic)
       listed[page.path], listed[page.topic] = true, true
@@ -74,6 +74,22 @@ describe("help", function()
     assert.equal("test swim.lua", command)
     command = command .. " -w challenges/membership/workload.lua"
     assert.equal(0, hearsay(command .. " --time-limit 2 --no-report").status)
+  end)
+
+  it("explains each command on about one screen, and has all options one flag away", function()
+    for _, name in ipairs(require("sim.commands").names) do
+      local lines = shell.lines(hearsay("help " .. name).out)
+      assert(#lines <= 42, ("help %s has %d lines"):format(name, #lines))
+    end
+    assert.matches("All %d+ options: hearsay test %-%-help", hearsay("help test").out)
+    assert.not_matches("--fault-scale", hearsay("help test").out, 1, true)
+    assert.matches("--fault-scale", hearsay("test --help").out, 1, true)
+  end)
+
+  it("has a topic for each module of the library", function()
+    assert.matches("^hearsay.seen\n.*seen:add%(value%)", hearsay("help hearsay.seen").out)
+    assert.equal(hearsay("help hearsay.seen").out, hearsay("help seen").out)
+    assert.matches("hearsay.gossip.hub", hearsay("help api").out, 1, true)
   end)
 
   it("names a command's page, and the nearest topic", function()

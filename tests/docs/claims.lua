@@ -131,11 +131,10 @@ local function check_links(text, folder, complain)
 end
 
 local function check_modules(text, complain)
-  local reference = read("lua/README.md")
   for name in text:gmatch("require[ (]*\"(%l+%.[%l_.]+)\"") do
     local path = "lua/" .. name:gsub("%.", "/")
     if not exists(path) and not exists(path .. ".lua")
-      and not reference:find("\n## " .. escape(name) .. "\n") then
+      and not exists("lua/api/" .. name .. ".md") then
       complain("there is no module " .. name)
     end
   end

@@ -1,7 +1,7 @@
 """Looks at the pages in a headless Chromium: tests/page/main.py [TEXT]
 
-Runs each *_test.py in this folder, or those tests with the text in their names. The last line is
-"N passed, M failed", as with all tests of the project.
+Runs each *_test.py in this folder, or those tests with the text in their names. FILES in the
+environment names other files. The last line is "N passed, M failed", as with all tests of the project.
 """
 import os
 import sys
@@ -14,7 +14,7 @@ loader = unittest.TestLoader()
 if len(sys.argv) > 1 and sys.argv[1]:
     loader.testNamePatterns = ["*%s*" % sys.argv[1]]
 result = unittest.TextTestRunner(verbosity=2, stream=sys.stdout).run(
-    loader.discover(here, "*_test.py"))
+    loader.discover(here, os.environ.get("FILES", "*_test.py")))
 failed = len(result.failures) + len(result.errors)
 skipped = len(result.skipped)
 print("%d passed, %d failed%s" % (max(0, result.testsRun - failed - skipped), failed,

@@ -56,8 +56,17 @@ local function titles_of(entries)
   return titles
 end
 
+-- The reference as one text, in the form that it had up to 0.4.0.
+local function reference(read)
+  local index, texts = read("lua/README.md"), {}
+  for path in index:gmatch("%((api/[%w_.]+%.md)%)") do
+    texts[#texts + 1] = ("\n" .. read("lua/" .. path)):gsub("\n#", "\n##")
+  end
+  return texts[1] and table.concat(texts) or index
+end
+
 local function check_page(release, entries)
-  local today, page = titles_of(parse(shell.read("lua/README.md"))), shell.read(PAGE)
+  local today, page = titles_of(parse(reference(shell.read))), shell.read(PAGE)
   local function is_listed(title, word)
     for row in page:gmatch("\n| ([^|]*)|") do
       if row:find(title, 1, true) and row:find("%f[%w_]" .. word .. "%f[^%w_]") then
@@ -77,7 +86,7 @@ local function check_page(release, entries)
 end
 
 return function(release)
-  local entries = parse(release:read("lua/README.md"))
+  local entries = parse(reference(function(path) return release:read(path) end))
   local inside, outside = json.array(), json.array()
   local modules, options = 0, 0
   for _, entry in ipairs(entries) do

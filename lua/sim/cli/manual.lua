@@ -10,7 +10,7 @@ local lists = require "sim.base.lists"
 ---@field about string
 ---@field part string the heading above it in the index
 
-local manual = { INDEX = "lua/sim/README.md" }
+local manual = { INDEX = "lua/sim/README.md", API = "lua/README.md" }
 
 -- In these pages, each section is a topic too.
 local SECTIONED = { "workloads", "services" }
@@ -54,6 +54,27 @@ function manual.pages()
   return pages
 end
 
+--- The pages of the library's modules. Their topics are their names.
+---@return sim.Page[]
+function manual.modules()
+  local pages, part = {}, ""
+  for line in assert(assets.read(manual.API)):gmatch("[^\n]+") do
+    part = line:match("^## (.*)") or part
+    local name, link, about = line:match("^%- %[(.-)%]%((api/.-)%): (.*)$")
+    if name then
+      pages[#pages + 1] = { topic = name, title = name, about = about, part = part,
+        path = manual.resolve(manual.API, link) }
+    end
+  end
+  return pages
+end
+
+--- The pages of the index, and then those of the modules.
+---@return sim.Page[]
+function manual.all()
+  return lists.append(manual.pages(), manual.modules())
+end
+
 -- The sections of a page, by the names in backquotes in their headings.
 ---@param text string
 ---@return {name: string, text: string}[]
@@ -94,6 +115,11 @@ function manual.find(topic)
   for _, section in ipairs(manual.sections()) do
     if section.name == topic then
       return section.text, section.page
+    end
+  end
+  for _, page in ipairs(manual.modules()) do
+    if page.topic == topic or page.topic == "hearsay." .. topic then
+      return assert(assets.read(page.path)), page
     end
   end
 end

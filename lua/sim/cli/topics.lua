@@ -44,7 +44,8 @@ function topics.list()
       table.insert(out, "    " .. line)
     end
   end
-  table.insert(out, ("%s help index says what each is about."):format(program.sim))
+  table.insert(out, ("%s help index says what each is about; help api lists the Lua modules.")
+    :format(program.sim))
   return table.concat(out, "\n") .. "\n"
 end
 
@@ -71,7 +72,7 @@ function topics.show(name)
     return nil
   end
   local by_path, style = {}, terminal.style({})
-  for _, other in ipairs(manual.pages()) do
+  for _, other in ipairs(manual.all()) do
     by_path[other.path] = other.topic
   end
   local is_section = text:find("^## ") ~= nil
@@ -79,7 +80,7 @@ function topics.show(name)
     local path = manual.resolve(page.path, target)
     local topic = (path ~= page.path or is_section) and page.topic ~= "index" and by_path[path]
     return not path and ("%s (%s)"):format(words, target)
-      or topic and ("%s (help %s)"):format(words, topic) or words
+      or topic and topic ~= words and ("%s (help %s)"):format(words, topic) or words
   end
   if is_section then
     text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](protocol.md).\n"

@@ -1,0 +1,31 @@
+"""The site of the manual, in a browser. `make test-site` builds it and runs this."""
+import os
+import urllib.parse
+
+from page_case import PageCase
+from runs import ROOT
+
+SITE = os.path.join(ROOT, "build", "site")
+
+
+class SiteTest(PageCase):
+    def first_result(self, query):
+        self.browser.ask("POST", "/url", {
+            "url": "file://%s/search.html?q=%s" % (SITE, urllib.parse.quote(query))})
+        self.browser.wait("document.querySelector('ul.search a')")
+        return self.text("ul.search a"), self.all("ul.search a", "e.getAttribute('href')")[0]
+
+    def test_the_search_finds_a_function_or_an_option_first(self):
+        for query, page in (("node.rpc", "hearsay.html"), ("seen:add", "hearsay.seen.html"),
+                            ("--time-limit", "commands.html"), ("--for", "commands.html"),
+                            ("--latency", "commands.html"), ("--seeds", "commands.html")):
+            title, link = self.first_result(query)
+            self.assertEqual((query, page), (title.split(" ")[0], link.split("#")[0]))
+            with open(os.path.join(SITE, page), encoding="utf-8") as file:
+                self.assertIn('id="%s"' % link.split("#")[1], file.read())
+
+    def test_each_module_has_a_page_with_coloured_code(self):
+        self.browser.ask("POST", "/url", {"url": "file://%s/hearsay.gossip.html" % SITE})
+        self.assertGreater(self.count(".highlight-lua .kd"), 0)
+        self.browser.ask("POST", "/url", {"url": "file://%s/api.html" % SITE})
+        self.assertLess(self.browser.run("return document.scrollingElement.scrollHeight"), 8000)
