@@ -152,7 +152,7 @@ end
 local function fenced(text)
   return ((text .. "\n\n"):gsub("\n\n(    .-)\n\n%f[^ \n]", function(block)
     local code = ("\n" .. block):gsub("\n    ", "\n"):sub(2)
-    local is_lua = load(code) or code:find("%f[%w]local ") or code:find("%f[%w]function%f[%W]")
+    local is_lua = load(code) or code:find("%f[%w]local ") or code:find("%f[%w]end%)")
     return ("\n\n```%s\n%s\n```\n\n"):format(is_lua and "lua" or "text", code)
   end))
 end

@@ -10,6 +10,7 @@ local columns = {}
 ---@class sim.compare.Column
 ---@field heading string
 ---@field short? string the heading on a narrow terminal
+---@field first? string the heading if it begins a part of a table
 ---@field csv? string the heading in CSV
 ---@field text fun(row: table): string
 ---@field is_number? boolean
@@ -34,8 +35,9 @@ columns.NAMES = { columns.of_text("script", "script"),
 ---@return integer
 local function align(rows, list, headings)
   local lines, total = {}, -2
-  for _, one in ipairs(list) do
-    local cells, width = { headings == "short" and one.short or one.heading }, 0
+  for i, one in ipairs(list) do
+    local heading = i == 1 and one.first or headings == "short" and one.short or one.heading
+    local cells, width = { heading }, 0
     for _, cell in ipairs(lists.append(cells, lists.map(rows, one.text))) do
       width = math.max(width, format.columns(cell))
     end

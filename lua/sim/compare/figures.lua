@@ -8,6 +8,7 @@ local figures = {}
 
 ---@class sim.compare.Figure
 ---@field name string the only name inside compare; also in --limits and --cost
+---@field typed string? the name that users type, if that differs from the one in merge files
 ---@field about string?
 ---@field heading string? in a table
 ---@field unit "ms"|"bytes"|"share"|nil
@@ -41,7 +42,7 @@ figures.kept = {
   { name = "per-value", from = { "messages-per-value" }, output_key = "msgs_per_value",
     is_true = true, about = "messages per value", heading = "messages/value" },
   { name = "copies", from = { "redundancy" }, output_key = "redundancy", is_true = true,
-    about = "redundancy", heading = "copies" },
+    about = "redundancy", heading = "redundancy", typed = "redundancy" },
   { name = "bytes", from = { "bytes-per-value" }, output_key = "bytes_per_value", is_true = true,
     about = "bytes per value", heading = "bytes/value", unit = "bytes" },
   { name = "busiest", from = { "node-bytes", "busiest" }, output_key = "busiest_bytes",
@@ -107,7 +108,7 @@ function figures.read(list, source)
 end
 
 --- The names of ours.
-figures.names = lists.map(figures.all, function(figure) return figure.name end)
+figures.names = lists.map(figures.all, function(figure) return figure.typed or figure.name end)
 
 --- A figure of a measure.
 ---@param measure string
@@ -126,8 +127,9 @@ function figures.named(name)
   if not lists.contains(measures.KEYS, key) then
     measure, key = name, "mean"
   end
-  return lists.filter(figures.all, function(figure) return figure.name == name end)[1]
-    or figures.of_measure(measure, key)
+  return lists.filter(figures.all, function(figure)
+    return figure.name == name or figure.typed == name
+  end)[1] or figures.of_measure(measure, key)
 end
 
 local BYTES = { "B", "kB", "MB", "GB", "TB", "PB" }

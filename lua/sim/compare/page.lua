@@ -104,8 +104,11 @@ local function conditions_of(opts, result)
   for _, source in ipairs(sources.describe(result.faulty)) do
     table.insert(facts, "faults " .. source)
   end
+  local has_other_graph = lists.filter(result.rows, function(row)
+    return rows_of.topology(row) ~= plain.topology
+  end)[1]
   return lists.filter(facts, function(fact)
-    return not (opts.several.topology[2] and fact == plain.topology)
+    return not (has_other_graph and fact == plain.topology)
       and not lists.filter(result.swept, function(name)
         return is_swept[name] and fact:find(is_swept[name])
       end)[1]

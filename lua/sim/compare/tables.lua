@@ -20,11 +20,11 @@ local REASONS = 12 -- that are listed
 ---@param side "plain"|"faulty"
 ---@param name string of a figure
 ---@param form string
----@param more? { short: string?, csv: string? }
+---@param more? { short: string?, csv: string?, first: string? }
 ---@return sim.compare.Column
 local function figure(heading, side, name, form, more)
   return { heading = heading, short = more and more.short, csv = more and more.csv,
-    is_number = true, text = function(row)
+    first = more and more.first, is_number = true, text = function(row)
       return row[side].is_empty and "" or form:format(row[side].worst[name])
     end }
 end
@@ -35,8 +35,9 @@ local FIGURES = {
   figure("max ms", "plain", "max", "%.0f", { csv = "most ms" }),
   { heading = "verdict", text = function(row) return rows_of.verdict(row.plain) end },
   figure("under faults: messages/op", "faulty", "messages", "%.3f", { short = "faults: msgs/op" }),
-  figure("max ms", "faulty", "max", "%.0f", { csv = "most ms" }),
-  { heading = "verdict", text = function(row) return rows_of.verdict(row.faulty) end },
+  figure("max ms", "faulty", "max", "%.0f", { csv = "most ms", first = "faults: max ms" }),
+  { heading = "verdict", first = "faults: verdict",
+    text = function(row) return rows_of.verdict(row.faulty) end },
 }
 
 --- The columns of the first table, after the names.
@@ -63,7 +64,7 @@ local function true_columns(side)
     of("all: median ms", "all-median", format.whole, "all ms"),
     of("max ms", "all", format.whole, "max"), of("reached", "reached", format.percent),
     of("hops", "hops", format.whole),
-    of("copies", "copies", function(x) return ("%.2f"):format(x) end),
+    of("redundancy", "copies", function(x) return ("%.2f"):format(x) end, "redund."),
     of("per value", "bytes", shown.bytes, "a value"),
     of("busiest node", "busiest", shown.bytes, "busiest"),
     of("median node", "median-bytes", shown.bytes, "median"),
