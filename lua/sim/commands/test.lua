@@ -1,6 +1,7 @@
 --- `./sim test`: runs a test, or several, judges them, shows and stores what they found.
 -- @module sim.commands.test
 
+local busted = require "sim.program.busted"
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -22,7 +23,7 @@ local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
 local test = {
   summary = "run nodes under a workload and judge what clients saw",
   usage = { "SCRIPT [NAME=VALUE ..] [OPTIONS] [-- ARGUMENTS]", "PROGRAM [OPTIONS] [-- ARGUMENTS]",
-    '--bin "PROGRAM ARGUMENTS" [OPTIONS]' },
+    '--bin "PROGRAM ARGUMENTS" [OPTIONS]', "NAME_spec.lua [-- BUSTED'S OPTIONS]" },
   about = {
     "Runs a cluster of nodes under a workload, with faults, and judges what clients saw. Lua "
       .. "scripts and programs in WebAssembly run in virtual time: the same seed gives the same "
@@ -121,6 +122,10 @@ local function run_once(opts, seed)
 end
 
 function test.main(opts)
+  local script = opts.run.engine.is_script and opts.run.program.words[1]
+  if script and busted.is_spec(script) then
+    return busted.run(script, opts.run.args)
+  end
   local worst = 0
   for i = 1, opts.test_count do
     local run, unsaved = run_once(opts, opts.run.seed + i - 1)

@@ -1,0 +1,30 @@
+-- ./sim test on a user's busted spec.
+
+local shell = dofile("tests/cli/shell.lua")
+
+describe("a spec that is given to test", function()
+  local sh = shell.open(teardown)
+  sh:write("mine_spec.lua", [[
+    local nodes = require("hearsay.testing").start("challenges/echo_1.lua", { nodes = 1 })
+    describe("mine", function()
+      it("echoes", function()
+        assert.equal(7, nodes:ask("n0", { type = "echo", echo = 7 }).echo)
+      end)
+      it("fails", function() assert.equal(1, 2) end)
+      it("fails again", function() assert.equal(1, 2) end)
+    end)]])
+  local command = "./sim test " .. sh:path("mine_spec.lua")
+
+  it("runs in busted, also where no C module can be loaded", function()
+    for _, environment in ipairs({ "", "env LUA_CPATH=/none " }) do
+      local ran = sh:run(environment .. command)
+      assert.equal(1, ran.status)
+      assert.matches("1 success / 2 failures", ran.out)
+      assert.equal(0, sh:run(environment .. command .. " -- --filter echoes").status)
+    end
+  end)
+
+  it("says how to get busted", function()
+    assert.matches("install lua%-busted", sh:run("env LUA_PATH=/none/?.lua " .. command).err)
+  end)
+end)
