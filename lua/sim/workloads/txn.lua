@@ -172,6 +172,13 @@ local words = {
         .. "after the run."):format(count_dropped(dropped), describe_dropped(dropped.first)),
         "warning", dropped.first)
     end
+    local unchecked = lists.filter(result["consistency-models"] or {}, function(name)
+      return not models.is_checked(name)
+    end)
+    if unchecked[1] then
+      page:row("Not checked", ("like Elle, the checker knows no anomaly that %s forbids, and "
+        .. "accepts any history; try serializable"):format(list_of(unchecked)), "warning")
+    end
     if result["valid?"] == true and result["not"][1] then
       page:row("Note", ("some anomalies are allowed here, but rule out %s"):format(
         list_of(result["not"])), "remark")

@@ -91,17 +91,22 @@ local MODELS = {
     "causal", "G1-process", "G-nonadjacent-process" },
   { "strong-snapshot-isolation", "strong-session-snapshot-isolation", "strong-read-committed",
     "G1-realtime", "G-nonadjacent-realtime" },
-  { "serializable", "repeatable-read", "update-serializable", "snapshot-isolation", "G2" },
+  { "view-serializable" },
+  { "1SR" },
+  { "session-serializable", "1SR" },
+  { "serializable", "repeatable-read", "update-serializable", "snapshot-isolation",
+    "view-serializable", "G2" },
   { "strong-session-serializable", "serializable", "strong-session-snapshot-isolation",
     "G2-process" },
   { "strict-serializable", "strong-session-serializable", "strong-snapshot-isolation",
-    "linearizable", "G2-realtime" },
+    "linearizable", "session-serializable", "G2-realtime" },
 }
 
 -- Other names of models.
 local ALIASES = {
   { "conflict-serializable", "serializable" },
   { "strong-serializable", "strict-serializable" },
+  { "update-atomic", "ROLA" },
   { "PL-1", "read-uncommitted" },
   { "PL-2", "read-committed" },
   { "PL-CS", "cursor-stability" },
@@ -169,6 +174,17 @@ function models.forbidden(asked)
     names[i] = canonical[name] or error("no consistency model " .. tostring(name), 2)
   end
   return reach(causes, names)
+end
+
+--- Whether a model forbids any anomaly that the checker knows. Elle accepts every history for the
+-- others, such as view-serializable.
+function models.is_checked(name)
+  for other in pairs(models.forbidden({ name })) do
+    if not canonical[other] then
+      return true
+    end
+  end
+  return false
 end
 
 --- Returns the models that some anomalies break, in two lists: the weakest ones, and the rest.

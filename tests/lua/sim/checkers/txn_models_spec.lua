@@ -91,11 +91,18 @@ describe("consistency models", function()
     for name, other in pairs({ ["PL-1"] = "read-uncommitted", ["PL-2"] = "read-committed",
       ["PL-2.99"] = "repeatable-read", ["PL-SI"] = "snapshot-isolation", ["PL-3"] = "serializable",
       ["PL-SS"] = "strict-serializable", ["strong-serializable"] = "strict-serializable",
-      ["conflict-serializable"] = "serializable" }) do
+      ["conflict-serializable"] = "serializable", ["update-atomic"] = "ROLA" }) do
       assert.same(models.forbidden({ other }), models.forbidden({ name }))
     end
     assert.has_error(function() models.forbidden({ "serialisable" }) end,
       "no consistency model serialisable")
+  end)
+
+  it("that forbid nothing in Elle are known, and not checked", function()
+    for _, name in ipairs({ "view-serializable", "session-serializable", "1SR" }) do
+      assert.is_false(models.is_checked(name))
+    end
+    assert.is_true(models.is_checked("update-atomic"))
   end)
 
   it("of several all count", function()
