@@ -36,6 +36,9 @@ end
 local function unknown(name)
   if name:find("%.lua$") then
     return ("%q is not a command; to run a script: %s test %s"):format(name, program.sim, name)
+  elseif name == "analyze" then -- Jepsen's command
+    return ("%q is not a command; to judge a stored run or a history.edn: %s check PATH")
+      :format(name, program.sim)
   elseif name:sub(1, 1) == "-" then
     return ("expected a command before %s, as in %s test %s"):format(name, program.sim, name)
   end

@@ -1,26 +1,41 @@
---- `./sim check`: judges a stored run again, from its history.
+--- `./sim check`: judges a stored run again, from its history; or a history alone.
 -- @module sim.commands.check
 
+local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
+local lone_history = require "sim.store.lone_history"
 local marks = require "sim.verdict.marks"
+local models = require "sim.checkers.txn.models"
 local results = require "sim.run.results"
 local store = require "sim.store"
+local system = require "sim.base.system"
 local verdicts = require "sim.verdict"
+local workloads = require "sim.workloads"
 
 local check = {
-  summary = "judge a stored run again",
-  usage = { "[DIR]" },
+  summary = "judge a stored run again, or a history of Maelstrom or Jepsen",
+  usage = { "[DIR]", "FILE [OPTIONS]" },
   about = {
     "Judges a run again from its files in DIR (default: store/latest), and compares the "
       .. "verdict with results.json. It also takes histories that you have edited, that another "
       .. "program wrote, or that an older version judged.",
+    "FILE is a history alone: a history.edn of Maelstrom or Jepsen, or a history.jsonl. DIR may "
+      .. "also be their folder.",
   },
   examples = {
     { "the last run", "check" },
     { "an older one", "check store/broadcast/20261121T150131" },
+    { "a history of Jepsen", "check history.edn --consistency-models serializable" },
   },
   operand = { name = "DIR" },
+  options = {
+    { name = "workload", short = "w", takes = "NAME", values = workloads.names,
+      load = workloads.load, shown = "what its operations show",
+      help = "The workload of a history alone" },
+    { name = "consistency-models", takes = "LIST", values = models.names, many = true,
+      shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
+  },
   status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not read it",
 }
 
@@ -49,8 +64,25 @@ local function compare(stored, judged)
     or "differs in details: it has the same verdict"
 end
 
+local function open(opts)
+  local path = opts.operand or "store/latest"
+  local file = lone_history.find(path)
+  local folder = file and file ~= path and file:match("^(.*)/")
+  if file and not (folder and (system.exists(folder .. "/run.json")
+    or system.exists(folder .. "/results.json"))) then
+    local run, note = lone_history.open(file, opts.given)
+    io.stderr:write("hearsay: ", note, "\n")
+    return run
+  end
+  local run = failure.need(store.open(folder or path))
+  failure.need(not opts.workload or opts.workload == run.workload,
+    ("-w: %s is a run of %s"):format(path, run.workload), failure.BAD_OPTIONS)
+  run.opts = description.vary(run.opts, { ["consistency-models"] = opts.consistency_models })
+  return run
+end
+
 function check.main(opts)
-  local run = failure.need(store.open(opts.operand or "store/latest"))
+  local run = open(opts)
   local before = run.results
   run.results, run.details = results.build(run)
   local verdict = verdicts.of(run)
@@ -65,8 +97,10 @@ function check.main(opts)
         "\n")
     end
   end
-  before[verdicts.KEY] = nil -- its words may change from one release to the next
-  io.stdout:write("results.json ", compare(before, run.results), "\n")
+  if before then
+    before[verdicts.KEY] = nil -- its words may change from one release to the next
+    io.stdout:write("results.json ", compare(before, run.results), "\n")
+  end
   return marks.status(verdict.valid)
 end
 

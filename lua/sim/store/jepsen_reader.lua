@@ -1,0 +1,217 @@
+--- Reads a history.edn of Maelstrom or Jepsen into our operations; sim.store.jepsen_history writes
+--- one. Such a history does not say which node an operation went to, unless it has :node.
+
+local edn_reader = require "sim.store.edn_reader"
+local failure = require "sim.base.failure"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local value = require "sim.base.value"
+local workloads = require "sim.workloads"
+
+local jepsen_reader = {}
+
+local TYPES = { "invoke", "ok", "fail", "info" }
+local LATEST_NS = 1 << 62
+
+---@class sim.JepsenOperation: sim.Operation whose `value` and `result` are still Jepsen's
+---@field line integer of its invocation
+
+---@param line integer
+---@param cause string
+local function refuse(line, cause)
+  failure.raise(("line %d: %s"):format(line, format.clean(cause)))
+end
+
+---@param v any
+---@return boolean
+local function is_list(v)
+  return type(v) == "table" and json.is_array(v)
+end
+
+---@param v any
+---@return boolean
+local function is_pair(v)
+  return is_list(v) and #v == 2
+end
+
+-- An :error such as :net-timeout or [:precondition-failed "text"].
+---@param given any
+---@return table
+local function error_of(given)
+  local name = is_list(given) and given[1] or given
+  name = type(name) == "string" and name:gsub("%-", "_") or "unknown"
+  return { name = name == "net_timeout" and "timeout" or name,
+    text = value.is_null(given) and "no reason is given" or format.short(given) }
+end
+
+-- Checks an entry of the history, and returns its process; nil for one of the nemesis.
+---@param entry any
+---@param line integer
+---@return integer?
+local function process_of(entry, line)
+  if type(entry) ~= "table" or is_list(entry) or value.is_wide(entry) then
+    refuse(line, "expected an operation such as {:type :invoke, :f :read, :process 0}, got "
+      .. format.short(entry))
+  elseif not lists.contains(TYPES, entry.type) then
+    refuse(line, (":type is %s; expected :invoke, :ok, :fail or :info"):format(
+      entry.type == nil and "missing" or format.short(entry.type)))
+  elseif not value.is_null(entry.time) and not (math.type(entry.time) == "integer"
+    and entry.time < LATEST_NS) then
+    refuse(line, (":time is %s; expected nanoseconds"):format(format.short(entry.time)))
+  elseif not value.is_null(entry.f) and type(entry.f) ~= "string" then
+    refuse(line, (":f is %s; expected a keyword"):format(format.short(entry.f)))
+  end
+  return value.is_null(entry.process) and 0
+    or math.type(entry.process) == "integer" and entry.process or nil
+end
+
+--- Pairs each invocation with its completion. Raises a failure that names a line.
+---@param text string
+---@return sim.JepsenOperation[] history
+---@return boolean has_times if not, line 12 counts as 12 ms
+function jepsen_reader.read(text)
+  local history, open, events, time_us, has_times = {}, {}, 0, 0, false
+  edn_reader.each(text, function(entry, line)
+    local process = process_of(entry, line)
+    if not process then
+      return
+    end
+    local op, is_timed = open[process], not value.is_null(entry.time) and entry.time > 0
+    events, has_times = events + 1, has_times or is_timed
+    time_us = math.max(time_us, is_timed and entry.time // 1000
+      or not has_times and line * 1000 or 0)
+    if entry.type == "invoke" and op then
+      refuse(line, ("process %d begins an operation, but that of line %d has not ended"):format(
+        process, op.line))
+    elseif entry.type == "invoke" then
+      open[process] = { process = process, worker = process, line = line,
+        node = type(entry.node) == "string" and entry.node or "process " .. process,
+        f = type(entry.f) == "string" and entry.f or "txn", value = entry.value,
+        final = entry["final?"] == true or nil, invoke_us = time_us, invoke_index = events }
+      history[#history + 1] = open[process]
+    elseif not op then
+      refuse(line, ("process %d ends an operation that it has not begun"):format(process))
+    elseif type(entry.f) == "string" and entry.f ~= op.f then
+      refuse(line, ("process %d ends a %s, but began a %s in line %d"):format(process, entry.f,
+        op.f, op.line))
+    else
+      open[process], op.complete_us, op.complete_index = nil, time_us, events
+      op.outcome, op.result = entry.type, entry.value
+      op.error = entry.type ~= "ok" and error_of(entry.error) or nil
+    end
+  end)
+  return history, has_times
+end
+
+-- Maelstrom's values are [key value]. Knossos's histories have one register, and no key.
+---@param op sim.JepsenOperation
+local function to_register(op)
+  local v, shown, key = op.value, op.result, 0
+  if is_pair(v) and (op.f ~= "cas" or is_pair(v[2])) then
+    key, v = v[1], v[2]
+    if op.f == "read" and op.outcome == "ok" and not is_pair(shown) then
+      refuse(op.line, "expected this read to end with [key value]")
+    end
+  end
+  if op.f == "read" and is_pair(shown) then
+    key, shown = shown[1], shown[2]
+  end
+  if op.f == "cas" and not is_pair(v) then
+    refuse(op.line, "expected the value of a cas to be [from to], or [key [from to]]")
+  end
+  op.value = op.f == "cas" and { key = key, from = v[1], to = v[2] }
+    or op.f == "write" and { key = key, value = v } or { key = key }
+  op.result = op.f ~= "read" or shown == nil and json.null or shown
+end
+
+---@param op sim.JepsenOperation
+local function to_kafka(op)
+  if op.f == "assign" then -- the history lacks the committed offsets that a node listed
+    op.value, op.result = { keys = op.value, seek_to_beginning = true }, true
+    return
+  elseif op.f ~= "send" and op.f ~= "poll" then
+    op.planned = op.f == "crash" or nil
+    op.value, op.result = nil, true
+    return
+  end
+  local function step_of(steps)
+    if not (is_list(steps) and #steps == 1 and is_list(steps[1])) then
+      refuse(op.line, ("expected the value of a %s to be [[:%s ..]]"):format(op.f, op.f))
+    end
+    return steps[1]
+  end
+  local asked, done = step_of(op.value), op.outcome == "ok" and step_of(op.result) or {}
+  if op.f == "poll" then
+    op.value, op.result = nil, done[2]
+  else
+    local key = type(asked[2]) == "string" and asked[2] or value.text(asked[2])
+    op.value, op.result = { key = key, msg = asked[3] }, is_pair(done[3]) and done[3][1] or nil
+  end
+end
+
+-- An operation that changes something has no result, and a read has no value.
+---@param op sim.JepsenOperation
+local function to_change_or_read(op)
+  if op.f ~= "read" then
+    op.result = true
+  elseif is_pair(op.value) and value.is_null(op.value[2]) then
+    refuse(op.line, "this read names a key; expected one set or counter, not one for each key")
+  else
+    op.value = nil
+  end
+end
+
+---@type table<string, fun(op: sim.JepsenOperation)>
+local CONVERSIONS = {
+  ["lin-kv"] = to_register, kafka = to_kafka, broadcast = to_change_or_read,
+  ["g-set"] = to_change_or_read, ["g-counter"] = to_change_or_read,
+  ["pn-counter"] = to_change_or_read,
+  echo = function(op)
+    if type(op.result) == "table" and op.result.type == "echo_ok" then
+      op.result = op.result.echo == nil and json.null or op.result.echo
+    end
+  end,
+}
+
+-- Jepsen's own counters mark no read as final. There, a read after all adds must show the sum.
+---@param history sim.Operation[]
+local function mark_last_reads(history)
+  local last = 0
+  for _, op in ipairs(history) do
+    if op.final then
+      return
+    elseif op.f == "add" then
+      last = math.max(last, op.complete_index or op.invoke_index)
+    end
+  end
+  for _, op in ipairs(history) do
+    op.final = op.invoke_index > last or nil
+  end
+end
+
+--- Gives the values of a history the form of a workload. Raises a failure that names a line.
+---@param history sim.JepsenOperation[]
+---@param name string
+function jepsen_reader.convert(history, name)
+  local workload, convert = workloads.get(name), CONVERSIONS[name]
+  for _, op in ipairs(history) do
+    if convert and workload.operations[op.f] then
+      convert(op)
+    end
+    if op.outcome ~= "ok" then
+      op.result = nil
+    elseif workload.spreads and op.f == "read" and value.is_null(op.result) then
+      op.result = json.array()
+    end
+    local wrong = workloads.fault(workload, op)
+    if wrong then
+      refuse(op.line, ("this is no operation of %s: %s"):format(name, wrong))
+    end
+  end
+  if name:find("^%a+%-counter$") then
+    mark_last_reads(history)
+  end
+end
+
+return jepsen_reader

@@ -1,0 +1,193 @@
+--- Makes a run of a history that comes without run.json: Maelstrom's or Jepsen's history.edn, or a
+--- history.jsonl. Nothing is known of its messages and faults.
+
+local description = require "sim.options.description"
+local failure = require "sim.base.failure"
+local format = require "sim.base.format"
+local jepsen_reader = require "sim.store.jepsen_reader"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local parser = require "sim.options.parser"
+local sorted = require "hearsay.sorted"
+local store = require "sim.store"
+local system = require "sim.base.system"
+local value = require "sim.base.value"
+local warnings = require "sim.base.warnings"
+
+local lone_history = {}
+
+local NAMES = { "history.jsonl", "history.edn" }
+local TOO_LITTLE = 2 -- exit status
+
+-- The workload that has an operation of this name, if only one has.
+local BY_OPERATION = { echo = "echo", generate = "unique-ids", broadcast = "broadcast",
+  write = "lin-kv", cas = "lin-kv", send = "kafka", poll = "kafka" }
+local BY_STEP = { append = "txn-list-append", w = "txn-rw-register" }
+
+--- The history at a path: a file, or one in a folder or in its `latest`.
+---@param path string
+---@return string? file
+function lone_history.find(path)
+  if system.is_file(path) then
+    return path
+  end
+  for _, folder in ipairs({ path, path .. "/latest" }) do
+    for _, name in ipairs(NAMES) do
+      if system.is_file(folder .. "/" .. name) then
+        return folder .. "/" .. name
+      end
+    end
+  end
+  return nil
+end
+
+---@param op table
+---@param history table[]
+---@return string?
+local function workload_of(op, history)
+  if op.f == "txn" then
+    for _, step in ipairs(type(op.value) == "table" and op.value or {}) do
+      if type(step) == "table" and BY_STEP[step[1]] then
+        return BY_STEP[step[1]]
+      end
+    end
+  elseif op.f == "read" and op.outcome == "ok" then
+    local adds = lists.filter(history, function(other) return other.f == "add" end)
+    local is_down = lists.filter(adds, function(add) return (tonumber(add.value) or 0) < 0 end)[1]
+    return adds[1] and (type(op.result) ~= "number" and "g-set" or is_down and "pn-counter"
+      or "g-counter")
+  end
+  return nil
+end
+
+-- Tells the workload from the operations. Raises a failure if they do not show it.
+---@param history table[]
+---@return string
+local function infer(history)
+  local kinds, has_read = {}, false
+  for _, op in ipairs(history) do
+    kinds[op.f] = true
+    if BY_OPERATION[op.f] then
+      return BY_OPERATION[op.f]
+    end
+  end
+  for _, op in ipairs(history) do
+    local is_read = op.f == "read" and op.outcome == "ok"
+    local found = not (is_read and has_read) and workload_of(op, history)
+    has_read = has_read or is_read
+    if found then
+      return found
+    end
+  end
+  return failure.raise(("cannot tell the workload from its operations (%s); name it with -w")
+    :format(format.clean(format.list(sorted.keys(kinds), 8, tostring))))
+end
+
+---@param text string
+---@return table[]
+local function lines_of(text)
+  return lists.map(lists.matches(text, "[^\n]+"), function(line)
+    local op = value.decode(line)
+    return type(op) == "table" and type(op.f) == "string" and op or nil
+  end)
+end
+
+--- Reads a history in either format. Raises a failure that says what is wrong with it.
+---@param text string
+---@param name string? its workload
+---@return sim.Operation[] history
+---@return string workload
+---@return boolean has_times
+function lone_history.read(text, name)
+  local history, has_times
+  if text:find('^[\xEF\xBB\xBF%s]*{%s*"') then
+    text = text:gsub("^\xEF\xBB\xBF", "")
+    name = name or infer(lines_of(text))
+    local found, why = store.history(text, name)
+    history, has_times = failure.need(found, why and why:gsub("^history%.jsonl[,:] ", "")), true
+  else
+    history, has_times = jepsen_reader.read(text)
+    failure.need(history[1], "it has no operations", TOO_LITTLE)
+    name = name or infer(history)
+    jepsen_reader.convert(history, name)
+  end
+  failure.need(name ~= "membership",
+    "membership needs the faults of its run; give the run's folder")
+  return history, name, has_times
+end
+
+-- The options that decide a verdict, from the command line in Maelstrom's jepsen.log.
+---@param folder string
+---@return table<string, string>? # nil without such a log
+local function logged_options(folder)
+  local file <close> = io.open(folder .. "jepsen.log")
+  local line = (file and file:read(20000) or ""):match("Command line:%s*([^\n]*)")
+  return line and { availability = line:match("%-%-availability[ =]+([%w.]+)"),
+    ["consistency-models"] = line:match("%-%-consistency%-models[ =]+([%w,.+-]+)") }
+end
+
+-- The nodes whose final operations a verdict should name if they failed.
+---@param history sim.Operation[]
+---@return string[]
+local function nodes_of(history)
+  local all, final = {}, {}
+  for _, op in ipairs(history) do
+    all[op.node], final[op.node] = true, op.final and not op.planned or final[op.node]
+  end
+  return sorted.keys(next(final) and final or all)
+end
+
+-- The kinds of operations that never succeeded.
+---@param history sim.Operation[]
+---@return string[]
+local function without_success(history)
+  local has_succeeded = {}
+  for _, op in ipairs(history) do
+    if not op.planned then
+      has_succeeded[op.f] = has_succeeded[op.f] or op.outcome == "ok"
+    end
+  end
+  return lists.filter(sorted.keys(has_succeeded), function(f) return not has_succeeded[f] end)
+end
+
+--- Reads the history in a file as a run that can be judged. Raises a failure if it cannot.
+---@param path string
+---@param given table<string, string|true> the texts of --workload and --consistency-models
+---@return sim.Run run
+---@return string note what was read, and how it is judged
+function lone_history.open(path, given)
+  local text, why = system.read(path)
+  local name, has_times = given.workload --[[@as string?]], nil
+  local history, wrong, status = failure.catch(function()
+    local found
+    found, name, has_times = lone_history.read(failure.need(text, why), name)
+    return found
+  end)
+  history = failure.need(history, ("%s: %s"):format(path, wrong), status)
+  failure.need(lists.filter(history, function(op) return op.outcome == "ok" end)[1],
+    path .. ": no operation succeeded, so there is nothing to judge", TOO_LITTLE)
+  local words, logged = { "--bin", "history", "-w", name }, logged_options(path:match("^.*/") or "")
+  for _, option in ipairs({ "consistency-models", "availability" }) do
+    local chosen = given[option] or logged and logged[option]
+    lists.append(words, chosen and { "--" .. option, chosen } or {})
+  end
+  local opts, end_us = description.copy(failure.need(parser.parse_run(words))), 0
+  for _, op in ipairs(history) do
+    end_us = math.max(end_us, op.complete_us or op.invoke_us)
+  end
+  opts.nodes, opts.time_limit = nodes_of(history), end_us / 1e6
+  local none, failing = { sent = 0, received = 0 }, without_success(history)
+  local run = { opts = opts, workload = name, script = path, history = history, faults = {},
+    problems = json.array(), warnings = json.array(), counts = { clients = none, servers = none },
+    start_us = 0, duration_us = end_us, has_recovered = not logged or nil }
+  if failing[1] and not logged then -- only Maelstrom requires a success of each kind
+    warnings.add(run.warnings, "no success", table.concat(failing, ", "), nil,
+      "none succeeded, which Maelstrom would call invalid")
+  end
+  local models = assert(name):find("^txn%-") and table.concat(opts.consistency_models, ", ")
+  return run, ("%s: %s of %s%s%s"):format(path, format.count(#history, "operation"), name,
+    models and ", judged as " .. models or "",
+    has_times and "" or "; it has no times, so line 12 counts as 0.012 s")
+end
+
+return lone_history

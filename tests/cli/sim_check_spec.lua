@@ -1,0 +1,93 @@
+-- ./sim check on histories that come without their run.
+
+local shell = dofile("tests/cli/shell.lua")
+
+describe("./sim check", function()
+  local sh = shell.open(teardown)
+
+  local function check(text, options)
+    sh:write("history.edn", text)
+    return sh:run(("./sim check %s %s"):format(sh:path("history.edn"), options or ""))
+  end
+
+  for _, case in ipairs({
+    { "echo_1" }, { "unique_ids_2" }, { "broadcast_3c" }, { "g_set -w g-set" }, { "lin_kv" },
+    { "pn_counter -w pn-counter" }, { "kafka_5b" }, { "txn_list_append -w txn-list-append" },
+    { "broadcast_3b --faults partition:n0@0-4", 1 },
+    { "txn_6b -w txn-rw-register --latency 200", 1 },
+    { "../tests/sim/broken/lin_kv_apart", 1 }, { "../tests/sim/broken/kafka_apart", 1 },
+  }) do
+    it("gives both histories of " .. case[1] .. " the verdict of their run", function()
+      local store = sh:path("store")
+      assert.equal(case[2] or 0, sh:run(("./sim test challenges/%s --node-count 3 --rate 30 "
+        .. "--time-limit 4 --no-report --store %s"):format(case[1]:gsub("^%S+", "%0.lua"), store))
+        .status)
+      local whole = sh:run("./sim check " .. store).out:match("[^\n]*")
+      for _, name in ipairs({ "history.edn", "history.jsonl" }) do
+        local ran = sh:run(("./sim check %s/latest/%s"):format(store, name))
+        assert.same({ whole, case[2] or 0 }, { ran.out:match("[^\n]*"), ran.status }, ran.err)
+      end
+    end)
+  end
+
+  it("reads a register of Knossos, in a list, with comments, tags and the nemesis", function()
+    local text = [[
+      ; a comment
+      ({:type :invoke, :f :write, :value 3, :process 0} #_{:type :ok}
+       {:type :info, :f :start, :process :nemesis, :value #{"n1" \a 1/2 1.5M 7N}}
+       #jepsen.history.Op{:type :ok, :f :write, :value 3, :process 0, :error "a \"b\""}
+       {:type :invoke, :f :cas, :value [4 5], :process 1} {:type :fail, :process 1}
+       {:type :invoke, :f :read, :process 2} {:type :ok, :f :read, :value %d, :process 2})]]
+    local ran = check(text:format(3))
+    assert.equal(0, ran.status, ran.err)
+    assert.matches("cas: none succeeded, which Maelstrom would call invalid", ran.out)
+    assert.matches("^INVALID: 1 key is not linearizable", check(text:format(4)).out)
+  end)
+
+  it("takes the consistency models from the option, or from Maelstrom's log", function()
+    local stale = [=[
+      {:type :invoke :value [[:append :x 1]]} {:type :ok :value [[:append :x 1]]}
+      {:type :invoke :process 1 :value [[:r :x nil]]} {:type :ok :process 1 :value [[:r :x []]]}
+      {:type :invoke :value [[:r :x nil]]} {:type :ok :value [[:r :x [1]]]}]=]
+    assert.matches("^INVALID: G%-single%-realtime", check(stale).out)
+    assert.equal(0, check(stale, "--consistency-models serializable").status)
+    assert.matches("\nNot checked: [^\n]* 1SR forbids",
+      check(stale, "--consistency-models 1SR").out)
+    sh:write("jepsen.log", "INFO Command line:\nlein run test --consistency-models serializable\n")
+    local ran = sh:run("./sim check " .. sh:path(""))
+    os.remove(sh:path("jepsen.log"))
+    assert.equal(0, ran.status)
+    assert.matches("3 operations of txn-list-append, judged as serializable", ran.err, 1, true)
+  end)
+
+  it("names the line and the cause of a damage", function()
+    local write = "{:type :invoke :f :write :value 1}\n"
+    for text, cause in pairs({
+      [write .. "{:type :ok :f :write :val"] = "line 2: this { is never closed",
+      [write .. "{:type :ok :value [1}"] = "line 2: expected ] for the [ of line 2, got }",
+      [write .. "{:type :ok :value}"] = "line 2: this map has a key without a value",
+      [write .. '\n{:error "x}'] = "line 3: this string is never closed",
+      [write .. "{:time 12x}"] = "line 2: 12x is not a number",
+      [write .. "\xff"] = "line 2: expected a text in UTF-8",
+      [write .. ("["):rep(500)] = "line 2: values are nested more than 100 deep",
+      [write .. "7"] = "line 2: expected an operation",
+      [write .. "{:type :done}"] = 'line 2: :type is "done"',
+      [write .. write] = "line 2: process 0 begins an operation, but that of line 1 has not ended",
+      [write .. "{:type :ok :process 4}"] = "line 2: process 4 ends an operation that it has not",
+      [write .. "{:type :ok :f :read}"] = "line 2: process 0 ends a read, but began a write",
+      [write .. "{:type :invoke :f :cas :value 1 :process 1}"] = "line 2: expected the value of a",
+      ["{:type :invoke :f :acquire}"] = "from its operations (acquire); name it with -w",
+      ['{"f":"echo"}\n'] = "history.edn: line 1: ",
+    }) do
+      local ran = check(text)
+      assert.equal(255, ran.status, text)
+      assert.matches(cause, ran.err, 1, true)
+    end
+    assert.matches("line 1: this is no operation of echo", check(write, "-w echo").err)
+    assert.same({ 2, 2 }, { check("").status, check(write).status })
+  end)
+
+  it("is where analyze leads", function()
+    assert.matches("./sim check PATH", sh:run("./sim analyze").err, 1, true)
+  end)
+end)
