@@ -72,7 +72,7 @@ describe("a network", function()
   it("slows only the links that a spike names, in both directions", function()
     for where, pattern in pairs({ n0 = "n0", ["n0/n1"] = "^n[01] n[01]$" }) do
       for link, list in pairs((delays(on_network("{ latency = 20 }",
-        MESH .. " --faults spike:" .. where .. "@0-2")))) do
+        MESH .. " --latency 20 --faults spike:" .. where .. "@0-2")))) do
         assert.equal(link:find(pattern) and 200 or 20, list[#list // 2] // 1, link)
       end
     end

@@ -38,7 +38,7 @@ describe("options", function()
       max_writes_per_key = 16, seed = 1, test_count = 1, json = false, store = "store",
       report = true, open = false, log_stderr = false, log_net_send = false,
       log_net_recv = false, color = "auto", help = false,
-      notes = {}, edn = false, ambush = {},
+      notes = {}, is_neutral = { build = true, color = true }, edn = false, ambush = {},
       adversary = {}, fault_scale = 1, may_refuse = false, strict = false,
     }, opts)
   end)
@@ -112,8 +112,8 @@ describe("options", function()
     { { "--faults", "kill@5-4" }, "--faults kill@5-4: expected faults such as kill:n3@4-9 or "
       .. "partition:n1+n2@12-15, in seconds" },
     { { "--faults", "kil:n1@4-5" }, "--faults kil:n1@4-5: did you mean kill?" },
-    { { "--faults", "loss:n1@4-5" },
-      "--faults loss:n1@4-5: loss does not take nodes: leave them out" },
+    { { "--faults", "reorder:n1@4-5" },
+      "--faults reorder:n1@4-5: reorder does not take nodes: leave them out" },
     { { "--faults", "kill:n9@4-5" }, "--faults kill:n9@4-5: there is no node n9" },
     { { "--availability", "2" }, "--availability 2: expected total or a number from 0 to 1" },
     { { "--nodes", "a,,b" },
