@@ -44,6 +44,7 @@ function replication.new(server)
       next = self.first, -- the entry to send next
       match = 0, -- the logs agree up to here
       repaired = 0, -- number of the first append since `next` was last set back
+      set_back_to = 0, -- and its value then
       answered = 0, -- the highest number that it has answered
       heard_at = node.now(),
       is_behind = false, -- the last append had no room for all entries
@@ -173,7 +174,9 @@ function Replication:on_appended(peer, number, reply)
     peer.next = math.max(peer.next, peer.match + 1)
   elseif reply.conflict and number >= peer.repaired then -- earlier appends had the same conflict
     peer.next = math.max(peer.match + 1, math.min(reply.conflict, self.server.log:last() + 1))
-    peer.repaired, peer.is_behind = self.number + 1, true
+    -- A peer that has lost its log refuses the same entries for ever, so it waits for a round.
+    peer.is_behind = peer.next ~= peer.set_back_to
+    peer.repaired, peer.set_back_to = self.number + 1, peer.next
   end
   if peer.is_behind then
     peer.is_behind = false

@@ -71,6 +71,16 @@ describe("a leader", function()
     assert.same({ 2, 1 }, { #sent[1].entries, #sent[2].entries })
   end)
 
+  it("does not repeat at once what a peer that has lost its log refuses", function()
+    local one = lab.leader(3)
+    one:confirm("n1")
+    change(one, "a")
+    for _ = 1, 2 do
+      one:answer(one:take_last("raft_append", "n1"), { term = 1, conflict = 1 })
+    end
+    assert.same({}, one:take("raft_append", "n1"))
+  end)
+
   it("commits what a majority has", function()
     local one = lab.leader(5)
     local answer = change(one, "a")
