@@ -24,7 +24,7 @@ local injectors = {}
 
 local MOMENT = 1e-6 -- seconds; a fault begins after the event that sent the message
 local LEAST_LATENCY = 0.001 -- seconds
-local MAX_FAULTS = 2000
+local MAX_FAULTS, SHORT_LOAD = 2000, 20 -- in a load of up to so many seconds; a longer one has more
 
 ---@param cluster table see sim.run.cluster
 ---@param opts sim.Description
@@ -37,7 +37,8 @@ function injectors.new(cluster, opts, switch)
   end
   return setmetatable({
     world = cluster.world, nodes = cluster.nodes, roles = roles, switch = switch,
-    random = randoms.stream(opts.seed, "adversary"), left = MAX_FAULTS,
+    random = randoms.stream(opts.seed, "adversary"),
+    left = math.floor(MAX_FAULTS * math.max(1, opts.time_limit / opts.fault_scale / SHORT_LOAD)),
     latency = math.max(cluster.max_latency / 1000, LEAST_LATENCY), scale = opts.fault_scale,
     gap = math.min(1 / opts.rate, opts.fault_scale),
     from_us = now_us, to_us = now_us + opts.time_limit * 1e6,
