@@ -50,8 +50,7 @@ local REDRAWS = 2
 
 -- Options that a run may not need, the least harmless first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
-  "topology", "recovery", "may-refuse", "concurrency", "key-count", "loss", "mix", "contention",
-  "warm-up" }
+  "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up" }
 
 local function size_of(trials)
   return #trials.run.opts.nodes + #trials.run.faults + #scenario.load_of(trials.run)
@@ -91,6 +90,9 @@ local function remove_parts(trials, limits)
   local optional = lists.filter(OPTIONAL, function(name) return limits.given[name] == nil end)
   local function simplify()
     reduce.options(trials, optional, limits.args)
+    if not trials.best.opts.recovery and limits.given["may-refuse"] == nil then
+      reduce.options(trials, { "may-refuse" }, trials.best.opts.args) -- else a follower is stuck
+    end
     if not limits.given["node-count"] and not limits.given.nodes then
       reduce.nodes(trials)
     end
