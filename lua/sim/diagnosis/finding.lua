@@ -1,5 +1,7 @@
 --- What `explore` and `shrink` count as a failure of a run.
 
+local workloads = require "sim.workloads"
+
 local finding = {}
 
 --- The kind of a finding, and of the warning behind it, when a script raised an error.
@@ -16,6 +18,14 @@ function finding.script_error(run)
   end
 end
 
+--- Says why the checker's errors prove nothing about the nodes; nil if they do, or if it has none.
+---@param run table see sim.run.runner
+---@return string?
+function finding.excuse(run)
+  local excuse = run.details.failing == "workload" and workloads.get(run.workload).excuse
+  return excuse and excuse(run.results.workload) or nil
+end
+
 --- Returns the check that a run fails, or nil. A defect counts even when Maelstrom accepts the run.
 -- "stats" means only that no operation of some kind succeeded, which a fault can cause.
 ---@param run table see sim.run.runner
@@ -27,6 +37,8 @@ function finding.kind(run)
     return nil
   elseif problem and problem.rule then
     return problem.rule
+  elseif finding.excuse(run) then
+    return problem and "exceptions" or defects and defects[1].kind
   elseif defects and (not failing or failing == "stats" or failing == "defects") then
     return defects[1].kind
   end

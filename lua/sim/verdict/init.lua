@@ -134,6 +134,10 @@ function verdicts.in_search(run)
   local verdict = verdicts.plain(verdicts.of(run))
   if finding.verdict(run) == "unknown" or verdict.mark == "DOUBT" then
     verdict.mark, verdict.valid = "UNKNOWN", "unknown"
+    local excuse = finding.excuse(run)
+    if excuse then
+      verdict.kind, verdict.headline = "inconclusive", excuse
+    end
   end
   return verdict
 end

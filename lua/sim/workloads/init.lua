@@ -26,6 +26,8 @@
 --                  then proof:row(label, text) for its evidence; see sim.diagnosis.defects
 --   has_too_little(result)  whether a result that is not valid only lacks operations to judge. Then
 --                  a run with --load passes. By default that holds for each unknown result
+--   excuse(result)  why an invalid result proves nothing about the nodes, if it does not. The
+--                  verdict stays, but a search counts the run as unknown
 --   symptoms(result)  the names of the kinds of errors in a result, if there are several kinds
 --   timeout(opts)  seconds that a client waits for a reply; default 5
 --   replies        the fields of replies to requests that no operation is named after, by type

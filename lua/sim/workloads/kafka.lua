@@ -380,6 +380,15 @@ local function note_lists(page)
   end
 end
 
+local EXCUSES = {
+  ["out of time"] = {
+    cause = "the final polls ran out of time while they still showed new messages",
+    advice = "Return more messages in a poll, or answer sooner" },
+  ["refused commit"] = {
+    cause = "a commit failed, and Maelstrom's client then drops the messages of its poll",
+    advice = "Retry inside the node before you refuse a commit" },
+}
+
 kafka.words = {
   good = function(result)
     return format.count(result["acknowledged-count"], "message")
@@ -402,6 +411,10 @@ kafka.words = {
         (kind[5] and explain or explain_unseen)(found, page, kind[4], kind[5])
       end
     end
+    local excuse = EXCUSES[result.excuse]
+    if excuse then
+      page:row("Cause", ("%s. %s."):format(excuse.cause, excuse.advice))
+    end
     if result["never-sent"] then
       explain(result["never-sent"], page, "Never sent", NEVER_SENT)
     end
@@ -422,6 +435,10 @@ kafka.words = {
 
 function kafka.has_too_little(result)
   return not result["bad-error-types"][1]
+end
+
+function kafka.excuse(result)
+  return result.excuse and EXCUSES[result.excuse].cause
 end
 
 function kafka.symptoms(result)

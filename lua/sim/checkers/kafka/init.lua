@@ -15,6 +15,7 @@
 -- crash: if a poll shows a message that nobody sent, or a key without any message.
 -- @module sim.checkers.kafka
 
+local excuses = require "sim.checkers.kafka.excuses"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.base.stats"
@@ -107,7 +108,8 @@ end
 --   bad-error-types, those that make the history invalid; for each kind its count and the worst
 --   eight as errs; info-txn-causes; worst-realtime-lag, in seconds. Also realtime-lag, the
 --   distribution of the lags in milliseconds (see sim.checkers.kafka.lag); acknowledged-count,
---   polled-count and key-count; committed-offsets, how many were committed and listed
+--   polled-count and key-count; committed-offsets, how many were committed and listed; excuse, see
+--   sim.checkers.kafka.excuses
 -- @treturn table `lags` of all messages in milliseconds, and `known_us`, when each began to exist
 function kafka.check(history)
   local found = require("sim.checkers.kafka.versions").read(history)
@@ -116,6 +118,10 @@ function kafka.check(history)
   require("sim.checkers.kafka.order").judge(history, found, errors)
   local committed, listed = require("sim.checkers.kafka.commits").judge(history, errors)
   local lags, known_us, worst = require("sim.checkers.kafka.lag").measure(history, found)
+  local late = lists.filter(errors.by_kind["late-poll-skip"] or {}, function(err)
+    return not excuses.is_dropped(history, err.fields)
+  end)
+  errors.by_kind["late-poll-skip"] = late[1] and late
 
   local kinds = value.array(sorted.keys(errors.by_kind))
   local bad = lists.filter(kinds, function(kind) return not WARNINGS[kind] end)
@@ -127,6 +133,7 @@ function kafka.check(history)
     ["valid?"] = valid,
     ["error-types"] = kinds,
     ["bad-error-types"] = bad,
+    excuse = excuses.find(history, bad, errors.by_kind),
     ["info-txn-causes"] = info_causes(history),
     ["worst-realtime-lag"] = {
       time = worst.poll and worst.poll.invoke_us / 1e6 or 0,

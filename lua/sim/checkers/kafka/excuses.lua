@@ -1,0 +1,106 @@
+--- Finds errors that Maelstrom's client causes, and that prove nothing about the nodes.
+---
+---   - If a node refuses a commit, the client drops the messages of its poll and moves past them.
+---   - The final polls end after ten seconds, also when they still show new messages.
+---
+--- The verdict stays Maelstrom's, but a search does not report such a run.
+
+local behind = require "sim.checkers.kafka.behind"
+local lists = require "sim.base.lists"
+
+---@alias sim.kafka.Excuse "refused commit"|"out of time"
+
+---@class sim.kafka.Reader a client in the final polls
+---@field reached table<string, integer> the highest offset of each key that a node has served it
+---@field dropped {key: string, after: number, last: integer}[] the offsets of its failed polls
+---@field has_news boolean its last poll with an answer showed a new message
+---@field process integer
+---@field has_crashed boolean a commit had an unknown outcome, so it has lost its positions
+
+local excuses = {}
+
+---@param history sim.Operation[]
+---@return table<integer, sim.kafka.Reader> by worker
+local function final_readers(history)
+  local readers = {}
+  for _, op in ipairs(history) do
+    local reader = readers[op.worker] or { reached = {}, dropped = {}, has_news = false }
+    local is_first_process = op.process == (reader.process or op.process) -- a later one has no logs
+    if op.final and op.f == "poll" and is_first_process and (op.outcome == "ok" or op.commit) then
+      readers[op.worker], reader.process, reader.has_news = reader, op.process, false
+      for key, offset in pairs(op.commit or behind.highest_offsets(op)) do
+        local after = reader.reached[key] or -math.huge
+        if offset > after then
+          reader.reached[key], reader.has_news = offset, true
+          if op.outcome ~= "ok" then
+            table.insert(reader.dropped, { key = key, after = after, last = offset })
+          end
+        end
+      end
+      reader.has_crashed = op.outcome == "info"
+    end
+  end
+  return readers
+end
+
+---@param readers table<integer, sim.kafka.Reader>
+---@param key string
+---@param offset integer
+---@return sim.kafka.Excuse?
+local function why_unseen(readers, key, offset)
+  local found
+  for _, reader in pairs(readers) do
+    local is_ahead = (reader.reached[key] or -math.huge) < offset
+    if reader.has_crashed and is_ahead or lists.filter(reader.dropped, function(range)
+      return range.key == key and range.after < offset and offset <= range.last
+    end)[1] then
+      return "refused commit"
+    elseif reader.has_news and is_ahead then
+      found = "out of time"
+    end
+  end
+  return found
+end
+
+--- Whether a client dropped a poll of a log between the two polls of a skip.
+---@param history sim.Operation[]
+---@param skip {key: string, ops: sim.Operation[]}
+---@return boolean
+function excuses.is_dropped(history, skip)
+  local before, after = skip.ops[1], skip.ops[2]
+  for _, op in ipairs(history) do
+    if op.invoke_index >= after.invoke_index then
+      break
+    elseif op.process == after.process and op.invoke_index > before.invoke_index
+      and op.outcome == "fail" and op.commit and op.commit[skip.key] then
+      return true
+    end
+  end
+  return false
+end
+
+--- Says why errors prove nothing; nil if one of them does.
+---@param history sim.Operation[]
+---@param kinds string[] of the errors that make the history invalid
+---@param by_kind table<string, {at: sim.Operation, fields: table}[]>
+---@return sim.kafka.Excuse?
+function excuses.find(history, kinds, by_kind)
+  local readers, found = kinds[1] and final_readers(history), nil
+  for _, kind in ipairs(kinds) do
+    for _, err in ipairs(by_kind[kind]) do
+      local excuse
+      if kind == "unseen" or kind == "lost-write" then
+        excuse = why_unseen(readers, err.fields.key, err.at.result)
+      elseif kind == "poll-skip" and excuses.is_dropped(history, err.fields) then
+        excuse = "refused commit"
+      end
+      if not excuse then
+        return nil
+      end
+      found = found or excuse
+    end
+  end
+  return found
+end
+
+return excuses
