@@ -233,6 +233,17 @@ describe("--bin", function()
     end
   end)
 
+  it("builds Rust in the project's own target, if it has one", function()
+    if not has("cargo") then
+      return pending("needs Rust")
+    end
+    write("built/Cargo.toml", '[package]\nname = "built"\nversion = "0.1.0"\n')
+    write("built/src/main.rs", "fn main() { std::process::exit(7) }\n")
+    write("built/target/debug/deps/none", "")
+    assert.matches("exited with status 7", test("./built", "--real-time").out)
+    assert.equal(7, sh:run(sh:path("built/target/debug/built")).status)
+  end)
+
   it("builds Rust with threads natively, under the name that Cargo.toml gives it", function()
     if not has("cargo") then
       return pending("needs Rust")

@@ -10,13 +10,22 @@ local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
 -- The arguments are the name of a program and more options of Cargo, or a file without a package.
--- All packages share one folder for their builds, so common dependencies are compiled once.
+-- A package that was built before is built in its own target folder, in the same profile. All
+-- others share one folder for their builds, so common dependencies are compiled once.
 -- There Cargo takes local packages of one name for the same, as it does with copies of a first
 -- solution. So we note whose build it has, and remove that of another folder. The lock keeps
 -- another command from doing that before we have copied our program.
 local BUILD = [[
 for=${target:+--target $target}
 case $1 in *.rs) exec rustc -O --edition 2021 $for -o "$program" "$1"; esac
+own=$(cargo metadata --no-deps --offline --format-version 1 2>/dev/null |
+  sed -n 's/.*"target_directory":"\([^"\\]*\)".*/\1/p')
+for profile in release debug; do
+  [ -z "$target" ] && [ -d "$own/$profile/deps" ] && [ -w "$own/$profile" ] || continue
+  cargo build --quiet $([ $profile = debug ] || echo --release) --bin "$@" &&
+    rm -f "$program" && cp "$own/$profile/$1" "$program"
+  exit
+done
 mkdir -p "$cache/cargo"
 ! command -v flock >/dev/null || { exec 9>"$cache/cargo/lock" && flock 9; }
 cargo tree --prefix none 2>/dev/null | sed -n 's/ (\*)$//; / (\//p' | while read -r name place; do
