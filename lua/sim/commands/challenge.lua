@@ -20,7 +20,7 @@ local show = require "sim.grade.show"
 local system = require "sim.base.system"
 local verdicts = require "sim.verdict"
 
-local NOT_PASSED, CANNOT_JUDGE, BAD_OPTIONS = 1, 2, failure.BAD_OPTIONS
+local NOT_PASSED, CANNOT_JUDGE = 1, 2
 local PASSED = "store/challenges.json" -- by challenge: the last program, and whether it passed
 local FORMAT = 1 -- of that file, and of --json
 
@@ -28,13 +28,13 @@ local names = lists.map(challenges.all, function(task) return task.name end)
 
 local challenge = {
   summary = "see whether a program passes a Gossip Glomers challenge",
-  usage = { "[NAME PROGRAM [OPTIONS] [-- ARGUMENTS]]" },
+  usage = { "[NAME [PROGRAM] [OPTIONS] [-- ARGUMENTS]]", "PROGRAM [OPTIONS] [-- ARGUMENTS]" },
   about = {
     "Runs a challenge with the options of its page at https://fly.io/dist-sys, and compares your "
       .. "figures with its limits, with our solution and with published ones. NAME is 3d, or 3 for "
       .. "3a to 3e, or a workload such as lin-kv, or all for every challenge that the program "
       .. "handles. PROGRAM may be a repository: then each challenge gets the program that is named "
-      .. "after it.",
+      .. "after it. NAME is all by default, and PROGRAM the current folder.",
     "It runs one seed of each challenge, and then more while time remains; all must pass. Ctrl-C "
       .. "prints what is known. A pass is marked with ! if many operations failed, if the nodes "
       .. "differ in the end, or if there are defects or warnings.",
@@ -43,7 +43,8 @@ local challenge = {
   examples = {
     { "do I pass 3d?", "challenge 3d mine.lua" },
     { "all broadcast challenges, in Python", "challenge 3 mine.py" },
-    { "a whole repository", "challenge all ." },
+    { "a whole repository", "challenge ." },
+    { "its program for 3c", "challenge 3c" },
   },
   operand = { name = "NAME", values = { "all", table.unpack(names) } },
   options = {
@@ -67,6 +68,18 @@ local challenge = {
   status = "0 passed, 1 not passed, 2 interrupted or cannot judge, 254 bad options, "
     .. "255 could not run",
 }
+
+-- One word is enough: a challenge means the current folder, and a program means all challenges.
+function challenge.presets(opts)
+  local word = opts.operand
+  if not word or opts.given.bin then
+    return {}
+  elseif entries.is_name(word) or not (word:find("[./]") or system.exists(word)) then
+    return { bin = "." }
+  end
+  opts.operand = "all"
+  return { bin = kinds.quote(word) }
+end
 
 local function suggest(text, command)
   io.stdout:write(text, "\n", table.concat(show.command(command, 80), "\n"), "\n")
@@ -117,7 +130,12 @@ local function list()
     io.stdout:write(task == challenges.others[1] and "\nMaelstrom's other workloads:\n" or "", line,
       "\n")
   end
-  io.stdout:write("\nTo run one: " .. program.sim .. " challenge 3d mine.lua\n")
+  io.stdout:write((([[
+
+To run one:                        SIM challenge 3d mine.lua
+To find its program here:          SIM challenge 3d
+To judge all that are in a folder: SIM challenge .
+]]):gsub("SIM", function() return program.sim end)))
   return 0
 end
 
@@ -158,9 +176,6 @@ end
 function challenge.main(opts)
   if not opts.operand then
     return list()
-  elseif not opts.bin then
-    return nil, ("expected a program, as in %s challenge %s mine.lua"):format(program.sim,
-      opts.operand), BAD_OPTIONS
   end
   local chosen, missing = entries.of(opts)
   local sheets = lists.map(chosen, function(entry) return { entry = entry, attempts = {} } end)

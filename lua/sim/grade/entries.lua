@@ -21,11 +21,22 @@ local function workload_of(task)
 end
 
 -- The challenges that a name such as 3d, 3, kafka or all stands for.
-local function named(name)
-  local chosen = lists.filter(challenges.all, function(task)
+local function matching(name)
+  return lists.filter(challenges.all, function(task)
     return name == "all" or task.name == name or task.name:match("^%d+") == name
       or workload_of(task) == name
   end)
+end
+
+--- Whether a word stands for some challenges.
+---@param word string
+---@return boolean
+function entries.is_name(word)
+  return matching(word)[1] ~= nil
+end
+
+local function named(name)
+  local chosen = matching(name)
   failure.need(chosen[1],
     ("there is no challenge %q; %s challenge lists them"):format(name, ours.sim), BAD_OPTIONS)
   return chosen

@@ -2,6 +2,7 @@
 -- sim.grade.rounds runs them.
 
 local batch = require "sim.batch"
+local build = require "sim.program.build"
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -12,6 +13,7 @@ local lists = require "sim.base.lists"
 local options = require "sim.options"
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
+local program = require "sim.program"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.verdict"
 local workloads = require "sim.workloads"
@@ -20,6 +22,8 @@ local workloads = require "sim.workloads"
 -- answer on every machine that is quick enough. An operation counts as several messages.
 local MOST_SEEDS = 10
 local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION = 600000, 300000, 4 -- messages
+
+local HEAVY_RATE = 1000 -- operations a second, from which a challenge first runs at a tenth of them
 
 local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge has its own share
 
@@ -35,6 +39,7 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field problem string? why the program cannot run
 ---@field status integer? the exit status for that problem
 ---@field opts sim.Description? of the first run
+---@field is_reduced boolean? it has failed at a tenth of the load; `opts` describes that run
 ---@field our_opts sim.Description? the same run with our solution, if there are figures to compare
 ---@field ours sim.Attempt? its outcome
 ---@field awaits_ours boolean?
@@ -48,6 +53,7 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field verdict sim.Verdict of all its seeds
 ---@field tried sim.Tried
 ---@field is_passed boolean in the seeds that ran
+---@field is_reduced boolean? it has failed at a tenth of the load
 ---@field cannot_judge boolean? only limits of ours kept it from passing
 ---@field problem string? why the program could not run; then there is nothing more
 ---@field opts sim.Description? of the first run
@@ -89,6 +95,24 @@ function grade.fall_back(entry, limited)
   entry.flags = { "--real-time" }
   return ("%s runs in real time, since virtual time cannot judge it. %s"):format(
     format.clean(entry.bin), limited.verdict.limit)
+end
+
+--- The run at a tenth of the load that comes before a heavy one; nil for any other. In real time it
+--- would take as long as the full run.
+---@param opts sim.Description
+---@return sim.Description?
+function grade.reduced(opts)
+  return opts.rate >= HEAVY_RATE and opts.engine.is_virtual
+    and description.vary(opts, { rate = opts.rate / 10 }) or nil
+end
+
+--- Whether the program of an entry has to be built before it can run.
+---@param entry sim.Entry
+---@return boolean
+function grade.needs_build(entry)
+  local words = kinds.command_words(entry.bin) or {}
+  local path = words[1] and program.locate(words[1], words[2] ~= nil)
+  return path ~= nil and failure.catch(build.is_pending, path) == true
 end
 
 --- Runs tests, see sim.batch.
@@ -227,7 +251,7 @@ function grade.of(sheet)
   local blamed = lists.filter(failed, function(attempt) return not attempt.verdict.limit end)
   local invalid = lists.filter(blamed, function(attempt) return attempt.verdict.valid ~= true end)
   local result = { task = task, bin = bin, opts = sheet.opts, attempts = attempts,
-    ours = sheet.ours, tried = tried_in(attempts),
+    is_reduced = sheet.is_reduced, ours = sheet.ours, tried = tried_in(attempts),
     is_passed = not failed[1], passed_count = #attempts - #failed,
     cannot_judge = failed[1] and not blamed[1] or nil,
     shown = invalid[1] or blamed[1] or failed[1] or attempts[1],

@@ -1,5 +1,6 @@
 --- Runs the challenges in rounds, on all processors: one seed of each first, and then more seeds
---- while time remains.
+--- while time remains. Each program runs as soon as it is built, a heavy challenge at first with a
+--- tenth of its load.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -21,6 +22,7 @@ local MINUTE = 60 -- seconds, without --for and --seeds
 ---@class sim.Listener
 ---@field note fun(text: string) gets what the user should know about a program
 ---@field first fun(sheet: sim.Sheet) the first seed has run, or the program cannot run
+---@field provisional fun(sheet: sim.Sheet) it has passed at a tenth of the load
 ---@field more fun(seconds: number?) more seeds begin
 ---@field done fun() a sheet has become final
 
@@ -97,41 +99,107 @@ local function is_lighter(a, b)
   return weight(a.opts) < weight(b.opts) or weight(a.opts) == weight(b.opts) and a.place < b.place
 end
 
+---@class sim.Round the first seeds of some sheets
+---@field wanted sim.Wanted
+---@field listener sim.Listener
+---@field limited sim.Sheet[] those that a limit of virtual time has ended
+---@field later sim.RunJob[] full runs after reduced ones, and the runs of our solutions
+
+-- Lets a sheet run again in real time if a limit of ours has ended its run. Returns whether it did.
+---@param round sim.Round
+---@param sheet sim.Sheet
+---@param outcome table
+---@return boolean
+local function falls_back(round, sheet, outcome)
+  local is_limited = outcome.verdict and outcome.verdict.limit
+  if not (is_limited and grade.may_fall_back(sheet.entry, sheet.opts)) then
+    return false
+  end
+  round.listener.note(grade.fall_back(sheet.entry, outcome))
+  table.insert(round.limited, sheet)
+  return true
+end
+
+---@param round sim.Round
+---@param sheet sim.Sheet
+---@param outcome table of its first seed
+---@param seeds integer? how many should run, if that is known
+local function take_first(round, sheet, outcome, seeds)
+  sheet.problem, sheet.attempts = outcome.problem, { not outcome.problem and outcome or nil }
+  sheet.seeds = sheet.problem and 0 or seeds or grade.seeds(sheet, round.wanted.duration ~= nil)
+  sheet.is_final = #sheet.attempts >= sheet.seeds and not sheet.awaits_ours
+  round.listener.first(sheet)
+end
+
+-- Lets our solution run later, for the figures beside those of a sheet.
+---@param round sim.Round
+---@param sheet sim.Sheet
+local function add_ours(round, sheet)
+  if not sheet.our_opts or sheet.awaits_ours then
+    return
+  end
+  sheet.awaits_ours = true
+  table.insert(round.later, { opts = sheet.our_opts, take = function(outcome)
+    sheet.ours, sheet.awaits_ours = not outcome.problem and outcome or nil, false
+    sheet.is_final = sheet.seeds ~= nil and #sheet.attempts >= sheet.seeds
+    round.listener.done()
+  end })
+end
+
+-- The first run of a sheet that is prepared. At a tenth of the load only a failure is final.
+---@param round sim.Round
+---@param sheet sim.Sheet
+---@return sim.RunJob
+local function first_job(round, sheet)
+  local full = { opts = sheet.opts, take = function(outcome)
+    if not falls_back(round, sheet, outcome) then
+      take_first(round, sheet, outcome, round.wanted.seeds)
+    end
+  end }
+  local reduced = grade.reduced(sheet.opts)
+  if not reduced then
+    add_ours(round, sheet)
+    return full
+  end
+  return { opts = reduced, take = function(outcome)
+    if falls_back(round, sheet, outcome) then
+      return
+    elseif outcome.problem or outcome.verdict.valid == false then
+      sheet.opts, sheet.is_reduced = reduced, true
+      return take_first(round, sheet, outcome, 1)
+    end
+    table.insert(round.later, full)
+    add_ours(round, sheet)
+    if outcome.verdict.valid == true then
+      round.listener.provisional(sheet)
+    end
+  end }
+end
+
 -- Runs the first seed of some sheets. Returns those that a limit of virtual time has ended.
 ---@param sheets sim.Sheet[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
 ---@return sim.Sheet[]
 local function run_first(sheets, wanted, listener)
-  local steps, our_steps, limited = {}, {}, {}
-  for _, sheet in ipairs(sheets) do
-    local function take(outcome)
-      local is_limited = outcome.verdict and outcome.verdict.limit
-      if is_limited and grade.may_fall_back(sheet.entry, sheet.opts) then
-        listener.note(grade.fall_back(sheet.entry, outcome))
-        table.insert(limited, sheet)
-        return
-      end
-      sheet.problem, sheet.attempts = outcome.problem, { not outcome.problem and outcome or nil }
-      sheet.seeds = sheet.problem and 0 or wanted.seeds
-        or grade.seeds(sheet, wanted.duration ~= nil)
-      sheet.is_final = #sheet.attempts >= sheet.seeds and not sheet.awaits_ours
-      listener.first(sheet)
-    end
-    local function take_ours(outcome)
-      sheet.ours, sheet.awaits_ours = not outcome.problem and outcome or nil, false
-      sheet.is_final = sheet.seeds ~= nil and #sheet.attempts >= sheet.seeds
-      listener.done()
+  local round, ready = { wanted = wanted, listener = listener, limited = {}, later = {} }, {}
+  local function run_ready()
+    table.sort(ready, is_lighter)
+    run(ready)
+    ready = {}
+  end
+  for place, sheet in ipairs(sheets) do
+    if ready[1] and (place == 2 or grade.needs_build(sheet.entry)) then
+      run_ready() -- no verdict waits for the build of another program, and the first for nothing
     end
     if machine.wait(0) and prepare(sheet, wanted, listener, sheets) then
-      table.insert(steps, { opts = sheet.opts, take = take, place = #steps })
-      sheet.awaits_ours = sheet.our_opts ~= nil
-      our_steps[#our_steps + 1] = sheet.our_opts and { opts = sheet.our_opts, take = take_ours }
+      table.insert(ready, first_job(round, sheet))
+      ready[#ready].place = place
     end
   end
-  table.sort(steps, is_lighter)
-  run(lists.append(steps, our_steps))
-  return limited
+  run_ready()
+  run(round.later)
+  return round.limited
 end
 
 -- The later seeds: the second of each sheet, then the third, and so on.
@@ -166,10 +234,7 @@ end
 function rounds.run(sheets, wanted, listener)
   local seconds = wanted.duration or not wanted.seeds and MINUTE or nil
   local deadline = seconds and machine.now() + seconds
-  -- The first verdict does not wait until the other programs are built.
-  local limited = run_first({ sheets[1] }, wanted, listener)
-  lists.append(limited, run_first({ table.unpack(sheets, 2) }, wanted, listener))
-  run_first(limited, wanted, listener)
+  run_first(run_first(sheets, wanted, listener), wanted, listener)
   local steps, left = later_steps(sheets, listener), deadline and deadline - machine.now()
   if steps[1] and machine.wait(0) and (not left or left > 0) then
     listener.more(left)

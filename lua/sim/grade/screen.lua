@@ -79,16 +79,29 @@ function screen.new(sheets, opts, has_program, shows_problems)
     end
   end
 
+  local function brief(line)
+    io.stderr:write(line)
+    has_briefs = true
+  end
+
+  local brief_style = { color = terminal.has_color(2), ascii = style.ascii, width = style.width }
+
+  local function is_quick(sheet)
+    return #sheets == 1 and sheet.opts.engine.is_script
+  end
+
+  function self.provisional(sheet)
+    if not (opts.json or is_quick(sheet)) then
+      brief(show.provisional(sheet.entry, brief_style, has_program))
+    end
+  end
+
   function self.first(sheet)
     failure.need(shows_problems or not sheet.problem, sheet.problem, sheet.status)
     local is_next = sheet == sheets[printed + 1]
       and (sheet.is_final or sheet.seeds == 1 and #sheets == 1)
-    local is_quick = #sheets == 1 and sheet.opts.engine.is_script
-    if not (opts.json or sheet.problem or is_next or is_quick) then
-      local brief_style = { color = terminal.has_color(2), ascii = style.ascii,
-        width = style.width }
-      io.stderr:write(show.brief(grade.of(sheet), brief_style))
-      has_briefs = true
+    if not opts.json and (sheet.problem or not (is_next or is_quick(sheet))) then
+      brief(show.brief(grade.of(sheet), brief_style, has_program))
     end
     self.done()
   end

@@ -44,6 +44,8 @@ local function summary(result, signs)
   local parts = { ("%d of %s passed"):format(result.passed_count, format.count(#attempts, "seed")) }
   if not result.opts.engine.is_virtual then
     parts[1] = parts[1] .. " in real time"
+  elseif result.is_reduced then
+    parts[1] = "failed at a tenth of the load"
   end
   if total(attempts, "operations") > 0 then
     local share = total(attempts, "ok") / total(attempts, "operations")
@@ -136,12 +138,25 @@ end
 --- Returns one line for a grade whose text comes later.
 ---@param result sim.Grade
 ---@param style table see cli.terminal
+---@param has_program boolean whether to name the program
 ---@return string
-function show.brief(result, style)
+function show.brief(result, style, has_program)
+  local where = has_program and " in " .. format.clean(result.bin) or ""
   local line, why = headline(result, style), not result.is_passed and result.verdict.headline
-  local room = (style.width or WIDTH) - #result.task.name - #result.task.title - 2 * INDENT
-  why = why and ": " .. format.cut(format.clean(why), math.max(room, LABEL))
-  return line .. (why or "") .. "\n"
+  local room = (style.width or WIDTH) - #result.task.name - #result.task.title - #where - 2 * INDENT
+  why = why and ": " .. format.cut(format.clean(why), style.width and math.max(room, LABEL) or 200)
+  return line .. where .. (why or "") .. "\n"
+end
+
+--- Returns the line for a pass at a tenth of the load.
+---@param entry sim.Entry
+---@param style table
+---@param has_program boolean
+---@return string
+function show.provisional(entry, style, has_program)
+  return ("%s%s%s: passes at a tenth of the load (provisional)\n"):format(
+    terminal.paint(style, "dim", (" . %-2s "):format(entry.task.name)), entry.task.title,
+    has_program and " in " .. format.clean(entry.bin) or "")
 end
 
 -- A compiler may print hundreds of lines. Its first errors matter, and the advice at the end.
@@ -196,7 +211,8 @@ function show.data(result)
     passed = result.is_passed, ["seed-count"] = #runs, ["passed-count"] = result.passed_count,
     limits = result.task.limits, doubts = json.array(result.doubts), runs = runs,
     ["cannot-judge"] = result.cannot_judge, engine = result.opts and result.opts.engine.name,
-    [verdicts.KEY] = result.verdict, tried = result.tried,
+    ["reduced-load"] = result.is_reduced, [verdicts.KEY] = result.verdict,
+    tried = result.tried,
     problem = result.problem and format.clean(result.problem) }
 end
 

@@ -75,6 +75,13 @@ function build.is_source(path)
   return is_built(path) or find(path) ~= nil
 end
 
+--- Whether a path is source code that is not built yet.
+---@param path string
+---@return boolean
+function build.is_pending(path)
+  return not is_built(path) and find(path) ~= nil
+end
+
 --- Whether a path is source code that is not built yet, and we would have to guess how to do that.
 ---@param path string
 ---@return boolean

@@ -31,7 +31,7 @@ local TITLES = {
 
 -- A number alone names a challenge only after these words: not in "python3" or "v2".
 local BEFORE_NUMBER = { "", "c", "ch", "chall", "challenge", "challenges", "task", "problem", "cmd",
-  "bin", "src", "maelstrom" }
+  "bin", "src", "maelstrom", "mine" }
 
 local names = {}
 

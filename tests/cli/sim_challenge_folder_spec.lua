@@ -1,0 +1,64 @@
+-- ./sim challenge with one word, and the order in which it judges a folder.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+
+describe("./sim challenge in a folder", function()
+  local sh = shell.open(teardown)
+
+  local function sim(folder, words)
+    return sh:run(("sh -c 'mkdir -p %s && cd %s && exec %s/sim %s'"):format(sh:path(folder),
+      sh:path(folder), sh.root, words))
+  end
+
+  it("takes a folder alone, or a challenge alone", function()
+    sim("two", "new echo")
+    sim("two", "new 3a --solution")
+    local ran = sim("two", "challenge . --seeds 1")
+    assert.matches(" 1  Echo\n +program: ./mine_echo.lua\n.* 3a .*1 of 2 passed", ran.out)
+    ran = sim("two", "challenge 3a --seeds 1")
+    assert.same({ 0, "./broadcast_3a.lua" }, { ran.status, ran.out:match("program: (%S+)") })
+    assert.matches("challenge 3d\n.*challenge %.\n$", sim("two", "challenge").out)
+    assert.matches("there is no challenge", sim("two", "challenge 9z").err)
+  end)
+
+  it("finds the starters that new writes, also by the name of a workload", function()
+    assert.matches("challenge 1 mine_1.py", sim("starters", "new echo --lang python").out)
+    sim("starters", "new 4")
+    local found = json.decode(sim("starters", "challenge . --seeds 1 --json").out).challenges
+    assert.same({ "./mine_1.py", "./mine_4.lua" }, { found[1].program, found[2].program })
+  end)
+
+  it("takes a failure at a tenth of the load as final", function()
+    sim("bad", "new 2")
+    local ran = sim("bad", "challenge 2")
+    assert.equal(1, ran.status)
+    assert.matches("failed at a tenth of the load.*%-%-rate 100 ", ran.out)
+    local found = json.decode(sim("bad", "challenge 2 --json").out).challenges[1]
+    assert.same({ true, 1 }, { found["reduced-load"], found["seed-count"] })
+  end)
+
+  it("does not count a pass at a tenth of the load", function()
+    sim("late", "new 1 --solution")
+    sh:write("late/unique_ids.lua", [[
+      local node, count = require "hearsay", 0
+      node.on("generate", function()
+        count = count + 1
+        return { type = "generate_ok", id = node.id .. " " .. count % 5000 }
+      end)]])
+    local ran = sim("late", "challenge . --seeds 1")
+    assert.matches("2  Unique ids in ./unique_ids.lua: passes at a tenth of the load (provisional)",
+      ran.err, 1, true)
+    assert.equal(1, ran.status)
+    assert.matches("0 of 1 seed passed.*%-%-rate 1000 ", ran.out)
+  end)
+
+  it("judges each program before it builds the next", function()
+    sim("built", "new 3a")
+    for _, name in ipairs({ "echo", "unique_ids", "kafka_5a" }) do
+      sh:write(("built/%s.c"):format(name), "int main(void) { return 1; }\n")
+    end
+    assert.matches("building[^\n]*echo.*building[^\n]*unique.* in ./unique_ids.c.*building[^\n]*"
+      .. "kafka", sim("built", "challenge . --seeds 2").err)
+  end)
+end)
