@@ -44,13 +44,14 @@ LIVE := $(shell scripts/libs has nats && echo live)
 # The supervisor runs native programs in virtual time. It exists for Linux on x86-64.
 SUPERVISOR := $(if $(shell $(CC) -dumpmachine 2>/dev/null | grep '^x86_64.*linux'),build/native/supervisor)
 SUPERVISOR_OBJECTS = $(patsubst %.c,$(BUILD)/native/%.o,$(filter core/supervisor/%,$(SOURCES)) \
-  $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c))
+  $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
+  $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
 # The unit tests replace functions when they are linked, which Apple's linker cannot do.
 TESTS := $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard tests/c/test_*.c)))
 TEST_HELPERS = $(patsubst %.c,$(BUILD)/%.o,$(filter-out tests/c/test_%,$(wildcard tests/c/*.c)))
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
-SPECS = $(sort $(shell find tests -name '*_spec.lua' 2>/dev/null))
+SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/servers/*' 2>/dev/null))
 SLOW_SPECS = $(shell grep '^tests/' tests/slow.txt 2>/dev/null)
 
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
@@ -130,7 +131,7 @@ $(BUILD)/supervisor: $(SUPERVISOR_OBJECTS)
 # The one executable has the supervisor linked in, unless it has a sanitizer.
 ifneq ($(if $(SAN),,$(SUPERVISOR)),)
 $(BUILD)/hearsay $(BUILD)/hearsay-static: $(BUILD)/native/supervisor_main.o \
-  $(filter-out %/main.o $(BUILD)/native/core/base/%,$(SUPERVISOR_OBJECTS))
+  $(filter-out %/main.o $(BUILD)/native/core/base/% $(BUILD)/native/core/wire/%,$(SUPERVISOR_OBJECTS))
 endif
 
 $(BUILD)/native/supervisor_main.o: core/supervisor/main/main.c $(BUILD)/native/core/supervisor/main/main.o
@@ -239,6 +240,18 @@ test-native: ## run a program of each installed language in virtual time, and in
 	@$(MAKE) -s all executables
 	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) ./node --lua scripts/busted.lua \
 	  -o plainTerminal tests/native/languages_spec.lua tests/native/explore_spec.lua
+
+test-servers: ## run etcd, Redis, Sentinel and Serf in virtual time; it unpacks them into vendor/local
+	@scripts/deps build test
+	@scripts/deps servers
+	@$(MAKE) -s all executables
+	@scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
+
+survive-servers: ## explore finds nothing in etcd, and in Redis with fsync=always (SEEDS=200)
+	@scripts/deps build
+	@scripts/deps servers
+	@$(MAKE) -s all
+	for name in redis etcd; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
 
 test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
 	@scripts/deps build test

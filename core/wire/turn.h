@@ -23,7 +23,8 @@ enum turn_todo {
   TURN_RESTART, /* start it after a kill, with the files that it had */
   TURN_KILL,
   TURN_RUN,
-  TURN_POWER_OFF /* kill it, and lose some of what it has not synced */
+  TURN_POWER_OFF, /* kill it, and lose some of what it has not synced */
+  TURN_KERNEL     /* a server is paused or was killed, so only its sockets go on */
 };
 
 struct turn_head {
@@ -44,8 +45,9 @@ enum turn_status {
 };
 
 enum turn_note {
-  TURN_NOTE_FAILURE = 'f', /* an enum ending, then a sentence that follows the node's name */
-  TURN_NOTE_REFUSAL = 'r', /* what the program did, as in "called mkfifo" */
+  TURN_NOTE_FAILURE = 'f',     /* an enum ending, then a sentence that follows the node's name */
+  TURN_NOTE_REFUSAL = 'r',     /* what the program did, as in "called mkfifo" */
+  TURN_NOTE_UNREACHABLE = 'u', /* an address outside the simulation that a server has tried */
 
   /* These have no text. The simulator counts them. */
   TURN_NOTE_SYNC = 'Y',

@@ -45,6 +45,7 @@ struct process {
   int id, group, session; /* as the program sees them */
   int pidfd;
   int has_ended;
+  int is_root;            /* we have started it. A server may have several such */
   int is_stopped;         /* by a signal such as SIGSTOP */
   int untold_status;      /* that it has stopped or goes on, until the parent has waited for that */
   struct process *parent; /* NULL once the parent has waited for it */
@@ -121,7 +122,9 @@ struct node {
   struct thread **threads; /* in the order of their births */
   int thread_count;
   struct thread *current; /* the thread that ran last; NULL if it has ended */
-  struct process *processes, *root;
+  struct process *processes;
+  struct process *root; /* the first that we started, or the first of these that has ended */
+  int is_server;        /* it has sockets in place of stdin and stdout: see net/net.h */
   int next_id;
   int root_status;    /* as waitpid gave it */
   uint64_t tries;     /* how often we have tried a call */

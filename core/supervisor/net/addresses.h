@@ -1,0 +1,24 @@
+/* addresses.h - socket addresses and other values in the program's memory. */
+#ifndef HEARSAY_SUPERVISOR_NET_ADDRESSES_H
+#define HEARSAY_SUPERVISOR_NET_ADDRESSES_H
+
+#include "supervisor/net/sock.h"
+
+struct address {
+  uint32_t ip;
+  int port; /* for netlink, the socket's number */
+};
+
+/* Reads a struct sockaddr_in. Returns 0, or -errno. */
+int addresses_read(const struct thread *t, long at, long length, struct address *a);
+
+/* Checks that a socket can send to an address, in which 0 becomes the node itself. Returns 0, or
+ * -errno after a warning. */
+int addresses_route(const struct sock *s, struct address *to);
+
+/* Stores an address in the family of a socket, as far as the length at `length_at` allows, and then
+ * its full length. Does nothing if `at` is 0. Returns 0, or -errno. */
+int addresses_write(const struct thread *t, const struct sock *s, long at, long length_at,
+                    struct address a);
+
+#endif

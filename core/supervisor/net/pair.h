@@ -1,0 +1,31 @@
+/* pair.h - what the program has in place of a network socket: one end of a pair of Unix sockets. We
+ * keep the other end. So read, epoll, dup, fork and close are the kernel's own.
+ *
+ * The bytes of a connection flow through the pair. Other sockets use it only to become readable.
+ * `copy` is our copy of the program's end. */
+#ifndef HEARSAY_SUPERVISOR_NET_PAIR_H
+#define HEARSAY_SUPERVISOR_NET_PAIR_H
+
+#include "supervisor/net/sock.h"
+
+/* Gives the program its end, with the flags of socket(). Returns the descriptor, or -errno. */
+long pair_open(struct thread *t, struct sock *s, long flags);
+
+/* Closes our end, so that the program's has hung up. With s->error, it has an error too. */
+void pair_close(struct sock *s);
+
+/* Returns s->error, and clears it. */
+int pair_take_error(struct sock *s, int copy);
+
+/* Makes the program's end readable, and undoes that. */
+void pair_ring(struct sock *s);
+void pair_hush(struct sock *s, int copy);
+
+/* Makes it unwritable, and undoes that. */
+void pair_plug(int copy);
+void pair_unplug(const struct sock *s);
+
+/* Sets `hang_up` of the sockets that the program has closed. */
+void pair_look_for_hang_ups(void);
+
+#endif

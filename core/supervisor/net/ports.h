@@ -1,0 +1,19 @@
+/* ports.h - which socket has which port. */
+#ifndef HEARSAY_SUPERVISOR_NET_PORTS_H
+#define HEARSAY_SUPERVISOR_NET_PORTS_H
+
+#include "supervisor/net/sock.h"
+
+/* Makes the choice of free ports repeat. */
+void ports_reset(void);
+
+/* Whether another socket keeps this one from an address. */
+int ports_is_taken(const struct sock *s, uint32_t ip, int port);
+
+/* Gives a socket a free port, unless it has one. Returns 0, or -errno. */
+int ports_assign(struct sock *s);
+
+/* The listener for a SYN, or the socket for a datagram; or NULL. */
+struct sock *ports_receiver_of(const struct segment *g);
+
+#endif

@@ -1,0 +1,108 @@
+/* sock.h - a socket of a server, and the table of all of them. */
+#ifndef HEARSAY_SUPERVISOR_NET_SOCK_H
+#define HEARSAY_SUPERVISOR_NET_SOCK_H
+
+#include "supervisor/net/segment.h"
+#include "supervisor/tracee/node.h"
+
+enum sock_type { SOCK_IS_TCP, SOCK_IS_UDP, SOCK_IS_NETLINK };
+
+enum sock_state {
+  SOCK_FRESH, /* all sockets but those of TCP stay so until they are closed */
+  SOCK_LISTENING,
+  SOCK_CONNECTING, /* it has sent a SYN */
+  SOCK_HALF_OPEN,  /* it has answered one */
+  SOCK_OPEN,
+  SOCK_DEAD /* the network no longer knows it. The program may still have its descriptor */
+};
+
+enum { SOCK_OPTIONS = 32 };
+
+struct sock_options {
+  uint32_t given; /* a bit for each value that the program has set */
+  int values[SOCK_OPTIONS];
+};
+
+/* The stream that a connection sends. */
+struct outflow {
+  struct bytes bytes;         /* from `acked` on */
+  int64_t acked, sent, limit; /* places in the stream */
+  int has_ended;              /* `bytes` are the last ones */
+  int is_fin_sent, is_fin_acked;
+  int64_t timed_place, timed_at; /* for a round trip; 0: none is being timed */
+  int64_t round_trip, deviation; /* smoothed; 0 before the first */
+  int64_t waiting_since;         /* for an acknowledgement */
+};
+
+/* The stream that it receives. */
+struct inflow {
+  struct bytes bytes; /* in order, and not yet in the pair */
+  int64_t received;   /* see `ack` of struct segment */
+  int64_t told_limit; /* in its last segment */
+  int has_fin, is_fin_told;
+};
+
+struct sock {
+  int64_t id; /* unique in the node's run, so that an old segment finds no new socket */
+  enum sock_type type;
+  enum sock_state state;
+  int error; /* that the program has not heard of */
+  struct sock_options options;
+
+  uint32_t ip, peer_ip; /* 0: any, and none */
+  int port, peer_port;  /* 0: none */
+  uint32_t bound_ip;    /* as the program gave them to bind */
+  int bound_port;
+
+  /* Its pair: see pair.h. */
+  int ours;            /* -1 before accept, and when the pair is closed */
+  ino_t inode;         /* of the program's end; 0 before accept */
+  int user, user_fd;   /* the process and descriptor of the program's last call */
+  int has_rung;        /* the program's end has a byte that makes it readable */
+  int has_unread;      /* our end may have bytes, or the end of the stream */
+  uint32_t hang_up;    /* EPOLLHUP and EPOLLERR, once our end has them */
+  int is_closed;       /* by the program */
+  int is_held;         /* only during sock_sweep */
+  int is_write_shut;   /* by shutdown */
+  int is_read_shut;    /* the same */
+  int reconnect_error; /* of another connect; 0 while the first has not told its result */
+
+  struct segment_queue queue; /* datagrams, or segments that came early */
+
+  int backlog;           /* of a listener */
+  struct sock *listener; /* of a connection, until it is accepted */
+  int64_t ticket;        /* its place in that queue; 0 while it is half open */
+
+  int64_t peer_id;
+  int is_passive; /* the peer has opened the connection */
+  struct outflow out;
+  struct inflow in;
+  int retries;      /* since the peer was last heard */
+  int64_t heard_at; /* that time */
+  int64_t timeout;  /* of the next retry */
+  int64_t retry_at, ack_at, probe_at, expires_at;
+};
+
+/* The sockets that need attention, oldest first. The array moves when one is added. */
+struct sock_list {
+  struct sock **items;
+  int count;
+};
+extern struct sock_list sock_active;
+
+/* Frees all sockets. Only a new run repeats their ids. */
+void sock_reset(int is_new_run);
+
+struct sock *sock_add(enum sock_type type);
+
+/* Each returns NULL if there is no such socket. Only an active one has its id. */
+struct sock *sock_with_id(int64_t id);
+struct sock *sock_with_inode(ino_t inode);
+
+void sock_set_inode(struct sock *s, ino_t inode);
+
+/* Takes the dead sockets without a pair off the active list. Now and then it frees those of which
+ * no process has a descriptor. */
+void sock_sweep(void);
+
+#endif
