@@ -1,0 +1,14 @@
+/* inflow.h - the stream that a connection receives: segments are put in order, acknowledged, and
+ * handed to the program. */
+#ifndef HEARSAY_SUPERVISOR_NET_INFLOW_H
+#define HEARSAY_SUPERVISOR_NET_INFLOW_H
+
+#include "supervisor/net/sock.h"
+
+/* Takes a segment with data, or a FIN. */
+void inflow_take(struct sock *s, const struct segment *g);
+
+/* Moves what has arrived into the pair, as far as there is room. */
+void inflow_deliver(struct sock *s);
+
+#endif
