@@ -58,3 +58,22 @@ struct iovec buffers_piece(const struct buffers *b, size_t skipped, size_t max)
   const size_t rest = part->iov_len - skipped;
   return (struct iovec){(char *)part->iov_base + skipped, rest < max ? rest : max};
 }
+
+int buffers_gather(const struct thread *t, const struct buffers *b, char *to)
+{
+  for (int i = 0; i < b->count; to += b->parts[i++].iov_len)
+    if (tracee_peek(t, (long)b->parts[i].iov_base, to, b->parts[i].iov_len) != 0)
+      return -EFAULT;
+  return 0;
+}
+
+int buffers_scatter(const struct thread *t, const struct buffers *b, struct slice from)
+{
+  for (size_t done = 0; done < from.length;) {
+    const struct iovec piece = buffers_piece(b, done, from.length - done);
+    if (tracee_poke(t, (long)piece.iov_base, from.data + done, piece.iov_len) != 0)
+      return -EFAULT;
+    done += piece.iov_len;
+  }
+  return 0;
+}

@@ -20,4 +20,10 @@ int buffers_of_call(const struct thread *t, struct buffers *b);
  * less than the total. */
 struct iovec buffers_piece(const struct buffers *b, size_t skipped, size_t max);
 
+/* Copies all of their bytes to our memory. Returns 0, or -EFAULT. */
+int buffers_gather(const struct thread *t, const struct buffers *b, char *to);
+
+/* Copies bytes into them, which must have room. Returns 0, or -EFAULT. */
+int buffers_scatter(const struct thread *t, const struct buffers *b, struct slice from);
+
 #endif

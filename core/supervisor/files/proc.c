@@ -261,7 +261,8 @@ int proc_is_hidden(const struct thread *t, const char *path)
 
 int proc_refuse(const struct thread *t, const char *path)
 {
-  static const char *const optional[] = {"/attr", "/coredump_filter", "/cpuset", "/net", "/ns"};
+  static const char *const optional[] = {"/attr", "/coredump_filter", "/cpuset", "/net", "/ns",
+                                         "/smaps"};
   char real[PATH_MAX + 16];
   const struct proc_path p = proc_split(t, path);
   int is_needed = p.owner != NULL;

@@ -1,4 +1,5 @@
 /* Sockets. Unix sockets work between the processes of a node, and nothing leads out of it.
+ * Only a server has other sockets: see net/net.h.
  *
  * The address of a socket is one of the node's own files, or an abstract name. The kernel knows the
  * socket by a file that we remove at once. Only our descriptor still leads there. */
@@ -101,6 +102,8 @@ static int read_address(const struct thread *t, struct address *a)
     return -EFAULT;
   if (a->name.sun_family != AF_UNIX)
     return -EINVAL;
+  if (a->length == NAME_AT && node.is_server) /* Go's library for systemd tries this */
+    return notes_decline(EINVAL, "invalid argument", "used a Unix socket without a name");
   if (a->length == NAME_AT)
     return notes_refuse(EINVAL, "called bind or connect on a Unix socket without a name");
   if (!is_abstract(a))
@@ -259,9 +262,10 @@ long call_socket_name(struct thread *t)
   return tracee_poke(t, t->args[2], &a->length, sizeof a->length);
 }
 
-/* The filter stops only for the option SO_PEERCRED. */
 long call_socket_option(struct thread *t)
 {
+  if ((int)t->args[2] != SO_PEERCRED)
+    return CALL_KERNEL;
   const long result = inject_call(t, t->number, t->args);
   pid_t pid;
   if (result == 0 && (int)t->args[1] == SOL_SOCKET &&

@@ -16,7 +16,7 @@
 
 static char piece[64 << 10];
 
-static long flags_of(const struct thread *t)
+long streams_flags(const struct thread *t)
 {
   if (t->number == SYS_sendto || t->number == SYS_recvfrom)
     return t->args[3];
@@ -32,7 +32,7 @@ static int option_of(int socket, int name)
 
 int streams_may_wait(const struct thread *t, int copy)
 {
-  return !(flags_of(t) & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
+  return !(streams_flags(t) & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
 }
 
 long streams_wait(struct thread *t, int copy, int timeout_option)
@@ -45,6 +45,14 @@ long streams_wait(struct thread *t, int copy, int timeout_option)
   if (t->moved > 0)
     return wait_or(t, (long)t->moved, (long)t->moved);
   return wait_or(t, -EAGAIN, t->deadline != NEVER ? -EINTR : CALL_RESTART);
+}
+
+long streams_await_input(struct thread *t, int copy)
+{
+  if (streams_may_wait(t, copy))
+    return streams_wait(t, copy, SO_RCVTIMEO);
+  schedule_spin(t, FREE_POLLS);
+  return -EAGAIN;
 }
 
 long streams_try(struct thread *t, int copy, long number, const long args[6])
@@ -100,9 +108,9 @@ static long move(struct thread *t, int copy, const struct buffers *b, size_t wan
 /* The bytes that a read of a socket waits for. */
 static size_t low_water(const struct thread *t, int copy, size_t total)
 {
-  if (flags_of(t) & (MSG_PEEK | MSG_OOB) || option_of(copy, SO_TYPE) != SOCK_STREAM)
+  if (streams_flags(t) & (MSG_PEEK | MSG_OOB) || option_of(copy, SO_TYPE) != SOCK_STREAM)
     return 1;
-  const size_t mark = flags_of(t) & MSG_WAITALL ? total : (size_t)option_of(copy, SO_RCVLOWAT);
+  const size_t mark = streams_flags(t) & MSG_WAITALL ? total : (size_t)option_of(copy, SO_RCVLOWAT);
   return mark < total ? mark : total;
 }
 

@@ -9,12 +9,18 @@
 long streams_read(struct thread *t, int copy, int is_socket);
 long streams_write(struct thread *t, int copy, int is_socket);
 
+/* The flags of the thread's call, such as MSG_PEEK. */
+long streams_flags(const struct thread *t);
+
 /* Whether the thread's call may wait for this descriptor. */
 int streams_may_wait(const struct thread *t, int copy);
 
 /* For a call that may wait, and cannot go on. If it has moved some bytes, a signal or a time-out
  * ends it with their number. `timeout_option` is SO_RCVTIMEO or SO_SNDTIMEO. */
 long streams_wait(struct thread *t, int copy, int timeout_option);
+
+/* For a call that finds nothing to read or to accept. It waits if it may. */
+long streams_await_input(struct thread *t, int copy);
 
 /* Runs a call in the thread while the descriptor does not block. Returns its result. */
 long streams_try(struct thread *t, int copy, long number, const long args[6]);

@@ -129,12 +129,9 @@ static void copy_to_stderr(const struct thread *t)
 {
   static char text[MAX_LOGGED_BYTES];
   struct buffers b;
-  size_t length = 0;
-  if (buffers_of_call(t, &b) != 0 || b.total > sizeof text)
+  if (buffers_of_call(t, &b) != 0 || b.total > sizeof text || buffers_gather(t, &b, text) != 0)
     return;
-  for (int i = 0; i < b.count; length += b.parts[i++].iov_len)
-    if (tracee_peek(t, (long)b.parts[i].iov_base, text + length, b.parts[i].iov_len) != 0)
-      return;
+  const size_t length = b.total;
   if (length == 0 || memchr(text, '\0', length) != NULL)
     return;
   memcpy(transfer_extend_output(1, length), text, length);

@@ -54,6 +54,11 @@ static void stall(struct thread *t)
 void schedule_take_input(struct slice line)
 {
   memcpy(node_extend(&node.input, line.length), line.data, line.length);
+  schedule_end_stalls();
+}
+
+void schedule_end_stalls(void)
+{
   for (int i = 0; i < node.thread_count; i++) {
     struct thread *t = node.threads[i];
     if (t->is_awaiting_input)

@@ -1,0 +1,155 @@
+#include "supervisor/net/datagrams.h"
+
+#include "supervisor/files/buffers.h"
+#include "supervisor/files/streams.h"
+#include "supervisor/net/addresses.h"
+#include "supervisor/net/hosts.h"
+#include "supervisor/net/interfaces.h"
+#include "supervisor/net/pair.h"
+#include "supervisor/net/ports.h"
+#include "supervisor/tracee/notes.h"
+#include "supervisor/tracee/tracee.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+
+enum { MAX_DATAGRAM_BYTES = 65507, MAX_QUEUED_BYTES = 212992 };
+
+/* Only a connected socket hears of a refusal, so only its datagrams have its id. */
+void datagrams_take(const struct segment *g)
+{
+  struct sock *s = g->kind == SEGMENT_UDP ? ports_receiver_of(g) : sock_with_id(g->dest_id);
+  if (g->kind == SEGMENT_REFUSED) {
+    if (s == NULL || s->state == SOCK_DEAD || s->peer_ip != g->src_ip || s->peer_port != g->port)
+      return;
+    s->error = ECONNREFUSED;
+    pair_ring(s);
+  } else if (s != NULL && s->queue.bytes < MAX_QUEUED_BYTES) {
+    segment_push(&s->queue, g);
+    pair_ring(s);
+  } else if (s == NULL && g->src_id != 0) {
+    segment_send(&(struct segment){.kind = SEGMENT_REFUSED,
+                                   .src_ip = g->dest_ip,
+                                   .dest_ip = g->src_ip,
+                                   .port = g->port,
+                                   .is_reply = 1,
+                                   .dest_id = g->src_id});
+  }
+}
+
+long datagrams_connect(const struct thread *t, struct sock *s)
+{
+  struct address to = {0};
+  sa_family_t family;
+  if (tracee_peek(t, t->args[1], &family, sizeof family) != 0)
+    return -EFAULT;
+  if (family == AF_UNSPEC) {
+    s->ip = s->bound_ip;
+    s->port = s->bound_port;
+  } else {
+    int error = addresses_read(t, t->args[1], t->args[2], &to);
+    if (error != 0 || (error = addresses_route(s, &to)) != 0 || (error = ports_assign(s)) != 0)
+      return error;
+    s->ip = s->bound_ip != 0 ? s->bound_ip : hosts_source_for(to.ip);
+  }
+  s->peer_ip = to.ip;
+  s->peer_port = to.port;
+  return 0;
+}
+
+/* Finds where the thread's call sends to. Returns 0, or -errno. */
+static int read_destination(const struct thread *t, const struct sock *s, struct address *to)
+{
+  struct msghdr m = {0};
+  if (t->number == SYS_sendto)
+    m = (struct msghdr){.msg_name = (void *)t->args[4], .msg_namelen = (socklen_t)t->args[5]};
+  else if (t->number == SYS_sendmsg && tracee_peek(t, t->args[1], &m, sizeof m) != 0)
+    return -EFAULT;
+  if (m.msg_controllen > 0)
+    return notes_refuse(EINVAL, "called sendmsg with control messages on a UDP socket");
+  *to = (struct address){s->peer_ip, s->peer_port};
+  if (m.msg_name == NULL || m.msg_namelen == 0)
+    return s->peer_ip != 0 ? 0 : -EDESTADDRREQ;
+  const int error = addresses_read(t, (long)m.msg_name, m.msg_namelen, to);
+  return error != 0 ? error : to->port == 0 ? -EINVAL : addresses_route(s, to);
+}
+
+static int send_udp(const struct thread *t, struct sock *s, int copy, struct slice data)
+{
+  struct address to;
+  int error = read_destination(t, s, &to);
+  if (error != 0 || (error = ports_assign(s)) != 0)
+    return error;
+  if (s->error != 0 || s->is_write_shut)
+    return s->error != 0 ? -pair_take_error(s, copy) : -EPIPE;
+  if (streams_flags(t) & (MSG_MORE | MSG_OOB))
+    return notes_refuse(EOPNOTSUPP, "sent a datagram with MSG_MORE or MSG_OOB");
+  segment_send(&(struct segment){.kind = SEGMENT_UDP,
+                                 .src_ip = s->ip != 0 ? s->ip : hosts_source_for(to.ip),
+                                 .dest_ip = to.ip,
+                                 .port = to.port,
+                                 .from = s->port,
+                                 .src_id = s->peer_ip != 0 ? s->id : 0,
+                                 .data = data});
+  return 0;
+}
+
+long datagrams_send(const struct thread *t, struct sock *s, int copy)
+{
+  static char bytes[MAX_DATAGRAM_BYTES];
+  struct buffers b;
+  int error = buffers_of_call(t, &b);
+  if (error != 0 || b.total > sizeof bytes)
+    return error != 0 ? error : -EMSGSIZE;
+  if (buffers_gather(t, &b, bytes) != 0)
+    return -EFAULT;
+  const struct slice data = {bytes, b.total};
+  error = s->type == SOCK_IS_NETLINK ? interfaces_answer(s, data) : send_udp(t, s, copy, data);
+  return error != 0 ? error : (long)b.total;
+}
+
+/* Stores the sender and the flags of a datagram where the call wants them. */
+static int write_sender(const struct thread *t, const struct sock *s, const struct segment *g,
+                        int is_cut)
+{
+  const struct address from = {g->src_ip, (int)g->from};
+  struct msghdr m;
+  if (t->number == SYS_recvfrom)
+    return addresses_write(t, s, t->args[4], t->args[5], from);
+  if (t->number != SYS_recvmsg)
+    return 0;
+  if (tracee_peek(t, t->args[1], &m, sizeof m) != 0)
+    return -EFAULT;
+  m.msg_controllen = 0;
+  m.msg_flags = is_cut ? MSG_TRUNC : 0;
+  if (tracee_poke(t, t->args[1], &m, sizeof m) != 0)
+    return -EFAULT;
+  const long length_at = t->args[1] + (long)offsetof(struct msghdr, msg_namelen);
+  return addresses_write(t, s, (long)m.msg_name, length_at, from);
+}
+
+long datagrams_receive(struct thread *t, struct sock *s, int copy)
+{
+  const long flags = streams_flags(t);
+  struct buffers b;
+  int error = buffers_of_call(t, &b);
+  if (error != 0 || flags & MSG_ERRQUEUE)
+    return error != 0 ? error : -EAGAIN;
+  if (s->error != 0)
+    return -pair_take_error(s, copy);
+  if (s->queue.first == NULL)
+    return s->is_read_shut && streams_may_wait(t, copy) ? 0 : streams_await_input(t, copy);
+  const struct segment *g = &s->queue.first->segment;
+  const size_t length = g->data.length, count = length < b.total ? length : b.total;
+  error = buffers_scatter(t, &b, (struct slice){g->data.data, count});
+  if (error == 0)
+    error = write_sender(t, s, g, count < length);
+  t->spins = 0;
+  if (!(flags & MSG_PEEK))
+    free(segment_pop(&s->queue));
+  if (s->queue.first == NULL && !s->is_read_shut)
+    pair_hush(s, copy);
+  return error != 0 ? error : (long)(flags & MSG_TRUNC ? length : count);
+}

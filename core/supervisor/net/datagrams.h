@@ -1,0 +1,17 @@
+/* datagrams.h - UDP, and the transfers of a netlink socket. A socket's datagrams wait in its queue,
+ * and its pair is readable while it has any. */
+#ifndef HEARSAY_SUPERVISOR_NET_DATAGRAMS_H
+#define HEARSAY_SUPERVISOR_NET_DATAGRAMS_H
+
+#include "supervisor/net/sock.h"
+
+/* Takes a datagram, or the news that one was refused. */
+void datagrams_take(const struct segment *g);
+
+/* The handlers of all calls that write to such a socket, or read from it. */
+long datagrams_send(const struct thread *t, struct sock *s, int copy);
+long datagrams_receive(struct thread *t, struct sock *s, int copy);
+
+long datagrams_connect(const struct thread *t, struct sock *s);
+
+#endif

@@ -1,0 +1,16 @@
+/* interfaces.h - what a program learns of its host: the node's name, and two interfaces. `lo` has
+ * 127.0.0.1, and `eth0` has the node's address. The list of routes is empty. */
+#ifndef HEARSAY_SUPERVISOR_NET_INTERFACES_H
+#define HEARSAY_SUPERVISOR_NET_INTERFACES_H
+
+#include "supervisor/net/sock.h"
+
+/* Queues the answer to a request on a netlink socket. Returns 0, or -errno. */
+int interfaces_answer(struct sock *s, struct slice request);
+
+/* The handler of an ioctl about interfaces. */
+long interfaces_ioctl(const struct thread *t);
+
+long call_uname(struct thread *t);
+
+#endif

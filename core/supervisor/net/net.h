@@ -1,0 +1,24 @@
+/* net.h - TCP and UDP over IPv4 for a server, between the nodes and clients of the simulation.
+ *
+ * The program never gets a real network socket (pair.h). What it sends travels as messages of the
+ * simulator (segment.h). This is the node's kernel, so it goes on while the program is paused, and
+ * after it was killed. */
+#ifndef HEARSAY_SUPERVISOR_NET_NET_H
+#define HEARSAY_SUPERVISOR_NET_NET_H
+
+#include "supervisor/tracee/node.h"
+
+/* Forgets all sockets without a word, as a power failure does. */
+void net_reset(int is_new_run);
+
+/* Takes a message of the simulator. Returns whether it is a segment. */
+int net_take(struct slice line);
+
+/* Sends what the program has written, passes on what has arrived, and runs the timers. It sets
+ * node.has_news if a descriptor may have become ready. */
+void net_pump(void);
+
+/* When net_pump must run again. */
+int64_t net_due(void);
+
+#endif
