@@ -2,6 +2,8 @@
 
 #include "supervisor/calls/calls.h"
 #include "supervisor/files/files.h"
+#include "supervisor/net/interfaces.h"
+#include "supervisor/net/socket_calls.h"
 #include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
@@ -42,9 +44,16 @@ static long warn(struct thread *t)
   return CALL_KERNEL;
 }
 
+static long pass(struct thread *t)
+{
+  (void)t;
+  return CALL_KERNEL;
+}
+
 #define STOP(name, handler, kind) [SYS_##name] = {#name, handler, CALL_##kind, SECCOMP_RET_TRACE, 0}
 #define ANSWER(name, error) [SYS_##name] = {#name, NULL, CALL_QUIET, SECCOMP_RET_ERRNO | (error), 0}
 #define REFUSE(name, error) [SYS_##name] = {#name, refuse, CALL_QUIET, SECCOMP_RET_TRACE, error}
+#define FOR_SERVERS(name, handler) [SYS_##name] = {#name, handler, CALL_QUIET, 0, 0}
 #define MAY_BLOCK(name) [SYS_##name] = {#name, NULL, CALL_QUIET, 0, 0}
 
 static const struct call calls[NODE_CALLS] = {
@@ -87,6 +96,12 @@ static const struct call calls[NODE_CALLS] = {
   STOP(getsockname, call_socket_name, QUIET),
   STOP(getpeername, call_socket_name, QUIET),
   STOP(getsockopt, call_socket_option, QUIET),
+
+  /* These stop only a server. */
+  FOR_SERVERS(setsockopt, pass),
+  FOR_SERVERS(shutdown, pass),
+  FOR_SERVERS(ioctl, pass),
+  FOR_SERVERS(uname, call_uname),
 
   STOP(kill, call_kill, RUNTIME),
   STOP(tkill, call_kill, RUNTIME),
@@ -242,8 +257,7 @@ static const struct call calls[NODE_CALLS] = {
   STOP(msgget, warn, QUIET),
   STOP(mq_open, warn, QUIET),
 
-  /* If one of these waits, the watchdog ends the run and names it. */
-  MAY_BLOCK(ioctl),
+  /* If one of these waits, the watchdog ends the run and names it. So it does for ioctl. */
   MAY_BLOCK(msgrcv),
   MAY_BLOCK(msgsnd),
   MAY_BLOCK(semop),
@@ -283,6 +297,9 @@ long call_try(struct thread *t)
   if (handler != call_sleep && handler != call_clock && handler != call_machine &&
       handler != call_kill && handler != call_id)
     t->naps = 0;
+  const long result = node.is_server ? socket_calls_try(t) : CALL_NOT_NETWORK;
+  if (result != CALL_NOT_NETWORK)
+    return result;
   if (handler != NULL)
     return handler(t);
   return t->number >= FIRST_NEW_CALL ? decline(t) : -ENOSYS; /* by the program's own filter */
@@ -332,14 +349,18 @@ static void land(int place, int outcome)
 
 static void emit_call(unsigned number)
 {
-  const uint32_t action = find(processor_successor(number))->action;
+  const struct call *call = find(processor_successor(number));
+  const int is_for_servers =
+    call->handler != NULL && (call->action == 0 || number == SYS_getsockopt);
+  const int always_stops = is_for_servers && node.is_server;
+  const uint32_t action = always_stops ? SECCOMP_RET_TRACE : call->action;
   const int start = length;
   int has_conditions = 0;
   if (action == 0 && number < FIRST_NEW_CALL)
     return;
   emit(BPF_JMP | BPF_JEQ, number, 0, 0);
   for (const struct condition *c = conditions; c < conditions + COUNT(conditions); c++)
-    if (c->number == number) {
+    if (c->number == number && !always_stops) {
       emit_load(offsetof(struct seccomp_data, args) + (size_t)c->argument * sizeof(uint64_t));
       emit(BPF_JMP | c->test, c->value, !c->outcome, c->outcome);
       emit(BPF_RET, action, 0, 0);

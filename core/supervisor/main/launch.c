@@ -64,7 +64,8 @@ static void set_limit(int resource, rlim_t value)
 }
 
 /* In the child: gives it the same start every time, and executes the program. */
-_Noreturn static void become(char **words, const int streams[3], pid_t supervisor)
+_Noreturn static void become(char **words, char **environment, const int streams[3],
+                             pid_t supervisor)
 {
   sigset_t none;
   system_end_with_parent();
@@ -80,6 +81,7 @@ _Noreturn static void become(char **words, const int streams[3], pid_t superviso
   set_limit(RLIMIT_STACK, 8 << 20);
   set_limit(RLIMIT_NOFILE, 1024);
   set_limit(RLIMIT_FSIZE, RLIM_INFINITY);
+  environ = environment;
   settle_environment();
   if (personality(ADDR_NO_RANDOMIZE) < 0 || ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0)
     _exit(126);
@@ -96,6 +98,7 @@ _Noreturn static void become(char **words, const int streams[3], pid_t superviso
 static void make_streams(int streams[3])
 {
   int *const ours[3] = {&node.input_fd, &node.output_fds[0], &node.output_fds[1]};
+  set_limit(RLIMIT_NOFILE, RLIM_INFINITY); /* we hold a descriptor for each file of the node */
   for (int i = 0; i < 3; i++) {
     int ends[2];
     struct stat file;
@@ -110,26 +113,51 @@ static void make_streams(int streams[3])
   }
 }
 
-void launch_program(char **words)
+static void close_streams(const int streams[3])
 {
-  const pid_t supervisor = getpid();
-  int streams[3], status = 0;
-  set_limit(RLIMIT_NOFILE, RLIM_INFINITY); /* we hold a descriptor for each file of the node */
-  make_streams(streams);
-  const pid_t pid = fork();
-  if (pid == 0)
-    become(words, streams, supervisor);
-  const int why = errno;
   for (int i = 0; i < 3; i++)
     (void)close(streams[i]);
+}
+
+static struct process *launch(char **words, char **environment, const int streams[3])
+{
+  const pid_t supervisor = getpid();
+  int status = 0;
+  const pid_t pid = fork();
+  if (pid == 0)
+    become(words, environment, streams, supervisor);
   if (pid < 0)
-    node_fail(ENDING_NOT_STARTED, "could not be started: %s", strerror(why));
+    node_fail(ENDING_NOT_STARTED, "could not be started: %s", strerror(errno));
   while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
   if (!WIFSTOPPED(status))
     node_fail(ENDING_ENGINE, "could not be traced: this system forbids ptrace or personality");
-  threads_add_root(pid);
+  struct process *p = threads_add_root(pid);
   if (ptrace(PTRACE_SETOPTIONS, pid, NULL, (long)OPTIONS) != 0)
     node_fail(ENDING_ENGINE, "could not be traced: %s", strerror(errno));
   watchdog_start(call_name);
+  return p;
+}
+
+void launch_program(char **words)
+{
+  int streams[3];
+  make_streams(streams);
+  (void)launch(words, environ, streams);
+  close_streams(streams);
+}
+
+void launch_server(char **commands, char **environment, const char *folder)
+{
+  static char shell[] = "/bin/sh", flag[] = "-c";
+  int streams[3];
+  make_streams(streams);
+  for (; *commands != NULL; commands++) {
+    struct process *p = launch((char *[]){shell, flag, *commands, NULL}, environment,
+                               (int[3]){streams[0], streams[2], streams[2]});
+    char *copy = node_need(strdup(folder));
+    free(p->folder);
+    p->folder = copy;
+  }
+  close_streams(streams);
 }

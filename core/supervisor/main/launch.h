@@ -6,4 +6,8 @@
  * stays stopped until the scheduler runs it. */
 void launch_program(char **words);
 
+/* The same for each of a server's commands for /bin/sh. Their stdout is the node's stderr. Both lists
+ * end with NULL. */
+void launch_server(char **commands, char **environment, const char *folder);
+
 #endif

@@ -3,6 +3,7 @@
 #include "supervisor/calls/calls.h"
 #include "supervisor/files/reopen.h"
 #include "supervisor/main/call_table.h"
+#include "supervisor/net/net.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/schedule.h"
 #include "supervisor/scheduler/shortcuts.h"
@@ -77,12 +78,19 @@ int64_t run_threads(int64_t now, struct slice input)
     const int64_t next_timer = timers_fire();
     struct thread *t = node.current = schedule_choose();
     if (t != NULL) {
-      if (node.clock->now > now + QUANTUM)
+      if (node.clock->now > now + QUANTUM) {
+        net_pump();
         return node.clock->now;
+      }
       step(t);
       continue;
     }
-    const int64_t next = schedule_first_ready_at(next_timer);
+    net_pump();
+    if (node.has_news)
+      continue;
+    const int64_t next_socket = net_due();
+    const int64_t next =
+      schedule_first_ready_at(next_timer < next_socket ? next_timer : next_socket);
     if (next > node.clock->now + AHEAD)
       schedule_note_rest();
     if (next > now + AHEAD)

@@ -9,6 +9,8 @@
 #include "supervisor/main/launch.h"
 #include "supervisor/main/placement.h"
 #include "supervisor/main/run.h"
+#include "supervisor/main/server.h"
+#include "supervisor/net/net.h"
 #include "supervisor/scheduler/schedule.h"
 #include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/scheduler/threads.h"
@@ -102,13 +104,20 @@ static void write_profile(const char *path)
   (void)fclose(file);
 }
 
+/* Whether the shell of a server has ended because it could not find or run a command. */
+static int is_missing_command(void)
+{
+  const int status = WIFEXITED(node.root_status) ? WEXITSTATUS(node.root_status) : 0;
+  return node.is_server && (status == 126 || status == 127);
+}
+
 /* The status for an answer. Fails if a signal has ended the program. */
 static int status_of_node(void)
 {
   if (!threads_are_done())
     return TURN_RUNS;
   notes_explain_end(bytes_slice(&node.output[1]));
-  if (node.root->programs == 0) /* its stderr says why */
+  if (node.root->programs == 0 || is_missing_command()) /* its stderr says why */
     node_fail(ENDING_NOT_STARTED, "could not be started");
   if (WIFSIGNALED(node.root_status))
     node_fail(ENDING_EXITED, "was killed by signal %d (%s)", WTERMSIG(node.root_status),
@@ -128,6 +137,8 @@ static void start(const struct turn_head *head, char **words)
   if (head->todo == TURN_START) {
     tree_reset();
     notes_reset();
+    net_reset(1);
+    server_reset();
   }
   node.has_read_input = 0;
   node.input.length = node.output[0].length = node.output[1].length = 0;
@@ -136,20 +147,39 @@ static void start(const struct turn_head *head, char **words)
   node.clock->now = head->now_ns;
   shared_pages_reset();
   schedule_reset(head->seed);
-  launch_program(words);
+  if (!node.is_server)
+    launch_program(words);
+}
+
+static void take_server_turn(const struct turn_head *head, struct slice line, int to)
+{
+  if (node.clock->now < head->now_ns)
+    node.clock->now = head->now_ns;
+  if (line.length > 0)
+    server_take(line);
+  if (head->todo == TURN_KERNEL || node.root == NULL) {
+    net_pump();
+    answer(to, net_due(), TURN_RUNS);
+    return;
+  }
+  const int64_t wake = run_threads(head->now_ns, SLICE(""));
+  answer(to, wake, status_of_node());
 }
 
 static void take_turn(struct slice turn, int to, char **words, const char *profile)
 {
   struct turn_head head;
   memcpy(&head, turn.data, sizeof head);
-  const struct slice line = {turn.data + sizeof head, turn.length - sizeof head};
+  const size_t length = turn.length - sizeof head;
+  const struct slice line = {turn.data + sizeof head, length > 1 ? length : 0};
   if (head.todo == TURN_KILL || head.todo == TURN_POWER_OFF ||
-      (head.todo == TURN_RUN && node.root == NULL)) {
+      (head.todo == TURN_RUN && node.root == NULL && !node.is_server)) {
     write_profile(profile);
     threads_kill_all();
-    if (head.todo == TURN_POWER_OFF)
+    if (head.todo == TURN_POWER_OFF) {
       lost_writes = unsynced_lose(head.seed);
+      net_reset(0);
+    }
     answer(to, NEVER, TURN_RUNS);
     return;
   }
@@ -160,15 +190,20 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   node.sync_time = head.sync_ns;
   if (head.todo == TURN_RUN)
     node.stalls = head.stalls;
-  else
+  else if (head.todo != TURN_KERNEL)
     start(&head, words);
-  const int64_t wake = run_threads(head.now_ns, line.length > 1 ? line : SLICE(""));
+  if (node.is_server) {
+    take_server_turn(&head, line, to);
+    return;
+  }
+  const int64_t wake = run_threads(head.now_ns, line);
   answer(to, wake, status_of_node());
 }
 
 void turns_serve(int from, int to, char **words, const char *profile)
 {
   static struct bytes turn;
+  node.is_server = strcmp(words[0], "--server") == 0;
   if (setjmp(node.on_failure) != 0) {
     threads_kill_all();
     if (node.clock != NULL)

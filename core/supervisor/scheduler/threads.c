@@ -77,11 +77,16 @@ static struct thread *add_thread(pid_t tid, struct process *p)
   return t;
 }
 
-void threads_add_root(pid_t pid)
+struct process *threads_add_root(pid_t pid)
 {
-  node.next_id = FIRST_ID + (int)rng_below(&node.entropy, ID_RANGE);
-  node.root = add_process(pid, NULL);
-  (void)add_thread(pid, node.root);
+  if (node.root == NULL)
+    node.next_id = FIRST_ID + (int)rng_below(&node.entropy, ID_RANGE);
+  struct process *p = add_process(pid, NULL);
+  p->is_root = 1;
+  if (node.root == NULL)
+    node.root = p;
+  (void)add_thread(pid, p);
+  return p;
 }
 
 /* Adds the child of a fork or clone, and replaces the real ids that the kernel has stored. */
@@ -168,8 +173,10 @@ static void take_note(pid_t tid, int status)
       (void)close(p->pidfd);
       leave_memory(p);
       bury(p);
-      if (p == node.root)
+      if (p->is_root && (p == node.root || !node.root->has_ended)) {
+        node.root = p;
         node.root_status = status;
+      }
     }
 }
 
@@ -188,7 +195,7 @@ static void kill_process(const struct process *p)
 int threads_are_done(void)
 {
   struct pollfd out = {.fd = node.output_fds[0]};
-  return node.root->has_ended && (node.thread_count == 0 || poll(&out, 1, 0) > 0);
+  return node.root->has_ended && (node.is_server || node.thread_count == 0 || poll(&out, 1, 0) > 0);
 }
 
 void threads_kill_all(void)
