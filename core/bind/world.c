@@ -138,9 +138,10 @@ static struct member_kind kind_of(lua_State *L, int table)
   const int is_real = lua_getfield(L, table, "real_time") != LUA_TNIL && lua_toboolean(L, -1);
   const int is_native = lua_getfield(L, table, "native") != LUA_TNIL && lua_toboolean(L, -1);
   const int is_wasm = lua_getfield(L, table, "wasm") != LUA_TNIL && lua_toboolean(L, -1);
-  lua_pop(L, 3);
+  const int is_server = lua_getfield(L, table, "server") != LUA_TNIL && lua_toboolean(L, -1);
+  lua_pop(L, 4);
   const struct member_vtable *vtable = is_native || is_wasm ? &member_of_turns : &member_of_node;
-  return (struct member_kind){is_real ? &member_of_process : vtable, is_native, 0};
+  return (struct member_kind){is_real ? &member_of_process : vtable, is_native, 0, is_server};
 }
 
 /*** Starts a node.
@@ -352,6 +353,7 @@ static int flag_field(lua_State *L, const char *name, int otherwise)
  * @tparam[opt=false] boolean options.real_time nodes are processes, and time is real
  * @tparam[opt=false] boolean options.wasm nodes are programs in WebAssembly
  * @tparam[opt=false] boolean options.native nodes are native programs in virtual time
+ * @tparam[opt=false] boolean options.server and these are servers, with sockets
  * @tparam[opt=false] boolean options.mixed measures are also kept for each group, see `add_node`
  * @tparam[opt=false] boolean options.lenient keep reading a node that sent a message to a client
  *   which has left; Maelstrom stops reading it

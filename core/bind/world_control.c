@@ -339,6 +339,8 @@ static const char *name_of_note(enum turn_note kind)
   switch (kind) {
   case TURN_NOTE_REFUSAL:
     return "refusal";
+  case TURN_NOTE_UNREACHABLE:
+    return "unreachable";
   case TURN_NOTE_WROTE:
     return "wrote";
   case TURN_NOTE_SOUGHT:
@@ -358,7 +360,8 @@ static const char *name_of_note(enum turn_note kind)
 
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
- * @tparam string kind "refusal", of a call; or for the paths of files "wrote", "sought", "locked"
+ * @tparam string kind "refusal", of a call; "unreachable", an address; or
+ *   for the paths of files "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes" or "lost name"
  * @treturn table array of `{text, time_us}` */
 static int notes(lua_State *L)

@@ -39,6 +39,46 @@ static int hold(lua_State *L)
   return number != 0 ? 1 : luaL_error(L, "out of memory");
 }
 
+static int run_labeller(lua_State *L)
+{
+  const struct slice *body = lua_touserdata(L, 2);
+  lua_pushvalue(L, 1);
+  lua_pushlstring(L, body->data, body->length);
+  lua_call(L, 1, 1);
+  return 1;
+}
+
+/* The function is at the bottom of a thread of its own, since a message may come in any call. */
+static struct slice call_labeller(void *ctx, struct slice body)
+{
+  lua_State *L = ctx;
+  struct slice kind = {0};
+  lua_settop(L, 1);
+  lua_pushcfunction(L, run_labeller);
+  lua_pushvalue(L, 1);
+  lua_pushlightuserdata(L, &body); // function run function body
+  if (lua_pcall(L, 2, 1, 0) == LUA_OK && lua_type(L, -1) == LUA_TSTRING)
+    kind.data = lua_tolstring(L, -1, &kind.length);
+  return kind;
+}
+
+/*** Names the kind of each message that a program sends to a node, as if it had the field `kind`.
+ * @tparam fun(body:string):string? fn gets the body as JSON. It returns nil, or a word that needs no
+ *   escapes */
+static int label(lua_State *L)
+{
+  struct world *w = world_check(L)->world;
+  luaL_checktype(L, 2, LUA_TFUNCTION);
+  lua_getiuservalue(L, 1, 1);           // kept
+  lua_State *thread = lua_newthread(L); // kept thread
+  lua_rawsetp(L, -2, &w->label);
+  lua_pushvalue(L, 2);
+  lua_xmove(L, thread, 1);
+  w->label = call_labeller;
+  w->label_ctx = thread;
+  return 0;
+}
+
 /*** Ends a hold. Its messages arrive at once.
  * @tparam integer number
  * @treturn ?integer the id in the journal of the first message that it has caught
@@ -220,8 +260,16 @@ static int be_strict(lua_State *L)
   return 0;
 }
 
-const luaL_Reg world_search_methods[] = {
-  {"be_strict", be_strict}, {"broken", broken},       {"calm", calm},
-  {"facts", facts},         {"hold", hold},           {"release", release},
-  {"sightings", sightings}, {"sync_time", sync_time}, {"tap", tap},
-  {"tapped", tapped},       {"watch", watch},         {NULL, NULL}};
+const luaL_Reg world_search_methods[] = {{"be_strict", be_strict},
+                                         {"broken", broken},
+                                         {"calm", calm},
+                                         {"facts", facts},
+                                         {"hold", hold},
+                                         {"label", label},
+                                         {"release", release},
+                                         {"sightings", sightings},
+                                         {"sync_time", sync_time},
+                                         {"tap", tap},
+                                         {"tapped", tapped},
+                                         {"watch", watch},
+                                         {NULL, NULL}};

@@ -33,7 +33,7 @@ struct member_vtable {
   /* Ends at once, as by SIGKILL. */
   void (*kill)(struct member *m);
 
-  /* Pauses or resumes the node, as endpoint->is_paused says. */
+  /* Pauses or resumes the node, as is_paused says. */
   void (*pause)(struct member *m);
 
   /* Delivers a line, without newline. */
@@ -51,6 +51,7 @@ struct member_kind {
   const struct member_vtable *vtable;
   int is_native; /* its engine is the supervisor */
   int group;     /* below MEMBER_GROUPS. The members of a group run the same program */
+  int is_server; /* it is native, and its kernel answers on sockets while it is paused or killed */
 };
 
 enum member_warning {
@@ -67,13 +68,13 @@ struct log_mark {
 
 struct member {
   const struct member_vtable *vtable;
-  int is_native, group; /* see struct member_kind */
+  int is_native, group, is_server; /* see struct member_kind */
   struct world *world;
   struct endpoint *endpoint; /* NULL until it is in the network */
   const char *name;          /* its endpoint's */
   int word_count;            /* the script or program, and its arguments */
   char **words;
-  int is_running;
+  int is_running, is_paused;
   int64_t wall_offset_us; /* the skew of its wall clock, in virtual time */
   uint64_t stalls;        /* of a native program in virtual time: see struct turn_head */
   int64_t sync_us;        /* how long the disk of a program in virtual time takes for a sync */

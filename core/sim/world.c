@@ -40,6 +40,7 @@ void world_free(struct world *w)
 {
   if (w == NULL)
     return;
+  w->label = NULL;
   while (w->members != NULL) {
     struct member *m = w->members;
     w->members = m->next;
@@ -55,6 +56,7 @@ void world_free(struct world *w)
   lookout_free(&w->lookout);
   tap_stop(&w->tap, &w->network);
   envelope_free(&w->heard);
+  bytes_free(&w->body);
   bytes_free(&w->line);
   free(w);
 }
@@ -151,7 +153,7 @@ static void mute_for(struct member *m, const char *what, struct slice name, stru
 /* Maelstrom starts n0 after the others. It stops reading a node that wrote to n0 before. */
 static void warn_if_early(struct member *m, const struct endpoint *to)
 {
-  if (!to->is_waiting || to->ctx == m)
+  if (!to->is_waiting || to->ctx == m || m->is_server)
     return;
   if (m->early_to == NULL)
     m->early_to = to->name.data;
@@ -213,6 +215,21 @@ int world_number_line(const struct world *w, struct bytes *to, struct slice line
   return bytes_append(to, line.data + 1, line.length - 1);
 }
 
+/* The body of the line that was heard, with the field "kind" if it gets a label. */
+static struct slice labelled_body(struct world *w, const struct endpoint *to)
+{
+  const struct slice body = w->heard.body;
+  if (w->label == NULL || to->kind != ENDPOINT_NODE)
+    return body;
+  const struct slice kind = w->label(w->label_ctx, body);
+  w->body.length = 0;
+  if (kind.length == 0 ||
+      bytes_format(&w->body, "{\"kind\":\"%.*s\",", (int)kind.length, kind.data) != 0 ||
+      bytes_append(&w->body, body.data + 1, body.length - 1) != 0)
+    return body;
+  return bytes_slice(&w->body);
+}
+
 void world_take_line(struct member *m, struct slice line)
 {
   struct world *w = m->world;
@@ -233,7 +250,7 @@ void world_take_line(struct member *m, struct slice line)
   else if (to == NULL)
     mute_for(m, "it sent a message to", dest, line);
   w->line.length = 0;
-  if (!m->is_muted && (envelope_write(&w->line, src, dest, w->heard.body) != 0 ||
+  if (!m->is_muted && (envelope_write(&w->line, src, dest, labelled_body(w, to)) != 0 ||
                        send(m, from, to, bytes_slice(&w->line)) != 0))
     world_fail(w, ENDING_NO_MEMORY, "out of memory");
 }
@@ -270,6 +287,7 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
   m->vtable = kind.vtable;
   m->is_native = kind.is_native;
   m->group = kind.group;
+  m->is_server = kind.is_server;
   m->world = w;
   if (copy_words(m, word_count, words) != 0 ||
       (m->endpoint = network_add(&w->network, ENDPOINT_NODE, id, deliver, m)) == NULL) {
@@ -296,8 +314,11 @@ int world_kill(struct member *m)
 {
   if (!m->is_running)
     return -1;
-  m->is_running = 0;
-  network_set_closed(m->endpoint, 1);
+  m->is_running = m->is_paused = 0;
+  if (m->is_server && !m->loses_power)
+    network_note_change(m->endpoint);
+  else
+    network_set_closed(m->endpoint, 1);
   m->vtable->kill(m);
   m->unfinished.length = 0;
   network_pause(m->endpoint, 0);
@@ -320,7 +341,8 @@ int world_pause(struct member *m, int is_paused)
 {
   if (!m->is_running)
     return -1;
-  network_pause(m->endpoint, is_paused);
+  m->is_paused = is_paused;
+  network_pause(m->endpoint, is_paused && !m->is_server);
   m->vtable->pause(m);
   return 0;
 }

@@ -55,9 +55,15 @@ struct world {
   struct error reason;  /* it follows that name */
   struct error example; /* one of the messages of a storm */
 
+  /* NULL, or names the kind of a message between nodes by its body. The name needs no escapes in
+   * JSON, and is valid until the next call; it may be empty. */
+  struct slice (*label)(void *ctx, struct slice body);
+  void *label_ctx;
+
   /* private */
   struct member *members;
   struct envelope heard; /* the line that a process wrote */
+  struct bytes body;     /* its body with a label */
   struct bytes line;     /* the same line, as it is sent */
   int64_t real_start_us; /* the real time at virtual time 0; 0 before the first wait */
 };
@@ -76,7 +82,8 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
 struct member *world_find(const struct world *w, struct slice id);
 
 /* Kills a node as a power failure would (sim/members/disk.h); a process gets SIGKILL. Messages to
- * it are dropped until it restarts. Returns 0, or -1 if it does not run. */
+ * it are dropped until it restarts, unless it is a server that keeps its power. Returns 0, or -1 if
+ * it does not run. */
 int world_kill(struct member *m);
 
 /* Restarts a killed node, which has only its disk and needs an init. Returns 0, or -1 with `e`

@@ -144,7 +144,7 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
  * one, and the supervisors follow. Now and then the kernel may move us to a better one. */
 static int choose_processor(struct engine *engine, enum turn_todo todo)
 {
-  if (engine->is_native && (todo == TURN_START || todo == TURN_RUN) &&
+  if (engine->is_native && (todo == TURN_START || todo == TURN_RUN || todo == TURN_KERNEL) &&
       ++engine->turns % TURNS_AT_HOME != 0)
     return system_stay();
   system_roam();
@@ -228,6 +228,14 @@ static void follow(struct member *m)
     schedule_cancel(s, &v->wake);
   else
     schedule_at(s, &v->wake, v->wake_us);
+}
+
+/* A server's wake-ups go on for its kernel. When it resumes, that may have news for it. */
+static void pause_program(struct member *m)
+{
+  if (m->is_server)
+    ((struct program *)m)->wake_us = m->world->schedule.now_us;
+  follow(m);
 }
 
 /* Passes each whole line to a function. Returns what follows the last newline. */
@@ -333,14 +341,20 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
   (void)process_flush(&v->worker->pipes);
 }
 
+static enum turn_todo usual_todo(const struct member *m)
+{
+  return m->is_server && (m->is_paused || !m->is_running) ? TURN_KERNEL : TURN_RUN;
+}
+
 static void wake(struct event *self)
 {
-  begin((struct program *)((char *)self - offsetof(struct program, wake)), TURN_RUN, SLICE(""));
+  struct program *v = (struct program *)((char *)self - offsetof(struct program, wake));
+  begin(v, usual_todo(&v->member), SLICE(""));
 }
 
 static void receive(struct member *m, struct slice line)
 {
-  begin((struct program *)m, m->endpoint->is_waiting ? TURN_START : TURN_RUN, line);
+  begin((struct program *)m, m->endpoint->is_waiting ? TURN_START : usual_todo(m), line);
 }
 
 static int start(struct member *m, struct error *e)
@@ -368,12 +382,14 @@ static void kill_program(struct member *m)
   begin(v, m->loses_power && !m->endpoint->is_waiting ? TURN_POWER_OFF : TURN_KILL, SLICE(""));
   m->loses_power = 0;
   (void)end(v, &e);
+  if (m->is_server && !m->endpoint->is_closed && !m->endpoint->is_waiting)
+    schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us); /* closes its sockets */
 }
 
 static void free_program(struct member *m)
 {
   struct program *v = (struct program *)m;
-  if (m->is_running)
+  if (m->is_running || v->answer.item.sequence != 0)
     kill_program(m);
   schedule_cancel(&m->world->schedule, &v->wake);
   if (v->worker != NULL)
@@ -390,7 +406,7 @@ const struct member_vtable member_of_turns = {
   .bytes = sizeof(struct program),
   .start = start,
   .kill = kill_program,
-  .pause = follow,
+  .pause = pause_program,
   .receive = receive,
   .free = free_program,
 };

@@ -348,8 +348,13 @@ void network_set_closed(struct endpoint *e, int is_closed)
     e->killed_us = now_us;
     e->uplink.out.free_us = e->uplink.in.free_us = 0;
   }
+  network_note_change(e);
+}
+
+void network_note_change(const struct endpoint *e)
+{
   if (e->place != 0)
-    traffic_change(e->network->traffic, e->place, now_us);
+    traffic_change(e->network->traffic, e->place, e->network->schedule->now_us);
 }
 
 void network_pause(struct endpoint *e, int is_paused)

@@ -181,6 +181,9 @@ void network_heal(struct network *n);
  * killed node are lost. */
 void network_set_closed(struct endpoint *e, int is_closed);
 
+/* Only tells the measures that a node was killed or has started. */
+void network_note_change(const struct endpoint *e);
+
 /* Pauses or resumes an endpoint. Its messages wait meanwhile. */
 void network_pause(struct endpoint *e, int is_paused);
 
