@@ -39,6 +39,7 @@ local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
 local SURVEYED = 3 -- nodes
 local REAL_THREADS = 4 -- at least; a run in real time mostly waits
 local SHRINKING = 20 -- seconds that it gets at least, unless --for says otherwise
+local OF_SERVERS = { search = 180, shrinking = 120 } -- the same two, since their runs take seconds
 
 local explore = {
   summary = "search many seeds for a bug, and tell its story",
@@ -180,7 +181,8 @@ end
 
 -- Which seeds to run, and for how long. See sim.batch.sweep.
 local function range_of(opts)
-  local seconds = opts.duration or not opts.seeds and MINUTE or nil
+  local usual = opts.run.engine.server and OF_SERVERS.search or MINUTE
+  local seconds = opts.duration or not opts.seeds and usual or nil
   local count = opts.seeds or opts.duration and ENDLESS or SEEDS
   local real_threads = is_real_time(opts) and math.max(REAL_THREADS, machine.processors()) or nil
   local first = opts.run.seed
@@ -195,7 +197,8 @@ end
 local function shrink(failing, opts, range, plan)
   local deadline = range.deadline
   if deadline and not opts.duration then
-    deadline = math.max(deadline, machine.now() + SHRINKING)
+    local least = opts.run.engine.server and OF_SERVERS.shrinking or SHRINKING
+    deadline = math.max(deadline, machine.now() + least)
   end
   local shown <close> = progress.eager("run")
   local found, why, status = failure.catch(shrinker.run, failing,

@@ -12,7 +12,7 @@ local starters = require "sim.grade.starters"
 local system = require "sim.base.system"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
-local TYPES = ".hearsay/types"
+local TYPES, SERVERS = ".hearsay/types", "challenges/servers"
 
 local LUARC = ([[
 {
@@ -58,11 +58,12 @@ end
 local new = {
   summary = "write a starter script for a challenge, or our solution",
   usage = { "CHALLENGE [--solution] [FILE.lua]", "CHALLENGE --lang LANGUAGE [PATH]",
-    "VARIANT [FILE.lua]" },
+    "VARIANT [FILE.lua]", "SERVER [FILE.lua]" },
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
-      .. "command in its header. A variant is another way to solve a challenge. Without arguments "
-      .. "it lists the challenges and the variants.",
+      .. "command in its header. A variant is another way to solve a challenge. For a server, such "
+      .. "as etcd, it writes the file that starts it and talks to it. Without arguments it lists "
+      .. "them all.",
     "It never overwrites a file. Unless the script's folder has a .luarc.json, it gets one, and "
       .. "the types in " .. TYPES .. ", for completion in editors with the Lua language server.",
   },
@@ -71,6 +72,7 @@ local new = {
     { "the same in Go", "new 3b --lang go" },
     { "our solution of 3e, as mine.lua", "new 3e --solution mine.lua" },
     { "broadcast with Plumtree", "new plumtree" },
+    { "test a real etcd", "new etcd" },
   },
   operand = { name = "CHALLENGE", values = task_names },
   takes_words = true,
@@ -124,6 +126,7 @@ local function list()
   for _, name in ipairs((scripts_in("challenges/variants"))) do
     io.stdout:write("  ", name, "\n")
   end
+  io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
   io.stdout:write("\nTo write one: ", program.sim, " new 3b\n")
   return 0
 end
@@ -210,6 +213,17 @@ local function write_foreign(opts)
   return 0
 end
 
+--- Copies a server file. It is no program, and editors have no types for it.
+---@param source string
+---@param file string
+---@return integer status
+local function write_server(source, file)
+  create(file, assert(assets.read(source)))
+  io.stdout:write("Wrote ", file, ". Next:\n  ", program.sim, " explore ",
+    escape.command({ file:find("^%-") and "./" .. file or file }), "\n")
+  return 0
+end
+
 function new.main(opts)
   if not opts.operand then
     return list()
@@ -224,6 +238,9 @@ function new.main(opts)
     name, source = task.script:match("[^/]*$"), "challenges/" .. task.script .. ".lua"
   end
   file = file or name .. ".lua"
+  if source and source:find(SERVERS, 1, true) == 1 then
+    return write_server(source, file)
+  end
   local workload = WORKLOADS[name] or WORKLOADS[name:match("^%l*")]
   local test = workload and " test -w " .. workload or " test"
   local command = task and next_command(task, file) or program.sim .. test .. " "

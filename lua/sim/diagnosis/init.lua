@@ -74,7 +74,7 @@ local function collect_warnings(run)
   end
   local sent, links = run.counts.servers.sent, (#run.opts.nodes) ^ 2
   local is_storm = sent > math.max(STORM, STORM_ON_LINK * links * #run.history)
-  if not run.problems[1] and is_storm then
+  if not run.problems[1] and is_storm and not run.opts.engine.server then
     warnings.add(list, "message storm", "the cluster", nil, format.whole(sent) .. " messages for "
       .. format.count(#run.history, "operation") .. ". " .. storms.explain(world:samples()))
   end

@@ -34,9 +34,26 @@ local function find_refusal(run, suspects)
   for _, id in ipairs(suspects) do
     local notes = run.world:notes(id, "refusal")
     local note = notes[run.problems[1] and 1 or #notes]
-    if note then
+    if note and run.opts.engine.server then
+      return { node = id, time_us = note.time_us, excuses = "run",
+        text = ("it %s, which is not supported in virtual time"):format(note.text) }
+    elseif note then
       return { node = id, time_us = note.time_us, text = ("it %s, which is refused in virtual "
         .. "time. A program that needs this runs with --real-time"):format(note.text) }
+    end
+  end
+end
+
+-- Servers look for updates and the like, so a run that goes on after that is judged.
+---@param run sim.Run
+---@param suspects string[]
+---@return sim.LimitEvidence?
+local function find_unreachable(run, suspects)
+  for _, id in ipairs(suspects) do
+    local notes = run.world:notes(id, "unreachable")
+    if notes[1] then
+      return { node = id, time_us = notes[#notes].time_us, text = ("it tried to reach %s, which is "
+        .. "outside the simulated network"):format(notes[#notes].text) }
     end
   end
 end
@@ -46,6 +63,7 @@ local KINDS = {
   { name = "blocked call", code = "blocked call" },
   { name = "busy thread", code = "busy thread" },
   { name = "refused call", find = find_refusal },
+  { name = "unreachable", find = find_unreachable },
   { name = "shared file", find = shared_files.find },
   { name = "not started", code = "not started" },
   { name = "supervisor", code = "engine" },

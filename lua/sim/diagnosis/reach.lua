@@ -43,6 +43,9 @@ function reach.beyond_maelstrom(run)
       beyond[#beyond + 1] = name .. "s that overlap"
     end
   end
+  if run.opts.engine and run.opts.engine.server then
+    beyond[#beyond + 1] = "servers with sockets"
+  end
   if run.opts.mix then
     beyond[#beyond + 1] = "nodes that differ (--mix)"
   end

@@ -181,6 +181,10 @@ function replies.of_end(run, message)
   if not (cause and cause.kind == "ignored") then -- else the cause has said it
     parts[#parts + 1] = world:warning(id)
   end
+  if run.opts.engine.server then
+    local tail = crashes.tail(world:log(id))
+    return id, message .. (tail and "; its log ends: " .. tail or "; its log is empty")
+  end
   local last = not run.layout:engine_of(id).is_script and crashes.last_words(world:log(id))
   parts[#parts + 1] = last and "its stderr ends: " .. last or nil
   return id, table.concat(parts, "; ")

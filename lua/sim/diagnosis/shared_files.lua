@@ -71,6 +71,9 @@ end
 ---@param suspects string[] all nodes, with those first that have a problem
 ---@return sim.LimitEvidence?
 function shared_files.find(run, suspects)
+  if run.opts.engine.server then -- each has a machine of its own
+    return nil
+  end
   for _, way in ipairs(WAYS) do
     local found = evidence_of(run, way, suspects)
     if found then

@@ -11,6 +11,7 @@ local services = require "sim.services"
 ---@field is_script boolean the nodes are Lua states, whose handlers and files can be looked at
 ---@field is_process boolean the nodes are ordinary commands
 ---@field is_simulated boolean the network and the services are ours
+---@field server sim.ServerFile? the nodes are real servers, which this file describes
 ---@field parts sim.Engine[]? those of the groups of a mixed cluster
 ---@field world table its options of hearsay.world.new
 ---@field launcher fun(): string[] the words in front of a node's command

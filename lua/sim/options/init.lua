@@ -65,7 +65,13 @@ local function resolve(opts, command, notes)
   failure.need(not (opts.virtual_time and (opts.real_time or opts.live)),
     ("--virtual-time and %s exclude each other"):format(opts.live and "--live" or "--real-time"))
   local find = opts.mix and groups.locate or locate
-  local located = find(with_named_nodes(opts, notes), command, notes)
+  local own_notes = {}
+  local named = with_named_nodes(opts, own_notes)
+  local located = find(named, command, own_notes)
+  if located.engine.server and named ~= opts then -- its own nodes count from n0
+    located, own_notes = find(opts, command, {}), {}
+  end
+  lists.append(notes, own_notes)
   options.check(located)
   local late = limits.late_fault(located)
   if late then

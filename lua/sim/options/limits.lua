@@ -103,6 +103,8 @@ function limits.check(opts, layout)
     refuse("%s and %s start each fault %s times; the limit is %s", shown(opts, "nemesis-interval"),
       shown(opts, "time-limit"), format.whole(opts.time_limit / opts.nemesis_interval / 2),
       format.whole(limits.FAULT_WINDOWS))
+  elseif opts.engine.server and opts.engine.server:why_not_nodes(#opts.nodes) then
+    refuse("%s", opts.engine.server:why_not_nodes(#opts.nodes))
   elseif #opts.nodes > opts.engine.max_nodes then
     refuse("%s: the limit is %s for programs, and 100,000 for Lua scripts in virtual time",
       format.count(#opts.nodes, "node"), format.whole(opts.engine.max_nodes))

@@ -10,6 +10,8 @@ local names = require "sim.program.names"
 local own = require "cli.program"
 local printer = require "sim.options.printer"
 local program = require "sim.program"
+local server_engine = require "sim.engines.server"
+local server_files = require "sim.server.file"
 local system = require "sim.base.system"
 local worlds = require "hearsay.world"
 
@@ -117,6 +119,23 @@ local function with_program(opts, located, command, notes)
   return with_workload(description.vary(opts, changes), notes)
 end
 
+-- The file chooses the workload and the number of nodes, unless the user has.
+local function with_server(opts, located, args)
+  local engine, other = server_engine(located.words[1], args), nil
+  for _, name in ipairs({ "mix", "real-time", "wasm" }) do
+    other = other or opts.given[name] and name
+  end
+  failure.need(not other, ("--%s: %s is a server file, which runs alone and in virtual time")
+    :format(other, located.name))
+  local fields, changes = engine.server.fields, { program = located, engine = engine }
+  changes.workload = failure.need(opts.workload or fields.workload,
+    located.name .. " has no field workload; add one, or name it with -w")
+  if not opts.given["node-count"] and not opts.given.nodes then
+    changes["node-count"] = fields.nodes[1]
+  end
+  return description.vary(opts, changes)
+end
+
 -- Returns the program of a repository for the workload.
 local function choose_program(opts, folder, command)
   return program.choose(folder, { workload = opts.workload, challenge = command.challenge },
@@ -175,7 +194,11 @@ return function(opts, command, notes)
   end
   local last = math.max(place, #opts.bin)
   local located = { name = table.concat(words, " ", place, last), taken = last - #opts.bin }
-  if opts.real_time or not words[place]:find("%.lua$") then
+  local file = words[place]:find("%.lua$") and worlds.find_script(words[place])
+  if file and server_files.is_one(file) then
+    located.words = { file, table.unpack(words, place + 1, last) }
+    return with_server(opts, located, { table.unpack(words, place + 1) })
+  elseif opts.real_time or not words[place]:find("%.lua$") then
     local is_ours = not is_host and path:find("%.lua$") and machine.stamp(path) == 0
     located.words = { is_ours and worlds.find_script(opts.bin[1]) or path,
       table.unpack(words, 2, last) }

@@ -1,9 +1,12 @@
 --- Finds the errors that a program has written to its log.
 
+local format = require "sim.base.format"
 local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
 
 local crashes = {}
+
+local TAIL_LINES, TAIL_COLUMNS, TAIL_BYTES = 4, 200, 256 << 10
 
 -- How a crash looks in the log of a program: a pattern for a line, and where to find the reason.
 -- "here" is that line, "before" the line above it, "after" the next line that is not indented, and
@@ -69,6 +72,22 @@ function crashes.last_words(log)
     end
   end
   return why or lines[#lines]
+end
+
+--- The last few lines of a server's log in one, after the error that a stack trace may have pushed
+--- out of them; nil if the log is empty.
+---@param log string
+---@return string?
+function crashes.tail(log)
+  local lines = lists.matches(without_colours(log:sub(-TAIL_BYTES)), "%S[^\r\n]*")
+  local shown = table.move(lines, math.max(1, #lines - TAIL_LINES + 1), #lines, 1, {})
+  local why = crashes.last_words(log:sub(-TAIL_BYTES))
+  if why and not table.concat(shown, "\n"):find(why, 1, true) then
+    shown = { why, "..", shown[#shown] }
+  end
+  return shown[1] and table.concat(lists.map(shown, function(line)
+    return format.cut(line, TAIL_COLUMNS)
+  end), " | ")
 end
 
 return crashes

@@ -9,6 +9,7 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local progress = require "sim.base.progress"
 local randoms = require "hearsay.random"
+local servers = require "sim.run.servers"
 local worlds = require "hearsay.world"
 
 local INIT_TIMEOUT = 10 -- seconds, as Maelstrom's
@@ -56,13 +57,13 @@ function cluster.new(options)
     seed = options.seed,
     latency = (options.latency or 0) / 1000,
     latency_dist = options.latency_dist == "exact" and "constant" or options.latency_dist,
-    head_of_line = options.head_of_line,
+    head_of_line = options.head_of_line and not engine.server,
     sync_time = options.sync_time and options.sync_time / 1000,
     batch_time = options.batch_time and options.batch_time / 1000,
     real_time = engine.world.real_time, wasm = engine.world.wasm, native = engine.world.native,
-    max_line = options.max_line,
+    server = engine.world.server, max_line = options.max_line,
     limits = options.limits,
-    lenient = options.lenient,
+    lenient = options.lenient or engine.server ~= nil,
     large = options.is_large, mixed = options.group_of ~= nil,
   })
   if not ok_world then
@@ -77,6 +78,12 @@ function cluster.new(options)
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
   self.stale_answers = stale_answers -- see sim.services.stale
   self.is_large = options.is_large
+  if engine.server then
+    self.servers, why = failure.catch(servers.new, world, engine.server, self.nodes, options.seed)
+    if why then
+      return nil, why
+    end
+  end
   function self.is_script(id)
     return (options.group_of and options.group_of[id].opts.engine or engine).is_script
   end
@@ -135,17 +142,19 @@ function Cluster:share(field, make, is_total)
 end
 
 --- Adds a client. Clients are called c0, c1, ..
-function Cluster:client()
+-- @tparam[opt] boolean is_for_init a server's supervisor answers that, and not the server
+function Cluster:client(is_for_init)
   local id = "c" .. self.next_client
   self.next_client = self.next_client + 1
-  return client.new(self.world, id, self.warn)
+  return self.servers and not is_for_init and self.servers:client(id)
+    or client.new(self.world, id, self.warn)
 end
 
 -- Sends a node a request from a new client. Calls done with nil, or with what is wrong with the
 -- reply and a table: the `node` and the `error`, if any. As in Maelstrom, only the client of init
 -- leaves afterwards.
 function Cluster:ask(id, body, timeout, check, done)
-  local asker = self:client()
+  local asker = self:client(body.type == "init")
   asker:request(id, body, timeout, function(reply, err)
     if body.type == "init" then
       asker:close()
@@ -201,6 +210,9 @@ end
 function Cluster:init_one(id, done)
   self.starting = self.starting + 1
   local body = { type = "init", node_id = id, node_ids = self.ids_for(id) }
+  for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
+    body[name] = value
+  end
   self:ask(id, body, INIT_TIMEOUT, function(reply)
     return reply.type ~= "init_ok" and ("type is %s, not init_ok"):format(tostring(reply.type))
   end, function(...)
@@ -235,10 +247,11 @@ function Cluster:restart(id)
   end)
 end
 
---- Sends init to each node when it starts, and waits for init_ok. Returns as ask_all does.
+--- Sends init to each node when it starts, and waits for init_ok, and for servers until they are
+-- ready. Returns as ask_all does.
 function Cluster:init()
   local latest = self.starts[#self.starts].time * #self.starts -- with the widest gaps
-  return self:await(function(done)
+  local ok, why = self:await(function(done)
     if self.contend then
       return self:init_from(1, done)
     end
@@ -248,6 +261,10 @@ function Cluster:init()
       end)
     end
   end, latest + INIT_TIMEOUT + 1)
+  if ok and self.servers then
+    return self.servers:prepare(self)
+  end
+  return ok, why
 end
 
 return cluster

@@ -18,6 +18,7 @@ local world = {}
 ---@field real_time? boolean (default false) nodes are processes, and time is real
 ---@field wasm? boolean (default false) nodes are programs in WebAssembly
 ---@field native? boolean (default false) nodes are native programs in virtual time
+---@field server? boolean (default false) and these are servers, with sockets
 ---@field mixed? boolean (default false) measures are also kept for each group, see `add_node`
 ---@field lenient? boolean (default false) keep reading a node that sent a message to a client which has left; Maelstrom stops reading it
 ---@field max_line? integer longest line between servers, in bytes; a longer one ends the run
@@ -205,7 +206,7 @@ function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.
 ---@param id string
----@param kind string "refusal", of a call; or for the paths of files "wrote", "sought", "locked" or "read back", and after a power failure "lost writes" or "lost name"
+---@param kind string "refusal", of a call; "unreachable", an address; or for the paths of files "wrote", "sought", "locked" or "read back", and after a power failure "lost writes" or "lost name"
 ---@return table # array of `{text, time_us}`
 function a_world:notes(id, kind) end
 
@@ -332,6 +333,10 @@ function a_world:remove_wall(number) end
 ---@param kind? string only messages with this field `kind`, or else `type`
 ---@return integer # the number of the hold, for world:release
 function a_world:hold(src, dest, which, kind) end
+
+---Names the kind of each message that a program sends to a node, as if it had the field `kind`.
+---@param fn fun(body:string):string? gets the body as JSON. It returns nil, or a word that needs no escapes
+function a_world:label(fn) end
 
 ---Ends a hold. Its messages arrive at once.
 ---@param number integer

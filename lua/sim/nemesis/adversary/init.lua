@@ -6,6 +6,7 @@
 
 local faults = require "sim.nemesis.faults"
 local injectors = require "sim.nemesis.adversary.injector"
+local lists = require "sim.base.lists"
 local messages = require "sim.nemesis.adversary.messages"
 local nodes = require "sim.nemesis.adversary.nodes"
 local traffic = require "sim.nemesis.adversary.traffic"
@@ -34,11 +35,14 @@ function adversary.start(cluster, opts, switch)
   local world, injector = cluster.world, injectors.new(cluster, opts, switch)
   local seen = traffic.new(cluster.nodes, injector)
   local moves = { messages.new(injector), nodes.new(injector) }
+  local function is_aim(message) -- the acknowledgements of a server's kernel say nothing
+    return not opts.engine.server or message.kind ~= "tcp_ack" and message.kind ~= "tcp_probe"
+  end
   local function decide()
     if not injector:may_strike() then
       return world:tap(nil)
     end
-    for _, message in ipairs(seen:study(world:tapped())) do
+    for _, message in ipairs(seen:study(lists.filter(world:tapped(), is_aim))) do
       for _, move in ipairs(moves) do
         move:consider(message)
       end

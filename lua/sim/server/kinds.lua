@@ -1,0 +1,33 @@
+--- Lets a server file name the kinds of the messages between nodes, so that faults can aim at them.
+
+local json = require "hearsay.json"
+local schedule = require "sim.nemesis.schedule"
+local segments = require "sim.server.segments"
+
+local kinds = {}
+
+local MAX_BYTES = 24
+
+--- Calls the file's function `kind` for each message with bytes, from now on.
+---@param context sim.ServerContext
+function kinds.start(context)
+  local file = context.file
+  context.world:label(function(text)
+    local body = json.decode(text)
+    if not body.data or context.mistake then
+      return nil
+    end
+    local ok, kind = file.sandbox:call(file.fields.kind, segments.unescape(body.data), body.port,
+      body.is_reply ~= nil)
+    if ok and (not kind or type(kind) == "string" and #kind <= MAX_BYTES and schedule.is_kind(kind))
+    then
+      return kind or nil
+    end
+    context.mistake = not ok and kind or ("%s:%d: kind: expected nil or a word of up to %d "
+      .. "letters, digits and underscores, got %s"):format(file.path,
+      debug.getinfo(file.fields.kind, "S").linedefined, MAX_BYTES, tostring(kind))
+    context.world:stop()
+  end)
+end
+
+return kinds
