@@ -5,6 +5,7 @@
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
+local json = require "hearsay.json"
 local runner = require "sim.run.runner"
 local stale = require "sim.services.stale"
 local terminal = require "cli.terminal"
@@ -69,8 +70,19 @@ local function each_stale_answer(run, say)
   end
 end
 
+-- A segment between real servers, without what only their kernels need; nil if that is all of it.
+local function without_kernel(message)
+  local body = message.body
+  if body.type ~= "tcp_ack" and body.type ~= "tcp_probe" then
+    local shown = { type = body.type, kind = body.kind, data = body.data }
+    shown[body.is_reply and "from" or "at"] = body.port
+    return json.encode({ src = message.src, dest = message.dest, body = shown }, true)
+  end
+end
+
 -- Messages between nodes and services. Client messages already appear as operations.
-local function each_message(journal, style, add)
+local function each_message(run, style, add)
+  local journal = run.journal
   local has_arrived = {}
   for id in journal:gmatch('"event":"recv","id":(%d+)') do
     has_arrived[id] = true
@@ -78,11 +90,15 @@ local function each_message(journal, style, add)
   for line in journal:gmatch("[^\n]+") do
     local step = value.decode(line)
     local src, dest = step.message.src, step.message.dest
-    if not src:find("^c%d") and not dest:find("^c%d") then
+    local text = line:match('"message":(.*)}$')
+    if run.opts.engine.server then
+      text = without_kernel(step.message)
+    end
+    if text and not src:find("^c%d") and not dest:find("^c%d") then
       local direction = step.event == "recv" and "in" or has_arrived[tostring(step.id)] and "out"
         or "lost"
       local who = format.pad(format.clean(direction == "in" and dest or src), 6)
-      add(step.time, who .. " " .. trace.format(direction, line:match('"message":(.*)}$'),
+      add(step.time, who .. " " .. trace.format(direction, text,
         { columns = style.columns, used = TIME + #who + 1, color = style.color }))
     end
   end
@@ -106,7 +122,7 @@ function replay.main(opts)
     io.stdout:write(sentence, "\n")
   end
   each_event(run, say)
-  each_message(run.journal, style, function(time_us, text)
+  each_message(run, style, function(time_us, text)
     add(time_us - run.start_us, text)
   end)
   each_stale_answer(run, say)

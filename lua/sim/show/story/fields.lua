@@ -45,6 +45,9 @@ end
 function fields.describer(messages)
   local by_kind = {}
   return function(message)
+    if message.words then
+      return message.words
+    end
     by_kind[message.kind] = by_kind[message.kind] or census(messages, message.kind)
     local seen, parts = by_kind[message.kind], {}
     for _, name in ipairs(sorted.keys(message.body)) do

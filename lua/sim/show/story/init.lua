@@ -10,6 +10,8 @@ local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
 local recovery = require "sim.run.recovery"
+local server_logs = require "sim.show.story.server_logs"
+local sockets = require "sim.show.story.sockets"
 local value = require "sim.base.value"
 local verdicts = require "sim.verdict"
 
@@ -271,6 +273,23 @@ local function anchors_of(run, operations)
   return anchors
 end
 
+-- Tells the connections, requests and logs of real servers, until the evidence was complete.
+---@param run sim.Run
+---@param journals {all: sim.Journal, condensed: sim.Journal}
+---@param operations sim.Operation[] that have to do with the evidence
+---@param is_open boolean
+---@param add sim.Add
+local function tell_of_servers(run, journals, operations, is_open, add)
+  local problem, last = run.problems[1], operations[#operations]
+  local end_us = problem and problem.time // 1000
+    or not run.rules.final and last and last.complete_us or run.duration_us
+  sockets.tell_connections(journals.all, end_us, add)
+  for _, op in ipairs(last_of(operations, 2)) do
+    sockets.tell_requests(journals.condensed, op, add)
+  end
+  server_logs.tell(is_open and logs.read(run) or {}, end_us, add)
+end
+
 --- Tells the story of a run that fails.
 ---@param run sim.Run with a journal and an open world; or else the story has no messages
 ---@param is_open boolean whether its world is open
@@ -283,6 +302,8 @@ function story.tell(run, is_open)
     order[events[#events]] = #events
   end
   local read, evidence = journal.read(run), evidence_of(run)
+  local segments = run.opts.engine.server and read
+  read = segments and sockets.condense(segments) or read
   local told = { journal = read, teller = messages_of.new(read, add),
     between_servers = lists.filter(read.messages, function(m) return not m.is_clients end) }
   for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
@@ -305,7 +326,11 @@ function story.tell(run, is_open)
   end), add)
   tell_claims(run, is_open and run.world:facts("claim") or {}, add)
   tell_end(run, evidence, add)
-  logs.tell(is_open and logs.read(run) or {}, events, add)
+  if segments then
+    tell_of_servers(run, { all = segments, condensed = read }, operations, is_open, add)
+  else
+    logs.tell(is_open and logs.read(run) or {}, events, add)
+  end
   table.sort(events, function(a, b)
     if a.time ~= b.time then
       return a.time < b.time

@@ -1,0 +1,81 @@
+--- The lines of real servers' logs that belong to a story. They log far more than a script does, so
+--- this picks by the words in which servers report roles and trouble.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+
+local server_logs = {}
+
+local MAX_LINES, COLUMNS = 8, 140
+local BURST_US, MAX_OF_BURST = 20000, 2 -- lines of one node at nearly one time
+
+-- Patterns, each with its weight.
+local TELLING = {
+  { "became", 3 }, { "elected", 3 }, { "switch", 3 }, { "promot", 3 }, { "convert", 3 },
+  { "stepp", 3 }, { "truncat", 3 }, { "corrupt", 3 }, { "panic", 3 }, { "fatal", 3 },
+  { "flush", 2 }, { "leader", 2 }, { "failover", 1 }, { "master", 1 }, { "primary", 1 },
+  { "down", 1 }, { "fail", 1 }, { "suspect", 1 }, { "dead", 1 }, { "lost", 1 }, { "error", 1 },
+  { "loaded", 1 }, { "recover", 1 },
+}
+
+-- A line without the time at its beginning, which the story has already.
+---@param text string
+---@return string
+local function without_time(text)
+  local _, last = text:sub(1, 60):find("%d%d:%d%d:%d%d[%d.,]*Z? +")
+  return last and not text:find("^{") and text:sub(last + 1) or text
+end
+
+---@param text string
+---@return integer
+local function weight_of(text)
+  local weight, lower = 0, text:lower()
+  for _, entry in ipairs(TELLING) do
+    weight = weight + (lower:find(entry[1], 1, true) and entry[2] or 0)
+  end
+  return weight
+end
+
+-- Of lines that differ only in their numbers, the first; the most telling ones come first.
+---@param lines sim.LogLine[]
+---@param to_us number
+---@return table[]
+local function ranked(lines, to_us)
+  local list, is_known = {}, {}
+  for _, line in ipairs(lines) do
+    local text = line.time_us >= 0 and line.time_us <= to_us and without_time(line.text)
+    local pattern = text and text:gsub("%x*%d%x*", "0")
+    if pattern and not is_known[pattern] then
+      is_known[pattern] = true
+      table.insert(list, { node = line.node, time_us = line.time_us, text = text, place = #list,
+        weight = weight_of(text) })
+    end
+  end
+  table.sort(list, function(a, b)
+    return a.weight > b.weight or a.weight == b.weight and a.place < b.place
+  end)
+  return list
+end
+
+--- Adds a few lines from the beginning of the load up to a time.
+---@param lines sim.LogLine[]
+---@param to_us number
+---@param add sim.Add
+function server_logs.tell(lines, to_us, add)
+  local chosen = {}
+  for _, line in ipairs(ranked(lines, to_us)) do
+    local burst = lists.filter(chosen, function(other)
+      return other.node == line.node and math.abs(other.time_us - line.time_us) < BURST_US
+    end)
+    if #chosen < MAX_LINES and #burst < MAX_OF_BURST then
+      table.insert(chosen, line)
+    end
+  end
+  table.sort(chosen, function(a, b) return a.place < b.place end)
+  for _, line in ipairs(chosen) do
+    add(line.time_us, "log", ("%s logs: %s"):format(line.node, format.cut(line.text, COLUMNS)),
+      line.node)
+  end
+end
+
+return server_logs
