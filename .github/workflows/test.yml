@@ -13,4 +13,5 @@ jobs:
       - run: make deps
       - run: make test
       - run: make test-slow
+      - run: make test-servers
       - run: git config --global --add safe.directory "$PWD" && make releases

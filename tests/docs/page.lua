@@ -101,6 +101,11 @@ local function write_borrowed_files(path, text, folder)
   end
 end
 
+--- Whether a page runs real servers. Then `make test-servers` runs it, and `make test` does not.
+function page.needs_servers(path)
+  return shell.read(path):find("<!-- needs: servers -->", 1, true) ~= nil
+end
+
 --- Runs a page's examples.
 -- @tparam string path
 -- @tparam[opt] function translate takes the commands of a block and returns those to run

@@ -17,7 +17,7 @@ end
 
 describe("the simulator's page", function()
   for _, path in ipairs(shell.lines(shell.output("ls lua/sim/docs/*.md"))) do
-    if shows_output(path) then
+    if shows_output(path) and not page.needs_servers(path) then
       it(path .. " shows what its commands print", function()
         assert.is_true(page.run(path) > 0)
       end)
