@@ -95,7 +95,9 @@ $(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
 
 # The files inside the executable: see core/base/bundle.h, and lua/sim/base/assets.lua to read them.
 BUNDLED = $(shell find lua challenges -type f ! -name '.*' \
-  ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES)
+  ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES) $(EXAMPLES)
+EXAMPLES = tests/planted/protocols/caspaxos.lua $(shell find tests/sim/programs/gossip tests/libraries \
+  -name '*.go' -o -name go.mod -o -name '*.[ch]' | LC_ALL=C sort)
 OTHER_PAGES = README.md .github/CONTRIBUTING.md core/README.md lua/playground/README.md \
   tests/README.md tests/bench/README.md vendor/README.md
 
@@ -437,9 +439,9 @@ cross: ## build the one executable for macOS and for Linux on arm64, and run the
 	+@scripts/cross $(BUILD)
 
 test-dist: dist ## install each package, and pass a challenge with it (ROOT: a bare Debian for chroot)
-	@scripts/deps packages
+	@scripts/deps packages test
 	@$(MAKE) -s all
-	@scripts/package/try "$(ROOT)"
+	@. scripts/env && scripts/package/try "$(ROOT)"
 
 uninstall: ## remove what install put there
 	@scripts/install remove "$(DESTDIR)$(PREFIX)"

@@ -18,6 +18,19 @@ describe("./sim new", function()
     return shell.read(path):match("^#![^\n]*\n(.*)$")
   end
 
+  it("writes the examples of the manual, also from the one executable", function()
+    local hearsay = shell.quote(dofile("tests/docs/reader.lua").executable())
+    local function new(words)
+      return sh:run(hearsay .. " new " .. words, { cwd = sh.folder })
+    end
+    assert.equal("Wrote go-bug/. Next:\n  hearsay help go-bug\n", new("go-bug").out)
+    assert.equal(0, sh:run("diff -r tests/sim/programs/gossip " .. sh:path("go-bug")).status)
+    assert.equal(0, new("adapters raft").status)
+    assert.equal(0, sh:run("diff -r -x build -x main.lua tests/libraries " .. sh:path("raft")).status)
+    assert.equal(0, new("caspaxos").status)
+    assert.matches("caspaxos.lua exists, and stays as it is", new("caspaxos").err, 1, true)
+  end)
+
   for _, task in ipairs(lists.append({ table.unpack(challenges.tasks) }, challenges.others)) do
     it("writes a starter for " .. task.name .. " that answers, and solves nothing yet", function()
       local file = "mine_" .. task.name:gsub("%-", "_") .. ".lua"

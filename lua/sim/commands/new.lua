@@ -3,6 +3,7 @@
 local assets = require "sim.base.assets"
 local challenges = require "sim.options.challenges"
 local escape = require "sim.base.escape"
+local examples = require "sim.grade.examples"
 local failure = require "sim.base.failure"
 local foreign = require "sim.grade.foreign_starters"
 local lists = require "sim.base.lists"
@@ -127,6 +128,10 @@ local function list()
     io.stdout:write("  ", name, "\n")
   end
   io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
+  io.stdout:write("\nExamples of the manual:\n")
+  for _, example in ipairs(examples.all) do
+    io.stdout:write("  ", example.name, "\n")
+  end
   io.stdout:write("\nTo write one: ", program.sim, " new 3b\n")
   return 0
 end
@@ -185,6 +190,32 @@ local function read_words(opts)
   return task, variant, file
 end
 
+--- Writes a file or a folder that is not there yet.
+---@param path string
+---@param files table<string, string> texts, by what follows the path in their names
+local function create_all(path, files)
+  failure.need(not system.exists(path),
+    ("%s exists, and stays as it is; add another name"):format(path))
+  for _, rest in ipairs(sorted.keys(files)) do
+    if rest ~= "" then
+      failure.need(system.run("mkdir -p " .. escape.path((path .. rest):match("^(.*)/"))))
+    end
+    create(path .. rest, files[rest])
+  end
+end
+
+---@param example sim.Example
+---@param words string[]
+---@return integer status
+local function write_example(example, words)
+  failure.need(not words[2], ("unexpected word %q"):format(words[2]), BAD_OPTIONS)
+  local path, files = words[1] or examples.path(example), examples.files(example)
+  create_all(path, files)
+  io.stdout:write("Wrote ", path, files[""] and "" or "/", ". Next:\n  ", program.sim, " help ",
+    example.topic, "\n")
+  return 0
+end
+
 --- Writes a starter in another language.
 ---@param opts table
 ---@return integer status
@@ -196,16 +227,8 @@ local function write_foreign(opts)
   failure.need(not opts.args[2], ("unexpected word %q"):format(opts.args[2]), BAD_OPTIONS)
   ---@cast task -?
   local path = opts.args[1] or ("mine_%s%s"):format(task.name:gsub("%-", "_"), extension or "")
-  failure.need(not system.exists(path),
-    ("%s exists, and stays as it is; add another name"):format(path))
   local command = next_command(task, path)
-  local files = foreign.files(opts.lang, task, command)
-  for _, rest in ipairs(sorted.keys(files)) do
-    if not extension then
-      failure.need(system.run("mkdir -p " .. escape.path((path .. rest):match("^(.*)/"))))
-    end
-    create(path .. rest, files[rest])
-  end
+  create_all(path, foreign.files(opts.lang, task, command))
   if extension then
     failure.need(system.run("chmod +x " .. escape.path(path)))
   end
@@ -229,6 +252,10 @@ function new.main(opts)
     return list()
   elseif opts.lang ~= "lua" then
     return write_foreign(opts)
+  end
+  local example = examples.find(opts.operand)
+  if example then
+    return write_example(example, opts.args)
   end
   local task, variant, file = read_words(opts)
   local name, source = "mine_" .. opts.operand:gsub("%-", "_"), nil

@@ -1,0 +1,55 @@
+--- The programs that the guides of the manual work with. `new` writes them. The tests run the same
+--- files, so those stay where the tests have them; EXAMPLES in the Makefile bundles them.
+
+local assets = require "sim.base.assets"
+
+---@class sim.Example
+---@field name string
+---@field source string a Lua file or a folder, by its path in a clone
+---@field topic string the guide that uses it
+
+local examples = {}
+
+---@type sim.Example[]
+examples.all = {
+  { name = "go-bug", source = "tests/sim/programs/gossip", topic = "go-bug" },
+  { name = "caspaxos", source = "tests/planted/protocols/caspaxos.lua", topic = "testing" },
+  { name = "adapters", source = "tests/libraries", topic = "libraries" },
+}
+
+local IS_SOURCE = { go = true, mod = true, c = true, h = true }
+
+---@param name string
+---@return sim.Example?
+function examples.find(name)
+  for _, example in ipairs(examples.all) do
+    if example.name == name then
+      return example
+    end
+  end
+end
+
+--- The path that an example gets unless the user names one.
+---@param example sim.Example
+---@return string
+function examples.path(example)
+  return example.name .. (example.source:match("%.lua$") or "")
+end
+
+--- The texts of an example's files, by what follows its path: "" for a single file.
+---@param example sim.Example
+---@return table<string, string>
+function examples.files(example)
+  if example.source:find("%.lua$") then
+    return { [""] = assert(assets.read(example.source)) }
+  end
+  local files = {}
+  for _, path in ipairs(assets.list(example.source)) do
+    if IS_SOURCE[path:match("%.(%l+)$") or ""] then
+      files[path:sub(#example.source + 1)] = assert(assets.read(path))
+    end
+  end
+  return files
+end
+
+return examples
