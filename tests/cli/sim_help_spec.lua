@@ -62,6 +62,14 @@ describe("help", function()
     assert.matches("Workloads (help workloads)", text, 1, true)
   end)
 
+  it("prints a source file that a page links to, and no other file", function()
+    local text = hearsay("help tutorial").out:gsub("%s+", " ")
+    assert.matches("Its source (help lua/hearsay/gossip/hub.lua)", text, 1, true)
+    assert.equal(shell.read("lua/hearsay/gossip/hub.lua"),
+      hearsay("help lua/hearsay/gossip/hub.lua").out)
+    assert.equal(254, hearsay("help lua/../scripts/atlas.lua").status)
+  end)
+
   it("gives a workload's messages for its name and for its challenges", function()
     local text = hearsay("help kafka").out
     assert.matches('-> {"type":"list_committed_offsets"', text, 1, true)

@@ -1,5 +1,6 @@
 --- What `help` prints for the topics of the manual.
 
+local assets = require "sim.base.assets"
 local challenges = require "sim.options.challenges"
 local layout = require "cli.layout"
 local lists = require "sim.base.lists"
@@ -49,17 +50,16 @@ function topics.list()
   return table.concat(out, "\n") .. "\n"
 end
 
--- Writes the commands of a clone as this program's user types them.
----@param text string
----@return string
-local function as_typed(text)
-  return (text:gsub("%f[%w_./]%./(%l+)%f[^%w_/]([ `\n])", function(name, after)
-    local is_ours = name == "sim" or name == "node" or name == "live"
-    return is_ours and program[name] .. after or nil
-  end))
+--- The text of a source file that the manual links to; nil for any other name.
+---@param path string
+---@return string?
+local function source_of(path)
+  local is_source = path:find("^lua/[%w_/]+%.lua$") or path:find("^challenges/[%w_/]+%.lua$")
+  return is_source and assets.read(path) or nil
 end
 
---- The text of a topic, or of the workload of a challenge; nil if there is none of this name.
+--- The text of a topic, of the workload of a challenge, or of a source file; nil if there is none
+--- of this name.
 ---@param name string
 ---@return string?
 function topics.show(name)
@@ -69,7 +69,7 @@ function topics.show(name)
     text, page = manual.find(task.options:match("%-w (%S+)"))
   end
   if not text or not page then
-    return nil
+    return source_of(name)
   end
   local by_path, style = {}, terminal.style({})
   for _, other in ipairs(manual.all()) do
@@ -79,14 +79,15 @@ function topics.show(name)
   local function link(words, target)
     local path = manual.resolve(page.path, target)
     local topic = (path ~= page.path or is_section) and page.topic ~= "index" and by_path[path]
+      or path and source_of(path) and path
     return not path and ("%s (%s)"):format(words, target)
       or topic and topic ~= words and ("%s (help %s)"):format(words, topic) or words
   end
   if is_section then
     text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](protocol.md).\n"
   end
-  return markdown.render(page.topic == "install" and text or as_typed(text), { link = link,
-    color = style.color, width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
+  return markdown.render(text, { link = link, color = style.color,
+    width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
 end
 
 return topics
