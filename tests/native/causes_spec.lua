@@ -64,7 +64,7 @@ finally:
   it("gets real time in a challenge if virtual time cannot judge it", function()
     sh:write("ends.py", 'import socket\nsocket.socket().bind(("127.0.0.1", 0))\n')
     local ran = sh.sim(("challenge 1 '%s ends.py'"):format(lab.python))
-    assert.matches("runs in real time, since virtual time cannot judge it", ran.err)
+    assert.matches("runs again in real time", ran.err)
     assert.matches("1 seed passed in real time", ran.out)
   end)
 end)

@@ -29,7 +29,8 @@ local test = {
       .. "scripts and programs in WebAssembly run in virtual time: the same seed gives the same "
       .. "run. So does source code in Go, Rust or C, which is built first. Other programs run as "
       .. "processes, in real time.",
-    "Options have the same names, meanings and defaults as in Maelstrom.",
+    "It takes Maelstrom's options. Without -w the program decides the workload; " .. program.sim
+      .. " help switching lists the other differences.",
     "Each run saves its files in store/WORKLOAD/TIME; " .. program.sim
       .. " help format describes them.",
   },

@@ -93,7 +93,7 @@ end
 ---@return string
 function grade.fall_back(entry, limited)
   entry.flags = { "--real-time" }
-  return ("%s runs in real time, since virtual time cannot judge it. %s"):format(
+  return ("%s runs again in real time. %s"):format(
     format.clean(entry.bin), limited.verdict.limit)
 end
 

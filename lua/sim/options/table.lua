@@ -102,7 +102,7 @@ local RUN = {
   { name = "load-style", takes = "NAME", shown = "Maelstrom's",
     help = "For lin-kv: unique-values or write-once, which make damage easier to see" },
   { name = "contention", takes = "SHARE", parse = kinds.share, shown = "none",
-    help = "Share of the operations that get a rival at another node, at the same moment" },
+    help = "Share of the operations that race with another one, at another node" },
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",
     help = "Read at every node after this share of the changes and faults, and in the end" },
   { name = "load", takes = "JSON", parse = load.parse, format = load.format,

@@ -315,7 +315,7 @@
         const parts = [["Your measures", study.measures, false],
           ["True figures", ours.filter((figure) => figure.is_true), false],
           ["By group", [...study.ofGroup, ...study.measures], true],
-          ["As Maelstrom counts", ours.filter((figure) => !figure.is_true), false]];
+          ["Maelstrom's figures", ours.filter((figure) => !figure.is_true), false]];
         for (const [title, all, isOfGroups] of parts) {
           const plotFor = (/** @type {Figure} */ figure) => plotOf(study, figure, view, isOfGroups);
           const figures = all.filter((figure) => plotFor(figure).marks.some(({ estimate }) =>

@@ -44,7 +44,7 @@ hearsay.panel({
         spread["incomplete-count"] > 0
           ? figure("Reached", "of the nodes", percent(spread["reached-fraction"]), "")
           : time("Max", max)),
-      h("p", { class: "muted sampled" }, h("b", {}, "As Maelstrom counts. "),
+      h("p", { class: "muted sampled" }, h("b", {}, "Maelstrom's figures, which the challenges' limits use. "),
         "Its operations include all reads, and it sees a delay only when a read misses a value."));
     }
 
