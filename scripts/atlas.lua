@@ -127,7 +127,7 @@ local function table_of(challenge, jobs)
     return challenge.is_timed and " " .. cell .. " |" or ""
   end
   local lines, count = {
-    ("| %s | messages per operation | %s: median ms | max ms | calm |%s partitions: messages | "
+    ("| %s | messages per operation | %s: median ms | max ms | no faults |%s partitions: messages | "
       .. "verdict | broken by |"):format(challenge.title, challenge.unit, if_timed("busy: max ms")),
     "| --- | --- | --- | --- | --- | --- | --- | --- |" .. if_timed("---"),
   }, 0

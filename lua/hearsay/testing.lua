@@ -15,7 +15,7 @@
 --       end)
 --     end)
 --
--- Run it with `./node --lua scripts/busted.lua my_spec.lua`. Nothing here waits for real time, and
+-- Run it with `./sim test my_spec.lua`. Nothing here waits for real time, and
 -- the same seed gives the same run. Functions raise if the cluster itself fails. With `strict` they
 -- also raise if a node breaks a fact or has an error in a handler or timer.
 -- @module hearsay.testing

@@ -69,7 +69,7 @@ function node.random(m, n) end
 ---
 ---    local policy = node.parameters({ policy = "hub", window = 0.3 }, ...)
 ---
----    ./sim compare --bin "./node mine.lua window=0.1" --bin "./node mine.lua window=1"
+---    hearsay compare --bin "hearsay node mine.lua window=0.1" --bin "hearsay node mine.lua window=1"
 ---
 ---Raises on a name that is not in the table, and on a value of another type
 ---@param defaults table name to a number, string or boolean; or to a function, which an argument replaces by a string
@@ -77,7 +77,7 @@ function node.random(m, n) end
 ---@return table # a copy of the defaults with the changed values
 function node.parameters(defaults, ...) end
 
----Names values of parameters that `./sim explore` should try beside the defaults, because they
+---Names values of parameters that `hearsay explore` should try beside the defaults, because they
 ---reach rare code quickly. Call it in the script's main part.
 ---
 ---    node.worth_trying({ snapshot = { 3, 20 } })
@@ -161,7 +161,7 @@ function node.claim(subject, ...) end
 ---@param ... any details to show if it is broken
 function node.always(condition, rule, ...) end
 
----Names a situation that tests should reach at least once. `./sim explore` lists those that no
+---Names a situation that tests should reach at least once. `hearsay explore` lists those that no
 ---run reached. Elsewhere this does nothing.
 ---
 ---    node.sometimes(#conflicts > 0, "a follower drops entries")

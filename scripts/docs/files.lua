@@ -97,6 +97,12 @@ function files.modules()
   return groups, all
 end
 
+-- Help texts and doc comments show the commands of a clone. The manual is for the one executable.
+local function as_installed(text)
+  local words = { sim = "hearsay", node = "hearsay node", live = "hearsay live" }
+  return (text:gsub("%f[%w_./]%./(%l+)%f[^%w_/]", words))
+end
+
 --- The files that are made.
 -- @treturn {table,...} {path, text}
 function files.texts()
@@ -111,6 +117,9 @@ function files.texts()
   end
   for _, made in ipairs(require("docs.manual").texts()) do
     texts[#texts + 1] = made
+  end
+  for _, file in ipairs(texts) do
+    file.text = as_installed(file.text)
   end
   return texts
 end

@@ -76,7 +76,8 @@ end
 
 local function check_commands(text, complain)
   each_command(text, function(line)
-    local command = line:match("^%./sim (%l+)")
+    line = line:gsub("^hearsay node", "./node"):gsub("^hearsay live", "./live")
+    local command = line:match("^%./sim (%l+)") or line:match("^hearsay (%l+)")
     if command == "help" then
       return
     elseif command then

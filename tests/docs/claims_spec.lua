@@ -2,6 +2,8 @@
 
 local claims = dofile("tests/docs/claims.lua")
 local commands = require "sim.commands"
+local manual = require "sim.cli.manual"
+local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local PAGES = "find . -name '*.md' -not -path './build/*' -not -path './store/*' "
@@ -14,6 +16,15 @@ describe("the page", function()
       assert(#complaints == 0, table.concat(complaints, "\n"))
     end)
   end
+
+  it("for users shows the commands of the installed program", function()
+    for _, entry in ipairs(manual.all()) do
+      if not reader.has_clone(entry.path) and entry.topic ~= "install" then
+        local line = shell.read(entry.path):match("[^\n]*%f[%w./]%./sim%f[^%w/][^\n]*")
+        assert(not line, ("%s: write hearsay, not ./sim:\n%s"):format(entry.path, line))
+      end
+    end
+  end)
 
   it("of the tests tells of all their folders, and that of the core of all its layers", function()
     local function folders(top)

@@ -1,21 +1,23 @@
 -- The commands that a page shows without their output. page.lua runs those with output.
 --
 -- Each runs with a short load and a small cluster, and must not be refused. Our own solutions stand
--- in for the reader's programs, and ./sim for Maelstrom. A command that needs other machines or
+-- in for the reader's programs, and hearsay for Maelstrom. A command that needs other machines or
 -- compilers, or never ends, only has its options read.
 
 local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
 local page = dofile("tests/docs/page.lua")
+local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local SOLUTION = "challenges/broadcast_3c.lua"
 local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTION,
   ["mine_3b.lua"] = SOLUTION, ["my-go-node"] = SOLUTION, ["my-node.c"] = SOLUTION,
   ["node.py"] = SOLUTION, ["node.jar"] = SOLUTION }
-local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "build/libraries",
+local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "%./hashicorp",
+  "%./libraft",
   '%-%-bin "python', "command %-v", "my%-go%-node", " watch ", " serve", "SLURM" }
-local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "#!/bin/sh" }
+local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "#!/bin/sh" }
 local TESTS = "%./node %-%-lua .*tests/" -- make test and make test-page run these
 local LIMITS = { ["node-count"] = 8, ["time-limit"] = 1, seeds = 1, ["warm-up"] = 1, rate = 20,
   concurrency = 16, ["quiet-time"] = 1 }
@@ -33,7 +35,7 @@ end
 local function shortened(command)
   local more = { challenge = " --seeds 1", explore = " --seeds 2 --no-shrink",
     compare = " --seeds 1 --time-limit 1 --steps 2", test = " --time-limit 1" }
-  local extra = (more[command:match("^%./sim (%l+)")] or ""):gsub(" %-%-(%S+) %d", function(name)
+  local extra = (more[command:match("^hearsay (%l+)")] or ""):gsub(" %-%-(%S+) %d", function(name)
     return command:find("--" .. name, 1, true) and "" or nil
   end)
   local before, after = command:match("^(.-)( %-%- .*)$")
@@ -43,12 +45,11 @@ local function shortened(command)
   end):gsub("random:%d+", "random:4")) .. extra .. (after or "")
 end
 
-local function open_folder(blocks)
+local function open_folder(path, blocks)
   local sh = shell.open()
-  sh:run(('for f in node sim lua challenges scripts tests "node challenges"; do '
-    .. 'ln -s "$PWD/$f" %s/; done'):format(shell.quote(sh.folder)))
-  for name, path in pairs(STAND_INS) do
-    sh:write(name, "#!" .. sh.root .. "/node\n" .. shell.read(path):gsub("^#![^\n]*\n", ""))
+  local prefix = reader.move_in(path, sh.folder)
+  for name, source in pairs(STAND_INS) do
+    sh:write(name, "#!/usr/bin/env -S hearsay node\n" .. shell.read(source):gsub("^#![^\n]*\n", ""))
   end
   for _, block in ipairs(blocks) do
     if block.name then
@@ -56,27 +57,27 @@ local function open_folder(blocks)
     end
   end
   sh:run("chmod +x *.*", { cwd = sh.folder })
-  return sh
+  return sh, prefix
 end
 
-local function try(sh, text)
-  local command = text:gsub("^maelstrom ", "./sim "):gsub("^hearsay ", "./sim ")
-    :gsub("^%u+=%S+ ", "")
+local function try(sh, prefix, text)
+  local command = text:gsub("^maelstrom ", "hearsay "):gsub("^%./sim ", "hearsay ")
+    :gsub("^[%u%d]+=%S+ ", ""):gsub("^%u+=%S+ ", "")
   local program = command:match("%S+")
   if program == "make" then
     for _, word in ipairs(lists.matches(command:sub(6), "%S+")) do
       assert(word:find("=") or shell.read("Makefile"):find("\n" .. word .. ":", 1, true), text)
     end
-  elseif program == "./sim" then
-    if command:find("^%./sim new") then
+  elseif program == "hearsay" then
+    if command:find("^hearsay new") then
       os.remove(sh:path("mine_3b.lua"))
     end
     local is_only_read = lists.filter(ONLY_READ, function(pattern)
       return command:find(pattern)
     end)[1]
-    local ran = sh:run(is_only_read and command:gsub("^%S+ %S+", "%0 --help")
-      :gsub("%-%-live %S+", ""):gsub("%$%b()", "1"):gsub('"?%$[%u_]+"?', "1") or shortened(command),
-      { cwd = sh.folder })
+    local tried = is_only_read and command:gsub("^%S+ %S+", "%0 --help")
+      :gsub("%-%-live %S+", ""):gsub("%$%b()", "1"):gsub('"?%$[%u_]+"?', "1") or shortened(command)
+    local ran = sh:run(prefix .. tried)
     assert(ran.status <= 2, ("%s: status %d\n%s"):format(text, ran.status, ran.err))
   else
     assert(lists.contains(OTHER_TOOLS, program) or command:find(TESTS), "unknown command: " .. text)
@@ -88,10 +89,10 @@ describe("the commands without output", function()
     local commands, blocks = commands_of(entry.path)
     if commands[1] then
       it("run in " .. entry.path, function()
-        local sh = open_folder(blocks)
+        local sh, prefix = open_folder(entry.path, blocks)
         finally(function() sh:close() end)
         for _, command in ipairs(commands) do
-          try(sh, command)
+          try(sh, prefix, command)
         end
       end)
     end

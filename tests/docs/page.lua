@@ -2,8 +2,7 @@
 --
 --   - ```lua mine.lua   a file: it is written under that name
 --   - ```sh             commands: where the next block shows output, they are run, in a folder
---                       that has ./node and ./sim as the top of this repository has, and the files
---                       of the page so far
+--                       that has only the files of the page so far; see reader.lua
 --   - ```               what one sees: each line is a line of what the commands printed, in that
 --                       order; `...` stands for lines that are left out
 --
@@ -12,6 +11,7 @@
 -- A page shows what its commands print, so a figure that changes makes the page wrong. With UPDATE
 -- set in the environment, its lines are replaced by those of the output that begin as they do.
 
+local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local page = {}
@@ -78,17 +78,8 @@ local function compare(block, output)
   return wrong, table.concat(fixed, "\n") .. "\n"
 end
 
--- A folder like the top of the repository, for the page's files.
-local function make_folder()
-  local folder = os.tmpname()
-  os.remove(folder)
-  assert(os.execute(("mkdir %s && for f in node sim lua challenges scripts tests; do "
-    .. 'ln -s "$PWD/$f" %s/$f; done'):format(folder, folder)))
-  return folder
-end
-
-local function run(commands, folder)
-  return shell.output(("cd %s && { %s\n} 2>&1 </dev/null"):format(folder, commands)) .. "\n"
+local function run(commands, prefix)
+  return shell.output(("%s{ %s\n} 2>&1 </dev/null"):format(prefix, commands)) .. "\n"
 end
 
 local function write_borrowed_files(path, text, folder)
@@ -113,7 +104,8 @@ end
 -- @treturn integer how many blocks of output were compared
 -- @raise with the place and what was printed, where the page shows something else
 function page.run(path, translate, update)
-  local text, folder = shell.read(path), make_folder()
+  local text, folder = shell.read(path), shell.output("mktemp -d")
+  local prefix = reader.move_in(path, folder)
   local commands, compared, failure, updated = nil, 0, nil, text
   write_borrowed_files(path, text, folder)
   for _, block in ipairs(page.blocks(text)) do
@@ -122,7 +114,7 @@ function page.run(path, translate, update)
     elseif block.language == "sh" then
       commands = translate and translate(block.text) or block.text
     elseif block.language == "" and commands then
-      local output = run(commands, folder)
+      local output = run(commands, prefix)
       local wrong, fixed = compare(block, output)
       compared = compared + 1
       if wrong then

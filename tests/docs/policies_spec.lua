@@ -1,4 +1,4 @@
--- The page on policies shows an edit under ./sim watch, which simulator_spec.lua cannot run.
+-- The page on policies shows an edit under watch, which simulator_spec.lua cannot run.
 
 local kinds = require "sim.base.kinds"
 local parser = require "sim.options.parser"
@@ -11,7 +11,7 @@ describe("the page on policies", function()
   -- The run before and after the edit, as watch shows them.
   it("shows what the edit changes", function()
     local shown = text:match("```lua\n.-```\n.-```\n(.-)```")
-    local args = text:match("\n%./sim watch (challenges/broadcast_3d.lua [^\n]*)")
+    local args = text:match("\nhearsay watch (broadcast_3d.lua [^\n]*)")
     local script = shell.read("challenges/broadcast_3d.lua")
     local edited, edits = script:gsub("parameters%(policies%.hub,", "parameters(policies.direct,")
     assert.equal(1, edits)

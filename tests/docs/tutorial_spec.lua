@@ -36,11 +36,11 @@ describe("a page", function()
     assert.equal(start .. "```\nsize 17 KB\n...\nage 3\n```\nEnd.\n", after)
   end)
 
-  it("has a node and a bench, and its own files, where it runs", function()
+  it("runs in a folder that has only its own files", function()
     local blocks = page.blocks("```lua x.lua\n1\n```\n\n```\n```\n")
     assert.same({ "lua", "x.lua", "1\n", 1 },
       { blocks[1].language, blocks[1].name, blocks[1].text, blocks[1].line })
     assert.equal("", blocks[2].language)
-    assert.equal(1, (run("```sh\nls\n```\n```\nchallenges\nlua\nnode\nscripts\nsim\n```\n")))
+    assert.equal(1, (run("```txt a\n```\n```sh\necho *\n```\n```\na\n```\n")))
   end)
 end)

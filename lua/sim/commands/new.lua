@@ -59,7 +59,7 @@ end
 local new = {
   summary = "write a starter script for a challenge, or our solution",
   usage = { "CHALLENGE [--solution] [FILE.lua]", "CHALLENGE --lang LANGUAGE [PATH]",
-    "VARIANT [FILE.lua]", "SERVER [FILE.lua]" },
+    "VARIANT [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]" },
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "

@@ -21,7 +21,7 @@ local log = {}
 function log.new() end
 
 ---Opens the logs in a file of this node, or makes the file. Changes are written at once, and are
----safe after a sync. A simulated node has a simulated disk. ./node stores the file as
+---safe after a sync. A simulated node has a simulated disk. hearsay node stores the file as
 ---DIR/<node id>/<name>, with the folder from --data.
 ---
 ---A log of an earlier release is converted. If a crash has torn the last write, its bytes move to

@@ -22,7 +22,7 @@ local world = {}
 ---@field mixed? boolean (default false) measures are also kept for each group, see `add_node`
 ---@field lenient? boolean (default false) keep reading a node that sent a message to a client which has left; Maelstrom stops reading it
 ---@field max_line? integer longest line between servers, in bytes; a longer one ends the run
----@field limits? string[] limits for the nodes, as options of ./node and their values
+---@field limits? string[] limits for the nodes, as options of hearsay node and their values
 ---@field patience? number (default 10) seconds after which a process that does not read its input counts as stuck
 
 ---Makes a world.
@@ -30,7 +30,7 @@ local world = {}
 ---@return hearsay.world.world
 function world.new(options) end
 
----Finds a script in the same places as ./node.
+---Finds a script in the same places as hearsay node.
 ---@param name string
 ---@return string|nil # its path
 ---@return string|nil # the places
