@@ -14,7 +14,8 @@ function describeViews(rows, us) {
   const NAMED = 6;
   const lines = [...rows].flatMap(([subject, beliefs]) => ["dead", "suspect"].flatMap((state) => {
     const ids = beliefs.filter((b) => b.state === state && b.from_us <= us
-      && us < (b.to_us ?? Infinity)).map((b) => b.observer);
+      && us < (b.to_us ?? Infinity)).map((b) => b.observer)
+      .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
     const who = ids.length > NAMED ? `${ids.length} nodes` : ids.join(", ");
     return ids.length ? [`${subject} is ${state} for ${who}`] : [];
   }));
