@@ -66,7 +66,7 @@ describe("./sim new", function()
 
   it("writes each variant that it lists, and prints a command that runs it", function()
     local count = 0
-    for name in sim("new").out:match("Variants.*"):gmatch("\n  (%S+)") do
+    for name in sim("new").out:match("Variants(.-)\n\n"):gmatch("\n  (%S+)") do
       local command = assert(sim("new " .. name).out:match("\n  %./sim ([^\n]*)"), name)
       assert.equal("", sim(command .. " --time-limit 0.1 --node-count 2 --no-report").err, name)
       count = count + 1

@@ -81,7 +81,7 @@ describe("./live", function()
       sh:path("store"))
     for _ = 1, 2 do
       local results = json.decode(sh:run(command).out)
-      assert.is_true(results["valid?"])
+      assert.is_true(results["valid?"], results["verdict-record"].headline)
       assert.is_true(results.net.servers["send-count"] > 100)
     end
     assert.equal(12, json.decode(ask("two", "n0", '{"type": "live_cut"}').out).code)

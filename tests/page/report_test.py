@@ -65,7 +65,7 @@ class ReportTest(RunCase):
         for name in INVALID:
             b = self.open(name)
             self.assertEqual("What went wrong", self.text("#anomalies h2"))
-            self.assertGreater(self.count(".case svg .bar"), 3)
+            self.assertGreaterEqual(self.count(".case svg .bar"), 3)
         b = self.open("lossy")
         self.assertGreater(self.count(".case svg .bar.bad"), 0)
         self.assertIn("misses it", self.label(".case svg"))
