@@ -23,7 +23,8 @@ describe("a server file", function()
 
   local function test(echo, fields, options)
     write(echo, fields)
-    return sh.test("mine.lua --time-limit 1 " .. (options or ""))
+    return sh.test(("mine.lua %s %s"):format(options or "",
+      (options or ""):find("time%-limit") and "" or "--time-limit 1"))
   end
 
   local function refusal(echo, fields, options)
@@ -46,6 +47,18 @@ describe("a server file", function()
       programs = { "./run; exec sleep 1000" }]], "--faults power@0.2-0.3,kill@0.5-0.6")
     local start = "n0 127.1.0.1 1 {other} 100%%0\n[more\n]*n0\n/node\n/node .\n"
     assert.matches("^" .. start:rep(2) .. "n0 [^\n]*\nmore\n", log)
+  end)
+
+  it("loses unsynced data in a power failure, but not after 35 s", function()
+    local function kept(time)
+      local _, log = test(ECHO, [[programs = { "[ -e 1 ] && cat ? | wc -l && exec sleep 1000; "
+        .. "for f in 1 2 3 4 5 6 7 8 9; do : >$f; done; sync; "
+        .. "for f in ?; do echo >>$f; done; exec sleep 1000" }]],
+        ("--rate 0 --time-limit 40 --faults power@%d-39"):format(time))
+      return tonumber(log)
+    end
+    assert.is_true(kept(29) < 9)
+    assert.equal(9, kept(36))
   end)
 
   it("sets the cluster up once, and talks HTTP and UDP", function()

@@ -217,6 +217,28 @@ void unsynced_end_sync(struct thread *t)
   t->sync_mark = 0;
 }
 
+void unsynced_write_back(int64_t now, int is_new_run)
+{
+  enum { PERIOD_S = 5, AGE = 30 / PERIOD_S };
+  static uint64_t marks[AGE + 1]; /* at the beginnings of the last periods */
+  static int64_t last;
+  const int64_t period = now / (PERIOD_S * SECOND);
+  if (is_new_run) {
+    memset(marks, 0, sizeof marks);
+    last = period;
+  }
+  if (period <= last)
+    return;
+  for (last = last > period - AGE - 1 ? last : period - AGE - 1; last < period;)
+    marks[++last % (AGE + 1)] = node.tries;
+  const struct change sync = {.mark = marks[(period + 1) % (AGE + 1)], .end = INT64_MAX};
+  for (struct content *c = tree_contents(); c != NULL; c = c->next) {
+    compare(c, 0, INT64_MAX);
+    settle(c, &sync);
+  }
+  tree_settle_names(sync.mark);
+}
+
 /* --- losing ------------------------------------------------------------- */
 
 static void undo(const struct content *c, const struct change *change)

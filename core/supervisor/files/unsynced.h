@@ -31,6 +31,10 @@ void unsynced_begin_sync(struct thread *t, struct content *c, off_t at, off_t en
 /* Ends it. What was written meanwhile is not durable yet. */
 void unsynced_end_sync(struct thread *t);
 
+/* Does as Linux does for a server: every 5 s, what is 30 s old reaches the disk. Call it before each
+ * turn, also before a power failure. */
+void unsynced_write_back(int64_t now, int is_new_run);
+
 /* Decides what survives a power failure, and notes what does not. All processes must have ended.
  * Returns the number of changes that it has undone, of bytes and of names. */
 size_t unsynced_lose(uint64_t seed);

@@ -172,6 +172,8 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   memcpy(&head, turn.data, sizeof head);
   const size_t length = turn.length - sizeof head;
   const struct slice line = {turn.data + sizeof head, length > 1 ? length : 0};
+  if (node.is_server)
+    unsynced_write_back(head.now_ns, head.todo == TURN_START);
   if (head.todo == TURN_KILL || head.todo == TURN_POWER_OFF ||
       (head.todo == TURN_RUN && node.root == NULL && !node.is_server)) {
     write_profile(profile);
