@@ -105,8 +105,8 @@ describe("a program in virtual time", function()
       assert.not_equal(bits(1), bits(2))
     end)
 
-    it("is not judged if it spins until another thread has run", function()
-      assert.matches("other threads cannot run", sh.test(lab.quirks("spin_lock"))["cannot-judge"])
+    it("goes on if it spins until another thread has run", function()
+      assert.is_true(sh.test(lab.quirks("spin_lock"))["valid?"])
     end)
 
     it("ends the run if it loops without a system call", function()

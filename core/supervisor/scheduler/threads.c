@@ -3,6 +3,7 @@
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/futex_queue.h"
 #include "supervisor/scheduler/signals.h"
+#include "supervisor/scheduler/spinning.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/shared_pages.h"
@@ -280,6 +281,35 @@ static int wait_for_stop(struct thread *t, int *status)
   return -1;
 }
 
+/* Lets a thread run to its next stop, through any interruptions by the watchdog. Returns 0; or -1 if
+ * it has ended, or is stalled since it spins. */
+static int run_to_stop(struct thread *t, long signal_number, int *status)
+{
+  enum { PROBES = 2 };
+  enum spinning found = t->spin.stalled > 0 ? spinning_look_again(t, status) : SPINNING_NOT;
+  for (int probes = node.thread_count > 1 ? PROBES : 0; found == SPINNING_NOT; signal_number = 0) {
+    t->probes = probes;
+    (void)ptrace(PTRACE_CONT, t->tid, NULL, signal_number);
+    if (wait_for_stop(t, status) != 0)
+      return -1;
+    probes = t->probes;
+    t->probes = 0;
+    if (!t->is_probed || *status >> 8 != SIGSTOP)
+      return 0;
+    t->is_probed = 0;
+    found = spinning_look(t, status);
+  }
+  return found == SPINNING_STALLED ? -1 : 0;
+}
+
+/* The thread has reached a call before the watchdog's signal, which would interrupt that call. */
+static void drop_probe(struct thread *t)
+{
+  t->has_run = t->is_probed = 0;
+  (void)inject_call(t, SYS_getpid, t->args);
+  inject_rewind(t);
+}
+
 int threads_resume(struct thread *t)
 {
   if (t->child_id != 0) {
@@ -292,13 +322,14 @@ int threads_resume(struct thread *t)
     node.stops++;
     node.resumes++;
     node.clock->reads = 0;
-    (void)ptrace(PTRACE_CONT, t->tid, NULL, signal_number);
-    if (wait_for_stop(t, &status) != 0)
+    if (run_to_stop(t, signal_number, &status) != 0)
       return 0;
     const int event = status >> 16;
     signal_number = 0;
     if (event == PTRACE_EVENT_SECCOMP) {
       processor_read_call(t);
+      if (t->is_probed)
+        drop_probe(t);
       return 1;
     }
     if (event == PTRACE_EVENT_EXEC) {

@@ -9,8 +9,8 @@
 /* Makes a stopped child a process of the node, and returns that. */
 struct process *threads_add_root(pid_t pid);
 
-/* Lets a thread run until it stops at a call, starts another thread, or ends. If it ends, it is
- * freed. Returns whether it has stopped at a call. */
+/* Lets a thread run until it stops at a call, starts another thread, spins, or ends. If it ends, it
+ * is freed. Returns whether it has stopped at a call. */
 int threads_resume(struct thread *t);
 
 /* Prepares the end of all threads of a process. */

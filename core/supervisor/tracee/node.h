@@ -77,6 +77,12 @@ struct futex_wait {
   uint64_t key; /* names the place in shared memory; 0 in private memory */
 };
 
+/* See scheduler/spinning.h. */
+struct spin {
+  uint64_t state;  /* the hash of its registers */
+  int64_t stalled; /* in all so far; 0: it does not spin */
+};
+
 struct content;
 
 struct thread {
@@ -111,6 +117,10 @@ struct thread {
   int spins;             /* calls in a row that found nothing to do */
   int naps;              /* tiny sleeps in a row */
   int is_monitor;        /* of Go's runtime: see scheduler/monitor.h */
+
+  struct spin spin;
+  int probes;    /* how often the watchdog may still interrupt it with SIGSTOP */
+  int is_probed; /* that signal is pending */
 
   int is_exiting;
   long clear_tid; /* the futex that its end wakes */

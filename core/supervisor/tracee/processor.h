@@ -55,6 +55,10 @@ long processor_result(const struct thread *t);
 /* Restores t->registers, with a result. If the kernel has not run the call yet, it never will. */
 void processor_answer(struct thread *t, long result);
 
+/* Hashes of a stopped thread's general registers, and of all others. */
+uint64_t processor_hash_registers(const struct thread *t);
+uint64_t processor_hash_vectors(const struct thread *t);
+
 /* The argument of clone that has the address of the child's tid. */
 long processor_child_tid(const struct thread *t);
 

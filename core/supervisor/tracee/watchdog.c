@@ -11,11 +11,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum {
-  TICK_US = 500 * 1000,
-  MAX_BLOCKED_TICKS = 4,
-  MAX_BUSY_S = 4 /* of processor time */
-};
+#define PROBE_AFTER (20 * MS) /* of processor time */
+
+enum { TICK_US = 250 * 1000, MAX_BLOCKED_TICKS = 8 };
 
 /* In real time another thread might end the loop, so it may be no fault of the program. */
 #define OTHERS_WAIT ". In virtual time its other threads cannot run meanwhile; try --real-time"
@@ -59,7 +57,17 @@ static const char *name_of(const struct thread *t, char *text)
   return text;
 }
 
-pid_t watchdog_wait(const struct thread *t, pid_t which, int *status)
+void watchdog_fail_busy(const struct thread *t)
+{
+  char name[TRACEE_FACT_BYTES];
+  const int is_alone = node.thread_count <= 1;
+  node_fail(is_alone ? ENDING_ENDLESS_LOOP : ENDING_BUSY_THREAD,
+            "ran for %d s without a system call, as in an endless loop or a spin lock, in its "
+            "thread \"%s\"%s",
+            WATCHDOG_BUSY_S, name_of(t, name), is_alone || node.is_server ? "" : OTHERS_WAIT);
+}
+
+pid_t watchdog_wait(struct thread *t, pid_t which, int *status)
 {
   char name[TRACEE_FACT_BYTES], call[TRACEE_FACT_BYTES];
   int64_t first = -1;
@@ -70,13 +78,13 @@ pid_t watchdog_wait(const struct thread *t, pid_t which, int *status)
     if (errno != EINTR)
       node_fail(ENDING_ENGINE, "lost a thread: %s", strerror(errno));
     const int64_t used = processor_time(t->process);
-    const int is_alone = node.thread_count <= 1;
     first = first < 0 ? used : first;
-    if (used - first >= MAX_BUSY_S * SECOND)
-      node_fail(is_alone ? ENDING_ENDLESS_LOOP : ENDING_BUSY_THREAD,
-                "ran for %d s without a system call, as in an endless loop or a spin lock, in its "
-                "thread \"%s\"%s",
-                MAX_BUSY_S, name_of(t, name), is_alone ? "" : OTHERS_WAIT);
+    if (used - first >= WATCHDOG_BUSY_S * SECOND)
+      watchdog_fail_busy(t);
+    if (used - first >= PROBE_AFTER && t->probes > 0 && !t->is_probed) {
+      t->probes--;
+      t->is_probed = syscall(SYS_tgkill, t->process->pid, t->tid, SIGSTOP) == 0;
+    }
     blocked_ticks = is_asleep(t) ? blocked_ticks + 1 : 0;
     if (blocked_ticks >= MAX_BLOCKED_TICKS)
       node_fail(ENDING_BLOCKED_CALL,

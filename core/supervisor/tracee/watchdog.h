@@ -4,12 +4,18 @@
 
 #include "supervisor/tracee/node.h"
 
+enum { WATCHDOG_BUSY_S = 4 }; /* of processor time */
+
 /* From now on a timer interrupts the supervisor's blocking calls twice a second.
  * `name_of_call` names a system call in which a thread blocks. */
 void watchdog_start(const char *(*name_of_call)(long number));
 
 /* waitpid for `which` (-1: any thread), while thread `t` runs. Fails if `t` computes for seconds
- * without a stop, or blocks in the kernel. A loaded machine causes neither. */
-pid_t watchdog_wait(const struct thread *t, pid_t which, int *status);
+ * without a stop, or blocks in the kernel. A loaded machine causes neither. Before that, it
+ * uses up t->probes. */
+pid_t watchdog_wait(struct thread *t, pid_t which, int *status);
+
+/* Fails the node for a thread that has computed so long. */
+_Noreturn void watchdog_fail_busy(const struct thread *t);
 
 #endif

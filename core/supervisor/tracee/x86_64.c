@@ -1,10 +1,12 @@
 /* processor.h for x86-64. */
 #include "supervisor/tracee/processor.h"
 
+#include "base/hash.h"
 #include "supervisor/tracee/tracee.h"
 
 #include <asm/prctl.h>
 #include <cpuid.h>
+#include <elf.h>
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <stdlib.h>
@@ -12,6 +14,7 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 /* --- calls -------------------------------------------------------------- */
@@ -127,6 +130,22 @@ void processor_answer(struct thread *t, long result)
     t->registers.orig_rax = UINT64_MAX; /* otherwise the kernel needs it for a restart */
   t->registers.rax = (uint64_t)result;
   (void)ptrace(PTRACE_SETREGS, t->tid, NULL, &t->registers);
+}
+
+uint64_t processor_hash_registers(const struct thread *t)
+{
+  struct user_regs_struct r = {0};
+  (void)ptrace(PTRACE_GETREGS, t->tid, NULL, &r);
+  return hash_bytes(&r, sizeof r, 0);
+}
+
+uint64_t processor_hash_vectors(const struct thread *t)
+{
+  static char state[16 << 10];
+  struct iovec room = {state, sizeof state};
+  if (ptrace(PTRACE_GETREGSET, t->tid, (long)NT_X86_XSTATE, &room) != 0)
+    (void)ptrace(PTRACE_GETFPREGS, t->tid, NULL, state);
+  return hash_bytes(state, sizeof state, 0);
 }
 
 long processor_child_tid(const struct thread *t)

@@ -1,0 +1,121 @@
+#include "supervisor/scheduler/spinning.h"
+
+#include "base/hash.h"
+#include "supervisor/tracee/processor.h"
+#include "supervisor/tracee/tracee.h"
+#include "supervisor/tracee/watchdog.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define FIRST_STALL (100 * US) /* each further one is as long as all before it */
+#define MAX_STALL (50 * MS)
+
+enum { MAX_LAP_STEPS = 5000, MAX_LAPS = 4, PAGE = 4096 };
+
+/* --- memory ------------------------------------------------------------- */
+
+struct hashing {
+  const struct thread *thread;
+  int pagemap; /* tells the pages that were never touched, or -1 */
+  uint64_t hash;
+};
+
+static int hash_mapping(const struct mapping *m, void *ctx)
+{
+  const uint64_t present_or_swapped = UINT64_C(3) << 62;
+  struct hashing *h = ctx;
+  uint64_t entries[512];
+  char page[PAGE];
+  for (long at = m->start, i = 0; m->is_writable && at < m->end; at += PAGE, i++) {
+    const size_t place = (size_t)i % COUNT(entries);
+    if (place == 0 && pread(h->pagemap, entries, sizeof entries, at / PAGE * 8) <= 0)
+      memset(entries, 0xff, sizeof entries);
+    if (entries[place] & present_or_swapped && tracee_peek(h->thread, at, page, PAGE) == 0)
+      h->hash = hash_bytes(page, PAGE, h->hash);
+  }
+  return 0;
+}
+
+/* A hash of all that the thread could change. */
+static uint64_t hash_everything(const struct thread *t)
+{
+  char path[40];
+  (void)snprintf(path, sizeof path, "/proc/%d/pagemap", (int)t->process->pid);
+  struct hashing h = {t, open(path, O_RDONLY | O_CLOEXEC), processor_hash_vectors(t)};
+  (void)tracee_visit_mappings(t->process, hash_mapping, &h);
+  if (h.pagemap >= 0)
+    (void)close(h.pagemap);
+  return h.hash;
+}
+
+/* --- stepping ----------------------------------------------------------- */
+
+/* Returns whether the thread has run one instruction. */
+static int step(struct thread *t, int *status)
+{
+  (void)ptrace(PTRACE_SINGLESTEP, t->tid, NULL, NULL);
+  (void)watchdog_wait(t, t->tid, status);
+  if (!WIFSTOPPED(*status))
+    node_fail(ENDING_ENGINE, "was killed from outside, perhaps for lack of memory");
+  return *status >> 8 == SIGTRAP;
+}
+
+/* Steps until the registers have a hash, and then returns SPINNING_STALLED. `least` gets the least
+ * hash on the way. */
+static enum spinning step_to(struct thread *t, uint64_t goal, uint64_t *least, int *status)
+{
+  *least = goal;
+  for (int steps = 0; steps < MAX_LAP_STEPS; steps++) {
+    if (!step(t, status))
+      return SPINNING_STOPPED;
+    const uint64_t hash = processor_hash_registers(t);
+    if (hash == goal)
+      return SPINNING_STALLED;
+    *least = hash < *least ? hash : *least;
+  }
+  return SPINNING_NOT;
+}
+
+static enum spinning stall(struct thread *t, uint64_t state, int64_t before)
+{
+  const int64_t pause = before == 0 ? FIRST_STALL : before < MAX_STALL ? before : MAX_STALL;
+  if (before >= WATCHDOG_BUSY_S * SECOND)
+    watchdog_fail_busy(t);
+  t->spin = (struct spin){state, before + pause};
+  t->stalled_until = node.clock->now + pause;
+  return SPINNING_STALLED;
+}
+
+enum spinning spinning_look(struct thread *t, int *status)
+{
+  uint64_t least, unused, memory = 0;
+  if (!step(t, status))
+    return SPINNING_STOPPED;
+  const uint64_t first = processor_hash_registers(t);
+  for (int lap = 0; lap < MAX_LAPS; lap++) {
+    enum spinning result = step_to(t, first, &least, status);
+    if (result != SPINNING_STALLED)
+      return result;
+    const uint64_t before = memory;
+    memory = hash_everything(t);
+    if (memory != before)
+      continue;
+    result = step_to(t, least, &unused, status);
+    return result == SPINNING_STALLED ? stall(t, least, 0) : result;
+  }
+  return SPINNING_NOT;
+}
+
+enum spinning spinning_look_again(struct thread *t, int *status)
+{
+  const struct spin spin = t->spin;
+  uint64_t unused;
+  t->spin.stalled = 0;
+  const enum spinning result = step_to(t, spin.state, &unused, status);
+  return result == SPINNING_STALLED ? stall(t, spin.state, spin.stalled) : result;
+}

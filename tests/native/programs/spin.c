@@ -1,0 +1,41 @@
+/* spin HOW: a thread computes without a system call while another one sleeps. Then it tells how much
+ * time has passed, and becomes the program in its other arguments. Build it with -O0. */
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+static volatile int is_done;
+static volatile long count;
+
+static void *finish(void *is_late)
+{
+  (void)usleep(10000);
+  is_done = is_late == NULL;
+  (void)pause();
+  return NULL;
+}
+
+static long now_us(void)
+{
+  struct timespec now;
+  (void)clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+int main(int word_count, char **words)
+{
+  pthread_t other;
+  if (word_count < 3)
+    return 2;
+  (void)pthread_create(&other, NULL, finish, strcmp(words[1], "for_ever") == 0 ? &other : NULL);
+  const long start = now_us();
+  if (strcmp(words[1], "count") == 0) /* its registers repeat, and only memory changes */
+    __asm__ volatile("1:incq %0; cmpq $1500000000, %0; jne 1b" : "+m"(count) : : "cc");
+  else
+    for (int i = 0; !is_done; i = (i + 1) % 7) {
+    }
+  (void)fprintf(stderr, "%ld\n", now_us() - start);
+  return execvp(words[2], words + 2);
+}
