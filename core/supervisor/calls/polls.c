@@ -3,6 +3,7 @@
 
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/monitor.h"
+#include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/tracee.h"
 
@@ -14,6 +15,8 @@ enum { MAX_FDS = 65536 };
 /* The kernel answers, once it need not wait. */
 long call_epoll(struct thread *t)
 {
+  if (node.is_server && t->number == SYS_epoll_pwait && !t->is_old && (int)t->args[3] == 0)
+    shortcuts_offer(t);
   if (t->number == SYS_epoll_pwait)
     wait_set_timeout_ms(t, monitor_epoll_ms(t, (int)t->args[3]));
   else if (wait_read_timeout(t, t->args[3], 1, WAIT_RELATIVE) != 0)

@@ -79,6 +79,8 @@ long call_read(struct thread *t)
     node.has_read_input = 1;
   if (signal_fds_has(t, (int)t->args[0], &mask))
     return read_signals(t, copy, mask);
+  if (S_ISFIFO(file.st_mode))
+    shortcuts_allow_reads(t, copy);
   return streams_read(t, copy, S_ISSOCK(file.st_mode));
 }
 
@@ -166,9 +168,12 @@ long call_write(struct thread *t)
   return error != 0 ? error : streams_write(t, copy, S_ISSOCK(file.st_mode));
 }
 
-/* The call may close stdout or stderr, so writes to them take no shortcut any more. */
+/* The call may close stdout or stderr, or a descriptor with quick reads. They take no shortcut any more. */
 long call_close(struct thread *t)
 {
-  t->process->plain_streams = 0;
+  const int fd = t->number == SYS_close ? (int)t->args[0] : -1;
+  if (fd <= STDERR_FILENO)
+    t->process->plain_streams = 0;
+  shortcuts_forget_fd(t->process, fd);
   return CALL_KERNEL;
 }

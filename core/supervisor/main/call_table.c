@@ -347,23 +347,48 @@ static void land(int place, int outcome)
     code[place].jf = distance;
 }
 
+/* Lets a call pass if a shortcut makes it. */
+static void emit_direct_call(void)
+{
+  const size_t at = offsetof(struct seccomp_data, instruction_pointer);
+  emit_load(at);
+  emit(BPF_JMP | BPF_JEQ, (uint32_t)processor_direct_call(), 0, 3);
+  emit_load(at + sizeof(uint32_t));
+  emit(BPF_JMP | BPF_JEQ, (uint32_t)(processor_direct_call() >> 32), 0, 1);
+  emit(BPF_RET, SECCOMP_RET_ALLOW, 0, 0);
+}
+
+static void emit_condition(const struct condition *c, uint32_t action)
+{
+  emit_load(offsetof(struct seccomp_data, args) + (size_t)c->argument * sizeof(uint64_t));
+  emit(BPF_JMP | c->test, c->value, !c->outcome, c->outcome);
+  emit(BPF_RET, action, 0, 0);
+}
+
+/* Whether a call stops a server whatever its arguments, though it may not stop other programs. */
+static int stops_servers(const struct call *call)
+{
+  return call->handler == call_close || call->handler == call_socket_option ||
+         (call->handler != NULL && call->action == 0);
+}
+
 static void emit_call(unsigned number)
 {
   const struct call *call = find(processor_successor(number));
-  const int is_for_servers =
-    call->handler != NULL && (call->action == 0 || number == SYS_getsockopt);
-  const int always_stops = is_for_servers && node.is_server;
+  const int always_stops = node.is_server && stops_servers(call);
   const uint32_t action = always_stops ? SECCOMP_RET_TRACE : call->action;
   const int start = length;
   int has_conditions = 0;
   if (action == 0 && number < FIRST_NEW_CALL)
     return;
   emit(BPF_JMP | BPF_JEQ, number, 0, 0);
+  if (node.is_server && (number == SYS_read || number == SYS_epoll_pwait))
+    emit_direct_call();
+  if (node.is_server && number == SYS_fcntl)
+    emit_condition(&(struct condition){SYS_fcntl, 1, BPF_JEQ, F_SETFL, 1}, action);
   for (const struct condition *c = conditions; c < conditions + COUNT(conditions); c++)
     if (c->number == number && !always_stops) {
-      emit_load(offsetof(struct seccomp_data, args) + (size_t)c->argument * sizeof(uint64_t));
-      emit(BPF_JMP | c->test, c->value, !c->outcome, c->outcome);
-      emit(BPF_RET, action, 0, 0);
+      emit_condition(c, action);
       has_conditions = 1;
     }
   emit(BPF_RET,

@@ -1,6 +1,7 @@
 #include "supervisor/net/connection.h"
 
 #include "supervisor/net/pair.h"
+#include "supervisor/scheduler/shortcuts.h"
 
 int64_t connection_limit(const struct sock *s)
 {
@@ -45,6 +46,8 @@ void connection_end(struct sock *s, int error)
 {
   if (s->state == SOCK_HALF_OPEN)
     s->listener = NULL;
+  if (!s->is_closed)
+    shortcuts_forget_reads(); /* only we know its error */
   s->state = SOCK_DEAD;
   s->error = error;
   s->retry_at = s->ack_at = s->probe_at = s->expires_at = NEVER;

@@ -13,10 +13,12 @@
 #include "supervisor/net/tcp.h"
 #include "supervisor/net/tcp_calls.h"
 #include "supervisor/scheduler/descriptors.h"
+#include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/netlink.h>
 #include <linux/sockios.h>
 #include <netinet/in.h>
@@ -206,6 +208,8 @@ static long try_splice(struct thread *t)
 static long try_ioctl(struct thread *t)
 {
   const unsigned request = (unsigned)t->args[1];
+  if (request == FIONBIO)
+    shortcuts_forget_reads();
   if (request == FIONREAD || request == SIOCOUTQ || request == SIOCOUTQNSD)
     return try_on_first(t, 0);
   if (_IOC_TYPE(request) == SOCK_IOC_TYPE && request >= SIOCADDRT)
@@ -220,6 +224,11 @@ static long try_call(struct thread *t)
     return (int)t->args[0] == AF_UNIX ? CALL_NOT_NETWORK : make_socket(t);
   case SYS_ioctl:
     return try_ioctl(t);
+  case SYS_fcntl:
+    if ((int)t->args[1] != F_SETFL)
+      return CALL_NOT_NETWORK;
+    shortcuts_forget_reads();
+    return CALL_KERNEL;
   case SYS_splice:
     return try_splice(t);
   case SYS_connect:

@@ -11,6 +11,7 @@
 #include "supervisor/net/outflow.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/net/ports.h"
+#include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/scheduler/signals.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
@@ -163,6 +164,8 @@ long tcp_calls_read(struct thread *t, struct sock *s, int copy)
     return -ENOTCONN;
   if (s->in.bytes.length > 0)
     inflow_deliver(s);
+  if (s->state == SOCK_OPEN)
+    shortcuts_allow_reads(t, copy);
   if (s->state != SOCK_DEAD || tcp_calls_unread(s, copy) > 0)
     return streams_read(t, copy, 1);
   return t->moved > 0 || s->in.has_fin ? (long)t->moved : -pair_take_error(s, copy);

@@ -6,6 +6,9 @@
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/shared_pages.h"
 
+#include <fcntl.h>
+#include <sys/syscall.h>
+
 static struct shortcuts *shared(void)
 {
   return (struct shortcuts *)(void *)(shared_pages_address() + PROCESSOR_SHORTCUTS_AT);
@@ -46,6 +49,11 @@ void shortcuts_open(const struct thread *t)
   s->pid = t->process->id;
   s->tid = t->id;
   s->allowed = node.stalls > 0 ? 0 : list_waiters(s, t->process) | t->process->plain_streams;
+  if (node.is_server) { /* call_epoll must keep signalfds and timerfds up to date */
+    s->allowed |=
+      node.calls[SYS_signalfd4] + node.calls[SYS_timerfd_create] == 0 ? SHORTCUTS_POLLS : 0;
+    memcpy(s->quick_reads, t->process->quick_reads, sizeof s->quick_reads);
+  }
   s->naps = naps = monitor_short_naps(t) > 0 && schedule_is_alone(t) ? monitor_short_naps(t) : 0;
 }
 
@@ -76,4 +84,28 @@ void shortcuts_offer(const struct thread *t)
   const uint64_t place = (uint64_t)processor_next_instruction(t);
   if (map_get(&p->offered, place) == NULL && map_set(&p->offered, place, p) == 0)
     processor_patch(t, shared_pages_address());
+}
+
+void shortcuts_allow_reads(const struct thread *t, int copy)
+{
+  const unsigned long fd = (unsigned long)t->args[0];
+  if (!node.is_server || t->number != SYS_read || fd >= NODE_QUICK_FDS ||
+      t->process->quick_reads[fd / 64] >> fd % 64 & 1 || !(fcntl(copy, F_GETFL) & O_NONBLOCK))
+    return;
+  t->process->quick_reads[fd / 64] |= UINT64_C(1) << fd % 64;
+  shortcuts_offer(t);
+}
+
+void shortcuts_forget_fd(struct process *p, int fd)
+{
+  if (fd < 0)
+    memset(p->quick_reads, 0, sizeof p->quick_reads);
+  else if (fd < NODE_QUICK_FDS)
+    p->quick_reads[fd / 64] &= ~(UINT64_C(1) << fd % 64);
+}
+
+void shortcuts_forget_reads(void)
+{
+  for (struct process *p = node.processes; p != NULL; p = p->next)
+    shortcuts_forget_fd(p, -1);
 }

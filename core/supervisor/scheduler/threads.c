@@ -136,6 +136,7 @@ static void leave_memory(struct process *p)
 {
   map_free(&p->offered);
   p->plain_streams = 0;
+  memset(p->quick_reads, 0, sizeof p->quick_reads);
   for (int i = node.thread_count; i-- > 0;) {
     struct thread *t = node.threads[i];
     if (t->holder == p)

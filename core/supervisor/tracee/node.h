@@ -27,7 +27,8 @@
 
 enum {
   NODE_PROCESSORS = 2, /* that the program sees */
-  NODE_CALLS = 480     /* no call that we know has this number, or a higher one */
+  NODE_QUICK_FDS = 1024,
+  NODE_CALLS = 480 /* no call that we know has this number, or a higher one */
 };
 
 #define NODE_MEMORY_BYTES (INT64_C(4) << 30)    /* of the machine that the program sees */
@@ -65,7 +66,9 @@ struct process {
   /* For shortcuts. */
   long near_pages[2]; /* the shared pages again, near its libraries and near address 0 */
   int plain_streams;  /* bits 1 and 2: that descriptor is known to be the node's stdout, stderr */
-  struct map offered; /* the places of calls that we have tried to patch */
+  uint64_t
+    quick_reads[NODE_QUICK_FDS / 64]; /* a bit for each descriptor whose read needs no stop */
+  struct map offered;                 /* the places of calls that we have tried to patch */
 };
 
 struct futex_wait {

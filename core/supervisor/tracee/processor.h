@@ -16,6 +16,7 @@ enum {
 #define PROCESSOR_SHARED INT64_C(0x6f0000000000) /* their address in the program */
 
 enum { SHORTCUTS_BUDGET = 64, SHORTCUTS_WAITERS = 64, SHORTCUTS_OUTPUT_BYTES = 4096 };
+enum { SHORTCUTS_POLLS = 8 }; /* epoll without a time-out needs no stop */
 enum { PROCESSOR_NAP_NS = 20000 };
 
 /* What our code in the program reads and notes in place of a stop: see
@@ -23,13 +24,14 @@ enum { PROCESSOR_NAP_NS = 20000 };
 struct shortcuts {
   int64_t budget; /* calls until the next stop */
   int64_t pid, tid;
-  int64_t allowed; /* bit 0: wake-ups; bit 1: stdout; bit 2: stderr */
+  int64_t allowed; /* bit 0: wake-ups; bit 1: stdout; bit 2: stderr; bit 3: SHORTCUTS_POLLS */
   int64_t saved[3];
   uint64_t woken; /* a bit for each of `waiters` */
   uint64_t output_bytes[2];
   long waiters[SHORTCUTS_WAITERS]; /* the futexes at which threads wait, oldest first; then 0 */
   char output[2][SHORTCUTS_OUTPUT_BYTES];
   int64_t naps; /* how many of PROCESSOR_NAP_NS the thread may take, unless it has woken another */
+  uint64_t quick_reads[NODE_QUICK_FDS / 64]; /* see struct process */
 };
 
 /* --- calls -------------------------------------------------------------- */
@@ -76,6 +78,9 @@ struct slice processor_code(void);
 
 /* The offset in that code for a symbol of the vDSO, or -1. */
 long processor_function(const char *symbol);
+
+/* The address that seccomp sees when a shortcut makes a call itself. */
+uint64_t processor_direct_call(void);
 
 /* The flags of mmap for the shared pages as p->near_pages[which]. */
 long processor_near_flags(int which);

@@ -188,6 +188,8 @@ _Static_assert(PROCESSOR_SHORTCUTS_AT == 12288 && offsetof(struct shortcuts, sav
                  offsetof(struct shortcuts, waiters) == 80 &&
                  offsetof(struct shortcuts, output) == 592 && SHORTCUTS_OUTPUT_BYTES == 4096 &&
                  offsetof(struct shortcuts, naps) == 8784 && PROCESSOR_NAP_NS == 20000 &&
+                 offsetof(struct shortcuts, quick_reads) == 8792 && NODE_QUICK_FDS == 1024 &&
+                 SHORTCUTS_POLLS == 8 && PROCESSOR_SHARED == 0x6f0000000000 &&
                  PROCESSOR_SHORTCUTS_AT + sizeof(struct shortcuts) <= PROCESSOR_SHARED_BYTES,
                "and these");
 __asm__(".pushsection .rodata\n"
@@ -300,6 +302,10 @@ __asm__(".pushsection .rodata\n"
         "  je 1f\n"
         "  cmp $35, %rax\n" /* nanosleep */
         "  je 5f\n"
+        "  test %rax, %rax\n" /* read */
+        "  je 10f\n"
+        "  cmp $281, %rax\n" /* epoll_pwait */
+        "  je 11f\n"
         "  cmp $202, %rax\n" /* futex */
         "  jne 8f\n"
         "  cmp $129, %esi\n" /* FUTEX_WAKE_PRIVATE */
@@ -363,6 +369,26 @@ __asm__(".pushsection .rodata\n"
         "  mov %rdx, %rax\n"
         "  jmp 9f\n"
 
+        "10:cmp $1024, %rdi\n"
+        "  jae 8f\n"
+        "  bt %rdi, 8792(%r11)\n"
+        "  jnc 8f\n"
+        "  jmp 12f\n"
+        "11:testb $8, 24(%r11)\n"
+        "  je 8f\n"
+        "  test %r10d, %r10d\n" /* the time-out */
+        "  jne 8f\n"
+        "  test %r8, %r8\n" /* a mask of signals */
+        "  jne 8f\n"
+        "12:mov %rcx, 32(%r11)\n" /* the filter knows only the pages at PROCESSOR_SHARED */
+        "  movabs $0x6f0000000000+13f-guest_start, %rcx\n"
+        "  jmp *%rcx\n"
+        "13:syscall\n"
+        "guest_after_call:\n"
+        "  lea guest_start+12288(%rip), %r11\n"
+        "  mov 32(%r11), %rcx\n"
+        "  jmp 9f\n"
+
         "6:mov 32(%r11), %rcx\n"
         "7:mov $1, %eax\n"
         "8:jmp *%rcx\n" /* makes the call after all */
@@ -370,11 +396,13 @@ __asm__(".pushsection .rodata\n"
         "  add $2, %rcx\n"
         "  jmp *%rcx\n"
         "guest_end:\n"
+        ".org guest_start+1024\n" /* fails if the code reaches FIRST_STUB */
         ".popsection\n");
 
 #define GUEST __attribute__((visibility("hidden"))) extern const char
 GUEST guest_start[], guest_clock_gettime[], guest_clock_getres[], guest_gettimeofday[],
-  guest_time[], guest_getcpu[], guest_getrandom[], guest_shortcut[], guest_end[];
+  guest_time[], guest_getcpu[], guest_getrandom[], guest_shortcut[], guest_after_call[],
+  guest_end[];
 
 static long offset_of(const char *label)
 {
@@ -384,6 +412,11 @@ static long offset_of(const char *label)
 struct slice processor_code(void)
 {
   return (struct slice){guest_start, (size_t)offset_of(guest_end)};
+}
+
+uint64_t processor_direct_call(void)
+{
+  return (uint64_t)(PROCESSOR_SHARED + offset_of(guest_after_call));
 }
 
 long processor_function(const char *symbol)
@@ -416,9 +449,10 @@ long processor_near_flags(int which)
  * that end with it. */
 static size_t movable_bytes(const unsigned char code[8], long number)
 {
-  const unsigned char set_number[] = {0xb8, (unsigned char)number, 0, 0, 0}; /* mov $number, %eax */
-  const unsigned char of_libc[] = {0x4c, 0x8b, 0x4c, 0x24, 0x08};            /* mov 8(%rsp), %r9 */
-  const unsigned char of_go[] = {0x48, 0x89, 0xce, 0x48, 0x89, 0xdf};        /* two more moves */
+  const unsigned char set_number[] = {0xb8, (unsigned char)number, (unsigned char)(number >> 8), 0,
+                                      0};                             /* mov $number, %eax */
+  const unsigned char of_libc[] = {0x4c, 0x8b, 0x4c, 0x24, 0x08};     /* mov 8(%rsp), %r9 */
+  const unsigned char of_go[] = {0x48, 0x89, 0xce, 0x48, 0x89, 0xdf}; /* two more moves */
   if (code[6] != 0x0f || code[7] != 0x05)
     return 0;
   if ((memcmp(code + 1, set_number, 5) == 0 && code[0] != 0x41) ||

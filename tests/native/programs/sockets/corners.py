@@ -238,6 +238,31 @@ def time_outs():
 
 
 @case
+def reads_without_a_stop():
+    """The supervisor patches the call in syscall(), as it does that of Go."""
+    libc, room = ctypes.CDLL(None, use_errno=True), ctypes.create_string_buffer(9)
+
+    def read(s):
+        count = libc.syscall(0, s.fileno(), room, 9)
+        return room.raw[:count] if count >= 0 else errno.errorcode[ctypes.get_errno()]
+
+    def prime(s):
+        s.setblocking(False)
+        return read(s), read(s), read(s)
+
+    def read_late(s, peer):
+        threading.Timer(0.05, peer.send, [b"late"]).start()
+        return read(s)
+
+    (a, b), (c, d) = pair(), pair()
+    results = [prime(a), a.setblocking(True), read_late(a, b), prime(a)]
+    fcntl.fcntl(a, fcntl.F_SETFL, 0)
+    results += [read_late(a, b), prime(a), os.dup2(c.fileno(), a.fileno()) > 0, read_late(a, d)]
+    results += [prime(a), d.close(), rest(), a.send(b"x"), rest()]
+    return results, read(a)
+
+
+@case
 def back_pressure():
     a, b = pair()
     a.setblocking(False)
