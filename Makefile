@@ -313,6 +313,7 @@ $(BENCH_PROGRAMS): %: %.o $(LIBRARY)
 bench: ## run the benchmarks, each beside its baseline (ONLY=text); 10 minutes
 	@scripts/deps build test
 	@scripts/deps bench || true
+	@scripts/deps servers || true
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
 	@./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
 

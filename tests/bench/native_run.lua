@@ -1,4 +1,5 @@
 -- One run for native.lua: ./node --lua native_run.lua --real-time|--virtual-time COMMAND
+-- and for servers.lua: ./node --lua native_run.lua FILE.lua OPTIONS
 --
 -- Prints the operations, the memory of the largest supervisor, the stops and each call, as JSON.
 
@@ -8,11 +9,12 @@ local json = require "hearsay.json"
 local options = require "sim.options"
 local runner = require "sim.run.runner"
 
-local opts = options.describe({ "-w", "broadcast", "--node-count", "5", "--time-limit", "10",
-  "--rate", "50", arg[1], "--bin", arg[2] })
+local opts = options.describe(arg[1]:find("%.lua$") and { table.unpack(arg) } or { "-w",
+  "broadcast", "--node-count", "5", "--time-limit", "10", "--rate", "50", arg[1], "--bin", arg[2] })
 local profile = os.tmpname()
 if opts.engine.is_virtual then
-  local words = { opts.engine.launcher()[1], "--profile", profile, "--" }
+  local usual = opts.engine.launcher()
+  local words = { usual[1], "--profile", profile, table.unpack(usual, 2) }
   opts = description.vary(opts, {
     engine = setmetatable({ launcher = function() return words end }, { __index = opts.engine }),
   })
