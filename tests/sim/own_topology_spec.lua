@@ -123,6 +123,11 @@ describe("an explicit --topology", function()
     assert.same({ "part of grid", {} }, { run.results.spread.graph.name, warning_kinds(run) })
   end)
 
+  it("gets none if a node that was killed has lost it", function()
+    assert.same({}, warning_kinds(bench.run("challenges/broadcast_3b.lua",
+      SMALL .. "--topology line --faults kill:n4@1-2")))
+  end)
+
   it("may be a list, and the column shows the graph that was used", function()
     local out = sh:run("./sim compare challenges/broadcast_3b.lua --topology grid,tree4 "
       .. SMALL).out

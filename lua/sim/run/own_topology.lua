@@ -1,6 +1,8 @@
 --- The graph that a script chooses for itself (see hearsay.gossip), and whether the values of a run
 --- followed the one of --topology.
 
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
 local warnings = require "sim.base.warnings"
 
 local own_topology = {
@@ -50,7 +52,13 @@ end
 ---@param run sim.Run
 function own_topology.check(run)
   local used = run.spread and run.spread.graph
-  if used and run.opts.given.topology and run.rules.has_topology and not used["is-given"] then
+  if not used or used["is-given"] or not (run.opts.given.topology and run.rules.has_topology) then
+    return
+  end
+  local has_forgotten = not run.cluster.repeats_setup and lists.filter(run.faults, function(window)
+    return faults.traits(window.fault).erases_memory -- a node that restarts gets no topology
+  end)[1]
+  if own_topology.name(run.world) or not has_forgotten then
     own_topology.warn(run, run.opts.topology, used.name)
   end
 end
