@@ -52,7 +52,10 @@ function Progress:step(done, rest)
   local elapsed = world.now() - self.start
   if all and done > 0 and done < all and elapsed >= SURE then
     local left = math.min(elapsed * (all - done) / done, self.deadline - world.now())
-    text = ("%s, %.0f s left"):format(text, math.ceil(math.max(left, 0)))
+    left = math.ceil(math.max(left, 0))
+    if left <= (self.left or left) then -- an estimate that has grown is not worth showing
+      self.left, text = left, ("%s, %.0f s left"):format(text, left)
+    end
   end
   if world.columns then
     local width = math.min(BAR, world.columns - ROOM - #text - 3)

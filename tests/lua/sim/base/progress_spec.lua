@@ -34,6 +34,16 @@ describe("progress", function()
     end
   end)
 
+  it("leaves out an estimate that has grown", function()
+    local shown = progress.new("seeds", 100, world())
+    for s, done in ipairs({ 50, 50, 90 }) do
+      now = 100 + 30 * s
+      shown:step(done)
+    end
+    assert.same({ "50 of 100 seeds, 30 s left\n", "50 of 100 seeds\n",
+      "90 of 100 seeds, 10 s left\n" }, written)
+  end)
+
   it("is a line every thirty seconds in a log, with the time left", function()
     local shown = progress.new("seeds", 1000, world())
     for s = 1, 75 do
