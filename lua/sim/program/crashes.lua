@@ -3,6 +3,7 @@
 local format = require "sim.base.format"
 local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
+local traces = require "sim.program.traces"
 
 local crashes = {}
 
@@ -10,7 +11,8 @@ local TAIL_LINES, TAIL_COLUMNS, TAIL_BYTES = 4, 200, 256 << 10
 
 -- How a crash looks in the log of a program: a pattern for a line, and where to find the reason.
 -- "here" is that line, "before" the line above it, "after" the next line that is not indented, and
--- "error" the line above it if that names an error.
+-- "error" the line above it if that names an error. A third item reads its frames, see
+-- sim.program.traces.
 local REPORTS = languages.collect("crashes")
 
 -- Lines that name an error in any language. They count only near the end of a dead program's log.
@@ -30,30 +32,32 @@ end
 --- Finds the errors in the log of a program.
 ---@param log string
 ---@return integer count
----@return string? first its reason, in one line
+---@return string? first its reason in one line; "file:line: message" if the log says where
 function crashes.find(log)
-  local count, first, before, is_after = 0, nil, "", false
-  local function take(line)
-    count, first = count + 1, first or sentence(line)
+  local count, first, awaited, awaited_at = 0, nil, nil, 0
+  local lines = lists.matches(without_colours(log), "[^\r\n]+")
+  local function take(line, report, at)
+    count = count + 1
+    first = first or report[3] and traces.describe(report[3], lines, at, line) or sentence(line)
   end
-  for line in without_colours(log):gmatch("[^\r\n]+") do
-    if is_after and not line:find("^%s") then
-      is_after = false
-      take(line)
+  for at, line in ipairs(lines) do
+    local before = lines[at - 1] or ""
+    if awaited and not line:find("^%s") then
+      take(line, awaited, awaited_at)
+      awaited = nil
     end
-    for _, report in ipairs(REPORTS) do
+    for _, report in ipairs(awaited and {} or REPORTS) do
       if line:find(report[1]) then
         if report[2] == "here" then
-          take(line)
+          take(line, report, at)
         elseif report[2] == "after" then
-          is_after = true
+          awaited, awaited_at = report, at
         elseif report[2] == "before" or before:find("^%a*Error") then
-          take(before)
+          take(before, report, at)
         end
         break
       end
     end
-    before = line
   end
   return count, first
 end

@@ -2,6 +2,7 @@
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
+local traces = require "sim.program.traces"
 local tree = require "sim.program.tree"
 
 local MAIN = "\nfunc main%(%)"
@@ -14,7 +15,7 @@ local go = {
   has_wasm = "has_go",
   watched = { "go", "mod" },
   error_pattern = "%.go:%d+:%d+: ([^\n]+)",
-  crashes = { { "^panic: ", "here" }, { "^fatal error: ", "here" } },
+  crashes = { { "^panic: ", "here", traces.go }, { "^fatal error: ", "here", traces.go } },
 
   -- Debian installs its newer Go beside the default one.
   set = [[

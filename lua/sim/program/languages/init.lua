@@ -16,7 +16,7 @@ local lists = require "sim.base.lists"
 --- NAME in the command stand for the source and the program
 ---@field tools sim.Tool[]? its build tools
 ---@field is_entry? fun(path: string): boolean false for a script that a search passes over
----@field crashes string[][]? how a crash looks in a log, see sim.program.crashes
+---@field crashes table[]? how a crash looks in a log, see sim.program.crashes
 ---@field compiler string? the command that must be installed
 ---@field is_guessed boolean? the language has no rule for how to build a folder, so we guess
 ---@field set string? commands that go before all others

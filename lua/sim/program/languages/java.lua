@@ -2,6 +2,7 @@
 
 local jars = require "sim.program.jars"
 local system = require "sim.base.system"
+local traces = require "sim.program.traces"
 local tree = require "sim.program.tree"
 
 local SOURCES = { "java", "kt", "scala" }
@@ -47,5 +48,5 @@ return {
     { file = "^[%a]+%.gradle%.?k?t?s?$", command = gradle_command, sources = SOURCES,
       built = gradle_built },
   },
-  crashes = { { "^Exception in thread ", "here" } },
+  crashes = { { "^Exception in thread ", "here", traces.java } },
 }

@@ -1,8 +1,11 @@
 --- Ruby. sim.program.languages describes the fields.
 
+local traces = require "sim.program.traces"
+
 ---@type sim.Language
 return {
   name = "Ruby",
   interpreters = { rb = { "ruby" } },
-  crashes = { { "^%S+:%d+:in .*: .*Error%)$", "here" } },
+  crashes = { { "^%S+:%d+:in .*: .* %(%u[%w:]*%)$", "here", traces.ruby },
+    { "%.rb:%d+: syntax error", "here", traces.ruby } },
 }

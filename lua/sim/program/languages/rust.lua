@@ -7,6 +7,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
+local traces = require "sim.program.traces"
 local tree = require "sim.program.tree"
 
 -- The arguments are the name of a program and more options of Cargo, or a file without a package.
@@ -45,7 +46,8 @@ local rust = {
   name = "Rust",
   compiler = "rustc",
   watched = { "rs", "toml" },
-  crashes = { { "^thread .* panicked at .*:$", "after" }, { "^thread .* panicked at ", "here" } },
+  crashes = { { "^thread .* panicked at .*:$", "after", traces.rust },
+    { "^thread .* panicked at ", "here", traces.rust } },
   wasm_needs = "Rust's target wasm32-wasip1 (rustup target add wasm32-wasip1)",
   has_wasm = '[ -d "$(rustc --print target-libdir --target "$(wasi)")" ]',
   -- Before Rust 1.78 the target is called wasm32-wasi.

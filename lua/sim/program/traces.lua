@@ -1,0 +1,169 @@
+--- Reads the stack traces of Go, Python, Rust, JavaScript, Ruby and Java. Each reader gets the
+--- lines of a log and the place at which a report begins, and finds the deepest frame of the
+--- user's own code. If no frame is the user's, the deepest of all counts.
+
+local traces = {}
+
+local LONGEST = 400 -- lines of a report that are read
+
+---@class sim.Frame
+---@field file string
+---@field line string
+---@field is_own boolean
+
+--- Returns the frames of a report, the deepest first, and its message if that is not the line that
+--- sim.program.crashes has found.
+---@alias sim.TraceReader fun(lines: string[], at: integer): sim.Frame[], string?
+
+---@param text string
+---@param patterns string[]
+---@return boolean
+local function has_any(text, patterns)
+  for _, pattern in ipairs(patterns) do
+    if text:find(pattern) then
+      return true
+    end
+  end
+  return false
+end
+
+---@param file string
+---@param line string
+---@param foreign string[] patterns of the paths of libraries
+---@return sim.Frame
+local function frame(file, line, foreign)
+  return { file = file, line = line, is_own = not has_any(file, foreign) }
+end
+
+---@type sim.TraceReader
+function traces.go(lines, at)
+  local frames = {}
+  for i = at + 1, math.min(#lines, at + LONGEST) do
+    local file, line = lines[i]:match("^\t(.-%.go):(%d+)")
+    if file then
+      local found = frame(file, line, { "@v%d", "/vendor/", "%f[%w]runtime/[%w_/]+%.go$" })
+      local package = lines[i - 1]:match("^([%w_/]+)%.") -- of the standard library, it has no dot
+      found.is_own = found.is_own and not (package and package ~= "main"
+        and file:find("/src/" .. package .. "/[^/]+$") and file:find("go[^/]*/[%w.]*/?src/"))
+      frames[#frames + 1] = found
+    elseif frames[1] and lines[i]:find("^goroutine %d") then
+      break
+    end
+  end
+  return frames, (lines[at]:gsub("^panic: ", ""):gsub(" %[recovered%]$", ""))
+end
+
+---@type sim.TraceReader
+function traces.python(lines, at)
+  local frames = {}
+  for i = at, math.min(#lines, at + LONGEST) do
+    local file, line = lines[i]:match('^  File "(.-)", line (%d+)')
+    if file then
+      table.insert(frames, 1, frame(file, line, { "/site%-packages/", "/dist%-packages/",
+        "/lib/python%d", "^<" }))
+    elseif i > at and not lines[i]:find("^%s") then
+      break
+    end
+  end
+  return frames
+end
+
+---@type sim.TraceReader
+function traces.rust(lines, at)
+  local foreign = { "^/rustc/", "/%.cargo/", "^library/" }
+  local message, file, line = lines[at]:match("panicked at '(.*)', (.-):(%d+):%d+$")
+  if not file then
+    file, line = lines[at]:match("panicked at (.-):(%d+):%d+:$")
+  end
+  local frames = { file and frame(file, line, foreign) }
+  for i = at + 1, math.min(#lines, at + LONGEST) do -- with RUST_BACKTRACE
+    file, line = lines[i]:match("^%s+at (.-%.rs):(%d+)")
+    if file then
+      frames[#frames + 1] = frame(file, line, foreign)
+    elseif lines[i]:find("^thread ") then
+      break
+    end
+  end
+  return frames, message
+end
+
+---@type sim.TraceReader
+function traces.javascript(lines, at)
+  local frames, foreign = {}, { "^node:", "/node_modules/", "^internal/" }
+  for i = at, math.min(#lines, at + LONGEST) do
+    if not lines[i]:find("^%s+at ") then
+      break
+    end
+    local place = lines[i]:match("%((.*)%)") or lines[i]:match("at (.*)")
+    local file, line = place:gsub("^async ", ""):match("^(.-):(%d+):%d+")
+    frames[#frames + 1] = file and frame(file, line, foreign)
+  end
+  for i = math.max(1, at - 4), at - 2 do -- a syntax error has its place only above the source line
+    local file, line = lines[i]:match("^(%S.*%.[cm]?[jt]s):(%d+)$")
+    frames[#frames + 1] = file and frame(file, line, foreign)
+  end
+  return frames
+end
+
+---@type sim.TraceReader
+function traces.ruby(lines, at)
+  local foreign = { "/gems/", "/lib/ruby/", "^<internal:" }
+  local file, line, message = lines[at]:match("(%S+):(%d+):in [`'].-': (.*)$")
+  if not file then
+    file, line, message = lines[at]:match("(%S+):(%d+): (.*)$")
+  end
+  local frames = { file and frame(file, line, foreign) }
+  for i = at + 1, math.min(#lines, at + LONGEST) do
+    file, line = lines[i]:match("^\tfrom (.-):(%d+):in ")
+    if file then
+      frames[#frames + 1] = frame(file, line, foreign)
+    elseif lines[i]:find("^%S+:%d+:in ") then
+      break
+    end
+  end
+  return frames, message
+end
+
+local JAVA_LIBRARIES = { "^java", "^jdk%.", "^sun%.", "^com%.sun%.", "^com%.fasterxml%.",
+  "^com%.google%.", "^org%.json%.", "^com%.eclipsesource%.", "^kotlinx?%.", "^scala%.",
+  "^clojure%." }
+
+---@type sim.TraceReader
+function traces.java(lines, at)
+  local frames, message = {}, lines[at]:match('^Exception in thread ".-" (.*)$')
+  local place = 1 -- the frames of a cause go before those of what it caused
+  for i = at + 1, math.min(#lines, at + LONGEST) do
+    local method, file, line = lines[i]:match("^\tat (%S+)%((%S-):(%d+)%)")
+    if file then
+      table.insert(frames, place,
+        { file = file, line = line, is_own = not has_any(method, JAVA_LIBRARIES) })
+      place = place + 1
+    elseif lines[i]:find("^Caused by: ") then
+      place, message = 1, lines[i]:sub(#"Caused by: " + 1)
+    elseif frames[1] and not lines[i]:find("^\t") then
+      break
+    end
+  end
+  return frames, message and (message:gsub("^java%.lang%.", ""))
+end
+
+--- Puts a report into one line, "file:line: message". A path from the root is cut to its last part.
+---@param read sim.TraceReader
+---@param lines string[]
+---@param at integer where the report begins
+---@param reason string its line with the message
+---@return string
+function traces.describe(read, lines, at, reason)
+  local frames, message = read(lines, at)
+  local chosen = frames[1]
+  for i = #frames, 1, -1 do
+    chosen = frames[i].is_own and frames[i] or chosen
+  end
+  if not chosen then
+    return reason
+  end
+  local file = chosen.file:gsub("^file://", ""):gsub("^%./", ""):gsub("^/.*/", "")
+  return ("%s:%s: %s"):format(file, chosen.line, message or reason)
+end
+
+return traces
