@@ -48,8 +48,13 @@ local function describe_obstacle(ops, obstacle)
   elseif op.f == "cas" then
     expected = value.text(op.value.from)
   end
-  local is_given, giver, over = expected == "null", nil, nil
+  local is_given, giver, over, refused = expected == "null", nil, nil, nil
   for _, other in ipairs(ops) do
+    if other.f ~= "read" and other.outcome == "fail" and other.invoke_index < op.complete_index
+      and value.text(value_after(other)) == expected
+      and not (refused and refused.f == "write" and other.f == "cas") then
+      refused = other -- a cas fails for good reasons, so a write is the likelier one
+    end
     if other.f ~= "read" and other.outcome ~= "fail" then
       local gives_it = value.text(value_after(other)) == expected
       is_given = is_given or gives_it
@@ -66,6 +71,7 @@ local function describe_obstacle(ops, obstacle)
   return {
     key = op.value.key, op = describe(op), expected = expected, possible = states, open = open,
     ["ever-given?"] = is_given,
+    ["refused-by"] = not is_given and refused and describe(refused) or nil,
     ["given-by"] = is_clear and describe(giver) or nil,
     ["overwritten-by"] = is_clear and describe(over) or nil,
   }

@@ -32,6 +32,8 @@ local kafka = {
       value = schema.object({ keys = schema.list(schema.text) }, { seek_to_beginning = any }),
       result = schema.either(schema.exactly(true), offsets, "offsets by key, or true"),
       is_read = true,
+      message = "list_committed_offsets",
+      is_local = function(op) return op.value.seek_to_beginning end,
     },
     crash = {},
   },
@@ -253,8 +255,8 @@ local NAMED = 8 -- messages that are named in one sentence
 
 -- "the poll of process 3 at n1 at 1.250 s"
 local function operation(op)
-  return ("the %s of process %d at %s at %s"):format(op.f, op.process, op.node,
-    format.seconds(op.time))
+  return ("the %s of process %d at %s at %s"):format(
+    kafka.operations[op.f].message or op.f, op.process, op.node, format.seconds(op.time))
 end
 
 -- Placeholders for sentences. Any other {name} stands for that field of the error.
@@ -287,7 +289,7 @@ end
 
 function phrases.highest(err)
   return err.committed and "the highest that had been committed is " .. err.committed
-    or "nothing had been committed"
+    or "nothing had been committed, and list_committed_offsets must leave such keys out"
 end
 
 function phrases.earlier(err)

@@ -139,7 +139,7 @@ local function operation(op)
   local what = ("%s of %s"):format(op.f, format.short(op.value))
   if op.f == "cas" then
     what = ("cas from %s to %s"):format(format.short(op.from), format.short(op.value))
-  elseif op.error then
+  elseif op.error and op.f == "read" then
     what = op.f
   end
   local from = ("%.3f"):format(op["invoke-time"] / 1e9)
@@ -169,6 +169,10 @@ local function explain_key(failure, page)
     page:row("", ("It was last set to %s by %s, and then overwritten by %s."):format(expected,
       operation(failure["given-by"]), operation(failure["overwritten-by"])), nil,
       failure)
+  elseif failure["refused-by"] then
+    page:row("", ("The only source of %s is %s. A definite error must mean that nothing happened; "
+      .. "a node that is not sure must answer timeout or crash."):format(expected,
+      operation(failure["refused-by"])), nil, failure)
   elseif failure["ever-given?"] == false then
     page:row("", ("Nobody ever set it to %s."):format(expected), nil, failure)
   end

@@ -3,7 +3,9 @@
 
 local examples = require "sim.base.examples"
 local format = require "sim.base.format"
+local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
+local value = require "sim.base.value"
 
 local unique_ids = {
   operations = { generate = { reply = { id = schema.any } } },
@@ -18,6 +20,30 @@ function unique_ids.generator()
   end
 end
 
+-- Whether a number is beyond 2^53, and is a float: its exact value, or its shortest digits.
+local function looks_rounded(id)
+  local text = value.text(id)
+  local float = (type(id) == "number" or value.is_wide(id)) and tonumber(text .. ".0")
+    or math.type(id) == "float" and id
+  if not float or math.abs(float) <= 2 ^ 53 then
+    return false
+  end
+  local digits = text:gsub("^%-", ""):gsub("0+$", "")
+  for count = 15, 17 do
+    local shortest = ("%." .. count - 1 .. "e"):format(math.abs(float)):match("^[^e]*")
+    if shortest:gsub("%.", ""):gsub("0+$", "") == digits then
+      return true
+    end
+  end
+  return math.type(id) == "float" or ("%.0f"):format(float) == text
+end
+
+local function are_rounded(result)
+  local worst = result["worst-duplicated"]
+  return worst[1] and looks_rounded(result.range[1]) and looks_rounded(result.range[2])
+    and #lists.filter(worst, function(twice) return looks_rounded(twice.element) end) == #worst
+end
+
 unique_ids.words = {
   good = function(result)
     return format.count(result["acknowledged-count"], "id") .. ", all different"
@@ -25,7 +51,7 @@ unique_ids.words = {
   unknown = "Maelstrom's checker cannot compare these ids",
   bad = function(result, wrong)
     wrong[#wrong + 1] = format.count(result["duplicated-count"], "id")
-      .. " handed out more than once"
+      .. " handed out more than once" .. (are_rounded(result) and ", probably rounded" or "")
   end,
   known = function(result, wrong)
     if result["duplicated-count"] > 0 then
@@ -33,6 +59,11 @@ unique_ids.words = {
     end
   end,
   explain = function(result, page)
+    if are_rounded(result) then
+      page:row("Cause", "The ids are above 2^53, and look as if they were rounded as floats. "
+        .. "Maelstrom's Go library does that to each number in a reply, and so does JavaScript. "
+        .. "Send strings.")
+    end
     examples(page, "Twice", result["worst-duplicated"], function(twice)
       local givers = {}
       for i, giver in ipairs(twice["given-by"]) do

@@ -89,16 +89,14 @@ describe("the words on workload kafka", function()
       "n1 send a 1 @5\nn1 send a 2 @0\nn3 send a 3 @3\nn9 poll a 0:2 3:3 5:1")
   end)
 
-  it("tell of committed offsets", function()
-    says('\n'
-      .. 'Committed: key "a": the assign of process 5 at n5 at 0.070 s lists offset 9; the highest '
-      .. 'that had been committed is 1.\n'
-      .. ': key "a": the assign of process 5 at n5 at 0.050 s lists offset 2; nothing had been '
-      .. 'committed.', SENT .. "n5 assign a list a=2\nn5 poll a 0:1 1:2 commit a=1\n"
-      .. "n5 assign a list a=9")
-    says('\n'
-      .. 'Committed: key "a": the assign of process 5 at n5 at 0.060 s lists offset 1, and the '
-      .. 'assign of process 5 at n5 at 0.070 s lists none.',
+  it("tell of committed offsets, by the name of the message", function()
+    local list = "the list_committed_offsets of process 5 at n5 at "
+    says('\nCommitted: key "a": ' .. list .. '0.070 s lists offset 9; the highest that had been '
+      .. 'committed is 1.\n: key "a": ' .. list .. '0.050 s lists offset 2; nothing had been '
+      .. 'committed, and list_committed_offsets must leave such keys out.',
+      SENT .. "n5 assign a list a=2\nn5 poll a 0:1 1:2 commit a=1\nn5 assign a list a=9")
+    says('\nCommitted: key "a": ' .. list .. '0.060 s lists offset 1, and ' .. list
+      .. '0.070 s lists none.',
       SENT .. "n5 poll a 0:1 1:2 commit a=1\nn5 assign a list a=1\nn5 assign a")
   end)
 end)
