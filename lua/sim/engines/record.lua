@@ -2,7 +2,7 @@
 
 local services = require "sim.services"
 
----@alias sim.Warn fun(kind: string, node: string, text: string)
+---@alias sim.Warn fun(kind: string, node: string, text: string, summary: string?)
 
 ---@class sim.Engine
 ---@field name string as the records of faults name it

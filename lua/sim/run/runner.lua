@@ -250,8 +250,12 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   end
   local told = json.array({})
   local folder <close> = data_folder.new()
-  local cluster, message = new_cluster(opts, folder, layout, function(kind, node, text)
+  local cluster, message = new_cluster(opts, folder, layout, function(kind, node, text, summary)
+    local count = #told
     warnings.add(told, kind, node, nil, text)
+    if told[count + 1] then
+      told[count + 1].summary = summary
+    end
   end)
   if not cluster then
     return nil, message

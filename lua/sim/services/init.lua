@@ -4,6 +4,7 @@
 local json = require "hearsay.json"
 local kv = require "sim.services.kv"
 local randoms = require "hearsay.random"
+local retries = require "sim.services.retries"
 local stale = require "sim.services.stale"
 local value = require "sim.base.value"
 
@@ -129,11 +130,12 @@ end
 -- @tparam world world
 -- @tparam integer seed of their random streams, one for each
 -- @tparam function warn called with the kind, node and text of a warning when a request is of an
---   unknown type. As in Maelstrom, it gets no reply
+--   unknown type. As in Maelstrom, it gets no reply. See also sim.services.retries
 -- @treturn table a list that collects the answers of seq-kv from an old state, see
 --   sim.services.stale
 function services.add_all(world, seed, warn)
   local watch, stale_answers = stale.recorder(function() return world:now_us() end)
+  local delay_of = retries.watch(world, warn)
   for _, name in ipairs(services.names) do
     local answer = services.new(name, randoms.stream(seed, "service " .. name), watch)
     world:add(name, "service", function(body, src)
@@ -143,6 +145,10 @@ function services.add_all(world, seed, warn)
         return warn("unknown requests", src, text:format(name, value.text(body.type)))
       end
       reply.in_reply_to = body.msg_id or json.null
+      local delay = reply.type == "error" and delay_of(name, src, body, reply)
+      if delay then
+        return world:after(delay, function() world:send(name, src, reply) end)
+      end
       world:send(name, src, reply)
     end)
   end
