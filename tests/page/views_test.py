@@ -1,4 +1,4 @@
-"""Who holds whom dead, in a browser."""
+"""Who holds whom dead, and the way of a lost value, in a browser."""
 from page_case import DiagramCase
 
 
@@ -12,6 +12,10 @@ class ViewsTest(DiagramCase):
         self.assertEqual(2, max(range(5), key=lambda i: rows[i][2]))
         for above, below in zip(rows, rows[1:]):
             self.assertLess(above[3], below[1])
+
+    def test_a_lost_value_has_its_messages(self):
+        self.open("lossy")
+        self.assertGreater(self.count("#anomalies svg.sequence .flight.is-lost"), 0)
 
     def test_other_workloads_have_no_views(self):
         self.open("echo")

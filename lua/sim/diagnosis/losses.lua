@@ -1,26 +1,56 @@
---- Finds out why a value was lost, from the faults of a run and its message journal.
+--- Finds out why a value was lost, by its own way: who sent it to the node that lacks it, what
+-- became of those messages, and whether anyone tried again.
 --
--- Either its node was killed after it acknowledged the value, or a message with the value did not
--- arrive. The module guesses which messages carried it: those that contain its number.
+-- It guesses from the journal which messages carried the value: those that contain its number, and
+-- whose sender had it.
 -- @module sim.diagnosis.losses
 
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local silence = require "sim.diagnosis.silence"
 
 local causes = {}
 
 local contains, span = lists.contains, ending.span
 
-local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),'
-  .. '"message":{"src":"([^"]*)","dest":"([^"]*)"'
+local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),"message":(.*)}$'
+local LINK = '"message":{"src":"([^"]*)","dest":"([^"]*)"'
+local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
+local MAX_CARRIERS = 20000 -- messages with a value that are read
 
--- The messages between nodes that contain a value, after a client sent it, each with `has_arrived`.
--- Nil if the journal does not show a client that sent it.
-local function find_carriers(run, value)
-  local pattern, messages, is_added = ('[%%[:," ]%d[,%%]}" ]'):format(value), {}, false
-  local digits, is_node, by_id = ("%d"):format(value), {}, {}
+-- Fields that hold a value if any does. Another number in a body may be a counter.
+local VALUE_NAMES = { "mes", "msg", "val", "ele", "item", "data", "payload" }
+local IS_ENVELOPE = { msg_id = true, in_reply_to = true }
+
+local function seconds(time_us)
+  return format.seconds(time_us * 1000)
+end
+
+-- How surely a part of a body has the value: 0 not at all, 1 as some number, 2 in a list, as a key
+-- or in a field with a telling name.
+local function certainty(part, value, is_telling)
+  if type(part) ~= "table" then
+    local is_it = part == value or part == ("%d"):format(value)
+    return not is_it and 0 or is_telling and 2 or 1
+  end
+  local best = part[("%d"):format(value)] ~= nil and 2 or 0
+  for key, field in pairs(part) do
+    if best < 2 and not IS_ENVELOPE[key] then
+      best = math.max(best, certainty(field, value, type(key) ~= "string"
+        or lists.filter(VALUE_NAMES, function(name) return key:lower():find(name) end)[1]))
+    end
+  end
+  return best
+end
+
+-- The events of the journal whose messages contain a value. Nil if no client sent it, or if there
+-- are too many to tell their end.
+local function events_with(run, value)
+  local pattern, digits = ('[%%[:," ]%d[,%%]}" ]'):format(value), ("%d"):format(value)
+  local events, by_id, is_node, is_added, surest = {}, {}, {}, false, 1
   for _, id in ipairs(run.opts.nodes) do
     is_node[id] = true
   end
@@ -28,70 +58,197 @@ local function find_carriers(run, value)
     local body = line:find('"body":', 1, true)
     local at = body and line:find(digits, body, true) -- much faster than the pattern
     if at and line:find(pattern, at - 1) then
-      local time, event, id, src, dest = line:match(EVENT)
+      local time, event, id, text = line:match(EVENT)
+      local src, dest = line:match(LINK)
+      local time_us = time and math.tointeger(time) - run.start_us
       if event == "recv" and by_id[id] then
-        by_id[id].has_arrived = true
+        events[#events + 1] = { message = by_id[id], received_us = time_us }
       elseif event == "send" and is_added and is_node[src] and is_node[dest] then
-        by_id[id] = { time_us = math.tointeger(time) - run.start_us, src = src, dest = dest }
-        messages[#messages + 1] = by_id[id]
+        local decoded = json.decode(text)
+        local fields = type(decoded) == "table" and decoded.body or {}
+        by_id[id] = { src = src, dest = dest, sent_us = time_us,
+          certainty = certainty(fields, value), kind = tostring(fields.type or "a message") }
+        events[#events + 1], surest = { message = by_id[id] }, math.max(surest, by_id[id].certainty)
       end
       is_added = is_added or event == "send" and not is_node[src]
+      if #events > 2 * MAX_CARRIERS then
+        return nil
+      end
     end
   end
-  return is_added and messages
+  return is_added and lists.filter(events, function(event)
+    return event.message.certainty == surest
+  end) or nil
+end
+
+-- The messages that carried a value from its origin on, each with `received_us` if it arrived. Also
+-- the first that each node got; true for the origin.
+local function find_carriers(run, value, origin)
+  local events, carriers, got = events_with(run, value), {}, { [origin] = true }
+  for _, event in ipairs(events or {}) do
+    local message = event.message
+    if not event.received_us and got[message.src] then
+      carriers[#carriers + 1], message.is_carrier = message, true
+    elseif event.received_us and message.is_carrier then
+      message.received_us = message.received_us or event.received_us
+      got[message.dest] = got[message.dest] or message
+    end
+  end
+  return events and carriers, got
 end
 
 local function has_erased(fault, node)
   return faults.traits(fault.fault).erases_memory and contains(fault.silenced or {}, node)
 end
 
--- Why a message did not arrive. Nil if it did, or if no fault explains it.
-local function why_dropped(run, message)
-  if message.has_arrived then
-    return nil
-  end
-  local src, dest, time_us, why = message.src, message.dest, message.time_us, nil
-  local at_random = ("a message from %s to %s was lost at %s"):format(src, dest,
-    format.seconds(time_us * 1000))
+-- When a node first lost its memory between two times.
+local function killed_between(run, node, from_us, to_us)
   for _, fault in ipairs(run.faults) do
-    if fault.from_us <= time_us and time_us <= faults.end_us(fault) then
-      if fault.cut and contains(fault.cut[dest] or {}, src) then
-        return ("%s to %s was cut %s"):format(src, dest, span(fault))
-      elseif has_erased(fault, dest) then
-        return ("%s was down %s"):format(dest, span(fault))
-      elseif faults.traits(fault.fault).loses_messages then -- unless another one dropped it
-        why = at_random
+    if has_erased(fault, node) and fault.from_us >= from_us and fault.from_us <= to_us then
+      return fault.from_us
+    end
+  end
+end
+
+-- What became of a message that did not arrive. A fault may have begun while it was under way.
+local function fate_of(run, message)
+  local src, dest, time_us, at_random = message.src, message.dest, message.sent_us, nil
+  for _, slack_us in ipairs({ 0, 1000000 }) do
+    for _, fault in ipairs(run.faults) do
+      if fault.from_us <= time_us + slack_us and time_us <= faults.end_us(fault) then
+        if fault.cut and contains(fault.cut[dest] or {}, src) then
+          local name = fault.fault == "one-way" and "one-way cut" or fault.fault
+          return ("during a %s %s"):format(name, span(fault))
+        elseif has_erased(fault, dest) then
+          return ("while %s was down %s"):format(dest, span(fault))
+        elseif slack_us == 0 and faults.traits(fault.fault).loses_messages and (not fault.struck
+          or contains(fault.struck, src) or contains(fault.struck, dest)) then
+          at_random = "when the fault " .. fault.fault .. " lost it"
+        end
+      end
+    end
+    if at_random then
+      return at_random
+    end
+  end
+  return (run.opts.loss or 0) > 0 and "when the network lost it" or "in vain"
+end
+
+-- Tells of the messages to a node, none of which arrived. The last sender stands for all.
+local function tell_tries(run, tries)
+  local last, others, own = tries[#tries], {}, 0
+  for _, message in ipairs(tries) do
+    last = message.sent_us > last.sent_us and message or last
+  end
+  last = lists.filter(tries, function(message) return message.sent_us == last.sent_us end)[1]
+  for _, message in ipairs(tries) do
+    if message.src == last.src then
+      own = own + 1
+    elseif not contains(others, message.src) then
+      others[#others + 1] = message.src
+    end
+  end
+  local killed_us = killed_between(run, last.src, last.sent_us, math.huge)
+  local stopped = silence.of(run, last.src)
+  local after = stopped and ("and stopped answering at %s"):format(seconds(stopped.last_us))
+    or killed_us and ("and was killed at %s"):format(seconds(killed_us)) or "and never again"
+  return ("%s sent it to %s %s at %s, %s, %s%s"):format(last.src, last.dest,
+    own == 1 and "once," or format.whole(own) .. " times, last", seconds(last.sent_us),
+    fate_of(run, last), after, others[1] and ("; what %s sent was lost too"):format(
+      #others > NAMED and format.count(#others, "other node") or format.join(others, " and "))
+      or "")
+end
+
+-- The nodes from which one gets messages, then those from which they do, and so on, as far as they
+-- lack the value.
+local function upstream_of(run, node, got)
+  local senders, is_known, order, is_listed = {}, {}, { node }, { [node] = true }
+  for src, dest in run.journal:gmatch(LINK) do
+    if not is_known[src .. " " .. dest] then
+      is_known[src .. " " .. dest] = true
+      lists.add(senders, dest, src)
+    end
+  end
+  for _, id in ipairs(order) do
+    for _, src in ipairs(senders[id] or {}) do
+      if not is_listed[src] and not got[src] and contains(run.opts.nodes, src) then
+        is_listed[src], order[#order + 1] = true, src
       end
     end
   end
-  return why or (run.opts.loss or 0) > 0 and at_random or nil
+  return order
+end
+
+-- The messages by which the value came to the sender of one, and then some others.
+local function with_way(got, messages)
+  local way, before = {}, got[messages[#messages].src]
+  while type(before) == "table" and #way < MAX_DRAWN // 2 do
+    table.insert(way, 1, before)
+    before = got[before.src]
+  end
+  local first = math.max(1, #messages + #way + 1 - MAX_DRAWN)
+  return table.move(messages, first, #messages, #way + 1, way)
+end
+
+local function tell_way(run, lost, node, origin)
+  local carriers, got = find_carriers(run, lost.element, origin)
+  local arrival = got[node]
+  if not carriers or arrival == true then
+    return nil
+  elseif arrival then
+    local killed_us = killed_between(run, node, arrival.received_us,
+      lost["last-absent"].time // 1000)
+    local is_late = arrival.received_us * 1000 > lost["last-absent"].time
+    return ("%s got it from %s at %s%s"):format(node, arrival.src, seconds(arrival.received_us),
+      killed_us and ", and was killed at " .. seconds(killed_us) or is_late and ", too late"
+        or ", in a message of the type " .. arrival.kind .. ", and did not keep it"),
+      with_way(got, { arrival })
+  end
+  for _, id in ipairs(upstream_of(run, node, got)) do
+    local tries = lists.filter(carriers, function(message) return message.dest == id end)
+    if tries[1] then
+      local lead = id == node and "" or ("nobody sent it to %s; "):format(node)
+      return lead .. tell_tries(run, tries), with_way(got, tries)
+    end
+  end
+  local where = carriers[1] and "to " .. node or "between nodes"
+  return #run.opts.nodes > 1 and ("no message %s contains it"):format(where) or nil, nil, true
+end
+
+---@type table<table, table> by lost value, the results of `explain`
+local explained = setmetatable({}, { __mode = "k" })
+
+local function explain(run, lost)
+  local origin, read = lost.known.node, lost["last-absent"]
+  for _, op in ipairs(lost.known.f == "read" and run.history or {}) do
+    origin = op.f ~= "read" and op.value == lost.element and op.node or origin
+  end
+  local text, messages, is_unsent
+  if run.journal and math.type(lost.element) == "integer" then
+    text, messages, is_unsent = tell_way(run, lost, read.node, origin)
+  end
+  local stopped = (not text or is_unsent) and silence.of(run, origin)
+  if stopped then
+    return { text = ("%s stopped answering at %s"):format(origin, seconds(stopped.last_us)) }
+  end
+  for _, node in ipairs((not text or is_unsent) and { origin, read.node } or {}) do
+    local killed_us = killed_between(run, node, lost.known.time // 1000, read.time // 1000)
+    if killed_us and (node == origin or not text) then
+      return { text = ("%s was killed at %s"):format(node, seconds(killed_us)) }
+    end
+  end
+  return { text = text, messages = messages }
 end
 
 --- Finds why a value was lost in a run, see sim.run.runner.
--- @tparam table lost one of worst-lost of sim.checkers.set_full; with `node` if only that node
---   lacks the value
--- @treturn string such as "n2 to n1 was cut from 3.100 s to 7.400 s"; nil if nothing explains it
+-- @tparam table lost one of worst-lost of sim.checkers.set_full
+-- @treturn string such as "n2 sent it to n4 once, at 1.818 s, during a partition from 0.000 s to
+--   4.320 s, and never again"; nil if nothing explains it
+-- @treturn table the messages of which it tells, and those before them on the value's way: each has
+--   src, dest, kind, sent_us and perhaps received_us; or nil
 function causes.find(run, lost)
-  local node, known_us = lost.node or lost.known.node, lost.known.time // 1000
-  for _, fault in ipairs(run.faults) do
-    if has_erased(fault, node) and fault.from_us >= known_us
-      and fault.from_us * 1000 <= lost["last-absent"].time then
-      return ("%s was killed at %s"):format(node, format.seconds(fault.from_us * 1000))
-    end
-  end
-  local carriers = run.journal and math.type(lost.element) == "integer"
-    and find_carriers(run, lost.element) or nil
-  if carriers and lost.node then
-    carriers = lists.filter(carriers, function(message) return message.dest == node end)
-  end
-  for _, message in ipairs(carriers or {}) do
-    local why = why_dropped(run, message)
-    if why then
-      return why
-    end
-  end
-  return carriers and not carriers[1] and #run.opts.nodes > 1
-    and ("no message %s contains it"):format(lost.node and "to " .. node or "between nodes") or nil
+  explained[lost] = explained[lost] or explain(run, lost)
+  return explained[lost].text, explained[lost].messages
 end
 
 return causes

@@ -8,6 +8,7 @@ local explain = require "sim.checkers.txn.explain"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local losses = require "sim.diagnosis.losses"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 local verdicts = require "sim.verdict"
@@ -29,6 +30,7 @@ local ROLES = {
   ["max-read"] = { "got further" },
   ["given-by"] = { "gave it" },
   ["overwritten-by"] = { "replaced that" },
+  ["refused-by"] = { "failed, and gave it" },
   op = { "cannot be", wrong = true },
   ops = {},
 }
@@ -114,11 +116,26 @@ local function proofs(history, case, find)
   end, PROOFS)
 end
 
+-- The messages of a lost value, as the events of a story.
+local function way_of(run, case)
+  local is_lost = type(case) == "table" and case.element ~= nil and case.known
+    and case["last-absent"]
+  local messages = is_lost and select(2, losses.find(run, case))
+  return messages and lists.map(messages, function(message)
+    return { time = message.sent_us * 1000, kind = "message", node = message.src,
+      text = ("%s sends it to %s"):format(message.src, message.dest),
+      arrows = { { src = message.src, dest = message.dest, kind = message.kind,
+        sent = message.sent_us * 1000,
+        received = message.received_us and message.received_us * 1000 } } }
+  end) or nil
+end
+
 --- Lists what went wrong, in the words of the screen.
 -- @tparam table run see sim.run.runner
 -- @treturn table list of cases: `label` ("" to continue under the previous label), `texts`, and
 --   `proofs`, a list of `op` (place in the history, from 0), `given`, `answered`, and perhaps
---   `role` and `wrong`. `stale`: the `node` and `time_us` of an old answer of seq-kv
+--   `role` and `wrong`. `stale`: the `node` and `time_us` of an old answer of seq-kv. `way`: the
+--   messages of a lost value, see sim.Event
 function anomalies.list(run)
   local cases, find, last = json.array({}), finder(run.history), nil
   for _, row in ipairs(verdicts.of(run).rows) do
@@ -126,6 +143,7 @@ function anomalies.list(run)
       if row.case == nil or row.case ~= last then
         cases[#cases + 1] = { label = row.label, texts = json.array({}),
           proofs = proofs(run.history, row.case, find),
+          way = way_of(run, row.case),
           stale = type(row.case) == "table" and row.case.stale or nil }
       end
       last = row.case

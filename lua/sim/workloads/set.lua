@@ -38,7 +38,7 @@ end
 -- "value 7: n1 acknowledged it at 1.000 s; no read ever showed it; the read at n2 .. misses it."
 local function describe_lost(lost, page)
   local known, missed, seen = lost.known, lost["last-absent"], lost["last-present"]
-  local cause = page.why_lost and page.why_lost(lost)
+  local cause = page.why_lost and (page.why_lost(lost))
   return ("value %s: %s %s it at %s; %s; the read at %s that began at %s misses it%s."):format(
     format.short(lost.element), known.node, known.f == "read" and "showed" or "acknowledged",
     format.seconds(known.time),
@@ -83,8 +83,7 @@ local function prove_lacking(result, proof)
     format.whole(first.count), total, others or ""))
   examples(proof, "Final read", lacking, function(case)
     local known, read = case.known, case["last-absent"]
-    local cause = proof.why_lost({ element = case.element, known = known, ["last-absent"] = read,
-      node = read.node })
+    local cause = proof.why_lost(case)
     return ("%s at %s lacks %s %s, which %s %s at %s%s."):format(read.node,
       format.seconds(read.time),
       case.count == 1 and "value" or format.whole(case.count) .. " values, such as",

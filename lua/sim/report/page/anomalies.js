@@ -69,6 +69,8 @@ hearsay.panel({
     const caseOf = (item) => h("div", { class: "case" }, item.texts.map((text, i) =>
       h("p", {}, i === 0 && item.texts.length > 1 ? h("b", {}, text) : text)),
       item.proofs.length ? timeline(item.proofs, item.texts) : null,
+      item.way && shared.sequenceFigure ? [h("p", { class: "muted" }, "The messages that carried it:"),
+        shared.sequenceFigure(item.way, "The messages that carried it", data, shared)] : null,
       item.stale && data.messages.length > 0 ? shared.button("Show this answer",
         () => shared.showMessages(item.stale.time_us - 500, item.stale.time_us + 1000),
         { class: "no-print" }) : null);

@@ -9,15 +9,15 @@ local function event(time_us, kind, id, src, dest, body)
     :format(START + time_us, kind, id, src, dest, body)
 end
 
--- Value 7 was acknowledged by n0 at 5 s and missing at 20 s. `rest` is the journal after the
+-- Value 7 was acknowledged by n0 at 5 s and missing at n1 at 20 s. `rest` is the journal after the
 -- request; by default n0 sends the value to n1 at 5 s, and it does not arrive.
 local function cause(faults, rest)
-  return causes.find({
+  return (causes.find({
     journal = event(4000000, "send", 1, "c1", "n0", '{"type":"broadcast","message":7}')
       .. (rest or event(5000000, "send", 2, "n0", "n1", '{"values":[3,7]}')),
-    faults = faults, start_us = START, opts = { nodes = { "n0", "n1" } },
+    faults = faults, start_us = START, opts = { nodes = { "n0", "n1", "n2" } },
   }, { element = 7, known = { node = "n0", time = 5000000000 },
-    ["last-absent"] = { time = 20000000000 } })
+    ["last-absent"] = { node = "n1", time = 20000000000 } }))
 end
 
 local function fault(name, changes)
@@ -25,40 +25,67 @@ local function fault(name, changes)
   return { changes }
 end
 
+local function delivered(time_us, id, src, dest, body)
+  return event(time_us, "send", id, src, dest, body) .. event(time_us, "recv", id, src, dest, body)
+end
+
 describe("a value is lost because", function()
-  it("its node was killed after it had acknowledged it", function()
-    local killed = { fault = "kill", from_us = 6000000, to_us = 7000000, silenced = { "n0" } }
-    assert.equal("n0 was killed at 6.000 s", cause({ killed }))
-    for _, from_us in ipairs({ 4000000, 21000000 }) do -- before that, and after the last read
-      killed.from_us = from_us
-      assert.is_nil(cause({ killed }))
+  local ONCE = "n0 sent it to n1 once, at 5.000 s, %s, and never again"
+  local CUT = "during a partition from 3.000 s to 7.400 s"
+  local VALUE = '{"type":"news","values":[7]}'
+
+  it("its node was killed or crashed before it passed it on", function()
+    for _, name in ipairs({ "kill", "crash" }) do
+      local killed = { fault = name, from_us = 6000000, to_us = 7000000, silenced = { "n0" } }
+      assert.equal("n0 was killed at 6.000 s", cause({ killed }, ""))
+      assert.equal("n0 sent it to n1 once, at 5.000 s, in vain, and was killed at 6.000 s",
+        cause({ killed }))
+      killed.from_us = 4000000
+      assert.equal("no message between nodes contains it", cause({ killed }, ""))
     end
   end)
 
-  it("its node crashed, or peer-loss took its message", function()
-    local crashed = { fault = "crash", from_us = 6000000, to_us = 7000000, silenced = { "n0" } }
-    assert.equal("n0 was killed at 6.000 s", cause({ crashed }))
-    assert.equal("a message from n0 to n1 was lost at 5.000 s", cause(fault("peer-loss", {})))
-  end)
-
-  it("the message that carried it was dropped", function()
-    assert.equal("n0 to n1 was cut from 3.000 s to 7.400 s",
-      cause(fault("partition", { cut = { n1 = { "n0" } } })))
-    assert.equal("n1 was down from 3.000 s to 7.400 s",
+  it("the one message that carried it was dropped", function()
+    assert.equal(ONCE:format(CUT), cause(fault("partition", { cut = { n1 = { "n0" } } })))
+    assert.equal(ONCE:format("while n1 was down from 3.000 s to 7.400 s"),
       cause(fault("kill", { silenced = { "n1" } })))
-    assert.equal("a message from n0 to n1 was lost at 5.000 s", cause(fault("loss", {})))
+    assert.equal(ONCE:format("when the fault peer-loss lost it"), cause(fault("peer-loss", {})))
   end)
 
-  it("nobody was told", function()
-    assert.equal("no message between nodes contains it", cause({}, ""))
-    assert.is_nil(cause({}, event(5000000, "send", 2, "n0", "n1", '{"as Python writes": 7}')))
+  it("a message was dropped, although no fault struck its link", function()
+    for _, faults in ipairs({ {}, fault("partition", { cut = { n0 = { "n1" } } }),
+      fault("kill", { silenced = { "n2" } }), fault("loss", { struck = { "n2" } }) }) do
+      assert.equal(ONCE:format("in vain"), cause(faults))
+    end
   end)
 
-  it("of something else, when all messages arrived or were dropped for no known cause", function()
-    assert.is_nil(cause({}))
-    assert.is_nil(cause(fault("partition", { cut = { n0 = { "n1" } } })))
-    assert.is_nil(cause(fault("kill", { silenced = { "n2" } })))
-    local sent = event(5000000, "send", 2, "n0", "n1", '{"values":{"7":true}}')
-    assert.is_nil(cause(fault("loss", {}), sent .. sent:gsub("send", "recv")))
+  it("its senders gave up", function()
+    assert.equal("n2 sent it to n1 2 times, last at 7.000 s, " .. CUT .. ", and never again; what "
+      .. "n0 sent was lost too", cause(fault("partition", { cut = { n1 = { "n0", "n2" } } }),
+      event(5000000, "send", 2, "n0", "n1", VALUE) .. delivered(5000000, 3, "n0", "n2", VALUE)
+      .. event(6000000, "send", 4, "n2", "n1", VALUE)
+      .. event(7000000, "send", 5, "n2", "n1", VALUE)))
+  end)
+
+  it("it never reached the node that would have passed it on", function()
+    assert.equal("nobody sent it to n1; n0 sent it to n2 once, at 5.000 s, " .. CUT
+      .. ", and never again", cause(fault("partition", { cut = { n2 = { "n0" } } }),
+      delivered(1000000, 2, "n2", "n1", '{"values":[3]}')
+      .. event(5000000, "send", 3, "n0", "n2", VALUE)))
+  end)
+
+  it("the node that got it lost it", function()
+    local got = delivered(5000000, 2, "n0", "n1", VALUE)
+    assert.equal("n1 got it from n0 at 5.000 s, in a message of the type news, and did not keep it",
+      cause({}, got))
+    assert.equal("n1 got it from n0 at 5.000 s, and was killed at 6.000 s",
+      cause({ { fault = "kill", from_us = 6000000, to_us = 7000000, silenced = { "n1" } } }, got))
+  end)
+
+  it("nobody was told, whatever other numbers the messages have", function()
+    assert.equal("no message between nodes contains it",
+      cause({}, delivered(5000000, 2, "n0", "n1", '{"msg_id":7,"values":[3]}')))
+    assert.equal("no message to n1 contains it", cause({}, delivered(5000000, 2, "n0", "n2", VALUE)
+      .. delivered(5000000, 3, "n0", "n1", '{"version": 7}')))
   end)
 end)

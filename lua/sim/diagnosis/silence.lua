@@ -1,0 +1,121 @@
+--- Finds the nodes that have stopped answering: each answered at first, and then never again, also
+--- long after all faults. That explains more than a fault at the time when it began.
+
+local ending = require "sim.diagnosis.ending"
+local faults = require "sim.nemesis.faults"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local workloads = require "sim.workloads"
+
+---@class sim.Silence
+---@field node string
+---@field last_us integer when it last answered
+---@field first sim.Operation the first request after that, which timed out
+---@field count integer such requests
+
+local silence = {}
+
+local CALM_US = 5000000 -- after the last fault, from when a node has no excuse
+local LEAST = 2 -- time-outs in a row
+local NAMED = 4 -- nodes in a sentence
+
+---@type table<sim.Operation[], sim.Silence[]>
+local found_in = setmetatable({}, { __mode = "k" })
+
+-- From when no fault can explain a time-out.
+---@param run sim.Run
+---@return number microseconds
+local function calm_from(run)
+  local from_us = -math.huge
+  for _, window in ipairs(run.faults) do
+    local is_permanent = faults.traits(window.fault).is_permanent
+    from_us = math.max(from_us, (is_permanent and window.from_us or window.to_us) + CALM_US)
+  end
+  return from_us
+end
+
+---@param run sim.Run
+---@return sim.Silence[]
+local function search(run)
+  local operations, last_us = workloads.get(run.workload).operations, {}
+  local asked = lists.filter(run.history, function(op)
+    local is_local = (operations[op.f] or {}).is_local
+    return op.outcome ~= nil and not op.planned and not (is_local and is_local(op))
+  end)
+  for _, op in ipairs(asked) do
+    if not (op.error and op.error.name == "timeout") then
+      last_us[op.node] = math.max(last_us[op.node] or 0, op.complete_us)
+    end
+  end
+  local by_node, is_proven, calm_us = {}, {}, calm_from(run)
+  for _, op in ipairs(asked) do
+    if op.invoke_us >= (last_us[op.node] or math.huge) and op.error and op.error.name == "timeout"
+    then
+      local of = by_node[op.node]
+        or { node = op.node, last_us = last_us[op.node], first = op, count = 0 }
+      local cause = op.error.cause -- a mistake in its replies has its own row
+      by_node[op.node], of.count = of, of.count + 1
+      is_proven[op.node] = is_proven[op.node]
+        or op.invoke_us >= calm_us and cause and cause.kind ~= "reply" and cause.kind ~= "ignored"
+    end
+  end
+  return lists.map(ending.live_nodes(run), function(id)
+    return is_proven[id] and by_node[id].count >= LEAST and by_node[id] or nil
+  end)
+end
+
+--- The nodes that have stopped answering, in the order of the run's nodes.
+---@param run sim.Run
+---@return sim.Silence[]
+function silence.find(run)
+  if not run.history or run.problems[1] or run.interrupted or not ending.has_majority(run) then
+    return {}
+  end
+  found_in[run.history] = found_in[run.history] or search(run)
+  return found_in[run.history]
+end
+
+--- The silence of one node, if it has stopped answering.
+---@param run sim.Run
+---@param node string
+---@return sim.Silence?
+function silence.of(run, node)
+  return lists.filter(silence.find(run), function(of) return of.node == node end)[1]
+end
+
+--- Says which nodes have stopped answering, and when; nil if none has.
+---@param run sim.Run
+---@return string?
+function silence.summary(run)
+  local found, first_us = silence.find(run), math.maxinteger
+  for _, of in ipairs(found) do
+    first_us = math.min(first_us, of.last_us)
+  end
+  local ids = lists.map(found, function(of) return of.node end)
+  return found[1] and ("%s stopped answering%s at %s"):format(
+    #ids > NAMED and format.count(#ids, "node") or format.join(ids, " and "),
+    ids[2] and ", the first" or "", format.seconds(first_us * 1000))
+end
+
+--- The rows of evidence about them.
+---@param run sim.Run
+---@return sim.Row[]
+function silence.rows(run)
+  local found = silence.find(run)
+  local severity = run.results["valid?"] == true and "warning" or "error"
+  local rows = lists.map(found, function(of)
+    return { label = of == found[1] and "Stopped" or "", severity = severity, kind = "silence",
+      log = ("node-logs/%s.log"):format(of.node),
+      case = { op = { process = of.first.process, time = of.first.invoke_us * 1000 } },
+      text = ("%s last answered at %s. Its %s later requests timed out, from a %s at %s on.")
+        :format(of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
+        workloads.get(run.workload).operations[of.first.f].message or of.first.f,
+        format.seconds(of.first.invoke_us * 1000)) }
+  end, NAMED)
+  rows[#rows + 1] = found[1] and { label = "", severity = severity, kind = "silence",
+    text = "No fault explains that. Does a handler return with a lock held, or wait without a "
+      .. "time-out?" }
+  return rows
+end
+
+return silence
