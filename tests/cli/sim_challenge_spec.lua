@@ -50,7 +50,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)
     ]])
-    assert.matches("^ ! 1  Echo %(passed, with doubts%)\n +10 of 10 seeds passed[^\n]*\n +Doubt: "
+    assert.matches("^ ! 1  Echo %(passed, with doubts%)\n +10 of 10 seeds passed.*\n +Doubt: "
       .. "Script errors: %d+, first: n0: late.lua:3: too late\n", challenge("1 late.lua").out)
   end)
 

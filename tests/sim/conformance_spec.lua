@@ -17,7 +17,7 @@ local cases = {
   { "echo", "extra field", "echo", 1, INVALID, "Malformed replies .-time does not belong there" },
   { "echo", "other type", "echo", 1, INVALID, 'type is "echo", not "echo_ok"' },
   { "echo", "print", "echo", 1, INVALID, "it wrote a line that is not a message .-: got c" },
-  { "echo", "exception", "echo", 1, CRASH, "n0 exited with status 1; .-: KeyError: 'oops'" },
+  { "echo", "exception", "echo", 1, CRASH, "n0 crashed at echo.py:%d+: KeyError: 'oops'" },
   { "echo", "twice", "echo", 1, VALID, "Second replies" },
   { "echo", "to nobody", "echo", 1, VALID, "it sent a message to n99, which does not exist" },
   { "echo", "id null", "echo", 1, VALID, 'Ignored nodes .-"id" is not an integer' },

@@ -109,7 +109,10 @@ end
 function facts.collect(run)
   local broken, raised = run.world:broken(), finding.script_error(run)
   run.broken = broken
-  if run.opts.strict and raised then
+  local ended = run.problems[1]
+  if run.opts.strict and raised and ended and ended.crash == raised.text then
+    ended.rule, ended.code, ended.summary = finding.SCRIPT_ERROR, "script error", ended.headline
+  elseif run.opts.strict and raised then
     table.insert(run.problems, 1, { node = raised.node, time = raised.time or run:time_us() * 1000,
       text = raised.text, rule = finding.SCRIPT_ERROR, code = "script error",
       summary = ("script error on %s: %s"):format(raised.node, raised.text) })

@@ -8,7 +8,9 @@ local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local replies = require "sim.diagnosis.replies"
+local retries = require "sim.services.retries"
 local rows = require "sim.diagnosis.rows"
+local silence = require "sim.diagnosis.silence"
 local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
 local words = require "sim.diagnosis.words"
@@ -33,14 +35,29 @@ local function is_meaningful(run)
     or workloads.get(run.workload).final and ending.is_early(run))
 end
 
+-- The name of the message that an operation sends.
+local function message_of(run, f)
+  return (workloads.get(run.workload).operations[f] or {}).message or f
+end
+
+-- Lists the behaviour of nodes that causes the rest: endless retries, and silence.
+local function causes(run)
+  local found = lists.map(run.warnings, function(warning)
+    return warning.kind == retries.KIND and warning.summary or nil
+  end)
+  found[#found + 1] = silence.summary(run)
+  return found
+end
+
 -- Lists why a run is invalid, in a few words each.
 local function reasons(run)
-  local results, wrong = run.results, {}
+  local results, wrong = run.results, causes(run)
   if run.problems[1] and run.problems[1].summary then -- it says more than anything else
     return { run.problems[1].summary }
   end
   if is_invalid(results.exceptions) then -- first, since it causes the rest
-    wrong[1] = format.count(#run.problems, "problem") .. " in the nodes"
+    table.insert(wrong, 1, run.problems[1].headline
+      or format.count(#run.problems, "problem") .. " in the nodes")
   end
   if is_invalid(results.workload) and is_meaningful(run) then
     words[run.workload].bad(results.workload, wrong)
@@ -51,15 +68,16 @@ local function reasons(run)
   if is_invalid(results.converged) then
     convergence.bad(results.converged, wrong)
   end
-  -- In a short load some kind often has no success. That is no news beside another reason.
-  local is_usual = (run.opts.load or run.opts.operations)
+  -- In a short load or a run that ended early, some kind often has no success. That is no news
+  -- beside another reason.
+  local is_usual = ending.is_early(run) or (run.opts.load or run.opts.operations)
     and (wrong[1] or run.opts.strict and results.defects)
   for _, f in ipairs(sorted.keys(results.stats["by-f"])) do
     if is_invalid(results.stats["by-f"][f]) and not is_usual then
-      wrong[#wrong + 1] = "no " .. f .. " succeeded"
+      wrong[#wrong + 1] = "no " .. message_of(run, f) .. " succeeded"
     end
   end
-  if is_invalid(results.availability) then
+  if is_invalid(results.availability) and not ending.is_early(run) then
     local asked = run.opts.availability
     wrong[#wrong + 1] = string.format("availability %.4f is below the required %s",
       results.availability["ok-fraction"], asked == "total" and "1" or tostring(asked))
@@ -83,8 +101,10 @@ end
 function findings.headline(run)
   local valid, result = run.results["valid?"], run.results.workload
   local wrong = defects.summary(run.results)
+  local cause = table.concat(causes(run), ", ")
   if valid == true then
     return wrong and "for Maelstrom, which overlooks a defect: " .. wrong
+      or cause ~= "" and "for Maelstrom, but " .. cause
       or run.results.doubt and "for Maelstrom, but " .. run.results.doubt or good(run)
   elseif valid == false then
     return table.concat(reasons(run), ", ")
@@ -97,7 +117,8 @@ function findings.headline(run)
     return "the workload's checker failed: " .. result.error:match("^[^\n]*")
   end
   local unknown = words[run.workload].unknown
-  return type(unknown) == "function" and unknown(result) or unknown
+  return (cause ~= "" and cause .. "; " or "")
+    .. (type(unknown) == "function" and unknown(result) or unknown)
 end
 
 local function printable(text)
@@ -115,22 +136,29 @@ local function of_nodes(run)
   for _, problem in ipairs(run.problems) do
     if not problem["our-limit"] then -- else the verdict has said it
       add({ label = "Nodes", severity = "error", kind = "problem", text = ("%s at %s: %s"):format(
-        problem.node, format.seconds(problem.time), printable(problem.text)) })
+        problem.node, format.seconds(problem.time), printable(problem.brief or problem.text)),
+        log = problem.log })
     end
+  end
+  for _, row in ipairs(silence.rows(run)) do
+    add(row)
   end
   for _, f in ipairs(sorted.keys(by_f)) do
     local first = by_f[f]["first-error"]
     if first and first.name ~= "malformed_reply" then -- a warning covers it
-      local cause = replies.of_first(run, f)
-      add({ label = "No " .. f, severity = "error", kind = "no success", text = ("%s: %s%s"):format(
-        first.node, printable(first.text), cause and "; " .. printable(cause) or "") })
+      local cause = not causes(run)[1] and replies.of_first(run, f)
+      add({ label = "No " .. message_of(run, f), severity = "error", kind = "no success",
+        text = ("%s: %s%s"):format(first.node, printable(first.text),
+          cause and "; " .. printable(cause) or "") })
     end
   end
   for _, mistake in ipairs(replies.mistakes(run)) do
     add({ label = mistake.label, text = printable(mistake.text), severity = "warning",
       case = mistake.case })
   end
-  local mistakes = lists.filter(run.warnings, function(of) return not of["our-limit"] end)
+  local mistakes = lists.filter(run.warnings, function(of)
+    return not of["our-limit"] and of.text ~= (run.problems[1] or {}).crash -- the headline has it
+  end)
   for _, warning in ipairs(mistakes) do
     local count = warning.count > 1 and format.whole(warning.count) .. ", first: " or ""
     local when = warning.time and " at " .. format.seconds(warning.time) or ""
@@ -146,7 +174,7 @@ end
 local function note_unchecked(page, run)
   local failed = not run.problems[1] and not run.interrupted and ending.unchecked(run) or {}
   local op = failed[1]
-  if op then
+  if op and not silence.of(run, op.node) then
     page:row("Not checked", ("%sthe last %s at %s got %s."):format(
       failed[2] and format.count(#failed, "node") .. ", first: " or "", op.f, op.node,
       op.error and op.error.name or "no reply"), "warning",

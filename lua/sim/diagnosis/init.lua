@@ -2,6 +2,7 @@
 ---
 ---   replies    why a node did not answer, and who ended a run early
 ---   losses     why a value was lost
+---   silence    which nodes have stopped answering
 ---   defects    what is proven wrong although Maelstrom accepts it
 ---   ending     whether the run reached its end, and which nodes were checked then
 ---   our_limits whether a limit of the simulator or the machine is to blame
@@ -98,6 +99,7 @@ function diagnosis.conclude(run, message)
     local node, text = replies.of_end(run, storms.amend(run.world, message))
     run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text),
       code = code }
+    replies.add_headline(run, run.problems[1], message)
   end
   collect_warnings(run)
   warn_of_early_messages(run)

@@ -11,6 +11,7 @@ local value = require "sim.base.value"
 local workloads = require "sim.workloads"
 
 local QUOTED = 160 -- columns of a message
+local HEADLINE = 300 -- columns
 
 --- Why a request timed out. The history keeps it, so a stored run says the same.
 ---@class sim.Cause
@@ -188,6 +189,27 @@ function replies.of_end(run, message)
   local last = not run.layout:engine_of(id).is_script and crashes.last_words(world:log(id))
   parts[#parts + 1] = last and "its stderr ends: " .. last or nil
   return id, table.concat(parts, "; ")
+end
+
+--- Adds the `headline` to the problem that ended a run early, and for a program its crash and log.
+---@param run table see sim.run.runner
+---@param problem sim.Problem
+---@param message string the failure that ended it
+function replies.add_headline(run, problem, message)
+  local id, clause = problem.node, message:match("^(.-)[.;] ") or message:gsub("%.$", "")
+  local is_program = lists.contains(run.opts.nodes, id) and not run.opts.engine.server
+    and not run.layout:engine_of(id).is_script
+  local log = is_program and run.world:log(id) or ""
+  local crash = select(2, crashes.find(log))
+  local last = problem.code == "exited" and crashes.last_words(log)
+  if crash and last then
+    clause = ("%s crashed%s %s"):format(id, crash:find("^%S+:%d+: ") and " at" or ":", crash)
+    problem.crash, problem.brief = format.clean(crash), format.clean(message)
+  elseif crash or last then
+    clause = ("%s; its stderr has: %s"):format(clause, crash or last)
+  end
+  problem.headline = format.cut(format.clean(clause), HEADLINE)
+  problem.log = log ~= "" and ("node-logs/%s.log"):format(id) or nil
 end
 
 -- Counts the operations for which describe(op) has a text. Returns the first and the count.

@@ -130,7 +130,7 @@ end
 ---@return integer
 function grade.seeds(sheet, has_time)
   local first, engine = sheet.attempts[1], sheet.opts.engine
-  if first.verdict.limit or not engine.is_virtual then
+  if first.verdict.limit or not engine.is_virtual or first.is_enough then
     return 1
   elseif has_time then
     return MOST_SEEDS

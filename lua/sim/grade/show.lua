@@ -143,6 +143,9 @@ end
 function show.brief(result, style, has_program)
   local where = has_program and " in " .. format.clean(result.bin) or ""
   local line, why = headline(result, style), not result.is_passed and result.verdict.headline
+  if why and result.problem and why:sub(1, #result.bin + 1) == result.bin .. " " then
+    why = "it " .. why:sub(#result.bin + 2):gsub(":$", "")
+  end
   local room = (style.width or WIDTH) - #result.task.name - #result.task.title - #where - 2 * INDENT
   why = why and ": " .. format.cut(format.clean(why), style.width and math.max(room, LABEL) or 200)
   return line .. where .. (why or "") .. "\n"

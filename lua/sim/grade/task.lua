@@ -7,7 +7,9 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
+local retries = require "sim.services.retries"
 local verdicts = require "sim.verdict"
+local workloads = require "sim.workloads"
 
 -- With these errors a node has done its work: a register or a transaction may say no.
 local ANSWERS = {
@@ -18,6 +20,9 @@ local ANSWERS = {
 -- A run is given up if it exceeds both: messages in all, and on each link for each operation.
 local STORM, ON_LINK = 100000, 40
 local TICK = 0.05 -- simulated seconds between two looks at these
+local EVIDENCE = 4 -- rows about the history
+local LONGEST = 120 -- seconds of this machine that a run in virtual time may take
+local SLOW = "It took more than two minutes in virtual time"
 local STORMY = "A storm of messages would take too long in virtual time"
 
 ---@class sim.Attempt one run of a challenge
@@ -31,11 +36,16 @@ local STORMY = "A storm of messages would take too long in virtual time"
 ---@field is_judged boolean the checker had enough to judge, and each kind of operation worked
 ---@field agree boolean? whether the nodes have the same data in the end; nil if nobody asked
 ---@field difference string? if they do not
----@field notes string[] why the run ended early, why no operation succeeded, and warnings
+---@field notes string[] why the run ended early, why no operation succeeded, warnings, and the
+--- first case of what is wrong
 ---@field warnings string[] the warnings among them
 ---@field has_defects boolean see sim.diagnosis.defects; they are among the warnings
+---@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
+--- run had endless retries
 ---@field is_calm boolean the faults of the challenge never struck
 ---@field command string repeats the run
+
+local is_slow -- why on_start has interrupted the last run of this thread
 
 local function count_operations(run, attempt)
   local answers = ANSWERS[run.workload] or {}
@@ -64,6 +74,21 @@ local function separate_agreement(run, attempt)
     function(part) return results[part]["valid?"] end))
 end
 
+-- The first case that shows what is wrong with the history, and what the checker says of its cause.
+---@param verdict sim.Verdict with the cases of its rows
+---@return string[]
+local function first_evidence(verdict)
+  local rows = lists.filter(verdict.valid ~= true and verdict.rows or {}, function(row)
+    return row.about == "history" and row.severity == "error"
+  end)
+  local case = (lists.filter(rows, function(row) return row.case end)[1] or {}).case
+  return lists.map(lists.filter(rows, function(row)
+    return row.case == case and (case or row.label ~= "") or not row.case and row.label ~= ""
+  end), function(row)
+    return (row.label ~= "" and row.label .. ": " or "") .. row.text
+  end, EVIDENCE)
+end
+
 -- A defect without evidence of its own comes from a warning.
 local function collect_notes(run, attempt)
   local verdict = attempt.verdict
@@ -79,12 +104,13 @@ local function collect_notes(run, attempt)
   for _, row in ipairs(verdict.rows) do
     local is_warning = row.severity == "warning" and row.label ~= ""
     if is_warning or row.about == "nodes" and row.severity == "error" then
-      table.insert(attempt.notes, row.label .. ": " .. row.text)
+      table.insert(attempt.notes, (row.label ~= "" and row.label .. ": " or "") .. row.text)
     end
     if is_warning then
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
   end
+  lists.append(attempt.notes, run.interrupted and {} or first_evidence(verdicts.of(run)))
   attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
@@ -100,30 +126,40 @@ local function summarize(run)
   count_operations(run, attempt)
   separate_agreement(run, attempt)
   -- Only on_start interrupts a run; after ^C or the deadline nobody takes the outcome.
-  attempt.verdict = run.interrupted and verdicts.given_up("cannot judge", STORMY)
+  attempt.verdict = run.interrupted
+    and verdicts.given_up("cannot judge", is_slow and SLOW or STORMY)
     or verdicts.plain(verdicts.of(run))
   collect_notes(run, attempt)
   attempt.figures.valid, attempt.has_defects = attempt.verdict.valid, run.results.defects ~= nil
+  attempt.is_enough = not run.workers[1] or attempt.verdict.valid == false
+    and lists.filter(run.warnings, function(of) return of.kind == retries.KIND end)[1] ~= nil
   attempt.is_judged = run.results.stats["valid?"] and run.results.workload["valid?"] ~= "unknown"
   return attempt
 end
 
 -- Virtual time waits for each message, so an endless storm could take hours there. This interrupts
--- such a run of a process, which real time can judge in its usual seconds.
+-- such a run of a process, which real time can judge in its usual seconds, and any run that takes
+-- too long for another reason. It also keeps the messages that explain a lost value.
 ---@param world table
 ---@param opts sim.Description
 local function on_start(world, opts)
+  local deadline = machine.now() + LONGEST
   local function look()
     local counts = world:counts()
     local usual = ON_LINK * opts.node_count ^ 2 * opts.rate * world:now_us() / 1e6
-    if counts.servers.sent + counts.clients.sent > math.max(STORM, usual) then
+    is_slow = machine.now() > deadline
+    if is_slow or opts.engine.is_process
+      and counts.servers.sent + counts.clients.sent > math.max(STORM, usual) then
       machine.deadline(machine.now())
     else
       world:after(TICK, look)
     end
   end
-  if opts.engine.is_process and opts.engine.is_virtual then
+  if opts.engine.is_virtual then
     look()
+  end
+  if workloads.get(opts.workload).spreads then
+    world:journal() -- turns it on
   end
 end
 

@@ -27,6 +27,10 @@
 --- answered its init or its setup
 ---@field rule string? of --strict or --recovery, if it breaks one
 ---@field summary string? for the verdict; it comes with `rule`
+---@field headline string? for the verdict, if it has no `summary`; other reasons may follow
+---@field crash string? the error with which the node ended, as "file:line: message"
+---@field brief string? `text` without that error
+---@field log string? the path of its log, below the folder of the run
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits
 
 --- A mistake that does not change Maelstrom's verdict: the first one of its kind.

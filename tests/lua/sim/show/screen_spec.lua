@@ -150,8 +150,9 @@ describe("the screen", function()
       args = { "--bin", "x", "--availability", "0.9" },
       problems = { { node = "n3", time = 1250000000, text = "not JSON: \27[31moops" } },
     })
-    has(text, "INVALID 1 problem in the nodes, no cas succeeded, availability 0.5000 is "
-      .. "below the required 0.9")
+    has(text, "INVALID 1 problem in the nodes Nodes") -- the rest follows from that
+    has(render(h.ops, { args = { "--bin", "x", "--availability", "0.9" } }),
+      "INVALID no cas succeeded, availability 0.5000 is below the required 0.9")
     has(text, "Nodes n3 at 1.250 s: not JSON: ?[31moops")
     has(text, "Errors abort 1 · temporarily_unavailable 1")
     has(text, "0.5000 · 2 of 4 operations ok")

@@ -1,0 +1,130 @@
+-- The headline and the first rows of a failure name its cause.
+
+local bench = dofile("tests/sim/bench.lua")
+local shell = dofile("tests/cli/shell.lua")
+local verdicts = require "sim.verdict"
+
+local function rows_of(run)
+  local texts = {}
+  for i, row in ipairs(verdicts.of(run).rows) do
+    texts[i] = row.label .. ": " .. row.text
+  end
+  return table.concat(texts, "\n")
+end
+
+describe("the cause of a failure is", function()
+  local sh = shell.open(teardown)
+
+  local function sim(words)
+    local ran = sh:run(("sh -c 'cd %s && exec %s/sim %s'"):format(sh:path(""), sh.root, words))
+    return ran.out:gsub("%s+", " "), ran.status
+  end
+
+  it("a crash, which is told once, with its place and its log, for one seed", function()
+    sh:write("broken.py", "import sys\n\nfor line in sys.stdin\n    pass\n")
+    for _, words in ipairs({ "challenge 1 broken.py", "test -w echo --node-count 1 broken.py",
+      "test -w echo --node-count 1 broken.py --strict --json" }) do
+      local out = sim(words)
+      assert.matches("n0 crashed at broken.py:3: SyntaxError", out, 1, true)
+      assert.is_true(words:find("json") ~= nil or select(2, out:gsub("SyntaxError", "")) == 1, out)
+      assert.matches(words:find("^challenge") and "0 of 1 seed" or "node%-logs/n0.log", out)
+    end
+  end)
+
+  it("a request that is retried without a pause", function()
+    sh:write("retries.lua", [[
+      local node = require "hearsay"
+      node.on("add", function()
+        repeat until node.rpc("seq-kv", { type = "cas", key = "c", from = 0, to = 1 })
+      end)
+      node.on("read", function() return { type = "read_ok", value = 0 } end)]])
+    local out, status = sim("challenge 4 retries.lua")
+    assert.equal(1, status)
+    assert.matches("0 of 1 seed.* retries a failing cas without a pause %(key does not", out)
+    assert.matches('{"from":0,"key":"c","to":1,"type":"cas"} to seq-kv', out, 1, true)
+  end)
+
+  it("no retry if each request of a client gets the same error, or if there are pauses", function()
+    local read = 'node.rpc("lin-kv", { type = "read", key = "none" })'
+    local echo = 'node.on("echo", function(msg) %s\n return { type = "echo_ok", '
+      .. "echo = msg.body.echo } end)"
+    local options = "--node-count 1 --concurrency 8 --time-limit %d --rate %d"
+    assert.same({}, bench.valid(echo:format(read), options:format(4, 800)).warnings)
+    assert.same({}, bench.valid(echo:format("") .. " node.on_init(function() node.every(0.01, "
+      .. "function() " .. read .. " end) end)", options:format(30, 1)).warnings)
+  end)
+
+  it("a node that stops answering, and not the partition at that time", function()
+    local run = bench.run([[
+      local values, is_locked = require("hearsay.seen").new(), false
+      local function locked(fn)
+        return function(msg)
+          while is_locked do node.sleep(1) end
+          return fn(msg)
+        end
+      end
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("news", locked(function(msg) values:add(msg.body.message) end))
+      node.on("broadcast", locked(function(msg)
+        values:add(msg.body.message)
+        is_locked = node.id ~= "n0" and msg.body.message > 10
+        for _, id in ipairs(is_locked and {} or node.peers) do
+          node.send(id, { type = "news", message = msg.body.message })
+        end
+        return { type = "broadcast_ok" }
+      end))
+      node.on("read", locked(function() return { type = "read_ok", messages = values } end))]],
+      "--node-count 3 --rate 10 --time-limit 15 --faults partition:n1@8-9")
+    assert.matches("^n1 and n2 stopped answering, the first at %d%.%d+ s, ",
+      verdicts.of(run).headline)
+    assert.matches("^Stopped: n1 last answered at.*stopped answering at", rows_of(run))
+    assert.not_matches("partition", rows_of(run))
+  end)
+
+  it("no silence of a node that only a fault keeps from answering", function()
+    local run = bench.run("challenges/lin_kv.lua",
+      "--node-count 3 --concurrency 6 --rate 20 --time-limit 20 --faults pause:n1@5-20")
+    assert.not_matches("stopped answering", verdicts.of(run).headline)
+  end)
+
+  it("the way of a lost value, also for challenge", function()
+    assert.matches("Lost: value %d+: .* sent it to n%d once, at [%d.]+ s, during a partition .* "
+      .. "and never again",
+      (sim(("challenge 3c %s/challenges/broadcast_3b.lua --seeds 1"):format(sh.root))))
+  end)
+
+  it("that ids were rounded, if they look so", function()
+    local function headline(id)
+      return verdicts.of(bench.run(('local n = 0\nnode.on("generate", function() n = n + 1 return '
+        .. '{ type = "generate_ok", id = %s } end)'):format(id), "--time-limit 5")).headline
+    end
+    for _, id in ipairs({ "math.tointeger((1 << 58) + n + 0.0)", "288230376151711740" }) do
+      assert.matches("probably rounded", headline(id))
+    end
+    for _, id in ipairs({ "(1 << 58) + 1", "n", '"288230376151711744"', "0.5" }) do
+      assert.not_matches("rounded", headline(id))
+    end
+  end)
+
+  it("a write that took effect although it got a definite error", function()
+    assert.matches("only source of 3 is n0's write of 3 .* failed with abort", rows_of(bench.run([[
+      local stored
+      node.on("cas", function() end)
+      node.on("read", function() return { type = "read_ok", value = stored } end)
+      node.on("write", function(msg) stored = msg.body.value return nil, errors.new("abort") end)]],
+      [=[--node-count 1 --time-limit 2
+        --load '[[0,0,"write",{"key":0,"value":3}],[1,0,"read",{"key":0}]]']=])))
+  end)
+
+  it("named by its message, and not by the checker's operation", function()
+    local text = rows_of(bench.run([[
+      node.on("send", function() return { type = "send_ok", offset = 0 } end)
+      node.on("poll", function() return { type = "poll_ok", msgs = {} } end)
+      node.on("list_committed_offsets", function()
+        return { type = "list_committed_offsets_ok", offsets = { a = 0 } }
+      end)]],
+      [=[-w kafka --node-count 1 --time-limit 1 --load '[[0,0,"assign",{"keys":["a"]}]]']=]))
+    assert.matches("the list_committed_offsets of process .* must leave such keys out", text)
+    assert.not_matches("assign", text)
+  end)
+end)
