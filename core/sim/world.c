@@ -19,7 +19,8 @@ struct world *world_new(const struct world_options *options, struct error *e)
   w->options = *options;
   arena_space_init(&w->space, UINT64_MAX);
   schedule_init(&w->schedule);
-  network_init(&w->network, &w->schedule, &options->network);
+  w->options.network.has_servers = options->kind.is_server;
+  network_init(&w->network, &w->schedule, &w->options.network);
   return w;
 }
 

@@ -1,5 +1,6 @@
 -- The sockets of a server: that they behave as Linux's do, also under faults, and are never real.
 
+local json = require "hearsay.json"
 local lab = dofile("tests/native/lab.lua")
 local shell = dofile("tests/cli/shell.lua")
 
@@ -121,5 +122,15 @@ describe("the sockets of a server", function()
       end
     end
     assert.same({ true, #sent - 1 }, { #sent > 1, received })
+  end)
+
+  it("leave only the beginnings of long segments in the journal", function()
+    play("none", "--time-limit 1")
+    local cut = 0
+    for line in sh:read("store/latest/messages.jsonl"):gmatch("[^\n]+") do
+      assert.is_true(#line < 2200)
+      cut = cut + (assert(json.decode(line)).message.body.is_cut and 1 or 0)
+    end
+    assert.is_true(cut > 20)
   end)
 end)

@@ -205,6 +205,20 @@ static int is_long_request(const struct endpoint *src, struct slice line)
   return line.length > LONG_LINE_BYTES && src->kind == ENDPOINT_CLIENT;
 }
 
+/* Writes a line to the journal. A server's segment ends with its data: see supervisor/net/segment.h. */
+static void record_line(struct network *n, const struct endpoint *src, struct slice line)
+{
+  const int is_cut =
+    n->options.has_servers && src->kind == ENDPOINT_NODE && line.length > LONG_LINE_BYTES;
+  if (is_cut)
+    line.length = LONG_LINE_BYTES;
+  while (is_cut && line.data[line.length - 1] == '\\')
+    line.length--;
+  (void)bytes_append_slice(n->journal, line);
+  if (is_cut)
+    (void)bytes_append_slice(n->journal, SLICE("\",\"is_cut\":true}}"));
+}
+
 static void record(struct network *n, const char *what, uint64_t id, const struct endpoint *src,
                    struct slice line)
 {
@@ -224,7 +238,7 @@ static void record(struct network *n, const char *what, uint64_t id, const struc
   (void)bytes_append_slice(n->journal, SLICE("\",\"id\":"));
   (void)json_write_int(n->journal, (int64_t)id);
   (void)bytes_append_slice(n->journal, SLICE(",\"message\":"));
-  (void)bytes_append_slice(n->journal, line);
+  record_line(n, src, line);
   (void)bytes_append(n->journal, "}\n", 2);
 }
 

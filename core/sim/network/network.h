@@ -96,6 +96,7 @@ struct network_options {
   int64_t pipe_us; /* the mean time that a message between servers spends in pipes */
   int sleeps_ms;   /* waits above 1 ms are rounded down to whole milliseconds, as in Maelstrom */
   int is_large;    /* the journal leaves out long lines of clients, which would fill it */
+  int has_servers; /* it cuts the `data` of their long segments, for the same reason */
 };
 
 struct network {

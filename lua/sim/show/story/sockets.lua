@@ -13,16 +13,17 @@ local TOGETHER_US = 500000 -- nodes that meet the same within this time share a 
 
 -- Text is quoted, without the lengths of RESP, the headers of HTTP and the body of its responses.
 -- Other bytes are counted.
----@param bytes string
+---@param segment table
 ---@return string
-local function words_for(bytes)
+local function words_for(segment)
+  local bytes = segments.unescape(segment.data)
   local first, body = bytes:match("^([^\r\n]*HTTP/1%.[01][^\r\n]*).-\r\n\r\n(.*)$")
   local text = first and first:gsub(" ?HTTP/1%.[01] ?", "")
     .. (first:find("^HTTP") and "" or " " .. body)
     or ("\r\n" .. bytes):gsub("\r\n[*$]%d+%f[\r]", "")
   text = text:gsub("%s+", " "):match("^ ?(.-) ?$")
   if text == "" or text:find("[^ -~]") then
-    return format.count(#bytes, "byte")
+    return (segment.is_cut and "over " or "") .. format.count(#bytes, "byte")
   end
   return '"' .. format.cut(text, COLUMNS) .. '"'
 end
@@ -41,7 +42,7 @@ function sockets.condense(journal)
       table.insert(kept.messages, message)
       message.kind = body.kind or (body.type == "udp" and "a datagram" or "data")
       setmetatable(message, { __index = function(_, name)
-        return name == "words" and (body.kind or words_for(segments.unescape(body.data))) or nil
+        return name == "words" and (body.kind or words_for(body)) or nil
       end })
     elseif body.data and body.type ~= "udp" then
       first_of[key].received_us = first_of[key].received_us or message.received_us
