@@ -49,6 +49,13 @@ describe("a server file", function()
     assert.matches("^" .. start:rep(2) .. "n0 [^\n]*\nmore\n", log)
   end)
 
+  it("is never root, and owns its files and its shared memory", function()
+    local _, log = test(ECHO, ("programs = { '%s %s/sockets/owner.py' }"):format(lab.python,
+      sh.folder), "--node-count 2 --time-limit 3 --faults kill:n0@1-1.1,power:n0@2-2.1")
+    assert.equal("new 1 True\nkept 1 True\nnew 1 True\n", log)
+    assert.not_matches("0x48454152", sh:run("ipcs -m").out)
+  end)
+
   it("loses unsynced data in a power failure, but not after 35 s", function()
     local function kept(time)
       local _, log = test(ECHO, [[programs = { "[ -e 1 ] && cat ? | wc -l && exec sleep 1000; "

@@ -107,6 +107,20 @@ long call_machine(struct thread *t);
 long call_affinity(struct thread *t);
 long call_priority(struct thread *t);
 
+/* --- shared_memory.c ---------------------------------------------------- */
+
+/* Removes all segments. They outlive a kill, but not a power failure. */
+void shared_memory_reset(void);
+
+long call_shared_memory(struct thread *t);
+
+/* --- users.c ------------------------------------------------------------ */
+
+/* Whether an argument that may change an id leaves it as it is. */
+int users_keeps(long asked, unsigned id);
+
+long call_user(struct thread *t);
+
 /* --- timers.c ----------------------------------------------------------- */
 
 /* Removes all timers. A start must do so, since their processes have been freed. */

@@ -99,7 +99,7 @@ static long tell_change(const struct thread *t, const struct wait *w, struct pro
   info.si_signo = SIGCHLD;
   info.si_code = child->is_stopped ? CLD_STOPPED : CLD_CONTINUED;
   info.si_pid = child->id;
-  info.si_uid = getuid();
+  info.si_uid = node_user();
   info.si_status = child->is_stopped ? WSTOPSIG(status) : SIGCONT;
   if (!(w->options & WNOWAIT))
     child->untold_status = 0;

@@ -71,7 +71,7 @@ long call_kill(struct thread *t)
   memset(&info, 0, sizeof info);
   info.si_code = r.is_for_thread ? SI_TKILL : SI_USER;
   info.si_pid = t->process->id;
-  info.si_uid = getuid();
+  info.si_uid = node_user();
   if (r.info != 0 && tracee_peek(t, r.info, &info, sizeof info) != 0)
     return -EFAULT;
   info.si_signo = r.number;

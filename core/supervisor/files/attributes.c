@@ -44,6 +44,8 @@ long call_chown(struct thread *t)
   const int error = find(t, is_fd ? 0 : a[1], a[4], &p);
   if (error != 0 || p.own == NULL)
     return error;
+  if (node.is_server)
+    return users_keeps(ids[0], node_user()) && users_keeps(ids[1], node_group()) ? 0 : -EPERM;
   return fchown(p.own->fd, (uid_t)ids[0], (gid_t)ids[1]) == 0 ? 0 : -errno;
 }
 

@@ -172,6 +172,10 @@ static void settle(struct stat *file, int is_special)
     file->st_dev = own->original_device;
     file->st_ino = own->original_inode;
   }
+  if (own != NULL && node.is_server) {
+    file->st_uid = node_user();
+    file->st_gid = node_group();
+  }
   if (S_ISDIR(file->st_mode)) {
     file->st_size = 4096;
     file->st_nlink = 1; /* unknown */

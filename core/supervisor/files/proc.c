@@ -52,7 +52,7 @@ static void write_status(int fd, const struct thread *t)
 {
   const struct process *p = t->process;
   const struct signal_sets s = signals_of(t);
-  const unsigned user = getuid(), group = getgid();
+  const unsigned user = node_user(), group = node_group();
   char name[TRACEE_FACT_BYTES];
   (void)dprintf(fd, "Name:\t%s\nUmask:\t%04o\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\n",
                 name_of(t, name), p->umask, state_of(t), p->id, t->id, parent_of(p));

@@ -267,9 +267,15 @@ long call_socket_option(struct thread *t)
   if ((int)t->args[2] != SO_PEERCRED)
     return CALL_KERNEL;
   const long result = inject_call(t, t->number, t->args);
-  pid_t pid;
-  if (result == 0 && (int)t->args[1] == SOL_SOCKET &&
-      tracee_peek(t, t->args[3], &pid, sizeof pid) == 0)
-    (void)tracee_poke(t, t->args[3], &(pid_t){node_id_of(pid)}, sizeof pid);
+  struct ucred peer;
+  socklen_t size;
+  if (result != 0 || (int)t->args[1] != SOL_SOCKET ||
+      tracee_peek(t, t->args[4], &size, sizeof size) != 0 || size > sizeof peer ||
+      size < sizeof peer.pid || tracee_peek(t, t->args[3], &peer, size) != 0)
+    return result;
+  peer.pid = node_id_of(peer.pid);
+  if (node.is_server)
+    peer = (struct ucred){peer.pid, node_user(), node_group()};
+  (void)tracee_poke(t, t->args[3], &peer, size);
   return result;
 }

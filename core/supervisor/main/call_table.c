@@ -40,6 +40,8 @@ static long decline(struct thread *t)
 
 static long warn(struct thread *t)
 {
+  if (node.is_server)
+    return t->number == SYS_shmget ? call_shared_memory(t) : refuse(t);
   (void)notes_refuse(0, "called %s to reach outside this node", call_name(t->number));
   return CALL_KERNEL;
 }
@@ -53,6 +55,7 @@ static long pass(struct thread *t)
 #define STOP(name, handler, kind) [SYS_##name] = {#name, handler, CALL_##kind, SECCOMP_RET_TRACE, 0}
 #define ANSWER(name, error) [SYS_##name] = {#name, NULL, CALL_QUIET, SECCOMP_RET_ERRNO | (error), 0}
 #define REFUSE(name, error) [SYS_##name] = {#name, refuse, CALL_QUIET, SECCOMP_RET_TRACE, error}
+#define WARN(name) [SYS_##name] = {#name, warn, CALL_QUIET, SECCOMP_RET_TRACE, ENOSYS}
 #define FOR_SERVERS(name, handler) [SYS_##name] = {#name, handler, CALL_QUIET, 0, 0}
 #define MAY_BLOCK(name) [SYS_##name] = {#name, NULL, CALL_QUIET, 0, 0}
 
@@ -102,6 +105,20 @@ static const struct call calls[NODE_CALLS] = {
   FOR_SERVERS(shutdown, pass),
   FOR_SERVERS(ioctl, pass),
   FOR_SERVERS(uname, call_uname),
+  FOR_SERVERS(shmat, call_shared_memory),
+  FOR_SERVERS(shmctl, call_shared_memory),
+  FOR_SERVERS(getuid, call_user),
+  FOR_SERVERS(geteuid, call_user),
+  FOR_SERVERS(getresuid, call_user),
+  FOR_SERVERS(getgid, call_user),
+  FOR_SERVERS(getegid, call_user),
+  FOR_SERVERS(getresgid, call_user),
+  FOR_SERVERS(setuid, call_user),
+  FOR_SERVERS(setreuid, call_user),
+  FOR_SERVERS(setresuid, call_user),
+  FOR_SERVERS(setgid, call_user),
+  FOR_SERVERS(setregid, call_user),
+  FOR_SERVERS(setresgid, call_user),
 
   STOP(kill, call_kill, RUNTIME),
   STOP(tkill, call_kill, RUNTIME),
@@ -251,11 +268,12 @@ static const struct call calls[NODE_CALLS] = {
   REFUSE(adjtimex, EPERM),
   REFUSE(clock_adjtime, EPERM),
 
-  /* The objects of these belong to the machine, so they may lead to other nodes and other runs. */
-  STOP(shmget, warn, QUIET),
-  STOP(semget, warn, QUIET),
-  STOP(msgget, warn, QUIET),
-  STOP(mq_open, warn, QUIET),
+  /* The objects of these belong to the machine, so they may lead to other nodes and other runs.
+   * A server gets shared memory of its own, and is refused the others. */
+  WARN(shmget),
+  WARN(semget),
+  WARN(msgget),
+  WARN(mq_open),
 
   /* If one of these waits, the watchdog ends the run and names it. So it does for ioctl. */
   MAY_BLOCK(msgrcv),

@@ -138,6 +138,7 @@ static void start(const struct turn_head *head, char **words)
     tree_reset();
     notes_reset();
     net_reset(1);
+    shared_memory_reset();
     server_reset();
   }
   node.has_read_input = 0;
@@ -181,6 +182,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
     if (head.todo == TURN_POWER_OFF) {
       lost_writes = unsynced_lose(head.seed);
       net_reset(0);
+      shared_memory_reset();
     }
     answer(to, NEVER, TURN_RUNS);
     return;

@@ -113,7 +113,7 @@ static void set_stopped(struct process *p, int number)
     return;
   info.si_code = p->is_stopped ? CLD_STOPPED : CLD_CONTINUED;
   info.si_pid = p->id;
-  info.si_uid = getuid();
+  info.si_uid = node_user();
   info.si_status = number;
   signals_send(p->parent, NULL, &info);
   wake_parents(p->parent);

@@ -3,6 +3,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <time.h>
+#include <unistd.h>
+
+enum { NOBODY = 65534 };
 
 struct node node;
 
@@ -46,6 +49,16 @@ int64_t node_time(int clock)
   const int is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
                       clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
   return node.clock->now + (is_wall ? node.clock->wall_offset : UPTIME);
+}
+
+uid_t node_user(void)
+{
+  return node.is_server && getuid() == 0 ? NOBODY : getuid();
+}
+
+gid_t node_group(void)
+{
+  return node.is_server && getuid() == 0 ? NOBODY : getgid();
 }
 
 struct thread *node_thread(int id)

@@ -178,6 +178,11 @@ enum clock_kind node_clock_kind(int clock);
 /* The time on a clock of elapsed time, in ns. */
 int64_t node_time(int clock);
 
+/* The user and the group that the program sees. They are ours, except that a server of root seems to
+ * belong to `nobody`, since some refuse to run as root. It keeps the rights of root. */
+uid_t node_user(void);
+gid_t node_group(void);
+
 /* The thread with an id that the program sees, or NULL. */
 struct thread *node_thread(int id);
 

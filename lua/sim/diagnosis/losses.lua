@@ -224,7 +224,8 @@ local function explain(run, lost)
     origin = op.f ~= "read" and op.value == lost.element and op.node or origin
   end
   local text, messages, is_unsent
-  if run.journal and math.type(lost.element) == "integer" then
+  local has_fields = not (run.opts.engine or {}).server -- the messages of a server are bytes
+  if run.journal and has_fields and math.type(lost.element) == "integer" then
     text, messages, is_unsent = tell_way(run, lost, read.node, origin)
   end
   local stopped = (not text or is_unsent) and silence.of(run, origin)

@@ -1,0 +1,102 @@
+/* The shared memory of System V, for a server. Its keys and ids are the node's own.
+ *
+ * Each segment is a real one without a key, which we attach and then remove. Linux still lets the
+ * program attach it, and frees it with the last process. So none outlives the run. */
+#include "supervisor/calls/calls.h"
+
+#include "supervisor/tracee/inject.h"
+#include "supervisor/tracee/notes.h"
+#include "supervisor/tracee/tracee.h"
+
+#include <errno.h>
+#include <sys/shm.h>
+#include <sys/syscall.h>
+
+enum { MAX_SEGMENTS = 256 };
+
+static struct segment {
+  int id; /* that the program sees; 0: this place is free */
+  int real_id, creator;
+  key_t key;
+  size_t size;
+  unsigned mode;
+  void *ours; /* where we have attached it */
+} segments[MAX_SEGMENTS];
+static int last_id;
+
+static void remove_segment(struct segment *s)
+{
+  (void)shmdt(s->ours);
+  *s = (struct segment){0};
+}
+
+void shared_memory_reset(void)
+{
+  for (struct segment *s = segments; s < segments + MAX_SEGMENTS; s++)
+    if (s->id != 0)
+      remove_segment(s);
+  last_id = 0;
+}
+
+static struct segment *find(int id)
+{
+  for (struct segment *s = segments; s < segments + MAX_SEGMENTS; s++)
+    if (s->id == id)
+      return s;
+  return NULL;
+}
+
+static long make(const struct thread *t, key_t key, size_t size, int flags)
+{
+  struct segment *s = find(0);
+  const int real_id = s != NULL ? shmget(IPC_PRIVATE, size, 0600) : -1;
+  if (real_id < 0)
+    return s != NULL ? -errno : -ENOSPC;
+  void *ours = shmat(real_id, NULL, SHM_RDONLY);
+  (void)shmctl(real_id, IPC_RMID, NULL);
+  if ((intptr_t)ours == -1)
+    return -ENOMEM;
+  *s =
+    (struct segment){++last_id, real_id, t->process->id, key, size, (unsigned)flags & 0777, ours};
+  return s->id;
+}
+
+static long get(const struct thread *t)
+{
+  const key_t key = (key_t)t->args[0];
+  const size_t size = (size_t)t->args[1];
+  const int flags = (int)t->args[2];
+  for (struct segment *s = segments; key != IPC_PRIVATE && s < segments + MAX_SEGMENTS; s++)
+    if (s->id != 0 && s->key == key)
+      return flags & IPC_CREAT && flags & IPC_EXCL ? -EEXIST : size > s->size ? -EINVAL : s->id;
+  return key == IPC_PRIVATE || flags & IPC_CREAT ? make(t, key, size, flags) : -ENOENT;
+}
+
+static long describe(const struct thread *t, const struct segment *s)
+{
+  struct shmid_ds real, seen = {.shm_segsz = s->size, .shm_cpid = s->creator};
+  if (shmctl(s->real_id, IPC_STAT, &real) != 0)
+    return -errno;
+  seen.shm_nattch = real.shm_nattch - 1;
+  seen.shm_perm.uid = seen.shm_perm.cuid = node_user();
+  seen.shm_perm.gid = seen.shm_perm.cgid = node_group();
+  seen.shm_perm.mode = s->mode;
+  return tracee_poke(t, t->args[2], &seen, sizeof seen);
+}
+
+long call_shared_memory(struct thread *t)
+{
+  if (t->number == SYS_shmget)
+    return get(t);
+  struct segment *s = (int)t->args[0] > 0 ? find((int)t->args[0]) : NULL;
+  if (s == NULL)
+    return -EINVAL;
+  if (t->number == SYS_shmat)
+    return inject_call(t, SYS_shmat, (long[6]){s->real_id, t->args[1], t->args[2]});
+  if ((int)t->args[1] == IPC_STAT)
+    return describe(t, s);
+  if ((int)t->args[1] != IPC_RMID)
+    return notes_refuse(EINVAL, "called shmctl for the command %d", (int)t->args[1]);
+  remove_segment(s);
+  return 0;
+}
