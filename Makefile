@@ -247,7 +247,8 @@ test-servers: ## run etcd, Redis, Sentinel and Serf in virtual time; it unpacks 
 	@scripts/deps build test
 	@scripts/deps servers
 	@$(MAKE) -s all executables
-	@scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
+	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
+	  LD_LIBRARY_PATH=$$servers/lib/x86_64-linux-gnu scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
 
 survive-servers: ## explore finds nothing in etcd, and in Redis with fsync=always (SEEDS=200)
 	@scripts/deps build

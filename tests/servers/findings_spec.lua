@@ -60,6 +60,9 @@ describe("a real server", function()
     assert.is_true(test(options)["valid?"])
     local cut = sim(("test %s --faults partition:n0@1-6"):format(options))
     assert.matches("INVALID +%d+ values lost", cut.out)
+    local stored = sim("check store/latest").out
+    assert.matches("%d+ values lost", stored)
+    assert.not_matches("no message", stored)
   end)
 
   it("etcd stays linearizable under all faults, and repeats", function()

@@ -86,6 +86,7 @@ end
 -- faults.
 local function files_of(run)
   local opts, list = run.opts, run.world:sources()
+  lists.append(list, opts.engine.server and opts.engine.server.modules or {})
   for i, one in ipairs(groups.programs(opts)) do
     list[#list + 1] = not one.program.source and main_file(one) or nil
     lists.append(list, i > 1 and build.files(one.program.source) or {})

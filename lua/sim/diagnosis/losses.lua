@@ -10,6 +10,7 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local segments = require "sim.server.segments"
 local silence = require "sim.diagnosis.silence"
 
 local causes = {}
@@ -224,8 +225,8 @@ local function explain(run, lost)
     origin = op.f ~= "read" and op.value == lost.element and op.node or origin
   end
   local text, messages, is_unsent
-  local has_fields = not (run.opts.engine or {}).server -- the messages of a server are bytes
-  if run.journal and has_fields and math.type(lost.element) == "integer" then
+  local has_fields = run.journal and not segments.are_in(run.journal)
+  if has_fields and math.type(lost.element) == "integer" then
     text, messages, is_unsent = tell_way(run, lost, read.node, origin)
   end
   local stopped = (not text or is_unsent) and silence.of(run, origin)

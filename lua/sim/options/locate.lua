@@ -125,8 +125,8 @@ local function with_server(opts, located, args)
   for _, name in ipairs({ "mix", "real-time", "wasm" }) do
     other = other or opts.given[name] and name
   end
-  failure.need(not other, ("--%s: %s is a server file, which runs alone and in virtual time")
-    :format(other, located.name))
+  failure.need(not other, ("%s is a server file, which cannot run with --%s")
+    :format(located.name, other))
   local fields, changes = engine.server.fields, { program = located, engine = engine }
   changes.workload = failure.need(opts.workload or fields.workload,
     located.name .. " has no field workload; add one, or name it with -w")

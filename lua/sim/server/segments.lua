@@ -9,6 +9,14 @@ function segments.address(index)
   return "127.1.0." .. index
 end
 
+--- Whether a journal is that of real servers, whose messages have only bytes. A stored run has no
+--- engine that would tell.
+---@param journal string
+---@return boolean
+function segments.are_in(journal)
+  return journal:find('"type":"tcp_syn"', 1, true) ~= nil
+end
+
 --- Turns bytes into the field `data`.
 ---@param bytes string
 ---@return string
