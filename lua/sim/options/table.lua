@@ -100,7 +100,7 @@ local RUN = {
   { name = "max-writes-per-key", takes = "N", parse = kinds.integer(1, math.maxinteger),
     default = 16, help = "Writes to a key before a new key replaces it, for transactions" },
   { name = "load-style", takes = "NAME", shown = "Maelstrom's",
-    help = "For lin-kv: unique-values or write-once, which make damage easier to see" },
+    help = "A load that makes damage easier to see, such as writes-only for lin-kv" },
   { name = "contention", takes = "SHARE", parse = kinds.share, shown = "none",
     help = "Share of the operations that race with another one, at another node" },
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",

@@ -1,5 +1,7 @@
 --- Implements --read-back: reads that look for a change at every node. They follow some changes and
---- the end of each fault of a node. When all faults are over, every change is read once more.
+--- the end of each fault of a node. When all faults are over, every change is read once more,
+--- also one of unknown outcome. Where the answers differ, every node is asked again: the first
+--- answers may all be in order, if the change took effect between them.
 ---
 --- The workload says what to read, see `read_back` in sim.workloads. The reads are ordinary
 --- operations of the load, so --load can repeat them.
@@ -16,7 +18,7 @@ local value = require "sim.base.value"
 
 local read_back = {}
 
-local LAST_READS = 90 -- about so many at the end, but one at least for each thing that was changed
+local LAST_READS = 400 -- about so many at the end, but one at least for each thing that was changed
 local RETRIES, PAUSE = 4, 0.5 -- of each node at the end, and the seconds before one
 local SOON_US = 97
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
@@ -39,7 +41,7 @@ end
 ---@param op table
 ---@return sim.Read?
 local function read_of(run, op)
-  if op.outcome == "ok" then
+  if op.outcome ~= "fail" then
     local f, args = run.rules.read_back(op)
     return f and { f = f, value = args }
   end
@@ -75,7 +77,7 @@ function read_back.start(run, observe)
     if observe then
       observe(op)
     end
-    local read = read_of(run, op)
+    local read = op.outcome == "ok" and read_of(run, op)
     if read then
       latest = read
       soon(run, function() maybe_read(op.node) end)
@@ -87,11 +89,11 @@ function read_back.start(run, observe)
   end
 end
 
--- Deals the reads of all that was changed to the nodes.
+-- The reads of all that may have changed.
 ---@param run sim.Run
----@return table<string, sim.Read[]>
-local function deal(run)
-  local reads, is_listed, nodes = {}, {}, run.opts.nodes
+---@return sim.Read[]
+local function all_reads(run)
+  local reads, is_listed = {}, {}
   for _, op in ipairs(run.history) do
     local read = read_of(run, op)
     local text = read and value.text(read)
@@ -99,6 +101,36 @@ local function deal(run)
       reads[#reads + 1], is_listed[text] = read, true
     end
   end
+  return reads
+end
+
+-- The reads that have got different answers, among the operations from a place on.
+---@param run sim.Run
+---@param first integer
+---@return sim.Read[]
+local function disputed_reads(run, first)
+  local reads, answers = {}, {}
+  for at = first, #run.history do
+    local op = run.history[at]
+    if op.outcome and asking.is_answer(run, op.f, op.error) then
+      local read = { f = op.f, value = op.value }
+      local text, answer = value.text(read), op.error and op.error.name or value.text(op.result)
+      if answers[text] and answers[text] ~= answer then
+        reads[#reads + 1], answer = read, false
+      end
+      if answers[text] ~= false then
+        answers[text] = answer
+      end
+    end
+  end
+  return reads
+end
+
+-- Deals reads to the nodes.
+---@param reads sim.Read[]
+---@param nodes string[]
+---@return table<string, sim.Read[]>
+local function deal(reads, nodes)
   local by_node, turn = {}, 0
   for _, read in ipairs(reads) do
     for _ = 1, math.max(1, math.min(#nodes, LAST_READS // #reads)) do
@@ -109,10 +141,12 @@ local function deal(run)
   return by_node
 end
 
---- Reads what was changed. Raises a failure if the run ends meanwhile.
----@param run sim.Run whose load and faults are over
-function read_back.finish(run)
-  local by_node, on_end, last = deal(run), {}, nil
+-- Asks the nodes some reads. Returns whether it has asked and got no answer at all.
+---@param run sim.Run
+---@param reads sim.Read[]
+---@return boolean
+local function read_everywhere(run, reads)
+  local by_node, on_end, last = deal(reads, run.opts.nodes), {}, nil
   local has_asked, has_answer = false, false
   run.observe = function(op) last = op end
   run.when_free = function(worker) on_end[worker](assert(last)) end
@@ -148,7 +182,18 @@ function read_back.finish(run)
   end
 
   asking.await(run, LIMIT, function(done) asking.all(run.workers, read_all, done) end)
-  run.has_no_read_back = has_asked and not has_answer or nil
+  return has_asked and not has_answer
+end
+
+--- Reads what was changed. Raises a failure if the run ends meanwhile.
+---@param run sim.Run whose load and faults are over
+function read_back.finish(run)
+  local first = #run.history + 1
+  run.has_no_read_back = read_everywhere(run, all_reads(run)) or nil
+  local disputed = disputed_reads(run, first)
+  if disputed[1] then
+    read_everywhere(run, disputed)
+  end
 end
 
 return read_back

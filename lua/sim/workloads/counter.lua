@@ -15,6 +15,7 @@ local workloads = require "sim.workloads"
 local counter = {}
 
 local LEAST, GREATEST = -5, 4
+local POWERS = 8 -- of three
 local SHOWN = 8 -- wrong reads, and intervals of acceptable values, on the screen
 
 local function generator(only_grows)
@@ -27,6 +28,22 @@ local function generator(only_grows)
     local deal = workloads.deck(cards, random)
     return function()
       return table.unpack(deal())
+    end
+  end
+end
+
+-- Adds 1, 3, 9, .., so that a lost add and a repeated one hardly ever cancel out, and an add of
+-- unknown outcome excuses neither. The sum stays far below 2^31.
+local function powers(only_grows)
+  return function(_, random)
+    local adds = 0
+    return function()
+      if random:upto(4) == 1 then
+        return "read"
+      end
+      adds = adds + 1
+      local sign = not only_grows and random:upto(2) == 1 and -1 or 1
+      return "add", sign * math.tointeger(3 ^ ((adds - 1) % POWERS))
     end
   end
 end
@@ -112,6 +129,7 @@ function counter.new(only_grows)
       read = { reply = { value = schema.integer } },
     },
     generator = generator(only_grows),
+    styles = { powers = powers(only_grows) },
     final = workloads.once("read"),
     is_vague = true,
     contents = workloads.one_read("value", function(op) return { { "sum", op.result } } end),

@@ -15,9 +15,11 @@
 --   final(opts, history, random)  like generator, for the end of the run. Each worker does these
 --                  operations one after the other, until it gets nil. A third result is the number
 --                  of seconds to wait before the operation
---   styles         other generators, by the names that --load-style takes. explore draws them
---   read_back(op)  for --read-back: the name and value of a read that shows what an acknowledged
---                  operation has changed; nil if it has changed nothing
+--   styles         other generators, by the names that --load-style takes. They should let a lost
+--                  or repeated change reach a client; explore draws them in most seeds
+--   read_back(op)  for --read-back: the name and value of a read that shows what an operation has
+--                  changed, or may have; nil if it changes nothing
+--   smaller(f, value)  a list of simpler values of an operation, which the shrinker tries
 --   is_about(op, key)  whether an operation uses the `key` of a case in a result. A story leaves
 --                  out the others
 --   words          what the screen says of the result, see sim.diagnosis.words

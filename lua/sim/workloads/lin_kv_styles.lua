@@ -49,4 +49,31 @@ styles["write-once"] = function(_, random)
   end
 end
 
+--- The same without reads, for --read-back. Where reads go through a log, every entry is then one
+--- whose loss shows.
+styles["writes-only"] = function()
+  local keys = 0
+  return function()
+    keys = keys + 1
+    return "write", { key = keys, value = keys }
+  end, function() end
+end
+
+--- Each key is changed two or three times in a row, and then never again. So --read-back shows
+--- replicas that apply changes in different orders, and a change that is made again later.
+styles["short-keys"] = function(_, random)
+  local key, left, last = 0, 0, 0
+  return function()
+    local is_new = left == 0
+    if is_new then
+      key, left = key + 1, 1 + random:upto(2)
+    end
+    left, last = left - 1, last + 1
+    if not is_new and random:unit() < 0.3 then
+      return "cas", { key = key, from = last - 1, to = last }
+    end
+    return "write", { key = key, value = last }
+  end, function() end
+end
+
 return styles

@@ -253,6 +253,16 @@ local function read_back(op)
   return reads[1] and "txn", reads
 end
 
+-- The transactions that lack one step of another.
+local function without_each_step(_, steps)
+  local all = {}
+  for at = steps[2] and #steps or 0, 1, -1 do
+    all[#all + 1] = lists.append(json.array(), steps)
+    table.remove(all[#all], at)
+  end
+  return all
+end
+
 --- Makes a workload. `write` is the micro-operation that writes: "w", or "append" for lists.
 function txn.workload(write)
   local is_list = write == "append"
@@ -261,6 +271,22 @@ function txn.workload(write)
     schema.tuple(schema.exactly("r"), schema.any, shown_by_read),
     schema.tuple(schema.exactly(write), schema.any, schema.any),
     ('["r", key, %s] or ["%s", key, value]'):format(is_list and "list" or "value", write)))
+  local function generator(opts, random)
+    local draw = key_pool.new(opts, random)
+    return function()
+      local list = {}
+      for i = 1, random:upto(opts.max_txn_length) do
+        local key, v = draw()
+        list[i] = { v and write or "r", key, v or json.null }
+      end
+      return "txn", list
+    end
+  end
+  -- A register shows only its last write, so each key gets one to three.
+  local function short_keys(opts, random)
+    return generator(setmetatable({ max_writes_per_key = random:upto(3) }, { __index = opts }),
+      random)
+  end
   return {
     operations = {
       txn = {
@@ -273,17 +299,9 @@ function txn.workload(write)
     },
     is_patient = true,
     contents = { noun = "key", operations = read_all, shown = shown },
-    generator = function(opts, random)
-      local draw = key_pool.new(opts, random)
-      return function()
-        local list = {}
-        for i = 1, random:upto(opts.max_txn_length) do
-          local key, v = draw()
-          list[i] = { v and write or "r", key, v or json.null }
-        end
-        return "txn", list
-      end
-    end,
+    generator = generator,
+    styles = not is_list and { ["short-keys"] = short_keys } or nil,
+    smaller = without_each_step,
     read_back = read_back,
     is_about = function(op, key)
       return lists.filter(op.value, function(micro)
