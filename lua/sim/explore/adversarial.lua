@@ -6,6 +6,7 @@
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
@@ -28,30 +29,31 @@ local adversarial = {}
 local QUORUMS = { roles = { late = 1, lost = 0.7, copied = 0.3, stopped = 0.5 },
   nodes = { 3, 3, 3, 3, 3, 4, 5 }, latency = { 1, 1, 5 }, operations = { 20, 30, 40 },
   rate = { 5, 10, 20 }, contention = { false, false, 0.1 }, read_back = { 0, 0, 0.3 },
-  load_styles = { "unique-values" }, batch_time = { false } }
+  load_styles = { "unique-values", "unique-values", "writes-only", "short-keys" },
+  batch_time = { false } }
 
 -- Clients of different nodes ask at once, and late answers arrive in later rounds.
 ---@type sim.Setting
-local RIVALS = { roles = { late = 1, lost = 0.5, copied = 0.6, stopped = 0.4 },
+local CONFLICTS = { roles = { late = 1, lost = 0.5, copied = 0.6, stopped = 0.4 },
   nodes = { 3, 3, 3, 3, 5 }, latency = { 2, 5, 20 }, operations = { 8, 16 }, rate = { 3, 5, 10 },
-  contention = { 0.5, 1 }, read_back = { 0, 0.3 }, load_styles = { "unique-values" },
-  batch_time = { false, false, 10 } }
+  contention = { 0.5, 1 }, read_back = { 0, 0.3 }, batch_time = { false, false, 10 },
+  load_styles = { "unique-values", "writes-only", "writes-only", "short-keys" } }
 
 -- The node that broadcasts is cut off, again and again.
 ---@type sim.Setting
 local LEADERS = { roles = { cut = 1, deaf = 1, held = 1, late = 1, stopped = 0.7 },
   nodes = { 3, 3, 3, 3, 5 }, latency = { 1, 5 }, operations = { 40, 60 }, rate = { 10, 15 },
   contention = { false }, read_back = { 0.3, 1 }, batch_time = { false, 10, 50 },
-  load_styles = { "write-once", "write-once", "unique-values" } }
+  load_styles = { "write-once", "writes-only", "short-keys", "unique-values" } }
 
 -- The same on a slow network, on which elections overlap.
 ---@type sim.Setting
 local RACES = { roles = { cut = 1, deaf = 1, held = 1, late = 1, copied = 0.7, lost = 0.5,
   stopped = 0.7 }, nodes = { 3, 3, 5 }, latency = { 20, 40 }, scales_latency = true,
   operations = { 30 }, rate = { 5, 10 }, contention = { false, 0.3 }, read_back = { 0.3 },
-  batch_time = { false, 10, 50 }, load_styles = { "write-once", "unique-values" } }
+  batch_time = { false, 10, 50 }, load_styles = { "write-once", "writes-only", "unique-values" } }
 
-local SETTINGS = { QUORUMS, QUORUMS, RIVALS, LEADERS, LEADERS, RACES }
+local SETTINGS = { QUORUMS, QUORUMS, CONFLICTS, LEADERS, LEADERS, RACES }
 local CLIENTS = { count = 6, per_node = true } -- so that late replies do not hold up the load
 
 -- Slow disks matter only to a fault that takes what was not synced.
@@ -88,20 +90,20 @@ function adversarial.draw(seed, survey, allowed)
   end
   local setting = targets.pick(random, SETTINGS)
   local rate, names = pick(setting.rate), draw_faults(random, setting, allowed)
-  local styles = lists.filter(setting.load_styles, function(name)
-    return lists.contains(survey.load_styles, name)
-  end)
-  return names[1] and {
+  if not names[1] then
+    return nil
+  end
+  local drawn = {
     adversary = names, ["node-count"] = pick(setting.nodes), concurrency = CLIENTS,
     latency = pick(setting.latency) * (setting.scales_latency and survey.clock.scale or 1),
     rate = rate, ["time-limit"] = math.ceil(pick(setting.operations) / rate),
     contention = pick(setting.contention), ["batch-time"] = pick(setting.batch_time),
     ["latency-dist"] = "exact", ["no-head-of-line"] = true,
-    ["key-count"] = pick({ 1, 2, 4 }),
+    ["key-count"] = pick({ 1, 2, 4, 8, 16 }),
     topology = pick({ "line", "tree", "total" }),
-    ["read-back"] = survey.reads_back and pick(setting.read_back) or nil,
-    ["load-style"] = survey.load_styles[1] and pick(styles[1] and styles or survey.load_styles),
   }
+  loads.draw(drawn, seed, survey, setting)
+  return drawn
 end
 
 return adversarial

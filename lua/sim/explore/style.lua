@@ -10,7 +10,9 @@ local clock = require "sim.explore.clock"
 local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
 local outages = require "sim.explore.outages"
+local overlaps = require "sim.explore.overlaps"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 
@@ -19,6 +21,9 @@ local style = {}
 local SMALL_SEEDS, SMALL_SEEDS_OF_PROGRAMS = 24, 3 -- a slow program gets few seeds in all
 local SMALLEST = { ["node-count"] = 2, rate = 5, ["time-limit"] = 2 } -- a program's first seed
 local MAELSTROM_SHARE = 0.06 -- of the later seeds
+-- One node alone is a special case that many programs get wrong, so it comes late: in seeds 121,
+-- 145, 169, ..
+local ALONE_AFTER, ALONE_EVERY = 100, 24
 local RECOVERY = 60 -- seconds
 
 local TWO_EACH, FOUR_EACH = { count = 2, per_node = true }, { count = 4, per_node = true }
@@ -26,9 +31,9 @@ local TWO_EACH, FOUR_EACH = { count = 2, per_node = true }, { count = 4, per_nod
 -- An option and its values; a value that is there twice is twice as likely. False leaves the option
 -- out. The first seeds draw from `small`, if it is there.
 local OPTIONS = {
-  { "node-count", 1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 7, small = { 2, 3, 3, 4, 5 } },
+  { "node-count", 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, small = { 2, 3, 3, 4, 5 } },
   { "concurrency", TWO_EACH, TWO_EACH, TWO_EACH, TWO_EACH, FOUR_EACH, false, false },
-  { "key-count", 1, 2, 4, false },
+  { "key-count", 1, 2, 4, false, 8, 16, 32, small = { 1, 2, 4, false } },
   { "topology", "line", "grid", "tree", "tree4", "total" },
   { "latency", 0, 5, 20, 50, 100 },
   { "latency-dist", false, "uniform", "exponential", "exponential" },
@@ -98,7 +103,7 @@ local function allowed_faults(plan, is_maelstrom, has_disk)
   return lists.append(plans.special_faults(plan, has_disk), plan.faults)
 end
 
--- Draws a seed whose faults come at random times, or as ambushes.
+-- Draws a seed whose faults come as ambushes or at random times, or overlap.
 ---@param seed integer
 ---@param plan sim.Plan
 ---@param is_small boolean
@@ -106,7 +111,10 @@ end
 ---@return sim.Changes
 local function draw_swarm(seed, plan, is_small, has_disk)
   local random = randoms.stream(seed, "style")
-  local is_maelstrom = random:unit() < MAELSTROM_SHARE or is_small or plan.is_maelstrom
+  local lasting = not (is_small or plan.is_maelstrom or plan.fixed.nemesis)
+    and overlaps.draw(seed, allowed_faults(plan, false, has_disk))
+  local is_maelstrom = random:unit() < MAELSTROM_SHARE and not lasting or is_small
+    or plan.is_maelstrom
   local drawn = {} ---@type sim.Changes
   for _, option in ipairs(OPTIONS) do -- draws unused values too, so that they change no others
     local value = pick(random, is_small and option.small or { table.unpack(option, 2) })
@@ -119,7 +127,19 @@ local function draw_swarm(seed, plan, is_small, has_disk)
     drawn.rate = plan.max_rate
     drawn["time-limit"] = plan.max_rate > 100 and 2 or drawn["time-limit"]
   end
-  drawn.ambush, drawn.nemesis = draw_faults(seed, allowed_faults(plan, is_maelstrom, has_disk))
+  if lasting then
+    for name, value in pairs(lasting) do
+      drawn[name] = value
+    end
+  else
+    drawn.ambush, drawn.nemesis = draw_faults(seed, allowed_faults(plan, is_maelstrom, has_disk))
+  end
+  if not is_maelstrom then
+    loads.draw(drawn, seed, plan.survey)
+  end
+  if seed > ALONE_AFTER and seed % ALONE_EVERY == 1 then
+    drawn["node-count"] = 1
+  end
   return drawn
 end
 
@@ -160,6 +180,10 @@ function style.vary(opts, seed, plan)
   for name, value in pairs(seed == 1 and not opts.engine.is_script and SMALLEST or {}) do
     drawn[name] = value
   end
+  if not (is_small or long or plan.is_maelstrom or plan.fixed.rate or plan.fixed["time-limit"]
+    or plan.fixed.load or plan.fixed["read-back"]) then
+    loads.end_early(drawn, seed)
+  end
   clock.fit(plan.survey.clock, drawn)
   drawn["warm-up"] = uptime or drawn["warm-up"]
   for _, fault in ipairs(opts.faults) do -- the load must outlast --faults
@@ -176,6 +200,9 @@ function style.vary(opts, seed, plan)
   drawn.strict = true
   drawn.recovery = plan.survey.serves and recovery or nil
   drawn["may-refuse"] = drawn.recovery and plan.survey.may_refuse or nil
+  if plan.fixed.load then
+    drawn["load-style"], drawn["read-back"] = nil, nil
+  end
   for name in pairs(plan.fixed) do
     drawn[name] = nil
   end

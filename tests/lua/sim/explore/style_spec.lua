@@ -88,6 +88,55 @@ describe("the style of a seed", function()
       "pause cut latency latency-dist no-head-of-line concurrency")
   end)
 
+  describe("in the first thousand seeds", function()
+    local plan, runs = plan_of(RAFT .. " durable=true"), {}
+    for seed = 1, 1000 do
+      runs[seed] = style.vary(plan.opts, seed, plan)
+    end
+
+    local function count(test)
+      return #lists.filter(runs, test)
+    end
+
+    it("lets every pair of faults overlap for long, on three nodes and on five", function()
+      local names = lists.append(plans.special_faults(plan, true), plan.faults)
+      assert.is_true(#names > 10)
+      for a = 1, #names do
+        for b = 1, a - 1 do
+          for _, nodes in ipairs({ 3, 5 }) do
+            assert(count(function(run) -- each is on half of the time, in windows of the interval
+              return #run.nodes == nodes and run.time_limit >= 4 * run.nemesis_interval
+                and run.nemesis_interval >= 0.5 and lists.contains(run.nemesis, names[a])
+                and lists.contains(run.nemesis, names[b])
+            end) > 0, ("%s and %s on %d nodes"):format(names[a], names[b], nodes))
+          end
+        end
+      end
+    end)
+
+    it("covers the numbers of nodes and of keys, and tries one node alone late", function()
+      for nodes = 1, 7 do
+        assert(count(function(run) return #run.nodes == nodes end) >= 10, nodes .. " nodes")
+      end
+      for _, keys in ipairs({ 1, 2, 4, 8, 16 }) do
+        assert(count(function(run) return run.key_count == keys and run.adversary[1] end) >= 10)
+      end
+      assert.equal(0, count(function(run) return #run.nodes == 1 and run.seed <= 100 end))
+    end)
+
+    it("mostly has a load that shows damage, and often one with reads and conflicts", function()
+      assert.is_true(count(function(run) return run.load_style and run.read_back end) > 700)
+      assert.is_true(count(function(run)
+        return not run.load_style or run.load_style == "unique-values"
+      end) > 300)
+    end)
+  end)
+
+  it("ends some loads early, where no reads follow", function()
+    assert_has(drawn_in(plan_of(ECHO), 25, 60), "operations", "")
+    assert_has(drawn_in(plan_of(ECHO .. " --rate 7"), 25, 60), "", "operations")
+  end)
+
   it("lasts longer than the faults that were given", function()
     local plan = plan_of(ECHO .. " --faults loss@1-2,kill:n1@30-31.5")
     assert.equal(31.5, style.vary(plan.opts, 1, plan).time_limit)

@@ -1,0 +1,49 @@
+--- Draws a load that lets damage reach a client. A search triggers a bug far more often than
+--- Maelstrom's load shows it: the next write hides a lost one, and nobody asks the replica that is
+--- wrong. Some seeds keep Maelstrom's load, since other bugs need its conflicts, reads and cas.
+
+local lists = require "sim.base.lists"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local loads = {}
+
+local STYLE_SHARE = 0.7 -- of the seeds that prefer none of the workload's styles
+local READ_BACK = { 0, 0, 0, 0.3 } -- with 0, the changes are read only in the end
+local EARLY_SHARE = 0.25
+local NO_READS = "writes-only" -- the style that reads during the load would spoil
+
+--- Adds --load-style and --read-back to the options of a seed, if the workload has them.
+---@param drawn sim.Changes
+---@param seed integer
+---@param survey sim.Survey
+---@param preferred? {load_styles: string[], read_back: number[]} what suits the faults of the seed
+function loads.draw(drawn, seed, survey, preferred)
+  local random = randoms.stream(seed, "load")
+  local styles = lists.filter(preferred and preferred.load_styles or {}, function(name)
+    return lists.contains(survey.load_styles, name)
+  end)
+  if not styles[1] and random:unit() < STYLE_SHARE then
+    styles = survey.load_styles
+  end
+  drawn["load-style"] = styles[1] and targets.pick(random, styles)
+  if survey.reads_back then
+    drawn["read-back"] = targets.pick(random, preferred and preferred.read_back or READ_BACK)
+    if drawn["load-style"] == NO_READS then
+      drawn["read-back"] = 0
+    end
+  end
+end
+
+--- Lets the load of some seeds end early, while the faults go on. Otherwise later operations repair
+--- what a lost message has left out. The reads of --read-back would count as operations too.
+---@param drawn sim.Changes with a rate and a time limit
+---@param seed integer
+function loads.end_early(drawn, seed)
+  local random = randoms.stream(seed, "load's end")
+  if not drawn["read-back"] and random:unit() < EARLY_SHARE then
+    drawn.operations = math.ceil(drawn.rate * drawn["time-limit"] * (0.1 + 0.5 * random:unit()))
+  end
+end
+
+return loads
