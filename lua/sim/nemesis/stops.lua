@@ -39,6 +39,17 @@ function stops.for_a_while(name, verb, stop, go_on)
   end
 end
 
+--- The writes that all disks have lost so far.
+---@param cluster table
+---@return integer
+function stops.count_lost_writes(cluster)
+  local count = 0
+  for _, id in ipairs(cluster.world.lost_writes and cluster.nodes or {}) do -- not of real machines
+    count = count + cluster.world:lost_writes(id)
+  end
+  return count
+end
+
 --- The nodes that a window has stopped, for `shrink.nodes_of`.
 ---@param window sim.Window
 ---@return string[]?

@@ -39,16 +39,6 @@ local function losses_of(world, ids)
   return texts
 end
 
----@param cluster table
----@return integer count of the writes that all disks have lost so far
-local function count_lost(cluster)
-  local count = 0
-  for _, id in ipairs(cluster.nodes) do
-    count = count + cluster.world:lost_writes(id)
-  end
-  return count
-end
-
 ---@type sim.Fault
 return {
   help = "a kill that also loses what was not synced to disk",
@@ -56,12 +46,14 @@ return {
   stopped = "killed", erases_memory = true,
   effect = { verb = "took back", noun = "write", idle = "all was synced, so it acted as a kill" },
   begin = function(cluster, random, nodes)
-    local before = count_lost(cluster)
+    local before = stops.count_lost_writes(cluster)
     local text, finish, stopped = stop(cluster, random, nodes)
-    local lost = count_lost(cluster) - before
+    local lost = stops.count_lost_writes(cluster) - before
     local losses = losses_of(cluster.world, stopped or {})
     if losses[1] then
       text = ("%s, and with it %s"):format(text, format.list(losses, SHOWN, tostring))
+    elseif lost > 0 then
+      text = ("%s, and with it %s"):format(text, format.count(lost, "unsynced write"))
     end
     return text, finish, stopped, nil, { effects = function() return lost end }
   end,
