@@ -100,6 +100,39 @@ local function moment_of(run)
     + (has_slow_disk and SLOW_DISK_US or 0)
 end
 
+--- The messages that have set off the sending of another.
+---@param journal sim.Journal
+---@param message sim.Message
+---@param run sim.Run
+---@return sim.Message[]
+function lineage.triggers(journal, message, run)
+  return message.request and not message.is_clients and { message.request } or triggers(journal,
+    { node = message.src, time_us = message.sent_us, before = message.sent_at }, moment_of(run))
+end
+
+--- The set of all messages that happened before some events, by Lamport's relation.
+---@param journal sim.Journal
+---@param anchors sim.Anchor[]
+---@return table<sim.Message, true>
+function lineage.past(journal, anchors)
+  local arrivals, until_us, past = {}, {}, {}
+  for _, anchor in ipairs(anchors) do
+    until_us[anchor.node] = math.max(until_us[anchor.node] or anchor.time_us, anchor.time_us)
+  end
+  for _, of_node in pairs(journal.arrivals) do
+    lists.append(arrivals, of_node)
+  end
+  table.sort(arrivals, function(a, b) return a.at > b.at end)
+  for _, arrival in ipairs(arrivals) do
+    local message = arrival.message
+    if arrival.time_us <= (until_us[message.dest] or -math.huge) then
+      past[message] = true
+      until_us[message.src] = math.max(until_us[message.src] or message.sent_us, message.sent_us)
+    end
+  end
+  return past
+end
+
 --- The messages between different servers that lead to some events, the closest first.
 ---@param journal sim.Journal
 ---@param anchors sim.Anchor[]
@@ -120,8 +153,7 @@ function lineage.trace(journal, anchors, run)
         if message.src ~= message.dest then
           found[#found + 1] = message
         end
-        lists.append(earlier, message.request and { message.request } or triggers(journal,
-          { node = message.src, time_us = message.sent_us, before = message.sent_at }, moment_us))
+        lists.append(earlier, lineage.triggers(journal, message, run))
       end
     end
     level = earlier

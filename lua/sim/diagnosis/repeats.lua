@@ -27,7 +27,7 @@ function repeats.find(journal, node, from_us)
         all[#all + 1], by_key[key] = found, found
       end
       found.count = found.count + 1
-      if message.reply or not found.last.reply then
+      if message.reply or message.received_us and not found.last.reply then
         found.last = message
       end
     end

@@ -7,18 +7,55 @@ local value = require "sim.base.value"
 local fields = {}
 
 local ENVELOPE = { type = true, kind = true, msg_id = true, in_reply_to = true }
-local USUAL, LEAST = 0.75, 8 -- a usual value is in this share of at least so many messages
+local USUAL, MIN_SAMPLE = 0.75, 8 -- a usual value is in this share of at least so many messages
 local SAMPLE = 2000 -- messages of a kind
-local MOST, COLUMNS = 6, 32 -- fields of a message, and columns of a value
+local MAX_FIELDS, COLUMNS = 10, 60 -- of a message, and of a value, unless they decide
+local WIDE = 400 -- columns of a value that decides
 local OPAQUE = 40 -- bytes of a string without spaces
 
----@param v any
+-- Shortens a text in the middle, since the end of a list is often what has changed.
+---@param text string
+---@param columns integer
 ---@return string
-local function shown(v)
+local function shortened(text, columns)
+  local tail = format.columns(text) > columns and utf8.offset(text, -(columns // 3))
+  return tail and format.cut(text, columns - columns // 3) .. text:sub(tail) or text
+end
+
+---@param v any
+---@param columns integer
+---@return string
+local function shown(v, columns)
   if type(v) == "string" and #v > OPAQUE and not v:find(" ") then
     return ("(%s)"):format(format.count(#v, "byte"))
   end
-  return format.cut(value.text(v), COLUMNS)
+  return shortened(format.clean(value.text(v)), columns)
+end
+
+-- The fields of a body without its envelope. Those of an inner object, such as a payload, stand
+-- beside the others, unless it has many and is rather a map.
+---@param body table
+---@return table<string, any>
+local function flat(body)
+  local all = {}
+  for name, v in pairs(body) do
+    local inner = type(v) == "table" and type(next(v)) == "string" and sorted.keys(v) or {}
+    if inner[1] and #inner <= 2 * MAX_FIELDS then
+      for _, key in ipairs(inner) do
+        all[name .. "." .. key] = v[key]
+      end
+    elseif not ENVELOPE[name] then
+      all[name] = v
+    end
+  end
+  return all
+end
+
+--- A text that is the same for two messages if they have the same kind and fields.
+---@param message sim.Message
+---@return string
+function fields.substance(message)
+  return message.words or message.kind .. value.text(flat(message.body))
 end
 
 -- Counts the messages of a kind, and how many have each field with each value.
@@ -30,7 +67,7 @@ local function census(messages, kind)
   for _, message in ipairs(messages) do
     if message.kind == kind and total < SAMPLE then
       total = total + 1
-      for name, v in pairs(message.body) do
+      for name, v in pairs(flat(message.body)) do
         local key = name .. "=" .. value.text(v)
         counts[key] = (counts[key] or 0) + 1
       end
@@ -39,29 +76,33 @@ local function census(messages, kind)
   return { total = total, counts = counts }
 end
 
---- Returns a function from a message to its words, such as "vote {granted=true, term=3}".
+--- Returns a function from a message to its words, such as "vote {granted=true, term=3}". If that
+--- also gets a `twin`, the fields in which the two differ are all there, and whole.
 ---@param messages sim.Message[] those that say what is usual
----@return fun(message: sim.Message): string
+---@return fun(message: sim.Message, twin: sim.Message?): string
 function fields.describer(messages)
   local by_kind = {}
-  return function(message)
+  return function(message, twin)
     if message.words then
       return message.words
     end
     by_kind[message.kind] = by_kind[message.kind] or census(messages, message.kind)
-    local seen, parts = by_kind[message.kind], {}
-    for _, name in ipairs(sorted.keys(message.body)) do
-      local v = message.body[name]
-      local count = seen.counts[name .. "=" .. value.text(v)] or 0
-      if not ENVELOPE[name] and (seen.total < LEAST or count < USUAL * seen.total) then
-        parts[#parts + 1] = name .. "=" .. shown(v)
+    local seen, parts, has_more = by_kind[message.kind], {}, false
+    local body, other = flat(message.body), twin and flat(twin.body)
+    for _, name in ipairs(sorted.keys(body)) do
+      local text = value.text(body[name])
+      local is_usual = seen.total >= MIN_SAMPLE
+        and (seen.counts[name .. "=" .. text] or 0) >= USUAL * seen.total
+      if other and (other[name] == nil or value.text(other[name]) ~= text) then
+        parts[#parts + 1] = name .. "=" .. shown(body[name], WIDE)
+      elseif not is_usual and #parts < MAX_FIELDS then
+        parts[#parts + 1] = name .. "=" .. shown(body[name], COLUMNS)
+      elseif not is_usual then
+        has_more = true
       end
     end
-    if #parts > MOST then
-      parts = table.move(parts, 1, MOST, 1, { [MOST + 1] = ".." })
-    end
     return format.cut(message.kind, COLUMNS)
-      .. (parts[1] and " {" .. table.concat(parts, ", ") .. "}" or "")
+      .. (parts[1] and " {" .. table.concat(parts, ", ") .. (has_more and ", ..}" or "}") or "")
   end
 end
 

@@ -1,7 +1,9 @@
 --- Tells a small run as a story: its faults and operations, what the nodes claimed and logged, the
 -- messages that matter, and in the end the rule that was broken.
 
+local difference = require "sim.show.story.difference"
 local facts = require "sim.diagnosis.facts"
+local fates = require "sim.show.story.fates"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local journal = require "sim.diagnosis.journal"
@@ -17,19 +19,26 @@ local verdicts = require "sim.verdict"
 
 ---@class sim.Event
 ---@field time integer nanoseconds since the load began
----@field kind "fault"|"operation"|"message"|"claim"|"log"|"broken"|"mix"
+---@field kind "fault"|"operation"|"message"|"difference"|"claim"|"log"|"broken"|"mix"
 ---@field text string
 ---@field node string? where it happened
 ---@field arrows sim.Arrow[]? the messages of which it tells
 
+--- The same run without its last fault, in which the rule holds.
+---@class sim.Passing
+---@field run sim.Run with a journal
+---@field fault string the name of that fault
+---@field from_us integer when it began
+
 local story = {}
 
-local MAX_OPERATIONS, MAX_FAULTS, MAX_CLAIMS, MAX_LOST = 12, 12, 5, 4
+local MAX_OPERATIONS, MAX_FAULTS, MAX_CLAIMS = 12, 24, 5
 local MAX_ANCHORS = 4 -- operations whose messages are told
 local TRIGGER_US = 1000 -- a fault that begins so soon after a message is said to follow it
 -- The order of events at one time.
-local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, message = 3, broken = 4 }
-local QUOTED = 60 -- columns of a value
+local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, difference = 3,
+  message = 3, broken = 4 }
+local QUOTED = 200 -- columns of a value
 
 local function quote(v)
   return v == nil and "" or " " .. format.cut(value.text(v), QUOTED)
@@ -94,7 +103,7 @@ local function tell_faults(run, told, end_us, add)
   local windows = lists.filter(run.faults, function(window)
     return not run.fault_origins[window.number].is_idle and window.from_us <= end_us
   end)
-  local shown, single = last_of(windows, MAX_FAULTS), {}
+  local shown, single = windows[MAX_FAULTS + 1] and last_of(windows, MAX_FAULTS // 2) or windows, {}
   if #shown < #windows then
     add(windows[1].from_us, "fault", format.count(#windows - #shown, "earlier fault"))
   end
@@ -108,32 +117,6 @@ local function tell_faults(run, told, end_us, add)
     end
   end
   return single
-end
-
--- Tells of lost messages, if there are few kinds of them.
-local function tell_losses(run, messages, add)
-  local last_us, groups, by_key = 0, {}, {}
-  for _, window in ipairs(run.faults) do
-    last_us = math.max(last_us, window.to_us)
-  end
-  for _, message in ipairs(messages) do
-    local key = ("%s to %s"):format(message.src, message.dest) .. message.kind
-    local is_lost = not message.received_us and message.sent_us < last_us
-      and message.sent_us + (1 + 10 * run.layout.max_latency) * 1000 < run.duration_us
-    if is_lost and not by_key[key] then
-      by_key[key] = { first = message, count = 0 }
-      groups[#groups + 1] = by_key[key]
-    end
-    if is_lost then
-      by_key[key].count = by_key[key].count + 1
-    end
-  end
-  for _, group in ipairs(#groups <= MAX_LOST and groups or {}) do
-    local first = group.first
-    add(first.sent_us, "message", ("%s sends %s to %s, which is lost%s"):format(first.src,
-      first.kind, first.dest, group.count > 1 and (", like %d more"):format(group.count - 1) or ""),
-      first.src, { messages_of.arrow(first) })
-  end
 end
 
 local function outcome_of(op)
@@ -155,6 +138,12 @@ local function evidence_of(run)
   local rows = lists.filter(verdict.rows, function(row)
     return row.severity == "error" and (run.details.failing == "stats" or row.kind ~= "no success")
   end)
+  for _, row in ipairs(rows[1] and rows[1].label == "" and verdict.rows or {}) do
+    if row.case and row.case == rows[1].case and row.label ~= "" then -- the heading of an anomaly
+      table.insert(rows, 1, row)
+      break
+    end
+  end
   if not rows[1] then -- a defect whose evidence is a warning
     rows = lists.filter(verdict.rows, function(row)
       return row.about == "nodes" and row.severity == "warning"
@@ -245,8 +234,11 @@ local function tell_end(run, rows, add)
   else
     add(run.duration_us, "broken", rows[1] and rows[1].label .. ": " .. rows[1].text
       or verdicts.line(verdicts.of(run)))
-    if rows[2] and rows[2].label == "" then -- it continues the first
-      add(run.duration_us, "broken", rows[2].text)
+    for i = 2, #rows do -- those that continue the first
+      if rows[i].label ~= "" or i > 2 and (not rows[i].case or rows[i].case ~= rows[1].case) then
+        break
+      end
+      add(run.duration_us, "broken", rows[i].text)
     end
   end
 end
@@ -290,11 +282,43 @@ local function tell_of_servers(run, journals, operations, is_open, add)
   server_logs.tell(is_open and logs.read(run) or {}, end_us, add)
 end
 
+---@param run sim.Run
+---@param teller sim.MessageTeller
+---@param anchors sim.Anchor[]
+---@param evidence sim.Row[]
+---@param passing sim.Passing?
+local function tell_messages(run, teller, anchors, evidence, passing)
+  local problem, reached, end_us = run.problems[1], anchors, -math.huge
+  local is_stuck = problem and problem.rule == recovery.STUCK
+  if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
+    reached = lists.map(run.opts.nodes, function(id)
+      return { node = id, time_us = run.duration_us }
+    end)
+  end
+  for _, anchor in ipairs(reached) do
+    end_us = math.max(end_us, anchor.time_us)
+  end
+  if passing then
+    teller:first_difference(passing, run)
+    teller:differences(reached, run)
+  end
+  if is_stuck then
+    teller:stuck(problem.node, run.duration_us)
+  else
+    local case = evidence[1] and type(evidence[1].case) == "table" and evidence[1].case or {}
+    teller:services(case.key, end_us, run)
+    teller:causes(anchors, run)
+  end
+  fates.tell_lost(teller, run, end_us)
+  fates.tell_late(teller, run, end_us)
+end
+
 --- Tells the story of a run that fails.
 ---@param run sim.Run with a journal and an open world; or else the story has no messages
 ---@param is_open boolean whether its world is open
+---@param passing sim.Passing? to compare it with
 ---@return sim.Event[] events in the order of time
-function story.tell(run, is_open)
+function story.tell(run, is_open, passing)
   local events, order, problem = {}, {}, run.problems[1]
   local function add(time_us, kind, text, node, arrows)
     events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
@@ -304,7 +328,9 @@ function story.tell(run, is_open)
   local read, evidence = journal.read(run), evidence_of(run)
   local segments = run.opts.engine.server and read
   read = segments and sockets.condense(segments) or read
-  local told = { journal = read, teller = messages_of.new(read, add),
+  local teller = messages_of.new(read, add,
+    passing and difference.find(read, journal.read(passing.run)))
+  local told = { journal = read,
     between_servers = lists.filter(read.messages, function(m) return not m.is_clients end) }
   for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
     add(0, "mix", sentence)
@@ -312,18 +338,11 @@ function story.tell(run, is_open)
   local windows = tell_faults(run, told, problem and problem.time // 1000 or math.huge, add)
   local operations = tell_operations(run, evidence, add)
   for _, window in ipairs(windows) do
-    told.teller:struck(window, read.by_id[run.fault_origins[window.number].caught],
+    teller:struck(window, read.by_id[run.fault_origins[window.number].caught],
       faults.get(window.fault).adversary)
   end
   tell_recovery(run, add)
-  if problem and problem.rule == recovery.STUCK then
-    told.teller:stuck(problem.node, run.duration_us)
-  else
-    told.teller:causes(anchors_of(run, operations), run)
-  end
-  tell_losses(run, lists.filter(told.between_servers, function(message)
-    return not told.teller.is_told[message]
-  end), add)
+  tell_messages(run, teller, anchors_of(run, operations), evidence, passing)
   tell_claims(run, is_open and run.world:facts("claim") or {}, add)
   tell_end(run, evidence, add)
   if segments then

@@ -15,6 +15,22 @@ local RARE = 4 -- lines of a node that differ only in their numbers
 local NEAR_US = 1000
 local OWN = "hearsay: " -- begins what a program says to us, such as a claim
 
+-- A time at the beginning of a line, as loggers write it. The story has its own.
+local STAMPS = { "^%[?%d%d%d%d[-/]%d%d[-/]%d%d[T ]%d%d:%d%d:%d%d[.,]?%d*Z?[+-]?[%d:]*%]?%s+",
+  "^%[?%d%d:%d%d:%d%d[.,]?%d*%]?%s+", "^%[%s*%d+%.%d+ ?s?%]%s+" }
+
+---@param text string
+---@return string
+local function without_stamp(text)
+  for _, stamp in ipairs(STAMPS) do
+    local rest, count = text:gsub(stamp, "")
+    if count > 0 then
+      return rest
+    end
+  end
+  return text
+end
+
 --- Reads the lines that have a time, while the world of a run is open.
 ---@param run sim.Run
 ---@return sim.LogLine[]
@@ -22,7 +38,7 @@ function logs.read(run)
   local lines = {}
   for _, id in ipairs(run.opts.nodes) do
     for _, line in ipairs(run.world:timed_log(id)) do
-      local text = line.text:gsub("\27%[[%d;]*m", ""):match("[^\r\n]*")
+      local text = without_stamp(line.text:gsub("\27%[[%d;]*m", ""):match("[^\r\n]*"))
       if text:find("%S") and text:sub(1, #OWN) ~= OWN then
         lines[#lines + 1] = { node = id, time_us = line.time_us - run.start_us, text = text,
           place = #lines }

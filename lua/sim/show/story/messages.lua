@@ -1,11 +1,14 @@
---- The messages of a story: those that lead to the broken rule, those that a fault has struck
---- alone, and those that repeat while a node is stuck.
+--- The messages of a story: those that differ from a run that passes, those that lead to the broken
+--- rule, those that a fault has struck alone, requests to services, and those that repeat while a
+--- node is stuck.
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
 local lineage = require "sim.diagnosis.lineage"
 local lists = require "sim.base.lists"
 local repeats = require "sim.diagnosis.repeats"
+local services = require "sim.services"
+local value = require "sim.base.value"
 
 --- A message as the page draws it. Times are nanoseconds since the load began.
 ---@class sim.Arrow
@@ -19,16 +22,21 @@ local repeats = require "sim.diagnosis.repeats"
 ---  arrows: sim.Arrow[]?)
 
 ---@class sim.MessageTeller
----@field private journal sim.Journal
----@field private add sim.Add
----@field private describe fun(message: sim.Message): string
+---@field journal sim.Journal
+---@field add sim.Add
+---@field private describe fun(message: sim.Message, twin: sim.Message?): string
+---@field private difference sim.Difference? from a run that passes
 ---@field is_told table<sim.Message, true>
+---@field is_struck table<sim.Message, true> told as the only message of a fault
 local Teller = {}
 Teller.__index = Teller
 
 local messages = {}
 
 local MAX_EXCHANGES, MAX_REPEATS = 10, 3
+local FIRST_DIFFERENCES, LAST_DIFFERENCES = 5, 7 -- lines
+local MAX_SERVICE_REQUESTS = 16
+local BROADCAST_US = 1000 -- equal messages that a node sends within this time share a line
 local LATE_US = 50000 -- a story says when a message has arrived that took longer than the others
 
 ---@param message sim.Message
@@ -46,12 +54,35 @@ local function arrows_of(message)
   return { arrow_of(message), message.reply and arrow_of(message.reply) }
 end
 
+--- Whether a message, or a request with its reply, has taken longer than the others.
+---@param taken_us integer
+---@param run sim.Run
+---@return boolean
+function messages.is_late(taken_us, run)
+  return taken_us > LATE_US + 4000 * run.layout.max_latency
+end
+
 ---@param journal sim.Journal
 ---@param add sim.Add
+---@param difference sim.Difference?
 ---@return sim.MessageTeller
-function messages.new(journal, add)
-  return setmetatable({ journal = journal, add = add, is_told = {},
-    describe = fields.describer(journal.messages) }, Teller)
+function messages.new(journal, add, difference)
+  return setmetatable({ journal = journal, add = add, is_told = {}, is_struck = {},
+    difference = difference, describe = fields.describer(journal.messages) }, Teller)
+end
+
+--- Whether the run that passes has no message like this one.
+---@param message sim.Message
+---@return boolean
+function Teller:differs(message)
+  return self.difference ~= nil and self.difference.differs[message] == true
+end
+
+--- The kind of a message and its fields, with all in which it differs from the run that passes.
+---@param message sim.Message
+---@return string
+function Teller:words(message)
+  return self.describe(message, self:differs(message) and self.difference.twin_of(message) or nil)
 end
 
 -- ", which answers ..", if the reply to a message has not been told.
@@ -65,7 +96,7 @@ function Teller:answer_to(message, lead)
     return ""
   end
   self.is_told[reply] = true
-  return (", %s answers %s"):format(lead, self.describe(reply))
+  return (", %s answers %s"):format(lead, self:words(reply))
 end
 
 --- Tells of a fault that has caught one message.
@@ -73,9 +104,9 @@ end
 ---@param message sim.Message
 ---@param role sim.Role? of the fault
 function Teller:struck(window, message, role)
-  local what, sent = self.describe(message), format.seconds(message.sent_us * 1000)
+  local what, sent = self:words(message), format.seconds(message.sent_us * 1000)
   local fates = { lost = "is lost", copied = "will come again" }
-  self.is_told[message] = true
+  self.is_told[message], self.is_struck[message] = true, true
   self.add(message.sent_us, "fault", ("%s: %s's %s to %s %s"):format(window.fault, message.src,
     what, message.dest, fates[role] or "waits"), message.src, { arrow_of(message) })
   if message.received_us and message.received_us >= window.to_us then
@@ -86,25 +117,171 @@ function Teller:struck(window, message, role)
   end
 end
 
---- Tells the messages that lead to some events, each request with its reply.
+-- Whether two messages are parts of one broadcast without replies.
+---@param a sim.Message
+---@param b sim.Message
+---@return boolean
+local function are_one_broadcast(a, b)
+  return a.src == b.src and math.abs(b.sent_us - a.sent_us) <= BROADCAST_US
+    and not (a.reply or a.request or b.reply or b.request or a.is_clients or b.is_clients)
+    and fields.substance(a) == fields.substance(b)
+end
+
+-- Tells a broadcast in one line, as far as it has arrived in time. Returns whether it is one.
+---@private
+---@param message sim.Message
+---@param run sim.Run
+---@return boolean
+function Teller:broadcast(message, run)
+  local parts, has_dest = {}, {}
+  for id = message.id - #run.opts.nodes, message.id + #run.opts.nodes do
+    local part = self.journal.by_id[id]
+    if part and not self.is_told[part] and part.src ~= part.dest and part.received_us
+      and not messages.is_late(part.received_us - part.sent_us, run)
+      and not has_dest[part.dest] and are_one_broadcast(message, part) then
+      parts[#parts + 1], has_dest[part.dest] = part, true
+    end
+  end
+  if not (parts[2] and lists.contains(parts, message)) then
+    return false
+  end
+  for _, part in ipairs(parts) do
+    self.is_told[part] = true
+  end
+  self.add(message.sent_us, "message", ("%s sends %s to %s"):format(message.src,
+    self:words(message), format.join(lists.map(parts, function(part) return part.dest end),
+      " and ")), message.src, lists.map(parts, arrow_of))
+  return true
+end
+
+-- Tells a message with its reply, unless it is told already. A reply is told with its request.
+---@private
+---@param found sim.Message
+---@param run sim.Run
+---@return boolean is_new
+function Teller:exchange(found, run)
+  local request = found.request
+  local message = request and not self.is_told[request] and request.reply == found and request
+    or found
+  if self.is_told[found] then
+    return false
+  elseif self:broadcast(message, run) then
+    return true
+  end
+  self.is_told[message] = true
+  local answer = self:answer_to(message, "which")
+  local last = answer ~= "" and message.reply or message
+  local is_late = last.received_us and messages.is_late(last.received_us - message.sent_us, run)
+  local ending = is_late and "; that arrives at " .. format.seconds(last.received_us * 1000)
+    or last ~= message and not last.received_us and run.faults[1] and "; that never arrives" or ""
+  self.add(message.sent_us, "message", ("%s sends %s to %s%s%s"):format(message.src,
+    self:words(message), message.dest, answer, ending), message.src,
+    answer ~= "" and arrows_of(message) or { arrow_of(message) })
+  return true
+end
+
+--- Tells the first message that differs from the run that passes, and what its sender got before.
+---@param passing sim.Passing
+---@param run sim.Run
+function Teller:first_difference(passing, run)
+  local first = self.difference.messages[1]
+  if not first then
+    return
+  end
+  for _, part in ipairs(self.difference.messages) do -- of a broadcast, one that has arrived
+    if not first.received_us and part.received_us and part.src ~= part.dest
+      and are_one_broadcast(first, part) then
+      first = part
+    end
+  end
+  local twin = self.difference.twin_of(first)
+  local is_instead = twin and math.abs(twin.sent_us - first.sent_us) <= LATE_US
+    or first.is_clients and twin
+  self.add(first.sent_us, "difference", ("the first difference: %s %s. Without the %s at %s, %s")
+    :format(first.src, first.is_clients and "answers " .. self:words(first)
+      or ("sends %s to %s"):format(self:words(first), first.dest), passing.fault,
+      format.seconds(passing.from_us * 1000),
+      is_instead and "that is " .. self.describe(twin, first) or "it sends no such message"),
+    first.src, not first.is_clients and { arrow_of(first) } or nil)
+  self.is_told[first] = first.received_us and not first.reply or nil
+  for _, cause in ipairs(lineage.triggers(self.journal, first, run)) do
+    if not cause.is_clients then
+      self:exchange(cause, run)
+    end
+  end
+end
+
+--- Follows the difference: tells the messages that differ and can have reached some events.
+---@param anchors sim.Anchor[]
+---@param run sim.Run
+function Teller:differences(anchors, run)
+  local is_before, lines = lineage.past(self.journal, anchors), {}
+  for _, message in ipairs(self.difference.messages) do
+    local is_new = not (self.is_told[message] or message.is_clients or message.src == message.dest
+      or message.request and self:differs(message.request) and is_before[message.request])
+    if is_new and is_before[message]
+      and not (lines[1] and are_one_broadcast(lines[#lines], message)) then
+      lines[#lines + 1] = message
+    end
+  end
+  local left_out = #lines - FIRST_DIFFERENCES - LAST_DIFFERENCES
+  for at, first in ipairs(lines) do
+    if left_out > 1 and at > FIRST_DIFFERENCES and at <= FIRST_DIFFERENCES + left_out then
+      if at == FIRST_DIFFERENCES + 1 then
+        self.add(first.sent_us, "message", ("%d more messages differ"):format(left_out))
+      end
+    else
+      self:exchange(first, run)
+    end
+  end
+end
+
+--- Tells the requests to services. If there are many, it keeps to those whose key has `key` in it.
+---@param key any of the operations that show the failure
+---@param end_us number
+---@param run sim.Run
+function Teller:services(key, end_us, run)
+  local all = lists.filter(self.journal.messages, function(message)
+    return lists.contains(services.names, message.dest) and message.sent_us <= end_us
+  end)
+  local word = key ~= nil and "%f[%w]" .. tostring(key):gsub("%p", "%%%0") .. "%f[%W]"
+  local about = lists.filter(all, function(message)
+    return word and message.body.key ~= nil and value.text(message.body.key):find(word)
+  end)
+  about = (#all <= MAX_SERVICE_REQUESTS or not about[1]) and all or about
+  local is_seen, distinct = {}, {} -- a node may poll a key
+  for _, message in ipairs(about) do
+    local text = message.src .. fields.substance(message)
+      .. (message.reply and fields.substance(message.reply) or "")
+    distinct[#distinct + 1], is_seen[text] = not is_seen[text] and message or nil, true
+  end
+  for at = math.max(1, #distinct - MAX_SERVICE_REQUESTS + 1), #distinct do
+    self:exchange(distinct[at], run)
+  end
+end
+
+--- Guesses backwards: tells the last messages before some events.
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
 function Teller:causes(anchors, run)
-  local count = 0
+  local left = self.difference and self.difference.messages[1] and MAX_EXCHANGES // 2
+    or MAX_EXCHANGES
   for _, found in ipairs(lineage.trace(self.journal, anchors, run)) do
-    local message = found.request and not self.is_told[found.request] and found.request or found
-    if not self.is_told[message] and not self.is_told[found] and count < MAX_EXCHANGES then
-      self.is_told[message], count = true, count + 1
-      local answer = self:answer_to(message, "which")
-      local last = answer ~= "" and message.reply or message
-      local is_late = last.received_us
-        and last.received_us - message.sent_us > LATE_US + 4000 * run.layout.max_latency
-      self.add(message.sent_us, "message", ("%s sends %s to %s%s%s"):format(message.src,
-        self.describe(message), message.dest, answer,
-        is_late and "; that arrives at " .. format.seconds(last.received_us * 1000) or ""),
-        message.src, answer ~= "" and arrows_of(message) or { arrow_of(message) })
+    if left > 0 and self:exchange(found, run) then
+      left = left - 1
     end
   end
+end
+
+-- What the receiver of a message has sent back at once, perhaps without `in_reply_to`.
+---@private
+---@param message sim.Message
+---@return sim.Message?
+function Teller:sent_back(message)
+  return message.reply or message.received_us and lists.filter(self.journal.messages, function(back)
+    return back.src == message.dest and back.dest == message.src and back.sent_at > message.sent_at
+      and back.sent_us >= message.received_us and back.sent_us <= message.received_us + LATE_US
+  end)[1]
 end
 
 --- Tells what goes on while a node is stuck.
@@ -115,7 +292,9 @@ function Teller:stuck(node, from_us)
   local found = repeats.find(self.journal, node, from_us)
   for i = 1, math.min(#found, MAX_REPEATS) do
     local last = found[i].last
-    local answer = last.reply and ", which answers " .. describe(last.reply)
+    local back = self:sent_back(last)
+    local answer = back and (last.reply and ", which answers " or ", which sends back ")
+      .. describe(back)
       or last.body.msg_id and last.received_us and ", which does not answer" or ""
     self.add(found[i].first_us, "message", ("%s times from here on, %s sends %s to %s%s"):format(
       format.whole(found[i].count), last.src, describe(last), last.dest, answer), last.src,

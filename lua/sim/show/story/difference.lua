@@ -1,0 +1,69 @@
+--- Compares the messages of a run that fails with those of one that passes. A message differs in
+--- substance if the other run has none with the same ends and fields; times and ids do not count.
+
+local fields = require "sim.show.story.fields"
+local lists = require "sim.base.lists"
+
+---@class sim.Difference
+---@field messages sim.Message[] those that differ, without repeats, in the order of sending
+---@field differs table<sim.Message, true> the same, with the repeats
+---@field twin_of fun(message: sim.Message): sim.Message? the message of the other run that has the
+--- same ends and kind, and is closest in time
+
+local difference = {}
+
+-- Clients change their names after a time-out.
+---@param message sim.Message
+---@return string
+local function ends_of(message)
+  if message.is_clients then
+    return message.request and message.src .. " answers " .. fields.substance(message.request)
+      or message.dest .. " is asked"
+  end
+  return message.src .. " " .. message.dest
+end
+
+---@param message sim.Message
+---@return string
+local function key_of(message)
+  return ends_of(message) .. " " .. fields.substance(message)
+end
+
+---@param message sim.Message
+---@return string
+local function link_of(message)
+  return ends_of(message) .. " " .. (message.request and message.request.kind or message.kind)
+end
+
+---@param failing sim.Journal
+---@param passing sim.Journal
+---@return sim.Difference
+function difference.find(failing, passing)
+  local is_there, by_link = {}, {}
+  for _, message in ipairs(passing.messages) do
+    is_there[key_of(message)] = true
+    lists.add(by_link, link_of(message), message)
+  end
+  local found, is_listed = { messages = {}, differs = {} }, {}
+  for _, message in ipairs(failing.messages) do
+    local key = key_of(message)
+    if not is_there[key] and not (message.is_clients and not message.request) then
+      found.differs[message] = true
+      found.messages[#found.messages + 1] = not is_listed[key] and message or nil
+      is_listed[key] = true
+    end
+  end
+  function found.twin_of(message)
+    local closest
+    for _, other in ipairs(by_link[link_of(message)] or {}) do
+      local gap_us = math.abs(other.sent_us - message.sent_us)
+      if not closest or gap_us < math.abs(closest.sent_us - message.sent_us) then
+        closest = other
+      end
+    end
+    return closest
+  end
+  return found
+end
+
+return difference

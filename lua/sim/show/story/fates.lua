@@ -1,0 +1,156 @@
+--- The messages of a story that a fault of a whole link or node has lost, held or copied. There may
+--- be hundreds, so messages of one kind on one link share a line, and those come first that have
+--- mattered most.
+
+local fields = require "sim.show.story.fields"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local messages_of = require "sim.show.story.messages"
+
+---@class sim.Fate messages that share a line
+---@field first sim.Message
+---@field time_us integer
+---@field count integer
+---@field weight integer how likely it has mattered
+---@field parts sim.Message[]? of a broadcast
+
+local fates = {}
+
+local MAX_LOST, MAX_LATE, MAX_COPIED = 8, 5, 4 -- lines
+local REACTION_US = 10000 -- what a node sends so soon after an arrival may be its answer
+
+-- Puts a message into a line. The line shows the one with the highest weight.
+---@param lines sim.Fate[]|table<string, sim.Fate>
+---@param message sim.Message
+---@param time_us integer
+---@param weight integer
+local function collect(lines, message, time_us, weight)
+  local key = table.concat({ message.src, message.dest, message.kind }, " ")
+  local line = lines[key] or { count = 0, weight = -1 }
+  if not lines[key] then
+    lines[key], lines[#lines + 1] = line, line
+  end
+  line.count = line.count + 1
+  if weight > line.weight then
+    line.first, line.time_us, line.weight = message, time_us, weight
+  end
+end
+
+-- The lines with the highest weights; of equal ones, the latest.
+---@param lines sim.Fate[]
+---@param count integer
+---@return sim.Fate[]
+local function heaviest(lines, count)
+  local ranked = lists.append({}, lines)
+  table.sort(ranked, function(a, b)
+    return a.weight > b.weight or a.weight == b.weight and a.first.sent_at > b.first.sent_at
+  end)
+  ranked = table.move(ranked, 1, math.min(count, #ranked), 1, {})
+  return lists.filter(lines, function(line) return lists.contains(ranked, line) end)
+end
+
+-- Joins the lines whose messages a node has sent at once, with the same fields.
+---@param lines sim.Fate[]
+---@return sim.Fate[]
+local function broadcasts(lines)
+  local joined, by_key = {}, {}
+  for _, line in ipairs(lines) do
+    local first = line.first
+    local key = ("%s %d %s"):format(first.src, first.sent_us // 1000, fields.substance(first))
+    local group = by_key[key]
+    if group then
+      group.count, group.weight = group.count + line.count - 1, math.max(group.weight, line.weight)
+      table.insert(group.parts, first)
+    else
+      by_key[key], joined[#joined + 1], line.parts = line, line, { first }
+    end
+  end
+  return joined
+end
+
+---@param line sim.Fate
+---@return string
+local function more(line)
+  return line.count > 1 and (", like %d more"):format(line.count - 1) or ""
+end
+
+--- Tells of lost messages. One weighs more if no other brought its news, and if it was no routine.
+---@param teller sim.MessageTeller
+---@param run sim.Run
+---@param end_us number later messages cannot have mattered
+function fates.tell_lost(teller, run, end_us)
+  local last_us, lines, sent, arrived = 0, {}, {}, {}
+  for _, window in ipairs(run.faults) do
+    last_us = math.max(last_us, window.to_us)
+  end
+  local function key_of(message)
+    return message.dest .. " " .. fields.substance(message)
+  end
+  for _, message in ipairs(teller.journal.messages) do
+    local key = key_of(message)
+    sent[key] = (sent[key] or 0) + 1
+    arrived[key] = arrived[key] or message.received_us and message.received_us <= end_us
+  end
+  for _, message in ipairs(teller.journal.messages) do
+    local is_lost = not message.received_us and message.sent_us < math.min(last_us, end_us)
+      and message.sent_us + (1 + 10 * run.layout.max_latency) * 1000 < run.duration_us
+    if is_lost and not message.is_clients and not teller.is_told[message] then
+      local key = key_of(message)
+      collect(lines, message, message.sent_us,
+        (arrived[key] and 0 or 2) + (sent[key] <= 2 and 1 or 0))
+    end
+  end
+  for _, group in ipairs(heaviest(broadcasts(lines), MAX_LOST)) do
+    local first, parts = group.first, assert(group.parts)
+    teller.add(first.sent_us, "message", ("%s sends %s to %s, which is lost%s"):format(first.src,
+      teller:words(first),
+      format.join(lists.map(parts, function(part) return part.dest end), " and "), more(group)),
+      first.src, lists.map(parts, messages_of.arrow))
+  end
+end
+
+--- Tells of late messages and copies. One weighs more if its receiver then sends something that it
+--- does not send in the run that passes, or answers a client.
+---@param teller sim.MessageTeller
+---@param run sim.Run
+---@param end_us number
+function fates.tell_late(teller, run, end_us)
+  local late, copied, reactions = {}, {}, {}
+  for _, message in ipairs(teller.journal.messages) do
+    if teller:differs(message) or message.is_clients then
+      lists.add(reactions, message.src, message)
+    end
+  end
+  for _, id in ipairs(run.faults[1] and run.opts.nodes or {}) do
+    local has_come, sent, next_sent = {}, reactions[id] or {}, 1
+    for _, arrival in ipairs(teller.journal.arrivals[id] or {}) do
+      local message = arrival.message
+      while sent[next_sent] and sent[next_sent].sent_at < arrival.at do
+        next_sent = next_sent + 1
+      end
+      local reaction = sent[next_sent]
+      local weight = reaction and reaction.sent_us - arrival.time_us <= REACTION_US
+        and (reaction.sent_at - arrival.at == 1 and 2 or 1) or 0
+      if arrival.time_us <= end_us and not message.is_clients and not teller.is_struck[message] then
+        if has_come[message] then
+          collect(copied, message, arrival.time_us, weight)
+        elseif messages_of.is_late(arrival.time_us - message.sent_us, run)
+          and not teller.is_told[message] then
+          collect(late, message, arrival.time_us, weight)
+        end
+      end
+      has_come[message] = true
+    end
+  end
+  for _, kind in ipairs({ { "late", heaviest(late, MAX_LATE) },
+    { "copy of the", heaviest(copied, MAX_COPIED) } }) do
+    for _, line in ipairs(kind[2]) do
+      local first = line.first
+      teller.add(line.time_us, "message", ("%s gets the %s %s that %s sent at %s%s"):format(
+        first.dest, kind[1], teller:words(first), first.src, format.seconds(first.sent_us * 1000),
+        more(line)), first.dest, { messages_of.arrow(first) })
+    end
+  end
+end
+
+return fates
