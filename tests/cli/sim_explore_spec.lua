@@ -41,7 +41,7 @@ describe("./sim explore", function()
     assert.matches("^seed (%d+): INVALID: [^\n]* lost\n%1 seeds?: %d+ valid, 1 invalid, ",
       ran.out)
     assert.matches("2 nodes, 1 fault, 1 operation.\n\n +[%d.]+ s  partition: n%d | n%d\n"
-      .. ".* gets broadcast %d+: ok\n.* sends flood to n%d, which is lost\n.* Lost: value ",
+      .. ".* gets broadcast %d+: ok\n.* sends flood {value=%d+} to n%d, which is lost\n.* Lost: value ",
       ran.out)
     assert.matches("The cause is partition: .* Maelstrom could%sproduce%sthis%srun.", ran.out)
     assert.equal(1, test(ran.out:match("%./sim test [^\n]+")).workload["lost-count"])
@@ -113,7 +113,7 @@ describe("./sim explore", function()
       for _, failure in ipairs(found.failures) do
         assert.is_true(failure.seed > last and failure.seed < 100)
         last = failure.seed
-        assert.matches(" %-%-seed " .. failure.seed .. "$", failure.command)
+        assert.matches(" %-%-seed " .. failure.seed .. "%f[%D]", failure.command)
       end
       assert.is_false(test(found.failures[1].command)["valid?"])
       assert.not_equal(found.fingerprint, select(2,

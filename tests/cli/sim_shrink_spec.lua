@@ -82,7 +82,7 @@ describe("./sim shrink", function()
       .. "--node-count 3 --time-limit 5 --nemesis partition --nemesis-interval 2 --converge "
       .. "--consistency-models read-committed")
     assert.same({ 2, 0 }, { found.nodes, found.faults })
-    assert.matches("INVALID: nodes differ in %d+ of %d+ keys", found.verdict)
+    assert.matches("INVALID: nodes differ in %d+ of %d+ keys?", found.verdict)
   end)
 
   it("ends on a network of regions, which it cannot take away", function()

@@ -40,7 +40,7 @@ end)
 describe("./sim shrink", function()
   local at = desk.open(teardown)
 
-  it("says that there may be two bugs if the first run fails in another way", function()
+  it("does not turn into a bug that fails in another way", function()
     at.sh:write("two.lua", [[local node = require "hearsay"
       local count = 0
       node.on("echo", function(msg)
@@ -50,8 +50,8 @@ describe("./sim shrink", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)]])
     local ran = at:run("./sim shrink two.lua --node-count 3 --time-limit 5")
-    assert.matches("There may be two bugs: the first run fails with .*two.lua:6, and this one with "
-      .. ".*two.lua:5", ran.text)
+    assert.matches("two.lua:6", ran.text)
+    assert.not_matches("two.lua:5", ran.text)
   end)
 
   it("says so if the first run also fails under its other faults", function()

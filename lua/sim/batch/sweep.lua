@@ -23,17 +23,19 @@ local printer = require "sim.options.printer"
 ---@field deadline number? by machine.now
 ---@field min_seconds number? seconds that any run gets; nil: a run is never given up
 ---@field first_grace number? seconds beyond the deadline that the first number may take
----@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid
+---@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid, unless
+--- it has `goes_on`
 ---@field is_eager boolean? `take` gets outcomes as they come, and also those with a `problem`
 
 local sweep = {}
 
 local GRACE = 2 -- seconds that a failure waits for lower numbers, if these may be given up
 
+--- Whether an outcome ends a sweep that `stops`.
 ---@param outcome table
 ---@return boolean
-local function is_invalid(outcome)
-  return outcome.verdict ~= nil and outcome.verdict.valid == false
+function sweep.ends_at(outcome)
+  return outcome.verdict ~= nil and outcome.verdict.valid == false and not outcome.goes_on
 end
 
 --- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start.
@@ -54,7 +56,7 @@ function sweep.run(job, range, take, tick)
       if not problem then
         take(next_number, outcome)
       end
-      is_over = problem ~= nil or range.stops and is_invalid(outcome)
+      is_over = problem ~= nil or range.stops and sweep.ends_at(outcome)
       waiting[next_number], next_number = nil, next_number + 1
     end
   end
@@ -76,7 +78,7 @@ function sweep.run(job, range, take, tick)
     waiting[number] = outcome.interrupted and { is_slow = true, command = outcome.command }
       or outcome
     last_number, done = math.max(last_number, number), done + 1
-    failed_at = failed_at or range.stops and is_invalid(outcome) and machine.now()
+    failed_at = failed_at or range.stops and sweep.ends_at(outcome) and machine.now()
     hand_over(false)
   end
 

@@ -22,7 +22,7 @@ local repetition = require "sim.run.repetition"
 local results = require "sim.run.results"
 local shrinker = require "sim.explore.shrinker"
 local shrunk = require "sim.show.shrunk"
-local style = require "sim.explore.style"
+local smallest = require "sim.explore.smallest"
 local survey = require "sim.explore.survey"
 local sweep = require "sim.batch.sweep"
 local terminal = require "cli.terminal"
@@ -194,18 +194,22 @@ local function range_of(opts)
       and math.min(MIN_SEED_TIME, math.max(seconds / 3, 1)) or nil }
 end
 
-local function shrink(failing, opts, range, plan)
+local function shrink(failing, how, opts, range, plan)
   local deadline = range.deadline
   if deadline and not opts.duration then
     local least = opts.run.engine.server and OF_SERVERS.shrinking or SHRINKING
     deadline = math.max(deadline, machine.now() + least)
   end
   local shown <close> = progress.eager("run")
-  local found, why, status = failure.catch(shrinker.run, failing,
-    { given = opts.asked, args = opts.args, deadline = deadline,
-      faults = plans.allowed(plan, failing) }, shown)
+  local smaller
+  local found, why, status = failure.catch(function()
+    local result
+    result, smaller = shrinker.run(failing, { given = opts.asked, args = opts.args,
+      deadline = deadline, faults = plans.allowed(plan, failing), gives_up = how.gives_up }, shown)
+    return result
+  end)
   failure.need(not why or status == failure.INTERRUPTED, why, status)
-  return found
+  return found, smaller
 end
 
 local function run(opts)
@@ -228,26 +232,45 @@ local function run(opts)
     io.stderr:write("hearsay: warning: ", plan.survey.unused_topology, "\n")
   end
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
+  local first, alone -- the first failure of a cluster, and of one node alone
   sweep.run(job, range, function(seed, outcome)
     local failed = totals_of.add(totals, seed, outcome)
-    if failed then
+    if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
-      print_failure(failed, opts, opts.collect or not opts.shrinks)
+      print_failure(failed, opts, opts.collect or not opts.shrinks or outcome.goes_on)
+    end
+    if failed and not outcome.goes_on then
+      first = first or failed
+    elseif failed and not alone then
+      alone = failed
+      if not (opts.json or opts.collect) then
+        io.stdout:write("That run has one node alone. The search goes on with larger clusters.\n")
+      end
     end
   end, function(done)
     shown:step(done, ("%d invalid, %d unknown"):format(totals["invalid-count"],
       totals["unknown-count"]))
   end)
   shown:clear()
-  local first = totals.failures[1]
   if totals.seeds < range.count and not (first and range.stops) then
     totals[machine.wait(0) and "out-of-time" or "interrupted"] = true
     if totals["out-of-time"] and totals.seeds > 0 and totals.seeds < THOROUGH then
       totals["seconds-needed"] = math.ceil((machine.now() - began) * THOROUGH / totals.seeds)
     end
   end
+  first = first or alone
+  for at, failed in ipairs(totals.failures) do
+    if failed == first then
+      table.insert(totals.failures, 1, table.remove(totals.failures, at))
+      break
+    end
+  end
   if first and opts.shrinks and can_shrink(first) then
-    first.shrunk = shrink(style.vary(opts.run, first.seed, plan), opts, range, plan)
+    first.shrunk = smallest.find(first, job, range, function(failing, how)
+      shown:clear()
+      return shrink(failing, how, opts, range, plan)
+    end, function() shown:step(totals.seeds, "looking for a smaller finding") end)
+    shown:clear()
   end
   totals.seed = opts.run.seed
   parts.label(totals, opts, opts.run, totals.seeds)

@@ -1,8 +1,9 @@
---- Looks for a much smaller run by letting the adversary decide anew.
+--- Looks for a much smaller run by drawing the faults anew.
 ---
 --- A protocol's counters and back-offs depend on all that came before, so a failure may vanish
---- whenever an early operation is taken away. But the last few operations are of the kinds that
---- show the bug. This tries some of them alone, at other nodes and with other seeds.
+--- whenever an early operation is taken away. But the options of the run suit the bug, and its last
+--- few operations are of the kinds that show it. This tries some of them alone, at other nodes and
+--- with other seeds. It also tries a few changes, and reads of them at every node.
 
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
@@ -13,6 +14,7 @@ local redraw = {}
 local SIZES = { 3, 3, 4, 4, 5, 6, 8 } -- operations
 local LATEST = 10 -- operations, from which they are drawn
 local START_US = 100000
+local MAX_CHANGES, READ_GAP_US = 4, 50000
 local MAX_ATTEMPTS = 5000
 
 -- Draws some of the last requests, always with the very last one, and lets them begin early.
@@ -41,21 +43,54 @@ local function draw_load(random, load, size, opts)
   return drawn
 end
 
---- Tries runs with fewer operations than the best one has. Returns whether one fails; that is then
---- the best one, with its faults still to be written out.
+-- Draws a few of the last changes, close together. After a pause every node reads each.
+---@param random hearsay.random.random
+---@param changes sim.Request[]
+---@param opts sim.Description
+---@param read_back fun(request: sim.Request): string?, any see sim.workloads
+---@return sim.Request[]
+local function draw_read_back(random, changes, opts, read_back)
+  local nodes, time_us, drawn = #opts.nodes, START_US, {}
+  local function add(request, node)
+    drawn[#drawn + 1] = scenario.with(request,
+      { time_us = time_us, worker = (node + #drawn * nodes) % opts.concurrency })
+  end
+  local count = math.min(#changes, 1 + random:upto(MAX_CHANGES - 1))
+  local node, gap_us = random:upto(nodes), random:unit() * 2e6 / opts.rate
+  for at = #changes - count + 1, #changes do
+    node = random:unit() < 0.8 and node + 1 or node
+    add(changes[at], node % nodes)
+    time_us = time_us + math.floor(random:unit() * gap_us)
+  end
+  time_us = time_us + math.floor(random:upto(3) * 1e6 * opts.fault_scale)
+  for at = 1, count do
+    local f, value = read_back(drawn[at])
+    for reader = 1, nodes do
+      add({ f = f, value = value }, (node + reader) % nodes)
+      time_us = time_us + READ_GAP_US
+    end
+  end
+  return drawn
+end
+
+--- Tries short runs. Returns whether one fails; that is then the best one, with its faults still to
+--- be written out.
 ---@param trials sim.Trials
----@param first sim.Description the run that it began with, which has an adversary
+---@param first sim.Description the run that it began with, which draws its faults
 ---@param share number of the budget
 ---@return boolean
 function redraw.try(trials, first, share)
-  local load = scenario.written_load_of(trials.run)
+  local load, read_back = scenario.written_load_of(trials.run), trials.run.rules.read_back
   local sizes = lists.filter(SIZES, function(size) return size < #load end)
+  local changes = lists.filter(first.read_back and load or {}, read_back)
   local random, attempt = randoms.stream(trials.runs, "redraw"), 0
   local base = scenario.with_options({ opts = first }, { recovery = trials.best.opts.recovery
     or false, ["may-refuse"] = trials.best.opts.may_refuse, faults = false })
-  while sizes[1] and attempt < MAX_ATTEMPTS and trials:has_budget(share) do
+  while (sizes[1] or changes[2]) and attempt < MAX_ATTEMPTS and trials:has_budget(share) do
     attempt = attempt + 1
-    local drawn = draw_load(random, load, sizes[random:upto(#sizes)], first)
+    local drawn = changes[2] and (attempt % 2 == 0 or not sizes[1])
+      and draw_read_back(random, changes, first, read_back)
+      or draw_load(random, load, sizes[random:upto(#sizes)], first)
     local candidate = scenario.with_options(base,
       { seed = random:upto(9999), ["time-limit"] = drawn[#drawn].time_us // 1000000 + 1 })
     if trials:try(scenario.with(candidate, { load = drawn })) then

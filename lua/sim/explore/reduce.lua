@@ -6,6 +6,7 @@
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local scenario = require "sim.explore.scenario"
+local verdicts = require "sim.verdict"
 
 local reduce = {}
 
@@ -116,6 +117,66 @@ function reduce.load(trials, attempts, share)
   end)
 end
 
+--- Removes the reads of other keys than the one that shows the failure. Most are --read-back's.
+---@param trials sim.Trials
+function reduce.reads(trials)
+  local rules, key = trials.run.rules, nil
+  for _, row in ipairs(rules.is_about and rules.read_back and verdicts.of(trials.run).rows or {}) do
+    key = key or row.severity == "error" and type(row.case) == "table" and row.case.key or nil
+  end
+  local rest = lists.filter(trials.best.load or {}, function(request)
+    return not rules.read_back or rules.read_back(request) or key and rules.is_about(request, key)
+  end)
+  if trials.best.load and #rest < #trials.best.load then
+    trials:try(scenario.with(trials.best, { load = rest }))
+  end
+end
+
+-- Tries the simpler values of an operation, such as a transaction without one of its steps.
+---@param trials sim.Trials
+---@param at integer its place in the load
+---@return boolean is_kept
+local function simplify_operation(trials, at)
+  local request, smaller = trials.best.load[at], trials.run.rules.smaller
+  for _, value in ipairs(smaller and request and smaller(request.f, request.value) or {}) do
+    local load = lists.append({}, trials.best.load)
+    load[at] = scenario.with(request, { value = value })
+    if trials:try(scenario.with(trials.best, { load = load })) then
+      return true
+    end
+  end
+  return false
+end
+
+--- Removes each fault, each operation and each step of one alone, with the run's own seed, until
+--- none can go. It has a budget of its own, since halving may use one up before it gets to these.
+---@param trials sim.Trials
+---@param share number of the budget
+---@return boolean is_minimal false if the budget has ended first
+function reduce.singles(trials, share)
+  local work = trials.work
+  trials.work = 0
+  repeat
+    local before = trials.best
+    for _, field in ipairs({ "faults", "load" }) do
+      for at = #(trials.best[field] or {}), 1, -1 do
+        local list = trials.best[field]
+        if list[at] and trials:has_budget(share)
+          and not trials:try(scenario.with(trials.best, { [field] = without(list, at, 1) })) then
+          while field == "load" and trials:has_budget(share) do
+            if not simplify_operation(trials, at) then
+              break
+            end
+          end
+        end
+      end
+    end
+  until trials.best == before or not trials:has_budget(share)
+  local is_minimal = trials:has_budget(share)
+  trials.work = work
+  return is_minimal
+end
+
 --- Removes the faults that have waited for a message in vain.
 ---@param trials sim.Trials
 function reduce.idle_faults(trials)
@@ -192,7 +253,8 @@ function reduce.nodes(trials)
     end
   end
   repeat
-    local has_shrunk = #trials.run.opts.nodes > 1 and trials:has_budget() and remove_one()
+    local has_shrunk = #trials.run.opts.nodes > trials.min_nodes and trials:has_budget()
+      and remove_one()
   until not has_shrunk
 end
 
@@ -202,7 +264,8 @@ function reduce.node_count(trials)
   for _, count in ipairs({ 1, 2, 3, 5, 10 }) do
     local changes = { ["node-count"] = count, nodes = false }
     if count >= #trials.run.opts.nodes or not trials:has_budget(0.2)
-      or trials:try_seeds(scenario.with_options(trials.best, changes), 2) then
+      or count >= trials.min_nodes
+      and trials:try_seeds(scenario.with_options(trials.best, changes), 2) then
       return
     end
   end

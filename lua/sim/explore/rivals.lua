@@ -1,7 +1,7 @@
 --- Looks for signs that a shrunk run shows another bug than the run that it came from.
 --
--- The shrinker keeps any run that breaks the same rule, and two bugs may do that. Then fixing the
--- bug of the story leaves the first seed red.
+-- The shrinker keeps any run that breaks the same rule in the same way, and two bugs may do that.
+-- Then fixing the bug of the story leaves the first seed red.
 
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
@@ -9,7 +9,6 @@ local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
 local reach = require "sim.diagnosis.reach"
 local scenario = require "sim.explore.scenario"
-local workloads = require "sim.workloads"
 
 local rivals = {}
 
@@ -43,30 +42,6 @@ local function kinds_beyond(run, other)
     end
   end
   return kinds
-end
-
--- What exactly went wrong, where one rule covers several things.
----@param run sim.Run
----@return string[]
-local function symptoms_of(run)
-  local problem, symptoms = run.problems[1], workloads.get(run.workload).symptoms
-  if problem then
-    local is_error = problem.rule == nil or problem.rule == "script errors"
-    return { is_error and problem.text:match("[%w_.-]+%.%a+:%d+") or nil }
-  end
-  return symptoms and not run.results.workload.error and symptoms(run.results.workload) or {}
-end
-
----@param original sim.Run
----@param shrunk sim.Run
----@return string?
-local function by_symptoms(original, shrunk)
-  local before, now = symptoms_of(original), symptoms_of(shrunk)
-  local shared = lists.filter(now, function(name) return lists.contains(before, name) end)
-  if before[1] and now[1] and not shared[1] then
-    return ("the first run fails with %s, and this one with %s"):format(
-      format.join(before, " and "), format.join(now, " and "))
-  end
 end
 
 -- Whether the first run still fails with only the faults that are unlike those of the shrunk one.
@@ -113,8 +88,7 @@ function rivals.find(trials, first, original)
   if new[1] then
     return ("the first run fails without any %s"):format(format.join(new, " or "))
   end
-  return by_symptoms(original, trials.run) or by_other_faults(trials, first, original)
-    or by_need_of_faults(trials, first, original)
+  return by_other_faults(trials, first, original) or by_need_of_faults(trials, first, original)
 end
 
 return rivals

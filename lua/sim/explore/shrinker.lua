@@ -3,10 +3,12 @@
 local ablation = require "sim.explore.ablation"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local finding = require "sim.diagnosis.finding"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local printer = require "sim.options.printer"
 local redraw = require "sim.explore.redraw"
 local reduce = require "sim.explore.reduce"
 local repetition = require "sim.run.repetition"
@@ -33,6 +35,9 @@ local verdicts = require "sim.verdict"
 ---@field two-bugs string? why the run that it began with may show another bug
 ---@field our-limits string[]? that the run met, see sim.diagnosis.our_limits
 ---@field parting sim.Parting? where two runs of its command differed
+---@field minimal boolean no single fault, operation or step of one can go
+---@field from-seed integer? it is not from the first failure, see sim.explore.smallest
+---@field go-on string? the command that shrinks it further, if the time or the budget has ended
 ---@field unfinished boolean? an interrupt or the clock ended the shrinking
 
 ---@class sim.Limits
@@ -40,13 +45,17 @@ local verdicts = require "sim.verdict"
 ---@field args string[] the first arguments of the script, which stay
 ---@field faults string[] the kinds that a smaller run may have
 ---@field deadline number? by machine.now
+---@field gives_up boolean? it stops after the cheap steps if the run is still very large
 
 local shrinker = {}
 
 local MAX_WRITTEN = 3000 -- operations that are written out while it shrinks
 local MAX_PRINTED = 40 -- operations in the command that it prints
 local FEW_FAULTS, FEW_OPERATIONS = 4, 4
+local LARGE, VERY_LARGE = 8, 20 -- faults or operations
 local REDRAWS = 2
+local TELLING = 1 -- seconds
+local SINGLES_BUDGET = 2 -- times that of the other steps
 
 -- Options that a run may not need, the least harmless first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
@@ -68,19 +77,23 @@ local function remove_stretches(trials)
   until size_of(trials) == size or not trials:has_budget(0.25)
 end
 
--- Shrinks what an adversary has found, and lets it decide anew where that gets stuck.
-local function shrink_decisions(trials, first, limits)
-  remove_stretches(trials)
+-- Draws the faults anew for a short load, while more than so many faults or operations remain.
+local function resample(trials, first, limits, few)
   local may_redraw = not (limits.given.load or limits.given.faults)
+    and (first.adversary[1] or first.ambush[1] or first.nemesis[1])
   for _ = 1, may_redraw and REDRAWS or 0 do
-    local best, run = trials.best, trials.run
+    local best, run, size = trials.best, trials.run, size_of(trials)
     trials.work = 0
-    if #scenario.load_of(run) <= FEW_OPERATIONS or not redraw.try(trials, first, 1) then
+    if #scenario.load_of(run) <= few and #run.faults <= LARGE
+      or not redraw.try(trials, first, 1) then
       break
-    elseif not reduce.fix_faults(trials) then
+    elseif reduce.fix_faults(trials) then
+      remove_stretches(trials)
+      reduce.singles(trials, 0.25)
+    end
+    if not trials.best.faults or size_of(trials) > size then
       trials.best, trials.run = best, run
     end
-    remove_stretches(trials)
   end
   trials.work = 0
 end
@@ -117,12 +130,28 @@ local function remove_parts(trials, limits)
   until size_of(trials) == size or not trials:has_budget(0.4)
 end
 
+-- Keeps two nodes if the run needs its faults, while one node alone fails without any. That is
+-- another bug, such as a leader that waits for votes from nobody.
+local function rule_out_one_node(trials)
+  local alone = scenario.with_options(scenario.with(trials.best, { faults = {} }),
+    { ["node-count"] = 1, nodes = false })
+  if trials.best.opts.load then
+    alone.load = lists.map(trials.best.opts.load, function(request)
+      return scenario.with(request, { worker = 0 })
+    end)
+  end
+  if trials.run.faults[1] and #trials.run.opts.nodes > 1 and trials:count_failing(alone, 1) > 0 then
+    trials.min_nodes = 2
+  end
+end
+
 local function shrink(trials, limits)
   local first = trials.best.opts
   if trials.run.faults[1] then
     trials:try_seeds(scenario.with(trials.best, { faults = {} }), 4)
   end
   if not limits.given["node-count"] and not limits.given.nodes then
+    rule_out_one_node(trials)
     reduce.node_count(trials)
   end
   local census = trials.run.rules.census
@@ -138,10 +167,28 @@ local function shrink(trials, limits)
   end
   local drawn = trials.best
   local is_written = #trials.run.history <= MAX_WRITTEN and reduce.fix_load(trials)
+  if first.read_back then
+    reduce.reads(trials)
+  end
+  reduce.faults(trials, 1, 0.1)
+  reduce.load(trials, 1, 0.2)
+  reduce.singles(trials, 0.25)
   if first.adversary[1] and trials.run.faults[1] then
-    shrink_decisions(trials, first, limits)
+    remove_stretches(trials)
+    resample(trials, first, limits, FEW_OPERATIONS)
+  end
+  if limits.gives_up and #trials.run.faults > VERY_LARGE and first.adversary[1] then
+    return ablation.unknown(trials.run)
   end
   remove_parts(trials, limits)
+  reduce.singles(trials, 0.5)
+  if is_written and trials.run.faults[1] and not first.adversary[1] then
+    local best = trials.best
+    resample(trials, first, limits, LARGE)
+    if trials.best ~= best then
+      remove_parts(trials, limits)
+    end
+  end
   if is_written and #trials.best.load > MAX_PRINTED and not drawn.opts.given.load then
     trials.work = trials.work // 2
     trials:try(drawn)
@@ -153,26 +200,47 @@ local function shrink(trials, limits)
   while true do
     reduce.span(trials)
     reduce.times(trials)
+    local is_complete = reduce.singles(trials, SINGLES_BUDGET)
     local found = ablation.find(trials)
     if found then
+      found.is_complete = is_complete
       return found
     end
     reduce.load(trials, 1, 1)
   end
 end
 
+local function keep_journal(world)
+  world:journal() -- turns it on
+end
+
+-- Runs the best scenario without its last fault. Returns that run if it passes, and the fault.
+local function without_last_fault(trials)
+  local rest = lists.append({}, trials.best.faults or {})
+  local last = 1
+  for at, fault in ipairs(rest) do
+    last = fault.from_us >= rest[last].from_us and at or last
+  end
+  local fault = rest[1] and table.remove(rest, last)
+  local run = fault and machine.wait(0)
+    and runner.run(scenario.describe(scenario.with(trials.best, { faults = rest })), keep_journal)
+  local _ <close> = run and run.world or nil
+  if run and not run.interrupted and finding.kind(run) ~= trials.rule then
+    return { run = run, fault = fault.name, from_us = fault.from_us }
+  end
+end
+
 -- Runs the best scenario once more, to see its messages. Without time for that, the story has none.
 -- Also returns where two runs of it part, if it does not repeat.
 local function story_of(trials)
-  local run = machine.wait(0) and runner.run(trials.run.opts, function(world)
-    world:journal() -- turns it on
-  end)
+  local passing = not trials.run.opts.engine.server and without_last_fault(trials) or nil
+  local run = machine.wait(0) and runner.run(trials.run.opts, keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted then
     if repetition.needs_check(run.opts) and run.fingerprint ~= trials.run.fingerprint then
       return story.tell(trials.run, false), repetition.compare(trials.run, run)
     end
-    return story.tell(run, true)
+    return story.tell(run, true, passing)
   end
   return story.tell(trials.run, false)
 end
@@ -203,11 +271,18 @@ local function shrink_and_compare(trials, limits)
   return found
 end
 
+-- Whether the command lists all faults and operations.
+local function is_listed(trials)
+  return (trials.best.faults or not trials.run.faults[1])
+    and (trials.best.load or not scenario.load_of(trials.run)[1]) and true
+end
+
 --- Shrinks a run. Raises a failure if it cannot run, or is interrupted before the first run ends.
 ---@param opts sim.Description
 ---@param limits sim.Limits
 ---@param shown table see sim.base.progress
 ---@return sim.Shrunk? shrunk nil if the run does not fail
+---@return sim.Description? opts of the shrunk run
 function shrinker.run(opts, limits, shown)
   local trials = trials_of.new(function(self)
     shown:step(self.runs, self.run and ("shrunk to %s and %s"):format(
@@ -218,6 +293,9 @@ function shrinker.run(opts, limits, shown)
   local found, why, status = failure.catch(function()
     return begin(trials, opts) and shrink_and_compare(trials, limits)
   end)
+  if opts.engine.is_script and limits.deadline then -- its story takes two short runs
+    machine.deadline(math.max(limits.deadline, machine.now() + TELLING))
+  end
   local events, parting
   if trials.run then
     events, parting = story_of(trials)
@@ -242,7 +320,9 @@ function shrinker.run(opts, limits, shown)
     causes = found.causes, ["cause-seeds"] = found.seeds, ["failing-seeds"] = found.failing,
     maelstrom = #found.beyond == 0,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
-  }
+    minimal = found.is_complete and is_listed(trials) or false,
+    ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,
+  }, run.opts
 end
 
 return shrinker

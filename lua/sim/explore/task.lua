@@ -14,13 +14,26 @@ local verdicts = require "sim.verdict"
 ---@field operations integer
 ---@field messages integer
 ---@field sometimes table<string, boolean>? whether each situation happened
+---@field goes_on boolean? it had one node alone, so the search goes on with larger clusters
 ---@field is_slow boolean? it was given up, see sim.batch.sweep
+
+local draws_clusters = false -- the search of this thread draws the number of nodes
+
+---@param opts sim.Description
+---@param seed integer
+---@param plan sim.Plan
+---@return sim.Description
+local function vary(opts, seed, plan)
+  draws_clusters = plan.node_counts[2] ~= nil
+  return style.vary(opts, seed, plan)
+end
 
 ---@param run sim.Run
 ---@return sim.Outcome
 local function summarize(run)
   local outcome = { verdict = verdicts.in_search(run), fingerprint = run.fingerprint,
     operations = #run.history, sometimes = {}, messages = run.results.net.all["msg-count"] }
+  outcome.goes_on = #run.opts.nodes == 1 and draws_clusters or nil
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held
   end
@@ -39,6 +52,6 @@ end
 
 ---@type sim.Task
 return {
-  vary = style.vary, on_start = repetition.record, without_spread = true, summarize = summarize,
+  vary = vary, on_start = repetition.record, without_spread = true, summarize = summarize,
   review = check_that_it_repeats,
 }

@@ -4,16 +4,20 @@
 
 local failure = require "sim.base.failure"
 local finding = require "sim.diagnosis.finding"
+local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local repetition = require "sim.run.repetition"
 local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
+local workloads = require "sim.workloads"
 
 ---@class sim.Trials
 ---@field best sim.Scenario the smallest that fails
 ---@field run sim.Run its run; the world is closed
 ---@field rule string? what it breaks, see sim.diagnosis.finding
+---@field symptoms string[] of the first run; a smaller one must share one
+---@field min_nodes integer
 ---@field runs integer
 ---@field work integer
 ---@field on_run fun(self: sim.Trials)
@@ -34,7 +38,7 @@ local LIMITED_RUNS = 10 -- that end at a limit of ours use it up, since each may
 ---@param on_run fun(self: sim.Trials) called after each run
 ---@return sim.Trials
 function trials.new(on_run)
-  return setmetatable({ runs = 0, work = 0, on_run = on_run, known = {} }, Trials)
+  return setmetatable({ runs = 0, work = 0, on_run = on_run, known = {}, min_nodes = 1 }, Trials)
 end
 
 --- Whether less than a part of the budget is used.
@@ -42,6 +46,27 @@ end
 ---@return boolean
 function Trials:has_budget(part)
   return self.work < BUDGET * (part or 1)
+end
+
+-- What exactly went wrong, where one rule covers several things.
+---@param run sim.Run
+---@return string[]
+local function symptoms_of(run)
+  local problem, symptoms = run.problems[1], workloads.get(run.workload).symptoms
+  if problem then
+    local is_error = problem.rule == nil or problem.rule == "script errors"
+    return { is_error and problem.text:match("[%w_.-]+%.%a+:%d+") or nil }
+  end
+  return symptoms and not run.results.workload.error and symptoms(run.results.workload) or {}
+end
+
+-- Whether two lists of symptoms may be those of one bug.
+---@param first string[]
+---@param other string[]
+---@return boolean
+local function are_alike(first, other)
+  return not (first[1] and other[1])
+    or lists.filter(other, function(name) return lists.contains(first, name) end)[1] ~= nil
 end
 
 -- Leaves out the faults and operations that come after the end of a run.
@@ -88,12 +113,16 @@ function Trials:try(candidate)
   if self.rule and self.rule ~= "stats" and rule == "stats" then
     rule = nil -- too few operations for one of each kind to succeed
   end
+  if rule and rule == self.rule and not are_alike(self.symptoms, symptoms_of(run)) then
+    rule = "another bug"
+  end
   self.runs, self.known[line] = self.runs + 1, rule or false
   local counts = run.world:counts()
   self.work = self.work + (counts.clients.sent + counts.servers.sent + START * #run.opts.nodes)
     * opts.engine.cost
   local is_kept = rule ~= nil and rule == (self.rule or rule)
   if is_kept then
+    self.symptoms = self.rule and self.symptoms or symptoms_of(run)
     self.best, self.run, self.rule = trimmed(candidate, run), run, rule
   end
   self:on_run()

@@ -7,7 +7,7 @@ local terminal = require "cli.terminal"
 
 local shrunk = {}
 
-local COLORS = { fault = "yellow", operation = "bold", broken = "red" }
+local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", broken = "red" }
 local COLUMNS, TIME = 100, 12 -- of a line outside a terminal, and of its time
 
 local function cause_of(found)
@@ -42,6 +42,10 @@ function shrunk.render(found, style)
   local lines = { ("After %s, this still fails: %s, %s, %s."):format(
     format.count(found.runs, "run"), format.count(found.nodes, "node"),
     format.count(found.faults, "fault"), format.count(found.operations, "operation")), "" }
+  if found["from-seed"] then
+    table.insert(lines, 1, ("Seed %d fails in the same way, and shrinks further."):format(
+      found["from-seed"]))
+  end
   if found.unfinished then
     table.insert(lines, 1, "Interrupted; a smaller run may fail, too.")
   end
@@ -57,6 +61,12 @@ function shrunk.render(found, style)
   lines[#lines + 1] = ""
   lists.append(lines, format.wrap(cause_of(found) .. " " .. reach_of(found), width))
   lists.append(lines, { "  " .. format.clean(found.verdict), "  " .. format.clean(found.command) })
+  if found["go-on"] then
+    lists.append(lines, { "The shrinking ended before it had tried all. To go on:",
+      "  " .. format.clean(found["go-on"]) })
+  elseif found.minimal == false then
+    table.insert(lines, "The seed still draws some of this run, so not all of it may be needed.")
+  end
   if found["two-bugs"] then
     lists.append(lines, format.wrap(("There may be two bugs: %s. After a fix, run that one again, "
       .. "too."):format(format.clean(found["two-bugs"])), width))

@@ -1,0 +1,81 @@
+--- Searches on when a finding shrinks badly. One bug often shows in many ways, and a run that needs
+--- exact timing may stay large where the next one shrinks to three faults.
+
+local style = require "sim.explore.style"
+local sweep = require "sim.batch.sweep"
+local verdicts = require "sim.verdict"
+
+local smallest = {}
+
+local LARGE = 8 -- more faults or operations than this
+local MAX_FINDINGS = 3 -- beside the first
+local MIN_SEEDS = 200 -- that it tries for each; or twice as many as the first one took
+
+---@param shrunk sim.Shrunk
+---@return boolean
+local function is_large(shrunk)
+  return math.max(shrunk.faults, shrunk.operations) > LARGE and not shrunk.unfinished
+    and not shrunk.parting
+end
+
+-- Returns the next seed that fails, and its kind; nil if there is none.
+---@param job sim.Job
+---@param range sim.Range of the whole search
+---@param from integer
+---@param count integer
+---@param tick fun()
+---@return integer? seed
+---@return string? kind
+local function next_failure(job, range, from, count, tick)
+  local found, kind
+  count = math.min(count, range.first + range.count - from)
+  if count > 0 then
+    sweep.run(job, { first = from, count = count, threads = range.threads, stops = true,
+      deadline = range.deadline, min_seconds = range.min_seconds }, function(seed, outcome)
+      if sweep.ends_at(outcome) and not (outcome.parting or outcome.may_not_repeat) then
+        found, kind = seed, outcome.verdict.kind
+      end
+    end, tick)
+  end
+  return found, kind
+end
+
+--- Shrinks a finding, and later ones of its kind while the result is large. Returns the smallest.
+---@param failed sim.Failure
+---@param job sim.Job of the search; its `data` is the plan
+---@param range sim.Range
+---@param shrink fun(failing: sim.Description, how: table): sim.Shrunk?, sim.Description? see
+--- sim.explore.shrinker; `how` may have `gives_up`
+---@param tick fun() shows progress
+---@return sim.Shrunk?
+function smallest.find(failed, job, range, shrink, tick)
+  local function shrink_seed(seed)
+    return shrink(style.vary(job.runs[1], seed, job.data), { gives_up = true })
+  end
+  local seed, best, best_opts = failed.seed, shrink_seed(failed.seed)
+  for _ = 1, MAX_FINDINGS do
+    if not (best and is_large(best)) then
+      break
+    end
+    local next_seed, kind = next_failure(job, range, seed + 1,
+      math.max(MIN_SEEDS, 2 * (failed.seed - range.first)), tick)
+    if not next_seed then
+      break
+    end
+    seed = next_seed
+    if kind == failed[verdicts.KEY].kind then
+      local other, opts = shrink_seed(seed)
+      if other and other.faults + other.operations < best.faults + best.operations then
+        best, best_opts, other["from-seed"] = other, opts, seed
+      end
+    end
+  end
+  local further = best and best["go-on"] and is_large(best) and shrink(assert(best_opts), {})
+  if best and further then
+    further.runs, further["from-seed"] = further.runs + best.runs, best["from-seed"]
+    further["two-bugs"] = best["two-bugs"] or further["two-bugs"]
+  end
+  return further or best
+end
+
+return smallest
