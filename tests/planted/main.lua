@@ -4,8 +4,13 @@
 --     make planted-libraries [the same]
 --
 -- The budget is in seeds, so the result is the same on every machine. OPTIONS go to explore. Exits
--- with status 1 if the facts miss a bug that is not known to be hard, or if a program without a bug
--- fails. QUICK leaves out those two kinds and the runs without facts, and does not shrink.
+-- with status 1 if the facts miss a bug that is not known to be hard, if a program without a bug
+-- fails, or if a shrunk command fails without its bug. QUICK leaves out the first two kinds and the
+-- runs without facts, and does not shrink.
+--
+-- `story` says whether the story has a message that the bug has mishandled, for the bugs that mark
+-- those (protocols/marks.lua). `seen` takes the first few seeds in which a fact breaks, and counts
+-- those that fail without facts too.
 
 local json = require "hearsay.json"
 local plant = dofile("tests/planted/plant.lua")
@@ -17,21 +22,23 @@ local function setting(name, default)
 end
 
 local IS_QUICK = setting("QUICK")
-local OPTIONS = ("--json --seed %s --seeds %s %s %s"):format(setting("SEED", 1),
-  setting("SEEDS", 1000), IS_QUICK and "--no-shrink" or "", setting("OPTIONS", ""))
+local FIRST, SEEDS = tonumber(setting("SEED", 1)), tonumber(setting("SEEDS", 1000))
+local OPTIONS = "--json " .. setting("OPTIONS", "")
+local BROKEN_FACTS = 5 -- seeds for `seen`
 local FACTS = setting("FACTS", IS_QUICK and "with")
 local COLUMNS = FACTS and { FACTS } or { "without", "with" }
 assert(not FACTS or FACTS == "with" or FACTS == "without", "FACTS must be with or without")
 
-local NAME, CELLS = "%-40s", " | %-7s %5s %6s %6s %4s"
+local NAME, CELLS = "%-40s", " | %-7s %5s %6s %6s %4s %5s"
 
--- Returns the results of explore, with `seconds` of processor time.
-local function explore(sh, bug, has_facts)
+-- Returns the results of explore, with `seconds` of processor time. `how` has `facts`, "with" or
+-- "without"; the `first` seed and their `count`; and `shrinks`.
+local function explore(sh, bug, how)
   local out = plant.with(sh, bug, function()
-    return shell.output(("cd %s && ./sim explore %s %s 2>err; times"):format(
-      shell.quote(sh.folder), has_facts and bug.arguments or bug.without_facts or bug.arguments,
-      OPTIONS))
-  end, not has_facts)
+    return shell.output(("cd %s && ./sim explore %s --seed %d --seeds %d %s %s 2>err; times")
+      :format(shell.quote(sh.folder), how.facts == "without" and bug.without_facts or bug.arguments,
+        how.first, how.count, how.shrinks and "" or "--no-shrink", OPTIONS))
+  end, how.facts == "without")
   local text, times = out:match("^(.*})(.*)$")
   local found = json.decode(text or "") or error(bug.name .. ": " .. sh:read("err"), 0)
   found.seconds = 0
@@ -39,6 +46,56 @@ local function explore(sh, bug, has_facts)
     found.seconds = found.seconds + 60 * minutes + seconds
   end
   return found
+end
+
+local function test(sh, command)
+  return sh:run(command .. " --json --no-report", { cwd = sh.folder })
+end
+
+-- Whether a story has a message that a mark names. A node may act some time after the arrival.
+local function has_message(story, name, measure, start_us)
+  local how, src, dest, kind = name:match("^(%l+) (%S+) (%S+) (%S+)$")
+  for _, event in ipairs(story) do
+    for _, arrow in ipairs(event.arrows or {}) do
+      local at = arrow.received and arrow.received / 1e9 + start_us / 1e6
+      local fits = how == "missed" and (not at or at >= measure.min)
+        or how == "mishandled" and at and at >= measure.min - 0.25 and at <= measure.max + 0.001
+      if fits and arrow.src == src and arrow.dest == dest and arrow.kind == kind then
+        return true
+      end
+    end
+  end
+  return false
+end
+
+-- Returns "yes" or "NO"; nil if the bug has marked no message.
+local function judge_story(sh, bug, shrunk, facts)
+  local results = bug.has_marks and plant.with(sh, bug, function()
+    return json.decode(test(sh, shrunk.command).out)
+  end, facts == "without") or {}
+  local word
+  for name, measure in pairs(results.measures or {}) do
+    local is_there = has_message(shrunk.story, name, measure, results["start-us"])
+    word = (is_there or word == "yes") and "yes" or "NO"
+  end
+  return word
+end
+
+-- Returns how many of the first seeds with a broken fact fail without facts too, and of how many.
+local function count_seen(sh, bug, failure)
+  local seen, broken = 0, 0
+  while failure and broken < BROKEN_FACTS do
+    if failure["verdict-record"].kind == "broken fact" then
+      local blind = explore(sh, bug, { facts = "without", first = failure.seed, count = 1 })
+      seen, broken = seen + blind["invalid-count"], broken + 1
+    elseif broken == 0 then
+      break -- a client shows this bug sooner than a fact
+    end
+    local left = FIRST + SEEDS - failure.seed - 1
+    failure = left > 0 and broken < BROKEN_FACTS
+      and explore(sh, bug, { facts = "with", first = failure.seed + 1, count = left }).failures[1]
+  end
+  return seen, broken
 end
 
 local function cells(bug, found)
@@ -49,7 +106,7 @@ local function cells(bug, found)
     word = failure and "FAILS" or "passes"
   end
   return CELLS:format(word, found.seeds, ("%.1f"):format(found.seconds), shrunk.faults or "",
-    shrunk.operations or "")
+    shrunk.operations or "", found.story or "")
 end
 
 local groups, scores = {}, {} -- scores: by group and column, {count, seconds of those found}
@@ -66,11 +123,29 @@ local function score(bug, column, found)
   end
 end
 
+local all_seen, all_broken = 0, 0
+
+local function seen_cell(sh, bug, failure)
+  if FACTS or bug.has_no_facts or bug.is_unchanged then
+    return ""
+  end
+  local seen, broken = count_seen(sh, bug, failure)
+  all_seen, all_broken = all_seen + seen, all_broken + broken
+  return broken > 0 and seen .. "/" .. broken or ""
+end
+
 -- Prints the row of a bug. Returns false if it fails the test.
 local function try(sh, bug)
-  local row, is_fine, found, failure = NAME:format(bug.name), true, nil, nil
+  local row, is_fine, found, failure, unfair = NAME:format(bug.name), true, nil, nil, nil
   for _, column in ipairs(COLUMNS) do
-    found = bug.has_no_facts and found or explore(sh, bug, column == "with")
+    if not (bug.has_no_facts and found) then
+      found = explore(sh, bug,
+        { facts = column, first = FIRST, count = SEEDS, shrinks = not IS_QUICK })
+      local shrunk = not bug.is_unchanged and found.failures[1] and found.failures[1].shrunk
+      found.story = shrunk and judge_story(sh, bug, shrunk, column)
+      local fixed = shrunk and not bug.may_fail and shrunk.command:gsub(" bug=[%w_]+", "")
+      unfair = unfair or fixed and test(sh, fixed).status ~= 0 and fixed
+    end
     row, failure = row .. cells(bug, found), failure or found.failures[1]
     if bug.is_unchanged then
       is_fine = not failure or bug.may_fail
@@ -79,21 +154,25 @@ local function try(sh, bug)
       is_fine = column == "without" or bug.is_hard or found.failures[1] ~= nil
     end
   end
+  row = row .. (" | %4s"):format(seen_cell(sh, bug, found.failures[1]))
   print(row .. " | " .. (failure and failure.verdict:gsub("^%u+: ", ""):sub(1, 60) or ""))
   if failure and bug.is_unchanged then
     print("  " .. (failure.shrunk or failure).command)
   end
+  if unfair then
+    print("  This fails without the bug, too: " .. unfair)
+  end
   io.stdout:flush()
-  return is_fine
+  return is_fine and not unfair
 end
 
 local function print_heading()
   local above, below = NAME:format(""), NAME:format("bug")
   for _, column in ipairs(COLUMNS) do
-    above = above .. (" | %-32s"):format(column .. " facts")
-    below = below .. CELLS:format("", "seeds", "CPU s", "faults", "ops")
+    above = above .. (" | %-38s"):format(column .. " facts")
+    below = below .. CELLS:format("", "seeds", "CPU s", "faults", "ops", "story")
   end
-  print(above .. " |\n" .. below .. " | finding")
+  print(above .. " |\n" .. below .. " | seen | finding")
 end
 
 local function print_scores()
@@ -107,6 +186,10 @@ local function print_scores()
         times[(#times + 1) // 2] or 0, times[#times] or 0)
     end
     print(row)
+  end
+  if all_broken > 0 then
+    print(("Of %d seeds with a broken fact, %d fail without facts too."):format(all_broken,
+      all_seen))
   end
 end
 

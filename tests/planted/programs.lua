@@ -14,6 +14,9 @@ local PROTOCOLS = {
     "stale_tail", "early_tail", "old_epoch", "skips_gap", "dirty_refusal" },
   { name = "viewstamped", has_no_facts = true, easy = {},
     "longest_log", "late_prepare", "truncates_early", "keeps_old_log", "stale_start_view" },
+  { name = "slots", has_marks = true, easy = { ignores_promise = true, shared_ballots = true },
+    "ignores_promise", "accept_keeps_promise", "old_prepare_counts", "old_accept_counts",
+    "duplicate_counts", "shared_ballots", "takes_any_value" },
 }
 
 local LIBRARIES = { "etcd", "hashicorp", "libraft" }
@@ -34,8 +37,9 @@ function programs.protocols()
   local bugs = {}
   for _, protocol in ipairs(PROTOCOLS) do
     add(bugs, protocol.name, protocol, function(bug, argument)
-      bug.arguments = ("tests/planted/protocols/%s.lua%s"):format(protocol.name, argument)
-      bug.has_no_facts = protocol.has_no_facts
+      bug.arguments = ("tests/planted/protocols/%s.lua%s%s"):format(protocol.name, argument,
+        protocol.options or "")
+      bug.has_no_facts, bug.has_marks = protocol.has_no_facts, protocol.has_marks
     end)
   end
   return bugs
