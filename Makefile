@@ -334,7 +334,7 @@ bench-large: ## flood 100,000 nodes, and check that all get every value; 12 GB a
 	./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
 	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
 
-atlas: ## run every solution calm and under faults, and write challenges/README.md (SEEDS=5; 7 minutes)
+atlas: ## run every solution without and with faults, and write challenges/README.md (SEEDS=5; 7 minutes)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"

@@ -127,8 +127,9 @@ local function table_of(challenge, jobs)
     return challenge.is_timed and " " .. cell .. " |" or ""
   end
   local lines, count = {
-    ("| %s | messages per operation | %s: median ms | max ms | no faults |%s partitions: messages | "
-      .. "verdict | broken by |"):format(challenge.title, challenge.unit, if_timed("busy: max ms")),
+    ("| %s | messages per operation | %s: median ms | max ms | no faults |%s partitions: "
+      .. "messages | verdict | broken by |")
+      :format(challenge.title, challenge.unit, if_timed("busy: max ms")),
     "| --- | --- | --- | --- | --- | --- | --- | --- |" .. if_timed("---"),
   }, 0
   for _, row in ipairs(challenge.rows) do

@@ -121,7 +121,7 @@ and an error. Arguments in brackets are optional.
 
 Your editor can show this reference while you type. The
 [Lua language server](https://luals.github.io) reads it from [types](types), and `.luarc.json` at
-the top of this repository points there. In any other folder, `hearsay new` writes a `.luarc.json` and
+the top of a clone points there. In any other folder, `hearsay new` writes a `.luarc.json` and
 the types beside the script.
 ]]
 

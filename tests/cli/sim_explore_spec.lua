@@ -28,11 +28,12 @@ describe("./sim explore", function()
       .. '%s\nreturn { type = "echo_ok", echo = msg.body.echo } end)'):format(main, handler))
   end
 
-  it("prints one line when all is well", function()
+  it("prints its totals and what it tried when all is well", function()
     local ran = sh:run("./sim explore challenges/unique_ids_2.lua --seeds 20 --time-limit 1")
     assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
-      .. "fingerprint %x+\n$", ran.out)
+      .. "fingerprint %x+\n✔ No failure in 20 seeds%.\n", ran.out)
+    assert.matches("\nNo loss, churn or crash: drawn only with --also.\n", ran.out, 1, true)
   end)
 
   it("stops at the first failure, and prints its story and one command", function()

@@ -51,8 +51,8 @@ describe("./sim compare", function()
     local text = compare("share=0.5,1 --seeds 3")
     assert.matches("Means of 3 seeds, with 95%% confidence intervals\n.-share=0.5 +[%d.]+ ", text)
     assert.matches("Measure: told\n", text)
-    assert.matches("INVALID [^\n]*share=0.5 on varies, given grid: without faults, in 3 of 3 seeds; "
-      .. "seed 1", text)
+    assert.matches("INVALID [^\n]*share=0.5 on varies, given grid: without faults, in 3 of 3 "
+      .. "seeds; seed 1", text)
     local heading = shell.lines((compare("--seeds 2 --csv")))[1]
     assert.matches("^script,topology,messages/op,median ms,most ms,verdict,", heading)
     assert.matches(",messages%.mean,messages%.ci95,.*told", heading)

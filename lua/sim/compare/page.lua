@@ -93,10 +93,9 @@ local function point_of(row, name, goal)
 end
 
 -- What all runs have in common, in the words of the screen.
----@param opts sim.CommandLine
 ---@param result sim.compare.Result
 ---@return string[]
-local function conditions_of(opts, result)
+local function conditions_of(result)
   local plain = description.vary(result.faulty, sources.none({ mix = false }))
   local is_swept = { ["node-count"] = " nodes?$", rate = "operations/s", latency = "latency",
     loss = " loss$" }
@@ -216,7 +215,7 @@ function page.render(opts, result)
     cost = { name = cost.measure and cost.about or cost.name, about = cost.about, unit = cost.unit,
       isGain = cost.is_gain },
     axis = not limits_first and "all" or nil,
-    facts = json.array(lists.append({ workload }, conditions_of(opts, result))),
+    facts = json.array(lists.append({ workload }, conditions_of(result))),
   } })
 end
 
