@@ -50,7 +50,8 @@ describe("./sim", function()
       for _, output in ipairs({ io.open("/dev/full") and ">/dev/full" or ">&-", ">&-" }) do
         local ran = sh:run(("./%s %s"):format(command, output))
         assert.equal(command:find("^sim") and 255 or 1, ran.status, command)
-        assert.matches("^hearsay: cannot write to standard output[^\n]*\n$", ran.err)
+        local err = ran.err:gsub("%d+ of %d+ seeds[^\n]*\n", "") -- progress, on a slow machine
+        assert.matches("^hearsay: cannot write to standard output[^\n]*\n$", err)
       end
     end
   end)
