@@ -162,7 +162,7 @@ end
 ---@param self hearsay.swim.Detector
 ---@param news hearsay.swim.News
 function bury_later(self, news)
-  local last = math.min(self.options.suspicion, self.options.period)
+  local last = math.min(self.options.suspicion, self.options.period) --[[@as number]]
   node.sleep(self.options.suspicion - last)
   if self.known[news.id] == news and last > 0 then
     node.spawn(ask, self, news.id, { type = "swim_ping" }, last)

@@ -78,7 +78,7 @@ static int read_destination(const struct thread *t, const struct sock *s, struct
 
 static int send_udp(const struct thread *t, struct sock *s, int copy, struct slice data)
 {
-  struct address to;
+  struct address to = {0};
   int error = read_destination(t, s, &to);
   if (error != 0 || (error = ports_assign(s)) != 0)
     return error;

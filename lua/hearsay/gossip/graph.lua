@@ -116,8 +116,13 @@ function graph.follow(spread, wanted, use)
   end
   if wanted and not is_sent then
     node.on_init(function()
-      use(type(wanted) == "function" and of_function(wanted) or is_file and of_file(wanted)
-        or topology.build(wanted, node.ids))
+      if type(wanted) ~= "string" then
+        use(of_function(wanted))
+      elseif is_file then
+        use(of_file(wanted))
+      else
+        use(topology.build(wanted, node.ids))
+      end
     end)
   end
 end

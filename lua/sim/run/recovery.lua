@@ -160,7 +160,8 @@ end
 ---@param run sim.Run with all faults healed
 function recovery.check(run)
   if not ending.has_majority(run) then
-    return warnings.add(run.warnings, "checks off", "--recovery", nil, ending.NO_MAJORITY)
+    warnings.add(run.warnings, "checks off", "--recovery", nil, ending.NO_MAJORITY)
+    return
   end
   local samples = samples_of(run.history)
   local probes = run_probes(run, samples, nodes_up(run), run.opts.recovery, function(all)

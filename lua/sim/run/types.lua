@@ -17,6 +17,7 @@
 ---@field outcome "ok"|"fail"|"info"|nil
 ---@field result any
 ---@field error table?
+---@field commit table<string, integer>? of a failed poll: the offsets that it could not commit
 
 --- What ended a run early, such as a node that died. It makes the run invalid.
 ---@class sim.Problem

@@ -68,7 +68,7 @@ function Client:finish(result, err)
   self.context.world:after(0, function() task.done(result, err) end)
 end
 
----@private
+---@package
 function Client:resume(...)
   local task = self.task
   if not task then
@@ -94,6 +94,7 @@ end
 ---@param timeout number seconds
 ---@param who string whose reply it waits for
 ---@param done sim.Answer
+---@param ... any
 function Client:call(fn, timeout, who, done, ...)
   assert(not self.task, "a client has one request at a time")
   self.sockets.has_sent = false

@@ -106,7 +106,7 @@ function File:check_nodes()
   end
 end
 
----@private
+---@package
 function File:check_fields()
   local fields, names = self.fields, lists.map(FIELDS, function(field) return field[1] end)
   for _, name in ipairs(sorted.keys(fields, function(a, b) return tostring(a) < tostring(b) end)) do
@@ -133,7 +133,7 @@ function File:check_fields()
 end
 
 -- Finds a module, for the sandbox.
----@private
+---@package
 ---@param name any
 ---@return nil, string source, string path
 function File:find_beside(name)

@@ -12,6 +12,7 @@ local nodes = {}
 -- Reads a reply. After one that is cut short or malformed, the connection is of no use.
 ---@param socket sim.ClientSocket
 ---@param read fun(stream: sim.Stream, ...): any, any
+---@param ... any
 ---@return any, any
 local function read_reply(socket, read, ...)
   local ok, value, more = pcall(read, socket.stream, ...)

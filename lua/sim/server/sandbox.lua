@@ -180,6 +180,7 @@ end
 
 --- Calls a function that must not wait. Returns true and its result, or false and a message.
 ---@param fn function
+---@param ... any
 ---@return boolean, any
 function Sandbox:call(fn, ...)
   local thread = sandbox.thread(fn)

@@ -90,7 +90,8 @@ function Socket:send(bytes)
   end
   self.owner.has_sent = true
   if self.is_udp then
-    return self:tell({ type = "udp", from = self:own_port(), data = segments.escape(bytes) })
+    self:tell({ type = "udp", from = self:own_port(), data = segments.escape(bytes) })
+    return
   end
   for at = 0, #bytes - 1, SEGMENT_BYTES do
     self:tell({ type = "tcp_data", seq = self.sent + at,

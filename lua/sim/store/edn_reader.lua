@@ -106,7 +106,8 @@ end
 function Reader:string()
   local from, at = self.at, self.at + 1
   while true do
-    at = self.text:find('["\\]', at) or self:refuse(from, "this string is never closed")
+    local found = self.text:find('["\\]', at) or self:refuse(from, "this string is never closed")
+    at = found --[[@as integer]]
     if self.text:sub(at, at) == '"' then
       break
     end

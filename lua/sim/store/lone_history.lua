@@ -80,7 +80,7 @@ local function infer(history)
     end
   end
   return failure.raise(("cannot tell the workload from its operations (%s); name it with -w")
-    :format(format.clean(format.list(sorted.keys(kinds), 8, tostring))))
+    :format(format.clean(format.list(sorted.keys(kinds), 8, tostring)))) --[[@as string]]
 end
 
 ---@param text string
