@@ -114,7 +114,9 @@ local function disputed_reads(run, first)
     local op = run.history[at]
     if op.outcome and asking.is_answer(run, op.f, op.error) then
       local read = { f = op.f, value = op.value }
-      local text, answer = value.text(read), op.error and op.error.name or value.text(op.result)
+      local text = value.text(read)
+      ---@type string|false false once the read is listed
+      local answer = op.error and op.error.name or value.text(op.result)
       if answers[text] and answers[text] ~= answer then
         reads[#reads + 1], answer = read, false
       end

@@ -84,7 +84,7 @@ function arguments.parse(run, copies, live_nodes)
   if not line then
     return nil, why
   end
-  ---@type table<string, boolean|number|nil>
+  ---@type table<string, any>
   local changes = { wasm = is_unnamed_wasm(run, line.run) or nil }
   for name, text in pairs(taken) do
     changes[name] = tonumber(text)

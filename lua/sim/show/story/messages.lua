@@ -195,13 +195,14 @@ function Teller:first_difference(passing, run)
     end
   end
   local twin = self.difference.twin_of(first)
-  local is_instead = twin and math.abs(twin.sent_us - first.sent_us) <= LATE_US
-    or first.is_clients and twin
+  local instead = "it sends no such message"
+  if twin and (first.is_clients or math.abs(twin.sent_us - first.sent_us) <= LATE_US) then
+    instead = "that is " .. self.describe(twin, first)
+  end
   self.add(first.sent_us, "difference", ("the first difference: %s %s. Without the %s at %s, %s")
     :format(first.src, first.is_clients and "answers " .. self:words(first)
       or ("sends %s to %s"):format(self:words(first), first.dest), passing.fault,
-      format.seconds(passing.from_us * 1000),
-      is_instead and "that is " .. self.describe(twin, first) or "it sends no such message"),
+      format.seconds(passing.from_us * 1000), instead),
     first.src, not first.is_clients and { arrow_of(first) } or nil)
   self.is_told[first] = first.received_us and not first.reply or nil
   for _, cause in ipairs(lineage.triggers(self.journal, first, run)) do

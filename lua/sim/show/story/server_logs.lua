@@ -45,7 +45,7 @@ local function ranked(lines, to_us)
   for _, line in ipairs(lines) do
     local text = line.time_us >= 0 and line.time_us <= to_us and without_time(line.text)
     local pattern = text and text:gsub("%x*%d%x*", "0")
-    if text and not is_known[pattern] then
+    if text and pattern and not is_known[pattern] then
       is_known[pattern] = true
       table.insert(list, { node = line.node, time_us = line.time_us, text = text, place = #list,
         weight = weight_of(text) })
