@@ -93,6 +93,12 @@ describe("the cause of a failure is", function()
       (sim(("challenge 3c %s/challenges/broadcast_3b.lua --seeds 1"):format(sh.root))))
   end)
 
+  it("the write after a restart, in the story", function()
+    assert.matches('n0 killed .*n0 sends write {key="sum", value=0} to seq%-kv',
+      (sim(("shrink %s/tests/sim/broken/counter_init_resets.lua -w g-counter --node-count 1 "
+        .. "--time-limit 3 --faults kill:n0@2-2.5"):format(sh.root))))
+  end)
+
   it("that ids were rounded, if they look so", function()
     local function headline(id)
       return verdicts.of(bench.run(('local n = 0\nnode.on("generate", function() n = n + 1 return '

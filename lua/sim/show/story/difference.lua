@@ -3,6 +3,7 @@
 
 local fields = require "sim.show.story.fields"
 local lists = require "sim.base.lists"
+local services = require "sim.services"
 
 ---@class sim.Difference
 ---@field messages sim.Message[] those that differ, without repeats, in the order of sending
@@ -23,10 +24,17 @@ local function ends_of(message)
   return message.src .. " " .. message.dest
 end
 
----@param message sim.Message
----@return string
-local function key_of(message)
-  return ends_of(message) .. " " .. fields.substance(message)
+-- Returns a function that gives each message of a run its key. A write that comes a second time
+-- has another key, since it may undo what happened in between.
+---@return fun(message: sim.Message): string
+local function keys()
+  local is_written = {}
+  return function(message)
+    local key = ends_of(message) .. " " .. fields.substance(message)
+    local is_again = is_written[key]
+    is_written[key] = message.kind == "write" and lists.contains(services.names, message.dest)
+    return is_again and key .. " again" or key
+  end
 end
 
 ---@param message sim.Message
@@ -39,12 +47,13 @@ end
 ---@param passing sim.Journal
 ---@return sim.Difference
 function difference.find(failing, passing)
-  local is_there, by_link = {}, {}
+  local is_there, by_link, key_of = {}, {}, keys()
   for _, message in ipairs(passing.messages) do
     is_there[key_of(message)] = true
     lists.add(by_link, link_of(message), message)
   end
   local found, is_listed = { messages = {}, differs = {} }, {}
+  key_of = keys()
   for _, message in ipairs(failing.messages) do
     local key = key_of(message)
     if not is_there[key] and not (message.is_clients and not message.request) then

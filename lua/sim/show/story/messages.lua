@@ -251,9 +251,14 @@ function Teller:services(key, end_us, run)
   end)
   about = (#all <= MAX_SERVICE_REQUESTS or not about[1]) and all or about
   local is_seen, distinct = {}, {} -- a node may poll a key
+  local last_changes = {} -- by key
   for _, message in ipairs(about) do
     local text = message.src .. fields.substance(message)
       .. (message.reply and fields.substance(message.reply) or "")
+    local answer, of_key = message.reply and message.reply.kind, value.text(message.body.key)
+    if answer == "write_ok" or answer == "cas_ok" then -- an old write may undo a later one
+      is_seen[text], last_changes[of_key] = last_changes[of_key] == text, text
+    end
     distinct[#distinct + 1], is_seen[text] = not is_seen[text] and message or nil, true
   end
   for at = math.max(1, #distinct - MAX_SERVICE_REQUESTS + 1), #distinct do
