@@ -53,6 +53,12 @@ describe("./sim challenge in a folder", function()
     assert.matches("0 of 1 seed passed.*%-%-rate 1000 ", ran.out)
   end)
 
+  it("judges the 25 nodes of 3e after the light runs of later challenges", function()
+    sim("heavy", "new 3e")
+    sim("heavy", "new 6a")
+    assert.matches(" 6a .* 3e ", sim("heavy", "challenge . --seeds 2").err)
+  end)
+
   it("judges each program before it builds the next", function()
     sim("built", "new 3a")
     for _, name in ipairs({ "echo", "unique_ids", "kafka_5a" }) do

@@ -12,6 +12,7 @@ local progress = require "sim.base.progress"
 local sweep = require "sim.batch.sweep"
 
 local MINUTE = 60 -- seconds, without --for and --seeds
+local HEAVY = 40000 -- the weight of a run that waits until all programs have had their turn
 
 ---@class sim.Wanted
 ---@field seed integer the first
@@ -88,14 +89,17 @@ local function prepare(sheet, wanted, listener, earlier)
   return notes ~= nil
 end
 
+---@param opts sim.Description
+---@return number
+local function weight(opts)
+  return opts.rate * opts.time_limit * opts.node_count
+end
+
 -- Light runs go first, so that their verdicts do not wait for the heavy ones.
 ---@param a sim.RunJob
 ---@param b sim.RunJob
 ---@return boolean
 local function is_lighter(a, b)
-  local function weight(opts)
-    return opts.rate * opts.time_limit * opts.node_count
-  end
   return weight(a.opts) < weight(b.opts) or weight(a.opts) == weight(b.opts) and a.place < b.place
 end
 
@@ -103,7 +107,8 @@ end
 ---@field wanted sim.Wanted
 ---@field listener sim.Listener
 ---@field limited sim.Sheet[] those that a limit of virtual time has ended
----@field later sim.RunJob[] full runs after reduced ones, and the runs of our solutions
+---@field later sim.RunJob[] heavy runs, such as the full ones after reduced ones
+---@field ours sim.RunJob[] the runs of our solutions
 
 -- Lets a sheet run again in real time if a limit of ours has ended its run. Returns whether it did.
 ---@param round sim.Round
@@ -139,7 +144,7 @@ local function add_ours(round, sheet)
     return
   end
   sheet.awaits_ours = true
-  table.insert(round.later, { opts = sheet.our_opts, take = function(outcome)
+  table.insert(round.ours, { opts = sheet.our_opts, take = function(outcome)
     sheet.ours, sheet.awaits_ours = not outcome.problem and outcome or nil, false
     sheet.is_final = sheet.seeds ~= nil and #sheet.attempts >= sheet.seeds
     round.listener.done()
@@ -149,9 +154,10 @@ end
 -- The first run of a sheet that is prepared. At a tenth of the load only a failure is final.
 ---@param round sim.Round
 ---@param sheet sim.Sheet
+---@param place integer
 ---@return sim.RunJob
-local function first_job(round, sheet)
-  local full = { opts = sheet.opts, take = function(outcome)
+local function first_job(round, sheet, place)
+  local full = { opts = sheet.opts, place = place, take = function(outcome)
     if not falls_back(round, sheet, outcome) then
       take_first(round, sheet, outcome, round.wanted.seeds)
     end
@@ -161,7 +167,7 @@ local function first_job(round, sheet)
     add_ours(round, sheet)
     return full
   end
-  return { opts = reduced, take = function(outcome)
+  return { opts = reduced, place = place, take = function(outcome)
     if falls_back(round, sheet, outcome) then
       return
     elseif outcome.problem or outcome.verdict.valid == false then
@@ -182,7 +188,8 @@ end
 ---@param listener sim.Listener
 ---@return sim.Sheet[]
 local function run_first(sheets, wanted, listener)
-  local round, ready = { wanted = wanted, listener = listener, limited = {}, later = {} }, {}
+  local round = { wanted = wanted, listener = listener, limited = {}, later = {}, ours = {} }
+  local ready = {}
   local function run_ready()
     table.sort(ready, is_lighter)
     run(ready)
@@ -193,12 +200,13 @@ local function run_first(sheets, wanted, listener)
       run_ready() -- no verdict waits for the build of another program, and the first for nothing
     end
     if machine.wait(0) and prepare(sheet, wanted, listener, sheets) then
-      table.insert(ready, first_job(round, sheet))
-      ready[#ready].place = place
+      local job = first_job(round, sheet, place)
+      table.insert(weight(job.opts) < HEAVY and ready or round.later, job)
     end
   end
   run_ready()
-  run(round.later)
+  table.sort(round.later, is_lighter)
+  run(lists.append(round.later, round.ours))
   return round.limited
 end
 
