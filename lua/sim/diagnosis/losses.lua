@@ -225,7 +225,10 @@ local function explain(run, lost)
     origin = op.f ~= "read" and op.value == lost.element and op.node or origin
   end
   local text, messages, is_unsent
-  local has_fields = run.journal and not segments.are_in(run.journal)
+  local is_cut_short = lists.filter(run.warnings or {}, function(warning)
+    return warning.kind == "journal" -- then somebody may have tried again
+  end)[1]
+  local has_fields = run.journal and not is_cut_short and not segments.are_in(run.journal)
   if has_fields and math.type(lost.element) == "integer" then
     text, messages, is_unsent = tell_way(run, lost, read.node, origin)
   end

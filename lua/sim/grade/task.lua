@@ -102,7 +102,7 @@ local function collect_notes(run, attempt)
     table.insert(attempt.warnings, run.results.doubt)
   end
   for _, row in ipairs(verdict.rows) do
-    local is_warning = row.severity == "warning" and row.label ~= ""
+    local is_warning = row.severity == "warning" and row.label ~= "" and row.kind ~= "journal"
     if is_warning or row.about == "nodes" and row.severity == "error" then
       table.insert(attempt.notes, (row.label ~= "" and row.label .. ": " or "") .. row.text)
     end

@@ -69,6 +69,8 @@
 --   marks(value)   the parts of a value that the generator never repeats, as a list of texts;
 --                  default: the whole value. See sim.run.fresh
 --   is_read        true if the operation changes nothing, so any error is a definite failure
+--   message        the type of its request, for diagnoses, if that is not the operation's name
+--   is_local(op)   whether the client does it without asking the node
 --   perform(op, ask, done, process)  takes the place of `request` if an operation needs several
 --                  requests. It calls ask(body, function(reply, err)) for each, and in the end
 --                  done(result) or done(nil, err). `process` is a table for the client's state.

@@ -11,11 +11,12 @@ end
 
 -- Value 7 was acknowledged by n0 at 5 s and missing at n1 at 20 s. `rest` is the journal after the
 -- request; by default n0 sends the value to n1 at 5 s, and it does not arrive.
-local function cause(faults, rest)
+local function cause(faults, rest, warnings)
   return (causes.find({
     journal = event(4000000, "send", 1, "c1", "n0", '{"type":"broadcast","message":7}')
       .. (rest or event(5000000, "send", 2, "n0", "n1", '{"values":[3,7]}')),
-    faults = faults, start_us = START, opts = { nodes = { "n0", "n1", "n2" } },
+    faults = faults, warnings = warnings, start_us = START,
+    opts = { nodes = { "n0", "n1", "n2" } },
   }, { element = 7, known = { node = "n0", time = 5000000000 },
     ["last-absent"] = { node = "n1", time = 20000000000 } }))
 end
@@ -57,6 +58,10 @@ describe("a value is lost because", function()
       fault("kill", { silenced = { "n2" } }), fault("loss", { struck = { "n2" } }) }) do
       assert.equal(ONCE:format("in vain"), cause(faults))
     end
+  end)
+
+  it("of something unknown, if the journal lacks the later messages", function()
+    assert.is_nil(cause(fault("loss", {}), nil, { { kind = "journal" } }))
   end)
 
   it("its senders gave up", function()
