@@ -18,6 +18,20 @@ local FILES = {
       end
       return { type = "broadcast_ok" }
     end)]],
+  -- From 20 s on, n0 needs until 75 s to answer, and n1 refuses while n0 is being asked.
+  ["starved.lua"] = [[local node, errors = require "hearsay", require "hearsay.errors"
+    local busy_until = 30
+    node.on("busy", function() busy_until = node.now() + 9 end)
+    node.on("add", function() return { type = "add_ok" } end)
+    node.on("read", function()
+      if node.id == "n0" and node.now() > 20 then
+        node.send("n1", { type = "busy" })
+      end
+      if node.now() > 20 and node.now() < (node.id == "n0" and 75 or busy_until) then
+        return nil, errors.new(11)
+      end
+      return { type = "read_ok", value = 0 }
+    end)]],
   ["far.lua"] = "return { latency = 100 }",
   -- Each node serves so many requests. Then it hangs, or refuses.
   ["tired.lua"] = [[local node, errors = require "hearsay", require "hearsay.errors"
@@ -89,6 +103,12 @@ describe("what was tried", function()
     assert.same({ 0, "VALID" }, { ran.status, record().mark })
     assert.equal(1, sim("test away.lua from=20 -w g-counter --node-count 1 --time-limit 2 "
       .. "--converge --no-report").status)
+  end)
+
+  it("asks a node alone with --converge if the questions to the others starve it", function()
+    local ran = sim("test starved.lua -w g-counter --node-count 2 --time-limit 2 --converge "
+      .. "--no-report --load '[[0,0,\"add\",0]]'")
+    assert.same({ 0, "VALID" }, { ran.status, record().mark })
   end)
 
   it("says that --recovery is off without a majority", function()

@@ -54,6 +54,18 @@ local function ask_node(run, found, done)
   ask(generate())
 end
 
+-- The questions of the others can starve a correct node, as among competing proposers in Paxos.
+---@param run sim.Run
+---@param all sim.Contents[]
+local function ask_again_alone(run, all)
+  for _, found in ipairs(all) do
+    if found.error and all[2] then
+      found.error, found.values = nil, json.array({})
+      asking.await(run, LIMIT, function(done) ask_node(run, found, done) end)
+    end
+  end
+end
+
 --- Waits, and then asks all nodes that are up at once. Raises a failure if the run ends meanwhile.
 ---@param run sim.Run with all faults healed
 ---@return sim.Contents[]? all in the order of the nodes; nil if none answers, and none has to
@@ -65,6 +77,7 @@ function contents.ask(run)
   asking.await(run, LIMIT, function(done)
     asking.all(all, function(found, finish) ask_node(run, found, finish) end, done)
   end)
+  ask_again_alone(run, all)
   if ending.has_majority(run) then
     return all
   end
