@@ -3,6 +3,7 @@
 ---
 --- The file runs in the simulator's own Lua state. So it gets only copies of our tables.
 
+local escape = require "sim.base.escape"
 local json = require "hearsay.json"
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
@@ -102,7 +103,7 @@ function sandbox.new(seed, find)
     math = new_math(seed), pairs = ordered_pairs, print = function(...)
       local words = table.pack(...)
       for i = 1, words.n do
-        words[i] = tostring(words[i])
+        words[i] = escape.terminal(tostring(words[i]))
       end
       io.stderr:write(table.concat(words, "\t"), "\n")
     end }
