@@ -20,14 +20,15 @@ local FILES = {
     end)]],
   -- From 20 s on, n0 needs until 75 s to answer, and n1 refuses while n0 is being asked.
   ["starved.lua"] = [[local node, errors = require "hearsay", require "hearsay.errors"
-    local busy_until = 30
-    node.on("busy", function() busy_until = node.now() + 9 end)
+    local busy_until, start = 30, node.now()
+    node.on("busy", function() busy_until = node.now() - start + 9 end)
     node.on("add", function() return { type = "add_ok" } end)
     node.on("read", function()
-      if node.id == "n0" and node.now() > 20 then
+      local now = node.now() - start
+      if node.id == "n0" and now > 20 then
         node.send("n1", { type = "busy" })
       end
-      if node.now() > 20 and node.now() < (node.id == "n0" and 75 or busy_until) then
+      if now > 20 and now < (node.id == "n0" and 75 or busy_until) then
         return nil, errors.new(11)
       end
       return { type = "read_ok", value = 0 }
