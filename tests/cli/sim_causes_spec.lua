@@ -44,6 +44,23 @@ describe("the cause of a failure is", function()
     assert.matches('{"from":0,"key":"c","to":1,"type":"cas"} to seq-kv', out, 1, true)
   end)
 
+  it("a request that a program retries at another node", function()
+    sh:write("peer.lua", [[
+      local node = require "hearsay"
+      node.on("add", function()
+        repeat until node.rpc(node.peers[1], { type = "share" }, 60)
+      end)
+      node.on("read", function() return { type = "read_ok", value = 0 } end)]])
+    sh:write("peer.sh", ("#!/bin/sh\nexec %s/node %s\n"):format(sh.root, sh:path("peer.lua")))
+    sh:run("chmod +x " .. sh:path("peer.sh"))
+    local out, status = sim("test ./peer.sh -w g-counter --node-count 3 --time-limit 6 "
+      .. "--virtual-time")
+    if status == 254 then
+      return pending("needs the supervisor")
+    end
+    assert.matches("INVALID n%d retries a failing share without a pause.*got error 10", out)
+  end)
+
   it("no retry if each request of a client gets the same error, or if there are pauses", function()
     local read = 'node.rpc("lin-kv", { type = "read", key = "none" })'
     local echo = 'node.on("echo", function(msg) %s\n return { type = "echo_ok", '

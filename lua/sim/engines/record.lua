@@ -1,5 +1,6 @@
 --- The interface of an engine: what runs the nodes of a cluster.
 
+local retries = require "sim.services.retries"
 local services = require "sim.services"
 
 ---@alias sim.Warn fun(kind: string, node: string, text: string, summary: string?)
@@ -36,6 +37,9 @@ local DEFAULTS = {
   set_up = function(world, opts, warn)
     local is_exact = opts.latency_dist == "exact" and opts.latency > 0 -- or time would stand still
     world:pipe_time(is_exact and 0 or PIPE_TIME)
+    if opts.engine and opts.engine.is_process and opts.engine.is_virtual then
+      retries.watch_peers(world, warn) -- a script is quick enough without that
+    end
     return services.add_all(world, opts.seed, warn)
   end,
   target = function(cluster) return cluster end,

@@ -1,8 +1,9 @@
---- Notices a node that repeats a failing request to a service without a pause, and then lets the
+--- Notices a node that repeats a failing request without a pause, and then lets the
 --- errors to that request wait. A slow reply is legal, so the verdict stays honest. But virtual
 --- time would need minutes for the millions of messages of such a run.
 
 local format = require "sim.base.format"
+local lists = require "sim.base.lists"
 local value = require "sim.base.value"
 
 local retries = {
@@ -14,6 +15,8 @@ local MANY = 1000 -- equal errors, at which it looks at their pace
 local WITHIN_US = 2000000 -- for so many; a loop with a pause takes longer
 local PER_REQUEST = 10 -- times the requests of clients meanwhile, which may each cause one
 local DELAY = 0.25 -- seconds
+local SAMPLED = 4000 -- messages between nodes that world:samples covers
+local ERROR_SHARE = 0.4 -- of them; each error has its request
 local QUOTED = 100 -- columns
 
 ---@param body table
@@ -24,6 +27,20 @@ local function without_id(body)
     copy[key] = key ~= "msg_id" and field or nil
   end
   return format.cut(value.text(copy), QUOTED)
+end
+
+---@param warn fun(kind: string, node: string, text: string, summary: string)
+---@param src string
+---@param dest string
+---@param body table of the request
+---@param reply table
+local function report(warn, src, dest, body, reply)
+  local why = format.cut(tostring(reply.text or "no text"), QUOTED)
+  warn(retries.KIND, src, ("it sent %s to %s thousands of times, without a pause, and got error %s "
+    .. "(%s). From then on each such error took up to %g s"):format(without_id(body), dest,
+    value.text(reply.code), why, DELAY),
+    format.clean(("%s retries a failing %s without a pause (%s)"):format(src,
+      format.cut(tostring(body.type), QUOTED), why)))
 end
 
 --- Returns a function that takes each error of a service, and returns the seconds that it waits.
@@ -52,13 +69,73 @@ function retries.watch(world, warn)
       and (asked - streak.asked) * PER_REQUEST < MANY
     streak.at_us, streak.asked = now_us, asked
     if streak.is_endless then
-      warn(retries.KIND, src, ("it sent %s to %s again and again, without a pause, and got error "
-        .. "%d (%s) %s times. From then on each such error took %g s"):format(without_id(body),
-        service, reply.code, reply.text, format.whole(streak.count), DELAY),
-        ("%s retries a failing %s without a pause (%s)"):format(src, body.type, reply.text))
+      report(warn, src, service, body, reply)
     end
     return nil
   end
+end
+
+-- Lets the errors on a link wait, and passes them on at intervals.
+---@param world table
+---@param src string
+---@param dest string
+local function slow_down(world, src, dest)
+  local hold = world:hold(src, dest, "all", "error")
+  world:after(DELAY, function()
+    world:release(hold)
+    slow_down(world, src, dest)
+  end)
+end
+
+-- The latest errors from one node to another, if they are a large part of all messages; and one of
+-- the requests that the first one answers.
+---@param world table
+---@return table[] errors
+---@return table? request
+local function latest_errors(world)
+  local lines = world:samples()
+  local messages = lists.map(lines, function(line)
+    local message = value.decode(line) -- a long line is cut
+    return type(message) == "table" and type(message.body) == "table" and message or nil
+  end)
+  local errors = lists.filter(messages, function(message)
+    return message.body.type == "error" and message.body.in_reply_to ~= nil
+  end)
+  local request = errors[1] and lists.filter(messages, function(message)
+    return message.src == errors[1].dest and message.dest == errors[1].src
+      and message.body.type ~= "error"
+  end)[1]
+  return errors, #errors >= ERROR_SHARE * #lines and request or nil
+end
+
+--- Does the same for requests from node to node, by a sample of the messages.
+---@param world table
+---@param warn fun(kind: string, node: string, text: string, summary: string)
+function retries.watch_peers(world, warn)
+  local before, before_us, is_slow = world:counts(), world:now_us(), {}
+  local function look()
+    local now = world:counts()
+    local sent = now.servers.sent - before.servers.sent
+    local asked = now.clients.sent - before.clients.sent
+    local is_quick = world:now_us() - before_us < 2 * WITHIN_US
+    local errors, request
+    if sent >= SAMPLED and is_quick and asked * PER_REQUEST < sent then
+      errors, request = latest_errors(world)
+    end
+    for _, err in ipairs(request and errors or {}) do
+      local link = ("%s %s"):format(err.src, err.dest)
+      -- A node may have written any src, and the world refuses one that it does not know.
+      is_slow[link] = is_slow[link] or pcall(slow_down, world, err.src, err.dest)
+    end
+    if request then
+      report(warn, request.src, request.dest, request.body, errors[1].body)
+    end
+    if sent >= SAMPLED or not is_quick then
+      before, before_us = now, world:now_us()
+    end
+    world:after(DELAY, look)
+  end
+  world:after(DELAY, look)
 end
 
 return retries
