@@ -59,6 +59,14 @@ describe("./sim challenge in a folder", function()
     assert.matches(" 6a .* 3e ", sim("heavy", "challenge . --seeds 2").err)
   end)
 
+  it("has no note on the commands of earlier releases", function()
+    sim("source", "--version")
+    sh:write("source/echo.c", "int main(void) { return 1; }\n")
+    local ran = sim("source", "challenge 1 --seeds 1")
+    assert.equal(1, ran.status)
+    assert.not_matches("earlier release", ran.err)
+  end)
+
   it("judges each program before it builds the next", function()
     sim("built", "new 3a")
     for _, name in ipairs({ "echo", "unique_ids", "kafka_5a" }) do
