@@ -54,6 +54,7 @@ local MAX_PRINTED = 40 -- operations in the command that it prints
 local FEW_FAULTS, FEW_OPERATIONS = 4, 4
 local LARGE, VERY_LARGE = 8, 20 -- faults or operations
 local REDRAWS = 2
+local APART_US = 2000000 -- operations that do not overlap
 local TELLING = 1 -- seconds
 local SINGLES_BUDGET = 2 -- times that of the other steps
 
@@ -214,26 +215,41 @@ local function keep_journal(world)
   world:journal() -- turns it on
 end
 
--- Runs the best scenario without its last fault. Returns that run if it passes, and the fault.
-local function without_last_fault(trials)
-  local rest = lists.append({}, trials.best.faults or {})
-  local last = 1
+-- The best scenario without its last fault; or, if it has none, with one operation after the other.
+-- Also returns how a story says that.
+local function harmless_variant(trials)
+  local best, rest, last = trials.best, lists.append({}, trials.best.faults or {}), 1
   for at, fault in ipairs(rest) do
     last = fault.from_us >= rest[last].from_us and at or last
   end
-  local fault = rest[1] and table.remove(rest, last)
-  local run = fault and machine.wait(0)
-    and runner.run(scenario.describe(scenario.with(trials.best, { faults = rest })), keep_journal)
+  if rest[1] then
+    local fault = table.remove(rest, last)
+    return scenario.with(best, { faults = rest }),
+      ("Without the %s at %s"):format(fault.name, format.seconds(fault.from_us * 1000))
+  elseif best.load and best.load[2] and not trials.run.faults[1] then
+    local load = {}
+    for at, request in ipairs(best.load) do
+      load[at] = scenario.with(request, { time_us = at * APART_US })
+    end
+    return scenario.with_options(scenario.with(best, { load = load }),
+      { ["time-limit"] = #load * APART_US // 1000000 + 1 }), "If no operations overlap"
+  end
+end
+
+-- Returns a run like the best one that passes, if it finds one.
+local function passing_run(trials)
+  local variant, condition = harmless_variant(trials)
+  local run = variant and machine.wait(0) and runner.run(scenario.describe(variant), keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted and finding.kind(run) ~= trials.rule then
-    return { run = run, fault = fault.name, from_us = fault.from_us }
+    return { run = run, condition = condition }
   end
 end
 
 -- Runs the best scenario once more, to see its messages. Without time for that, the story has none.
 -- Also returns where two runs of it part, if it does not repeat.
 local function story_of(trials)
-  local passing = not trials.run.opts.engine.server and without_last_fault(trials) or nil
+  local passing = not trials.run.opts.engine.server and passing_run(trials) or nil
   local run = machine.wait(0) and runner.run(trials.run.opts, keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted then

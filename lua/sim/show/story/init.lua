@@ -24,11 +24,10 @@ local verdicts = require "sim.verdict"
 ---@field node string? where it happened
 ---@field arrows sim.Arrow[]? the messages of which it tells
 
---- The same run without its last fault, in which the rule holds.
+--- Nearly the same run, in which the rule holds.
 ---@class sim.Passing
 ---@field run sim.Run with a journal
----@field fault string the name of that fault
----@field from_us integer when it began
+---@field condition string how it differs, such as "Without the partition at 1.000 s"
 
 local story = {}
 
@@ -300,7 +299,9 @@ local function tell_messages(run, teller, anchors, evidence, passing)
   end
   if passing then
     teller:first_difference(passing, run)
-    teller:differences(reached, run)
+    local last = lists.filter(run.history, function(op) return op.complete_us == end_us end)[1]
+    teller:differences(reached, run,
+      last and run.rules.operations[last.f].is_read and last.invoke_us or math.huge)
   end
   if is_stuck then
     teller:stuck(problem.node, run.duration_us)

@@ -195,14 +195,13 @@ function Teller:first_difference(passing, run)
     end
   end
   local twin = self.difference.twin_of(first)
-  local instead = "it sends no such message"
-  if twin and (first.is_clients or math.abs(twin.sent_us - first.sent_us) <= LATE_US) then
-    instead = "that is " .. self.describe(twin, first)
+  if twin and not first.is_clients and math.abs(twin.sent_us - first.sent_us) > LATE_US then
+    twin = nil
   end
-  self.add(first.sent_us, "difference", ("the first difference: %s %s. Without the %s at %s, %s")
+  self.add(first.sent_us, "difference", ("the first difference: %s %s. %s, %s")
     :format(first.src, first.is_clients and "answers " .. self:words(first)
-      or ("sends %s to %s"):format(self:words(first), first.dest), passing.fault,
-      format.seconds(passing.from_us * 1000), instead),
+      or ("sends %s to %s"):format(self:words(first), first.dest), passing.condition,
+      twin and "that is " .. self.describe(twin, first) or "it sends no such message"),
     first.src, not first.is_clients and { arrow_of(first) } or nil)
   self.is_told[first] = first.received_us and not first.reply or nil
   for _, cause in ipairs(lineage.triggers(self.journal, first, run)) do
@@ -212,15 +211,17 @@ function Teller:first_difference(passing, run)
   end
 end
 
---- Follows the difference: tells the messages that differ and can have reached some events.
+--- Follows the difference: tells the messages that differ and can have reached some events. If a
+--- message that both runs have has set one off, it was handled differently, so that comes too.
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
-function Teller:differences(anchors, run)
+---@param until_us number later messages only show the damage
+function Teller:differences(anchors, run, until_us)
   local is_before, lines = lineage.past(self.journal, anchors), {}
   for _, message in ipairs(self.difference.messages) do
     local is_new = not (self.is_told[message] or message.is_clients or message.src == message.dest
       or message.request and self:differs(message.request) and is_before[message.request])
-    if is_new and is_before[message]
+    if is_new and is_before[message] and (message.sent_us < until_us or #lines < FIRST_DIFFERENCES)
       and not (lines[1] and are_one_broadcast(lines[#lines], message)) then
       lines[#lines + 1] = message
     end
@@ -232,6 +233,10 @@ function Teller:differences(anchors, run)
         self.add(first.sent_us, "message", ("%d more messages differ"):format(left_out))
       end
     else
+      local cause = lineage.triggers(self.journal, first, run)[1]
+      if cause and not cause.is_clients and not self:differs(cause) then
+        self:exchange(cause, run)
+      end
       self:exchange(first, run)
     end
   end
