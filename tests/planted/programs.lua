@@ -10,13 +10,19 @@ local PROTOCOLS = {
   { name = "caspaxos", easy = { half = true, read_skips_accept = true },
     "promise_unsynced", "accept_unsynced", "accept_keeps_promise", "half", "read_skips_accept",
     "failed_cas_skips_accept", "retry_after_accept" },
-  { name = "chain", has_no_facts = true, easy = { early_tail = true },
+  { name = "chain", has_no_facts = true, has_marks = true, easy = { early_tail = true },
     "stale_tail", "early_tail", "old_epoch", "skips_gap", "dirty_refusal" },
-  { name = "viewstamped", has_no_facts = true, easy = {},
+  { name = "viewstamped", has_no_facts = true, has_marks = true, easy = {},
     "longest_log", "late_prepare", "truncates_early", "keeps_old_log", "stale_start_view" },
   { name = "slots", has_marks = true, easy = { ignores_promise = true, shared_ballots = true },
     "ignores_promise", "accept_keeps_promise", "old_prepare_counts", "old_accept_counts",
     "duplicate_counts", "shared_ballots", "takes_any_value" },
+  -- The search was not tuned on these two.
+  { name = "coherence", has_no_facts = true, has_marks = true, easy = {},
+    "late_fill", "gives_up", "no_dedup", "old_ack", "fill_in_write" },
+  { name = "two_phase", options = " -w txn-list-append", has_no_facts = true, has_marks = true,
+    easy = {},
+    "frees_reads", "shard_times_out", "prepares_again", "presumes_abort", "silence_is_yes" },
 }
 
 local LIBRARIES = { "etcd", "hashicorp", "libraft" }

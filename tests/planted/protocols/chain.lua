@@ -16,6 +16,7 @@
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local marks = require "marks"
 local node = require "hearsay"
 
 local bug = node.parameters({ bug = "none" }, ...).bug
@@ -160,6 +161,8 @@ node.on("update", function(msg)
   local is_taken = body.epoch == config.epoch or bug == "old_epoch" and body.epoch < config.epoch
   if not is_taken or not place() then
     return
+  elseif body.epoch ~= config.epoch then
+    marks.mishandled(msg)
   end
   local is_new = synced < config.epoch
   if is_new and body.first > 1 then
@@ -170,6 +173,9 @@ node.on("update", function(msg)
   for i, command in ipairs(body.entries) do
     local index = body.first + i - 1
     if index == #log + 1 or bug == "skips_gap" and index > #log then
+      if index > #log + 1 then
+        marks.mishandled(msg)
+      end
       append(command)
     end
   end
@@ -191,6 +197,7 @@ node.on("submit", function(msg)
     return
   elseif bug == "dirty_refusal" and command.type == "cas" and not results[command.id]
     and values[command.key] ~= command.from then
+    marks.mishandled(msg)
     results[command.id] = execute(command)
     return answer(command, results[command.id])
   end
@@ -201,6 +208,9 @@ end)
 node.on("query", function(msg)
   local epoch = config.epoch
   if place() == #config.chain and (synced == epoch or bug == "early_tail") then
+    if synced ~= epoch or bug == "stale_tail" then
+      marks.mishandled(msg)
+    end
     local reply = execute(msg.body.command)
     if bug == "stale_tail" or ask_master() and config.epoch == epoch then
       answer(msg.body.command, reply)

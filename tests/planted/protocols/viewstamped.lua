@@ -12,6 +12,7 @@
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local marks = require "marks"
 local node = require "hearsay"
 
 local bug = node.parameters({ bug = "none" }, ...).bug
@@ -123,12 +124,15 @@ local function follow(msg)
   local body = msg.body
   if bug == "late_prepare" and not is_normal and body.view == last_normal and body.command
     and body.op == #log + 1 then
+    marks.mishandled(msg)
     log[body.op] = body.command
     return node.send(msg.src, { type = "prepare_ok", view = body.view, op = #log })
   elseif is_ahead(body) then
     if bug == "truncates_early" then
+      marks.mishandled(msg)
       enter(body.view, prefix(log, commit))
     elseif bug == "keeps_old_log" then
+      marks.mishandled(msg)
       enter(body.view, log)
     end
     return node.send(msg.src, { type = "get_state", view = body.view })
@@ -222,6 +226,11 @@ node.on("do_view_change", function(msg)
       highest = math.max(highest, offers[id].commit)
     end
   end
+  for _, id in ipairs(node.ids) do
+    if offers[id] and offers[id].last_normal > best.last_normal then
+      marks.mishandled({ src = id, body = offers[id] })
+    end
+  end
   enter(view, best.log)
   commit_up_to(highest)
   broadcast({ type = "start_view", view = view, log = log, commit = commit })
@@ -230,6 +239,9 @@ end)
 node.on("start_view", function(msg)
   local body = msg.body
   if is_ahead(body) or bug == "stale_start_view" and body.view == view then
+    if not is_ahead(body) then
+      marks.mishandled(msg)
+    end
     enter(body.view, body.log)
     acknowledge(body)
   end
