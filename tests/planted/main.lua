@@ -24,6 +24,7 @@ end
 local IS_QUICK = setting("QUICK")
 local FIRST, SEEDS = tonumber(setting("SEED", 1)), tonumber(setting("SEEDS", 1000))
 local OPTIONS = "--json " .. setting("OPTIONS", "")
+local REACTION_US = 100000
 local BROKEN_FACTS = 5 -- seeds for `seen`
 local FACTS = setting("FACTS", IS_QUICK and "with")
 local COLUMNS = FACTS and { FACTS } or { "without", "with" }
@@ -52,14 +53,14 @@ local function test(sh, command)
   return sh:run(command .. " --json --no-report", { cwd = sh.folder })
 end
 
--- Whether a story has a message that a mark names. A node may act some time after the arrival.
-local function has_message(story, name, measure, start_us)
+-- Whether a story has the message of a mark at a time. A node may act a little after the arrival.
+local function has_message(story, name, time_us)
   local how, src, dest, kind = name:match("^(%l+) (%S+) (%S+) (%S+)$")
   for _, event in ipairs(story) do
     for _, arrow in ipairs(event.arrows or {}) do
-      local at = arrow.received and arrow.received / 1e9 + start_us / 1e6
-      local fits = how == "missed" and (not at or at >= measure.min)
-        or how == "mishandled" and at and at >= measure.min - 0.25 and at <= measure.max + 0.001
+      local waited_us = arrow.received and time_us - arrow.received // 1000
+      local fits = how == "missed" and (not waited_us or waited_us < 0)
+        or how == "mishandled" and waited_us and waited_us >= 0 and waited_us <= REACTION_US
       if fits and arrow.src == src and arrow.dest == dest and arrow.kind == kind then
         return true
       end
@@ -70,13 +71,15 @@ end
 
 -- Returns "yes" or "NO"; nil if the bug has marked no message.
 local function judge_story(sh, bug, shrunk, facts)
-  local results = bug.has_marks and plant.with(sh, bug, function()
-    return json.decode(test(sh, shrunk.command).out)
+  local run = bug.has_marks and plant.with(sh, bug, function()
+    test(sh, shrunk.command)
+    return json.decode(sh:read("store/latest/run.json"))
   end, facts == "without") or {}
   local word
-  for name, measure in pairs(results.measures or {}) do
-    local is_there = has_message(shrunk.story, name, measure, results["start-us"])
-    word = (is_there or word == "yes") and "yes" or "NO"
+  for name, picture in pairs(run.measure_pictures or {}) do
+    for _, dot in ipairs(picture.dots) do
+      word = (word == "yes" or has_message(shrunk.story, name, dot[1])) and "yes" or "NO"
+    end
   end
   return word
 end

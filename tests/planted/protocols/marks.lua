@@ -7,12 +7,12 @@ local marks = {}
 
 --- The node has just done the wrong thing with a message.
 function marks.mishandled(msg)
-  node.measure(("mishandled %s %s %s"):format(msg.src, node.id, msg.body.type), node.now())
+  node.measure(("mishandled %s %s %s"):format(msg.src, node.id, msg.body.type))
 end
 
 --- The node has gone on without a message that had to arrive.
 function marks.missed(src, dest, kind)
-  node.measure(("missed %s %s %s"):format(src, dest, kind), node.now())
+  node.measure(("missed %s %s %s"):format(src, dest, kind))
 end
 
 return marks
