@@ -97,6 +97,13 @@ describe("a search", function()
     assert.is_true(select(2, story:gsub("to lin%-kv, which answers", "")) >= 4)
   end)
 
+  it("tells a message that a node has sent to itself", function()
+    local story = story_of(sh.root .. "/tests/planted/protocols/coherence.lua bug=late_fill "
+      .. "--node-count 1 --concurrency 4 --rate 100 --latency 20 --latency-dist exponential "
+      .. "--no-head-of-line --time-limit 5")
+    assert.matches("n0 sends fetch[^.]* to n0, which answers fill", story)
+  end)
+
   it("says what a kill took from the disk", function()
     assert.matches("killed, and with it %d+ unsynced write", story_of(sh.root
       .. "/tests/sim/broken/kafka_acks_before_sync.lua --node-count 1 --rate 100 --time-limit 3 "

@@ -100,6 +100,23 @@ local function moment_of(run)
     + (has_slow_disk and SLOW_DISK_US or 0)
 end
 
+--- Whether a node sends a message to itself only as a part of a broadcast, or answers such a one.
+--- The other parts tell the same. Any other message to itself takes time too, and may be overtaken.
+---@param journal sim.Journal
+---@param message sim.Message
+---@return boolean
+function lineage.is_own_share(journal, message)
+  local sent = message.request or message
+  for id = sent.id - 1, sent.id + 1, 2 do
+    local other = journal.by_id[id]
+    if sent.src == sent.dest and other and other.src == sent.src and other.dest ~= sent.dest
+      and other.kind == sent.kind and math.abs(other.sent_us - sent.sent_us) < 1000 then
+      return true
+    end
+  end
+  return false
+end
+
 --- The messages that have set off the sending of another.
 ---@param journal sim.Journal
 ---@param message sim.Message
@@ -133,7 +150,7 @@ function lineage.past(journal, anchors)
   return past
 end
 
---- The messages between different servers that lead to some events, the closest first.
+--- The messages between servers that lead to some events, the closest first.
 ---@param journal sim.Journal
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
@@ -150,7 +167,7 @@ function lineage.trace(journal, anchors, run)
     for _, message in ipairs(level) do
       if not is_known[message] and not message.is_clients then
         is_known[message] = true
-        if message.src ~= message.dest then
+        if not lineage.is_own_share(journal, message) then
           found[#found + 1] = message
         end
         lists.append(earlier, lineage.triggers(journal, message, run))

@@ -219,7 +219,8 @@ end
 function Teller:differences(anchors, run, until_us)
   local is_before, lines = lineage.past(self.journal, anchors), {}
   for _, message in ipairs(self.difference.messages) do
-    local is_new = not (self.is_told[message] or message.is_clients or message.src == message.dest
+    local is_new = not (self.is_told[message] or message.is_clients
+      or lineage.is_own_share(self.journal, message)
       or message.request and self:differs(message.request) and is_before[message.request])
     if is_new and is_before[message] and (message.sent_us < until_us or #lines < FIRST_DIFFERENCES)
       and not (lines[1] and are_one_broadcast(lines[#lines], message)) then
