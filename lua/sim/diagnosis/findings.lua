@@ -103,9 +103,9 @@ function findings.headline(run)
   local wrong = defects.summary(run.results)
   local cause = table.concat(causes(run), ", ")
   if valid == true then
+    local doubts = lists.append(causes(run), { run.results.doubt })
     return wrong and "for Maelstrom, which overlooks a defect: " .. wrong
-      or cause ~= "" and "for Maelstrom, but " .. cause
-      or run.results.doubt and "for Maelstrom, but " .. run.results.doubt or good(run)
+      or doubts[1] and "for Maelstrom, but " .. table.concat(doubts, ", and ") or good(run)
   elseif valid == false then
     return table.concat(reasons(run), ", ")
   elseif run.interrupted then

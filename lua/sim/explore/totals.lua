@@ -98,8 +98,14 @@ end
 ---@param verdict sim.Verdict
 ---@return string
 local function why_unknown(verdict)
-  return verdict.limit
-    or table.concat(lists.append({ verdict.headline }, verdicts.notes(verdict)), ". ")
+  if verdict.limit then
+    return verdict.limit
+  end
+  local text = verdict.headline
+  for _, note in ipairs(verdicts.notes(verdict)) do
+    text = text .. (text:find("[.?]$") and " " or ". ") .. note
+  end
+  return text
 end
 
 --- Adds the outcome of a seed.

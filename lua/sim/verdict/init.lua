@@ -133,6 +133,9 @@ end
 function verdicts.in_search(run)
   local verdict = verdicts.plain(verdicts.of(run))
   if finding.verdict(run) == "unknown" or verdict.mark == "DOUBT" then
+    if verdict.mark == "DOUBT" then -- its headline goes on from the word VALID
+      verdict.headline = "valid " .. verdict.headline
+    end
     verdict.mark, verdict.valid = "UNKNOWN", "unknown"
     local excuse = finding.excuse(run)
     if excuse then
@@ -183,7 +186,8 @@ end
 ---@return string[]
 function verdicts.notes(verdict)
   return lists.map(verdict.rows, function(row)
-    return row.about == "nodes" and row.label .. ": " .. row.text or nil
+    local label = row.label == "" and "" or row.label .. ": "
+    return row.about == "nodes" and label .. row.text or nil
   end)
 end
 
