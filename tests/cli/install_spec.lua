@@ -29,7 +29,9 @@ describe("make install", function()
       sh:run(("mkdir -p %s && touch %s"):format(quote(prefix .. "/" .. name:match("(.*)/")),
         quote(prefix .. "/" .. name)))
     end
-    assert.same({ out = "", err = "", status = 0 }, make("install"))
+    local ran = make("install")
+    assert.same({ "", 0 }, { ran.err, ran.status })
+    assert.matches("^Installed [^\n]*/bin/hearsay %(hearsay ", ran.out)
   end)
 
   it("puts one program in bin", function()
@@ -41,7 +43,7 @@ describe("make install", function()
     local before = files()
     sh:run(("echo lib/hearsay/old >>%s && touch %s"):format(quote(home .. "/files"),
       quote(home .. "/old")))
-    assert.same({ out = "", err = "", status = 0 }, make("install"))
+    assert.equal(0, make("install").status)
     assert.same(before, files())
   end)
 

@@ -22,6 +22,12 @@ describe("./sim challenge in a folder", function()
     assert.matches("there is no challenge", sim("two", "challenge 9z").err)
   end)
 
+  it("refuses a folder without a program", function()
+    local ran = sim("empty", "challenge 3d")
+    assert.equal(254, ran.status)
+    assert.matches(". is a folder without a program; expected a Lua script", ran.err, 1, true)
+  end)
+
   it("finds the starters that new writes, also by the name of a workload", function()
     assert.matches("challenge 1 mine_1.py", sim("starters", "new echo --lang python").out)
     sim("starters", "new 4")

@@ -45,7 +45,6 @@ describe("./sim", function()
     ["shrink challenges/echo_1.lua --real-time"] = { 254, "shrink runs in virtual time" },
     ["watch nosuch.lua"] = { 254, "no such script: nosuch.lua" },
     ["challenge 3f x.lua"] = { 254, 'there is no challenge "3f"; ./sim challenge lists ' },
-    ["challenge 3d"] = { 254, "expected a program, as in ./sim challenge 3d mine.lua\n" },
     ["compare"] = { 254, "expected a script, as in ./sim compare " },
     ["compare challenges/echo_1.lua nosuch.lua"] = { 254, "no such script: nosuch.lua" },
     ["compare challenges/echo_1.lua -w nosuch.lua"] = { 254, "--workload nosuch.lua: expected " },
