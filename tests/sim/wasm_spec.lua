@@ -1,6 +1,7 @@
 -- Programs in WebAssembly, in virtual time. They need Node.js, and Go 1.21 to build them.
 
 local json = require "hearsay.json"
+local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local GO = tonumber(io.popen("go env GOVERSION 2>/dev/null"):read("a"):match("^go1%.(%d+)"))
@@ -45,13 +46,15 @@ describe("programs in WebAssembly", function()
 
   it("have a bug that the manual finds", function()
     local file <close> = assert(io.open("lua/sim/docs/go-bug.md"))
+    local prefix = reader.move_in("lua/sim/docs/go-bug.md", sh:path("page"))
     local compared = 0
     for command, shown in file:read("a"):gmatch("```sh\n([^`]+)```\n\n```text\n(.-)```") do
-      local out, at = sh:run((command:gsub("\n$", ""))).out, 1
+      local out, at = sh:run(prefix .. command:gsub("\n$", "")).out, 1
       for line in (shown:gsub("%.%.%.\n", "")):gmatch("[^\n]+\n") do
         local _, stop = out:find(line, at, true)
         at = assert(stop, ("no line %q in\n%s"):format(line, out))
       end
+      assert.not_matches("logs: [^\n]*%.go:", out) -- a story has no stack trace
       compared = compared + 1
     end
     assert.equal(2, compared)

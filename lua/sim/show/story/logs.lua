@@ -31,6 +31,17 @@ local function without_stamp(text)
   return text
 end
 
+-- Whether a node wrote a line as it crashed. The story has the crash's place, not its stack trace.
+---@param run sim.Run
+---@param id string
+---@param time_us integer since the load began
+---@return boolean
+local function is_at_crash(run, id, time_us)
+  return lists.filter(run.problems, function(problem)
+    return problem.crash and problem.node == id and problem.time // 1000 - time_us <= NEAR_US
+  end)[1] ~= nil
+end
+
 --- Reads the lines that have a time, while the world of a run is open.
 ---@param run sim.Run
 ---@return sim.LogLine[]
@@ -39,9 +50,9 @@ function logs.read(run)
   for _, id in ipairs(run.opts.nodes) do
     for _, line in ipairs(run.world:timed_log(id)) do
       local text = without_stamp(line.text:gsub("\27%[[%d;]*m", ""):match("[^\r\n]*"))
-      if text:find("%S") and text:sub(1, #OWN) ~= OWN then
-        lines[#lines + 1] = { node = id, time_us = line.time_us - run.start_us, text = text,
-          place = #lines }
+      local time_us = line.time_us - run.start_us
+      if text:find("%S") and text:sub(1, #OWN) ~= OWN and not is_at_crash(run, id, time_us) then
+        lines[#lines + 1] = { node = id, time_us = time_us, text = text, place = #lines }
       end
     end
   end
