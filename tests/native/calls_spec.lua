@@ -159,7 +159,7 @@ describe("a native program in virtual time", function()
   it("ends the run if it exits or crashes, with its last words", function()
     assert.matches("^n0 exited with status 3", ending(run("leave")))
     assert.matches("^n0 was killed by signal 11 .*last words", ending(run("crash")))
-    assert.matches("n0 exited with status 127.*no%-such%-program could not be started",
+    assert.matches("^n0 could not be started.*no%-such%-program .*No such file",
       ending(sh.test("-w echo --node-count 1 --bin no-such-program")))
   end)
 
