@@ -40,13 +40,14 @@ local function tutorial(examples)
   for section in text:gmatch("%z([^\0]+)") do
     local number, title = section:match("^(%d+)%. ([^\n]+)")
     local name, code = section:match("\n```lua (%S+)\n(.-)```")
-    local options = name and section:match("%./sim test " .. name:gsub("%p", "%%%0") .. " ([^\n]*)")
+    local options = name and section:match("hearsay test " .. name:gsub("%p", "%%%0") .. " ([^\n]*)")
     if options then
       examples[#examples + 1] = { group = "Tutorial", name = "step-" .. number,
         title = ("Step %s. %s"):format(number, title),
         script = code, options = options }
     end
   end
+  assert((examples[#examples] or {}).group == "Tutorial", "found no step in the tutorial")
 end
 
 local function variants(examples)

@@ -28,7 +28,7 @@ export function command(script, options, examples, graph) {
   const write = (name, text) => `cat >${name} <<'END'\n${text.replace(/\n?$/, "\n")}END\n`;
   const { path } = examples.find((e) => e.script === script) || {};
   return (graph === undefined ? "" : write("graph.lua", graph))
-    + (path ? "" : write("mine.lua", script)) + `./sim test ${path ?? "mine.lua"} ${options}\n`;
+    + (path ? "" : write("mine.lua", script)) + `hearsay test ${path ?? "mine.lua"} ${options}\n`;
 }
 
 // Returns {script, options, graph, example}: the example that the script was made from, or {}.

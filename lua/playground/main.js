@@ -67,7 +67,7 @@ function draw(root, data, shared) {
   }, { title: fault.help }));
   const byHand = h("span", { class: "by-hand" }); // see strike.js
   const options = h("input", { type: "text", class: "options", spellcheck: "false",
-    "aria-label": "Options of ./sim test", onchange: () => { showOptions(); runAll(); } });
+    "aria-label": "Options of hearsay test", onchange: () => { showOptions(); runAll(); } });
   const sliderBox = h("div", { class: "sliders" }), traceBox = h("div", { class: "trace" });
   const scoreBox = h("div", { class: "scores" });
   const editorBox = h("div", { class: "editor" }), resultBox = h("div", { class: "result" });
@@ -81,7 +81,7 @@ function draw(root, data, shared) {
       panes.dataset.view = VIEWS[i];
     })),
     h("div", { class: "script" }, editorBox,
-      h("div", { class: "command" }, h("code", {}, "./sim test mine.lua"), options,
+      h("div", { class: "command" }, h("code", {}, "hearsay test mine.lua"), options,
         copyButton("Copy as command", () =>
           command(editor.text(), options.value, examples, graph.text())))),
     h("div", { class: "happened" }, progress, problem, resultBox));

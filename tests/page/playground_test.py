@@ -190,7 +190,7 @@ class PlaygroundTest(PageCase):
         copy = "Object.defineProperty(navigator, 'clipboard', {value: {writeText: t => window.said = t}})"
         b.run(copy)
         b.click(".command button")
-        self.assertEqual("./sim test challenges/broadcast_3c.lua -w broadcast --node-count 5 --rate 10 "
+        self.assertEqual("hearsay test challenges/broadcast_3c.lua -w broadcast --node-count 5 --rate 10 "
                          "--time-limit 20 --nemesis partition\n", b.run("return window.said"))
         b = self.open("#step-1")
         b.run(copy)
@@ -198,7 +198,8 @@ class PlaygroundTest(PageCase):
         with tempfile.TemporaryDirectory() as folder:
             for name in ("sim", "lua"):
                 os.symlink(os.path.join(ROOT, name), os.path.join(folder, name))
-            done = subprocess.run(["sh", "-c", b.run("return window.said")], cwd=folder, check=True,
+            command = 'hearsay() { ./sim "$@"; }; ' + b.run("return window.said")
+            done = subprocess.run(["sh", "-c", command], cwd=folder, check=True,
                                   stdout=subprocess.PIPE, text=True)
         self.assertIn(self.shown_fingerprint(), done.stdout)
 
