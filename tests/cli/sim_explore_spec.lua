@@ -42,7 +42,8 @@ describe("./sim explore", function()
     assert.matches("^seed (%d+): INVALID: [^\n]* lost\n%1 seeds?: %d+ valid, 1 invalid, ",
       ran.out)
     assert.matches("2 nodes, 1 fault, 1 operation.\n\n +[%d.]+ s  partition: n%d | n%d\n"
-      .. ".* gets broadcast %d+: ok\n.* sends flood {value=%d+} to n%d, which is lost\n.* Lost: value ",
+      .. ".* gets broadcast %d+: ok\n.* sends flood {value=%d+} to n%d, which is lost\n"
+      .. ".* Lost: value ",
       ran.out)
     assert.matches("The cause is partition: .* Maelstrom could%sproduce%sthis%srun.", ran.out)
     assert.equal(1, test(ran.out:match("%./sim test [^\n]+")).workload["lost-count"])
