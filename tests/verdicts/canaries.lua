@@ -114,7 +114,7 @@ function commands.test(at, c)
     "the status does not fit the mark " .. record.mark)
   local checked = at:run("./sim check")
   expect(checked.status == ran.status and checked.out:find(record.headline, 1, true)
-    and (checked.out:find("^! ") ~= nil) == (SIGNS[record.mark] == "!"), checked,
+    and (("\n" .. checked.out):find("\n! ") ~= nil) == (SIGNS[record.mark] == "!"), checked,
     "check does not have the mark " .. record.mark)
   if ran.text:find("the canary has died") then
     expect(has_struck(record.faults, c.fault), ran, "the canary has died of an idle fault")

@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { TICK_MS = 1, PERIOD_MS = 50 };
+enum { TICK_MS = 1, PERIOD_MS = 50, WRITES = 32, MIN_STALL_US = 16 };
 
 static const char *symptom;
 
@@ -81,6 +81,17 @@ static void serve(void)
   }
 }
 
+/* Gives stalls many calls to strike, and times each, since one may be very short. */
+static void look_for_stalls(int file)
+{
+  for (int i = 0; i < WRITES; i++) {
+    const long long before_us = now_us(CLOCK_MONOTONIC);
+    if (write(file, "x", 1) != 1)
+      exit(2);
+    notice("stalled", now_us(CLOCK_MONOTONIC) - before_us >= MIN_STALL_US);
+  }
+}
+
 int main(int argc, char **argv)
 {
   symptom = argv[argc - 1];
@@ -100,5 +111,7 @@ int main(int argc, char **argv)
     const long long busy_us = now_us(CLOCK_MONOTONIC) - woken_us;
     notice("slow-sync", busy_us > 50000);
     notice("stalled", busy_us > 1000);
+    if (is("stalled"))
+      look_for_stalls(file);
   }
 }
