@@ -40,7 +40,8 @@ local function tutorial(examples)
   for section in text:gmatch("%z([^\0]+)") do
     local number, title = section:match("^(%d+)%. ([^\n]+)")
     local name, code = section:match("\n```lua (%S+)\n(.-)```")
-    local options = name and section:match("hearsay test " .. name:gsub("%p", "%%%0") .. " ([^\n]*)")
+    local command = name and "hearsay test " .. name:gsub("%p", "%%%0")
+    local options = command and section:match(command .. " ([^\n]*)")
     if options then
       examples[#examples + 1] = { group = "Tutorial", name = "step-" .. number,
         title = ("Step %s. %s"):format(number, title),

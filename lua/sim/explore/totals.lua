@@ -101,11 +101,11 @@ local function why_unknown(verdict)
   if verdict.limit then
     return verdict.limit
   end
-  local text = verdict.headline
+  local reason = verdict.headline
   for _, note in ipairs(verdicts.notes(verdict)) do
-    text = text .. (text:find("[.?]$") and " " or ". ") .. note
+    reason = reason .. (reason:find("[.?]$") and " " or ". ") .. note
   end
-  return text
+  return reason
 end
 
 --- Adds the outcome of a seed.
