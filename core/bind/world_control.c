@@ -321,6 +321,7 @@ static int timed_log(lua_State *L)
  * @treturn[1] integer when, as `now_us` has it
  * @treturn[1] boolean whether the world stopped reading the node for it
  * @treturn[1] boolean whether it is about a message to a node that had not had its init
+ * @treturn[1] boolean whether it is about a client that had left
  * @treturn[2] nil when there is none */
 static int warning(lua_State *L)
 {
@@ -329,9 +330,10 @@ static int warning(lua_State *L)
     return 0;
   lua_pushstring(L, m->warning.text);
   lua_pushinteger(L, m->warned_us);
-  lua_pushboolean(L, m->warning_kind == WARNING_MUTED);
+  lua_pushboolean(L, m->warning_kind == WARNING_MUTED || m->warning_kind == WARNING_LATE);
   lua_pushboolean(L, m->warning_kind == WARNING_EARLY);
-  return 4;
+  lua_pushboolean(L, m->warning_kind == WARNING_LATE);
+  return 5;
 }
 
 static const char *name_of_note(enum turn_note kind)

@@ -56,6 +56,7 @@ struct member_kind {
 
 enum member_warning {
   WARNING_MUTED, /* it wrote a line that cannot be delivered, and the world stopped reading it */
+  WARNING_LATE,  /* the same, for a message to a client that had left */
   WARNING_EARLY, /* it wrote to the first node before that one had its init */
   WARNING_UNREAD /* it does not read its input */
 };

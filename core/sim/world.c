@@ -125,11 +125,11 @@ void world_warn(struct member *m, enum member_warning kind, const char *format, 
 }
 
 /* Maelstrom stops reading a node after a line that it cannot deliver. The run goes on. */
-static void mute(struct member *m, const char *why, struct slice line)
+static void mute(struct member *m, enum member_warning kind, const char *why, struct slice line)
 {
   m->is_muted = 1;
   m->warning.text[0] = '\0'; /* this one matters more */
-  world_warn(m, WARNING_MUTED, "%s, and was ignored from then on, as in Maelstrom: %.*s", why,
+  world_warn(m, kind, "%s, and was ignored from then on, as in Maelstrom: %.*s", why,
              (int)line.length, line.data);
 }
 
@@ -148,7 +148,7 @@ static void mute_for(struct member *m, const char *what, struct slice name, stru
   int was_there = network_find(&m->world->network, name) != NULL;
   error_set(&why, "%s %.*s, which %s", what, (int)name.length, name.data,
             was_there ? "has left" : "does not exist");
-  mute(m, why.text, line);
+  mute(m, was_there ? WARNING_LATE : WARNING_MUTED, why.text, line);
 }
 
 /* Maelstrom starts n0 after the others. It stops reading a node that wrote to n0 before. */
@@ -241,7 +241,7 @@ void world_take_line(struct member *m, struct slice line)
   if (envelope_read(&w->heard, line, &e) != 0) {
     struct error why;
     error_set(&why, "it wrote a line that is not a message (%s)", e.text);
-    mute(m, why.text, line);
+    mute(m, WARNING_MUTED, why.text, line);
     return;
   }
   struct slice src = w->heard.src, dest = w->heard.dest;

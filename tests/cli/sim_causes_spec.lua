@@ -98,6 +98,35 @@ describe("the cause of a failure is", function()
     assert.not_matches("partition", rows_of(run))
   end)
 
+  describe("a node that is no longer read", function()
+    local function run_with(mistake)
+      return bench.run(([[
+        local values = require("hearsay.seen").new()
+        node.on("topology", function() return { type = "topology_ok" } end)
+        node.on("broadcast", function(msg)
+          values:add(msg.body.message)
+          if msg.body.message == 10 then %s end
+          return { type = "broadcast_ok" }
+        end)
+        node.on("read", function() return { type = "read_ok", messages = values } end)]])
+        :format(mistake), "--node-count 1 --concurrency 2 --rate 10 --time-limit 15")
+    end
+
+    it("after a late answer, with the time-out", function()
+      local run = run_with("node.sleep(6)")
+      assert.matches("n0 was ignored for answering too late at %d+%.%d+ s",
+        verdicts.of(run).headline)
+      assert.matches("times out, here after 5 s. Does a handler wait", rows_of(run))
+    end)
+
+    it("after a message to nobody", function()
+      local run = run_with('node.send("n77", { type = "news" })')
+      assert.matches("n0 was ignored for a line that could not be delivered at",
+        verdicts.of(run).headline)
+      assert.not_matches("Does a handler wait", rows_of(run))
+    end)
+  end)
+
   it("no silence of a node that only a fault keeps from answering", function()
     local run = bench.run("challenges/lin_kv.lua",
       "--node-count 3 --concurrency 6 --rate 20 --time-limit 20 --faults pause:n1@5-20")

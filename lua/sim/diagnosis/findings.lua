@@ -6,6 +6,7 @@ local convergence = require "sim.checkers.convergence"
 local defects = require "sim.diagnosis.defects"
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
+local ignored = require "sim.diagnosis.ignored"
 local lists = require "sim.base.lists"
 local replies = require "sim.diagnosis.replies"
 local retries = require "sim.services.retries"
@@ -40,13 +41,20 @@ local function message_of(run, f)
   return (workloads.get(run.workload).operations[f] or {}).message or f
 end
 
--- Lists the behaviour of nodes that causes the rest: endless retries, and silence.
+-- The summaries of a kind of warning.
+local function summaries(run, kind)
+  return lists.map(run.warnings, function(of) return of.kind == kind and of.summary or nil end)
+end
+
+-- Lists the behaviour of nodes that explains every time-out: endless retries, and silence.
+local function stalls(run)
+  return lists.append(summaries(run, retries.KIND), { (silence.summary(run)) })
+end
+
+-- Lists what causes the rest. That a node is no longer read counts if it did not stall before.
 local function causes(run)
-  local found = lists.map(run.warnings, function(warning)
-    return warning.kind == retries.KIND and warning.summary or nil
-  end)
-  found[#found + 1] = silence.summary(run)
-  return found
+  local found = stalls(run)
+  return (found[1] or run.problems[1]) and found or summaries(run, ignored.KIND)
 end
 
 -- Lists why a run is invalid, in a few words each.
@@ -146,7 +154,7 @@ local function of_nodes(run)
   for _, f in ipairs(sorted.keys(by_f)) do
     local first = by_f[f]["first-error"]
     if first and first.name ~= "malformed_reply" then -- a warning covers it
-      local cause = not causes(run)[1] and replies.of_first(run, f)
+      local cause = not stalls(run)[1] and replies.of_first(run, f)
       add({ label = "No " .. message_of(run, f), severity = "error", kind = "no success",
         text = ("%s: %s%s"):format(first.node, printable(first.text),
           cause and "; " .. printable(cause) or "") })
@@ -166,6 +174,9 @@ local function of_nodes(run)
       text = count .. warning.node .. when .. ": " .. printable(warning.text),
       severity = IS_REMARK[warning.kind] and "remark" or "warning",
       log = warning.kind == "script errors" and ("node-logs/%s.log"):format(warning.node) or nil })
+    if warning.advice and not stalls(run)[1] then -- else that has its own advice
+      add({ label = "", kind = warning.kind, severity = "warning", text = warning.advice })
+    end
   end
   return found
 end

@@ -3,6 +3,7 @@
 ---   replies    why a node did not answer, and who ended a run early
 ---   losses     why a value was lost
 ---   silence    which nodes have stopped answering
+---   ignored    which nodes the world has stopped reading
 ---   defects    what is proven wrong although Maelstrom accepts it
 ---   ending     whether the run reached its end, and which nodes were checked then
 ---   our_limits whether a limit of the simulator or the machine is to blame
@@ -17,6 +18,7 @@
 local crashes = require "sim.program.crashes"
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
+local ignored = require "sim.diagnosis.ignored"
 local our_limits = require "sim.diagnosis.our_limits"
 local replies = require "sim.diagnosis.replies"
 local shortfall = require "sim.diagnosis.shortfall"
@@ -56,10 +58,11 @@ end
 ---@param run sim.Run
 local function collect_warnings(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
+  list[#list + 1] = ignored.warning(run)
   for _, id in ipairs(run.opts.nodes) do
     local text, time_us, is_ignored = world:warning(id)
-    if text then
-      warnings.add(list, is_ignored and "ignored nodes" or "warnings", id, time_us - start_us, text)
+    if text and not is_ignored then
+      warnings.add(list, "warnings", id, time_us - start_us, text)
     end
   end
   for _, id in ipairs(run.opts.nodes) do

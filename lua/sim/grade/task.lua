@@ -3,6 +3,7 @@
 local checkers = require "sim.checkers"
 local convergence = require "sim.checkers.convergence"
 local description = require "sim.options.description"
+local ignored = require "sim.diagnosis.ignored"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -103,7 +104,8 @@ local function collect_notes(run, attempt)
   end
   for _, row in ipairs(verdict.rows) do
     local is_warning = row.severity == "warning" and row.label ~= "" and row.kind ~= "journal"
-    if is_warning or row.about == "nodes" and row.severity == "error" then
+    local is_cause = row.about == "nodes" and row.severity == "error" or row.kind == ignored.KIND
+    if is_warning or is_cause then
       table.insert(attempt.notes, (row.label ~= "" and row.label .. ": " or "") .. row.text)
     end
     if is_warning then

@@ -42,6 +42,7 @@
 ---@field time integer? nanoseconds
 ---@field text string
 ---@field summary string? for the verdict
+---@field advice string? a further row
 ---@field our-limit "nothing"|"node"|"run"|nil it is no mistake, see sim.diagnosis.our_limits
 
 --- All times count from the beginning of the load. A stored run has no world and no cluster.

@@ -202,6 +202,7 @@ function a_world:timed_log(id) end
 ---@return integer|nil # when, as `now_us` has it
 ---@return boolean|nil # whether the world stopped reading the node for it
 ---@return boolean|nil # whether it is about a message to a node that had not had its init
+---@return boolean|nil # whether it is about a client that had left
 function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.

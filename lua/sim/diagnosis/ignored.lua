@@ -1,0 +1,66 @@
+--- Tells of the nodes that the world has stopped reading, as Maelstrom does after a line that it
+--- cannot deliver. Every later request to such a node times out, so this is a cause.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+
+local ignored = {}
+
+ignored.KIND = "ignored nodes"
+
+local NAMED = 4 -- nodes in a sentence
+local LATE = "A client leaves when its request times out, here after %g s. Does a handler wait for "
+  .. "other nodes, or for a lock, before it answers?"
+
+---@class sim.Ignored
+---@field node string
+---@field time_us integer since the load began
+---@field text string why, with the line
+---@field is_late boolean it has answered a request that had timed out
+
+---@param run sim.Run
+---@param node string
+---@param until_us integer
+---@return boolean
+local function has_timed_out(run, node, until_us)
+  return lists.filter(run.history, function(op)
+    return op.node == node and op.error and op.error.name == "timeout"
+      and op.complete_us <= until_us
+  end)[1] ~= nil
+end
+
+---@param run sim.Run
+---@return sim.Ignored[] found in the order of the nodes
+local function find(run)
+  return lists.map(run.opts.nodes, function(id)
+    local text, world_us, is_ignored, _, has_left = run.world:warning(id)
+    local time_us = is_ignored and world_us - run.start_us
+    return time_us and { node = id, time_us = time_us, text = text,
+      is_late = has_left and has_timed_out(run, id, time_us) } or nil
+  end)
+end
+
+--- The warning about them; nil if the world reads every node.
+---@param run sim.Run whose world is open
+---@return sim.Warning?
+function ignored.warning(run)
+  local found = find(run)
+  local first = found[1]
+  if not first then
+    return nil
+  end
+  local is_late, first_us = true, first.time_us
+  for _, of in ipairs(found) do
+    is_late, first_us = is_late and of.is_late, math.min(first_us, of.time_us)
+  end
+  local ids = lists.map(found, function(of) return of.node end)
+  return { kind = ignored.KIND, count = #found, node = first.node, time = first.time_us * 1000,
+    text = format.clean(first.text), advice = first.is_late and LATE:format(run.timeout) or nil,
+    summary = ("%s %s ignored for %s%s at %s"):format(
+      #ids > NAMED and format.count(#ids, "node") or format.join(ids, " and "),
+      ids[2] and "were" or "was",
+      is_late and "answering too late" or "a line that could not be delivered",
+      ids[2] and ", the first" or "", format.seconds(first_us * 1000)) }
+end
+
+return ignored
