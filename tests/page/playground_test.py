@@ -50,6 +50,14 @@ class PlaygroundTest(PageCase):
         self.assertGreater(asked, 50)
         self.assertAlmostEqual(asked, right - left, delta=0.1 * asked)
 
+    def test_the_caption_of_maelstroms_figures_stands_between_the_two_rows(self):
+        self.open()
+        true, caption, sampled = self.in_result(
+            "return ['.measures.true', '.sampled', '.sampled + .measures']"
+            ".map(selector => page.querySelector(selector).getBoundingClientRect().top)")
+        self.assertLess(true, caption)
+        self.assertLess(caption, sampled)
+
     def in_result(self, script, *arguments):
         return self.browser.run("const page = document.querySelector('.result iframe').contentDocument;"
                                 + script, *arguments)
