@@ -13,6 +13,15 @@ class ViewsTest(DiagramCase):
         for above, below in zip(rows, rows[1:]):
             self.assertLess(above[3], below[1])
 
+    def test_no_line_breaks_between_a_key_and_its_text(self):
+        for width in range(320, 440, 20):
+            self.open("members", width)
+            apart = self.all("#views figcaption i", """(range => {
+                range.selectNode(e.nextSibling);
+                return range.getClientRects()[0].left < e.getBoundingClientRect().left;
+              })(document.createRange())""")
+            self.assertEqual([False] * 3, apart, width)
+
     def test_a_lost_value_has_its_messages(self):
         self.open("lossy")
         self.assertGreater(self.count("#anomalies svg.sequence .flight.is-lost"), 0)

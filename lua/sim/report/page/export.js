@@ -97,6 +97,18 @@
   }
 
   /**
+   * Joins each key of a legend with its text, so that no line breaks between the two.
+   * @param {any[]} caption @returns {any[]}
+   */
+  function withEntries(caption) {
+    const parts = [caption].flat(Infinity), isKey = (/** @type {any} */ part) => part?.nodeName === "I";
+    return parts.flatMap((part, i) => {
+      if (isKey(part)) return h("span", { class: "entry" }, part, parts[i + 1]);
+      return isKey(parts[i - 1]) ? [] : part;
+    });
+  }
+
+  /**
    * A plot with its caption.
    * @param {any[]} caption texts, a <b> for the title, and the keys of a legend before their texts
    * @param {SVGElement} svg
@@ -105,7 +117,7 @@
    */
   function captioned(caption, svg, more = {}) {
     const figure = h("figure", { class: more.class }, h("figcaption", {},
-      h("span", { class: "caption" }, caption), more.controls,
+      h("span", { class: "caption" }, withEntries(caption)), more.controls,
       button("SVG", () => save(figure), { class: "save no-print", title: "Save the plot as SVG",
         "aria-label": "Save the plot as SVG" })),
     svg, Boolean(more.keys?.length) && h("span", { class: "keys-below" }, more.keys));
