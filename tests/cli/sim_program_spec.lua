@@ -233,6 +233,23 @@ describe("--bin", function()
     end
   end)
 
+  it("keeps Rust packages of one name apart when commands build them at once", function()
+    if not has("cargo") or not has("flock") then
+      return pending("needs Rust and flock")
+    end
+    local statuses, commands = { 11, 12, 13, 14 }, {}
+    for i, status in ipairs(statuses) do
+      write(status .. "/Cargo.toml", '[package]\nname = "twin"\nversion = "0.1.0"\n')
+      write(status .. "/src/main.rs", ("fn main() { std::process::exit(%d) }\n"):format(status))
+      commands[i] = ("%s/sim test -w echo --node-count 1 --real-time --no-report --bin ./%d "
+        .. ">%d.out 2>&1 &"):format(sh.root, status, status)
+    end
+    sh:run("sh -c " .. shell.quote(table.concat(commands, " ") .. " wait"), { cwd = sh.folder })
+    for _, status in ipairs(statuses) do
+      assert.matches("exited with status " .. status, sh:read(status .. ".out"))
+    end
+  end)
+
   it("builds Rust in the project's own target, if it has one", function()
     if not has("cargo") then
       return pending("needs Rust")
