@@ -4,6 +4,7 @@ local base64 = require "sim.server.protocols.base64"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local msgpack = require "sim.server.protocols.msgpack"
 local sorted = require "hearsay.sorted"
 
 local library = {}
@@ -68,7 +69,8 @@ end
 ---@param on_parameters fun() called when the file reads its arguments
 ---@return table
 function library.new(on_parameters)
-  local server = { array = json.array, unbase64 = base64.decode }
+  local server = { array = json.array, unbase64 = base64.decode, map = msgpack.map,
+    binary = msgpack.binary, extension = msgpack.extension }
 
   function server.parameters(defaults, ...)
     on_parameters()

@@ -61,7 +61,7 @@ end
 ---@return any, string?
 function Connection:resp(...)
   self.socket:send(resp.encode(...))
-  return read_reply(self.socket, resp.read)
+  return read_reply(self.socket, resp.read, (...))
 end
 
 ---@param ... any

@@ -1,6 +1,7 @@
 --- The client's side of HTTP/1.1 (RFC 9112).
 
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local streams = require "sim.server.protocols.stream"
 
@@ -11,6 +12,8 @@ local streams = require "sim.server.protocols.stream"
 ---@field closes boolean the connection cannot be used again
 
 local http = {}
+
+local SWITCHING_PROTOCOLS = 101
 
 --- Encodes a request.
 ---@param host string with the port
@@ -32,6 +35,9 @@ function http.encode(host, method, path, body, headers)
   for name, value in pairs(headers or {}) do
     all[name:lower()] = tostring(value)
   end
+  if all["transfer-encoding"] then -- the caller has framed the body
+    all["content-length"] = nil
+  end
   local lines = { ("%s %s HTTP/1.1"):format(method, path) }
   for _, name in ipairs(sorted.keys(all)) do
     if (name .. all[name]):find("[\r\n]") then
@@ -42,17 +48,33 @@ function http.encode(host, method, path, body, headers)
   return table.concat(lines, "\r\n") .. "\r\n\r\n" .. (body or "")
 end
 
+---@param text string
+---@return string
+local function trim(text)
+  return text:match("[^ \t].*[^ \t]") or text:match("[^ \t]") or ""
+end
+
+-- The items of a header that is a list, in lower case.
+---@param value string?
+---@return string[]
+local function items_of(value)
+  return lists.matches((value or ""):lower(), "[^,%s]+")
+end
+
 ---@param stream sim.Stream
 ---@return table<string, string>
 local function read_headers(stream)
-  local headers, line = {}, stream:line()
+  local headers, line, last = {}, stream:line(), nil
   while line ~= "" do
-    local name, value = line:match("^([^:%s]+):[ \t]*(.*)$")
-    if not name then
+    local name, value = line:match("^([^:%s]+):(.*)$")
+    if name then
+      last = name:lower()
+      headers[last] = (headers[last] and headers[last] .. ", " or "") .. trim(value)
+    elseif last and line:find("^[ \t]") then -- a folded line
+      headers[last] = trim(headers[last] .. " " .. trim(line))
+    else
       streams.malformed("HTTP", "a header has no name", line)
     end
-    name, value = name:lower(), value:match("^.*[^ \t]") or ""
-    headers[name] = headers[name] and headers[name] .. ", " .. value or value
     line = stream:line()
   end
   return headers
@@ -64,7 +86,7 @@ local function read_chunks(stream)
   local chunks = {}
   while true do
     local line = stream:line()
-    local digits = line:match("^%x+")
+    local digits = line:match("^0*(%x+)")
     if not digits or #digits > 15 then
       streams.malformed("HTTP", "a chunk has no size", line)
     elseif tonumber(digits, 16) == 0 then
@@ -82,16 +104,21 @@ end
 ---@param response sim.HttpResponse
 ---@return string
 local function read_body(stream, response)
+  local codings = items_of(response.headers["transfer-encoding"])
   local length = response.headers["content-length"]
-  if (response.headers["transfer-encoding"] or ""):lower():find("chunked$") then
+  if codings[#codings] == "chunked" then
     return read_chunks(stream)
-  elseif not length then
+  elseif codings[1] or not length then
     response.closes = true
     return stream:rest()
-  elseif not length:find("^%d+$") or #length > 18 then
-    streams.malformed("HTTP", "Content-Length is no number", length)
   end
-  return stream:read(tonumber(length) --[[@as integer]])
+  local copies = items_of(length) -- a proxy may have repeated it
+  for i = 1, math.max(1, #copies) do
+    if copies[i] ~= length:match("^%d*") or #copies[i] > 18 then
+      streams.malformed("HTTP", "Content-Length is no number", length)
+    end
+  end
+  return stream:read(tonumber(copies[1]) --[[@as integer]])
 end
 
 --- Reads the response to a request.
@@ -105,15 +132,22 @@ function http.read(stream, method)
     version, status = (line .. " "):match("^HTTP/1%.([01]) ([1-5]%d%d) ")
     status = tonumber(status) or streams.malformed("HTTP", "it has no status line", line)
     headers = read_headers(stream)
-  until status >= 200
-  local connection = (headers.connection or ""):lower()
-  local response = { status = status, headers = headers, body = "",
-    closes = connection:find("close") ~= nil or version == "0" and connection ~= "keep-alive" }
+  until status >= 200 or status == SWITCHING_PROTOCOLS
+  local response = { status = status, headers = headers, body = "", closes = false }
+  if status == SWITCHING_PROTOCOLS or method == "CONNECT" and status < 300 then
+    return response -- what follows is not HTTP
+  end
+  local connection = items_of(headers.connection)
+  response.closes = lists.contains(connection, "close")
+    or version == "0" and not lists.contains(connection, "keep-alive")
   if method ~= "HEAD" and status ~= 204 and status ~= 304 then
     response.body = read_body(stream, response)
   end
-  if (headers["content-type"] or ""):find("json") then
-    response.body = json.decode(response.body, false, true) or response.body
+  if (headers["content-type"] or ""):lower():find("^[^;]*json") then
+    local value = json.decode(response.body, false, true)
+    if value ~= nil then
+      response.body = value
+    end
   end
   return response
 end

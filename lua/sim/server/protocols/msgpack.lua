@@ -12,7 +12,7 @@ local TAGGED = {
   [0xc7] = { "extension", ">I1" }, [0xc8] = { "extension", ">I2" }, [0xc9] = { "extension", ">I4" },
   [0xca] = { "number", ">f" }, [0xcb] = { "number", ">d" },
   [0xcc] = { "number", ">I1" }, [0xcd] = { "number", ">I2" }, [0xce] = { "number", ">I4" },
-  [0xcf] = { "number", ">I8" },
+  [0xcf] = { "unsigned", ">I8" },
   [0xd0] = { "number", ">i1" }, [0xd1] = { "number", ">i2" }, [0xd2] = { "number", ">i4" },
   [0xd3] = { "number", ">i8" },
   [0xd9] = { "bytes", ">I1" }, [0xda] = { "bytes", ">I2" }, [0xdb] = { "bytes", ">I4" },
@@ -20,25 +20,119 @@ local TAGGED = {
   [0xde] = { "map", ">I2" }, [0xdf] = { "map", ">I4" },
 }
 local CONSTANTS = { [0xc0] = json.null, [0xc2] = false, [0xc3] = true }
+local FIXED_EXTENSIONS = { [1] = 0xd4, [2] = 0xd5, [4] = 0xd6, [8] = 0xd7, [16] = 0xd8 }
+
+-- The tables that stand for a type which Lua lacks, or could not tell from another.
+---@type table<table, "map"|"binary"|"extension"|"unsigned">
+local types = setmetatable({}, { __mode = "k" })
+
+--- Marks a table as a map, even if its keys are 1, 2, 3.
+---@param t table
+---@return table
+function msgpack.map(t)
+  if type(t) ~= "table" then
+    error("map: expected a table, got " .. type(t), 0)
+  end
+  types[t] = "map"
+  return t
+end
+
+--- Bytes that are sent as `bin`, even if they are valid UTF-8.
+---@param data string
+---@return table
+function msgpack.binary(data)
+  if type(data) ~= "string" then
+    error("binary: expected a string, got " .. type(data), 0)
+  end
+  local value = { data = data }
+  types[value] = "binary"
+  return value
+end
+
+---@param number integer its type
+---@param data string
+---@return table
+function msgpack.extension(number, data)
+  if math.type(number) ~= "integer" or number < -128 or number > 127 or type(data) ~= "string" then
+    error("extension: expected a type from -128 to 127, and a string", 0)
+  end
+  local value = { extension = number, data = data }
+  types[value] = "extension"
+  return value
+end
+
+local UNSIGNED = {
+  __tostring = function(value) return value.unsigned end,
+  __eq = function(a, b) return a.unsigned == b.unsigned end,
+}
+
+-- An integer of 2^63 or more, with its decimal digits in `unsigned`.
+---@param bits integer
+---@return table
+local function unsigned(bits)
+  local tens = (bits >> 1) // 5
+  local value = setmetatable({ unsigned = ("%d%d"):format(tens, bits - 10 * tens) }, UNSIGNED)
+  types[value] = "unsigned"
+  return value
+end
+
+-- Writes a number after the first tag that has room for it. Each tag from `tag` on has twice the
+-- bytes of the one before.
+---@param tag integer
+---@param number integer
+---@return string
+local function tagged(tag, number)
+  local form = TAGGED[tag][2]
+  local bits = 8 * form:packsize()
+  if bits < 64 and (number >= 1 << bits or number < -(1 << bits - 1)) then
+    return tagged(tag + 1, number)
+  end
+  return string.char(tag) .. form:pack(number)
+end
 
 -- The first bytes of a string, an array or a map. `short` has room for counts below `room`.
 ---@param count integer
 ---@param short integer
 ---@param room integer
----@param long integer the first byte for a count of 16 bits; the next one is for 32
+---@param long integer the tag of the next larger form
 ---@return string
 local function head(count, short, room, long)
-  if count < room then
-    return string.char(short + count)
+  return count < room and string.char(short + count) or tagged(long, count)
+end
+
+---@param value integer
+---@return string
+local function encode_integer(value)
+  if value >= -32 and value < 128 then
+    return (">i1"):pack(value)
   end
-  return count < 1 << 16 and (">BI2"):pack(long, count) or (">BI4"):pack(long + 1, count)
+  return tagged(value > 0 and 0xcc or 0xd0, value)
+end
+
+---@param digits string
+---@return string
+local function encode_unsigned(digits)
+  return (">Bi8"):pack(0xcf, tonumber(digits:sub(1, -2)) * 10 + tonumber(digits:sub(-1)))
+end
+
+---@param value {extension: integer, data: string}
+---@return string
+local function encode_extension(value)
+  local fixed = FIXED_EXTENSIONS[#value.data]
+  return (fixed and string.char(fixed) or tagged(0xc7, #value.data))
+    .. ("i1"):pack(value.extension) .. value.data
 end
 
 ---@param a any
 ---@param b any
 ---@return boolean
 local function precedes(a, b)
-  return type(a) == type(b) and a < b or type(a) < type(b)
+  if type(a) ~= type(b) then
+    return type(a) < type(b)
+  elseif type(a) == "number" or type(a) == "string" then
+    return a < b
+  end
+  return msgpack.encode(a) < msgpack.encode(b)
 end
 
 ---@param value any
@@ -50,17 +144,26 @@ local function encode(value, depth)
   elseif type(value) == "boolean" then
     return value and "\xc3" or "\xc2"
   elseif math.type(value) == "integer" then
-    return value >= -32 and value < 128 and (">i1"):pack(value) or (">Bi8"):pack(0xd3, value)
+    return encode_integer(value)
   elseif type(value) == "number" then
     return (">Bd"):pack(0xcb, value)
   elseif type(value) == "string" then
-    return head(#value, 0xa0, 32, 0xda) .. value
+    return (utf8.len(value) and head(#value, 0xa0, 32, 0xd9) or tagged(0xc4, #value)) .. value
+  elseif types[value] == "binary" then
+    return tagged(0xc4, #value.data) .. value.data
+  elseif types[value] == "extension" then
+    return encode_extension(value)
+  elseif types[value] == "unsigned" then
+    return encode_unsigned(value.unsigned)
   elseif type(value) ~= "table" or depth == streams.MAX_DEPTH then
     error("pack: cannot encode a " .. type(value)
       .. (type(value) == "table" and " that is nested so deeply" or ""), 0)
   end
   local keys = sorted.keys(value, precedes)
-  local is_array = #keys == #value and (keys[1] ~= nil or json.is_array(value))
+  local is_array = types[value] ~= "map" and (keys[1] ~= nil or json.is_array(value))
+  for i, key in ipairs(keys) do
+    is_array = is_array and key == i
+  end
   local parts = { is_array and head(#keys, 0x90, 16, 0xdc) or head(#keys, 0x80, 16, 0xde) }
   for _, key in ipairs(keys) do
     parts[#parts + 1] = (is_array and "" or encode(key, depth + 1)) .. encode(value[key], depth + 1)
@@ -68,7 +171,8 @@ local function encode(value, depth)
   return table.concat(parts)
 end
 
---- Encodes a value. An empty table is a map, unless it is from json.array.
+--- Encodes a value. An empty table is a map, unless it is from json.array. A string that is not
+--- UTF-8 is `bin`.
 ---@param value any
 ---@return string
 function msgpack.encode(value)
@@ -104,15 +208,17 @@ local function read(stream, depth)
   local kind, number = read_head(stream)
   if kind == "number" or kind == "constant" then
     return number
+  elseif kind == "unsigned" then
+    return number >= 0 and number or unsigned(number)
   elseif kind == "bytes" then
     return stream:read(number)
   elseif kind == "extension" then
     local extension = ("i1"):unpack(stream:read(1))
-    return { extension = extension, data = stream:read(number) }
+    return msgpack.extension(extension, stream:read(number))
   elseif depth == streams.MAX_DEPTH then
     streams.malformed("MessagePack", "values are nested too deeply")
   end
-  local items = kind == "array" and json.array() or {}
+  local items = kind == "array" and json.array() or msgpack.map({})
   for i = 1, number do
     local key = kind == "array" and i or read(stream, depth + 1)
     if key ~= key then
@@ -123,7 +229,8 @@ local function read(stream, depth)
   return items
 end
 
---- Reads a value. Nil is json.null, and an extension is `{ extension = type, data = bytes }`.
+--- Reads a value. Nil is json.null, an extension is `{ extension = type, data = bytes }`, and an
+--- integer of 2^63 or more is `{ unsigned = digits }`.
 ---@param stream sim.Stream
 ---@return any
 function msgpack.read(stream)

@@ -51,8 +51,20 @@ describe("RESP", function()
     assert.equal("[]", json.encode((read(resp, "*0\r\n"))))
   end)
 
+  it("writes numbers without rounding them", function()
+    assert.equal(resp.encode("5", "1767225600.123456", "0.1", "-inf"),
+      resp.encode(10 / 2, 1767225600.123456, 0.1, -math.huge))
+  end)
+
+  it("skips attributes, and push messages that the command does not expect", function()
+    local push = ">1\r\n+news\r\n"
+    assert.equal(7, (read(resp, push .. "|1\r\n+a\r\n_\r\n:+7\r\n", "GET")))
+    assert.same({ "news" }, (read(resp, push, "PSUBSCRIBE")))
+    assert.same({ nil, "ERR" }, { read(resp, "!3\r\nERR\r\n") })
+  end)
+
   it("refuses others", function()
-    for _, bytes in ipairs({ "\r\n", "$x\r\n", "$-2\r\n", "$1\r\nab\r\n", ":1.5\r\n", "%1\r\n",
+    for _, bytes in ipairs({ "\r\n", "$x\r\n", "$-2\r\n", "$1\r\nab\r\n", ":1.5\r\n", "?1\r\n",
       ("*1\r\n"):rep(100), "$99999999999999999999\r\n" }) do
       assert.matches("the reply is not RESP", refusal(resp, bytes))
     end
@@ -82,6 +94,23 @@ describe("HTTP", function()
     assert.equal("", read(http, "HTTP/1.1 204 No Content\r\n\r\n", "GET").body)
   end)
 
+  it("leaves the stream to another protocol", function()
+    assert.equal(101, read(http, "HTTP/1.1 101 Switching\r\nUpgrade: x\r\n\r\n", "GET").status)
+    assert.is_false(read(http, "HTTP/1.0 200 OK\r\n\r\n", "CONNECT").closes)
+  end)
+
+  it("reads JSON's false, folded headers and a repeated length", function()
+    local response = read(http, "HTTP/1.0 200 OK\r\nContent-Type: application/JSON\r\n"
+      .. "Connection: a,\r\n Keep-Alive\r\nContent-Length: 5, 5\r\n\r\nfalse", "GET")
+    assert.same({ false, false, "a, Keep-Alive" },
+      { response.body, response.closes, response.headers.connection })
+  end)
+
+  it("never sends both a length and a transfer coding", function()
+    assert.not_matches("length",
+      http.encode("h", "POST", "/", "0\r\n\r\n", { ["Transfer-Encoding"] = "chunked" }))
+  end)
+
   it("refuses what is not HTTP", function()
     local ok = "HTTP/1.1 200 OK\r\n"
     for _, bytes in ipairs({ "+OK\r\n", ok .. "x\r\n", ok .. "Content-Length: -1\r\n\r\n",
@@ -100,7 +129,16 @@ describe("MessagePack", function()
     assert.equal("\x82\xa1a\x90\xa1b\x80", msgpack.encode({ b = {}, a = json.array() }))
   end)
 
-  it("reads the forms that it does not write", function()
+  it("writes back what it has read", function()
+    local largest = "\xcf" .. ("\xff"):rep(8)
+    for _, bytes in ipairs({ "\xcc\x80", largest, "\xc4\1\xff", "\xd4\1\2", "\x81\1\7" }) do
+      assert.equal(bytes, msgpack.encode((read(msgpack, bytes))))
+    end
+    assert.equal("18446744073709551615", tostring((read(msgpack, largest))))
+    assert.equal("\xc4\1a", msgpack.encode(msgpack.binary("a")))
+  end)
+
+  it("reads forms that are longer than they need to be", function()
     assert.same({ 255, 65535, -1, 1.5, "a", "b", { extension = -1, data = "zz" }, { k = 1 } },
       (read(msgpack, "\xdc\0\8\xcc\xff\xcd\xff\xff\xd0\xff\xca\x3f\xc0\0\0\xc4\1a\xd9\1b\xd5\xffzz"
         .. "\xdf\0\0\0\1\xa1k\1")))
