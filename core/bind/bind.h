@@ -15,6 +15,7 @@ int bind_core(lua_State *L);         /* hearsay.core: the C half of lua/hearsay/
 int bind_ids(lua_State *L);          /* hearsay.ids */
 int bind_json(lua_State *L);         /* hearsay.json */
 int bind_log(lua_State *L);          /* hearsay.log */
+int bind_images(lua_State *L);       /* hearsay.images: temporary files that all threads share */
 int bind_machine(lua_State *L); /* hearsay.machine: terminals, files and threads, for the bench */
 int bind_random(lua_State *L);  /* hearsay.random: seeded streams, for the bench */
 int bind_seen(lua_State *L);    /* hearsay.seen */
