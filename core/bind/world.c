@@ -436,6 +436,8 @@ int bind_world(lua_State *L)
   luaL_setfuncs(L, world_network_methods, 1);
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_search_methods, 1);
+  lua_pushvalue(L, -2);
+  luaL_setfuncs(L, world_servers_methods, 1);
   bind_new_type(L, EVENT_TYPE, NULL, event_methods);
   luaL_newlib(L, functions);
   lua_pushliteral(L, "suspect"); /* release 94863cd documents it; no run ends with it now */

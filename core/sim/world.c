@@ -308,7 +308,7 @@ int world_add_node(struct world *w, struct slice id, struct member_kind kind, in
 struct member *world_find(const struct world *w, struct slice id)
 {
   struct endpoint *e = network_find(&w->network, id);
-  return e != NULL && e->kind == ENDPOINT_NODE ? e->ctx : NULL;
+  return e != NULL && e->deliver == deliver ? e->ctx : NULL;
 }
 
 int world_kill(struct member *m)

@@ -174,9 +174,16 @@ uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoi
   return (uintptr_t)map_get(&receiver->network->cut_losses, link_of(receiver, sender));
 }
 
+static int is_spared(const struct endpoint *a, const struct endpoint *b)
+{
+  return a->is_spared && b->is_spared;
+}
+
 /* Returns whether a cut or a wall loses a message, and counts it. Out of memory costs the count. */
 static int is_cut(const struct endpoint *receiver, const struct endpoint *sender)
 {
+  if (is_spared(receiver, sender))
+    return 0;
   struct network *n = receiver->network;
   const uint64_t link = link_of(receiver, sender);
   const int has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != NULL;
@@ -284,7 +291,8 @@ static void wait_for_next(struct endpoint *dest)
 static int is_intercepted(const struct endpoint *dest, const struct message *m, struct slice line)
 {
   const struct network *n = dest->network;
-  return n->intercept != NULL && n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
+  return n->intercept != NULL && !is_spared(m->src, dest) &&
+         n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
 }
 
 /* The line of a message, valid until the next one is delivered. No data on out of memory. */
@@ -312,7 +320,8 @@ static void measure_arrival(struct network *n, const struct message *m, const st
 
 static int needs_download(const struct endpoint *src, const struct endpoint *dest)
 {
-  return dest->uplink.in.bytes_per_us > 0 && src != dest && src->kind != ENDPOINT_CLIENT;
+  return dest->uplink.in.bytes_per_us > 0 && src != dest && src->kind != ENDPOINT_CLIENT &&
+         !dest->network->is_fast;
 }
 
 /* Puts a message whose first byte has just arrived back into the queue, if the receiver's bandwidth
@@ -429,19 +438,22 @@ static int64_t due_us(struct network *n, struct endpoint *src, const struct endp
                       int64_t left_us)
 {
   const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  if (n->is_fast)
+    return pass_pipe(n, src, is_nodes);
+  const int is_exposed = !is_spared(src, dest);
   const int64_t link_us =
     links_latency_us(&n->links, links_key(src->index, dest->index), &src->uplink, &dest->uplink);
   const double stretch = 10, least = 100000;
   double us = (double)(link_us >= 0 ? link_us : latency_draw_us(&n->options.latency, &n->random));
   us += (double)links_jitter_us(&n->links);
-  const int is_spiked = is_weak(NETWORK_SPIKE, src, dest);
+  const int is_spiked = is_exposed && is_weak(NETWORK_SPIKE, src, dest);
   const double spike = is_spiked ? n->weak_faults[NETWORK_SPIKE] : n->faults[NETWORK_SPIKE];
-  if (spike > 0) {
+  if (spike > 0 && is_exposed) {
     const double missing = fmax(0, (double)(SPIKE_BASE_US - n->options.latency.mean_us));
     us = (us + missing) * (1 + spike);
     n->struck[NETWORK_SPIKE]++;
   }
-  if (strikes(n, NETWORK_REORDER)) {
+  if (is_exposed && strikes(n, NETWORK_REORDER)) {
     double most = (double)(link_us >= 0 ? link_us : n->options.latency.mean_us) * stretch;
     us += rng_unit(&n->fault_random[NETWORK_REORDER]) * fmax(most, least);
   }
@@ -513,8 +525,9 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
   struct network *n = src->network;
   const int64_t now_us = n->schedule->now_us;
   const uint64_t bytes = n->traffic ? traffic_send(n->traffic, src->place, line) : line.length;
-  const int64_t began_us = src == dest ? now_us : links_pass_us(&src->uplink.out, now_us, 0);
-  const int64_t left_us = src == dest ? now_us : links_pass_us(&src->uplink.out, now_us, bytes);
+  const int is_instant = src == dest || n->is_fast;
+  const int64_t began_us = is_instant ? now_us : links_pass_us(&src->uplink.out, now_us, 0);
+  const int64_t left_us = is_instant ? now_us : links_pass_us(&src->uplink.out, now_us, bytes);
   const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
   const uint64_t hops = is_nodes ? n->delivered_hops + 1 : 0;
   if (hops >= NETWORK_LONG_CHAIN) {
@@ -528,6 +541,10 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
 static int is_lost(struct network *n, const struct endpoint *src, const struct endpoint *dest)
 {
   const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  if (n->is_fast)
+    return 0;
+  if (is_spared(src, dest))
+    return links_lose(&n->links);
   if (n->weak[NETWORK_LOSS].newest != NULL &&
       rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
       is_weak(NETWORK_LOSS, src, dest))
@@ -555,7 +572,8 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
     if (put(src, dest, n->next_message_id, line, sending, at_us) != 0)
       return -1;
   }
-  if (is_nodes && strikes(n, NETWORK_DUPLICATE)) /* without memory: no duplicate */
+  /* Without memory there is no duplicate. */
+  if (is_nodes && !is_spared(src, dest) && strikes(n, NETWORK_DUPLICATE))
     (void)put(src, dest, n->next_message_id, line, sending, due_us(n, src, dest, sending.left_us));
   counts_for(n, src, dest)->sent++;
   n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);

@@ -49,6 +49,7 @@ struct endpoint {
   int is_closed;    /* messages to it are dropped */
   int is_paused;    /* messages to it wait */
   int is_waiting;   /* messages to it wait until it has got one from a client */
+  int is_spared;    /* no fault strikes a message between two such endpoints */
   int64_t piped_us; /* when its last message leaves its pipe */
 
   struct uplink uplink;
@@ -110,6 +111,7 @@ struct network {
   struct walls weak[NETWORK_FAULTS];  /* the links on which a fault strikes although it is 0 */
   double weak_faults[NETWORK_FAULTS]; /* its amount there; only loss and spike look at it */
   struct links links;
+  int is_fast;             /* for now, messages only pass the pipes, and none is lost */
   struct traffic *traffic; /* NULL: it is not measured */
   struct long_body *body;  /* of the latest long line of a client, or NULL */
   struct bytes joined;     /* such a line while it is delivered */

@@ -384,4 +384,22 @@ function a_world:broken() end
 ---From now on a statement that breaks a rule ends the run.
 function a_world:be_strict() end
 
+---Gives the supervisor of a server an order. That is no message, so it is neither in the journal
+---nor in the fingerprint.
+---@param id string
+---@param order string one line of JSON, see core/supervisor/main/orders.h
+function a_world:instruct(id, order) end
+
+---Makes a server a client of the others: its messages have no latency, and no fault strikes them.
+---@param id string
+function a_world:make_client(id) end
+
+---Keeps all faults away from the messages between a server and other spared ones.
+---@param id string
+function a_world:spare(id) end
+
+---Suspends the latency, the bandwidth and the loss of all links, or brings them back.
+---@param is_fast boolean
+function a_world:fast_network(is_fast) end
+
 return world
