@@ -19,6 +19,16 @@ function lists.filter(list, test)
   return lists.map(list, function(item) return test(item) and item or nil end)
 end
 
+--- Returns the first item that passes a test, or nil.
+function lists.find(list, test)
+  for _, item in ipairs(list) do
+    if test(item) then
+      return item
+    end
+  end
+  return nil
+end
+
 --- Whether a list has an item.
 function lists.contains(list, item)
   for _, other in ipairs(list) do

@@ -79,4 +79,9 @@ function format.list(items, most, describe, separator)
   return table.concat(texts, separator or ", ")
 end
 
+--- Names a few nodes, or counts many: "n1 and n2", "7 nodes".
+function format.nodes(ids)
+  return #ids > 4 and format.count(#ids, "node") or format.join(ids, " and ")
+end
+
 return format

@@ -5,6 +5,7 @@
 -- @module sim.base.warnings
 
 local format = require "sim.base.format"
+local lists = require "sim.base.lists"
 
 local warnings = {}
 
@@ -24,6 +25,11 @@ function warnings.add(list, kind, node, time_us, text, count)
   end
   list[#list + 1] = { kind = kind, count = count or 1, node = node,
     time = time_us and time_us * 1000, text = format.clean(text) }
+end
+
+--- Returns the warning of a kind, or nil.
+function warnings.find(list, kind)
+  return lists.find(list, function(warning) return warning.kind == kind end)
 end
 
 return warnings

@@ -25,11 +25,11 @@
 --   words          what the screen says of the result, see sim.diagnosis.words
 --   defects(result, proof)  reports what the history proves wrong, although the checker accepts it
 --                  as Maelstrom does. It calls proof:defect(kind, summary) for each defect, and
---                  then proof:row(label, text) for its evidence; see sim.diagnosis.defects
+--                  then proof:row(label, text) for its evidence; see sim.verdict.detect.defects
 --   has_too_little(result)  whether a result that is not valid only lacks operations to judge. Then
 --                  a run with --load passes. By default that holds for each unknown result
 --   excuse(result)  why an invalid result proves nothing about the nodes, if it does not. The
---                  verdict stays, but a search counts the run as unknown
+--                  finding is then "inconclusive"
 --   symptoms(result)  the names of the kinds of errors in a result, if there are several kinds
 --   timeout(opts)  seconds that a client waits for a reply; default 5
 --   replies        the fields of replies to requests that no operation is named after, by type
@@ -141,6 +141,16 @@ function workloads.get(name)
   local workload = extension.is_file(name) and assert(workloads.load(name))
     or require("sim.workloads." .. name:gsub("-", "_"))
   return workload.checks and workload or prepare(workload)
+end
+
+--- Whether Maelstrom has the workload of a name too.
+function workloads.is_maelstroms(name)
+  return name ~= "membership" and lists.contains(workloads.names, name)
+end
+
+--- The type of the request that an operation of a workload sends.
+function workloads.message(name, f)
+  return (workloads.get(name).operations[f] or {}).message or f
 end
 
 --- The name of the workload for a script that handles these types of messages; or nil, and what is

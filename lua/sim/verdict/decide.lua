@@ -1,0 +1,78 @@
+--- Decides the verdict of a run from its findings and a policy. It reads nothing else.
+
+local finding = require "sim.verdict.finding"
+local lists = require "sim.base.lists"
+
+---@class (exact) sim.Decision
+---@field mark sim.Mark
+---@field valid sim.Validity
+---@field cause sim.Finding? the first finding with that mark; nil if the mark is VALID
+---@field findings sim.Finding[] those that count, in order of precedence
+---@field policy sim.Policy
+
+-- A proven defect says more than a gap does.
+---@type sim.Mark[]
+local PRECEDENCE = { "INVALID", "DEFECT", "UNKNOWN", "DOUBT" }
+
+---@param limit sim.Finding
+---@param found sim.Finding
+---@return boolean
+local function excuses(limit, found)
+  local scope = limit.evidence.excuses
+  local is_in_scope = scope == "run" or scope == "node" and limit.node == found.node
+  local is_earlier = found.time and limit.time and found.time < limit.time
+  return (found.class == "crash" or found.class == "hang") and is_in_scope and not is_earlier
+end
+
+-- The limit of ours that excuses the first crash or hang which would fail the run.
+---@param findings sim.Finding[]
+---@param policy sim.Policy
+---@return sim.Finding?
+local function obstacle_in(findings, policy)
+  local limits = finding.all(findings, "cannot judge")
+  for _, found in ipairs(findings) do
+    if policy[found.code] == "INVALID" and found.class ~= "violation" and found.class ~= "gap" then
+      return lists.find(limits, function(limit) return excuses(limit, found) end)
+    end
+  end
+  return nil
+end
+
+-- After an interrupt nothing else counts, since the nodes might have recovered. After an excused
+-- crash or hang only violations do, since all the rest may follow from it.
+---@param findings sim.Finding[]
+---@param policy sim.Policy
+---@return sim.Finding[]
+local function counted(findings, policy)
+  local interrupt = finding.first(findings, "interrupted")
+  if interrupt then
+    return { interrupt }
+  end
+  local obstacle = obstacle_in(findings, policy)
+  return lists.filter(findings, function(found)
+    if obstacle then
+      return found == obstacle or found.class == "violation"
+    end
+    return found.class ~= "limit"
+  end)
+end
+
+---@param findings sim.Finding[]
+---@param policy sim.Policy
+---@return sim.Decision
+return function(findings, policy)
+  findings = counted(finding.sorted(findings), policy)
+  local first = {} ---@type table<sim.Mark, sim.Finding>
+  for _, found in ipairs(findings) do
+    first[policy[found.code]] = first[policy[found.code]] or found
+  end
+  local valid = true ---@type sim.Validity
+  if first["INVALID"] then
+    valid = false
+  elseif first["UNKNOWN"] then
+    valid = "unknown"
+  end
+  local mark = lists.find(PRECEDENCE, function(of) return first[of] end)
+  return { mark = mark or "VALID", valid = valid, cause = first[mark], findings = findings,
+    policy = policy }
+end

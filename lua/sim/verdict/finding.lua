@@ -1,0 +1,190 @@
+--- A finding is one thing that a run shows. It has the same code under every policy and command;
+--- sim.verdict.policy says what the code means for the mark.
+
+local lists = require "sim.base.lists"
+
+---@alias sim.Code
+---| "interrupted"
+---| "cannot judge"
+---| "broken fact"
+---| "endless loop"
+---| "exited"
+---| "long line"
+---| "storm"
+---| "standstill"
+---| "no answer"
+---| "script error"
+---| "stuck"
+---| "history"
+---| "diverged"
+---| "defect"
+---| "inconclusive"
+---| "availability"
+---| "no success"
+---| "nothing to judge"
+---| "checker failed"
+---| "undecided"
+---| "too little"
+---| "no final read"
+---| "endless retries"
+---| "hung"
+---| "ignored"
+---| "mostly fails"
+
+--- A limit of ours can excuse a crash or a hang, but never a violation. A gap means that the run
+--- shows too little.
+---@alias sim.Class "limit"|"violation"|"crash"|"hang"|"gap"
+
+--- What a finding rests on. Each code has a few of these fields.
+---@class (exact) sim.Evidence
+---@field summary string? a few words that were recorded with it, or that a workload gave
+---@field problem sim.Problem?
+---@field warning sim.Warning?
+---@field defect sim.Defect?
+---@field result table? of a checker
+---@field symptoms string[]? the kinds of errors in that result
+---@field silences sim.Silence[]?
+---@field excuses "nothing"|"node"|"run"|nil of a limit: whose crashes and hangs it may have caused
+---@field first sim.Operation? the first operation that failed
+---@field failed integer? operations
+---@field total integer? operations
+
+---@class (exact) sim.Detected what a detector knows of a finding
+---@field class sim.Class? if it is not the usual one of its code
+---@field node string?
+---@field time integer? nanoseconds since the load began
+---@field location string? tells findings of one code apart: a source line, a rule, an operation
+---@field evidence sim.Evidence?
+
+---@class (exact) sim.Finding: sim.Detected
+---@field code sim.Code
+---@field class sim.Class
+---@field evidence sim.Evidence
+
+---@class (exact) sim.CodeEntry
+---@field code sim.Code
+---@field class sim.Class
+---@field meaning string for the manual
+
+---@class sim.FindingModule
+---@field CODES sim.CodeEntry[] in order of precedence
+local finding = {}
+
+---@param code sim.Code
+---@param class sim.Class
+---@param meaning string
+---@return sim.CodeEntry
+local function entry(code, class, meaning)
+  return { code = code, class = class, meaning = meaning }
+end
+
+finding.CODES = {
+  entry("interrupted", "limit", "Ctrl-C or a deadline ended the run"),
+  entry("cannot judge", "limit", "a limit of ours; it counts only if it excuses a crash or a hang"),
+  entry("broken fact", "violation", "a node broke a fact that the program states"),
+  entry("endless loop", "crash", "a handler or timer never returned"),
+  entry("exited", "crash", "a node ended by itself"),
+  entry("long line", "crash", "a node wrote a line that is too long"),
+  entry("storm", "crash", "a storm of messages ended the run"),
+  entry("standstill", "crash", "time stood still"),
+  entry("no answer", "hang", "a node did not answer at its start"),
+  entry("script error", "crash", "a node logged an uncaught error; a server's log does not count"),
+  entry("stuck", "hang", "a node did not serve within `--recovery`"),
+  entry("history", "violation", "the checker refutes the history"),
+  entry("diverged", "violation", "the nodes differ under `--converge`"),
+  entry("defect", "violation", "the run proves a defect that the checker overlooks"),
+  entry("inconclusive", "gap", "the checker found errors that the client may have caused"),
+  entry("availability", "hang", "fewer operations succeeded than `--availability` asks for"),
+  entry("no success", "gap", "no operation of some kind succeeded"),
+  entry("nothing to judge", "gap", "the checker rejects a history for having too little in it"),
+  entry("checker failed", "gap", "the checker raised an error"),
+  entry("undecided", "gap", "the checker gave up, or cannot read the values"),
+  entry("too little", "gap", "the checker needs more operations"),
+  entry("no final read", "gap", "no final read succeeded"),
+  entry("endless retries", "hang", "a node repeats a failing request without a pause"),
+  entry("hung", "hang", "a node answered at first, and then never again"),
+  entry("ignored", "hang", "a node is no longer read, after a line that could not be delivered"),
+  entry("mostly fails", "hang", "most requests failed in a run without faults"),
+}
+
+---@type table<string, sim.Class>
+local CLASSES = {}
+for _, of in ipairs(finding.CODES) do
+  CLASSES[of.code] = of.class
+end
+
+---@param name string?
+---@return boolean
+function finding.is_code(name)
+  return CLASSES[name] ~= nil
+end
+
+---@param code sim.Code
+---@param seen sim.Detected
+---@return sim.Finding
+function finding.new(code, seen)
+  local class = assert(CLASSES[code], "not the code of a finding")
+  return { code = code, class = seen.class or class, node = seen.node, time = seen.time,
+    location = seen.location, evidence = seen.evidence or {} }
+end
+
+--- The findings that have one of some codes, in the order of these codes.
+---@param findings sim.Finding[]
+---@param ... sim.Code
+---@return sim.Finding[]
+function finding.all(findings, ...)
+  local chosen = {}
+  for _, code in ipairs({ ... }) do
+    for _, found in ipairs(findings) do
+      if found.code == code then
+        table.insert(chosen, found)
+      end
+    end
+  end
+  return chosen
+end
+
+--- The first of those.
+---@param findings sim.Finding[]
+---@param ... sim.Code
+---@return sim.Finding?
+function finding.first(findings, ...)
+  return finding.all(findings, ...)[1]
+end
+
+--- Returns findings in order of precedence.
+---@param findings sim.Finding[]
+---@return sim.Finding[]
+function finding.sorted(findings)
+  local codes = lists.map(finding.CODES, function(of) return of.code end)
+  return finding.all(findings, table.unpack(codes))
+end
+
+--- The finding with which the run ended, such as a crash or a stuck node.
+---@param findings sim.Finding[]
+---@return sim.Finding?
+function finding.fatal(findings)
+  return lists.find(findings, function(found) return found.evidence.problem end)
+end
+
+--- Whether a finding breaks the checker's own rule, even if the checker has overlooked it.
+---@param found sim.Finding
+---@return boolean
+function finding.refutes_history(found)
+  return found.code == "history" or found.code == "defect" and found.location == "workload"
+end
+
+--- Whether two findings may show one bug. What either of them lacks does not tell them apart.
+---@param a sim.Finding
+---@param b sim.Finding
+---@return boolean
+function finding.are_alike(a, b)
+  if finding.refutes_history(a) and finding.refutes_history(b) then
+    local of_a, of_b = a.evidence.symptoms or {}, b.evidence.symptoms or {}
+    return not (of_a[1] and of_b[1])
+      or lists.find(of_b, function(name) return lists.contains(of_a, name) end) ~= nil
+  end
+  return a.code == b.code and (a.location == b.location or not (a.location and b.location))
+end
+
+return finding

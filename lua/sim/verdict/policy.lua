@@ -1,0 +1,117 @@
+--- What each code of a finding means for the mark of a run. docs/verdicts.md is made from this.
+
+local workloads = require "sim.workloads"
+
+--- maelstrom: a node in one of Maelstrom's workloads. hearsay: servers and all other workloads.
+--- jepsen: a history that Maelstrom did not write.
+---@alias sim.PolicyName "maelstrom"|"hearsay"|"jepsen"
+
+--- strict: --strict. short: --load or --operations. search: a seed of `explore`.
+---@alias sim.Amendment "strict"|"short"|"search"|"challenge"
+
+---@alias sim.Policy table<sim.Code, sim.Mark>
+
+---@class sim.PolicyModule
+---@field NAMES sim.PolicyName[]
+---@field CHANGES table<sim.PolicyName|sim.Amendment, sim.Policy> how each differs from Maelstrom's
+local policy = {}
+
+policy.NAMES = { "maelstrom", "hearsay", "jepsen" }
+
+---@type sim.Policy
+local MAELSTROM = {
+  ["interrupted"] = "UNKNOWN",
+  ["cannot judge"] = "UNKNOWN",
+  ["broken fact"] = "DEFECT",
+  ["endless loop"] = "INVALID",
+  ["exited"] = "INVALID",
+  ["long line"] = "INVALID",
+  ["storm"] = "INVALID",
+  ["standstill"] = "INVALID",
+  ["no answer"] = "INVALID",
+  ["script error"] = "DEFECT",
+  ["stuck"] = "INVALID",
+  ["history"] = "INVALID",
+  ["diverged"] = "INVALID",
+  ["defect"] = "DEFECT",
+  ["inconclusive"] = "INVALID",
+  ["availability"] = "INVALID",
+  ["no success"] = "INVALID",
+  ["nothing to judge"] = "INVALID",
+  ["checker failed"] = "UNKNOWN",
+  ["undecided"] = "UNKNOWN",
+  ["too little"] = "UNKNOWN",
+  ["no final read"] = "DOUBT",
+  ["endless retries"] = "DOUBT",
+  ["hung"] = "DOUBT",
+  ["ignored"] = "DOUBT",
+  ["mostly fails"] = "DOUBT",
+}
+
+policy.CHANGES = {
+  maelstrom = {},
+  hearsay = {
+    ["broken fact"] = "INVALID",
+    ["defect"] = "INVALID",
+    ["inconclusive"] = "UNKNOWN",
+    ["no success"] = "UNKNOWN",
+    ["nothing to judge"] = "UNKNOWN",
+    ["no final read"] = "UNKNOWN",
+  },
+  jepsen = { ["no success"] = "VALID" },
+  strict = { ["broken fact"] = "INVALID", ["script error"] = "INVALID", ["defect"] = "INVALID" },
+  -- A shrunk command must pass once its bug is fixed.
+  short = { ["nothing to judge"] = "VALID", ["too little"] = "VALID" },
+  -- The faults, the latency and the load that a search draws can cause these in a correct program.
+  search = {
+    ["inconclusive"] = "UNKNOWN",
+    ["no success"] = "UNKNOWN",
+    ["nothing to judge"] = "UNKNOWN",
+    ["no final read"] = "UNKNOWN",
+    ["mostly fails"] = "VALID",
+  },
+  -- The challenges do not ask that nodes agree.
+  challenge = { ["diverged"] = "DOUBT" },
+}
+
+--- Returns a policy. Later amendments win.
+---@param name sim.PolicyName
+---@param ... sim.Amendment
+---@return sim.Policy
+function policy.get(name, ...)
+  local marks = {}
+  for code, mark in pairs(MAELSTROM) do
+    marks[code] = mark
+  end
+  for _, change in ipairs({ name, ... }) do
+    for code, mark in pairs(policy.CHANGES[change]) do
+      marks[code] = mark
+    end
+  end
+  return marks
+end
+
+--- Chooses the policy for a run of the simulator.
+---@param workload string
+---@param has_servers boolean
+---@return sim.PolicyName
+function policy.choose(workload, has_servers)
+  return not has_servers and workloads.is_maelstroms(workload) and "maelstrom" or "hearsay"
+end
+
+--- The policy of a run, with the amendments of a command and those of the run's options.
+---@param run sim.Run
+---@param ... sim.Amendment
+---@return sim.Policy
+function policy.of(run, ...)
+  local amendments = { ... }
+  if run.opts.strict then
+    table.insert(amendments, "strict")
+  end
+  if run.opts.load or run.opts.operations then
+    table.insert(amendments, "short")
+  end
+  return policy.get(run.policy, table.unpack(amendments))
+end
+
+return policy
