@@ -5,12 +5,14 @@
 local arguments = require "sim.cli.arguments"
 local challenges = require "sim.options.challenges"
 local failure = require "sim.base.failure"
+local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local report = require "sim.report"
 local runner = require "sim.run.runner"
 local system = require "sim.base.system"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local FOLDER = "run"
 
@@ -22,7 +24,7 @@ local function complaint_of(run)
       return row.text
     end
   end
-  return run.problems[1] and rows[1] and rows[1].text
+  return finding.fatal(run.findings) and rows[1] and rows[1].text
 end
 
 -- Prints the part of the load that is done, each second of virtual time.
@@ -53,7 +55,7 @@ local function test(name, words)
     return { problem = message }
   end
   last = run
-  local of, task = run.details.figures, challenges.tasks[name]
+  local of, task = keys.figures(run), challenges.tasks[name]
   local is_passed, rows = challenges.judge(task or {}, of)
   return {
     isShown = opts.report, passes = task and is_passed, rows = rows,

@@ -4,7 +4,7 @@
 -- Prints the operations, the memory of the largest supervisor, the stops and each call, as JSON.
 
 local description = require "sim.options.description"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local json = require "hearsay.json"
 local options = require "sim.options"
 local runner = require "sim.run.runner"

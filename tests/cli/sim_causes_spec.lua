@@ -2,7 +2,7 @@
 
 local bench = dofile("tests/sim/bench.lua")
 local shell = dofile("tests/cli/shell.lua")
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local function rows_of(run)
   local texts = {}

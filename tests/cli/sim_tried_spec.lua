@@ -95,9 +95,8 @@ describe("what was tried", function()
     local search = sim("explore away.lua -w g-counter --node-count 1 --time-limit 2 --seeds 3 "
       .. "--nemesis skew from=5 to=14")
     assert.equal(2, search.status)
-    assert.matches("Unknown in 3 seeds, first in seed 1: valid for Maelstrom, but n0 stopped "
-      .. "answering at [%d.]+ s, and no final read", search.text)
-    assert.matches(" s on%. No fault explains that", search.text)
+    assert.matches("Unknown in 3 seeds, first in seed 1: no final read", search.text)
+    assert.not_matches("stopped answering", search.text) -- it answers again under --recovery
   end)
 
   it("waits with --converge for a node that catches up", function()

@@ -7,7 +7,7 @@
 local kinds = require "sim.base.kinds"
 local shell = dofile("tests/cli/shell.lua")
 local trial = require "sim.run.trial"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local bench = {}
 
@@ -61,8 +61,9 @@ end
 -- Checks the workload's verdict, and convergence if it was asked for. Ignores availability, since
 -- faults such as kills may let no operation succeed.
 function bench.kept(run)
-  local failing = run.details.failing
-  assert(not failing or failing == "availability" or failing == "stats", run.command)
+  local cause = run.decision.mark == "INVALID" and run.decision.cause
+  assert(not cause or cause.code == "availability" or cause.code == "no success"
+    or cause.code == "nothing to judge", run.command)
 end
 
 -- Runs a challenge with another line in place of the one that matches a pattern.

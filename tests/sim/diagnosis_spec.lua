@@ -1,7 +1,7 @@
 -- A node that does not answer is told why, with the evidence.
 
 local bench = dofile("tests/sim/bench.lua")
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local shell = dofile("tests/cli/shell.lua")
 local sorted = require "hearsay.sorted"
 

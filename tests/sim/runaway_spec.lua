@@ -140,7 +140,7 @@ describe("an endless loop", function()
 end)
 
 describe("a message storm", function()
-  local verdicts = require "sim.verdict"
+  local verdicts = require "sim.show.verdict"
 
   -- Runs a node that answers each message from its peer with so many more, for ever.
   local function storm(copies)

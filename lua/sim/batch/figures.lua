@@ -1,15 +1,18 @@
 --- The task of a batch that only needs the verdict and the figures of each run, as the atlas
 --- does.
 
-local finding = require "sim.diagnosis.finding"
-local verdicts = require "sim.verdict"
+local decide = require "sim.verdict.decide"
+local keys = require "sim.store.keys"
+local policy = require "sim.verdict.policy"
+local verdicts = require "sim.show.verdict"
 
 ---@type sim.Task
 return {
   summarize = function(run)
+    local figures = keys.figures(run)
     return {
-      valid = not run.details.figures.defect and finding.verdict(run),
-      verdict = verdicts.plain(verdicts.of(run)), figures = run.details.figures,
+      valid = not figures.defect and decide(run.findings, policy.of(run, "search")).valid,
+      verdict = verdicts.plain(verdicts.of(run)), figures = figures,
       workload = run.workload, interrupted = run.interrupted, fingerprint = run.fingerprint,
       operations = #run.history, messages = run.results.net.all["msg-count"], command = run.command,
     }

@@ -4,7 +4,7 @@ local failure = require "sim.base.failure"
 local junit = require "sim.ci.junit"
 local markdown = require "sim.ci.markdown"
 local system = require "sim.base.system"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 --- One row of the table, and one test case of the XML.
 ---@class sim.Case

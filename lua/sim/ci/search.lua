@@ -2,7 +2,7 @@
 
 local lists = require "sim.base.lists"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local search = {}
 

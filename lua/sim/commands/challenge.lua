@@ -18,7 +18,7 @@ local rounds = require "sim.grade.rounds"
 local screen = require "sim.grade.screen"
 local show = require "sim.grade.show"
 local system = require "sim.base.system"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local NOT_PASSED, CANNOT_JUDGE = 1, 2
 local PASSED = "store/challenges.json" -- by challenge: the last program, and whether it passed

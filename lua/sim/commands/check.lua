@@ -4,13 +4,14 @@
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local lone_history = require "sim.store.lone_history"
 local marks = require "sim.verdict.marks"
 local models = require "sim.checkers.txn.models"
 local results = require "sim.run.results"
 local store = require "sim.store"
 local system = require "sim.base.system"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 local check = {
@@ -99,7 +100,7 @@ function check.main(opts)
   end
   if before then
     before[verdicts.KEY] = nil -- its words may change from one release to the next
-    io.stdout:write("results.json ", compare(before, run.results), "\n")
+    io.stdout:write("results.json ", compare(before, keys.results(run)), "\n")
   end
   return marks.status(verdict.valid)
 end

@@ -28,7 +28,7 @@ local sweep = require "sim.batch.sweep"
 local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
 local MINUTE = 60 -- seconds of a search without --seeds and --for
@@ -222,7 +222,7 @@ local function run(opts)
     or range.deadline, function() shown:step(0) end)
   local began = machine.now()
   local totals = totals_of.new(plan.survey.sometimes, omissions.of(plan, opts.run, opts))
-  totals.clock = clock.describe(plan.survey.clock)
+  totals.clock, totals.doubt = clock.describe(plan.survey.clock), plan.survey.doubt
   if totals.clock and not opts.json then
     shown:clear()
     io.stdout:write(table.concat(format.wrap(totals.clock, COLUMNS), "\n"), "\n")

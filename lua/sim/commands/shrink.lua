@@ -9,7 +9,7 @@ local runner = require "sim.run.runner"
 local shrinker = require "sim.explore.shrinker"
 local shrunk = require "sim.show.shrunk"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local FAILS = 1
 

@@ -6,6 +6,7 @@ local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
 local marks = require "sim.verdict.marks"
 local program = require "cli.program"
@@ -15,7 +16,6 @@ local runner = require "sim.run.runner"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.verdict"
 
 local INVALID = 1
 local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
@@ -105,13 +105,13 @@ local function run_once(opts, seed)
   local run = run_with_progress(description.vary(opts.run, { seed = seed }))
   run.has_report = opts.report or opts.open
   local is_shrunk = run.opts.strict or run.opts.load -- or it may be
-  if is_shrunk and (verdicts.of(run).mark == "INVALID" or run.results.defects) then
+  if is_shrunk and (run.decision.mark == "INVALID" or run.decision.mark == "DEFECT") then
     run.story = require("sim.show.story").tell(run, true)
   end
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)
   run.has_report = run.has_report and not unsaved
   log(run, opts)
-  io.stdout:write(opts.json and results.encode(verdicts.with_results(run)) .. "\n"
+  io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n"
     or screen.render(run, terminal.style(opts)))
   local standing = not opts.json and challenges.standing(opts.challenge, run.details.figures)
   io.stdout:write(standing and " " .. standing .. "\n" or "")
@@ -130,7 +130,7 @@ function test.main(opts)
   local worst = 0
   for i = 1, opts.test_count do
     local run, unsaved = run_once(opts, opts.run.seed + i - 1)
-    local status = marks.status(verdicts.of(run).valid)
+    local status = marks.status(run.decision.valid)
     worst = (worst == INVALID or status == INVALID) and INVALID or math.max(worst, status)
     if unsaved then
       return nil, unsaved, worst == INVALID and INVALID or failure.COULD_NOT_RUN

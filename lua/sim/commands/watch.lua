@@ -21,7 +21,7 @@ local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local LOOK = 0.1 -- seconds between two looks at the files
 

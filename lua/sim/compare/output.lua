@@ -6,7 +6,7 @@ local paired = require "sim.compare.paired"
 local schema = require "sim.base.schema"
 local statistics = require "sim.compare.statistics"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local output = {}
 

@@ -1,17 +1,17 @@
 --- The rows of compare. A row has two sides: its runs without faults, and those under faults.
 
+local aggregate = require "sim.verdict.aggregate"
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local marks = require "sim.verdict.marks"
 local output = require "sim.compare.output"
 local paired = require "sim.compare.paired"
 local parts = require "sim.store.parts"
 local statistics = require "sim.compare.statistics"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.compare.Side the seeds of a row, without faults or under faults
 ---@field valid "valid"|"unknown"|"INVALID" the worst verdict
@@ -57,10 +57,7 @@ end
 ---@param b sim.Verdict?
 ---@return sim.Verdict?
 local function worse_of(a, b)
-  if a and b then
-    local is_first = marks.is_worse(a.mark, b.mark) or a.mark == b.mark and a.seed <= b.seed
-    return is_first and a or b
-  end
+  return a and b and aggregate.worse(a, b)
 end
 
 ---@param a sim.Tried?

@@ -9,7 +9,7 @@ local means = require "sim.compare.means"
 local rows_of = require "sim.compare.rows"
 local shown = require "sim.show.spread"
 local statistics = require "sim.compare.statistics"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local tables = {}
 

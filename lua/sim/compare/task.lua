@@ -1,24 +1,23 @@
 --- What compare wants from each run of its batch, see sim.batch.worker.
 
 local extension = require "sim.base.extension"
+local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local own_topology = require "sim.run.own_topology"
 local reach = require "sim.diagnosis.reach"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 -- Whether nothing is wrong with a run but that values missed some nodes.
 ---@param run sim.Run
 ---@return boolean
 local function has_only_misses(run)
-  local results = run.results
-  local others = lists.filter(results.defects or {}, function(defect)
-    return defect.kind ~= "workload"
+  return run.spread ~= nil and not lists.find(run.decision.findings, function(found)
+    return not (finding.refutes_history(found) or found.code == "too little"
+      or found.code == "diverged" or run.decision.policy[found.code] == "DOUBT")
   end)
-  return results.spread ~= nil and not (others[1] or run.problems[1] or results.workload.error
-    or results["cannot-judge"]) and results.stats["valid?"] ~= false
-    and results.availability["valid?"] ~= false
 end
 
 ---@type sim.Task
@@ -29,7 +28,7 @@ return {
     local is_ours = not extension.is_file(run.workload)
     return {
       seed = run.opts.seed, has_started = run.workers[1] ~= nil,
-      verdict = verdict, figures = run.details.figures, workload = run.workload,
+      verdict = verdict, figures = keys.figures(run), workload = run.workload,
       measures = results.measures,
       checked = is_ours and measures.with_checker(nil, results.workload) or nil,
       groups = results.groups and lists.map(results.groups, function(group)

@@ -1,7 +1,7 @@
 --- The module sim.show.findings of earlier releases, which gave the verdict as sentences.
 
 local lists = require "sim.base.lists"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local findings = {}
 

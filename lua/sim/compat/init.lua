@@ -28,6 +28,7 @@ local MOVED = {
   ["sim.show.words"] = "sim.diagnosis.words",
   ["sim.stats"] = "sim.base.stats",
   ["sim.system"] = "sim.base.system",
+  ["sim.verdict"] = "sim.show.verdict",
   ["sim.workloads.reads"] = "sim.base.reads",
 }
 

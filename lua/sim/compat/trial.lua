@@ -4,6 +4,7 @@
 local arguments = require "sim.cli.arguments"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local keys = require "sim.store.keys"
 local option_table = require "sim.options.table"
 local runner = require "sim.run.runner"
 
@@ -42,6 +43,9 @@ function trial.run(opts, on_start)
     end
   end
   local run, why = runner.run(description.vary(opts.run, changes), on_start)
+  if run then
+    run.results, run.details.figures = keys.results(run), keys.figures(run)
+  end
   return run, why --[[@as string?]]
 end
 

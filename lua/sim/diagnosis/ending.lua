@@ -3,13 +3,12 @@
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local workloads = require "sim.workloads"
 
 local ending = {
   --- Why a check that needs answers was off.
   NO_MAJORITY = "no node has to answer, since half of them or more have crashed",
 }
-
-local NAMED = 4 -- nodes in a sentence
 
 --- Whether a problem ended a run before its final operations were done.
 ---@param run sim.Run
@@ -18,6 +17,14 @@ function ending.is_early(run)
   return lists.filter(run.problems, function(problem)
     return problem.time // 1000 <= run.duration_us
   end)[1] ~= nil
+end
+
+--- Whether a run ended before the final operations on which its checker relies. That checker would
+--- take it for a run that lost its data.
+---@param run sim.Run
+---@return boolean
+function ending.lacks_final_phase(run)
+  return workloads.get(run.workload).final ~= nil and ending.is_early(run)
 end
 
 --- The time of a window in words: "from 1.000 s to 2.500 s".
@@ -75,28 +82,20 @@ function ending.unchecked(run)
   return failed, unasked
 end
 
---- Says why a run that Maelstrom accepts shows too little; nil if it shows enough.
+--- The nodes that faults kept down for more than half of the load.
 ---@param run sim.Run
----@return string?
-function ending.doubt(run)
-  local finals = lists.filter(run.history, function(op) return op.final and not op.planned end)
-  local has_succeeded = lists.filter(finals, function(op) return op.outcome == "ok" end)[1]
-  if finals[1] and not has_succeeded or run.has_no_read_back then
-    return "no final read succeeded, so nothing shows what the nodes have kept"
+---@return string[]
+function ending.mostly_down(run)
+  local load_us, down_us, until_us = run.opts.time_limit * 1e6, {}, {}
+  for _, window in ipairs(run.faults) do -- in the order in which they began
+    local to_us = math.min(faults.end_us(window), load_us)
+    for _, id in ipairs(window.silenced or {}) do
+      local from_us = math.max(window.from_us, until_us[id] or 0)
+      down_us[id] = (down_us[id] or 0) + math.max(0, to_us - from_us)
+      until_us[id] = math.max(from_us, to_us)
+    end
   end
-end
-
---- Says which live nodes were not checked in the end; nil if all were.
----@param run sim.Run
----@return string?
-function ending.caveat(run)
-  local failed, unasked = ending.unchecked(run)
-  local ids = lists.append(lists.map(failed, function(op) return op.node end), unasked)
-  if not ids[1] then
-    return nil
-  end
-  return ("%s not checked in the end"):format(#ids > NAMED and format.count(#ids, "node") .. " were"
-    or format.join(ids, " and ") .. (ids[2] and " were" or " was"))
+  return lists.filter(run.opts.nodes, function(id) return 2 * (down_us[id] or 0) > load_us end)
 end
 
 return ending

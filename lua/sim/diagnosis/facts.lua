@@ -1,7 +1,6 @@
 --- Turns what nodes have stated about themselves (node.claim, node.always) into the warnings or
--- the problems of a run. Also makes a script error a problem under --strict.
+-- the problems of a run.
 
-local finding = require "sim.diagnosis.finding"
 local format = require "sim.base.format"
 local warnings = require "sim.base.warnings"
 
@@ -94,29 +93,22 @@ end
 local function collect_broken(run, broken)
   local first, summary = broken.first, format.clean(summarize(broken.first, broken.earlier))
   local time_us, text = first.time_us - run.start_us, facts.describe_broken(broken, run.start_us)
-  if run.opts.strict then
+  local rule = "fact " .. (facts.place(first) or format.clean(first.subject):gsub("%d+", ""))
+  if run.opts.strict then -- it has ended the run
     table.insert(run.problems, 1, { node = first.node, time = time_us * 1000, text = text,
-      summary = summary, code = "broken fact",
-      rule = "fact " .. (facts.place(first) or format.clean(first.subject):gsub("%d+", "")) })
+      summary = summary, code = "broken fact", rule = rule })
   else
     warnings.add(run.warnings, "broken facts", first.node, time_us, text, broken.count)
-    run.warnings[#run.warnings].summary = summary
+    local warning = run.warnings[#run.warnings]
+    warning.summary, warning.rule = summary, rule
   end
 end
 
 --- Adds to the warnings or, with --strict, to the problems of a run that has ended.
 ---@param run table see sim.run.runner
 function facts.collect(run)
-  local broken, raised = run.world:broken(), finding.script_error(run)
+  local broken = run.world:broken()
   run.broken = broken
-  local ended = run.problems[1]
-  if run.opts.strict and raised and ended and ended.crash == raised.text then
-    ended.rule, ended.code, ended.summary = finding.SCRIPT_ERROR, "script error", ended.headline
-  elseif run.opts.strict and raised then
-    table.insert(run.problems, 1, { node = raised.node, time = raised.time or run:time_us() * 1000,
-      text = raised.text, rule = finding.SCRIPT_ERROR, code = "script error",
-      summary = ("script error on %s: %s"):format(raised.node, raised.text) })
-  end
   if broken.first then
     collect_broken(run, broken)
   end

@@ -8,7 +8,6 @@ local ignored = {}
 
 ignored.KIND = "ignored nodes"
 
-local NAMED = 4 -- nodes in a sentence
 local LATE = "A client leaves when its request times out, here after %g s. Does a handler wait for "
   .. "other nodes, or for a lock, before it answers?"
 
@@ -56,8 +55,7 @@ function ignored.warning(run)
   local ids = lists.map(found, function(of) return of.node end)
   return { kind = ignored.KIND, count = #found, node = first.node, time = first.time_us * 1000,
     text = format.clean(first.text), advice = first.is_late and LATE:format(run.timeout) or nil,
-    summary = ("%s %s ignored for %s%s at %s"):format(
-      #ids > NAMED and format.count(#ids, "node") or format.join(ids, " and "),
+    summary = ("%s %s ignored for %s%s at %s"):format(format.nodes(ids),
       ids[2] and "were" or "was",
       is_late and "answering too late" or "a line that could not be delivered",
       ids[2] and ", the first" or "", format.seconds(first_us * 1000)) }

@@ -4,7 +4,6 @@
 ---   losses     why a value was lost
 ---   silence    which nodes have stopped answering
 ---   ignored    which nodes the world has stopped reading
----   defects    what is proven wrong although Maelstrom accepts it
 ---   ending     whether the run reached its end, and which nodes were checked then
 ---   our_limits whether a limit of the simulator or the machine is to blame
 ---   facts      which statements of the nodes broke
@@ -12,8 +11,7 @@
 ---   lineage    which messages of the `journal` led to an event; `repeats`: which go on and on
 ---   reach      whether Maelstrom could produce the run
 ---   storms     which messages a storm consists of
----   finding    which of these counts as the failure of a run
----   findings   all of it in words and `rows`, with the help of the workload's `words`
+---   words      what a workload says of its result, in `rows`
 
 local crashes = require "sim.program.crashes"
 local facts = require "sim.diagnosis.facts"
@@ -41,7 +39,8 @@ local EARLY = "it sent a message to %s, which had not had its init yet. Here the
 ---@param run sim.Run
 local function warn_of_early_messages(run)
   local words = run.opts.program.words
-  if run.opts.engine.is_script or run.opts.live or words[#words]:find("%.lua$") then
+  if run.policy ~= "maelstrom" or run.opts.engine.is_script or run.opts.live
+    or words[#words]:find("%.lua$") then
     return
   end
   for _, id in ipairs(run.opts.nodes) do
@@ -69,7 +68,9 @@ local function collect_warnings(run)
     local log = world:log(id)
     local count, first = crashes.find(log)
     if count > 0 then
-      warnings.add(list, "script errors", id, nil, first, count)
+      -- A server logs the errors that it has handled too, so its log proves nothing.
+      local kind = run.opts.engine.server and "logged errors" or "script errors"
+      warnings.add(list, kind, id, nil, first, count)
     end
     local own = log:find(OWN_WARNING, 1, true) and log:match(OWN_WARNING .. "([^\r\n]+)")
     if own then

@@ -17,8 +17,8 @@ local starvation = require "sim.diagnosis.starvation"
 ---@field text string continues "n1: ..", and says what would help
 ---@field time_us integer? by the clock of the world
 ---@field is_the_end boolean? the text says why the run ended, so the screen need not repeat that
----@field excuses "nothing"|"node"|"run"|nil what cannot be judged after it. "node", the default: a
---- run in which that node ended, raised an error or stayed stuck. "run": any run that does not pass
+---@field excuses "nothing"|"node"|"run"|nil whose later crash or hang it may have caused: that of
+--- its node, which is the default, or of any node of the run
 
 ---@class sim.LimitKind
 ---@field name string a few words in lower case; the label on the screen
@@ -120,42 +120,6 @@ function our_limits.collect(run)
         text = format.clean(found.text), ["our-limit"] = found.excuses or "node" })
     end
   end
-end
-
---- The limits that a run met.
----@param run sim.Run
----@return sim.Warning[]
-function our_limits.of(run)
-  return lists.filter(run.warnings, function(warning) return warning["our-limit"] end)
-end
-
---- The limit that keeps a run from being judged, if the run does not pass.
----@param run sim.Run
----@return sim.Warning?
-function our_limits.obstacle(run)
-  return lists.filter(our_limits.of(run), function(limit)
-    return limit["our-limit"] == "run" or limit["our-limit"] == "node"
-      and lists.filter(run.problems, function(problem) return problem.node == limit.node end)[1]
-  end)[1]
-end
-
---- A limit in one sentence.
----@param limit sim.Warning
----@return string
-function our_limits.describe(limit)
-  return ("%s: %s"):format(limit.node, limit.text)
-end
-
---- A line for each limit that a judged run met, unless its verdict names that limit.
----@param run sim.Run
----@return string[]
-function our_limits.notices(run)
-  local named = run.results["cannot-judge"] and our_limits.obstacle(run)
-  return lists.map(our_limits.of(run), function(limit)
-    if limit ~= named then
-      return our_limits.describe(limit)
-    end
-  end)
 end
 
 return our_limits

@@ -94,7 +94,7 @@ local function silence(world, request, output)
 end
 
 --- Finds the cause when a request has just timed out. It knows nothing of faults: see
---- replies.of_first.
+--- replies.why_timed_out.
 ---@param world table see hearsay.world
 ---@param request sim.Asked
 ---@param stray table? the body of a message that the client got in place of its reply
@@ -148,14 +148,13 @@ local function struck(windows, op)
   return cut
 end
 
---- Says why the first operation of a kind that failed got no reply. A mistake in the node's output
+--- Says why an operation that failed got no reply. A mistake in the node's output
 --- comes first, then a fault, and only then its silence.
 ---@param run table see sim.run.runner
----@param f string
+---@param op sim.Operation
 ---@return string? cause nil if it did not time out
-function replies.of_first(run, f)
-  local op = lists.filter(run.history, function(op) return op.f == f and op.error end)[1]
-  if not op or op.error.name ~= "timeout" then
+function replies.why_timed_out(run, op)
+  if op.error.name ~= "timeout" then
     return nil
   end
   local cause = op.error.cause

@@ -3,7 +3,6 @@
 
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
-local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
@@ -17,7 +16,6 @@ local silence = {}
 
 local CALM_US = 5000000 -- after the last fault, from when a node has no excuse
 local LEAST = 2 -- time-outs in a row
-local NAMED = 4 -- nodes in a sentence
 
 ---@type table<sim.Operation[], sim.Silence[]>
 local found_in = setmetatable({}, { __mode = "k" })
@@ -64,11 +62,13 @@ local function search(run)
   end)
 end
 
---- The nodes that have stopped answering, in the order of the run's nodes.
+--- The nodes that have stopped answering, in the order of the run's nodes. None has if all
+--- answered under --recovery, and --loss can explain any time-out.
 ---@param run sim.Run
 ---@return sim.Silence[]
 function silence.find(run)
-  if not run.history or run.problems[1] or run.interrupted or not ending.has_majority(run) then
+  if not run.history or run.problems[1] or run.interrupted or not ending.has_majority(run)
+    or run.opts.recovery and run.has_recovered or (run.opts.loss or 0) > 0 then
     return {}
   end
   found_in[run.history] = found_in[run.history] or search(run)
@@ -81,41 +81,6 @@ end
 ---@return sim.Silence?
 function silence.of(run, node)
   return lists.filter(silence.find(run), function(of) return of.node == node end)[1]
-end
-
---- Says which nodes have stopped answering, and when; nil if none has.
----@param run sim.Run
----@return string?
-function silence.summary(run)
-  local found, first_us = silence.find(run), math.maxinteger
-  for _, of in ipairs(found) do
-    first_us = math.min(first_us, of.last_us)
-  end
-  local ids = lists.map(found, function(of) return of.node end)
-  return found[1] and ("%s stopped answering%s at %s"):format(
-    #ids > NAMED and format.count(#ids, "node") or format.join(ids, " and "),
-    ids[2] and ", the first" or "", format.seconds(first_us * 1000))
-end
-
---- The rows of evidence about them.
----@param run sim.Run
----@return sim.Row[]
-function silence.rows(run)
-  local found = silence.find(run)
-  local severity = run.results["valid?"] == true and "warning" or "error"
-  local rows = lists.map(found, function(of)
-    return { label = of == found[1] and "Stopped" or "", severity = severity, kind = "silence",
-      log = ("node-logs/%s.log"):format(of.node),
-      case = { op = { process = of.first.process, time = of.first.invoke_us * 1000 } },
-      text = ("%s last answered at %s. Its %s later requests timed out, from a %s at %s on.")
-        :format(of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
-        workloads.get(run.workload).operations[of.first.f].message or of.first.f,
-        format.seconds(of.first.invoke_us * 1000)) }
-  end, NAMED)
-  rows[#rows + 1] = found[1] and { label = "", severity = severity, kind = "silence",
-    text = "No fault explains that. Does a handler return with a lock held, or wait without a "
-      .. "time-out?" }
-  return rows
 end
 
 return silence

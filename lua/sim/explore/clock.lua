@@ -1,9 +1,9 @@
 --- Measures a program's own clock, so that a search can fit its runs to it: how long the program
 --- takes to its first success, and to recover from losing its busiest node.
 
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local recovery = require "sim.run.recovery"
 
 ---@class sim.Clock
 ---@field first number? seconds until the first success, if there was one
@@ -66,7 +66,7 @@ local function wait_for(calm, waits, changes_for, measure)
     changes.concurrency, changes.recovery, changes["quiet-time"] = CLIENTS, false, 0
     local run = calm(changes)
     local found = measure(run)
-    if found or run.problems[1] or run.interrupted then
+    if found or finding.fatal(run.findings) or run.interrupted then
       return found
     end
   end
@@ -89,7 +89,7 @@ function clock.start(run, calm)
   end
   local self = clock.usual()
   self.first = measure(run)
-  local has_failed = run.problems[1] and run.problems[1].rule ~= recovery.STUCK
+  local has_failed = finding.fatal(run.findings) and not finding.first(run.findings, "stuck")
   if not self.first and run.history[1] and not has_failed and not run.interrupted then
     self.first = wait_for(calm, run.opts.engine.is_virtual and WAITS or WAITS_IN_REAL_TIME,
       function() return {} end, measure)

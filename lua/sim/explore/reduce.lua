@@ -6,7 +6,7 @@
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local scenario = require "sim.explore.scenario"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local reduce = {}
 

@@ -6,6 +6,7 @@
 
 local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
+local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
@@ -106,7 +107,8 @@ end
 ---@param run sim.Run
 ---@return integer?
 function scenario.end_us(run)
-  return run.problems[1] and run.problems[1].time // 1000
+  local fatal = finding.fatal(run.findings)
+  return fatal and fatal.time // 1000
 end
 
 -- When the nemesis ended all faults.

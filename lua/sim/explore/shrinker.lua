@@ -3,7 +3,6 @@
 local ablation = require "sim.explore.ablation"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
-local finding = require "sim.diagnosis.finding"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -17,7 +16,7 @@ local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
 local story = require "sim.show.story"
 local trials_of = require "sim.explore.trials"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.Shrunk
 ---@field command string
@@ -241,7 +240,7 @@ local function passing_run(trials)
   local variant, condition = harmless_variant(trials)
   local run = variant and machine.wait(0) and runner.run(scenario.describe(variant), keep_journal)
   local _ <close> = run and run.world or nil
-  if run and not run.interrupted and finding.kind(run) ~= trials.rule then
+  if run and not run.interrupted and not trials:shows_bug(run) then
     return { run = run, condition = condition }
   end
 end
@@ -263,18 +262,21 @@ end
 
 -- Runs what it begins with. A defect fails a command only with --strict, so it adds that option.
 local function begin(trials, opts)
-  if trials:try({ opts = opts }) and trials.run.results["valid?"] ~= false then
-    trials.rule = nil
-    trials:try({ opts = description.vary(opts, { strict = true }) })
+  if not trials:try({ opts = opts }) then
+    return false
+  elseif trials.run.decision.mark == "INVALID" and trials.run.decision.cause == trials.bug then
+    return true
   end
-  return trials.run ~= nil
+  trials.bug = nil
+  trials:try({ opts = description.vary(opts, { strict = true }) })
+  return true
 end
 
 -- Makes the command pass once the bug is fixed. With a drawn load that takes --operations, since
 -- a short one may well have a kind of operation that never succeeds.
 local function limit_load(trials)
   local opts, count = trials.run.opts, #scenario.load_of(trials.run)
-  if not (opts.load or opts.operations) and count > 0 and trials.rule ~= "stats" then
+  if not (opts.load or opts.operations) and count > 0 and not trials:needs_success() then
     trials:try(scenario.with_options(trials.best, { operations = count }))
   end
 end

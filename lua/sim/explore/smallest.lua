@@ -3,7 +3,7 @@
 
 local style = require "sim.explore.style"
 local sweep = require "sim.batch.sweep"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local smallest = {}
 

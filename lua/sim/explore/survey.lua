@@ -4,16 +4,17 @@ local clocks = require "sim.explore.clock"
 local description = require "sim.options.description"
 local disk = require "sim.explore.disk"
 local failure = require "sim.base.failure"
+local finding = require "sim.verdict.finding"
+local headline = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local own_topology = require "sim.run.own_topology"
-local recovery = require "sim.run.recovery"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.Choice
 ---@field name string of a parameter
@@ -24,6 +25,7 @@ local verdicts = require "sim.verdict"
 ---@field has_disk boolean the nodes write files
 ---@field serves boolean a search may expect each kind of operation to succeed after faults
 ---@field why_not_serving string if it may not
+---@field doubt string? says that most requests fail even without faults
 ---@field needs_converge boolean only --converge would compare the data of its nodes
 ---@field may_refuse boolean some nodes refuse operations by design, like followers that do not
 ---  forward
@@ -119,8 +121,10 @@ local function observe(opts, changes, tick)
   local _ <close> = run.world
   local paths = opts.engine.is_script
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {}
-  local wishes, problem = run.rules.explore or {}, run.problems[1]
+  local wishes, problem = run.rules.explore or {}, finding.fatal(run.findings)
+  local failing = finding.first(run.findings, "mostly fails")
   return {
+    doubt = failing and headline.phrase(failing, run),
     faults = lists.append(json.array(), wishes.faults or {}),
     needs_outages = wishes.needs_outages or false,
     has_disk = disk.is_shown(run), choices = choices_of(opts, run, tick),
@@ -150,7 +154,7 @@ local function learn(opts, tick, keep)
       recovery = PLAIN.recovery * clock.scale }
     found, run, sent, probe = observe(opts, changes, tick)
   end
-  if run.problems[1] and run.problems[1].code == recovery.STUCK and not run.has_hung then
+  if finding.first(run.findings, "stuck") and not run.has_hung then
     changes["may-refuse"] = true
     found, run, sent, probe = observe(opts, changes, tick)
   end
@@ -162,7 +166,7 @@ local function learn(opts, tick, keep)
     local _ <close> = restarted.world
     found.has_disk = disk.is_shown(restarted)
   end
-  if opts.engine.is_simulated and not run.problems[1] and not run.interrupted then
+  if opts.engine.is_simulated and not finding.fatal(run.findings) and not run.interrupted then
     clocks.add_failover(clock, run, sent, calm)
   end
 end

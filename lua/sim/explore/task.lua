@@ -1,12 +1,16 @@
 --- The task of a search, see sim.batch.worker: it draws the run of a seed, and sums it up.
 
+local decide = require "sim.verdict.decide"
 local format = require "sim.base.format"
+local headline = require "sim.show.verdict.headline"
+local policy = require "sim.verdict.policy"
 local repetition = require "sim.run.repetition"
 local style = require "sim.explore.style"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.Outcome
----@field verdict sim.Verdict see verdicts.in_search
+---@field verdict sim.Verdict under the policy of a search
+---@field doubt string? why its mark is "!"
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
 ---@field command string?
@@ -31,7 +35,9 @@ end
 ---@param run sim.Run
 ---@return sim.Outcome
 local function summarize(run)
-  local outcome = { verdict = verdicts.in_search(run), fingerprint = run.fingerprint,
+  local decision = decide(run.findings, policy.of(run, "search"))
+  local outcome = { verdict = verdicts.plain(verdicts.of(run, decision)),
+    doubt = headline.reservation(run, decision), fingerprint = run.fingerprint,
     operations = #run.history, sometimes = {}, messages = run.results.net.all["msg-count"] }
   outcome.goes_on = #run.opts.nodes == 1 and draws_clusters or nil
   for _, statement in ipairs(run.world:facts("sometimes")) do

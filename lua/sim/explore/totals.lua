@@ -1,5 +1,6 @@
 --- The results of a search: what `explore --json` prints, and `--merge` adds up.
 
+local aggregate = require "sim.verdict.aggregate"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -7,7 +8,7 @@ local parts = require "sim.store.parts"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.Failure
 ---@field seed integer
@@ -26,6 +27,7 @@ local verdicts = require "sim.verdict"
 ---@field failures sim.Failure[]
 ---@field sometimes table<string, integer> each situation, and in how many seeds it happened
 ---@field cannot-judge string? the first seed that a limit of ours ended, and why
+---@field doubt string? the first reason for the mark "!"
 ---@field tried sim.Tried
 ---@field [string] any
 
@@ -56,7 +58,8 @@ local PART = schema.object({
   failures = schema.list(schema.object({ seed = integer, verdict = text, command = text },
     { shrunk = SHRUNK, parting = PARTING, ["our-limits"] = schema.list(text) }, any)),
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
-  ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema }, any)
+  ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
+  doubt = text }, any)
 
 --- Totals of no seeds.
 ---@param situations string[] the names of those that should sometimes happen
@@ -91,6 +94,7 @@ local function add(self, more)
   end
   self["unknown-reason"] = self["unknown-reason"] or more["unknown-reason"]
   self["cannot-judge"] = self["cannot-judge"] or more["cannot-judge"]
+  self.doubt = self.doubt or more.doubt
   self.interrupted = self.interrupted or more.interrupted
 end
 
@@ -135,6 +139,7 @@ function totals.add(self, seed, outcome)
     messages = outcome.messages, fingerprint = outcome.fingerprint, failures = { failed },
     sometimes = sometimes, ["slow-seeds"] = outcome.is_slow and { seed },
     ["unknown-reason"] = reason,
+    doubt = outcome.doubt and ("in seed %d, %s"):format(seed, outcome.doubt),
     ["cannot-judge"] = verdict.kind == "cannot judge" and reason or nil })
   return failed
 end
@@ -172,21 +177,21 @@ end
 ---@param self sim.Totals
 ---@return sim.Verdict
 function totals.verdict(self)
-  local failed, unjudged = self.failures[1], totals.why_unjudged(self)
-  local seeds = format.count(self.seeds, "seed")
-  if failed or self["invalid-count"] > 0 then
-    return verdicts.new("INVALID", "failure", ("%s of %s failed"):format(
-      format.whole(self["invalid-count"]), seeds))
-  elseif self.interrupted then
-    return verdicts.new("UNKNOWN", "interrupted", "interrupted")
-  elseif unjudged or self["cannot-judge"] then
-    return verdicts.new("UNKNOWN", self["cannot-judge"] and "cannot judge" or "too little",
-      unjudged or self["cannot-judge"] --[[@as string]])
-  elseif 2 * self["unknown-count"] > self.seeds then
-    return verdicts.new("DOUBT", "too little", ("no failure, but %s of %s could not be judged")
-      :format(format.whole(self["unknown-count"]), seeds))
-  end
-  return verdicts.new("VALID", "valid", "no failure in " .. seeds)
+  local mark, code = aggregate.decide({ passed = self["valid-count"],
+    failed = math.max(self["invalid-count"], #self.failures), unknown = self["unknown-count"],
+    is_interrupted = self.interrupted, is_limited = self["cannot-judge"] ~= nil,
+    is_empty = self.operations == 0, has_doubt = self.doubt ~= nil })
+  local seeds, unjudged = format.count(self.seeds, "seed"), totals.why_unjudged(self)
+  local headlines = {
+    failure = ("%s of %s failed"):format(format.whole(self["invalid-count"]), seeds),
+    interrupted = "interrupted",
+    ["cannot judge"] = unjudged or self["cannot-judge"],
+    ["too little"] = unjudged or ("no failure, but %s of %s could not be judged"):format(
+      format.whole(self["unknown-count"]), seeds),
+    doubt = ("no failure in %s, but %s"):format(seeds, format.clean(self.doubt or "")),
+    valid = "no failure in " .. seeds,
+  }
+  return verdicts.new(mark, code, headlines[code])
 end
 
 --- The situations that no seed has reached.

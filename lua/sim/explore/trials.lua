@@ -2,26 +2,26 @@
 --
 -- Its budget counts runs and messages, so the result is the same on every machine.
 
+local decide = require "sim.verdict.decide"
 local failure = require "sim.base.failure"
-local finding = require "sim.diagnosis.finding"
-local lists = require "sim.base.lists"
+local finding = require "sim.verdict.finding"
 local machine = require "hearsay.machine"
+local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local repetition = require "sim.run.repetition"
 local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
-local workloads = require "sim.workloads"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.Trials
 ---@field best sim.Scenario the smallest that fails
 ---@field run sim.Run its run; the world is closed
----@field rule string? what it breaks, see sim.diagnosis.finding
----@field symptoms string[] of the first run; a smaller one must share one
+---@field bug sim.Finding? of the first run; a smaller run must have one like it
 ---@field min_nodes integer
 ---@field runs integer
 ---@field work integer
 ---@field on_run fun(self: sim.Trials)
----@field known table<string, string|false> by command line, the rule that a run broke
+---@field known table<string, boolean> the command lines that lack the bug, and whether they pass
 local Trials = {}
 Trials.__index = Trials
 
@@ -48,25 +48,33 @@ function Trials:has_budget(part)
   return self.work < BUDGET * (part or 1)
 end
 
--- What exactly went wrong, where one rule covers several things.
+-- The finding for which a run fails. A defect counts even without --strict. That an operation never
+-- succeeds counts only if the first run failed for that, since a smaller run may well lack one.
+---@private
 ---@param run sim.Run
----@return string[]
-local function symptoms_of(run)
-  local problem, symptoms = run.problems[1], workloads.get(run.workload).symptoms
-  if problem then
-    local is_error = problem.rule == nil or problem.rule == "script errors"
-    return { is_error and problem.text:match("[%w_.-]+%.%a+:%d+") or nil }
+---@return sim.Finding?
+function Trials:failure_of(run)
+  local decision = decide(run.findings, policy.of(run, "strict", "search"))
+  if decision.mark == "INVALID" then
+    return decision.cause
+  elseif run.decision.mark == "INVALID" and self:needs_success() then
+    return finding.first({ run.decision.cause }, "no success")
   end
-  return symptoms and not run.results.workload.error and symptoms(run.results.workload) or {}
+  return nil
 end
 
--- Whether two lists of symptoms may be those of one bug.
----@param first string[]
----@param other string[]
+--- Whether the bug is, or may turn out to be, that some kind of operation never succeeds.
 ---@return boolean
-local function are_alike(first, other)
-  return not (first[1] and other[1])
-    or lists.filter(other, function(name) return lists.contains(first, name) end)[1] ~= nil
+function Trials:needs_success()
+  return not self.bug or self.bug.code == "no success"
+end
+
+--- Whether a run fails for the same bug as the first one.
+---@param run sim.Run
+---@return boolean
+function Trials:shows_bug(run)
+  local found = self:failure_of(run)
+  return found ~= nil and finding.are_alike(self.bug or found, found)
 end
 
 -- Leaves out the faults and operations that come after the end of a run.
@@ -92,41 +100,33 @@ end
 function Trials:try(candidate)
   local opts = scenario.describe(candidate)
   local line = table.concat(printer.words(opts), "\0")
-  if self.known[line] ~= nil and self.known[line] ~= self.rule then
-    return false, not self.known[line]
+  if self.known[line] ~= nil then
+    return false, self.known[line]
   end
-  local run, message = runner.run(opts, repetition.record, false,
-    self.rule ~= nil and self.rule ~= "stats")
+  local run, message = runner.run(opts, repetition.record, false, not self:needs_success())
   local _ <close> = run and run.world
   failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
   if not run then -- such as too few nodes for those that --faults names
     failure.need(self.run, message)
     return false, false
   end
-  if run.results["cannot-judge"] then
-    failure.need(self.run, "cannot judge, because of a limit of ours. "
-      .. run.results["cannot-judge"], UNKNOWN)
+  if finding.first({ run.decision.cause }, "cannot judge") then
+    failure.need(self.run, verdicts.of(run).headline, UNKNOWN)
     self.work = self.work + BUDGET // LIMITED_RUNS
     return false, false
   end
-  local rule = finding.kind(run)
-  if self.rule and self.rule ~= "stats" and rule == "stats" then
-    rule = nil -- too few operations for one of each kind to succeed
-  end
-  if rule and rule == self.rule and not are_alike(self.symptoms, symptoms_of(run)) then
-    rule = "another bug"
-  end
-  self.runs, self.known[line] = self.runs + 1, rule or false
+  self.runs = self.runs + 1
   local counts = run.world:counts()
   self.work = self.work + (counts.clients.sent + counts.servers.sent + START * #run.opts.nodes)
     * opts.engine.cost
-  local is_kept = rule ~= nil and rule == (self.rule or rule)
+  local found, is_kept = self:failure_of(run), self:shows_bug(run)
   if is_kept then
-    self.symptoms = self.rule and self.symptoms or symptoms_of(run)
-    self.best, self.run, self.rule = trimmed(candidate, run), run, rule
+    self.best, self.run, self.bug = trimmed(candidate, run), run, self.bug or found
+  else
+    self.known[line] = not found
   end
   self:on_run()
-  return is_kept, not rule
+  return is_kept, not found
 end
 
 -- A scenario with its own seed for 0, and with the others from 1 up.

@@ -65,7 +65,7 @@ local function probe(opts, path, names)
     return grade.run(runs, { threads = not runs[1].engine.is_virtual and #runs or nil }), runs[1]
   end
   local attempts, first = try()
-  local limited = lists.filter(attempts, function(attempt) return attempt.verdict.limit end)[1]
+  local limited = lists.filter(attempts, function(attempt) return attempt.limit end)[1]
   if limited and grade.may_fall_back(entry, first) then
     grade.fall_back(entry, limited) -- the challenges say so themselves
     attempts = try()

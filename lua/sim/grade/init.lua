@@ -1,6 +1,7 @@
 -- Grades a program on a challenge: describes its runs, and finds the reasons to doubt a pass.
 -- sim.grade.rounds runs them.
 
+local aggregate = require "sim.verdict.aggregate"
 local batch = require "sim.batch"
 local build = require "sim.program.build"
 local challenges = require "sim.options.challenges"
@@ -15,7 +16,7 @@ local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
 local program = require "sim.program"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 -- How many seeds run follows from the size of the first run, so that a command gives the same
@@ -94,7 +95,7 @@ end
 function grade.fall_back(entry, limited)
   entry.flags = { "--real-time" }
   return ("%s runs again in real time. %s"):format(
-    format.clean(entry.bin), limited.verdict.limit)
+    format.clean(entry.bin), limited.limit)
 end
 
 --- The run at a tenth of the load that comes before a heavy one; nil for any other. In real time it
@@ -207,18 +208,20 @@ end
 ---@return sim.Verdict
 local function verdict_of(result, sheet)
   local shown, seeds = assert(result.shown), format.count(#result.attempts, "seed")
-  if result.is_passed and sheet.is_interrupted then
-    return verdicts.new("UNKNOWN", "interrupted", ("interrupted after %d of %s, which passed")
+  local others = #result.attempts - result.passed_count
+  local mark, code = aggregate.decide({ passed = result.passed_count,
+    failed = result.cannot_judge and 0 or others, unknown = result.cannot_judge and others or 0,
+    is_interrupted = result.is_passed and sheet.is_interrupted, is_limited = result.cannot_judge,
+    has_doubt = result.doubts[1] ~= nil })
+  if code == "interrupted" then
+    return verdicts.new(mark, code, ("interrupted after %d of %s, which passed")
       :format(#result.attempts, format.count(sheet.seeds, "seed")))
-  elseif result.is_passed and result.doubts[1] then
-    return verdicts.new("DOUBT", "doubt", result.doubts[1].text)
   elseif result.is_passed then
-    return verdicts.new("VALID", "valid", seeds .. " passed")
+    return verdicts.new(mark, code, code == "doubt" and result.doubts[1].text or seeds .. " passed")
   elseif shown.verdict.valid == true then
-    return verdicts.new("INVALID", "over the limits", exceeded(result.task, shown))
+    return verdicts.new(mark, "over the limits", exceeded(result.task, shown))
   end
-  return verdicts.new(result.cannot_judge and "UNKNOWN" or "INVALID", shown.verdict.kind,
-    verdicts.line(shown.verdict))
+  return verdicts.new(mark, shown.verdict.kind, verdicts.line(shown.verdict))
 end
 
 ---@param attempts sim.Attempt[]

@@ -116,8 +116,7 @@ end
 ---@param outcome table
 ---@return boolean
 local function falls_back(round, sheet, outcome)
-  local is_limited = outcome.verdict and outcome.verdict.limit
-  if not (is_limited and grade.may_fall_back(sheet.entry, sheet.opts)) then
+  if not (outcome.limit and grade.may_fall_back(sheet.entry, sheet.opts)) then
     return false
   end
   round.listener.note(grade.fall_back(sheet.entry, outcome))

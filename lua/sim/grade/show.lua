@@ -6,7 +6,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local terminal = require "cli.terminal"
 local tried = require "sim.verdict.tried"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
 local LABEL, CELL = 28, 11

@@ -1,15 +1,17 @@
 -- The task of `challenge`, see sim.batch.worker: it returns all that a grade needs of a run.
 
-local checkers = require "sim.checkers"
-local convergence = require "sim.checkers.convergence"
+local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
+local finding = require "sim.verdict.finding"
+local headline = require "sim.show.verdict.headline"
 local ignored = require "sim.diagnosis.ignored"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
-local retries = require "sim.services.retries"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 -- With these errors a node has done its work: a register or a transaction may say no.
@@ -28,7 +30,8 @@ local STORMY = "A storm of messages would take too long in virtual time"
 
 ---@class sim.Attempt one run of a challenge
 ---@field seed integer
----@field verdict sim.Verdict it knows nothing of `agree`
+---@field verdict sim.Verdict under the policy of a challenge
+---@field limit string? a limit of virtual time that may be why it did not pass
 ---@field figures table see sim.run.results
 ---@field operations integer without those that the workload fails on purpose
 ---@field ok integer
@@ -40,7 +43,7 @@ local STORMY = "A storm of messages would take too long in virtual time"
 ---@field notes string[] why the run ended early, why no operation succeeded, warnings, and the
 --- first case of what is wrong
 ---@field warnings string[] the warnings among them
----@field has_defects boolean see sim.diagnosis.defects; they are among the warnings
+---@field has_defects boolean they are among the warnings
 ---@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
 --- run had endless retries
 ---@field is_calm boolean the faults of the challenge never struck
@@ -60,21 +63,6 @@ local function count_operations(run, attempt)
   end
 end
 
--- Takes the comparison of the nodes out of the verdict.
-local function separate_agreement(run, attempt)
-  local results = run.results
-  if not results.converged or results["cannot-judge"] then
-    return
-  end
-  local wrong = {}
-  convergence.bad(results.converged, wrong)
-  attempt.agree, attempt.difference = not wrong[1], wrong[1] and table.concat(wrong, ", ")
-  results.converged = nil
-  results["valid?"] = checkers.merge_valid(lists.map(
-    { "workload", "availability", "stats", "exceptions" },
-    function(part) return results[part]["valid?"] end))
-end
-
 -- The first case that shows what is wrong with the history, and what the checker says of its cause.
 ---@param verdict sim.Verdict with the cases of its rows
 ---@return string[]
@@ -91,16 +79,18 @@ local function first_evidence(verdict)
 end
 
 -- A defect without evidence of its own comes from a warning.
-local function collect_notes(run, attempt)
+local function collect_notes(run, decision, attempt)
   local verdict = attempt.verdict
-  for _, defect in ipairs(run.results.defects or {}) do
+  for _, found in ipairs(finding.all(decision.findings, "defect")) do
+    local defect = assert(found.evidence.defect)
     if defect.evidence then
       table.insert(attempt.warnings, ("%s. %s: %s"):format(defect.summary,
         defect.evidence[1].label, defect.evidence[1].text))
     end
   end
-  if verdict.mark == "DOUBT" then
-    table.insert(attempt.warnings, run.results.doubt)
+  local unread = verdict.mark == "DOUBT" and finding.first(decision.findings, "no final read")
+  if unread then
+    table.insert(attempt.warnings, headline.phrase(unread, run))
   end
   for _, row in ipairs(verdict.rows) do
     local is_warning = row.severity == "warning" and row.label ~= "" and row.kind ~= "journal"
@@ -112,30 +102,40 @@ local function collect_notes(run, attempt)
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
   end
-  lists.append(attempt.notes, run.interrupted and {} or first_evidence(verdicts.of(run)))
+  lists.append(attempt.notes, run.interrupted and {} or first_evidence(verdicts.of(run, decision)))
   attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
 ---@param run sim.Run
 ---@return sim.Attempt
 local function summarize(run)
-  local attempt = { seed = run.opts.seed, figures = run.details.figures, operations = 0, ok = 0,
-    served = 0, messages = run.results.net.all["msg-count"],
+  local decision = decide(run.findings, policy.of(run, "challenge"))
+  local findings = decision.findings
+  local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision), operations = 0,
+    ok = 0, served = 0, messages = run.results.net.all["msg-count"],
     notes = json.array(), warnings = json.array(),
     -- A node may also end while the nodes are compared.
     command = printer.command(description.vary(run.opts,
-      { converge = run.problems[1] ~= nil and run.opts.converge })) }
+      { converge = finding.fatal(run.findings) ~= nil and run.opts.converge })) }
   count_operations(run, attempt)
-  separate_agreement(run, attempt)
+  if run.contents and not finding.first(findings, "cannot judge") then
+    local diverged = finding.first(findings, "diverged")
+    attempt.agree, attempt.difference = not diverged, diverged and headline.phrase(diverged, run)
+  end
   -- Only on_start interrupts a run; after ^C or the deadline nobody takes the outcome.
   attempt.verdict = run.interrupted
     and verdicts.given_up("cannot judge", is_slow and SLOW or STORMY)
-    or verdicts.plain(verdicts.of(run))
-  collect_notes(run, attempt)
-  attempt.figures.valid, attempt.has_defects = attempt.verdict.valid, run.results.defects ~= nil
-  attempt.is_enough = not run.workers[1] or attempt.verdict.valid == false
-    and lists.filter(run.warnings, function(of) return of.kind == retries.KIND end)[1] ~= nil
-  attempt.is_judged = run.results.stats["valid?"] and run.results.workload["valid?"] ~= "unknown"
+    or verdicts.plain(verdicts.of(run, decision))
+  collect_notes(run, decision, attempt)
+  local wide = decision.valid ~= true and lists.find(run.findings, function(found)
+    return found.evidence.excuses == "run"
+  end)
+  attempt.limit = attempt.verdict.limit or wide and headline.phrase(wide, run) or nil
+  attempt.has_defects = finding.first(findings, "broken fact", "script error", "defect") ~= nil
+  attempt.is_enough = not run.workers[1]
+    or decision.valid == false and finding.first(findings, "endless retries") ~= nil
+  attempt.is_judged = not finding.first(run.findings, "no success", "checker failed", "undecided",
+    "too little")
   return attempt
 end
 

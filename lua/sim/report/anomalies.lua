@@ -11,7 +11,7 @@ local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local anomalies = {}
 

@@ -8,6 +8,7 @@ local extension = require "sim.base.extension"
 local fault_kinds = require "sim.nemesis.faults"
 local graph = require "sim.graph"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local layout = require "sim.options.layout"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
@@ -16,7 +17,7 @@ local printer = require "sim.options.printer"
 local reads = require "sim.base.reads"
 local screen = require "sim.show.screen"
 local sources = require "sim.nemesis.sources"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 local data = {}
@@ -162,7 +163,7 @@ function data.build(run)
     },
     verdict = { mark = verdict.mark, word = marks.word(verdict.valid), kind = verdict.kind,
       headline = verdict.headline },
-    figures = run.details.figures, limits = verdicts.limits(verdict),
+    figures = keys.figures(run), limits = verdicts.limits(verdict),
     challenge = not (opts.network or opts.loss) and challenges.find(run.workload, opts) or nil,
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run), story = run.story,

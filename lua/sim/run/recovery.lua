@@ -8,6 +8,7 @@
 local asking = require "sim.run.asking"
 local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local fresh = require "sim.run.fresh"
 local laboratory = require "sim.run.laboratory"
@@ -193,9 +194,11 @@ function recovery.ask_again(run)
   elseif run.opts.recovery then -- they have had their chance
     return
   end
-  local by_f = run.results.stats["by-f"]
+  local failed = lists.map(finding.all(run.findings, "no success"), function(found)
+    return found.location
+  end)
   local samples = lists.filter(samples_of(run.history), function(op)
-    return not by_f[op.f]["valid?"]
+    return lists.contains(failed, op.f)
   end)
   local probes = failure.catch(run_probes, run, samples, nodes_up(run),
     run.opts.engine.is_virtual and SECOND_CHANCE or SECOND_CHANCE_IN_REAL_TIME,

@@ -1,17 +1,19 @@
---- Builds results.json, with Maelstrom's structure and key names.
+--- Runs the checkers and the detectors, and computes the figures of results.json with Maelstrom's
+-- structure and key names. sim.store.keys adds the keys that repeat the verdict.
 -- @module sim.run.results
 
 local checkers = require "sim.checkers"
 local convergence = require "sim.checkers.convergence"
-local defects = require "sim.diagnosis.defects"
+local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
-local ending = require "sim.diagnosis.ending"
+local detect = require "sim.verdict.detect"
 local extension = require "sim.base.extension"
-local marks = require "sim.verdict.marks"
+local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local operations = require "sim.checkers.stats"
-local our_limits = require "sim.diagnosis.our_limits"
 local patience = require "sim.checkers.patience"
+local policy = require "sim.verdict.policy"
+local segments = require "sim.server.segments"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.base.stats"
 local strikes = require "sim.nemesis.strikes"
@@ -52,57 +54,12 @@ local function figures_of(built)
     all = built.net.all["msgs-per-op"] or 0, ok = built.availability["ok-fraction"],
     median = points["0.5"], high = points["0.99"], most = points["1"], unit = unit,
     spread = built.spread,
-    defect = marks.of(built) == "DEFECT" and defects.summary(built) or built.doubt,
     is_empty = built.stats["ok-count"] == 0 or nil,
   }
 end
 
 --- The figures of stored results, see results.build.
 results.figures = figures_of
-
--- The parts of a verdict. The last one fails when no operation of some kind succeeded, which easily
--- happens with few operations, or under a fault such as a pause of all nodes.
-local PARTS = { "workload", "converged", "exceptions", "defects", "availability", "stats" }
-
-local function failing_part(built, run)
-  if built["valid?"] ~= false then
-    return nil
-  elseif ending.is_early(run) then -- the rest follows from that
-    return "exceptions"
-  end
-  for _, part in ipairs(PARTS) do
-    local result = built[part]
-    if part == "defects" and result and run.opts.strict
-      or result and result["valid?"] == false and not result["nothing-to-judge"] then
-      return part
-    end
-  end
-end
-
--- Merges the verdicts of all parts.
-local function verdict_of(built, run)
-  local verdicts = { built.availability["valid?"], built.stats["valid?"],
-    built.exceptions["valid?"], built["too-little"] or built.workload["valid?"],
-    not (run.opts.strict and built.defects) }
-  if built.converged then
-    table.insert(verdicts, built.converged["valid?"])
-  end
-  return checkers.merge_valid(verdicts)
-end
-
--- Whether the checker has found nothing wrong in a load that was chosen to be short, and only
--- misses more to judge. Maelstrom has no such loads.
-local function has_too_little(result, run)
-  local is_short = run.opts.load or run.opts.operations
-  if not is_short or result["valid?"] == true or result.error then
-    return false
-  end
-  local own = workloads.get(run.workload).has_too_little
-  if own then
-    return own(result)
-  end
-  return result["valid?"] == "unknown"
-end
 
 -- The results and the details of all checkers.
 local function check(run)
@@ -121,12 +78,11 @@ local function check(run)
   }, run.history, run.workload_opts or description.copy(run.opts))
 end
 
---- Judges a run.
+--- Judges a run, and sets its `findings` and its `decision`.
 -- @tparam table run see sim.run.runner
 -- @treturn table the results
 -- @treturn table details that are not part of them: `workload`, the details of its checker;
---   `failing`, the first part that is invalid ("stats" if only that is), or nil; and `figures`, by
---   which runs are compared:
+--   and `figures`, by which runs are compared:
 --
 --   - valid: true, false or "unknown"
 --   - servers, all: messages between nodes, and in all, by operation; 0 without operations
@@ -134,38 +90,35 @@ end
 --   - unit: what these latencies are
 --   - ok: the share of operations that succeeded
 --   - spread: see sim.spread; only for broadcast and sets
---   - defect: the summary of its defects or its doubt, if that decides its mark
 --   - is_empty: no operation succeeded, so the figures mean nothing and are not shown
 function results.build(run)
-  local built, details, found
+  local built, details
+  local function find()
+    run.findings = detect(run, { workload = built.workload, details = details.workload,
+      stats = built.stats, availability = built.availability, converged = built.converged })
+  end
   if patience.run(function()
     built, details = check(run)
-    found = not run.interrupted and defects.find(run, built.workload, details.workload)
+    find()
   end) then
     run.interrupted = true
+    find()
   end
+  run.policy = run.policy or policy.choose(run.workload, segments.are_in(run.journal or ""))
+  run.decision = decide(run.findings, policy.of(run))
   built.net = describe_net(run.counts, #run.history)
   built.spread, built.groups = run.spread, run.groups
   built.measures = measures.with_checker(run.measures,
     extension.is_file(run.workload) and built.workload or nil)
   built.perf = { ["valid?"] = true, latencies = stats.latencies(run.history) }
-  built.exceptions = { ["valid?"] = not run.problems[1], exceptions = run.problems }
   built.warnings, built.interrupted = run.warnings, run.interrupted
   built.seed, built["start-us"] = run.opts.seed, run.start_us
-  if run.interrupted then -- at a moment that nobody chose, so a fingerprint would mean nothing
-    built["valid?"] = "unknown"
-  else
-    built.fingerprint = run.fingerprint
-    built.defects = found[1] and found or nil
-    built["too-little"] = has_too_little(built.workload, run) or nil
-    built["valid?"] = verdict_of(built, run)
-    built.doubt = built["valid?"] == true and not built.defects and ending.doubt(run) or nil
-    local obstacle = built["valid?"] ~= true and our_limits.obstacle(run)
-    if obstacle then
-      built["valid?"], built["cannot-judge"] = "unknown", our_limits.describe(obstacle)
-    end
-  end
-  details.figures, details.failing = figures_of(built), failing_part(built, run)
+  -- An interrupt comes at a moment that nobody chose, so a fingerprint would mean nothing.
+  built.fingerprint = not run.interrupted and run.fingerprint or nil
+  -- Users' programs and workloads read these two from the run.
+  local defects = lists.map(run.decision.findings, function(found) return found.evidence.defect end)
+  built["valid?"], built.defects = run.decision.valid, defects[1] and defects or nil
+  details.figures = figures_of(built)
   return built, details
 end
 

@@ -10,6 +10,7 @@ local census = require "sim.run.census"
 local clusters = require "sim.run.cluster"
 local contents = require "sim.run.contents"
 local data_folder = require "sim.run.data_folder"
+local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
 local drawn_load = require "sim.run.drawn_load"
@@ -21,6 +22,7 @@ local load = require "sim.options.load"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
 local own_topology = require "sim.run.own_topology"
+local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local randoms = require "hearsay.random"
 local read_back = require "sim.run.read_back"
@@ -233,6 +235,12 @@ local function new_cluster(opts, folder, layout, warn)
   }, { __index = opts }))
 end
 
+-- Whether the worst about a judged run is that some kind of operation never succeeded.
+local function only_lacks_success(run)
+  local cause = decide(run.findings, policy.of(run, "strict")).cause
+  return cause ~= nil and cause.code == "no success"
+end
+
 local runner = {}
 
 --- Runs one test and judges it.
@@ -300,6 +308,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     opts = opts, workload = name, rules = rules, cluster = cluster, world = world,
     layout = layout, workload_opts = workload_opts, without_spread = without_spread,
     script = description.title(opts), command = printer.command(opts),
+    policy = policy.choose(name, opts.engine.server ~= nil),
     history = {}, faults = {}, problems = json.array({}), warnings = told,
     start_us = world:now_us(), workers = {}, events = 0, busy = 0,
     timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
@@ -319,8 +328,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   run.journal = world:journal()
   run.fingerprint = opts.engine.is_virtual and world:fingerprint() or nil
   run.results, run.details = results.build(run)
-  if (opts.load or opts.operations) and run.details.failing == "stats" and not run.results.defects
-    and not without_second_chance then
+  if (opts.load or opts.operations) and not without_second_chance and only_lacks_success(run) then
     recovery.ask_again(run)
     run.results, run.details = results.build(run)
   end

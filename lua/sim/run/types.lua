@@ -19,12 +19,12 @@
 ---@field error table?
 ---@field commit table<string, integer>? of a failed poll: the offsets that it could not commit
 
---- What ended a run early, such as a node that died. It makes the run invalid.
+--- What ended a run early, such as a node that died. Detectors turn it into a finding.
 ---@class sim.Problem
 ---@field node string
 ---@field time integer nanoseconds
 ---@field text string
----@field code string? see world:ending; or "script error" or "stuck". Without it a node has not
+---@field code string? see world:ending; or another sim.Code. Without it a node has not
 --- answered its init or its setup
 ---@field rule string? of --strict or --recovery, if it breaks one
 ---@field summary string? for the verdict; it comes with `rule`
@@ -34,7 +34,7 @@
 ---@field log string? the path of its log, below the folder of the run
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits
 
---- A mistake that does not change Maelstrom's verdict: the first one of its kind.
+--- A mistake after which the run went on: the first one of its kind.
 ---@class sim.Warning
 ---@field kind string
 ---@field count integer
@@ -42,6 +42,7 @@
 ---@field time integer? nanoseconds
 ---@field text string
 ---@field summary string? for the verdict
+---@field rule string? of a broken fact, as in sim.Problem
 ---@field advice string? a further row
 ---@field our-limit "nothing"|"node"|"run"|nil it is no mistake, see sim.diagnosis.our_limits
 
@@ -64,6 +65,10 @@
 ---@field history sim.Operation[]
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> see sim.nemesis
+---@field has_unknown_faults true? it is a history alone, which does not tell them
+---@field policy sim.PolicyName
+---@field findings sim.Finding[] in order of precedence
+---@field decision sim.Decision under that policy and the run's options
 ---@field results table see sim.run.results
 ---@field details table the same
 ---@field counts table of messages, see hearsay.world

@@ -3,6 +3,7 @@
 
 local convergence = require "sim.checkers.convergence"
 local effects = require "sim.nemesis.effects"
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local kinds = require "sim.nemesis.faults"
@@ -15,7 +16,7 @@ local sources = require "sim.nemesis.sources"
 local spread = require "sim.show.spread"
 local stats = require "sim.base.stats"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 local screen = {}
@@ -278,7 +279,7 @@ function screen.render(run, style)
   page:line()
   header(page, results, run)
   verdict(page, run)
-  if run.history[1] or not (run.problems[1] or run.interrupted) then -- else it never began
+  if run.history[1] or not (finding.fatal(run.findings) or run.interrupted) then -- it has begun
     measures.add(page, results.measures)
   spread.add(page, results.spread)
   groups.add(page, results.groups)

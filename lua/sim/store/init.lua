@@ -15,11 +15,13 @@ local groups = require "sim.run.groups"
 local jepsen = require "sim.store.jepsen"
 local jepsen_history = require "sim.store.jepsen_history"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local membership = require "sim.checkers.membership"
 local partition = require "sim.nemesis.partition"
+local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
 local read_texts = require "sim.store.read_texts"
@@ -32,7 +34,7 @@ local sources = require "sim.base.sources"
 local spread_schema = require "sim.spread.schema"
 local system = require "sim.base.system"
 local value = require "sim.base.value"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 local FORMAT = 2 -- the version of run.json; sim.store.format_1 reads the one before it
@@ -83,7 +85,7 @@ local KEPT_IF_THERE = {
       { received = integer })) })),
   spread = spread_schema.figures, picture = spread_schema.picture,
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
-  views = membership.schema,
+  views = membership.schema, policy = one_of(policy.NAMES),
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -159,7 +161,7 @@ local function add_maelstroms_files(run, texts, needs_edn, text_of)
   for name, content in pairs(has_history and jepsen_history.texts(run, text_of) or {}) do
     texts[name] = content
   end
-  texts["results.edn"] = jepsen.results(run.results, run.workload)
+  texts["results.edn"] = jepsen.results(keys.results(run), run.workload)
   texts["jepsen.log"] = jepsen.log(run, texts["screen.txt"], texts["results.edn"], has_history)
 end
 
@@ -178,7 +180,7 @@ function store.save(run, root, needs_edn)
   local text_of = read_texts.new()
   local texts = {
     ["run.json"] = store.encode(run),
-    ["results.json"] = results.encode(verdicts.with_results(run)) .. "\n",
+    ["results.json"] = results.encode(keys.with_record(run)) .. "\n",
     ["history.jsonl"] = history_text(run.history, text_of), ["messages.jsonl"] = run.journal,
     ["screen.txt"] = screen.render(run),
   }

@@ -3,11 +3,11 @@
 local escape = require "sim.base.escape"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
-local marks = require "sim.verdict.marks"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 local EDN_WORDS = { ["true"] = "VALID", ["false"] = "INVALID", [":unknown"] = "UNKNOWN" }
 
@@ -32,7 +32,7 @@ end
 
 -- Fills in a run of ours. Its files may be damaged or from another version.
 local function describe(listed, meta, built)
-  listed.verdict, listed.script = marks.of(built), text_of(meta.script)
+  listed.verdict, listed.script = keys.mark(built), text_of(meta.script)
   local record = built[verdicts.KEY] -- releases up to 0.4.0 stored only the line
   listed.text = type(record) == "table" and text_of(record.headline)
     or (text_of(meta.verdict) or ""):gsub("^%u+: ", "")

@@ -12,7 +12,6 @@ local sorted = require "hearsay.sorted"
 local store = require "sim.store"
 local system = require "sim.base.system"
 local value = require "sim.base.value"
-local warnings = require "sim.base.warnings"
 
 local lone_history = {}
 
@@ -137,19 +136,6 @@ local function nodes_of(history)
   return sorted.keys(next(final) and final or all)
 end
 
--- The kinds of operations that never succeeded.
----@param history sim.Operation[]
----@return string[]
-local function without_success(history)
-  local has_succeeded = {}
-  for _, op in ipairs(history) do
-    if not op.planned then
-      has_succeeded[op.f] = has_succeeded[op.f] or op.outcome == "ok"
-    end
-  end
-  return lists.filter(sorted.keys(has_succeeded), function(f) return not has_succeeded[f] end)
-end
-
 --- Reads the history in a file as a run that can be judged. Raises a failure if it cannot.
 ---@param path string
 ---@param given table<string, string|true> the texts of --workload and --consistency-models
@@ -176,14 +162,11 @@ function lone_history.open(path, given)
     end_us = math.max(end_us, op.complete_us or op.invoke_us)
   end
   opts.nodes, opts.time_limit = nodes_of(history), end_us / 1e6
-  local none, failing = { sent = 0, received = 0 }, without_success(history)
+  local none = { sent = 0, received = 0 }
   local run = { opts = opts, workload = name, script = path, history = history, faults = {},
     problems = json.array(), warnings = json.array(), counts = { clients = none, servers = none },
-    start_us = 0, duration_us = end_us, has_recovered = not logged or nil }
-  if failing[1] and not logged then -- only Maelstrom requires a success of each kind
-    warnings.add(run.warnings, "no success", table.concat(failing, ", "), nil,
-      "none succeeded, which Maelstrom would call invalid")
-  end
+    start_us = 0, duration_us = end_us, has_unknown_faults = true,
+    policy = logged and "maelstrom" or "jepsen" }
   local models = assert(name):find("^txn%-") and table.concat(opts.consistency_models, ", ")
   return run, ("%s: %s of %s%s%s"):format(path, format.count(#history, "operation"), name,
     models and ", judged as " .. models or "",

@@ -15,7 +15,7 @@ local recovery = require "sim.run.recovery"
 local server_logs = require "sim.show.story.server_logs"
 local sockets = require "sim.show.story.sockets"
 local value = require "sim.base.value"
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 
 ---@class sim.Event
 ---@field time integer nanoseconds since the load began
@@ -41,6 +41,11 @@ local QUOTED = 200 -- columns of a value
 
 local function quote(v)
   return v == nil and "" or " " .. format.cut(value.text(v), QUOTED)
+end
+
+-- The problem that has ended the run, if that decides its verdict.
+local function problem_of(run)
+  return run.decision.cause and run.decision.cause.evidence.problem
 end
 
 local function last_of(list, count)
@@ -130,12 +135,16 @@ end
 
 -- The rows that say what is wrong with a history; none if a problem has ended the run.
 local function evidence_of(run)
-  if run.problems[1] then
+  if problem_of(run) then
     return {}
   end
-  local verdict = verdicts.of(run)
+  local verdict, cause = verdicts.of(run), run.decision.cause
+  local warning = cause and cause.evidence.warning
+  if warning then
+    return lists.filter(verdict.rows, function(row) return row.kind == warning.kind end)
+  end
   local rows = lists.filter(verdict.rows, function(row)
-    return row.severity == "error" and (run.details.failing == "stats" or row.kind ~= "no success")
+    return row.severity == "error" and (verdict.kind == "no success" or row.kind ~= "no success")
   end)
   for _, row in ipairs(rows[1] and rows[1].label == "" and verdict.rows or {}) do
     if row.case and row.case == rows[1].case and row.label ~= "" then -- the heading of an anomaly
@@ -179,7 +188,8 @@ local function tell_operations(run, evidence, add)
 end
 
 local function tell_recovery(run, add)
-  if run.opts.recovery and run.problems[1] and run.problems[1].time // 1000 > run.duration_us then
+  local problem = problem_of(run)
+  if run.opts.recovery and problem and problem.time // 1000 > run.duration_us then
     add(run.duration_us, "operation", "the faults are over; each node that is up gets new "
       .. "operations of each kind, until it answers")
   end
@@ -219,7 +229,7 @@ local function tell_claims(run, claims, add)
 end
 
 local function tell_end(run, rows, add)
-  local broken, problem = run.broken, run.problems[1]
+  local broken, problem = run.broken, problem_of(run)
   if problem and problem.code == "broken fact" and broken.first then
     for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do
       add(statement.time_us - run.start_us, "broken",
@@ -247,7 +257,7 @@ end
 ---@param operations sim.Operation[]
 ---@return sim.Anchor[]
 local function anchors_of(run, operations)
-  local broken, problem = run.broken, run.problems[1]
+  local broken, problem = run.broken, problem_of(run)
   if problem and problem.code == "broken fact" and broken.first then
     return lists.map({ broken.first, broken.earlier }, function(statement)
       return { node = statement.node, time_us = statement.time_us - run.start_us }
@@ -271,7 +281,7 @@ end
 ---@param is_open boolean
 ---@param add sim.Add
 local function tell_of_servers(run, journals, operations, is_open, add)
-  local problem, last = run.problems[1], operations[#operations]
+  local problem, last = problem_of(run), operations[#operations]
   local end_us = problem and problem.time // 1000
     or not run.rules.final and last and last.complete_us or run.duration_us
   sockets.tell_connections(journals.all, end_us, add)
@@ -287,7 +297,7 @@ end
 ---@param evidence sim.Row[]
 ---@param passing sim.Passing?
 local function tell_messages(run, teller, anchors, evidence, passing)
-  local problem, reached, end_us = run.problems[1], anchors, -math.huge
+  local problem, reached, end_us = problem_of(run), anchors, -math.huge
   local is_stuck = problem and problem.rule == recovery.STUCK
   if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
     reached = lists.map(run.opts.nodes, function(id)
@@ -320,7 +330,7 @@ end
 ---@param passing sim.Passing? to compare it with
 ---@return sim.Event[] events in the order of time
 function story.tell(run, is_open, passing)
-  local events, order, problem = {}, {}, run.problems[1]
+  local events, order, problem = {}, {}, problem_of(run)
   local function add(time_us, kind, text, node, arrows)
     events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
       node = node, arrows = arrows }

@@ -1,5 +1,6 @@
 --- The lines of the nodes' own logs that belong to a story.
 
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
@@ -37,9 +38,9 @@ end
 ---@param time_us integer since the load began
 ---@return boolean
 local function is_at_crash(run, id, time_us)
-  return lists.filter(run.problems, function(problem)
-    return problem.crash and problem.node == id and problem.time // 1000 - time_us <= NEAR_US
-  end)[1] ~= nil
+  local exited = finding.first(run.findings, "exited")
+  return exited ~= nil and exited.evidence.problem.crash ~= nil and exited.node == id
+    and exited.time // 1000 - time_us <= NEAR_US
 end
 
 --- Reads the lines that have a time, while the world of a run is open.

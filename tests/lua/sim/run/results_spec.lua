@@ -2,6 +2,7 @@
 
 local history = dofile("tests/lua/sim/checkers/history.lua")
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local parser = require "sim.options.parser"
 local results = require "sim.run.results"
 
@@ -14,7 +15,7 @@ local function run(changes, ...)
   return setmetatable(changes or {}, { __index = {
     history = h.ops, opts = assert(parser.parse_run({ "x.lua", "--seed", "7", ... })),
     workload = "g-set", fingerprint = "00ff", problems = {}, warnings = {}, start_us = 0,
-    duration_us = 40000,
+    duration_us = 40000, faults = {},
     counts = { clients = { sent = 6, received = 5 }, servers = { sent = 3, received = 2 } },
   } })
 end
@@ -46,7 +47,9 @@ describe("results", function()
 
   it("are invalid where a node did what none may do, and unknown after an interrupt", function()
     local problems = { { node = "n1", time = 1500000, text = "not JSON: oops" } }
-    local built = results.build(run({ problems = problems }))
+    local ended = run({ problems = problems })
+    ended.results = results.build(ended)
+    local built = keys.results(ended)
     assert.same({ false, false, true },
       { built["valid?"], built.exceptions["valid?"], built.workload["valid?"] })
     assert.same(problems, built.exceptions.exceptions)

@@ -1,14 +1,12 @@
---- The verdict of a run, as one record. Commands, pages and files only render such records, or add
---- them up. None of them reads a sentence or a colour to learn what happened.
+--- The verdict of a run with its words, as one record. Commands, pages and files only render such
+--- records. None of them reads a sentence or a colour to learn what happened.
 
 local effects = require "sim.nemesis.effects"
-local ending = require "sim.diagnosis.ending"
-local finding = require "sim.diagnosis.finding"
-local findings = require "sim.diagnosis.findings"
+local headlines = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
-local our_limits = require "sim.diagnosis.our_limits"
+local rows_of = require "sim.show.verdict.rows"
 local schema = require "sim.base.schema"
 local sources = require "sim.nemesis.sources"
 
@@ -16,6 +14,8 @@ local sources = require "sim.nemesis.sources"
 ---@field mark sim.Mark
 ---@field valid sim.Validity
 ---@field kind string a code for the reason; docs/verdicts.md lists them
+---@field policy sim.PolicyName? of a single run
+---@field findings sim.Detected[]? of a single run, each with its `code` and without evidence
 ---@field headline string the reason, in one line
 ---@field seed integer? of the run, where the record stands for several
 ---@field limit string? the limit of ours that kept the run from being judged
@@ -36,47 +36,26 @@ end
 verdicts.schema = schema.object({ mark = any_mark, headline = schema.text, seed = schema.integer },
   nil, schema.any)
 
-local CANNOT_JUDGE = "cannot judge, because of a limit of ours. "
+-- The `kind` of earlier releases covers these codes too.
+---@type table<sim.Code, sim.Code>
+local KINDS = { ["nothing to judge"] = "too little", ["undecided"] = "too little" }
 
--- By the part of the results that fails, see sim.run.results.
-local KINDS = { workload = "history", converged = "diverged", defects = "defect",
-  availability = "availability", stats = "no success" }
-
----@type table<table, sim.Verdict> by the results of a run
+---@type table<sim.Decision, sim.Verdict>
 local built = setmetatable({}, { __mode = "k" })
 
 ---@param run sim.Run
----@param mark sim.Mark
----@return string
-local function kind_of(run, mark)
-  local results, problem = run.results, run.problems[1]
-  if mark == "VALID" then
-    return "valid"
-  elseif mark == "DOUBT" then
-    return "no final read"
-  elseif mark == "DEFECT" then
-    return "defect"
-  elseif mark == "UNKNOWN" then
-    return run.interrupted and "interrupted" or results["cannot-judge"] and "cannot judge"
-      or results.workload.error and "checker failed" or "too little"
-  elseif problem and (problem.rule or run.details.failing == "exceptions" or ending.is_early(run))
-  then
-    return problem.code or "no answer"
-  end
-  return KINDS[run.details.failing] or "too little"
-end
-
----@param run sim.Run
+---@param decision sim.Decision
 ---@return sim.Verdict
-local function build(run)
-  local results = run.results
-  local mark, limit = assert(marks.of(results)), results["cannot-judge"]
-  local rows = lists.map(our_limits.notices(run), function(notice)
-    return { label = "A limit of ours", text = notice, severity = "limit", about = "simulator" }
-  end)
-  return { mark = mark, valid = results["valid?"], kind = kind_of(run, mark), limit = limit,
-    headline = limit and CANNOT_JUDGE .. limit or findings.headline(run),
-    rows = lists.append(rows, findings.rows(run)),
+local function build(run, decision)
+  local cause = decision.cause
+  return { mark = decision.mark, valid = decision.valid, policy = run.policy,
+    kind = cause and (KINDS[cause.code] or cause.code) or "valid",
+    findings = lists.map(run.findings, function(found)
+      return { code = found.code, class = found.class, node = found.node, time = found.time,
+        location = found.location }
+    end),
+    limit = cause and cause.code == "cannot judge" and headlines.phrase(cause, run) or nil,
+    headline = headlines.of(run, decision), rows = rows_of(run, decision),
     faults = effects.of(sources.names(run.opts), run.faults),
     ["checks-off"] = lists.map(run.warnings, function(warning)
       return warning.kind == "checks off" and { name = warning.node, why = warning.text } or nil
@@ -85,10 +64,12 @@ end
 
 --- The verdict of a judged run. It is built once, when somebody first asks for it.
 ---@param run sim.Run
+---@param decision sim.Decision? under the policy of a command; default: the run's own
 ---@return sim.Verdict
-function verdicts.of(run)
-  built[run.results] = built[run.results] or build(run)
-  return built[run.results]
+function verdicts.of(run, decision)
+  decision = decision or run.decision
+  built[decision] = built[decision] or build(run, decision)
+  return built[decision]
 end
 
 --- A verdict without evidence, such as that of a whole search.
@@ -106,7 +87,7 @@ end
 ---@param limit string why, in a sentence
 ---@return sim.Verdict
 function verdicts.given_up(kind, limit)
-  local verdict = verdicts.new("UNKNOWN", kind, CANNOT_JUDGE .. limit)
+  local verdict = verdicts.new("UNKNOWN", kind, headlines.CANNOT_JUDGE .. limit)
   verdict.limit = limit
   return verdict
 end
@@ -124,36 +105,6 @@ function verdicts.plain(verdict)
       kind = row.kind, log = row.log }
   end)
   return copy
-end
-
---- The plain record of a run in a search. It is unknown where a fault may well be the reason, see
---- sim.diagnosis.finding, and where the run has a doubt.
----@param run sim.Run
----@return sim.Verdict
-function verdicts.in_search(run)
-  local verdict = verdicts.plain(verdicts.of(run))
-  if finding.verdict(run) == "unknown" or verdict.mark == "DOUBT" then
-    if verdict.mark == "DOUBT" then -- its headline goes on from the word VALID
-      verdict.headline = "valid " .. verdict.headline
-    end
-    verdict.mark, verdict.valid = "UNKNOWN", "unknown"
-    local excuse = finding.excuse(run)
-    if excuse then
-      verdict.kind, verdict.headline = "inconclusive", excuse
-    end
-  end
-  return verdict
-end
-
---- The results of a run with its record, as results.json and --json have them.
----@param run sim.Run
----@return table
-function verdicts.with_results(run)
-  local all = { [verdicts.KEY] = verdicts.plain(verdicts.of(run)) }
-  for key, field in pairs(run.results) do
-    all[key] = all[key] or field
-  end
-  return all
 end
 
 --- The verdict in one line, such as "INVALID: 3 values lost".

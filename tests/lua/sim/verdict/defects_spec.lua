@@ -1,8 +1,8 @@
--- sim.diagnosis.defects: what a run proves although Maelstrom accepts it, and near misses.
+-- sim.verdict.detect.defects: what a run proves although Maelstrom accepts it, and near misses.
 -- tests/verdicts has many more wrong programs.
 
 local bench = dofile("tests/sim/bench.lua")
-local verdicts = require "sim.verdict"
+local verdicts = require "sim.show.verdict"
 local lists = require "sim.base.lists"
 
 -- Runs a script that Maelstrom accepts. Returns the kinds of its defects, and all that is said.
@@ -52,7 +52,7 @@ describe("a register", function()
       local kinds, text = defects_of(STORE:format(table.unpack(case, 3)),
         "--node-count 1 --concurrency 4 --rate 50 --time-limit 4")
       assert.same({ case[2] and "observations" or nil }, kinds)
-      assert.matches(case[2] or "as if there were one copy", text)
+      assert.matches(case[2] or "^VALID", text)
     end)
   end
 end)

@@ -1,15 +1,10 @@
---- Finds the defects that a run proves and that Maelstrom overlooks.
----
---- They leave Maelstrom's verdict alone, and give the run the mark "!". With --strict they make it
---- invalid, so `explore` counts them. A mere suspicion is no defect; it stays a warning.
----
---- A workload finds its own with `defects(result, proof)`, see sim.workloads. All evidence is in
---- the stored files, so `check` finds the same.
+--- Finds the defects that a run proves and that its checker overlooks. A mere suspicion is no
+--- defect; it stays a warning. A workload finds its own with `defects(result, proof)`.
 
+local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
 local replies = require "sim.diagnosis.replies"
@@ -48,8 +43,6 @@ function Proof:row(label, text, _, case)
   lists.add(defect, "evidence", { label = label, text = text, case = case })
 end
 
-local defects = {}
-
 ---@param run sim.Run
 ---@return boolean
 local function had_copies(run)
@@ -61,12 +54,6 @@ end
 -- The kinds of warnings that prove a defect. Each returns its summary, or nil if this run does not.
 ---@type table<string, fun(warning: sim.Warning, run: sim.Run): string?>
 local OF_WARNINGS = {
-  ["script errors"] = function(warning)
-    return ("script error on %s: %s"):format(warning.node, warning.text)
-  end,
-  ["broken facts"] = function(warning)
-    return warning.summary or warning.node .. " breaks a fact"
-  end,
   ["malformed replies"] = function(warning)
     return format.count(warning.count, "reply is", "replies are") .. " malformed"
   end,
@@ -82,21 +69,6 @@ local OF_WARNINGS = {
 }
 
 ---@param proof sim.Proof
-local function find_in_warnings(proof)
-  local run = proof.run
-  for _, warning in ipairs(run.warnings) do
-    local is_problem = lists.filter(run.problems, function(problem)
-      return problem.rule == warning.kind
-    end)[1]
-    local summary = not is_problem and OF_WARNINGS[warning.kind]
-      and OF_WARNINGS[warning.kind](warning, run)
-    if summary then
-      proof:defect(warning.kind, summary)
-    end
-  end
-end
-
----@param proof sim.Proof
 ---@param result table
 local function find_in_history(proof, result)
   local name, misfit = proof.run.workload, replies.misfit(proof.run)
@@ -107,7 +79,8 @@ local function find_in_history(proof, result)
   if result.error then -- the checker has failed
     return
   end
-  if result["valid?"] == "unknown" and words[name].known then
+  if result["valid?"] == "unknown" and words[name].known
+    and not ending.lacks_final_phase(proof.run) then
     local wrong = {}
     words[name].known(result, wrong)
     if wrong[1] then
@@ -126,25 +99,26 @@ local function find_in_history(proof, result)
   end
 end
 
---- Finds the defects of a run that has ended.
 ---@param run sim.Run
----@param result table of the workload's checker
----@param details table the same
----@return sim.Defect[]
-function defects.find(run, result, details)
-  local proof = setmetatable({ run = run, details = details, found = json.array(),
+---@param report sim.Report
+---@param checked sim.Checked
+return function(run, report, checked)
+  if run.interrupted then
+    return
+  end
+  for _, warning in ipairs(run.warnings) do
+    local summary = OF_WARNINGS[warning.kind] and OF_WARNINGS[warning.kind](warning, run)
+    if summary then
+      report("defect", { node = warning.node, time = warning.time, location = warning.kind,
+        evidence = { warning = warning, summary = summary,
+          defect = { kind = warning.kind, summary = summary } } })
+    end
+  end
+  local proof = setmetatable({ run = run, details = checked.details, found = {},
     why_lost = function(lost) return losses.find(run, lost) end }, Proof)
-  find_in_warnings(proof)
-  find_in_history(proof, result)
-  return proof.found
+  find_in_history(proof, checked.workload)
+  for _, defect in ipairs(proof.found) do
+    report("defect", { location = defect.kind,
+      evidence = { defect = defect, summary = defect.summary } })
+  end
 end
-
---- The defects of some results in a few words; nil if they have none.
----@param results table see sim.run.results
----@return string?
-function defects.summary(results)
-  return results.defects and table.concat(
-    lists.map(results.defects, function(defect) return defect.summary end), ", ")
-end
-
-return defects

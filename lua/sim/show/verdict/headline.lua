@@ -1,0 +1,206 @@
+--- Puts the findings that decide a verdict into one line, such as "3 values lost".
+
+local convergence = require "sim.checkers.convergence"
+local ending = require "sim.diagnosis.ending"
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local stale = require "sim.services.stale"
+local words = require "sim.diagnosis.words"
+local workloads = require "sim.workloads"
+
+---@class sim.HeadlineModule
+local headline = {}
+
+headline.CANNOT_JUDGE = "cannot judge, because of a limit of ours. "
+
+---@type table<sim.PolicyName, string>
+local JUDGES = { maelstrom = "Maelstrom", jepsen = "Jepsen" }
+
+---@param found sim.Finding
+---@param run sim.Run
+---@return string
+local function refuted(found, run)
+  local wrong = {}
+  words[run.workload].bad(found.evidence.result, wrong)
+  local is_stale = run.stale_reads and stale.is_certain(run.stale_reads)
+  return table.concat(wrong, ", ")
+    .. (is_stale and ", because seq-kv answered from an old state" or "")
+end
+
+---@param found sim.Finding
+---@param run sim.Run
+---@return string
+local function unknown(found, run)
+  local text = words[run.workload].unknown
+  return type(text) == "function" and text(found.evidence.result) or text
+end
+
+-- A code without an entry has a summary in its evidence.
+---@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string>
+local PHRASES = {
+  ["history"] = refuted, ["inconclusive"] = refuted, ["nothing to judge"] = refuted,
+  ["undecided"] = unknown, ["too little"] = unknown,
+  ["interrupted"] = function() return "interrupted; these results are incomplete" end,
+  ["cannot judge"] = function(found) return found.node .. ": " .. found.evidence.warning.text end,
+  ["diverged"] = function(found)
+    local wrong = {}
+    convergence.bad(found.evidence.result, wrong)
+    return table.concat(wrong, ", ")
+  end,
+  ["availability"] = function(found, run)
+    local asked = run.opts.availability
+    return ("availability %.4f is below the required %s"):format(
+      found.evidence.result["ok-fraction"], asked == "total" and "1" or tostring(asked))
+  end,
+  ["no success"] = function(found, run)
+    return ("no %s succeeded"):format(workloads.message(run.workload, found.location))
+  end,
+  ["checker failed"] = function(found)
+    return "the workload's checker failed: " .. found.evidence.result.error:match("^[^\n]*")
+  end,
+  ["no final read"] = function()
+    return "no final read succeeded, so nothing shows what the nodes have kept"
+  end,
+  ["hung"] = function(found)
+    local ids = lists.map(found.evidence.silences, function(of) return of.node end)
+    return ("%s stopped answering%s at %s"):format(format.nodes(ids),
+      ids[2] and ", the first" or "", format.seconds(found.time))
+  end,
+  ["mostly fails"] = function(found)
+    local failed, total = found.evidence.failed, found.evidence.total
+    return ("%d%% of the requests failed without any fault (%s of %s)"):format(
+      100 * failed // total, format.whole(failed), format.whole(total))
+  end,
+}
+
+--- A finding in a few words.
+---@param found sim.Finding
+---@param run sim.Run
+---@return string
+function headline.phrase(found, run)
+  local phrase = PHRASES[found.code]
+  return phrase and phrase(found, run) or found.evidence.summary or "1 problem in the nodes"
+end
+
+---@param findings sim.Finding[]
+---@param run sim.Run
+---@param separator string?
+---@return string
+local function phrases(findings, run, separator)
+  return table.concat(lists.map(findings, function(found) return headline.phrase(found, run) end),
+    separator or ", ")
+end
+
+-- The findings that explain time-outs. An ignored node counts if nothing else does.
+---@param findings sim.Finding[]
+---@return sim.Finding[]
+local function stalls_in(findings)
+  local stalls = finding.all(findings, "endless retries", "hung")
+  return (stalls[1] or finding.fatal(findings)) and stalls or finding.all(findings, "ignored")
+end
+
+---@param findings sim.Finding[]
+---@return sim.Finding[]
+local function defects_in(findings)
+  return lists.filter(findings, function(found) return found.evidence.defect end)
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string
+local function invalid(run, decision)
+  local findings, cause = decision.findings, assert(decision.cause)
+  if finding.first({ cause }, "broken fact", "script error", "stuck") then -- it says most
+    return headline.phrase(cause, run)
+  end
+  local failing = lists.filter(findings, function(found)
+    return decision.policy[found.code] == "INVALID"
+  end)
+  local refutations = finding.all(failing, "history", "inconclusive", "nothing to judge")
+  local told = lists.append({ finding.fatal(findings) }, stalls_in(findings))
+  lists.append(lists.append(told, refutations), finding.all(failing, "diverged"))
+  if finding.fatal(findings) and ending.is_early(run) then -- the rest follows from that
+    return phrases(told, run)
+  end
+  -- In a short load, some kind often has no success. That is no news beside another reason.
+  if not (run.opts.load or run.opts.operations) or cause.code == "no success" then
+    lists.append(told, finding.all(failing, "no success"))
+  end
+  lists.append(told, finding.all(failing, "availability"))
+  lists.append(told, defects_in(refutations[1] and failing or findings))
+  return phrases(lists.contains(told, cause) and told or { cause, table.unpack(told) }, run)
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string
+local function unjudged(run, decision)
+  local cause, stalls = assert(decision.cause), stalls_in(decision.findings)
+  if cause.code == "cannot judge" then
+    return headline.CANNOT_JUDGE .. headline.phrase(cause, run)
+  elseif cause.code == "inconclusive" then
+    return cause.evidence.summary
+  end
+  local text = phrases(finding.all(decision.findings, cause.code), run)
+  local absent = cause.code == "no success" and ending.mostly_down(run) or {}
+  if absent[1] then
+    text = ("%s; faults kept %s down for most of the load"):format(text, format.nodes(absent))
+  end
+  return stalls[1] and phrases(stalls, run) .. "; " .. text or text
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string
+local function good(run, decision)
+  local judge = JUDGES[run.policy]
+  local text
+  if finding.first(decision.findings, "too little", "nothing to judge") then
+    text = ("nothing is wrong in %s, which is too little for %s checker"):format(
+      format.count(#run.history, "operation"), judge and judge .. "'s" or "the")
+  else
+    text = words[run.workload].good(run.results.workload, run)
+  end
+  local failed, unasked = ending.unchecked(run)
+  local ids = lists.append(lists.map(failed, function(op) return op.node end), unasked)
+  return ids[1] and ("%s; %s %s not checked in the end"):format(text, format.nodes(ids),
+    ids[2] and "were" or "was") or text
+end
+
+--- Says why a run has the mark "!"; nil if it has another.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string?
+function headline.reservation(run, decision)
+  if decision.mark == "DEFECT" then
+    return phrases(defects_in(decision.findings), run)
+  elseif decision.mark ~= "DOUBT" then
+    return nil
+  end
+  local told = lists.append(stalls_in(decision.findings),
+    finding.all(decision.findings, "diverged", "no final read"))
+  return phrases(told[1] and told or { decision.cause }, run, ", and ")
+end
+
+--- The line that follows the word VALID, INVALID or UNKNOWN.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string
+function headline.of(run, decision)
+  local judge, reservation = JUDGES[run.policy], headline.reservation(run, decision)
+  if decision.mark == "VALID" then
+    return good(run, decision)
+  elseif decision.mark == "INVALID" then
+    return invalid(run, decision)
+  elseif decision.mark == "UNKNOWN" then
+    return unjudged(run, decision)
+  elseif decision.valid == "unknown" then
+    return ("%s. That is wrong, but %s checker gives no verdict on this run"):format(reservation,
+      judge and judge .. "'s" or "the")
+  end
+  return ("for %s, %s %s"):format(judge or "the checker",
+    decision.mark == "DEFECT" and "which overlooks a defect:" or "but", reservation)
+end
+
+return headline

@@ -1,0 +1,187 @@
+--- Puts the evidence of the findings of a run, and its warnings, into rows (sim.diagnosis.rows).
+
+local convergence = require "sim.checkers.convergence"
+local ending = require "sim.diagnosis.ending"
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
+local headline = require "sim.show.verdict.headline"
+local lists = require "sim.base.lists"
+local pages = require "sim.diagnosis.rows"
+local replies = require "sim.diagnosis.replies"
+local silence = require "sim.diagnosis.silence"
+local stale = require "sim.services.stale"
+local words = require "sim.diagnosis.words"
+local workloads = require "sim.workloads"
+
+---@alias sim.AddRow fun(label: string, severity: sim.Severity, text: string, more: table)
+
+local QUOTED = 600 -- characters of a node's output
+local SILENCES = 4 -- that get a row
+
+-- Kinds of warnings that say nothing against the program.
+local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors" }
+local FROM_LOGS = { "script errors", "logged errors" }
+
+---@param text string
+---@return string
+local function printable(text)
+  return format.cut(format.clean(text), QUOTED)
+end
+
+---@param op sim.Operation
+---@return table
+local function case_of(op)
+  return { op = { process = op.process, time = op.invoke_us * 1000 } }
+end
+
+---@param run sim.Run
+---@param severity sim.Severity
+---@param add sim.AddRow
+local function add_silences(run, severity, add)
+  local hung = finding.first(run.findings, "hung")
+  if not hung then
+    return
+  end
+  for i, of in ipairs({ table.unpack(hung.evidence.silences, 1, SILENCES) }) do
+    add(i == 1 and "Stopped" or "", severity,
+      ("%s last answered at %s. Its %s later requests timed out, from a %s at %s on."):format(
+        of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
+        workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
+      { kind = "silence", log = ("node-logs/%s.log"):format(of.node), case = case_of(of.first) })
+  end
+  if #ending.live_nodes(run) == #run.opts.nodes then -- else it may wait for a node that is gone
+    add("", severity, "No fault explains that. Does a handler return with a lock held, or wait "
+      .. "without a time-out?", { kind = "silence" })
+  end
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@param add sim.AddRow
+local function add_failures(run, decision, add)
+  local has_stalled = finding.first(run.findings, "endless retries", "hung")
+  for _, found in ipairs(finding.all(run.findings, "no success")) do
+    local op, message = found.evidence.first, workloads.message(run.workload, found.location)
+    if decision.policy[found.code] == "VALID" then
+      add("No success", "warning", headline.phrase(found, run), { kind = found.code })
+    elseif op and op.error.name ~= workloads.MALFORMED then -- else a warning covers it
+      local cause = not has_stalled and replies.why_timed_out(run, op)
+      add("No " .. message, "error", ("%s: %s%s"):format(op.node, printable(op.error.text),
+        cause and "; " .. printable(cause) or ""), { kind = found.code })
+    end
+  end
+  local cause = decision.cause
+  if cause and cause.code == "mostly fails" then
+    local op = assert(cause.evidence.first)
+    add("First failure", "remark", ("%s at %s: %s"):format(op.node,
+      format.seconds(op.invoke_us * 1000), printable(op.error.text)), { case = case_of(op) })
+  end
+end
+
+---@param run sim.Run
+---@param add sim.AddRow
+local function add_warnings(run, add)
+  local fatal = finding.fatal(run.findings)
+  local crash = fatal and fatal.evidence.problem.crash -- the headline has it
+  local limits = lists.map(finding.all(run.findings, "cannot judge"), function(limit)
+    return limit.evidence.warning
+  end)
+  for _, warning in ipairs(run.warnings) do
+    if warning.text ~= crash and not lists.contains(limits, warning) then
+      local count = warning.count > 1 and format.whole(warning.count) .. ", first: " or ""
+      local when = warning.time and " at " .. format.seconds(warning.time) or ""
+      local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
+      add((warning.kind:gsub("^%l", string.upper)),
+        lists.contains(REMARKS, warning.kind) and "remark" or "warning",
+        count .. warning.node .. when .. ": " .. printable(warning.text),
+        { kind = warning.kind, log = log or nil })
+      if warning.advice and not finding.first(run.findings, "endless retries", "hung") then
+        add("", "warning", warning.advice, { kind = warning.kind })
+      end
+    end
+  end
+end
+
+-- Why the run ended early, why operations failed, and warnings.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Row[]
+local function of_nodes(run, decision)
+  local rows = {}
+  ---@type sim.AddRow
+  local function add(label, severity, text, more)
+    table.insert(rows, { label = label, severity = severity, text = text, about = "nodes",
+      kind = more.kind, log = more.log, case = more.case })
+  end
+  for _, found in ipairs(run.findings) do
+    local problem = found.evidence.problem
+    if problem and not problem["our-limit"] then -- else the limit says the same
+      add("Nodes", "error", ("%s at %s: %s"):format(problem.node, format.seconds(problem.time),
+        printable(problem.brief or problem.text)), { kind = "problem", log = problem.log })
+    end
+  end
+  add_silences(run, decision.valid == true and "warning" or "error", add)
+  add_failures(run, decision, add)
+  for _, mistake in ipairs(replies.mistakes(run)) do
+    add(mistake.label, "warning", printable(mistake.text), mistake)
+  end
+  add_warnings(run, add)
+  return rows
+end
+
+-- Warns of a live node whose final operations failed. The verdict says nothing about its data.
+---@param page sim.EvidencePage
+---@param run sim.Run
+local function note_unchecked(page, run)
+  local failed = ending.unchecked(run)
+  local op = failed[1]
+  if op and not (finding.fatal(run.findings) or run.interrupted or silence.of(run, op.node)) then
+    page:row("Not checked", ("%sthe last %s at %s got %s."):format(
+      failed[2] and format.count(#failed, "node") .. ", first: " or "", op.f, op.node,
+      op.error and op.error.name or "no reply"), "warning", case_of(op))
+  end
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Row[]
+local function of_history(run, decision)
+  local page, phrases, findings = pages.page(run), words[run.workload], decision.findings
+  local judged = finding.first(findings, "history", "inconclusive", "nothing to judge", "undecided",
+    "too little")
+  if judged and decision.policy[judged.code] ~= "VALID" then
+    phrases.explain(judged.evidence.result, page)
+    if run.stale_reads then
+      stale.explain(run.stale_reads, page)
+    end
+  end
+  for _, found in ipairs(finding.all(findings, "defect")) do
+    for _, row in ipairs(found.evidence.defect.evidence or {}) do
+      page:row(row.label, row.text, nil, row.case)
+    end
+  end
+  local diverged = finding.first(findings, "diverged")
+  if diverged and decision.policy[diverged.code] == "INVALID" then
+    convergence.explain(diverged.evidence.result, page)
+  end
+  if not finding.first(findings, "cannot judge") then -- else the history shows the limit's effects
+    note_unchecked(page, run)
+    if phrases.note and not finding.first(run.findings, "checker failed") then
+      page.usual = "figure"
+      phrases.note(run.results.workload, page)
+    end
+  end
+  return page.rows
+end
+
+--- Limits come first, and then the nodes, since an error in a script may cause all the rest.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Row[]
+return function(run, decision)
+  local rows = lists.map(finding.all(run.findings, "cannot judge"), function(limit)
+    return limit ~= decision.cause and { label = "A limit of ours", severity = "limit",
+      text = headline.phrase(limit, run), about = "simulator" } or nil
+  end)
+  return lists.append(lists.append(rows, of_nodes(run, decision)), of_history(run, decision))
+end

@@ -1,0 +1,81 @@
+--- The keys of results.json that repeat the verdict, as Maelstrom and earlier releases have them.
+
+local finding = require "sim.verdict.finding"
+local headline = require "sim.show.verdict.headline"
+local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
+local verdicts = require "sim.show.verdict"
+
+local keys = {}
+
+---@param from table
+---@return table
+local function copy_of(from)
+  local copy = {}
+  for key, field in pairs(from) do
+    copy[key] = field
+  end
+  return copy
+end
+
+-- A script error is among them if it fails the run.
+---@param run sim.Run
+---@return sim.Problem[]
+local function exceptions_of(run)
+  return lists.map(run.findings, function(found)
+    local raised = found.code == "script error" and found.evidence.warning
+    if raised and run.decision.policy[found.code] == "INVALID" then
+      return { node = raised.node, time = raised.time or run.duration_us * 1000, text = raised.text,
+        rule = raised.kind, code = found.code, summary = found.evidence.summary }
+    end
+    return found.evidence.problem
+  end)
+end
+
+--- The results of a judged run with these keys.
+---@param run sim.Run
+---@return table
+function keys.results(run)
+  local all, decision, exceptions = copy_of(run.results), run.decision, exceptions_of(run)
+  local gap = finding.first(decision.findings, "too little", "nothing to judge")
+  local limit = decision.mark == "UNKNOWN" and finding.first(decision.findings, "cannot judge")
+  all.exceptions = { ["valid?"] = not exceptions[1], exceptions = exceptions }
+  all["too-little"] = gap and decision.policy[gap.code] == "VALID" or nil
+  all["cannot-judge"] = limit and headline.phrase(limit, run) or nil
+  all.doubt = decision.mark == "DOUBT" and headline.reservation(run, decision) or nil
+  return all
+end
+
+--- The same with the record of the verdict, as results.json and --json have them.
+---@param run sim.Run
+---@return table
+function keys.with_record(run)
+  local all = keys.results(run)
+  all[verdicts.KEY] = verdicts.plain(verdicts.of(run))
+  return all
+end
+
+--- The figures of a run (see sim.run.results) with `valid`, and with `defect` if its mark is "!".
+---@param run sim.Run
+---@param decision sim.Decision? default: the run's own
+---@return table
+function keys.figures(run, decision)
+  decision = decision or run.decision
+  local figures = copy_of(run.details.figures)
+  figures.valid, figures.defect = decision.valid, headline.reservation(run, decision)
+  return figures
+end
+
+--- Reads the mark that stored results have, also those of an earlier release.
+---@param stored table
+---@return sim.Mark? mark nil if they have no verdict
+function keys.mark(stored)
+  if stored.defects and stored["valid?"] ~= false and not stored["cannot-judge"] then
+    return "DEFECT"
+  elseif stored.doubt and stored["valid?"] == true then
+    return "DOUBT"
+  end
+  return marks.word(stored["valid?"])
+end
+
+return keys

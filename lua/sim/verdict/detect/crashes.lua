@@ -1,0 +1,53 @@
+--- Finds the problems that ended a run, and the errors after which a node went on.
+
+local finding = require "sim.verdict.finding"
+local warnings = require "sim.base.warnings"
+
+local SOURCE_LINE = "[%w_.-]+%.%a+:%d+" -- in the error of a program
+
+-- Releases up to 0.4.0 stored only the rule. A node that a limit of ours ended has not answered.
+---@param problem sim.Problem
+---@return sim.Code
+local function code_of(problem)
+  if finding.is_code(problem.code) then
+    return problem.code --[[@as sim.Code]]
+  elseif problem.rule == "stuck" then
+    return "stuck"
+  elseif problem.rule == "script errors" then
+    return "script error"
+  end
+  return problem.rule and "broken fact" or "no answer"
+end
+
+---@param code sim.Code
+---@param problem sim.Problem
+---@return string?
+local function location_of(code, problem)
+  if code == "broken fact" then
+    return problem.rule
+  elseif code == "stuck" then
+    return nil
+  end
+  return (problem.crash or problem.text):match(SOURCE_LINE)
+end
+
+---@param run sim.Run
+---@param report sim.Report
+return function(run, report)
+  local raised = warnings.find(run.warnings, "script errors") ---@type sim.Warning?
+  for _, problem in ipairs(run.problems) do
+    local code = code_of(problem)
+    report(code, { node = problem.node, time = problem.time, location = location_of(code, problem),
+      evidence = { problem = problem, summary = problem.summary or problem.headline } })
+    if raised and (code == "script error" or problem.crash == raised.text
+      or code == "endless loop" and problem.node == raised.node) then
+      raised = nil -- it is the error with which the node ended
+    end
+  end
+  if raised then
+    local summary = ("script error on %s: %s"):format(raised.node, raised.text)
+    report("script error", { node = raised.node, time = raised.time,
+      location = raised.text:match(SOURCE_LINE), evidence = { warning = raised, summary = summary,
+        defect = { kind = raised.kind, summary = summary } } })
+  end
+end

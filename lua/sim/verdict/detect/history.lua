@@ -1,0 +1,74 @@
+--- Turns the results of the checkers into findings.
+
+local ending = require "sim.diagnosis.ending"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+local workloads = require "sim.workloads"
+
+-- Whether a result that is not valid only lacks operations to judge.
+---@param workload table
+---@param result table
+---@return boolean
+local function has_too_little(workload, result)
+  if workload.has_too_little then
+    return workload.has_too_little(result)
+  end
+  return result["valid?"] == "unknown"
+end
+
+---@param run sim.Run
+---@param report sim.Report
+---@param result table
+local function judge_result(run, report, result)
+  local workload = workloads.get(run.workload)
+  local evidence = { result = result } ---@type sim.Evidence
+  if result.error and result["valid?"] == "unknown" then
+    report("checker failed", { evidence = evidence })
+  elseif result["valid?"] == true or ending.lacks_final_phase(run) then
+    return
+  elseif result["valid?"] == "unknown" then
+    report(has_too_little(workload, result) and "too little" or "undecided",
+      { evidence = evidence })
+  elseif has_too_little(workload, result) then
+    report("nothing to judge", { evidence = evidence })
+  else
+    evidence.summary = workload.excuse and workload.excuse(result) or nil
+    evidence.symptoms = workload.symptoms and workload.symptoms(result)
+    report(evidence.summary and "inconclusive" or "history", { evidence = evidence })
+  end
+end
+
+---@param run sim.Run
+---@param result table
+---@return boolean
+local function lacks_final_read(run, result)
+  local finals = lists.filter(run.history, function(op) return op.final and not op.planned end)
+  local is_needed = finals[1] or result["final-reads"] and not ending.is_early(run)
+  return run.has_no_read_back
+    or is_needed and not lists.find(finals, function(op) return op.outcome == "ok" end)
+end
+
+---@param run sim.Run
+---@param report sim.Report
+---@param checked sim.Checked
+return function(run, report, checked)
+  judge_result(run, report, checked.workload)
+  local converged = checked.converged
+  if converged and converged["valid?"] == false then
+    report("diverged", { class = converged["different-count"] == 0 and "hang" or nil,
+      evidence = { result = converged } })
+  end
+  if checked.availability["valid?"] == false then
+    report("availability", { evidence = { result = checked.availability } })
+  end
+  local by_f = checked.stats["by-f"]
+  for _, f in ipairs(sorted.keys(by_f)) do
+    if not by_f[f]["valid?"] then
+      local first = lists.find(run.history, function(op) return op.f == f and op.error end)
+      report("no success", { location = f, evidence = { first = first } })
+    end
+  end
+  if lacks_final_read(run, checked.workload) then
+    report("no final read", {})
+  end
+end

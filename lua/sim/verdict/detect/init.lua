@@ -1,0 +1,41 @@
+--- Turns a run into findings. Detectors read only what a stored run has, so `check` finds the same.
+--- They know nothing of policies and commands.
+
+local finding = require "sim.verdict.finding"
+
+--- What the checkers say of a history.
+---@class (exact) sim.Checked
+---@field workload table
+---@field details table the second result of the workload's checker
+---@field stats table
+---@field availability table
+---@field converged table?
+
+---@alias sim.Report fun(code: sim.Code, seen: sim.Detected)
+---@alias sim.Detector fun(run: sim.Run, report: sim.Report, checked: sim.Checked)
+
+---@type sim.Detector[]
+local DETECTORS = {
+  (require "sim.verdict.detect.limits"),
+  (require "sim.verdict.detect.facts"),
+  (require "sim.verdict.detect.crashes"),
+  (require "sim.verdict.detect.history"),
+  (require "sim.verdict.detect.defects"),
+  (require "sim.verdict.detect.storms"),
+  (require "sim.verdict.detect.silence"),
+}
+
+---@param run sim.Run
+---@param checked sim.Checked
+---@return sim.Finding[] findings in order of precedence
+return function(run, checked)
+  local findings = {}
+  ---@type sim.Report
+  local function report(code, seen)
+    table.insert(findings, finding.new(code, seen))
+  end
+  for _, detect in ipairs(DETECTORS) do
+    detect(run, report, checked)
+  end
+  return finding.sorted(findings)
+end
