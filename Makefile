@@ -95,9 +95,7 @@ $(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
 
 # The files inside the executable: see core/base/bundle.h, and lua/sim/base/assets.lua to read them.
 BUNDLED = $(shell find lua challenges -type f ! -name '.*' \
-  ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES) $(EXAMPLES)
-EXAMPLES = tests/planted/protocols/caspaxos.lua $(shell find tests/sim/programs/gossip tests/libraries \
-  -name '*.go' -o -name go.mod -o -name '*.[ch]' | LC_ALL=C sort)
+  ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES)
 OTHER_PAGES = README.md .github/CONTRIBUTING.md core/README.md lua/playground/README.md \
   tests/README.md tests/bench/README.md vendor/README.md
 

@@ -2,7 +2,7 @@
 
 local desk = dofile("tests/verdicts/desk.lua")
 
-local PAXOS = "tests/planted/protocols/caspaxos.lua"
+local PAXOS = "challenges/examples/caspaxos.lua"
 
 describe("a story", function()
   local at = desk.open(teardown)

@@ -24,10 +24,10 @@ describe("./sim new", function()
       return sh:run(hearsay .. " new " .. words, { cwd = sh.folder })
     end
     assert.equal("Wrote go-bug/. Next:\n  hearsay help go-bug\n", new("go-bug").out)
-    assert.equal(0, sh:run("diff -r tests/sim/programs/gossip " .. sh:path("go-bug")).status)
+    assert.equal(0, sh:run("diff -r challenges/examples/go-bug " .. sh:path("go-bug")).status)
     assert.equal(0, new("adapters raft").status)
     assert.equal(0,
-      sh:run("diff -r -x build -x main.lua tests/libraries " .. sh:path("raft")).status)
+      sh:run("diff -r challenges/examples/adapters " .. sh:path("raft")).status)
     assert.equal(0, new("caspaxos").status)
     assert.matches("caspaxos.lua exists, and stays as it is", new("caspaxos").err, 1, true)
   end)

@@ -11,7 +11,7 @@ local SERVERS = "nats://10.77.0.1:4222,nats://10.77.0.2:4222,nats://10.77.0.3:42
 local folder = os.tmpname()
 os.remove(folder)
 os.execute("mkdir " .. folder)
-os.execute("cd tests/sim/programs/gossip && go build -o " .. folder)
+os.execute("cd challenges/examples/go-bug && go build -o " .. folder)
 
 -- While the bench runs, two servers die and come back, one after the other.
 local SERVERS_DIE = "for server in 1 2; do sleep 6; tests/live/hosts kill $server; sleep 4; "

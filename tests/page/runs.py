@@ -34,7 +34,7 @@ COMMANDS = {
                 "--latency", "50", "--time-limit", "3", "--faults", "crash:n1@0-0.1"],
     "measured": ["--bin", "tests/sim/programs/teller.lua", "--rate", "20", "--time-limit", "3",
                  "--latency", "10", "--mix", "40%:share=0.5"],
-    "story": ["--bin", "tests/planted/protocols/caspaxos.lua bug=accept_keeps_promise",
+    "story": ["--bin", "challenges/examples/caspaxos.lua bug=accept_keeps_promise",
               "--node-count", "3", "--time-limit", "2", "--latency", "1", "--latency-dist", "exact",
               "--load", '[[0.5,2,"write",{"key":0,"value":1}],[1.6,1,"write",{"key":1,"value":2}],'
               '[1.7,1,"write",{"key":1,"value":3}],[1.8,2,"read",{"key":1}]]',

@@ -1,5 +1,5 @@
 -- Programs that plant their own bugs with bug=NAME: the protocols here, and the adapters of
--- tests/libraries. Each gives records as bugs.lua does, and one that `is_unchanged`.
+-- challenges/examples. Each gives records as bugs.lua does, and one that `is_unchanged`.
 
 local shell = dofile("tests/cli/shell.lua")
 
@@ -7,7 +7,8 @@ local programs = {}
 
 -- Each has its bugs, and those among them that explore must find in any case.
 local PROTOCOLS = {
-  { name = "caspaxos", easy = { half = true, read_skips_accept = true },
+  { name = "caspaxos", folder = "challenges/examples",
+    easy = { half = true, read_skips_accept = true },
     "promise_unsynced", "accept_unsynced", "accept_keeps_promise", "half", "read_skips_accept",
     "failed_cas_skips_accept", "retry_after_accept" },
   { name = "chain", has_no_facts = true, has_marks = true, easy = { early_tail = true },
@@ -43,8 +44,8 @@ function programs.protocols()
   local bugs = {}
   for _, protocol in ipairs(PROTOCOLS) do
     add(bugs, protocol.name, protocol, function(bug, argument)
-      bug.arguments = ("tests/planted/protocols/%s.lua%s%s"):format(protocol.name, argument,
-        protocol.options or "")
+      bug.arguments = ("%s/%s.lua%s%s"):format(protocol.folder or "tests/planted/protocols",
+        protocol.name, argument, protocol.options or "")
       bug.has_no_facts, bug.has_marks = protocol.has_no_facts, protocol.has_marks
     end)
   end

@@ -16,7 +16,7 @@ describe("programs in WebAssembly", function()
   end
 
   -- The bench builds them.
-  local gossip, quirks = "tests/sim/programs/gossip", "tests/sim/programs/quirks"
+  local gossip, quirks = "challenges/examples/go-bug", "tests/sim/programs/quirks"
 
   -- Returns what ran, and its results.
   local function test(program, arguments)

@@ -1,5 +1,4 @@
---- The programs that the guides of the manual work with. `new` writes them. The tests run the same
---- files, so those stay where the tests have them; EXAMPLES in the Makefile bundles them.
+--- The programs that the guides of the manual work with. `new` writes them.
 
 local assets = require "sim.base.assets"
 
@@ -12,9 +11,9 @@ local examples = {}
 
 ---@type sim.Example[]
 examples.all = {
-  { name = "go-bug", source = "tests/sim/programs/gossip", topic = "go-bug" },
-  { name = "caspaxos", source = "tests/planted/protocols/caspaxos.lua", topic = "testing" },
-  { name = "adapters", source = "tests/libraries", topic = "libraries" },
+  { name = "go-bug", source = "challenges/examples/go-bug", topic = "go-bug" },
+  { name = "caspaxos", source = "challenges/examples/caspaxos.lua", topic = "testing" },
+  { name = "adapters", source = "challenges/examples/adapters", topic = "libraries" },
 }
 
 local IS_SOURCE = { go = true, mod = true, c = true, h = true }

@@ -9,7 +9,7 @@ local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
 local schedule = require "sim.nemesis.schedule"
 
-local PAXOS = "tests/planted/protocols/caspaxos.lua --node-count 3 --latency 5 "
+local PAXOS = "challenges/examples/caspaxos.lua --node-count 3 --latency 5 "
   .. "--latency-dist exact --no-head-of-line --concurrency 4n --time-limit 3 "
   .. "--load-style unique-values "
 
