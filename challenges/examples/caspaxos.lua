@@ -19,7 +19,7 @@ local bug = node.parameters({ bug = "none" }, ...).bug
 local ATTEMPTS = 3
 local PLACES = 100 -- a ballot is a counter times this, plus the node's place
 
-local disk, place, counter = nil, nil, 0 ---@type any
+local disk, place, counter = nil, nil, 0 ---@type any, any, integer
 local acceptors = {}
 
 local function acceptor(key)
