@@ -38,22 +38,30 @@ end
 
 --- The nodes that no fault has taken away for good. Only these have to answer in the end.
 ---@param run sim.Run
+---@param ids string[]? among these; default: the nodes that have clients
 ---@return string[]
-function ending.live_nodes(run)
+function ending.live_nodes(run, ids)
+  ids = ids or run.opts.roles and run.opts.client_nodes or run.opts.nodes
   local is_gone = {}
   for _, window in ipairs(run.faults) do
     for _, id in ipairs(faults.traits(window.fault).is_permanent and window.silenced or {}) do
       is_gone[id] = true
     end
   end
-  return lists.filter(run.opts.nodes, function(id) return not is_gone[id] end)
+  return lists.filter(ids, function(id) return not is_gone[id] end)
 end
 
---- Whether most nodes are left. As in TigerBeetle's VOPR, nodes only have to answer if that holds.
+--- Whether most nodes of each role are left. As in TigerBeetle's VOPR, nodes only have to answer
+--- if that holds.
 ---@param run sim.Run
 ---@return boolean
 function ending.has_majority(run)
-  return #ending.live_nodes(run) * 2 > #run.opts.nodes
+  for _, role in ipairs(run.opts.roles or { run.opts }) do
+    if #ending.live_nodes(run, role.nodes) * 2 <= #role.nodes then
+      return false
+    end
+  end
+  return true
 end
 
 --- Finds the live nodes about which the final operations of a run prove nothing.

@@ -5,10 +5,13 @@ local schedule = require "sim.nemesis.schedule"
 
 local disk = {}
 
--- One node of each group, since a kill may strike any group.
+-- One node of each group, since a kill may strike any group. Each server may have its own programs.
 ---@param run sim.Run
 ---@return string[]
 local function samples_of(run)
+  if run.opts.engine.server then
+    return run.opts.nodes
+  end
   return lists.map(run.layout.groups or { run.opts }, function(group) return group.nodes[1] end)
 end
 
@@ -36,13 +39,18 @@ local function stated(run)
   end
 end
 
---- Whether a run shows that all groups of nodes have a disk.
+--- Whether a run shows that all groups of nodes have a disk. Of servers, one is enough: the others
+--- may keep their state there.
 ---@param run sim.Run its world is open
 ---@return boolean
 function disk.is_shown(run)
   local says = stated(run)
   if says ~= nil then
     return says
+  elseif lists.find(run.opts.roles or {}, function(role) return role.spared end) then
+    return true -- what it keeps is as safe as on a disk
+  elseif run.opts.engine.server then
+    return lists.find(run.opts.nodes, function(id) return keeps_state(run.world, id) end) ~= nil
   end
   for _, id in ipairs(samples_of(run)) do
     local is_script = run.layout:engine_of(id).is_script
@@ -66,7 +74,7 @@ function disk.probe(run)
     local engine = run.layout:engine_of(id) -- only the supervisor lists the files that a node wrote
     return not engine.is_script and (not engine.is_process or run.world:notes(id, "wrote")[1])
   end)
-  return programs[1] and { recovery = false,
+  return programs[1] and { recovery = run.opts.engine.server and run.opts.recovery or false,
     faults = assert(schedule.parse(("kill:%s@1-1.1"):format(table.concat(programs, "+")))) }
 end
 

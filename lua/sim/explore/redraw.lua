@@ -29,7 +29,8 @@ local function draw_load(random, load, size, opts)
     local a, b = random:upto(#picked - 1), random:upto(#picked - 1)
     table.remove(picked, math.min(a, b)) -- early ones are less likely to matter
   end
-  local nodes, keeps_gaps, keeps_nodes = #opts.nodes, random:unit() < 0.4, random:unit() < 0.3
+  local nodes, keeps_gaps, keeps_nodes = #opts.client_nodes, random:unit() < 0.4,
+    random:unit() < 0.3
   local time_us, drawn = START_US, {}
   for i, request in ipairs(picked) do
     local node = keeps_nodes and request.worker % nodes or random:upto(nodes) - 1
@@ -50,7 +51,7 @@ end
 ---@param read_back fun(request: sim.Request): string?, any see sim.workloads
 ---@return sim.Request[]
 local function draw_read_back(random, changes, opts, read_back)
-  local nodes, time_us, drawn = #opts.nodes, START_US, {}
+  local nodes, time_us, drawn = #opts.client_nodes, START_US, {}
   local function add(request, node)
     drawn[#drawn + 1] = scenario.with(request,
       { time_us = time_us, worker = (node + #drawn * nodes) % opts.concurrency })

@@ -219,7 +219,7 @@ end
 --- Gives the operations to as few clients as it can.
 ---@param trials sim.Trials
 function reduce.clients(trials)
-  local nodes, free_us, most = #trials.run.opts.nodes, {}, 0
+  local nodes, free_us, most = #trials.run.opts.client_nodes, {}, 0
   local load = lists.map(lists.filter(trials.run.history, function(op) return not op.final end),
     function(op)
       local worker = op.worker % nodes

@@ -6,6 +6,7 @@
 local lists = require "sim.base.lists"
 local node_ids = require "sim.options.node_ids"
 local option_table = require "sim.options.table"
+local roles = require "sim.server.roles"
 
 --- Each option of sim.options.table has a field, with its default if it was not given.
 ---@class sim.Description
@@ -14,6 +15,8 @@ local option_table = require "sim.options.table"
 ---@field args string[] the arguments of the node
 ---@field mix sim.Mixed[]?
 ---@field nodes string[] their ids
+---@field client_nodes string[] those that get the workload's requests
+---@field roles sim.RoleNodes[]? of a server file
 ---@field node_count integer
 ---@field live {place: string, nodes: string[]}?
 ---@field real_time boolean only what was asked for; `engine` says what runs
@@ -24,6 +27,7 @@ local option_table = require "sim.options.table"
 ---@field rate number operations a second
 ---@field time_limit number seconds
 ---@field warm_up number seconds
+---@field fast_start boolean
 ---@field quiet_time number? seconds
 ---@field payload integer? bytes
 ---@field concurrency integer clients in all
@@ -63,7 +67,7 @@ local option_table = require "sim.options.table"
 ---@field engine sim.Engine known with `program`
 
 --- By the name of an option its value as its kind parses it, true for a flag, or false to leave it
---- out. Also `args`, `program` and `engine`.
+--- out. Also `args`, `program`, `engine`, and the `roles` of a stored run.
 ---@alias sim.Changes table<string, any>
 
 ---@class sim.Chosen what a description is made from
@@ -72,7 +76,7 @@ local option_table = require "sim.options.table"
 
 local description = {}
 
-local OTHER_FIELDS = { "args", "program", "engine" }
+local OTHER_FIELDS = { "args", "program", "engine", "roles" }
 
 local options = {} -- by name
 for _, option in ipairs(option_table.of_run) do
@@ -123,8 +127,10 @@ function description.new(values, given)
     fields.nodes = node_ids.numbered(fields.node_count)
   end
   fields.node_count = #fields.nodes
+  fields.roles = values.roles or roles.list(values.engine and values.engine.server, fields.nodes)
+  fields.client_nodes = roles.with_clients(fields.roles, fields.nodes)
   local clients = fields.concurrency
-  fields.concurrency = clients.count * (clients.per_node and #fields.nodes or 1)
+  fields.concurrency = clients.count * (clients.per_node and #fields.client_nodes or 1)
   return read_only(fields, { values = values, given = given })
 end
 
@@ -166,6 +172,17 @@ end
 function description.copy(opts)
   local fields = copy(opts)
   fields.given = copy(opts.given)
+  return fields
+end
+
+--- Such a copy for a workload, which knows only the nodes that have clients.
+---@param opts sim.Description
+---@return table
+function description.for_workload(opts)
+  local fields = description.copy(opts)
+  if opts.roles then
+    fields.nodes, fields.node_count = opts.client_nodes, #opts.client_nodes
+  end
   return fields
 end
 

@@ -105,7 +105,9 @@ local function ask_all(run, clients, done)
       finish()
     end)
   end
-  local running = lists.filter(run.opts.nodes, function(id) return run.world:is_running(id) end)
+  local running = lists.filter(run.opts.client_nodes, function(id)
+    return run.world:is_running(id)
+  end)
   asking.all(running, ask, function() done(replies) end)
 end
 
@@ -127,13 +129,13 @@ end
 ---@param run sim.Run
 ---@return fun() stop may let time pass first; raises a failure if the run ends meanwhile
 function census.start(run)
-  local given, world, ids = run.rules.census, run.world, run.opts.nodes
+  local given, world, ids = run.rules.census, run.world, run.opts.client_nodes
   local clients, by_name, memory, is_over = {}, {}, {}, false
   local function take()
     if is_over then
       return
     end
-    local began_us, faults = world:now_us(), strikes.of(run.faults, ids)
+    local began_us, faults = world:now_us(), strikes.of(run.faults, run.opts.nodes)
     local moment = { time_us = began_us - run.start_us, nodes = ids, answered = {},
       faults = faults, down = faults:down_at(began_us - run.start_us), memory = memory }
     ask_all(run, clients, function(replies)

@@ -148,7 +148,7 @@ end
 ---@param reads sim.Read[]
 ---@return boolean
 local function read_everywhere(run, reads)
-  local by_node, on_end, last = deal(reads, run.opts.nodes), {}, nil
+  local by_node, on_end, last = deal(reads, run.opts.client_nodes), {}, nil
   local has_asked, has_answer = false, false
   run.observe = function(op) last = op end
   run.when_free = function(worker) on_end[worker](assert(last)) end

@@ -75,7 +75,7 @@ local function check(run)
     converged = run.contents and function()
       return convergence.check(run.contents, workload.contents.noun)
     end,
-  }, run.history, run.workload_opts or description.copy(run.opts))
+  }, run.history, run.workload_opts or description.for_workload(run.opts))
 end
 
 --- Judges a run, and sets its `findings` and its `decision`.

@@ -187,7 +187,7 @@ function Run:phases()
   end
   for i = 0, opts.concurrency - 1 do
     self.workers[i + 1] = { index = i, process = { id = i }, client = self.cluster:client(),
-      node = opts.nodes[i % #opts.nodes + 1] }
+      node = opts.client_nodes[i % #opts.client_nodes + 1] }
   end
   self:wait(PREPARING + (opts.warm_up or 0))
   self.start_us = self.world:now_us()
@@ -302,7 +302,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if on_start then
     on_start(world, opts)
   end
-  local workload_opts = description.copy(opts)
+  local workload_opts = description.for_workload(opts)
   workload_opts.layout, workload_opts.real_time = layout, not opts.engine.is_virtual
   local run = setmetatable({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = world,

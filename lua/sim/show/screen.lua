@@ -12,6 +12,7 @@ local marks = require "sim.verdict.marks"
 local measures = require "sim.show.measures"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
+local roles = require "sim.server.roles"
 local sources = require "sim.nemesis.sources"
 local spread = require "sim.show.spread"
 local stats = require "sim.base.stats"
@@ -82,6 +83,7 @@ function screen.facts(opts, workload, figures)
     table.insert(facts, 2, figures and figures.graph and figures.graph.name or opts.topology)
   end
   facts[#facts + 1] = opts.payload and "values of " .. spread.bytes(opts.payload)
+  lists.append(facts, roles.describe(opts.roles))
   for _, part in ipairs(opts.mix or {}) do
     table.insert(facts, format.clean(part.who .. " with " .. table.concat(part.words, " ")))
   end

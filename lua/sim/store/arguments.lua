@@ -85,7 +85,7 @@ function arguments.parse(run, copies, live_nodes)
     return nil, why
   end
   ---@type table<string, any>
-  local changes = { wasm = is_unnamed_wasm(run, line.run) or nil }
+  local changes = { wasm = is_unnamed_wasm(run, line.run) or nil, roles = run.roles }
   for name, text in pairs(taken) do
     changes[name] = tonumber(text)
   end

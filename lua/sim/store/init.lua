@@ -27,6 +27,7 @@ local program = require "cli.program"
 local read_texts = require "sim.store.read_texts"
 local reads = require "sim.base.reads"
 local results = require "sim.run.results"
+local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
 local screen = require "sim.show.screen"
 local sorted = require "hearsay.sorted"
@@ -85,7 +86,7 @@ local KEPT_IF_THERE = {
       { received = integer })) })),
   spread = spread_schema.figures, picture = spread_schema.picture,
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
-  views = membership.schema, policy = one_of(policy.NAMES),
+  views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -117,6 +118,7 @@ function store.encode(run)
       kept[name] = run[name]
     end
   end
+  kept.roles = run.opts.roles
   json.array(run.faults)
   kept.faults = lists.map(run.faults, function(f) return stored_fault(f, run.opts.nodes) end)
   return json.encode(kept, true) .. "\n"

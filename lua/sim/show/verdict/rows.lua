@@ -49,7 +49,8 @@ local function add_silences(run, severity, add)
         workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
       { kind = "silence", log = ("node-logs/%s.log"):format(of.node), case = case_of(of.first) })
   end
-  if #ending.live_nodes(run) == #run.opts.nodes then -- else it may wait for a node that is gone
+  local ids = run.opts.nodes
+  if #ending.live_nodes(run, ids) == #ids then -- else it may wait for a node that is gone
     add("", severity, "No fault explains that. Does a handler return with a lock held, or wait "
       .. "without a time-out?", { kind = "silence" })
   end
