@@ -97,6 +97,14 @@ static int64_t changed(lua_State *L, int64_t result)
   return result == LOG_NO_MEMORY ? luaL_error(L, "out of memory") : result;
 }
 
+/* Finds entries of open logs. Their text is valid until the next call of Lua. Raises. */
+static struct entries_range find(lua_State *L, struct slice key, struct log_query query)
+{
+  struct entries_range range;
+  (void)changed(L, log_read(check_open(L), key, query, value_scratch(L), &range));
+  return range;
+}
+
 /*** Adds a value at the end of a log: at offset 0, or one above the highest offset.
  * @tparam string key
  * @param value any JSON value
@@ -169,7 +177,7 @@ static int retain(lua_State *L)
   struct logs *l = check(L);
   struct slice key = bind_check_slice(L, 2);
   int64_t offset = check_offset(L, 3);
-  if (log_find(l->log, key, 0, offset, 1).count == 0)
+  if (find(L, key, (struct log_query){0, offset, 1}).count == 0)
     charge(L, l); /* a call that drops entries must work at the limit too */
   lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
   if (bytes_of(l) < l->charged)
@@ -180,18 +188,18 @@ static int retain(lua_State *L)
 /* --- reading ----------------------------------------------------------------- */
 
 /* Finds the entries that the arguments of read ask for. */
-static struct log_range find_entries(lua_State *L)
+static struct entries_range find_entries(lua_State *L)
 {
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
-  const struct log *l = check(L)->log;
+  (void)check(L);
   struct slice key = bind_check_slice(L, 2);
   int64_t from = check_limit(L, 3, 0, from_text);
   luaL_argcheck(L, from >= 0, 3, from_text);
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
   luaL_argcheck(L, max >= 0, 4, max_text);
   int64_t below = check_limit(L, 5, INT64_MAX, "expected the offset to read up to, an integer");
-  return log_find(l, key, from, below, (size_t)max);
+  return find(L, key, (struct log_query){from, below, (size_t)max});
 }
 
 /*** Reads entries of a key in the order of their offsets, for a message. Copies their text.
@@ -204,7 +212,7 @@ static struct log_range find_entries(lua_State *L)
  * @treturn integer the offset to read from next: one above the last entry, or `from` */
 static int read(lua_State *L)
 {
-  struct log_range range = find_entries(L);
+  struct entries_range range = find_entries(L);
   value_push_raw(L, range.text, (lua_Integer)range.count);
   lua_pushinteger(L, (lua_Integer)range.count);
   lua_pushinteger(L, range.next);

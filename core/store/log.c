@@ -1,27 +1,16 @@
-/* Each key has its entries' text in one buffer, in the order of their offsets, and an array that
- * says where each begins. Keys are found by hash in a map; the few that have the same hash are
- * linked. */
+/* Keys are found by hash in a map; the few that have the same hash are linked. */
 #include "store/log.h"
 
 #include "base/hash.h"
 #include "base/map.h"
-#include "wire/number.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-struct entry {
-  int64_t offset;
-  size_t begin; /* of its text, which ends with a comma */
-};
-
 struct key {
   struct key *same_hash;
   struct key *previous; /* the one that came before it */
-  struct bytes text;
-  struct entry *entries;
-  size_t count;
-  size_t capacity;
+  struct entries entries;
   int64_t committed; /* -1: none */
   int64_t start;
   size_t length;
@@ -49,8 +38,7 @@ void log_free(struct log *l)
     return;
   for (struct key *k = l->newest, *previous; k != NULL; k = previous) {
     previous = k->previous;
-    bytes_free(&k->text);
-    free(k->entries);
+    entries_free(&k->entries);
     free(k);
   }
   map_free(&l->keys);
@@ -106,7 +94,7 @@ static struct key *need(struct log *l, struct slice name)
 /* Undoes `need` after a change that did not happen. Only the newest key can be blank. */
 static void forget_if_blank(struct log *l, struct key *k)
 {
-  if (k->count > 0 || k->committed >= 0 || k->start > 0)
+  if (k->entries.count > 0 || k->committed >= 0 || k->start > 0)
     return;
   uint64_t hash = hash_of(name_of(k));
   (void)map_remove(&l->keys, hash);
@@ -114,8 +102,7 @@ static void forget_if_blank(struct log *l, struct key *k)
     (void)map_set(&l->keys, hash, k->same_hash); /* there is room */
   l->newest = k->previous;
   l->key_count--;
-  l->bytes -= sizeof *k + k->length + k->text.capacity;
-  bytes_free(&k->text);
+  l->bytes -= sizeof *k + k->length;
   free(k);
 }
 
@@ -134,57 +121,9 @@ void log_keys(const struct log *l, struct slice *out)
 
 /* --- entries ------------------------------------------------------------------------ */
 
-/* The number of the first entry with this offset or a higher one; the count if there is none. */
-static size_t seek(const struct key *k, int64_t offset)
-{
-  size_t low = 0, high = k->count;
-  if (high > 0 && k->entries[high - 1].offset < offset)
-    return high; /* most entries come at the end */
-  while (low < high) {
-    size_t middle = low + (high - low) / 2;
-    if (k->entries[middle].offset < offset)
-      low = middle + 1;
-    else
-      high = middle;
-  }
-  return low;
-}
-
 static int64_t last_of(const struct key *k)
 {
-  return k->count > 0 ? k->entries[k->count - 1].offset : k->start - 1;
-}
-
-static size_t begin_of(const struct key *k, size_t i)
-{
-  return i < k->count ? k->entries[i].begin : k->text.length;
-}
-
-static struct slice value_of(const struct key *k, size_t i)
-{
-  char digits[NUMBER_INT_MAX];
-  size_t head = number_write_int(digits, k->entries[i].offset) + 2; /* "[12," */
-  size_t begin = begin_of(k, i);
-  return (struct slice){k->text.data + begin + head, begin_of(k, i + 1) - begin - head - 2};
-}
-
-/* Makes room for one more entry with `length` bytes of text. */
-static int reserve(struct log *l, struct key *k, size_t length)
-{
-  size_t before = k->text.capacity;
-  if (bytes_reserve(&k->text, length) != 0)
-    return -1;
-  l->bytes += k->text.capacity - before;
-  if (k->count < k->capacity)
-    return 0;
-  size_t capacity = k->capacity == 0 ? 8 : 2 * k->capacity;
-  struct entry *entries = realloc(k->entries, capacity * sizeof *entries);
-  if (entries == NULL)
-    return -1;
-  l->bytes += (capacity - k->capacity) * sizeof *entries;
-  k->entries = entries;
-  k->capacity = capacity;
-  return 0;
+  return k->entries.count > 0 ? entries_last(&k->entries) : k->start - 1;
 }
 
 static void tell(struct log *l, enum log_kind kind, const struct key *k, int64_t offset,
@@ -196,30 +135,18 @@ static void tell(struct log *l, enum log_kind kind, const struct key *k, int64_t
 
 static int insert(struct log *l, struct key *k, int64_t offset, struct slice value)
 {
-  char head[NUMBER_INT_MAX + 2] = "[";
+  struct slice old;
   if (offset < k->start)
     return 0;
-  size_t i = seek(k, offset);
-  if (i < k->count && k->entries[i].offset == offset)
-    return slice_equal(value_of(k, i), value) ? 0 : LOG_CONFLICT;
-  size_t head_length = 1 + number_write_int(head + 1, offset);
-  head[head_length++] = ',';
-  size_t length = head_length + value.length + 2, begin = begin_of(k, i);
-  if (reserve(l, k, length) != 0) {
+  const size_t before = k->entries.size_bytes;
+  const int result = entries_insert(&k->entries, offset, value, &old);
+  l->bytes += k->entries.size_bytes - before;
+  if (result == 0)
+    return slice_equal(old, value) ? 0 : LOG_CONFLICT;
+  if (result < 0) {
     forget_if_blank(l, k);
     return LOG_NO_MEMORY;
   }
-  char *text = k->text.data + begin;
-  memmove(text + length, text, k->text.length - begin);
-  memcpy(text, head, head_length);
-  memcpy(text + head_length, value.data, value.length);
-  memcpy(text + length - 2, "],", 2);
-  k->text.length += length;
-  memmove(k->entries + i + 1, k->entries + i, (k->count - i) * sizeof *k->entries);
-  k->entries[i] = (struct entry){offset, begin};
-  k->count++;
-  for (size_t later = i + 1; later < k->count; later++)
-    k->entries[later].begin += length;
   l->total++;
   tell(l, LOG_ENTRY, k, offset, value);
   return 1;
@@ -254,20 +181,6 @@ int64_t log_commit(struct log *l, struct slice key, int64_t offset)
   return k->committed;
 }
 
-/* Gives back the part of the array of entries that a trim has emptied. */
-static void shrink_entries(struct log *l, struct key *k)
-{
-  size_t capacity = 2 * k->count + 8;
-  if (k->capacity / 2 <= capacity)
-    return;
-  struct entry *entries = realloc(k->entries, capacity * sizeof *entries);
-  if (entries == NULL)
-    return;
-  l->bytes -= (k->capacity - capacity) * sizeof *entries;
-  k->entries = entries;
-  k->capacity = capacity;
-}
-
 int64_t log_trim(struct log *l, struct slice key, int64_t start)
 {
   struct key *k = need(l, key);
@@ -278,18 +191,10 @@ int64_t log_trim(struct log *l, struct slice key, int64_t start)
     forget_if_blank(l, k);
     return start;
   }
-  size_t count = seek(k, start), length = begin_of(k, count), before = k->text.capacity;
-  bytes_consume(&k->text, length);
-  if (k->text.capacity / 4 > k->text.length) /* other keys may need the memory */
-    bytes_shrink(&k->text, 2 * k->text.length);
-  l->bytes -= before - k->text.capacity;
-  k->count -= count;
-  if (count > 0)
-    memmove(k->entries, k->entries + count, k->count * sizeof *k->entries);
-  for (size_t i = 0; i < k->count; i++)
-    k->entries[i].begin -= length;
-  shrink_entries(l, k);
-  l->total -= count;
+  const struct entries before = k->entries;
+  entries_trim(&k->entries, start);
+  l->bytes -= before.size_bytes - k->entries.size_bytes;
+  l->total -= before.count - k->entries.count;
   k->start = start;
   tell(l, LOG_START, k, start, SLICE(""));
   return start;
@@ -326,9 +231,11 @@ int log_each(const struct log *l, int (*take)(void *ctx, const struct log_record
     if (result == 0 && k->committed >= 0)
       result = take(ctx, &r);
     r.kind = LOG_ENTRY;
-    for (size_t i = 0; i < k->count && result == 0; i++) {
-      r.offset = k->entries[i].offset;
-      r.value = value_of(k, i);
+    struct entries_range one = {0};
+    for (size_t i = 0; i < k->entries.count && result == 0; i++) {
+      one = entries_find(&k->entries, one.next, INT64_MAX, 1);
+      r.offset = one.next - 1;
+      r.value = entries_value(one);
       result = take(ctx, &r);
     }
   }
@@ -346,7 +253,7 @@ struct log_key log_key(const struct log *l, struct slice name)
     .last = last_of(k),
     .committed = k->committed,
     .start = k->start,
-    .count = k->count,
+    .count = k->entries.count,
   };
 }
 
@@ -355,23 +262,27 @@ size_t log_total(const struct log *l)
   return l->total;
 }
 
-struct log_range log_find(const struct log *l, struct slice key, int64_t from, int64_t below,
-                          size_t max)
+int log_read(const struct log *l, struct slice key, struct log_query query, struct bytes *text,
+             struct entries_range *out)
 {
-  struct log_range r = {.next = from};
   const struct key *k = find(l, key);
-  if (k == NULL || from >= below)
-    return r;
-  size_t begin = seek(k, from), end = seek(k, below);
-  if (end - begin > max)
-    end = begin + max;
-  if (begin == end)
-    return r;
-  r.count = end - begin;
-  r.next = k->entries[end - 1].offset + 1;
-  r.text.data = k->text.data + begin_of(k, begin);
-  r.text.length = begin_of(k, end) - begin_of(k, begin) - 1; /* the last comma */
-  return r;
+  *out = (struct entries_range){.next = query.from};
+  while (k != NULL) {
+    const struct entries_range part =
+      entries_find(&k->entries, out->next, query.below, query.max - out->count);
+    if (part.count == 0)
+      break;
+    if (out->count == 0) {
+      *out = part;
+      continue;
+    }
+    if (text->length == 0 && bytes_append_slice(text, out->text) != 0)
+      return LOG_NO_MEMORY;
+    if (bytes_append_byte(text, ',') != 0 || bytes_append_slice(text, part.text) != 0)
+      return LOG_NO_MEMORY;
+    *out = (struct entries_range){bytes_slice(text), out->count + part.count, part.next};
+  }
+  return 0;
 }
 
 size_t log_bytes(const struct log *l)

@@ -4,12 +4,13 @@
  *
  * A key is any bytes. A value is JSON text, encoded so that equal values have equal texts.
  *
- * Cost: finding a key is O(1), appending amortised O(1). An insert in the middle moves all later
- * entries. An entry takes its text and 17 bytes. Logs belong to one thread at a time. */
+ * Cost: finding a key is O(1), appending amortised O(1). An insert in the middle moves one block
+ * (entries.h). An entry takes its text and 17 bytes. Logs belong to one thread at a time. */
 #ifndef HEARSAY_STORE_LOG_H
 #define HEARSAY_STORE_LOG_H
 
 #include "base/bytes.h"
+#include "store/entries.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -81,16 +82,16 @@ struct log_key log_key(const struct log *l, struct slice name);
 /* The number of entries of all keys. */
 size_t log_total(const struct log *l);
 
-/* Consecutive entries of one key. Valid until the log changes. */
-struct log_range {
-  struct slice text; /* [3,"a"],[4,7] */
-  size_t count;
-  int64_t next; /* the last offset plus one, or `from` if there are no entries */
+/* The first entries with from <= offset < below, at most `max`. */
+struct log_query {
+  int64_t from, below;
+  size_t max;
 };
 
-/* The first entries of the key with from <= offset < below, at most `max`. O(log n). */
-struct log_range log_find(const struct log *l, struct slice key, int64_t from, int64_t below,
-                          size_t max);
+/* Finds entries of a key. Those of several blocks are joined in `text`, which must be empty. `out`
+ * is valid until the log or `text` changes. Returns 0, or LOG_NO_MEMORY. */
+int log_read(const struct log *l, struct slice key, struct log_query query, struct bytes *text,
+             struct entries_range *out);
 
 /* The number of keys, and all of them in byte order, valid until log_free. */
 size_t log_key_count(const struct log *l);

@@ -96,9 +96,15 @@ int recovery_has(const struct recovery_fixture *r, int count)
   for (int i = 0; i < 2; i++) {
     struct slice key = recovery_change(i + 1).key;
     struct log_key a = log_key(model, key), b = log_key(r->log, key);
-    is_same &= a.start == b.start && a.committed == b.committed &&
-               slice_equal(log_find(model, key, 0, INT64_MAX, SIZE_MAX).text,
-                           log_find(r->log, key, 0, INT64_MAX, SIZE_MAX).text);
+    const struct log_query all = {0, INT64_MAX, SIZE_MAX};
+    struct bytes texts[2] = {{0}};
+    struct entries_range wanted, found;
+    assert_int_equal(log_read(model, key, all, &texts[0], &wanted), 0);
+    assert_int_equal(log_read(r->log, key, all, &texts[1], &found), 0);
+    is_same &=
+      a.start == b.start && a.committed == b.committed && slice_equal(wanted.text, found.text);
+    bytes_free(&texts[0]);
+    bytes_free(&texts[1]);
   }
   log_free(model);
   return is_same;

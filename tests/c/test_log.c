@@ -22,8 +22,12 @@ static int64_t append(struct log *l, const char *key, const char *value)
 static void assert_read(const struct log *l, const char *key, int64_t from, int64_t below,
                         size_t max, const char *text, size_t count, int64_t next)
 {
-  struct log_range range = log_find(l, slice_of(key), from, below, max);
+  struct bytes joined = {0};
+  struct entries_range range;
+  assert_int_equal(
+    log_read(l, slice_of(key), (struct log_query){from, below, max}, &joined, &range), 0);
   assert_slice(range.text, text);
+  bytes_free(&joined);
   assert_int_equal(range.count, count);
   assert_int_equal(range.next, next);
 }
@@ -104,7 +108,7 @@ TEST(out_of_memory_changes_nothing)
     assert_int_equal(log_key_count(l), 1);
     assert_int_equal(log_bytes(l), bytes);
   }
-  assert_int_equal(n, 3); /* the key, its text, its entries */
+  assert_int_equal(n, 4); /* the key, its text, its entries, its blocks */
   log_free(l);
 }
 
@@ -125,6 +129,68 @@ TEST(a_trim_gives_memory_back)
   assert_in_range(log_bytes(l), 0, 2000);
   assert_int_equal(append(l, "k", "2"), 100000);
   assert_read(l, "k", 0, INT64_MAX, SIZE_MAX, "[99999,1],[100000,2]", 2, 100001);
+  log_free(l);
+}
+
+/* Checks a read of "k", in which each offset has the value 7. */
+static void assert_dense(const struct log *l, int from, int count)
+{
+  struct bytes text = {0};
+  for (int offset = from; offset < from + count; offset++)
+    assert_int_equal(bytes_format(&text, "[%d,7],", offset), 0);
+  text.length--;
+  assert_int_equal(bytes_append_byte(&text, '\0'), 0);
+  assert_read(l, "k", from, INT64_MAX, (size_t)count, text.data, (size_t)count, from + count);
+  assert_read(l, "k", from, from + count, SIZE_MAX, text.data, (size_t)count, from + count);
+  bytes_free(&text);
+}
+
+TEST(takes_many_blocks_in_any_order_while_allocations_fail)
+{
+  enum { COUNT = 5003 }; /* a prime, so each stride visits all offsets */
+  static const int strides[] = {1, 2, COUNT - 1, 1931};
+  for (size_t s = 0; s < sizeof strides / sizeof *strides; s++) {
+    struct log *l = log_new();
+    assert_int_equal(log_commit(l, SLICE("k"), 0), 0);
+    const size_t empty_bytes = log_bytes(l);
+    for (int i = 0; i < COUNT; i++) {
+      int result = LOG_NO_MEMORY;
+      for (long n = 0; result == LOG_NO_MEMORY; n++) {
+        assert_int_equal(log_total(l), i);
+        failing_alloc_after(n);
+        result = insert(l, "k", i * strides[s] % COUNT, "7");
+        failing_alloc_off();
+      }
+      assert_int_equal(result, 1);
+    }
+    for (int start = 0; start < COUNT; start += 700) {
+      assert_int_equal(log_trim(l, SLICE("k"), start), start);
+      assert_int_equal(log_total(l), COUNT - start);
+      assert_int_equal(insert(l, "k", start + 50, "8"), LOG_CONFLICT);
+      assert_dense(l, start, COUNT - start);
+      assert_dense(l, start + 9, (COUNT - start) / 2);
+    }
+    assert_int_equal(log_trim(l, SLICE("k"), COUNT), COUNT);
+    assert_int_equal(log_bytes(l), empty_bytes);
+    log_free(l);
+  }
+}
+
+TEST(an_insert_does_not_move_distant_entries)
+{
+  enum { COUNT = 8 * ENTRIES_A_BLOCK };
+  const struct log_query last = {COUNT - 2, INT64_MAX, 1};
+  struct entries_range before, after;
+  struct bytes unused = {0};
+  struct log *l = log_new();
+  for (int offset = 0; offset < COUNT; offset += 2)
+    assert_int_equal(insert(l, "k", offset, "7"), 1);
+  assert_int_equal(log_read(l, SLICE("k"), last, &unused, &before), 0);
+  for (int offset = 1; offset < COUNT / 2; offset += 2)
+    assert_int_equal(insert(l, "k", offset, "7"), 1);
+  assert_int_equal(log_read(l, SLICE("k"), last, &unused, &after), 0);
+  assert_int_equal(after.count, 1);
+  assert_ptr_equal(before.text.data, after.text.data);
   log_free(l);
 }
 
@@ -155,8 +221,11 @@ static void compare(const struct log *l, const struct model *m, struct rng *r)
     assert_int_equal(bytes_append_slice(&text, slice_of(entry)), 0);
     next = offset + 1;
   }
-  struct log_range range = log_find(l, m->key, from, below, max);
+  struct bytes joined = {0};
+  struct entries_range range;
+  assert_int_equal(log_read(l, m->key, (struct log_query){from, below, max}, &joined, &range), 0);
   assert_slice_equal(range.text, bytes_slice(&text));
+  bytes_free(&joined);
   assert_int_equal(range.count, found);
   assert_int_equal(range.next, next);
   assert_int_equal(log_key(l, m->key).count, total);

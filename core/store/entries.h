@@ -1,0 +1,48 @@
+/* entries.h - the entries of one log, in the order of their offsets.
+ *
+ * They lie in blocks of up to ENTRIES_A_BLOCK. A block has their JSON text in one piece, so a read
+ * only copies bytes, and an insert in the middle moves the entries of one block. */
+#ifndef HEARSAY_STORE_ENTRIES_H
+#define HEARSAY_STORE_ENTRIES_H
+
+#include "base/bytes.h"
+
+enum { ENTRIES_A_BLOCK = 512 };
+
+/* All zeroes is empty. */
+struct entries {
+  size_t count;
+  size_t size_bytes; /* the memory in use */
+
+  /* private */
+  struct entries_block *blocks; /* none is empty */
+  size_t block_count, block_capacity;
+};
+
+void entries_free(struct entries *e);
+
+/* The highest offset. There must be an entry. */
+int64_t entries_last(const struct entries *e);
+
+/* Adds an entry and returns 1. If the offset has one, returns 0 with its value in `old`. Returns -1
+ * on out of memory, and then the entries are the same. */
+int entries_insert(struct entries *e, int64_t offset, struct slice value, struct slice *old);
+
+/* Removes the entries below an offset, and frees their memory. */
+void entries_trim(struct entries *e, int64_t start);
+
+/* Consecutive entries. */
+struct entries_range {
+  struct slice text; /* [3,"a"],[4,7] */
+  size_t count;
+  int64_t next; /* the last offset plus one, or `from` if there are no entries */
+};
+
+/* The first entries with from <= offset < below: at most `max`, and only those of one block. The
+ * text is valid until the entries change. O(log n). */
+struct entries_range entries_find(const struct entries *e, int64_t from, int64_t below, size_t max);
+
+/* The value in a range of one entry. */
+struct slice entries_value(struct entries_range one);
+
+#endif
