@@ -10,7 +10,7 @@
  * Texts may be nested 128 deep.
  * @module hearsay.json */
 #include "bind/bind.h"
-#include "script/shared.h"
+#include "script/lazy.h"
 
 #include <string.h>
 
@@ -54,14 +54,17 @@ static int array(lua_State *L)
     lua_settop(L, 0);
     lua_newtable(L);
   }
-  luaL_checktype(L, 1, LUA_TTABLE);
   lua_settop(L, 1);
-  shared_fill(L, 1);
+  if (value_is_array(L, 1))
+    return 1;
+  luaL_checktype(L, 1, LUA_TTABLE);
+  lazy_fill(L, 1);
   value_mark_array(L);
   return 1;
 }
 
-/*** Whether a value is a decoded array, or comes from json.array.
+/*** Whether a value is a decoded array, comes from json.array, or is a set or a list from
+ * hearsay.seen or hearsay.log.
  * @param value
  * @treturn boolean */
 static int is_array(lua_State *L)
@@ -82,7 +85,7 @@ static int raw(lua_State *L)
     return luaL_error(L, "json.raw: not JSON: %s", e.text);
   if (memchr(text.data, '\n', text.length) != NULL)
     return luaL_error(L, "json.raw: a message is one line, so its text may have no newline");
-  value_push_raw(L, text, -1);
+  value_push_raw(L, text);
   return 1;
 }
 

@@ -15,6 +15,7 @@
 
 #include "bind/bind.h"
 #include "node/durable.h"
+#include "script/lazy.h"
 #include "wire/number.h"
 
 #include <string.h>
@@ -202,18 +203,19 @@ static struct entries_range find_entries(lua_State *L)
   return find(L, key, (struct log_query){from, below, (size_t)max});
 }
 
-/*** Reads entries of a key in the order of their offsets, for a message. Copies their text.
+/*** Reads entries of a key in the order of their offsets. Copies their text, and decodes it only
+ * if the script looks at the entries.
  * @tparam string key
  * @tparam[opt=0] integer from the lowest offset
  * @tparam[opt] integer max how many entries at most
  * @tparam[opt] integer below only entries with lower offsets than this
- * @return an array for a message's body: [[offset, value], ..]
+ * @treturn table array: {{offset, value}, ..}
  * @treturn integer the number of entries in it
  * @treturn integer the offset to read from next: one above the last entry, or `from` */
 static int read(lua_State *L)
 {
   struct entries_range range = find_entries(L);
-  value_push_raw(L, range.text, (lua_Integer)range.count);
+  lazy_push(L, range.text, (lua_Integer)range.count);
   lua_pushinteger(L, (lua_Integer)range.count);
   lua_pushinteger(L, range.next);
   return 3;

@@ -8,14 +8,15 @@
  *
  * The set stores its values as JSON text, so putting it into a message only copies bytes. As in
  * JSON, 1, 1.0 and "1" are three values, and two objects are equal if they have the same keys and
- * values. `#values` is the number of values.
+ * values. A set is also a list that you can read: `#values`, `values[1]`, `ipairs(values)`.
+ * lua-cjson knows neither a set nor the lists of `since` and `difference`: give it `values:values()`.
  *
  * Cost: add and has are O(1). A value takes its text and 28 to 38 bytes. See core/store/seen.h.
  * @module hearsay.seen */
 #include "store/seen.h"
 
 #include "bind/bind.h"
-#include "script/shared.h"
+#include "script/lazy.h"
 
 #define SEEN_TYPE "hearsay.seen"
 
@@ -74,24 +75,40 @@ static int add(lua_State *L)
   return 1;
 }
 
-/*** Adds the elements of an array. O(length).
- * @tparam table array
- * @treturn integer the number of new values */
-static int merge(lua_State *L)
+/* Raises unless an argument is a list or a set. */
+static void check_list(lua_State *L, int argument)
 {
-  struct set *s = check(L);
-  luaL_checktype(L, 2, LUA_TTABLE);
+  if (value_is_array(L, argument))
+    return;
+  luaL_checktype(L, argument, LUA_TTABLE);
+  lua_len(L, argument);
+  luaL_argcheck(L, !lua_isnil(L, -1), argument, "expected a list, got the text of json.raw");
+  lua_pop(L, 1);
+}
+
+/* Adds the values of the list at an absolute index. Returns how many were new. */
+static lua_Integer add_all(lua_State *L, struct set *s, int list)
+{
+  const int top = lua_gettop(L);
   lua_Integer count = 0;
-  lua_settop(L, 2);
-  shared_fill(L, 2);
-  for (lua_Integer i = 1; lua_rawgeti(L, 2, i) != LUA_TNIL; i++) { // set array value
-    if (add_value(L, s, 3)) {
+  check_list(L, list);
+  for (lua_Integer i = 1; lua_geti(L, list, i) != LUA_TNIL; i++) {
+    if (add_value(L, s, top + 1)) {
       count++;
       charge(L, s);
     }
-    lua_settop(L, 2);
+    lua_settop(L, top);
   }
-  lua_pushinteger(L, count);
+  lua_settop(L, top);
+  return count;
+}
+
+/*** Adds the elements of an array, or of another set. O(length).
+ * @tparam table|seen array
+ * @treturn integer the number of new values */
+static int merge(lua_State *L)
+{
+  lua_pushinteger(L, add_all(L, check(L), 2));
   return 1;
 }
 
@@ -122,16 +139,17 @@ static size_t check_version(lua_State *L, int argument)
   return (size_t)version;
 }
 
-/*** The values that came after a version. Copies their text.
+/*** The values that came after a version. Copies their text, and decodes it only if the script
+ * looks at the values.
  * @tparam[opt=0] integer version 0 for all
- * @return an array for a message's body
+ * @treturn table array
  * @treturn integer the number of values in it */
 static int since(lua_State *L)
 {
   struct set *s = check(L);
   size_t from = check_version(L, 2), newest = seen_count(s->seen);
   lua_Integer count = from < newest ? (lua_Integer)(newest - from) : 0;
-  value_push_raw(L, seen_since(s->seen, from), count);
+  lazy_push(L, seen_since(s->seen, from), count);
   lua_pushinteger(L, count);
   return 2;
 }
@@ -174,12 +192,13 @@ static int digest(lua_State *L)
 /*** The values in all buckets in which another set differs. O(1) if there are none, else O(number
  * of values).
  * @tparam table digest of the other set, with any number of buckets
- * @return an array for a message's body
+ * @treturn table array, as from `since`
  * @treturn integer the number of values in it */
 static int difference(lua_State *L)
 {
   struct set *s = check(L);
   luaL_checktype(L, 2, LUA_TTABLE);
+  lazy_fill(L, 2);
   size_t buckets = check_buckets(L, (lua_Integer)lua_rawlen(L, 2), 2);
   uint64_t theirs[SEEN_BUCKETS];
   size_t count = 0;
@@ -192,9 +211,59 @@ static int difference(lua_State *L)
   struct bytes *text = value_scratch(L);
   if (seen_difference(s->seen, buckets, theirs, text, &count) != 0)
     return luaL_error(L, "out of memory");
-  value_push_raw(L, bytes_slice(text), (lua_Integer)count);
+  lazy_push(L, bytes_slice(text), (lua_Integer)count);
   lua_pushinteger(L, (lua_Integer)count);
   return 2;
+}
+
+/* Pushes the value at a place, from 1, or nil. */
+static void push_at(lua_State *L, const struct set *s, lua_Integer place)
+{
+  struct error e;
+  if (place < 1 || (lua_Unsigned)place > seen_count(s->seen)) {
+    lua_pushnil(L);
+    return;
+  }
+  const struct slice text = seen_at(s->seen, (size_t)place - 1);
+  lua_pushlstring(L, text.data, text.length); /* a finalizer may move the set's own text */
+  if (value_decode(L, bind_check_slice(L, -1), VALUE_WIDE, &e) != 0)
+    luaL_error(L, "%s", e.text);
+  lua_remove(L, -2);
+}
+
+/* __index. Its second upvalue is the table of methods. */
+static int get(lua_State *L)
+{
+  if (lua_type(L, 2) == LUA_TNUMBER)
+    push_at(L, check(L), lua_tointeger(L, 2));
+  else
+    lua_rawget(L, lua_upvalueindex(2));
+  return 1;
+}
+
+static int next_value(lua_State *L)
+{
+  const struct set *s = check(L);
+  const lua_Integer before = luaL_checkinteger(L, 2);
+  if ((lua_Unsigned)before >= seen_count(s->seen))
+    return 0;
+  lua_pushinteger(L, before + 1);
+  push_at(L, s, before + 1);
+  return 2;
+}
+
+static int iterate(lua_State *L)
+{
+  lua_pushvalue(L, lua_upvalueindex(1));
+  lua_pushcclosure(L, next_value, 1);
+  lua_pushvalue(L, 1);
+  lua_pushinteger(L, 0);
+  return 3;
+}
+
+static int refuse_change(lua_State *L)
+{
+  return luaL_error(L, "a set changes only by add and merge; its method values returns a copy");
 }
 
 static int to_string(lua_State *L)
@@ -212,10 +281,12 @@ static int collect(lua_State *L)
   return 0;
 }
 
-/*** A new, empty set: 2.5 KB.
+/*** A new set. An empty one takes 2.5 KB.
+ * @tparam[opt] table|seen array its first values
  * @treturn seen */
 static int new_set(lua_State *L)
 {
+  lua_settop(L, 1);
   struct set *s = lua_newuserdatauv(L, sizeof *s, 0);
   *s = (struct set){.splice = {items}};
   luaL_setmetatable(L, SEEN_TYPE);
@@ -223,6 +294,8 @@ static int new_set(lua_State *L)
   if (s->seen == NULL)
     return luaL_error(L, "out of memory");
   charge(L, s);
+  if (!lua_isnil(L, 1))
+    (void)add_all(L, s, 1);
   return 1;
 }
 
@@ -232,13 +305,18 @@ int bind_seen(lua_State *L)
     {"add", add},       {"difference", difference}, {"digest", digest},
     {"has", has},       {"merge", merge},           {"since", since},
     {"values", values}, {"version", version},       {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__len", version},
-                                  {"__tostring", to_string},
-                                  {"__gc", collect},
-                                  {VALUE_SPLICE_FIELD, NULL}, /* a mark, not a function */
-                                  {NULL, NULL}};
+  static const luaL_Reg meta[] = {
+    {"__len", version},   {"__newindex", refuse_change},
+    {"__pairs", iterate}, {"__tostring", to_string},
+    {"__gc", collect},    {VALUE_SPLICE_FIELD, NULL}, /* a mark, not a function */
+    {NULL, NULL}};
   static const luaL_Reg functions[] = {{"new", new_set}, {NULL, NULL}};
   bind_new_type(L, SEEN_TYPE, meta, methods);
+  luaL_getmetatable(L, SEEN_TYPE); // metatable
+  lua_pushvalue(L, -1);
+  lua_getfield(L, -1, "__index"); // metatable metatable methods
+  lua_pushcclosure(L, get, 2);
+  lua_setfield(L, -2, "__index"); // metatable
   luaL_newlib(L, functions);
   return 1;
 }

@@ -226,12 +226,10 @@ static int fill_first(lua_State *L)
 
 void shared_open(lua_State *L, shared_decoder *decode)
 {
-  static const char *const raw[] = {"getmetatable", "next", "rawget", "rawlen", "rawset"};
   state_data(L)->shared->decode = decode;
   luaL_newmetatable(L, view_name);
   lua_pop(L, 1);
   lua_getglobal(L, "next");
   lua_setfield(L, LUA_REGISTRYINDEX, "hearsay.next");
-  for (size_t i = 0; i < sizeof raw / sizeof *raw; i++)
-    wrap_function(L, "_G", raw[i], fill_first);
+  wrap_function(L, "_G", "getmetatable", fill_first);
 }

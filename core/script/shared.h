@@ -26,7 +26,7 @@ struct shared {
 
 void shared_free(struct shared *s);
 
-/* Prepares a state that has `shared` in its data: the raw functions of Lua fill views. Raises. */
+/* Prepares a state that has `shared` in its data. Call lazy_open after it. Raises. */
 void shared_open(lua_State *L, shared_decoder *decode);
 
 /* If the reader is at the value of a shared field, skips it, pushes a view and returns 1. Otherwise

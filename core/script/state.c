@@ -3,6 +3,7 @@
 #include "base/bundle.h"
 #include "base/lz.h"
 #include "script/chunks.h"
+#include "script/lazy.h"
 #include "script/pins.h"
 #include "script/sandbox.h"
 #include "script/shared.h"
@@ -131,6 +132,7 @@ static int set_up(lua_State *L)
     sandbox_close(L);
   if (o->shared != NULL)
     shared_open(L, value_decode);
+  lazy_open(L);
   if (o->limits != NULL)
     state_pace(L);
   return 0;

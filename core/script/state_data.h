@@ -36,6 +36,7 @@ struct state_data {
   size_t most_text_bytes; /* the longest encoding of a value */
   char memory_error[80];  /* the error text for the memory limit */
   struct state_mark array_mark, raw_mark; /* see value.h */
+  struct state_mark lazy_mark;            /* see lazy.h */
   struct bytes folders;                   /* the sandbox's search path: zero-terminated strings */
   struct chunk **chunks, *own_chunks;     /* see state.h */
   struct shared *shared;                  /* see state.h */

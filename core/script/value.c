@@ -18,10 +18,10 @@ static struct state_mark make_mark(lua_State *L, const char *name)
   return mark;
 }
 
-/* __len of a raw value: the count from value_push_raw, or nil. */
+/* __len of a raw value: nil, since it is no list. */
 static int raw_length(lua_State *L)
 {
-  lua_rawgeti(L, 1, 2);
+  lua_pushnil(L);
   return 1;
 }
 
@@ -36,6 +36,7 @@ void value_open(lua_State *L)
 {
   struct state_data *d = state_data(L);
   d->array_mark = make_mark(L, "hearsay.array");
+  d->lazy_mark = make_mark(L, "hearsay.array");
   d->raw_mark = make_mark(L, "hearsay.raw");
   lua_rawgeti(L, LUA_REGISTRYINDEX, d->raw_mark.reference); // mark
   lua_pushcclosure(L, raw_length, 0);
@@ -55,16 +56,12 @@ void value_mark_array(lua_State *L)
   lua_setmetatable(L, -2);
 }
 
-void value_push_raw(lua_State *L, struct slice text, lua_Integer count)
+void value_push_raw(lua_State *L, struct slice text)
 {
   lua_pushlstring(L, text.data, text.length); /* first: a finalizer may move the text */
-  lua_createtable(L, 2, 0);                   // text raw
+  lua_createtable(L, 1, 0);                   // text raw
   lua_insert(L, -2);
   lua_rawseti(L, -2, 1); // raw
-  if (count >= 0) {
-    lua_pushinteger(L, count);
-    lua_rawseti(L, -2, 2);
-  }
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->raw_mark.reference);
   lua_setmetatable(L, -2);
 }

@@ -9,9 +9,9 @@
  *   true, false     boolean
  *   null            light userdata NULL
  *
- * An unmarked table with elements 1..n is encoded as an array too, an empty one as an object. Two
- * kinds of value bring their own JSON text: tables from value_push_raw, and userdata that begin
- * with a struct value_splice. */
+ * An unmarked table with elements 1..n is encoded as an array too, an empty one as an object. Three
+ * kinds of value bring their own JSON text: tables from value_push_raw, lazy lists (lazy.h), and
+ * userdata that begin with a struct value_splice. */
 #ifndef HEARSAY_SCRIPT_VALUE_H
 #define HEARSAY_SCRIPT_VALUE_H
 
@@ -83,11 +83,10 @@ int value_field(lua_State *L, int index, const char *key);
 /* Gives the table at the top of the stack the array mark. */
 void value_mark_array(lua_State *L);
 
-/* Whether the value at `index` is a table with the array mark. */
+/* Whether the value at `index` is a table with the array mark, or stands for one. */
 int value_is_array(lua_State *L, int index);
 
-/* Pushes a table that is encoded as this JSON text. Unless `count` is -1, the text has that many
- * values with commas between them, and is encoded as an array. Raises on out of memory. */
-void value_push_raw(lua_State *L, struct slice text, lua_Integer count);
+/* Pushes a table that is encoded as this JSON text. Raises on out of memory. */
+void value_push_raw(lua_State *L, struct slice text);
 
 #endif

@@ -55,7 +55,7 @@ ALWAYS_INLINE int push_value(lua_State *L, struct json_reader *r, enum json_kind
   if (kind == JSON_STRING)
     (void)push_string(L, string, flags);
   else if (n->is_wide)
-    value_push_raw(L, (struct slice){begin, (size_t)(r->at - begin)}, -1);
+    value_push_raw(L, (struct slice){begin, (size_t)(r->at - begin)});
   else if (n->is_double)
     lua_pushnumber(L, n->real);
   else

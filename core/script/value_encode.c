@@ -1,5 +1,6 @@
 /* The encoder recurses up to JSON_MAX_DEPTH, which also catches cycles. After a failure each level
  * puts its key in front of the error: "messages[3].x: cannot encode a function". */
+#include "script/lazy.h"
 #include "script/shared.h"
 #include "script/state_data.h"
 #include "script/value.h"
@@ -183,9 +184,8 @@ static int encode_raw(struct encoder *c, int index)
   text.data = lua_tolstring(c->L, -1, &text.length);
   if (text.data == NULL)
     return error_set(c->e, ": a json.raw value that has lost its text");
-  int is_array = lua_rawgeti(c->L, index, 2) != LUA_TNIL; // text count
-  int result = is_array ? append_items(c->out, text) : bytes_append_slice(c->out, text);
-  lua_pop(c->L, 2);
+  int result = bytes_append_slice(c->out, text);
+  lua_pop(c->L, 1);
   return appended(c, result, NULL);
 }
 
@@ -196,6 +196,8 @@ static int encode_table(struct encoder *c, int index)
     lua_pop(c->L, 1);
     if (mark == c->data->array_mark.address)
       return encode_array(c, index);
+    if (mark == c->data->lazy_mark.address)
+      return appended(c, append_items(c->out, lazy_items(c->L, index)), NULL);
     if (mark == c->data->raw_mark.address)
       return encode_raw(c, index);
     if (shared_is_view(c->L, index)) {
@@ -282,11 +284,17 @@ ALWAYS_INLINE int run(struct encoder *c, int index)
 
 int value_is_array(lua_State *L, int index)
 {
-  if (!lua_istable(L, index) || !lua_getmetatable(L, index))
+  if (!lua_getmetatable(L, index))
     return 0;
-  int is_array = lua_topointer(L, -1) == state_data(L)->array_mark.address;
+  const void *mark = lua_topointer(L, -1);
   lua_pop(L, 1);
-  return is_array || shared_is_list(L, index);
+  if (mark == state_data(L)->array_mark.address || mark == state_data(L)->lazy_mark.address)
+    return 1;
+  if (lua_isuserdata(L, index) && luaL_getmetafield(L, index, VALUE_SPLICE_FIELD) != LUA_TNIL) {
+    lua_pop(L, 1);
+    return 1;
+  }
+  return shared_is_list(L, index);
 }
 
 int value_encode(lua_State *L, int index, int flags, struct bytes *out, struct error *e)

@@ -247,6 +247,11 @@ struct slice seen_since(const struct seen *s, size_t version)
   return text_between(s, version, s->count);
 }
 
+struct slice seen_at(const struct seen *s, size_t index)
+{
+  return text_between(s, index, index + 1);
+}
+
 /* -- Digests */
 
 void seen_digest(const struct seen *s, size_t bucket_count, uint64_t *out)

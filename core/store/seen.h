@@ -40,6 +40,9 @@ size_t seen_count(const struct seen *s);
  * values. Valid until the next add. O(1). */
 struct slice seen_since(const struct seen *s, size_t version);
 
+/* The text of value number `index`, from 0 and below the count. Valid until the next add. O(1). */
+struct slice seen_at(const struct seen *s, size_t index);
+
 /* -- Digests let two nodes find where their sets differ.
  *
  * Values are spread over buckets by their hash. The digest of a bucket is a sum over its values, so

@@ -19,7 +19,7 @@ static int make_array(lua_State *L)
 
 static int make_raw(lua_State *L)
 {
-  value_push_raw(L, slice_of(lua_tostring(L, 1)), -1);
+  value_push_raw(L, slice_of(lua_tostring(L, 1)));
   return 1;
 }
 
