@@ -19,12 +19,7 @@
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
 local node = require "hearsay"
-local old_names = require "hearsay.old_names"
 local outbox = require "hearsay.outbox"
-
-if old_names.script("kafka_5c", { "acks", "durable", "keep", "leap", "most", "segment" }, ...) then
-  return -- these parameters of an earlier release select its version of this script
-end
 
 local parameters = node.parameters({
   window = 0.11, -- seconds from message to message: longer is cheaper, and polls lag more

@@ -92,6 +92,8 @@ int node_load(struct node *n, const char *path, int word_count, char *const *wor
   lua_pushlightuserdata(n->L, &s);
   watchdog_begin(n->L, &n->limits);
   int status = lua_pcall(n->L, 1, 0, 0);
+  if (status == LUA_ERRRUN && lua_isfunction(n->L, -1)) /* see lua/hearsay/compat/parameters.lua */
+    status = lua_pcall(n->L, 0, 0, 0);
   if (status != LUA_OK) {
     error_set(e, "%s", state_error_text(n->L, status));
     error_flatten(e); /* some of Lua's texts have several lines */

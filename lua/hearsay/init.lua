@@ -186,17 +186,17 @@ local from_text = {
 --     local policy = node.parameters({ policy = "hub", window = 0.3 }, ...)
 --
 --     ./sim compare --bin "./node mine.lua window=0.1" --bin "./node mine.lua window=1"
--- @tparam table defaults name to a number, string or boolean; or to a function, which an argument
---   replaces by a string
+-- @tparam table defaults name to a number, string or boolean; or to a function or a table, which an
+--   argument replaces by a string
 -- @tparam string ... the script's arguments, each `name=value`
 -- @treturn table a copy of the defaults with the changed values
 -- @raise on a name that is not in the table, and on a value of another type
 function node.parameters(defaults, ...)
   local all, names = {}, {}
   for name, value in pairs(defaults) do
-    if not from_text[type(value)] and type(value) ~= "function" then
-      error(("node.parameters: %s must be a number, a string or a boolean, not a %s")
-        :format(tostring(name), type(value)), 2)
+    if not from_text[type(value)] and type(value) ~= "function" and type(value) ~= "table" then
+      error(("node.parameters: %s must be a number, a string, a boolean, a table or a function, "
+        .. "not a %s"):format(tostring(name), type(value)), 2)
     end
     all[name], names[#names + 1] = value, tostring(name)
   end
@@ -204,7 +204,7 @@ function node.parameters(defaults, ...)
   for _, argument in ipairs({ ... }) do
     local name, text = argument:match("^([%w_]+)=(.*)$")
     if defaults[name] == nil then -- the shipped scripts had other names in earlier releases
-      name = require("hearsay.compat.parameters")(debug.getinfo(2, "S").source, name)
+      name = require("hearsay.compat.parameters")(debug.getinfo(2, "S").source, name, ...)
     end
     if name == nil or name and defaults[name] == nil then
       error(("expected arguments of the form name=value, with one of the names %s; got %s")

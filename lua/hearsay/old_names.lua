@@ -44,6 +44,7 @@ function old_names.options(module, adapter, entry, names)
 end
 
 --- Runs the old version of a shipped script, if one of its arguments is an old parameter.
+--- Copies of kafka_5c.lua from releases up to f38f7161 call this.
 ---@param adapter string a module of hearsay.compat: a function that gets the arguments
 ---@param names string[] the old parameters
 ---@param ... string the script's arguments

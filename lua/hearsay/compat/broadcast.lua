@@ -17,7 +17,7 @@ return function(options, graph)
   end)
 
   node.on("topology", function(msg)
-    if not graph then
+    if not (graph or options.topology) then
       spread.neighbours = topology.neighbors(msg, node.id)
     end
     return { type = "topology_ok" }

@@ -1,4 +1,4 @@
---- Parameters that the shipped scripts of release 94863cd have under other names.
+--- Parameters that the shipped scripts have only in earlier releases.
 -- @module hearsay.compat.parameters
 
 --- By script: the new name of each old parameter; false if it no longer changes anything.
@@ -10,9 +10,22 @@ local NAMES = {
   ["txn_root_pointer.lua"] = { linger = "window" },
 }
 
+--- By script: the parameters that select its old version, a module of hearsay.compat.
+local OLD_VERSIONS = {
+  ["broadcast_3c.lua"] = { policy = true },
+  ["kafka_5c.lua"] = { acks = true, durable = true, keep = true, leap = true, most = true,
+    segment = true },
+}
+
+--- For an old version it raises a function, which the host runs in place of the rest of the script.
 ---@param script string its path
 ---@param name string? a parameter that the script does not have
+---@param ... string all arguments of the script
 ---@return string|false|nil # nil if it is not an old parameter either
-return function(script, name)
-  return (NAMES[script:match("[^/@]*$")] or {})[name]
+return function(script, name, ...)
+  local file, args = script:match("[^/@]*$"), { ... }
+  if (OLD_VERSIONS[file] or {})[name] then
+    error(function() require("hearsay.compat." .. file:gsub("%.lua$", ""))(table.unpack(args)) end)
+  end
+  return (NAMES[file] or {})[name]
 end

@@ -46,12 +46,18 @@ describe("a script's parameters", function()
     assert.is_truthy(load_error("loud=1"):find("expected a boolean for loud", 1, true))
   end)
 
-  it("cannot be tables", function()
+  it("may be tables, which an argument replaces by a string", function()
+    local script = SCRIPT:gsub('"hub"', "{ 1 }")
+    assert.same({ 1 }, lab.start(script):ask("n0", { type = "go" }).all.policy)
+    assert.equal("x", lab.start(script, { args = { "policy=x" } }):ask("n0", { type = "go" })
+      .all.policy)
+  end)
+
+  it("cannot be userdata", function()
     local cluster, message = lab.load([[
-      require("hearsay").parameters({ list = {} }, ...)
+      require("hearsay").parameters({ none = require("hearsay.json").null }, ...)
     ]], { nodes = { "n0" } })
     assert.is_nil(cluster)
-    assert.is_truthy(message:find("list must be a number, a string or a boolean, not a table", 1,
-      true), message)
+    assert.matches("none must be a number, .* not a userdata", message)
   end)
 end)

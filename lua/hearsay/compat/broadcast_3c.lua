@@ -1,0 +1,15 @@
+--- challenges/broadcast_3c.lua with the parameter `policy`, which it has up to release f38f7161.
+
+local node = require "hearsay"
+
+---@param ... string the script's arguments
+return function(...)
+  local options = node.parameters({ policy = "push", topology = "given", timeout = 0.5, cap = 2 },
+    ...)
+  for _, name in ipairs({ "timeout", "cap" }) do -- other policies need not have those of push
+    if not (" " .. table.concat({ ... }, " ")):find(" " .. name .. "=") then
+      options[name] = nil
+    end
+  end
+  require("hearsay.compat.broadcast")(options)
+end
