@@ -6,6 +6,7 @@
 #include "node/node.h"
 #include "node/task.h"
 #include "node/timer.h"
+#include "script/sandbox.h"
 #include "script/shared.h"
 
 /* --- for lua/hearsay/dispatch.lua ----------------------------------------------- */
@@ -49,6 +50,12 @@ static int find_shared(lua_State *L)
   if (lua_type(L, 2) != LUA_TSTRING)
     return 0;
   return shared_push_others(L, 1, bind_check_slice(L, 2));
+}
+
+/* load_file(path): the function of a Lua file, or nothing if there is none. */
+static int load_file(lua_State *L)
+{
+  return sandbox_load_file(L, luaL_checkstring(L, 1));
 }
 
 /* --- for scripts ---------------------------------------------------------------- */
@@ -226,6 +233,7 @@ int bind_core(lua_State *L)
   static const luaL_Reg functions[] = {{"after", after},
                                        {"condition", condition},
                                        {"every", every},
+                                       {"load_file", load_file},
                                        {"log", print},
                                        {"now", now},
                                        {"refuse", refuse},

@@ -13,6 +13,7 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* --- forbidden functions ---------------------------------------------------------- */
 
@@ -160,6 +161,38 @@ void sandbox_add_folder(lua_State *L, const char *folder)
   lua_pushfstring(L, "%s;%s/?.lua;%s/?/init.lua", lua_tostring(L, -1), folder, folder);
   lua_setfield(L, -3, "path");
   lua_pop(L, 2);
+}
+
+/* Whether a path without links lies below a folder. */
+static int is_below(const char *real_path, const char *folder)
+{
+  char real_folder[PATH_MAX];
+  if (realpath(folder, real_folder) == NULL)
+    return 0;
+  const size_t length = strlen(real_folder);
+  return strncmp(real_path, real_folder, length) == 0 && (length == 1 || real_path[length] == '/');
+}
+
+int sandbox_load_file(lua_State *L, const char *path)
+{
+  const struct state_data *d = state_data(L);
+  const char *extension = strrchr(path, '.');
+  char real_path[PATH_MAX];
+  if (extension == NULL || strcmp(extension, ".lua") != 0 || realpath(path, real_path) == NULL)
+    return 0;
+  if (!d->is_sandboxed)
+    return luaL_loadfilex(L, path, "t") == LUA_OK ? 1 : lua_error(L);
+  if (!is_below(real_path, ".") &&
+      !(d->folders.length > 0 && is_below(real_path, d->folders.data))) {
+    lua_pushfstring(
+      L, "%s: a sandboxed script loads only files below its own folder or the working folder",
+      path);
+    return lua_error(L);
+  }
+  const int status = chunks_load(d->chunks, L, path, lua_pushfstring(L, "@%s", path));
+  if (status == -1)
+    return 0;
+  return status == LUA_OK ? 1 : lua_error(L);
 }
 
 /* Restricts require to preloaded modules and `search`. */

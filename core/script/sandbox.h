@@ -1,7 +1,7 @@
 /* sandbox.h - isolates a script, in the bench and with ./node --sandbox. The script has no files
  * except those of log.open, no processes, no clock except node.now(), no C modules and no
  * precompiled code. It has no finalizers either, since the watchdog cannot stop them. It can
- * require the library and the modules in its own folder. */
+ * require the library and the modules in its own folder, and load a policy from the working folder. */
 #ifndef HEARSAY_SCRIPT_SANDBOX_H
 #define HEARSAY_SCRIPT_SANDBOX_H
 
@@ -16,5 +16,10 @@ void sandbox_remove_surprises(lua_State *L);
 
 /* Adds a folder to the end of require's search path. Raises. */
 void sandbox_add_folder(lua_State *L, const char *folder);
+
+/* Loads the source of a file whose name ends with .lua. Pushes its function and returns 1, or
+ * returns 0 if there is no such file. Raises on a syntax error; and in the sandbox unless the file
+ * is below the script's folder or the working folder. */
+int sandbox_load_file(lua_State *L, const char *path);
 
 #endif

@@ -16,7 +16,10 @@ local dispatch = {
   handlers = {}, -- by message type
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
+  graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
+  load_file = node.load_file,
 }
+node.load_file = nil
 
 local active = {} -- dispatch.handlers, once the node has its id
 
@@ -56,21 +59,38 @@ function dispatch.place_of(id)
   return places[id]
 end
 
+-- The start of an error, as a text that a message can carry.
+local function first_line(err)
+  local text = tostring(select(2, pcall(tostring, err))):match("[^\n]*"):sub(1, 1000)
+  return utf8.len(text) and text or (text:gsub("[\x80-\xff]", "?"))
+end
+
+-- A sandboxed script cannot read its source, so there the simulator gives this warning.
+local function warn_of_arguments()
+  if arg[1] and pcall(io.type, false) then
+    local files = require "hearsay.script_files"
+    local why = files.why_unread(arg[0], arg, files.read)
+    if why then
+      node.log("hearsay: warning " .. why)
+    end
+  end
+end
+
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 local function start(msg)
-  local has_failed = false
-  local watch = { __close = function(_, err) has_failed = err ~= nil end }
+  local failure
+  local watch = { __close = function(_, err) failure = err end }
   for _, fn in ipairs(dispatch.on_init) do
     spawn_next(function()
-      if not has_failed then
+      if not failure then
         local _ <close> = setmetatable({}, watch)
         fn()
       end
     end)
   end
   spawn_next(function()
-    node.reply(msg, not has_failed and { type = "init_ok" }
-      or { type = "error", code = CRASH, text = "a function given to on_init failed" })
+    node.reply(msg, not failure and { type = "init_ok" } or { type = "error", code = CRASH,
+      text = "a function given to on_init failed: " .. first_line(failure) })
   end)
 end
 
@@ -83,7 +103,8 @@ local function init(msg)
   end
   node.id, node.ids, node.peers = id, ids, peers
   set_id(id, place - 1, #ids)
-  active = dispatch.handlers
+  active, dispatch.graphs = dispatch.handlers, msg.body.graphs
+  warn_of_arguments()
   start(msg)
 end
 

@@ -23,8 +23,12 @@
 local clusters = require "sim.run.cluster"
 local crashes = require "sim.program.crashes"
 local facts = require "sim.diagnosis.facts"
+local failure = require "hearsay.failure"
 local format = require "sim.base.format"
+local graph = require "sim.graph"
+local graphs = require "hearsay.graph"
 local json = require "hearsay.json"
+local script_files = require "hearsay.script_files"
 local worlds = require "hearsay.world"
 
 local Nodes = {}
@@ -99,10 +103,46 @@ local function check(self)
   for _, id in ipairs(self.has_warned.error and {} or self.ids) do
     local news = self.world:log(id, self.checked_bytes[id])
     self.checked_bytes[id] = (self.checked_bytes[id] or 0) + #news
+    local warning = not self.has_warned.node and news:match("hearsay: warning ([^\n]+)")
+    if warning then
+      self.has_warned.node = true
+      io.stderr:write("hearsay.testing: warning: ", id, ": ", format.clean(warning), "\n")
+    end
     local _, first = crashes.find(news)
     if first then
       report(self, "error", ("script error on %s: %s"):format(id, format.clean(first)))
     end
+  end
+end
+
+-- Sends each node a topology message, now and after each restart.
+local function send_topology(cluster, options)
+  local built, why = failure.catch(graphs.resolve, options.topology, cluster.nodes,
+    graph.host(options.seed))
+  why = why or graph.why_apart(built.neighbours, cluster.nodes)
+  if why then
+    error("testing.start: topology: " .. why, 3)
+  end
+  function cluster.setup()
+    return { type = "topology", topology = built.neighbours }
+  end
+  cluster.repeats_setup = true
+  assert(cluster:ask_all(cluster.setup, 5, {}))
+end
+
+local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
+  head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
+  topology = true }
+
+local function warn_of_unused(script, options)
+  for name in pairs(options) do
+    if not OPTIONS[name] then
+      io.stderr:write("hearsay.testing: warning: the option ", tostring(name), " has no effect\n")
+    end
+  end
+  local why = script_files.why_unread(script, options.args or {}, script_files.read)
+  if why then
+    io.stderr:write("hearsay.testing: warning: ", format.clean(why), "\n")
   end
 end
 
@@ -111,6 +151,8 @@ end
 -- @tparam[opt] table options
 -- @tparam[opt=1] integer|{string,...} options.nodes a list of ids, or how many
 -- @tparam[opt] {string,...} options.args the script's arguments
+-- @tparam[opt] string|table|function options.topology a graph for a topology message to each node,
+--   as --topology sends it. A script that chooses its own graph needs none
 -- @tparam[opt=1] integer options.seed the same one gives the same run
 -- @tparam[opt=0] number options.latency mean, in milliseconds; 0 counts as 0.2
 -- @tparam[opt="constant"] string options.latency_dist `constant`, `uniform` or `exponential`
@@ -125,6 +167,7 @@ end
 -- @treturn nodes `ids`, and the methods below
 function testing.start(script, options)
   options = options or {}
+  warn_of_unused(script, options)
   local nodes = options.nodes or 1
   local ids = type(nodes) == "table" and nodes or testing.ids(nodes)
   local cluster = assert(testing.load(script, setmetatable({ nodes = ids }, { __index = options })))
@@ -137,6 +180,9 @@ function testing.start(script, options)
   self.world:journal() -- turns it on
   if options.init ~= false then
     assert(cluster:init())
+  end
+  if options.topology then
+    send_topology(cluster, options)
   end
   check(self)
   return self

@@ -227,14 +227,15 @@ topology.names = {
 }
 
 --- Builds a topology by its name.
--- @tparam string name one of topology.names, a random graph such as `random:4`, or `tree:8`
+-- @tparam string name one of topology.names, a random graph such as `random:4`, or `tree8`; in
+--   any letter case
 -- @tparam {string,...} ids node ids
 -- @param ... further arguments of that topology: the hub of a star, the k of a tree, the seed of a
 --   random graph (default 1)
 -- @treturn table id to list of neighbour ids
 -- @raise on an unknown name
 function topology.build(name, ids, ...)
-  local builder = builders[name]
+  local builder = builders[tostring(name):lower()]
   if not builder then
     local family, parameters, hint = require("hearsay.topology_names").read(tostring(name))
     if parameters then

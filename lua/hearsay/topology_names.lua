@@ -60,14 +60,15 @@ local function read_number(parameter, text)
   return number
 end
 
---- Reads a name. Parameters that it leaves out have their defaults.
+--- Reads a name in any letter case; tree5 is tree:5. Parameters that it leaves out have their
+--- defaults.
 ---@param name string
 ---@return hearsay.topology_names.Family? family nil if the name is not that of a family
 ---@return number[]? parameters nil if they are wrong
 ---@return string? hint what is wrong with them
 function topology_names.read(name)
   local words = {}
-  for word in (name .. ":"):gmatch("(.-):") do
+  for word in (name:lower():gsub("^tree(%d+)$", "tree:%1") .. ":"):gmatch("(.-):") do
     words[#words + 1] = word
   end
   for _, family in ipairs(topology_names.families) do

@@ -33,7 +33,8 @@ files.internal = {
   "graph_file.edge_list", "graph_file.latencies", "graph_file.matrix", "graph_file.rows", "lists",
   "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "raft.transfer", "random_graphs",
-  "regular_graph", "take_options", "topology_names",
+  "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
+  "graph.names", "script_files",
 }
 
 local function exists(path)

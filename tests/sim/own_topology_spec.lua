@@ -51,7 +51,7 @@ describe("the topology of a script", function()
     local path = edited('function(ids) return require("hearsay.topology").ring(ids) end')
     assert.equal("ring", bench.valid(path, SMALL).results.spread.graph.name)
     assert.equal("line", bench.valid(path .. " topology=line", SMALL).results.spread.graph.name)
-    assert.matches("it has no list for n0", bench.verdict(bench.run(
+    assert.matches("no path leads from n0 to n1, n2", bench.verdict(bench.run(
       edited("function() return {} end"), SMALL)) .. sh:run("./sim test --node-count 3 --no-report "
       .. "--store " .. sh:path("store") .. " " .. sh:path("edited.lua")).out:gsub("%s+", " "))
   end)

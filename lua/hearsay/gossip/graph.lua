@@ -1,147 +1,175 @@
---- The option `topology` of gossip.start: finds the graph that a script names.
--- @module hearsay.gossip.graph
+--- The option `topology` of a script: gives this node its neighbours in that graph.
+---
+--- Each of thousands of nodes may load this file, so it requires the others only when needed.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 local topology = require "hearsay.topology"
-local topology_names = require "hearsay.topology_names"
 
----@alias hearsay.gossip.graph.Graph table<string, string[]> each id's neighbours
+--- A node's part of a graph. For a file, the simulator sends it in `init`.
+---@class hearsay.gossip.graph.Part
+---@field neighbours string[]
+---@field hops? integer across the graph
+---@field warning? string
 
 local graph = {}
 
-local SEED = 1 -- of a random graph, which all nodes must draw alike
+local CHECKED = 300 -- nodes, up to which the first one checks a topology message
 
----@param name string
----@return boolean
-local function is_built_in(name)
-  for _, known in ipairs(topology.names) do
-    if known == name then
-      return true
-    end
-  end
-  return topology_names.read(name) ~= nil
-end
-
---- Says what is wrong with the option, if anything is.
+--- Checks the option. Returns a built-in graph as its name in small letters, and others unchanged.
 ---@param wanted any
----@return string?
-function graph.why_not(wanted)
-  if type(wanted) == "function" then
+---@return hearsay.graph.Wanted? wanted
+---@return string? why it is wrong
+function graph.read(wanted)
+  if wanted == nil then
     return nil
+  elseif type(wanted) == "function" or type(wanted) == "table" then
+    return require("hearsay.graph").name_of(wanted) or wanted
   elseif type(wanted) ~= "string" then
-    return "topology must be a name, a file or a function, got " .. type(wanted)
+    return nil, "topology must be a name, a file, a table or a function, got " .. type(wanted)
+  elseif wanted:lower() == "given" then
+    return "given"
   end
-  local _, _, hint = topology_names.read(wanted)
+  local topology_names = require "hearsay.topology_names"
+  local name, _, _, hint = require("hearsay.graph").name_of(wanted), topology_names.read(wanted)
   if hint then
-    return ("topology %s: %s"):format(wanted, hint)
-  elseif wanted == "given" or is_built_in(wanted) or wanted:find("[./]") then
-    return nil
+    return nil, ("topology %s: %s"):format(wanted, hint)
+  elseif name or wanted:find("[./]") then
+    return name or wanted
   end
   local names = { table.unpack(topology.names) }
   for _, family in ipairs(topology_names.families) do
     names[#names + 1] = family.form
   end
-  return ("unknown topology %s; known are %s, given, and files such as ./%s"):format(wanted,
+  return nil, ("unknown topology %s; known are %s, given, and files such as ./%s"):format(wanted,
     table.concat(names, ", "), wanted)
 end
 
--- Calls the script's own function, and checks this node's part of the result.
----@param make function
----@return hearsay.gossip.graph.Graph
-local function of_function(make)
-  local random = require("hearsay.random_graphs").stream(SEED)
-  local made = make(table.move(node.ids, 1, #node.ids, 1, {}), random, {})
-  local own = type(made) == "table" and made[node.id]
-  if type(own) ~= "table" then
-    error(("the function for the topology must return a table of id to a list of ids; it has no "
-      .. "list for %s"):format(node.id), 0)
-  end
-  for _, id in ipairs(own) do
-    if not dispatch.place_of(id) then
-      error(("the function for the topology links %s to %s, which is no node"):format(node.id,
-        tostring(id)), 0)
-    end
-  end
-  return made
+---@param wanted hearsay.graph.Wanted
+---@return boolean
+local function is_file(wanted)
+  return type(wanted) == "string" and not require("hearsay.graph").name_of(wanted)
 end
 
--- Reads a file as --topology does.
----@param path string
----@return hearsay.gossip.graph.Graph
-local function of_file(path)
-  if path:find("%.lua$") then
-    return of_function(dofile(path))
+-- Tells the simulator about the graph: see sim.graph.declared.
+---@param wanted hearsay.graph.Wanted
+local function declare(wanted)
+  if is_file(wanted) then
+    dispatch.declare("topology file " .. wanted, arg[0])
+  elseif type(wanted) == "string" then
+    dispatch.declare("topology", wanted)
+  elseif type(wanted) == "table" then
+    dispatch.declare("topology nodes",
+      table.concat(require("hearsay.graph.names").of_table(wanted), ","))
   end
-  local graph_file = require "hearsay.graph_file"
-  local function node_of(name)
-    return dispatch.place_of(name) and name
-      or dispatch.place_of(graph_file.id_of(name)) and graph_file.id_of(name)
-  end
-  local file <close> = assert(io.open(path, "rb"))
-  local found, why = require("hearsay.failure").catch(graph_file.parse, file:read("a"), node_of)
-  local made, is_linked = {}, {}
-  for _, id in ipairs(node.ids) do
-    made[id], is_linked[id] = {}, { [id] = true }
-  end
-  for _, edge in ipairs((found or error(("topology %s: %s"):format(path, why), 0)).edges) do
-    local a, b = node_of(edge.from), node_of(edge.to)
-    if not (a and b) then
-      error(("topology %s: line %d: there is no node %s"):format(path, edge.line,
-        a and edge.to or edge.from), 0)
-    elseif not is_linked[a][b] then
-      is_linked[a][b], is_linked[b][a] = true, true
-      table.insert(made[a], b)
-      table.insert(made[b], a)
-    end
-  end
-  return made
 end
 
---- Calls `use` with the graph once it is known, and gives a spread the method `take_topology`.
+-- Raises a failure if the graph cannot be built.
+---@param wanted hearsay.graph.Wanted
+---@param needs_hops boolean
+---@return hearsay.gossip.graph.Part
+local function build(wanted, needs_hops)
+  local graphs, files = require "hearsay.graph", require "hearsay.script_files"
+  local from = graphs.name_of(wanted) and node.id or node.ids[1]
+  if is_file(wanted) then
+    if not pcall(io.type, false) then
+      return require("hearsay.failure").need((dispatch.graphs or {})[wanted],
+        "a sandboxed script has no files, and init did not bring this graph")
+    end
+    wanted = files.find(wanted --[[@as string]], arg[0], files.read)
+  end
+  local built, warning = graphs.for_script(wanted, node.ids, { read = files.read, run = dofile })
+  return { neighbours = built.neighbours[node.id], warning = warning,
+    hops = needs_hops and graphs.hops(built.neighbours, node.ids, from) or nil }
+end
+
+-- A graph from the host stays as it is, so its faults are only warnings.
+---@param given table
+---@return string?
+local function why_odd(given)
+  local checks = require "hearsay.graph.checks"
+  local cleaned, why = require("hearsay.failure").catch(checks.cleaned, given, node.ids,
+    function(name) return dispatch.place_of(name) and name end)
+  if not cleaned then
+    return why
+  end
+  return checks.why_apart(cleaned, node.ids) or select(2, checks.both_ways(cleaned, node.ids))
+end
+
+-- Puts a function around the script's handler of topology messages. Call it after the main part.
+---@param around fun(handler: function, msg: table): any, any
+local function wrap_handler(around)
+  local handler = dispatch.handlers.topology
+  if handler then
+    dispatch.handlers.topology = function(msg) return around(handler, msg) end
+  end
+end
+
 ---@param spread table
----@param wanted string|function|nil the option
----@param use fun(found: hearsay.gossip.graph.Graph)
-function graph.follow(spread, wanted, use)
-  local is_file = type(wanted) == "string" and wanted ~= "given" and not is_built_in(wanted)
-  -- A script in the simulator has no files, so the simulator sends it that graph.
-  local is_sent = wanted == "given" or is_file and node.is_checked and not pcall(io.type, false)
+local function follow_given(spread)
+  local taken = setmetatable({}, { __mode = "k" }) -- messages; the script may pass one on too
   function spread.take_topology(_, msg)
-    if is_sent and type(msg.body.topology) == "table" then
-      use(msg.body.topology)
+    local given = msg.body.topology
+    if taken[msg] or type(given) ~= "table" then
+      return
+    end
+    taken[msg], spread.neighbours = true, topology.neighbors(given, node.id)
+    local why = node.id == node.ids[1] and #node.ids <= CHECKED and why_odd(given)
+    if why then
+      node.log("hearsay: warning the given topology: " .. why)
+    end
+    if spread.set_hops then
+      spread:set_hops(require("hearsay.graph").hops(given, node.ids, node.id))
     end
   end
-  if type(wanted) == "string" and wanted ~= "given" then
-    dispatch.declare(is_file and "topology file" or "topology", wanted)
-  end
-  if wanted and not is_sent then
-    node.on_init(function()
-      if type(wanted) ~= "string" then
-        use(of_function(wanted))
-      elseif is_file then
-        use(of_file(wanted))
-      else
-        use(topology.build(wanted, node.ids))
-      end
+  node.on_init(function()
+    wrap_handler(function(handler, msg)
+      spread:take_topology(msg)
+      return handler(msg)
     end)
-  end
+  end)
 end
 
---- Estimates the max hops between two nodes, by two searches. That is exact on a tree, and at least
---- half of it on any graph.
----@param found hearsay.gossip.graph.Graph
----@return integer hops at least 1
-function graph.hops(found)
-  local farthest, most = node.id, 1
-  for _ = 1, found[node.id] and 2 or 0 do
-    local lengths = topology.path_lengths(found, farthest)
-    for _, id in ipairs(node.ids) do
-      if found[id] and (lengths[id] or 0) >= most then
-        farthest, most = id, lengths[id]
-      end
-    end
+---@param spread table
+---@param wanted hearsay.graph.Wanted
+local function take_own(spread, wanted)
+  local title = type(wanted) == "string" and "topology " .. wanted
+    or "the topology " .. type(wanted)
+  local part, why = require("hearsay.failure").catch(build, wanted, spread.set_hops ~= nil)
+  if not part then
+    error(("%s: %s"):format(title, why), 0)
+  elseif part.warning then
+    node.log("hearsay: warning %s: %s", title, part.warning)
   end
-  return most
+  spread.neighbours = part.neighbours
+  if spread.set_hops then
+    spread:set_hops(part.hops)
+  end
+  wrap_handler(function(handler, msg)
+    local before = spread.neighbours
+    local reply, err = handler(msg)
+    if spread.neighbours ~= before then
+      spread.neighbours = before
+      node.log('hearsay: warning %s overrides the neighbours that the handler of "topology" sets',
+        title)
+    end
+    return reply, err
+  end)
+end
+
+--- Sets `spread.neighbours` once the graph is known. If the spread has a method `set_hops`, that
+--- gets the hops across the graph. Also adds the method `take_topology`.
+---@param spread table
+---@param wanted hearsay.graph.Wanted? from graph.read
+function graph.follow(spread, wanted)
+  if wanted == "given" then
+    return follow_given(spread)
+  end
+  function spread.take_topology() end
+  if wanted then
+    declare(wanted)
+    node.on_init(function() take_own(spread, wanted) end)
+  end
 end
 
 return graph

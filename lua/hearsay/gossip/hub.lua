@@ -85,13 +85,31 @@ function hub.start(options)
   return self
 end
 
---- Checks the options of hub.start. hearsay.gossip calls this on a graph that is no star.
+--- Checks the options of hub.start.
 -- @tparam table options
 -- @treturn number the window
 -- @treturn number the retry
 function hub.times(options)
   options = take_options("gossip.start", OPTIONS, options)
   return options.window, options.retry
+end
+
+--- Starts hearsay.gossip.batch, with the window divided by the hops across the graph.
+-- hearsay.gossip calls this in place of `start` on a graph that is no star.
+-- @tparam table options as for hub.start; only `window` and `retry` count
+-- @treturn spread
+function hub.start_without_star(options)
+  local window, retry = hub.times(options)
+  for _, name in ipairs({ "margin", "hurry", "timeout" }) do
+    if options[name] and options[name] ~= OPTIONS[name].default then
+      node.log("hearsay: warning the option %s has no effect: only a star has a hub", name)
+    end
+  end
+  local spread = require("hearsay.gossip.batch").start({ window = window, retry = window + retry })
+  function spread:set_hops(hops)
+    self:set_window(window / hops)
+  end
+  return spread
 end
 
 -- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.

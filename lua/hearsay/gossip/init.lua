@@ -29,91 +29,85 @@
 -- The option `topology` names the graph of neighbours:
 --
 --     "tree4", "random:4", ..   any name of hearsay.topology; a random graph has the seed 1
---     "./links.txt"             a file, as for --topology
---     function(ids, random)     returns each id's list of neighbours, with each link at both ends
+--     "./links.txt"             a file as for --topology, beside the script
+--     { n0 = { "n1" }, .. }     each id's list of neighbours
+--     function(ids, random)     returns such a table; topology.tree and its relatives work too
 --     "given"                   the graph of Maelstrom's topology message
 --
--- For a file and for "given", pass that message on with `spread:take_topology(msg)`. Only a star
+-- The script still answers that message. `hearsay help graphs` has the details. Only a star
 -- has a hub. On any other graph the policy hub becomes batch, and divides its window by the hops
 -- across the graph. So a value still waits about one window at most, on its whole way.
 --
 -- Each policy is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what
--- it survives. hearsay.gossip.link helps you write a policy of your own.
+-- it survives. `hearsay new policy` writes one of your own: see `hearsay help policies`.
 -- @module hearsay.gossip
 
 local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
-local topology = require "hearsay.topology"
 
 local gossip = {}
-
-local names = {
-  "flood", "push", "batch", "plumtree", "hub", "direct", "push_pull", "anti_entropy", "rumor",
-  "gossipsub",
-}
 
 --- What `gossip.start` returns.
 -- @table spread
 -- @tfield seen values all values that this node has
 -- @tfield {string,...} neighbours node ids, for all policies but hub and direct; may be set at any
---   time, and until then all other nodes are neighbours
+--   time, and until then all other nodes are neighbours. The option `topology` overrides what the
+--   handler of the topology message sets
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
---   the option `topology` asks for that
-
--- Starts the policy hub on a graph that is no star.
-local function start_batches(options, wanted)
-  local window, retry = require("hearsay.gossip.hub").times(options)
-  local spread = require("hearsay.gossip.batch").start({ window = window, retry = window + retry })
-  graph.follow(spread, wanted, function(found)
-    spread.neighbours = topology.neighbors(found, node.id)
-    spread:set_window(window / graph.hops(found))
-  end)
-  return spread
-end
+--   the option `topology` is "given". A message of the type topology gets there without this call
 
 --- Starts a policy. Call once, in the script's main part.
--- @tparam table options `policy`, a name; perhaps `topology`; and the options of that policy
+-- @tparam table options `policy`: a built-in name, a module, a Lua file or a table; perhaps
+--   `topology`; and the options of that policy
 -- @treturn spread
 -- @raise on an unknown policy or option, or an option out of its range
 function gossip.start(options)
-  local policy
-  for _, name in ipairs(names) do
-    if options.policy == name then
-      policy = require("hearsay.gossip." .. name)
-    end
+  local policy, why = require("hearsay.gossip.policies").find(options.policy)
+  local wanted, wrong = graph.read(options.topology)
+  if why or wrong then
+    error("gossip.start: " .. (why or wrong), 2)
   end
-  if not policy then
-    error(("gossip.start: expected a policy (%s), not %s")
-      :format(table.concat(names, ", "), tostring(options.policy)), 2)
-  end
-  local wanted, own = options.topology, {}
-  local wrong = wanted ~= nil and graph.why_not(wanted)
-  if wrong then
-    error("gossip.start: " .. wrong, 2)
-  end
+  local own = {}
   for name, value in pairs(options) do
     own[name] = value
   end
-  own.topology = nil
-  local is_batched = options.policy == "hub" and wanted and wanted ~= "star"
-  local has_started, spread = pcall(is_batched and start_batches or policy.start, own,
-    is_batched and wanted or nil)
+  own.policy, own.topology = nil, nil
+  local start = wanted and wanted ~= "star" and policy.start_without_star or policy.start
+  local has_started, spread = pcall(start, own)
   if not has_started then -- an error about an option names the script's line
     local text = tostring(spread):match("gossip%.start: .*")
     error(text or spread, text and 2 or 0)
-  elseif options.policy == "direct" and wanted and wanted ~= "total" then
+  elseif type(spread) ~= "table" or type(spread.add) ~= "function" or not spread.values then
+    error("gossip.start: the policy's start must return a table with values and a method add", 2)
+  elseif policy.sends_to_all and wanted and wanted ~= "total" then
     node.log("hearsay: warning the policy direct sends to all nodes, whatever its topology is")
     wanted = nil
   end
-  if not is_batched then
-    graph.follow(spread, wanted, function(found)
-      spread.neighbours = topology.neighbors(found, node.id)
-    end)
-  end
+  graph.follow(spread, wanted)
   return spread
+end
+
+--- Finds this node's neighbours, for a script that sends its messages itself. Call it in the
+-- script's main part.
+--
+--     local graph = gossip.graph("tree4")
+--     for _, id in ipairs(graph.neighbours) do .. end   -- in a handler or a timer
+-- @tparam string|table|function topology as the option of `gossip.start`
+-- @treturn table from init on it has `neighbours`, a list of ids. For "given" those are all other
+--   nodes until the topology message comes
+-- @raise on an unknown name
+function gossip.graph(topology)
+  local wanted, wrong = graph.read(topology or "given")
+  if wrong then
+    error("gossip.graph: " .. wrong, 2)
+  end
+  local found = { neighbours = {} }
+  node.on_init(function() found.neighbours = node.peers end)
+  graph.follow(found, wanted)
+  return found
 end
 
 --- Calls a function once a window, at times that differ from node to node: the first time is

@@ -94,6 +94,7 @@ local function files_of(run)
   for _, name in ipairs({ run.workload, table.unpack(nemesis.names(opts)) }) do
     list[#list + 1] = extension.is_file(name) and name or nil
   end
+  lists.append(list, lists.map(run.cluster.graph_files, function(file) return file.path end))
   return lists.append(list, layout.files(opts))
 end
 

@@ -1,8 +1,10 @@
 --- From the options of a run to a description that can run.
 
+local declared = require "sim.graph.declared"
 local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
+local graph = require "sim.graph"
 local groups = require "sim.options.groups"
 local layouts = require "sim.options.layout"
 local limits = require "sim.options.limits"
@@ -11,7 +13,11 @@ local locate = require "sim.options.locate"
 local mix = require "sim.options.mix"
 local nemesis = require "sim.nemesis"
 local network = require "sim.network"
+local node_ids = require "sim.options.node_ids"
 local parser = require "sim.options.parser"
+local probe = require "sim.program.probe"
+local script_files = require "hearsay.script_files"
+local system = require "sim.base.system"
 
 local options = {}
 
@@ -57,6 +63,33 @@ local function with_named_nodes(opts, notes)
   return counted
 end
 
+-- Without --nodes and --node-count, a script's own table or graph file names the nodes.
+---@param opts sim.Description with its program
+---@return sim.Description
+local function with_nodes_of_script(opts)
+  local found = probe(description.command(opts), opts.program.limits)
+  local ids = found and declared.nodes(found.graphs)
+  if not (ids and ids[1]) then
+    return opts
+  end
+  local option, text = graph.nodes_option(ids, opts.nodes)
+  if option == "node-count" then
+    return description.vary(opts, { [option] = #ids })
+  end
+  return description.vary(opts, { nodes = node_ids.kind(text), ["node-count"] = false })
+end
+
+---@param opts sim.Description with its program
+---@param notes string[]
+local function warn_of_arguments(opts, notes)
+  local args = description.command(opts)
+  local script = table.remove(args, 1)
+  local why = script_files.why_unread(script, args, system.read)
+  if why and probe({ script }) then -- the arguments of a spec are for busted
+    table.insert(notes, "warning: " .. why)
+  end
+end
+
 ---@param opts sim.Description
 ---@param command sim.Command
 ---@param notes string[]
@@ -72,6 +105,12 @@ local function resolve(opts, command, notes)
     located, own_notes = find(opts, command, {}), {}
   end
   lists.append(notes, own_notes)
+  if located.engine.is_script then
+    warn_of_arguments(located, notes)
+    if not (opts.given.nodes or opts.given["node-count"]) then
+      located = with_nodes_of_script(located)
+    end
+  end
   options.check(located)
   local late = limits.late_fault(located)
   if late then

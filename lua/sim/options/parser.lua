@@ -169,7 +169,8 @@ local function take_nodes_of_file(opts, command)
   local files = lists.filter(opts.several and opts.several.topology or { opts.topology },
     graph.is_edge_list)
   if files[1] and not (opts.given.nodes or opts.node_count or opts.live) then
-    local option, text = graph.nodes_option(files[1], opts.nodes)
+    local ids = failure.catch(graph.nodes_in, files[1]) or opts.nodes
+    local option, text = graph.nodes_option(ids, opts.nodes)
     take_option(opts, flags_of(command)["--" .. option], text)
   end
 end

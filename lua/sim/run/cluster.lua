@@ -2,6 +2,7 @@
 -- @module sim.run.cluster
 
 local client = require "sim.run.client"
+local declared = require "sim.graph.declared"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
@@ -49,6 +50,7 @@ end
 --     equals the latency
 --   - first_delay: the longest extra delay of the first node, in seconds; default 0
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
+--   - regions: by id, for a script's graph file
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
 -- @return a cluster with `world` and `nodes`, or nil and why the script does not load
 function cluster.new(options)
@@ -115,7 +117,8 @@ function cluster.new(options)
     end
     now = start.time
   end
-  return self
+  self.graph_files, why = failure.catch(declared.read_files, self, options.regions)
+  return self.graph_files and self, why
 end
 
 --- Prepares the value of `node_ids` or `topology`, which every node gets. A large cluster encodes
@@ -210,6 +213,9 @@ end
 function Cluster:init_one(id, done)
   self.starting = self.starting + 1
   local body = { type = "init", node_id = id, node_ids = self.ids_for(id) }
+  if self.graph_files[1] and self.is_script(id) then
+    body.graphs = declared.parts(self.graph_files, id)
+  end
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value
   end

@@ -80,8 +80,9 @@ function laboratory.finish(run)
   local opts, layout = run.opts, run.layout
   local reaches
   if can_measure(run) and not run.without_spread then
-    run.spread, run.picture, reaches = spread.measure(run, own_topology.name(run.world))
-    own_topology.check(run)
+    local chosen = own_topology.chosen(run)
+    run.spread, run.picture, reaches = spread.measure(run, chosen)
+    own_topology.check(run, chosen)
     run.spread["has-link-latencies"] = layout.graph and layout.graph.latencies[1] and true
     if opts.payload and run.spread["value-count"] > 0 and not run.spread.hops then
       warnings.add(run.warnings, "payload", "the cluster", nil, "the values could not be followed "

@@ -1,39 +1,65 @@
 --- The graph that a script chooses for itself (see hearsay.gossip), and whether the values of a run
 --- followed the one of --topology.
 
+local challenges = require "sim.options.challenges"
+local declared = require "sim.graph.declared"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
+local topology = require "hearsay.topology"
 local warnings = require "sim.base.warnings"
 
 local own_topology = {
   --- The kind of the warning when the values did not follow an explicit --topology.
   UNUSED = "unused topology",
+  --- The same for the topology of the script.
+  IGNORED = "ignored topology",
 }
 
----@param world table
----@param subject string
----@return string?
-local function declared(world, subject)
-  for _, statement in ipairs(world:facts("has")) do
-    if statement.subject == subject then
-      return statement.value
-    end
+--- The graph that the nodes say they use, if it has a name.
+---@param run sim.Run
+---@return sim.spread.Chosen?
+function own_topology.chosen(run)
+  local file, name = run.cluster.graph_files[1], declared.of(run.world).name
+  if file then
+    return { name = file.name, neighbours = file.graph.neighbours }
+  elseif name then -- any program can state that, so the name may be unknown
+    local is_known, built = pcall(topology.build, name, run.opts.nodes)
+    return is_known and { name = name, neighbours = built } or nil
   end
   return nil
 end
 
---- The built-in graph that the nodes say they use.
----@param world table
----@return string?
-function own_topology.name(world)
-  return declared(world, "topology")
+-- Whether a run has the cluster of a challenge. Its options decide, so a printed command agrees.
+---@param opts sim.Description
+---@return boolean
+local function is_challenge(opts)
+  for _, task in ipairs(challenges.all) do
+    local asked, given = challenges.describe(task).given, opts.given
+    if asked.workload == given.workload and tonumber(asked["node-count"]) == opts.node_count
+      and (not asked.latency or asked.latency == given.latency) then
+      return true
+    end
+  end
+  return false
 end
 
---- The file whose graph the nodes want as their topology message.
----@param world table
----@return string?
-function own_topology.file(world)
-  return declared(world, "topology file")
+--- The script's graph file, if the run must begin again with it as --topology, for its latencies.
+--- A challenge keeps its own network, and gets a warning.
+---@param opts sim.Description
+---@param cluster table
+---@return string? path
+function own_topology.file_with_latencies(opts, cluster)
+  local file = cluster.graph_files[1]
+  if not (file and file.graph.latencies[1])
+    or machine.stamp(file.path) == machine.stamp(opts.topology) then
+    return nil
+  elseif is_challenge(opts) then
+    cluster.warn("unused latencies", file.name,
+      ("a challenge keeps its own network, so each link takes %g ms"):format(opts.latency))
+    return nil
+  end
+  return file.path
 end
 
 --- Warns that a run has used another graph than that of --topology.
@@ -41,24 +67,31 @@ end
 ---@param given string
 ---@param used string
 function own_topology.warn(run, given, used)
-  local is_chosen = own_topology.name(run.world) or own_topology.file(run.world)
+  local is_chosen = own_topology.chosen(run)
   warnings.add(run.warnings, own_topology.UNUSED, "--topology " .. given, nil,
     ("the values took %s instead. %s"):format(used == "own graph" and "another graph" or used,
       is_chosen and "The script chooses its own topology; set that to given"
         or "Do the nodes ignore the topology message?"))
 end
 
---- Warns if the values of a run that was measured did not follow an explicit --topology.
+--- Warns if the values of a run that was measured did not follow an explicit --topology, or the
+--- script's own. Faults and slow links move the hub of a star, so a star is not checked.
 ---@param run sim.Run
-function own_topology.check(run)
+---@param chosen sim.spread.Chosen?
+function own_topology.check(run, chosen)
   local used = run.spread and run.spread.graph
+  if used and chosen and chosen.name ~= "star" and not run.opts.mix
+    and used["leaves-chosen"] then
+    warnings.add(run.warnings, own_topology.IGNORED, "topology " .. chosen.name, nil,
+      "the values took other links. Does the policy use its neighbours?")
+  end
   if not used or used["is-given"] or not (run.opts.given.topology and run.rules.has_topology) then
     return
   end
   local has_forgotten = not run.cluster.repeats_setup and lists.filter(run.faults, function(window)
     return faults.traits(window.fault).erases_memory -- a node that restarts gets no topology
   end)[1]
-  if own_topology.name(run.world) or not has_forgotten then
+  if chosen or not has_forgotten then
     own_topology.warn(run, run.opts.topology, used.name)
   end
 end

@@ -231,7 +231,7 @@ local function new_cluster(opts, folder, layout, warn)
     head_of_line = opts.head_of_line and not layout.has_uneven_links, is_large = layout.is_large,
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),
     first_delay = engine.first_delay, contend = not engine.is_virtual,
-    lenient = is_beyond_maelstrom, warn = warn,
+    lenient = is_beyond_maelstrom, warn = warn, regions = layout.net and layout.net.region_of,
   }, { __index = opts }))
 end
 
@@ -269,8 +269,8 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     return nil, message
   end
   local world = cluster.world
-  local file = opts.engine.is_script and own_topology.file(world)
-  if file and file ~= opts.topology then -- the script has no files, so it gets that graph from us
+  local file = own_topology.file_with_latencies(opts, cluster)
+  if file then
     local _ <close> = world
     local run, why = runner.run(description.vary(opts, { topology = file }), on_start,
       without_spread, without_second_chance)

@@ -193,7 +193,7 @@ end
 
 --- Measures a run that has ended.
 ---@param run table see sim.run.runner
----@param chosen string? the name of the graph that its nodes say they use
+---@param chosen sim.spread.Chosen? the graph that its nodes say they use
 ---@return table figures for results.json
 ---@return table picture for the page and for the command topology: `loads` as in world:traffic,
 ---  `links` as places in pairs, `curves`, and the `way` of one value
@@ -223,7 +223,8 @@ function spread.measure(run, chosen)
     local built = run.layout.graph
     local given = run.rules.has_topology and built and built.neighbours or nil
     local name, is_given = shape.name(links, opts.nodes, opts.topology, given, chosen)
-    figures.graph = { name = name, links = #links, ["is-given"] = is_given }
+    figures.graph = { name = name, links = #links, ["is-given"] = is_given,
+      ["leaves-chosen"] = chosen and shape.leaves(links, opts.nodes, chosen) or nil }
   end
   if #links <= KEPT_LINKS then
     picture.links = json.array()

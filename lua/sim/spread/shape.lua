@@ -4,6 +4,9 @@
 local graph = require "sim.graph"
 local topology = require "hearsay.topology"
 
+--- The graph that the nodes say they use.
+---@alias sim.spread.Chosen {name: string, neighbours: sim.graph.Neighbours}
+
 local shape = { OWN = "own graph" }
 
 local ALONG = 0.9 -- of the messages must follow the links of a graph
@@ -45,12 +48,21 @@ local function busiest(links)
   return best
 end
 
+--- Whether many messages took links that a graph does not have.
+---@param links integer[][]
+---@param ids string[]
+---@param chosen sim.spread.Chosen
+---@return boolean
+function shape.leaves(links, ids, chosen)
+  return not follows(links, graph.rows(chosen.neighbours, ids), 0)
+end
+
 --- The name of the graph: that of --topology, of a built-in graph, "part of grid", or shape.OWN.
 ---@param links integer[][] {place, place, messages}, with the lower place first; at least one
 ---@param ids string[]
 ---@param name? string of the topology that the nodes were given
 ---@param given? sim.graph.Neighbours
----@param chosen? string the built-in graph that the nodes say they use
+---@param chosen? sim.spread.Chosen
 ---@return string name
 ---@return true? is_given the messages followed `given`, or a part of it
 function shape.name(links, ids, name, given, chosen)
@@ -59,8 +71,8 @@ function shape.name(links, ids, name, given, chosen)
     return is_known and follows(links, graph.rows(built, ids), used)
   end
   local is_given = name and given and follows(links, graph.rows(given, ids), USED_IF_GIVEN)
-  if chosen and is_built(chosen, USED_IF_GIVEN) then
-    return chosen, is_given or nil
+  if chosen and follows(links, graph.rows(chosen.neighbours, ids), USED_IF_GIVEN) then
+    return chosen.name, is_given or nil
   elseif name and is_given then
     return name, true
   elseif #links >= USED * #ids * (#ids - 1) / 2 then

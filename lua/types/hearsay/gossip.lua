@@ -4,9 +4,9 @@
 ---What `gossip.start` returns.
 ---@class hearsay.gossip.spread
 ---@field values hearsay.seen.seen all values that this node has
----@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours
+---@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours. The option `topology` overrides what the handler of the topology message sets
 ---@field add fun(self:hearsay.gossip.spread,value:any):boolean takes a value from a client; returns whether it is new
----@field take_topology fun(self:hearsay.gossip.spread,msg:table) takes a topology message, and uses its graph if the option `topology` asks for that
+---@field take_topology fun(self:hearsay.gossip.spread,msg:table) takes a topology message, and uses its graph if the option `topology` is "given". A message of the type topology gets there without this call
 
 ---Gossip: ways to spread values so that in the end every node has them all.
 ---
@@ -39,25 +39,37 @@
 ---The option `topology` names the graph of neighbours:
 ---
 ---    "tree4", "random:4", ..   any name of hearsay.topology; a random graph has the seed 1
----    "./links.txt"             a file, as for --topology
----    function(ids, random)     returns each id's list of neighbours, with each link at both ends
+---    "./links.txt"             a file as for --topology, beside the script
+---    { n0 = { "n1" }, .. }     each id's list of neighbours
+---    function(ids, random)     returns such a table; topology.tree and its relatives work too
 ---    "given"                   the graph of Maelstrom's topology message
 ---
----For a file and for "given", pass that message on with `spread:take_topology(msg)`. Only a star
+---The script still answers that message. `hearsay help graphs` has the details. Only a star
 ---has a hub. On any other graph the policy hub becomes batch, and divides its window by the hops
 ---across the graph. So a value still waits about one window at most, on its whole way.
 ---
 ---Each policy is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what
----it survives. hearsay.gossip.link helps you write a policy of your own.
+---it survives. `hearsay new policy` writes one of your own: see `hearsay help policies`.
 ---@class hearsay.gossip
 local gossip = {}
 
 ---Starts a policy. Call once, in the script's main part.
 ---
 ---Raises on an unknown policy or option, or an option out of its range
----@param options table `policy`, a name; perhaps `topology`; and the options of that policy
+---@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy
 ---@return hearsay.gossip.spread
 function gossip.start(options) end
+
+---Finds this node's neighbours, for a script that sends its messages itself. Call it in the
+---script's main part.
+---
+---    local graph = gossip.graph("tree4")
+---    for _, id in ipairs(graph.neighbours) do .. end   -- in a handler or a timer
+---
+---Raises on an unknown name
+---@param topology string|table|function as the option of `gossip.start`
+---@return table # from init on it has `neighbours`, a list of ids. For "given" those are all other nodes until the topology message comes
+function gossip.graph(topology) end
 
 ---Calls a function once a window, at times that differ from node to node: the first time is
 ---random. Call after init.

@@ -36,7 +36,8 @@ function json.decode(text, unique_keys, wide) end
 ---@return table # t itself
 function json.array(t) end
 
----Whether a value is a decoded array, or comes from json.array.
+---Whether a value is a decoded array, comes from json.array, or is a set or a list from
+---hearsay.seen or hearsay.log.
 ---@param value any
 ---@return boolean
 function json.is_array(value) end

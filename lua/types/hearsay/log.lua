@@ -69,12 +69,13 @@ function a_log:commit(key, offset) end
 ---@return integer # the start offset now
 function a_log:retain(key, offset) end
 
----Reads entries of a key in the order of their offsets, for a message. Copies their text.
+---Reads entries of a key in the order of their offsets. Copies their text, and decodes it only
+---if the script looks at the entries.
 ---@param key string
 ---@param from? integer (default 0) the lowest offset
 ---@param max? integer how many entries at most
 ---@param below? integer only entries with lower offsets than this
----@return any # an array for a message's body: [[offset, value], ..]
+---@return table # array: {{offset, value}, ..}
 ---@return integer # the number of entries in it
 ---@return integer # the offset to read from next: one above the last entry, or `from`
 function a_log:read(key, from, max, below) end

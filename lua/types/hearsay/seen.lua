@@ -11,15 +11,17 @@
 ---
 ---The set stores its values as JSON text, so putting it into a message only copies bytes. As in
 ---JSON, 1, 1.0 and "1" are three values, and two objects are equal if they have the same keys and
----values. `#values` is the number of values.
+---values. A set is also a list that you can read: `#values`, `values[1]`, `ipairs(values)`.
+---lua-cjson knows neither a set nor the lists of `since` and `difference`: give it `values:values()`.
 ---
 ---Cost: add and has are O(1). A value takes its text and 28 to 38 bytes. See core/store/seen.h.
 ---@class hearsay.seen
 local seen = {}
 
----A new, empty set: 2.5 KB.
+---A new set. An empty one takes 2.5 KB.
+---@param array? table|hearsay.seen.seen its first values
 ---@return hearsay.seen.seen
-function seen.new() end
+function seen.new(array) end
 
 ---@class hearsay.seen.seen
 local a_seen = {}
@@ -31,8 +33,8 @@ local a_seen = {}
 ---@return boolean # true if it is new
 function a_seen:add(value) end
 
----Adds the elements of an array. O(length).
----@param array table
+---Adds the elements of an array, or of another set. O(length).
+---@param array table|hearsay.seen.seen
 ---@return integer # the number of new values
 function a_seen:merge(array) end
 
@@ -45,9 +47,10 @@ function a_seen:has(value) end
 ---@return integer
 function a_seen:version() end
 
----The values that came after a version. Copies their text.
+---The values that came after a version. Copies their text, and decodes it only if the script
+---looks at the values.
 ---@param version? integer (default 0) 0 for all
----@return any # an array for a message's body
+---@return table # array
 ---@return integer # the number of values in it
 function a_seen:since(version) end
 
@@ -65,7 +68,7 @@ function a_seen:digest(buckets) end
 ---The values in all buckets in which another set differs. O(1) if there are none, else O(number
 ---of values).
 ---@param digest table of the other set, with any number of buckets
----@return any # an array for a message's body
+---@return table # array, as from `since`
 ---@return integer # the number of values in it
 function a_seen:difference(digest) end
 

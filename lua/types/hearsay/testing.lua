@@ -39,6 +39,7 @@ function testing.load(script, options) end
 ---@class hearsay.testing.start.options
 ---@field nodes? integer|string[] (default 1) a list of ids, or how many
 ---@field args? string[] the script's arguments
+---@field topology? string|table|function a graph for a topology message to each node, as --topology sends it. A script that chooses its own graph needs none
 ---@field seed? integer (default 1) the same one gives the same run
 ---@field latency? number (default 0) mean, in milliseconds; 0 counts as 0.2
 ---@field latency_dist? string (default "constant") `constant`, `uniform` or `exponential`

@@ -95,7 +95,7 @@ function topology.random_regular(ids, degree, random) end
 ---Builds a topology by its name.
 ---
 ---Raises on an unknown name
----@param name string one of topology.names, a random graph such as `random:4`, or `tree:8`
+---@param name string one of topology.names, a random graph such as `random:4`, or `tree8`; in any letter case
 ---@param ids string[] node ids
 ---@param ... any further arguments of that topology: the hub of a star, the k of a tree, the seed of a random graph (default 1)
 ---@return table # id to list of neighbour ids

@@ -127,7 +127,7 @@ describe("seen", function()
       local set = seen.new()
       setmetatable({ set }, { __gc = function(self)
         debug.getmetatable(self[1]).__gc(self[1])
-        message = select(2, pcall(debug.getregistry()["hearsay.seen"].__index.add, self[1], 1))
+        message = select(2, pcall(self[1].add, self[1], 1))
       end })
     end
     collectgarbage()

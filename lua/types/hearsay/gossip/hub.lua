@@ -46,11 +46,17 @@ local hub = {}
 ---@return hearsay.gossip.spread
 function hub.start(options) end
 
----Checks the options of hub.start. hearsay.gossip calls this on a graph that is no star.
+---Checks the options of hub.start.
 ---@param options table
 ---@return number # the window
 ---@return number # the retry
 function hub.times(options) end
+
+---Starts hearsay.gossip.batch, with the window divided by the hops across the graph.
+---hearsay.gossip calls this in place of `start` on a graph that is no star.
+---@param options table as for hub.start; only `window` and `retry` count
+---@return hearsay.gossip.spread
+function hub.start_without_star(options) end
 
 ---@class hearsay.gossip.hub.Hub
 local a_hub = {}

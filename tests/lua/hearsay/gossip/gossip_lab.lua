@@ -15,11 +15,15 @@ local gossip_lab = {}
 -- Starts nodes with a policy and its options. Options as of testing.start, and `graph`, the
 -- topology of their neighbours.
 function gossip_lab.start(policy, options)
-  options.args = { options.graph or "total" }
-  for word in policy:gmatch("%S+") do
-    table.insert(options.args, word)
+  local own = {}
+  for name, value in pairs(options) do
+    own[name] = value
   end
-  local self = setmetatable(testing.start("tests/lua/fixtures/gossip.lua", options), Gossip)
+  own.args, own.graph = { options.graph or "total" }, nil
+  for word in policy:gmatch("%S+") do
+    table.insert(own.args, word)
+  end
+  local self = setmetatable(testing.start("tests/lua/fixtures/gossip.lua", own), Gossip)
   self.count = 0 -- of values
   return self
 end

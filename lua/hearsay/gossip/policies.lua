@@ -1,0 +1,75 @@
+--- The option `policy` of gossip.start: finds a built-in policy, or one of the user's.
+
+local policies = {}
+
+--- The built-in ones. Each is a module hearsay.gossip.NAME.
+policies.names = {
+  "flood", "push", "batch", "plumtree", "hub", "direct", "push_pull", "anti_entropy", "rumor",
+  "gossipsub",
+}
+
+---@param name string of a file
+---@return function? chunk
+local function find_file(name)
+  for _, path in ipairs(require("hearsay.script_files").places(name, arg[0])) do
+    local chunk = require("hearsay.dispatch").load_file(path)
+    if chunk then
+      return chunk
+    end
+  end
+  return nil
+end
+
+---@param name string
+---@return boolean
+local function can_require(name)
+  for _, searcher in ipairs(package.searchers) do
+    if type(searcher(name)) == "function" then
+      return true
+    end
+  end
+  return false
+end
+
+-- Runs a file or a module once, as require does. Raises its errors.
+---@param name string
+---@return any # nil if there is none
+local function load_own(name)
+  if package.loaded[name] then
+    return package.loaded[name]
+  end
+  local stem = name:match("^(.*)%.lua$") or name:match(".*/.*") or name:gsub("%.", "/")
+  local chunk = find_file(stem .. ".lua")
+  if chunk then
+    package.loaded[name] = chunk(name) or true
+  elseif can_require(name) then
+    require(name)
+  end
+  return package.loaded[name]
+end
+
+--- Finds a policy. Call it in a node.
+---@param wanted any a built-in name, a module, a file or a table
+---@return table? policy
+---@return string? why there is none
+function policies.find(wanted)
+  local policy = wanted
+  if type(wanted) == "string" then
+    for _, name in ipairs(policies.names) do
+      if wanted:lower():gsub("%-", "_") == name then
+        return (require("hearsay.gossip." .. name))
+      end
+    end
+    policy = load_own(wanted)
+  end
+  if policy == nil then
+    return nil, ("expected a policy (%s), not %s; your own is a table, or a Lua file beside the "
+      .. "script"):format(table.concat(policies.names, ", "), tostring(wanted))
+  elseif type(policy) ~= "table" or type(policy.start) ~= "function" then
+    return nil, (type(wanted) == "string" and wanted .. " must return" or "a policy must be")
+      .. " a table with a function start(options)"
+  end
+  return policy
+end
+
+return policies

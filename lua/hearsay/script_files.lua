@@ -1,0 +1,63 @@
+--- Finds the files that a script names: beside the script, and then in the working folder.
+
+local failure = require "hearsay.failure"
+
+local script_files = {}
+
+--- Reads a file outside the sandbox.
+---@param path string
+---@return string? text
+---@return string? why
+function script_files.read(path)
+  local file <close>, why = io.open(path, "rb")
+  if not file then
+    return nil, why
+  end
+  return file:read("a")
+end
+
+--- The paths that a name may stand for, in the order in which they count.
+---@param name string
+---@param script string its path
+---@return string[]
+function script_files.places(name, script)
+  local folder = script:match("^.*/")
+  if not folder or folder == "./" or name:find("^/") then
+    return { name }
+  end
+  return { folder .. name:gsub("^%./", ""), name }
+end
+
+--- Returns the path of a file. Raises a failure if it cannot be read.
+---@param name string
+---@param script string its path
+---@param read fun(path: string): string?, string?
+---@return string
+function script_files.find(name, script, read)
+  local first_why
+  for _, path in ipairs(script_files.places(name, script)) do
+    local text, why = read(path)
+    if text then
+      return path
+    end
+    first_why = first_why or tostring(why):match("[^: ][^:]*$")
+  end
+  return failure.raise(("cannot read it: %s%s"):format(first_why, name:find("^/") and ""
+    or (" (looked beside %s, and in the working folder)"):format(script)))
+end
+
+--- Says so if a script gets arguments, and its source has no way to read them.
+---@param script string its path
+---@param args string[]
+---@param read fun(path: string): string?, string?
+---@return string?
+function script_files.why_unread(script, args, read)
+  local source = args[1] and read(script)
+  if not source or source:find("...", 1, true) or source:find("%f[%w_]arg%f[^%w_]") then
+    return nil
+  end
+  return ("%s does not read its arguments (%s); see node.parameters"):format(script,
+    table.concat(args, " "))
+end
+
+return script_files

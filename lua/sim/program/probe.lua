@@ -1,0 +1,23 @@
+--- Runs the main part of a script in the sandbox, to learn about it before a run.
+
+local declared = require "sim.graph.declared"
+local worlds = require "hearsay.world"
+
+---@class sim.Probe
+---@field types string[] of the messages that it handles
+---@field graphs sim.graph.Declared
+
+---@param words string[] the script and its arguments
+---@param limits string[]? options of ./node and their values
+---@return sim.Probe? # nil if it does not load as a node
+return function(words, limits)
+  local is_made, made = pcall(worlds.new, { seed = 1, limits = limits })
+  if not is_made then
+    return nil
+  end
+  local world <close> = made
+  if not world:add_node("n0", words) then
+    return nil
+  end
+  return { types = world:types("n0"), graphs = declared.of(world) }
+end
