@@ -6,22 +6,39 @@
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
-local topology = require "hearsay.topology"
+local seen = require "hearsay.seen"
 
-local policy = { policy = "flood" } -- no parameters; how it works: lua/hearsay/gossip/flood.lua
+local parameters = node.parameters({
+  topology = "given", -- Maelstrom's graph; or "tree4", "./links.txt", a table or a function(ids)
+}, ...)
 
-local spread = gossip.start(policy)
+local graph, values = gossip.graph(parameters.topology), seen.new()
 
-node.on("topology", function(msg)
-  spread.neighbours = topology.neighbors(msg, node.id)
-  return { type = "topology_ok" }
-end)
+-- Passes a new value on to all neighbours but the one that it came from.
+local function flood(value, from)
+  if not values:add(value) then
+    return
+  end
+  for _, neighbour in ipairs(graph.neighbours) do
+    if neighbour ~= from then
+      node.send(neighbour, { type = "flood", value = value })
+    end
+  end
+end
 
-node.on("broadcast", { message = "any" }, function(msg)
-  spread:add(msg.body.message)
+node.on("broadcast", { message = "any" }, function(msg) -- from a client
+  flood(msg.body.message)
   return { type = "broadcast_ok" }
 end)
 
+node.on("flood", { value = "any" }, function(msg) -- from a neighbour, which expects no reply
+  flood(msg.body.value, msg.src)
+end)
+
+node.on("topology", function()
+  return { type = "topology_ok" } -- for "given", `graph` has taken the neighbours already
+end)
+
 node.on("read", function()
-  return { type = "read_ok", messages = spread.values }
+  return { type = "read_ok", messages = values }
 end)

@@ -1,16 +1,23 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 3d, efficient broadcast, for low latency: through a hub in rounds of 0.3 seconds.
 --
--- A value waits for the next round, travels to the hub, and from there to everybody: at most the
--- window and two hops. Acknowledgements mostly travel with values, and partitions lose nothing.
+-- The first node is the hub. Just before a round, each other node sends it its new values. The hub
+-- then sends each node all values that it has not confirmed:
+--
+--     n1 --[7]-->  hub  --[9]----> n1
+--     n2 --[9]-->   n0  --[7]----> n2      and again 0.3 seconds later
+--     n3                --[7,9]--> n3
+--
+-- Each message also confirms what has arrived, so a later round repeats what a partition has lost.
+-- A value reaches everybody within the window and two hops.
 --
 -- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1
 -- messages a value. How they work: lua/hearsay/gossip/hub.lua and direct.lua.
 --
 -- Change the word "star" to try another graph: "tree4", "grid", "ring", "random:4", a file such as
--- "./links.txt", a function(ids), or "given" for the graph that Maelstrom sends. Only a star has a
--- hub. On any other graph each node sends batches to its neighbours (lua/hearsay/gossip/batch.lua),
--- and the window is divided by the hops across the graph.
+-- "./links.txt", a table of neighbours, a function(ids), or "given" for the graph that Maelstrom
+-- sends. Only a star has a hub. On any other graph each node sends batches to its neighbours
+-- (lua/hearsay/gossip/batch.lua), and the window is divided by the hops across the graph.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
@@ -24,9 +31,8 @@ local policy = node.parameters(policies.hub, ...) -- or policies.direct
 
 local spread = gossip.start(policy)
 
-node.on("topology", function(msg)
-  spread:take_topology(msg) -- for "given", and for files
-  return { type = "topology_ok" }
+node.on("topology", function()
+  return { type = "topology_ok" } -- for "given", `spread` has taken the neighbours already
 end)
 
 node.on("broadcast", { message = "any" }, function(msg)
