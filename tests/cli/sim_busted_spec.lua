@@ -24,6 +24,12 @@ describe("a spec that is given to test", function()
     end
   end)
 
+  it("runs as a node if it is one", function()
+    local ran = sh:run(("./sim test %s --time-limit 1 --json --no-report --store %s"):format(
+      sh:write("node_spec.lua", shell.read("challenges/echo_1.lua")), sh:path("store")))
+    assert.is_true(require("hearsay.json").decode(ran.out)["valid?"])
+  end)
+
   it("says how to get busted", function()
     assert.matches("install lua%-busted", sh:run("env LUA_PATH=/none/?.lua " .. command).err)
   end)

@@ -124,7 +124,7 @@ end
 
 function test.main(opts)
   local script = opts.run.engine.is_script and opts.run.program.words[1]
-  if script and busted.is_spec(script) then
+  if script and busted.is_spec(script, opts.run.args) then
     return busted.run(script, opts.run.args)
   end
   local worst = 0

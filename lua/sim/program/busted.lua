@@ -2,6 +2,7 @@
 
 local failure = require "sim.base.failure"
 local machine = require "hearsay.machine"
+local probe = require "sim.program.probe"
 local system = require "sim.base.system"
 
 local busted = {}
@@ -32,11 +33,16 @@ local STAND_INS = {
   ["term.core"] = { isatty = function() return false end },
 }
 
---- Whether a script is a spec, by busted's rule for names.
+--- Whether a script is a spec, by busted's rule for names. A node with such a name is none.
 ---@param path string
+---@param args string[]
 ---@return boolean
-function busted.is_spec(path)
-  return path:find("_spec%.lua$") ~= nil
+function busted.is_spec(path, args)
+  if not path:find("_spec%.lua$") then
+    return false
+  end
+  local node = probe({ path, table.unpack(args) }) or probe({ path })
+  return not (node and node.types[1])
 end
 
 --- Runs a spec. If a test fails, busted ends the process with status 1.
