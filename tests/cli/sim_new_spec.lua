@@ -32,6 +32,12 @@ describe("./sim new", function()
     assert.matches("caspaxos.lua exists, and stays as it is", new("caspaxos").err, 1, true)
   end)
 
+  it("takes the first challenge of a workload, and names the others", function()
+    assert.matches("^This is challenge 3a; the others for broadcast are 3b, 3c, 3d, 3e.\n"
+      .. "Wrote mine_3a.py", sim("new broadcast --lang python").out)
+    assert.matches("are 5b, 5c.*challenge 5a mine_kafka.lua", sim("new kafka").out)
+  end)
+
   for _, task in ipairs(lists.append({ table.unpack(challenges.tasks) }, challenges.others)) do
     it("writes a starter for " .. task.name .. " that answers, and solves nothing yet", function()
       local file = "mine_" .. task.name:gsub("%-", "_") .. ".lua"

@@ -6,7 +6,10 @@ local escape = require "sim.base.escape"
 local examples = require "sim.grade.examples"
 local failure = require "sim.base.failure"
 local foreign = require "sim.grade.foreign_starters"
+local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local policies = require "hearsay.gossip.policies"
+local policy_starters = require "sim.grade.policy_starters"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
 local starters = require "sim.grade.starters"
@@ -33,15 +36,17 @@ local tasks = lists.append({ table.unpack(challenges.tasks) }, challenges.others
 table.insert(tasks, starters.MEMBERSHIP)
 local task_names = lists.map(tasks, function(task) return task.name end)
 
---- The task of a name, or of the workload that only one task has.
+--- The task of a name, or the first one of a workload.
 ---@param word string
 ---@return table?
+---@return string others a line that names the other tasks of that workload, or nothing
 local function task_of(word)
-  local named = lists.filter(tasks, function(task) return task.name == word end)
-  local using = lists.filter(tasks, function(task)
-    return task.options:match("%-w (%S+)") == word
+  local found = lists.filter(tasks, function(task)
+    return task.name == word or task.options:match("%-w (%S+)") == word
   end)
-  return named[1] or not using[2] and using[1] or nil
+  local names = lists.map(found, function(task) return task.name end)
+  return found[1], found[2] and ("This is challenge %s; the others for %s are %s.\n")
+    :format(names[1], word, table.concat(names, ", ", 2)) or ""
 end
 
 --- The command that judges a program for a task.
@@ -59,12 +64,14 @@ end
 local new = {
   summary = "write a starter script for a challenge, or our solution",
   usage = { "CHALLENGE [--solution] [FILE.lua]", "CHALLENGE --lang LANGUAGE [PATH]",
-    "VARIANT [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]" },
+    "VARIANT [FILE.lua]", "policy [NAME] [FILE.lua]", "SERVER [FILE.lua]", "EXAMPLE [PATH]" },
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "
       .. "as etcd, it writes the file that starts it and talks to it. Without arguments it lists "
       .. "them all.",
+    "For policy it writes a short gossip policy, or a copy of the built-in one NAME, and a "
+      .. "broadcast node that runs it.",
     "It never overwrites a file. Unless the script's folder has a .luarc.json, it gets one, and "
       .. "the types in " .. TYPES .. ", for completion in editors with the Lua language server.",
   },
@@ -73,6 +80,7 @@ local new = {
     { "the same in Go", "new 3b --lang go" },
     { "our solution of 3e, as mine.lua", "new 3e --solution mine.lua" },
     { "broadcast with Plumtree", "new plumtree" },
+    { "a gossip policy of your own", "new policy" },
     { "test a real etcd", "new etcd" },
   },
   operand = { name = "CHALLENGE", values = task_names },
@@ -127,6 +135,8 @@ local function list()
   for _, name in ipairs((scripts_in("challenges/variants"))) do
     io.stdout:write("  ", name, "\n")
   end
+  io.stdout:write("\nGossip policies:\n  policy\n  policy ",
+    table.concat(policies.names, "\n  policy "), "\n")
   io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
   io.stdout:write("\nExamples of the manual:\n")
   for _, example in ipairs(examples.all) do
@@ -220,7 +230,8 @@ end
 ---@param opts table
 ---@return integer status
 local function write_foreign(opts)
-  local task, extension = task_of(opts.operand), foreign.extension(opts.lang)
+  local extension = foreign.extension(opts.lang)
+  local task, others = task_of(opts.operand)
   failure.need(task and not opts.solution,
     ("--lang %s: expected a challenge, such as 3b; our solutions and variants are in Lua")
       :format(opts.lang), BAD_OPTIONS)
@@ -232,7 +243,7 @@ local function write_foreign(opts)
   if extension then
     failure.need(system.run("chmod +x " .. escape.path(path)))
   end
-  io.stdout:write("Wrote ", path, extension and "" or "/", ". Next:\n  ", command, "\n")
+  io.stdout:write(others, "Wrote ", path, extension and "" or "/", ". Next:\n  ", command, "\n")
   return 0
 end
 
@@ -247,11 +258,43 @@ local function write_server(source, file)
   return 0
 end
 
+--- Writes a gossip policy, and a node that runs it.
+---@param words string[] perhaps the name of a built-in policy, and that of the file
+---@return integer status
+local function write_policy(words)
+  local name, file
+  for _, word in ipairs(words) do
+    if word:find("%.lua$") and not file then
+      file = word
+    else
+      failure.need(not name, ("unexpected word %q"):format(word), BAD_OPTIONS)
+      name = word:lower():gsub("%-", "_")
+      failure.need(lists.contains(policies.names, name), ("there is no policy %q; %s")
+        :format(word, kinds.suggest(name, policies.names)), BAD_OPTIONS)
+    end
+  end
+  file = file or ("my_%s.lua"):format(name or "policy")
+  local script = file:gsub("%.lua$", "_node.lua")
+  for _, path in ipairs({ file, script }) do
+    failure.need(not system.exists(path),
+      ("%s exists, and stays as it is; add another name, such as other.lua"):format(path))
+  end
+  create(file, policy_starters.policy(name))
+  create(script, program.first_line() .. policy_starters.node(name, file:match("[^/]*$")))
+  failure.need(system.run("chmod +x " .. escape.path(script)))
+  local more = set_up_editors(file:match("^.*/") or "") and ", and .luarc.json for editors" or ""
+  io.stdout:write("Wrote ", file, " and ", script, more, ". Next:\n  ",
+    next_command(challenges.tasks[policy_starters.challenge(name)], script), "\n")
+  return 0
+end
+
 function new.main(opts)
   if not opts.operand then
     return list()
   elseif opts.lang ~= "lua" then
     return write_foreign(opts)
+  elseif opts.operand == "policy" then
+    return write_policy(opts.args)
   end
   local example = examples.find(opts.operand)
   if example then
@@ -277,7 +320,8 @@ function new.main(opts)
   create(file, program.first_line() .. script)
   failure.need(system.run("chmod +x " .. escape.path(file))) -- for Maelstrom's --bin
   local more = set_up_editors(file:match("^.*/") or "") and ", and .luarc.json for editors" or ""
-  io.stdout:write("Wrote ", file, more, ". Next:\n  ", command, "\n")
+  local _, others = task_of(opts.operand)
+  io.stdout:write(others, "Wrote ", file, more, ". Next:\n  ", command, "\n")
   return 0
 end
 

@@ -1,0 +1,67 @@
+--- The texts for `new policy`: a gossip policy to change, and a broadcast node that runs it.
+
+local assets = require "sim.base.assets"
+
+local policy_starters = {}
+
+local NODE = [[
+--- A broadcast node with a policy of your own. An argument such as topology=tree4 changes a
+-- parameter.
+
+local gossip = require "hearsay.gossip"
+local node = require "hearsay"
+
+local spread = gossip.start(node.parameters({
+%s}, ...))
+
+node.on("topology", function()
+  return { type = "topology_ok" }
+end)
+
+node.on("broadcast", { message = "any" }, function(msg)
+  spread:add(msg.body.message)
+  return { type = "broadcast_ok" }
+end)
+
+node.on("read", function()
+  return { type = "read_ok", messages = spread.values }
+end)
+]]
+
+local TOPOLOGIES = { hub = "star", direct = "total" } -- the others take the given one
+local LOSES_VALUES = { flood = true, rumor = true, gossipsub = true } -- in a partition
+
+--- A short policy, or a copy of a built-in one without its options of earlier releases.
+---@param name string? of a built-in policy
+---@return string
+function policy_starters.policy(name)
+  if not name then
+    return (assert(assets.read("lua/sim/grade/templates/policy.txt")))
+  end
+  return (assert(assets.read(("lua/hearsay/gossip/%s.lua"):format(name)))
+    :gsub("\n%-%- @module [^\n]*", ""):gsub("\nlocal old_names [^\n]*", "")
+    :gsub("\nold_names%.[^\n]*\n", ""))
+end
+
+--- The node. Each option of the policy that has a default is a parameter.
+---@param name string? of a built-in policy
+---@param file string the name of the policy's file, which is beside the node
+---@return string
+function policy_starters.node(name, file)
+  local lines = { ("  policy = %q,\n"):format("./" .. file),
+    ("  topology = %q,\n"):format(TOPOLOGIES[name] or "given") }
+  local source = policy_starters.policy(name)
+  for option, default in source:gmatch('\n  ([%w_]+) = { "%l+", default = ([%w.]+)') do
+    table.insert(lines, ("  %s = %s,\n"):format(option, default))
+  end
+  return NODE:format(table.concat(lines))
+end
+
+--- The challenge to try a policy on first.
+---@param name string? of a built-in policy
+---@return string
+function policy_starters.challenge(name)
+  return LOSES_VALUES[name] and "3b" or "3c"
+end
+
+return policy_starters
