@@ -224,7 +224,7 @@ static void push_at(lua_State *L, const struct set *s, lua_Integer place)
     lua_pushnil(L);
     return;
   }
-  const struct slice text = seen_at(s->seen, (size_t)place - 1);
+  const struct slice text = seen_value(s->seen, (size_t)place - 1);
   lua_pushlstring(L, text.data, text.length); /* a finalizer may move the set's own text */
   if (value_decode(L, bind_check_slice(L, -1), VALUE_WIDE, &e) != 0)
     luaL_error(L, "%s", e.text);

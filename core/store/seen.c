@@ -247,7 +247,7 @@ struct slice seen_since(const struct seen *s, size_t version)
   return text_between(s, version, s->count);
 }
 
-struct slice seen_at(const struct seen *s, size_t index)
+struct slice seen_value(const struct seen *s, size_t index)
 {
   return text_between(s, index, index + 1);
 }

@@ -41,7 +41,7 @@ size_t seen_count(const struct seen *s);
 struct slice seen_since(const struct seen *s, size_t version);
 
 /* The text of value number `index`, from 0 and below the count. Valid until the next add. O(1). */
-struct slice seen_at(const struct seen *s, size_t index);
+struct slice seen_value(const struct seen *s, size_t index);
 
 /* -- Digests let two nodes find where their sets differ.
  *
