@@ -1,10 +1,32 @@
--- The README's script runs, and its commands print what it shows. What else it claims:
--- claims_spec.lua.
+-- The README's script runs, and its commands print what it shows, in a terminal of 80 columns. What
+-- else it claims: claims_spec.lua.
 
 local page = dofile("tests/docs/page.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+local function in_terminal(commands)
+  return ("TERM=dumb script -qec %s /dev/null | tr -d '\\r'")
+    :format(shell.quote("stty cols 80\n" .. commands))
+end
 
 describe("the README", function()
-  it("shows what its commands print", function()
-    assert.is_true(page.run("README.md") > 0)
+  if not os.execute("script -qec 'test -t 1' /dev/null </dev/null >/dev/null 2>&1") then
+    return pending("needs the program script of util-linux, for a terminal")
+  end
+  local sh = shell.open(teardown)
+  local printed = {} -- a file for each command
+
+  it("shows what its commands print, in lines that fit", function()
+    assert.is_true(page.run("README.md", function(commands)
+      local name = commands:match("^hearsay (%l+)") or "other"
+      printed[name] = sh:write(name, "")
+      return in_terminal(commands) .. " | tee " .. shell.quote(printed[name])
+    end) > 0)
+    for _, path in pairs(printed) do
+      for line in io.lines(path) do
+        assert(utf8.len(line) <= 80, line)
+      end
+    end
+    assert.equal(8, #shell.lines(sh:read("compare"))) -- a heading, five rows, and the best one
   end)
 end)

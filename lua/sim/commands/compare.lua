@@ -9,6 +9,7 @@ local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
+local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local output = require "sim.compare.output"
@@ -74,7 +75,8 @@ local compare = {
       help = "The figure or measure by which a row is cheap" },
     { name = "csv", is_neutral = true, help = "Print the table as CSV" },
     { name = "wide", is_neutral = true,
-      help = "With --csv: add the true figures, the settings and the groups" },
+      help = "In a terminal: add the true figures, and those under faults. With --csv: add the "
+        .. "true figures, the settings and the groups" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
       help = "Also write a page with plots: each figure against the parameter, and cost against "
@@ -166,7 +168,7 @@ local function why_unknown(rows, goal)
   end
 end
 
-local function conclusion(best, opts)
+local function conclusion(best, opts, label)
   if not best then
     return "\nNo row stays within the limits.\n"
   end
@@ -179,7 +181,8 @@ local function conclusion(best, opts)
     .. "%s: the interval of the difference includes 0. More --seeds may tell them apart.\n"):format(
     format.list(best.overlaps, 3, name_of, ", or "))
   return ("\nThe cheapest within the limits, on %s: %s\n%s"):format(
-    opts.merge and "all seeds" or format.count(opts.seeds, "seed"), name_of(best), doubt or "")
+    opts.merge and "all seeds" or format.count(opts.seeds, "seed"), label or name_of(best),
+    doubt or "")
 end
 
 function compare.main(opts)
@@ -205,8 +208,11 @@ function compare.main(opts)
   elseif opts.csv then
     io.stdout:write(csv.text(rows, { is_wide = opts.wide }))
   else
-    io.stdout:write(tables.text(rows, terminal.style(opts), goal),
-      has_limits and conclusion(best, opts) or "")
+    local style = terminal.style(opts)
+    local is_brief = style.width and not opts.wide
+      and not lists.find(named_figures(goal), function(figure) return figure.is_true end)
+    io.stdout:write(tables.text(rows, style, goal, is_brief),
+      has_limits and conclusion(best, opts, style.width and labels.names(rows)[best]) or "")
   end
   if opts.page then
     failure.need(system.write(opts.page, page.render(opts, result)))

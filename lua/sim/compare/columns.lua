@@ -1,6 +1,7 @@
 --- Aligns the rows of compare in columns, for a terminal of any width.
 
 local format = require "sim.base.format"
+local labels = require "sim.compare.labels"
 local lists = require "sim.base.lists"
 local rows_of = require "sim.compare.rows"
 local terminal = require "cli.terminal"
@@ -23,7 +24,7 @@ function columns.of_text(heading, key)
   return { heading = heading, text = function(row) return format.clean(row[key]) end }
 end
 
---- The columns that name a row.
+--- The columns that name a row, unless the output is a terminal.
 columns.NAMES = { columns.of_text("script", "script"),
   { heading = "topology", text = function(row) return format.clean(rows_of.topology(row)) end } }
 
@@ -98,7 +99,12 @@ end
 ---@param style table `color`, `width`: see cli.terminal
 ---@return string
 function columns.render(rows, list, style)
-  local lines, width = align(rows, lists.append(lists.append({}, columns.NAMES), list))
+  local names = style.width and labels.columns(rows) or columns.NAMES
+  local all = lists.append(lists.append({}, names), list)
+  local lines, width = align(rows, all)
+  if style.width and width > style.width then
+    lines, width = align(rows, all, "short")
+  end
   if width <= (style.width or math.huge) then
     return painted(lines, rows, style)
   end
@@ -106,7 +112,8 @@ function columns.render(rows, list, style)
     lines = align(rows, part, "short")
     for r, line in ipairs(lines) do
       local row = rows[r - 1]
-      local name = row and format.clean(row.script .. "  " .. rows_of.topology(row))
+      local name = row and table.concat(lists.map(names, function(one) return one.text(row) end),
+        "  ")
       lines[r] = (name and cut_start(name, style.width) .. "\n" or "") .. "  " .. line
     end
     return painted(lines, rows, style)

@@ -4,6 +4,7 @@
 local columns = require "sim.compare.columns"
 local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
+local labels = require "sim.compare.labels"
 local lists = require "sim.base.lists"
 local means = require "sim.compare.means"
 local rows_of = require "sim.compare.rows"
@@ -30,7 +31,7 @@ local function figure(heading, side, name, form, more)
 end
 
 local FIGURES = {
-  figure("messages/op", "plain", "messages", "%.3f"),
+  figure("messages/op", "plain", "messages", "%.3f", { short = "msgs/op" }),
   figure("median ms", "plain", "median", "%.0f"),
   figure("max ms", "plain", "max", "%.0f", { csv = "most ms" }),
   { heading = "verdict", text = function(row) return rows_of.verdict(row.plain) end },
@@ -40,11 +41,15 @@ local FIGURES = {
     text = function(row) return rows_of.verdict(row.faulty) end },
 }
 
+local BRIEF = { FIGURES[1], FIGURES[2], FIGURES[3], FIGURES[4],
+  { heading = "under faults", text = FIGURES[7].text } }
+
 --- The columns of the first table, after the names.
 ---@param rows sim.compare.Row[]
+---@param is_brief boolean? of the runs under faults only the verdict
 ---@return sim.compare.Column[]
-function tables.figure_columns(rows)
-  return lists.append(lists.append({}, FIGURES),
+function tables.figure_columns(rows, is_brief)
+  return lists.append(lists.append({}, is_brief and BRIEF or FIGURES),
     { rows[1].limits and columns.of_text("limits", "limits") })
 end
 
@@ -95,15 +100,15 @@ end
 ---@param style table
 ---@return string
 local function reasons(rows, style)
-  local lines = {}
+  local lines, names = {}, style.width and labels.names(rows) or {}
   local function fitted(line)
     return (style.width and table.concat(format.wrap(line, style.width - 2), "\n  ") or line)
       .. "\n"
   end
   local function add(row, sign, text)
     if text then
-      local line = format.clean(("%s %s on %s: %s"):format(sign, row.script, rows_of.topology(row),
-        text))
+      local name = names[row] or ("%s on %s"):format(row.script, rows_of.topology(row))
+      local line = format.clean(("%s %s: %s"):format(sign, name, text))
       lines[#lines + 1] = fitted(format.cut(line, 2 * (style.width or 200)))
     end
   end
@@ -127,10 +132,12 @@ end
 ---@param rows sim.compare.Row[]
 ---@param style table `color`, `width`: see cli.terminal
 ---@param goal {needs_faults: boolean?} see sim.compare.Goal
+---@param is_brief boolean? leaves out the true figures, and those under faults
 ---@return string
-function tables.text(rows, style, goal)
-  local text = columns.render(rows, tables.figure_columns(rows), style)
-  if lists.filter(rows, function(row) return row.plain.graph and not row.plain.is_empty end)[1] then
+function tables.text(rows, style, goal, is_brief)
+  local text = columns.render(rows, tables.figure_columns(rows, is_brief), style)
+  if not is_brief
+    and lists.find(rows, function(row) return row.plain.graph and not row.plain.is_empty end) then
     text = text .. "\nTrue figures\n" .. columns.render(rows, true_columns("plain"), style)
       .. "\nTrue figures under faults\n"
       .. columns.render(rows, true_columns("faulty"), style)

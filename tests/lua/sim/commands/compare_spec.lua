@@ -19,18 +19,36 @@ b.lua         tree4          10.000          1       2  unknown                 
 ]]
     -- luacheck: pop
     assert.equal(wide, compare.render(ROWS, {}))
-    assert.equal(wide, compare.render(ROWS, { width = 107 }))
-    assert.not_equal(wide, compare.render(ROWS, { width = 106 }))
   end)
 
   it("has two lines for each row on a narrow terminal, and a bold heading in colour", function()
     assert.equal("\27[1m"
-      .. "  messages/op  median ms  max ms  verdict  faults: msgs/op  max ms  verdict\27[0m" .. [[
+      .. "  msgs/op  median ms  max ms  verdict  faults: msgs/op  max ms  verdict\27[0m" .. [[
 
 ./node a.lua  grid
-        1.500        100    2000  valid             12.250       3  INVALID
+    1.500        100    2000  valid             12.250       3  INVALID
 b.lua  tree4
-       10.000          1       2  unknown            1.000       3  valid
+   10.000          1       2  unknown            1.000       3  valid
 ]], compare.render(ROWS, { width = 80, color = true }))
+  end)
+
+  it("names a row in a terminal only by what varies", function()
+    for expected, case in pairs({
+      ["window: 1, 2"] = { "x/a.lua k=3 window=1", "x/a.lua k=3 window=2" },
+      [": a.lua, b.lua"] = { "./node x/a.lua", "./node x/b.lua" },
+      [": default, k=1"] = { "a.lua", "a.lua k=1" },
+      [": --rate 5, --rate 9"] = { "a.lua --rate 5 --loss 5", "a.lua --rate 9 --loss 5" },
+      ["graph: grid, line"] = { "a.lua", "a.lua", "line" },
+      ["topology: grid, line"] = { "a.lua topology=grid", "a.lua topology=line", "line" },
+      ["k: 1, 2; graph: grid, line"] = { "a.lua k=1", "a.lua k=2", "line" },
+    }) do
+      local a = { script = case[1], topology = "grid", plain = {} }
+      local b = { script = case[2], topology = case[3] or "grid", plain = {} }
+      local texts = {}
+      for i, column in ipairs(require("sim.compare.labels").columns({ a, b })) do
+        texts[i] = ("%s: %s, %s"):format(column.heading, column.text(a), column.text(b))
+      end
+      assert.equal(expected, table.concat(texts, "; "))
+    end
   end)
 end)
