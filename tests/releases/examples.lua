@@ -12,13 +12,15 @@ local NODES = 400 -- at most, at first; enough to count as a large cluster
 local HAS_LOAD = { test = true, explore = true, shrink = true, replay = true, compare = true }
 
 -- Commands that never end, need other machines, or run a program that the page does not have.
-local LEFT_OUT = { "^%./sim watch", "%-%-live", "%.py%f[%W]", "%-%-real%-time" }
+local LEFT_OUT = { "^%./sim watch", "%-%-live", "%.py%f[%W]", "%-%-real%-time",
+  "^%./sim serve", "%-%-wasm", "%.jar%f[%W]" }
 
 -- The commands of a text, without comments, pipes, redirections and browsers.
 local function commands_of(text)
   local commands = {}
   for line in text:gsub("\\\n", " "):gmatch("[^\n]+") do
-    local command = line:gsub("^ *node ", "./node "):match("^ *(%./[sn][io][md]e? .*)")
+    local command = line:gsub("^ *hearsay node ", "./node "):gsub("^ *hearsay ", "./sim ")
+      :gsub("^ *node ", "./node "):match("^ *(%./[sn][io][md]e? .*)")
     for _, pattern in ipairs(LEFT_OUT) do
       command = command and not command:find(pattern) and command
     end
