@@ -30,6 +30,17 @@ describe("a spec that is given to test", function()
     assert.is_true(require("hearsay.json").decode(ran.out)["valid?"])
   end)
 
+  it("also runs in plain busted, with its flags", function()
+    if sh:run("busted --version", { cwd = sh.folder }).status ~= 0 then
+      return pending("needs busted as a program")
+    end
+    local plain = "busted " .. sh:path("mine_spec.lua")
+    local ran = sh:run(plain .. " --filter 'fails again'")
+    assert.equal(1, ran.status)
+    assert.matches("0 successes / 1 failure / 0 errors", ran.out)
+    assert.equal(0, sh:run(plain .. " --filter echoes").status)
+  end)
+
   it("says how to get busted", function()
     assert.matches("install lua%-busted", sh:run("env LUA_PATH=/none/?.lua " .. command).err)
   end)
