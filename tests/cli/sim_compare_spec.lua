@@ -16,6 +16,22 @@ describe("./sim compare", function()
     return ran.out, ran.status
   end
 
+  it("takes a measure called redundancy before our figure, also in --merge", function()
+    local script = sh:write("own.lua", shell.read("challenges/echo_1.lua")
+      .. 'node.every(1, function() node.measure("redundancy", 3) end)')
+    local out, status = compare(script .. " --limits redundancy=5 --cost redundancy --json")
+    assert.equal(0, status)
+    local merge = "./sim compare --merge " .. sh:write("own.json", out) .. " --limits redundancy="
+    assert.equal(0, sh:run(merge .. 5).status)
+    assert.matches("over: redundancy\n", sh:run(merge .. 2).out)
+  end)
+
+  it("warns once of an odd graph, and of an argument that a script ignores", function()
+    local ran = sh:run("./sim compare challenges/broadcast_3c.lua challenges/broadcast_3a.lua "
+      .. "--time-limit 2 topology=" .. sh:write("two.lua", 'return { n0 = { "n1" } }'))
+    assert.matches("^[^\n]*3a.lua does not read its arg[^\n]*\n[^\n]*one%-way[^\n]*\n$", ran.err)
+  end)
+
   it("puts scripts and topologies side by side, the cheapest first, in each form", function()
     local arguments = "challenges/broadcast_3b.lua --bin './node \"challenges/broadcast_3d.lua\"' "
       .. "--topology line --topology=total "

@@ -22,6 +22,12 @@ class FrontierTest(PageCase):
         figures = self.all("#frontier tbody tr", "Number(e.cells[1].textContent)")
         self.assertEqual(sorted(figures), figures)
 
+    def test_a_row_names_the_limits_that_it_exceeds(self):
+        self.open(comparison("over", "challenges/broadcast_3e.lua", "window=0.1,3", "--time-limit", "5",
+                             "--limits", "max=1500"))
+        self.assertEqual(["valid, over: max", "valid"],
+                         self.all("#frontier tbody tr", "e.cells[4].textContent"))
+
     def test_it_begins_with_the_winner_and_the_frontier(self):
         self.open(broadcasts())
         self.assertRegex(self.text(".verdict"), r"^broadcast_3e.lua, star\s+The best valid row: 0\.\d+")

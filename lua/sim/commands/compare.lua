@@ -12,6 +12,7 @@ local kinds = require "sim.base.kinds"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local options = require "sim.options"
 local output = require "sim.compare.output"
 local page = require "sim.compare.page"
 local parts = require "sim.store.parts"
@@ -25,6 +26,7 @@ local tables = require "sim.compare.tables"
 local terminal = require "cli.terminal"
 
 local INVALID = 1
+local WARNINGS = 12 -- that are printed
 
 local compare = {
   summary = "compare scripts, topologies and parameters, also under faults",
@@ -107,7 +109,8 @@ local function goal_of(opts)
     { "max", of_task.most } }) do
     local is_given = lists.filter(bounds, function(bound) return bound.name == pair[1] end)[1]
     if pair[2] and not is_given then
-      table.insert(bounds, { name = pair[1], number = pair[2], is_open = true })
+      table.insert(bounds, { name = pair[1], figure = figures.named(pair[1]), number = pair[2],
+        is_open = true })
     end
   end
   return { bounds = bounds, needs_faults = opts.challenge ~= nil or plan.has_own_faults(opts.run),
@@ -117,7 +120,39 @@ end
 -- The figures that --cost and --limits name.
 local function named_figures(goal)
   return lists.append({ goal.cost },
-    lists.map(goal.bounds, function(bound) return figures.named(bound.name) end))
+    lists.map(goal.bounds, function(bound) return bound.figure end))
+end
+
+-- A measure keeps a name that one of our figures got only in a later release.
+local function prefer_measures(opts, goal, has_measure)
+  local function chosen(figure, name)
+    local is_own = name and name == figure.typed and has_measure(name)
+    return is_own and figures.of_measure(name, "mean") or figure
+  end
+  goal.cost = chosen(goal.cost, opts.cost)
+  for _, bound in ipairs(goal.bounds) do
+    bound.figure = chosen(bound.figure, bound.name)
+  end
+end
+
+local function merge(opts, goal)
+  local rows = rows_of.merge(opts)
+  local names = statistics.measure_names(statistics.of_rows(rows))
+  prefer_measures(opts, goal, function(name) return lists.contains(names, name) end)
+  return { rows = rows, goal = goal }
+end
+
+-- Prints the warnings about settings without effect, each once.
+local function warn(outcomes, notes, said)
+  for _, outcome in ipairs(outcomes) do
+    lists.append(notes, outcome.notes or {})
+  end
+  for _, note in ipairs(notes) do
+    if #said < WARNINGS and not lists.contains(said, note) then
+      table.insert(said, note)
+      say(note)
+    end
+  end
 end
 
 -- Runs all tests.
@@ -130,6 +165,10 @@ local function run(opts, goal)
   end
   local outcomes = batch.run(runs,
     { task = "sim.compare.task", seeds = opts.seeds, threads = opts.threads })
+  warn(outcomes, lists.map(runs, options.unread_arguments), lists.append({}, opts.notes))
+  prefer_measures(opts, goal, function(name)
+    return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
+  end)
   local named = named_figures(goal)
   for i, outcome in ipairs(outcomes) do
     outcome.measures = outcome.measures or {}
@@ -190,7 +229,7 @@ function compare.main(opts)
     return nil, "--page shows runs; it does not go with --merge", failure.BAD_OPTIONS
   end
   local goal = goal_of(opts)
-  local result = opts.merge and { rows = rows_of.merge(opts), goal = goal } or run(opts, goal)
+  local result = opts.merge and merge(opts, goal) or run(opts, goal)
   local rows, status = result.rows, 0
   for _, row in ipairs(rows) do
     status = row.plain.valid == "valid" and row.faulty.valid == "valid" and status or INVALID

@@ -13,6 +13,7 @@ local limits = {}
 
 ---@class sim.compare.Bound
 ---@field name string of a figure, as it was written
+---@field figure sim.compare.Figure
 ---@field number number
 ---@field is_floor boolean? the figure must be this or more; otherwise this or less
 ---@field is_open boolean? it must not be this, as in a challenge
@@ -109,9 +110,10 @@ local function number_for(figure, text)
   if figure.unit == "share" then
     return kinds.share(text)
   end
-  local number, hint = kinds.number(figure.measure and -1e15 or 0, 1e15)(text)
+  local may_be_measure = figure.measure or figure.typed
+  local number, hint = kinds.number(may_be_measure and -1e15 or 0, 1e15)(text)
   return number or figure.unit == "bytes" and network.payload(text)
-    or figure.measure and text:find("%%$") and kinds.share(text) or nil, hint
+    or may_be_measure and text:find("%%$") and kinds.share(text) or nil, hint
 end
 
 --- The kind of --limits, see sim.base.kinds. Only the runs show which measures there are.
@@ -130,7 +132,7 @@ function limits.kind(text)
     if not number then
       return nil, hint .. " for " .. name
     end
-    bounds[i] = { name = name, number = number, is_open = not sign:find("="),
+    bounds[i] = { name = name, figure = figure, number = number, is_open = not sign:find("="),
       is_floor = sign:find(">") ~= nil or sign == "=" and figure.is_gain }
   end
   return bounds
@@ -146,29 +148,39 @@ local function why_out(side, allowed)
   return side.valid ~= "valid" and "not valid" or side.defect and "has a defect" or nil
 end
 
+--- The limits that a row exceeds, such as "over: median max".
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
----@return string # "within", or what the row fails
-local function judge(row, goal)
-  local failed, allowed = { over = {}, under = {} }, { misses = false }
+---@return string?
+function limits.missed(row, goal)
+  local failed = { over = {}, under = {} }
   for _, bound in ipairs(goal.bounds) do
-    local figure = figures.named(bound.name)
+    local figure = bound.figure
     local worst = limits.worst(row, figure, goal, bound.is_floor and "min" or "max")
     local margin = worst and estimates.gap(bound.number, worst) * (bound.is_floor and 1 or -1)
-    allowed.misses = allowed.misses or figure.is_gain and bound.is_floor or false
     if not margin or margin < 0 or margin == 0 and bound.is_open then
       table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
     end
   end
+  local texts = lists.map({ "over", "under" }, function(way)
+    return failed[way][1] and way .. ": " .. table.concat(failed[way], " ")
+  end)
+  return texts[1] and table.concat(texts, "; ")
+end
+
+---@param row sim.compare.Row
+---@param goal sim.compare.Goal
+---@return string # "within", or what the row fails
+local function judge(row, goal)
+  local allowed = { misses = lists.find(goal.bounds, function(bound)
+    return bound.figure.is_gain and bound.is_floor
+  end) ~= nil }
   local plain = why_out(row.plain, allowed)
   local faulty = goal.needs_faults and why_out(row.faulty, allowed)
   if plain or faulty then
     return faulty == "not valid" and faulty or plain or faulty --[[@as string]]
   end
-  local texts = lists.map({ "over", "under" }, function(way)
-    return failed[way][1] and way .. ": " .. table.concat(failed[way], " ")
-  end)
-  return texts[1] and table.concat(texts, "; ") or "within"
+  return limits.missed(row, goal) or "within"
 end
 
 -- Whether the seeds fail to show that a row costs more than the best one.

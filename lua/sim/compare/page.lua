@@ -38,7 +38,7 @@ local function limits_of(opts, goal, challenge)
   end
   local by_name = {}
   for _, bound in ipairs(goal.bounds) do
-    by_name[figures.named(bound.name).name] = not bound.is_floor and bound.number or nil
+    by_name[bound.figure.name] = not bound.is_floor and bound.number or nil
   end
   return { { name = opts.challenge or "limits", servers = by_name[goal.cost.name],
     median = by_name.median, most = by_name.max, all = by_name.all } }
@@ -80,6 +80,7 @@ local function point_of(row, name, goal)
   local own = plain.stats.figures
   ---@type table<string, any>
   local point = { kind = "ours", name = name, limits = row.limits, overlaps = row.overlaps,
+    missed = row.limits and limits.missed(row, goal),
     verdict = rows_of.verdict(plain), why = statistics.why_invalid(plain.stats) or plain.defect,
     faults = { servers = faulty.worst.messages, verdict = rows_of.verdict(faulty),
       why = statistics.why_invalid(faulty.stats) or faulty.defect,
@@ -149,7 +150,7 @@ local function study_of(opts, result)
     ofGroup = lists.map(figures.of_group, drawn_figure), cost = result.goal.cost.name,
     measures = means.main_figures(sides),
     bounds = lists.map(result.goal.bounds, function(bound)
-      return { name = figures.named(bound.name).name, number = bound.number }
+      return { name = bound.figure.name, number = bound.number }
     end),
     rows = lists.map(rows_of.by_name(result.rows), function(row)
       return { name = name_of(row, opts, result.workload), series = series_of(row, opts),

@@ -132,7 +132,7 @@ function sweep.notes(args, count, source)
     local words = lists.filter(values, function(value)
       return not tonumber(value) and value ~= "true" and value ~= "false"
     end)
-    if name == "topology" then -- no graph has a comma in its name
+    if name == "topology" or name == "policy" then -- neither has a comma in its name
       return nil
     elseif words[1] or values[1] and source:find("%f[%w_]" .. name .. "%s*=%s*[\"']") then
       return format.clean(("%s is swept, with a row for each value. To pass the string whole, end "

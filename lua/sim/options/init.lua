@@ -79,15 +79,15 @@ local function with_nodes_of_script(opts)
   return description.vary(opts, { nodes = node_ids.kind(text), ["node-count"] = false })
 end
 
+--- A note if a script gets arguments that it has no way to read.
 ---@param opts sim.Description with its program
----@param notes string[]
-local function warn_of_arguments(opts, notes)
+---@return string?
+function options.unread_arguments(opts)
   local args = description.command(opts)
   local script = table.remove(args, 1)
-  local why = script_files.why_unread(script, args, system.read)
-  if why and probe({ script }) then -- the arguments of a spec are for busted
-    table.insert(notes, "warning: " .. why)
-  end
+  local why = opts.engine.is_script and script_files.why_unread(script, args, system.read)
+  local node = why and probe({ script }) -- the arguments of a spec are for busted
+  return node and "warning: " .. why or nil
 end
 
 ---@param opts sim.Description
@@ -105,11 +105,9 @@ local function resolve(opts, command, notes)
     located, own_notes = find(opts, command, {}), {}
   end
   lists.append(notes, own_notes)
-  if located.engine.is_script then
-    warn_of_arguments(located, notes)
-    if not (opts.given.nodes or opts.given["node-count"]) then
-      located = with_nodes_of_script(located)
-    end
+  lists.append(notes, { options.unread_arguments(located) })
+  if located.engine.is_script and not (opts.given.nodes or opts.given["node-count"]) then
+    located = with_nodes_of_script(located)
   end
   options.check(located)
   local late = limits.late_fault(located)

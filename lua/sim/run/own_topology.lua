@@ -14,6 +14,8 @@ local own_topology = {
   UNUSED = "unused topology",
   --- The same for the topology of the script.
   IGNORED = "ignored topology",
+  --- The same when a challenge does not take the latencies of the script's file.
+  LATENCIES = "unused latencies",
 }
 
 --- The graph that the nodes say they use, if it has a name.
@@ -55,7 +57,7 @@ function own_topology.file_with_latencies(opts, cluster)
     or machine.stamp(file.path) == machine.stamp(opts.topology) then
     return nil
   elseif is_challenge(opts) then
-    cluster.warn("unused latencies", file.name,
+    cluster.warn(own_topology.LATENCIES, file.name,
       ("a challenge keeps its own network, so each link takes %g ms"):format(opts.latency))
     return nil
   end
@@ -106,6 +108,17 @@ function own_topology.warning(run)
     end
   end
   return nil
+end
+
+--- The warnings about a script's own graph and options, for a command that shows no others.
+---@param run sim.Run
+---@return string[]
+function own_topology.notes(run)
+  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, "node warnings" }
+  return lists.map(run.warnings, function(warning)
+    return lists.contains(kinds, warning.kind)
+      and ("warning: %s: %s"):format(warning.node, warning.text) or nil
+  end)
 end
 
 return own_topology

@@ -5,7 +5,8 @@
 // (the conditions, for a person), points, limits, published}. The last two are as in
 // sim.options.challenges. A point is {kind ("ours" or "variant"), name, servers, median, most, verdict,
 // faults: {servers, verdict} under faults, broken: the faults that break it, as text}. It may have
-// `all`, the true time to all nodes, and `limits` as in sim.compare.limits. If the group has a
+// `all`, the true time to all nodes, and `limits` as in sim.compare.limits, which is `missed` too if
+// the point exceeds one. If the group has a
 // `cost`, {name, about, unit, isGain}, `servers` is that figure. `axis` is the first latency shown.
 // A point of several seeds has `errors`: half the confidence interval of each figure. `why`, also in
 // `faults`, says why it is not valid; `faults.names` are the faults of that run.
@@ -67,6 +68,7 @@ hearsay.panel({
         return verdict === "valid" ? verdict
           : h("span", { title: why }, h("span", { class: "no" }, verdict), ` ${when}`);
       };
+      const limitsCell = (p) => p.missed && [", ", h("span", { class: "no" }, p.missed)];
       const cheapest = [...points].sort(cheaper);
       const isAtlas = points.some((p) => p.broken !== undefined);
       const figures = table(["solution", cost.name,
@@ -79,7 +81,7 @@ hearsay.panel({
           p.overlaps && `, but not clearly cheaper than ${p.overlaps.length} more`],
         costText(p),
         ...(axis === "all" ? ["all", "most"] : ["median", "most"]).map((name) => ms(p, name)),
-        verdictCell(p)]),
+        [verdictCell(p), ...limitsCell(p) || []]]),
       `${title}: all points, the cheapest first`, [0, 4]);
       const rows = new Map([...figures.querySelectorAll("tbody tr")].map((row, i) =>
         [cheapest[i], row]));
