@@ -110,7 +110,7 @@ static long tell_change(const struct thread *t, const struct wait *w, struct pro
                                                                                   : child->id;
 }
 
-static int has_news(const struct wait *w, const struct process *child)
+static int has_changed(const struct wait *w, const struct process *child)
 {
   if (child->has_ended)
     return w->options & WEXITED;
@@ -129,7 +129,7 @@ long call_wait(struct thread *t)
   for (struct process *p = node.processes; p != NULL; p = p->next)
     if (p->parent == t->process && processes_is_meant(t, w.id, p)) {
       has_child = 1;
-      oldest = has_news(&w, p) ? p : oldest;
+      oldest = has_changed(&w, p) ? p : oldest;
     }
   if (!has_child)
     return -ECHILD;

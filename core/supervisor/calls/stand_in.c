@@ -58,7 +58,7 @@ int stand_in_is_closed(struct stand_in *s)
 void stand_in_add(const struct stand_in *s, int64_t count)
 {
   (void)!write(s->copy, &count, sizeof count);
-  node.has_news = 1;
+  node.must_poll = 1;
 }
 
 int stand_in_is_ready(const struct stand_in *s)

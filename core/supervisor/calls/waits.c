@@ -105,19 +105,19 @@ long wait_for_signals(struct thread *t, uint64_t wanted)
 }
 
 /* A thread that takes tiny sleeps in a row is polling. They grow to 6 ms. */
-static void lengthen_nap(struct thread *t)
+static void lengthen_short_sleep(struct thread *t)
 {
-  enum { FREE_NAPS = 1, MAX_SHIFT = 7 };
+  enum { FREE_SLEEPS = 1, MAX_SHIFT = 7 };
   if (t->is_retry || t->deadline - node.clock->now >= 2 * SLACK)
     return;
-  if (monitor_is_nap(t, t->deadline - SLACK - node.clock->now)) {
-    t->deadline += monitor_take_nap(t);
+  if (monitor_is_short_sleep(t, t->deadline - SLACK - node.clock->now)) {
+    t->deadline += monitor_count_sleep(t);
     shortcuts_offer(t);
     return;
   }
-  if (t->naps <= FREE_NAPS + MAX_SHIFT)
-    t->naps++;
-  const int shift = 3 * (t->naps - FREE_NAPS);
+  if (t->short_sleeps <= FREE_SLEEPS + MAX_SHIFT)
+    t->short_sleeps++;
+  const int shift = 3 * (t->short_sleeps - FREE_SLEEPS);
   if (shift > 0)
     t->deadline += SLACK << (shift < MAX_SHIFT ? shift : MAX_SHIFT);
 }
@@ -136,7 +136,7 @@ long call_sleep(struct thread *t)
     wait_read_timeout(t, times[0], 1, is_absolute ? (int)t->args[0] : WAIT_RELATIVE);
   if (error != 0)
     return error;
-  lengthen_nap(t);
+  lengthen_short_sleep(t);
   const long result = wait_or(t, 0, -EINTR);
   if (result == -EINTR && !is_absolute)
     wait_write_rest(t, times[1], 1);

@@ -157,7 +157,7 @@ long call_copy(struct thread *t)
   if (S_ISCHR(c.from.file.st_mode)) /* it might be real random bits; programs then read it */
     return -EINVAL;
   const int is_short = t->number != SYS_sendfile && t->number != SYS_copy_file_range;
-  node.has_news = 1;
+  node.must_poll = 1;
   do {
     n = copy_piece(t, &c);
     t->moved += n > 0 ? (size_t)n : 0;

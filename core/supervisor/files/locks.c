@@ -40,7 +40,7 @@ long call_flock(struct thread *t)
   if (!(how & LOCK_UN))
     make_own(t, !(how & LOCK_NB));
   const int copy = descriptors_watch(t, (int)t->args[0], 0);
-  node.has_news = 1;
+  node.must_poll = 1;
   if (flock(copy, how | LOCK_NB) == 0) /* the lock belongs to the open file, which we share */
     return 0;
   if (errno != EWOULDBLOCK)
@@ -71,6 +71,6 @@ long call_fcntl(struct thread *t)
   make_own(t, 1);
   const long result = inject_call(
     t, SYS_fcntl, (long[6]){t->args[0], command == F_SETLKW ? F_SETLK : F_OFD_SETLK, t->args[2]});
-  node.has_news = 1;
+  node.must_poll = 1;
   return result == -EAGAIN ? wait_for_lock(t) : result;
 }

@@ -223,7 +223,7 @@ long call_connect(struct thread *t)
   const struct sockaddr_un name = real_name(b);
   const long args[6] = {t->args[0], shared_pages_lend_at(0, &name, sizeof name), sizeof name};
   const long result = streams_try(t, copy, SYS_connect, args);
-  node.has_news = 1;
+  node.must_poll = 1;
   if (result != -EAGAIN || !streams_may_wait(t, copy))
     return result;
   descriptors_await_change(t); /* its backlog is full */

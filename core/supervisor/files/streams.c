@@ -86,7 +86,7 @@ static long write_piece(const struct thread *t, int copy, struct iovec from)
 static long move(struct thread *t, int copy, const struct buffers *b, size_t wanted, int is_read)
 {
   long n = 1;
-  node.has_news = 1;
+  node.must_poll = 1;
   if (t->moved == 0) {
     n = streams_try(t, copy, t->number, t->args);
     if (n <= 0 && n != -EAGAIN)
@@ -140,7 +140,7 @@ long streams_read(struct thread *t, int copy, int is_socket)
 long streams_write(struct thread *t, int copy, int is_socket)
 {
   struct buffers b;
-  node.has_news = 1;
+  node.must_poll = 1;
   if (buffers_of_call(t, &b) != 0 ||
       (!is_socket && b.total <= PIPE_BUF && descriptors_ready(t) > 0))
     return CALL_KERNEL;

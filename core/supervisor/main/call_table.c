@@ -314,7 +314,7 @@ long call_try(struct thread *t)
   long (*const handler)(struct thread *) = find(t->number)->handler;
   if (handler != call_sleep && handler != call_clock && handler != call_machine &&
       handler != call_kill && handler != call_id)
-    t->naps = 0;
+    t->short_sleeps = 0;
   const long result = node.is_server ? socket_calls_try(t) : CALL_NOT_NETWORK;
   if (result != CALL_NOT_NETWORK)
     return result;

@@ -73,7 +73,7 @@ int64_t run_threads(int64_t now, struct slice input)
     node.clock->now = now;
   if (input.length > 0)
     schedule_take_input(input);
-  node.has_news = 1;
+  node.must_poll = 1;
   while (!threads_are_done()) {
     const int64_t next_timer = timers_fire();
     struct thread *t = node.current = schedule_choose();
@@ -86,7 +86,7 @@ int64_t run_threads(int64_t now, struct slice input)
       continue;
     }
     net_pump();
-    if (node.has_news)
+    if (node.must_poll)
       continue;
     const int64_t next_socket = net_due();
     const int64_t next =

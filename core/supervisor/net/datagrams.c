@@ -25,10 +25,10 @@ void datagrams_take(const struct segment *g)
     if (s == NULL || s->state == SOCK_DEAD || s->peer_ip != g->src_ip || s->peer_port != g->port)
       return;
     s->error = ECONNREFUSED;
-    pair_ring(s);
+    pair_set_readable(s);
   } else if (s != NULL && s->queue.bytes < MAX_QUEUED_BYTES) {
     segment_push(&s->queue, g);
-    pair_ring(s);
+    pair_set_readable(s);
   } else if (s == NULL && g->src_id != 0) {
     segment_send(&(struct segment){.kind = SEGMENT_REFUSED,
                                    .src_ip = g->dest_ip,
@@ -150,6 +150,6 @@ long datagrams_receive(struct thread *t, struct sock *s, int copy)
   if (!(flags & MSG_PEEK))
     free(segment_pop(&s->queue));
   if (s->queue.first == NULL && !s->is_read_shut)
-    pair_hush(s, copy);
+    pair_clear_readable(s, copy);
   return error != 0 ? error : (long)(flags & MSG_TRUNC ? length : count);
 }

@@ -26,7 +26,7 @@ static void begin(struct sock *s, enum sock_state state)
 
 void handshake_begin(struct sock *s, int copy)
 {
-  pair_plug(copy);
+  pair_block_writes(copy);
   begin(s, SOCK_CONNECTING);
 }
 
@@ -84,9 +84,9 @@ void handshake_finish(struct sock *s, const struct segment *g)
   s->retry_at = NEVER;
   if (s->is_passive) {
     s->ticket = ++tickets;
-    pair_ring(s->listener);
+    pair_set_readable(s->listener);
   } else {
-    pair_unplug(s);
+    pair_allow_writes(s);
   }
 }
 

@@ -74,7 +74,7 @@ void inflow_deliver(struct sock *s)
                       : 0;
   if (n > 0) {
     bytes_consume(&in->bytes, (size_t)n);
-    node.has_news = 1;
+    node.must_poll = 1;
   }
   if (s->state == SOCK_OPEN && connection_limit(s) - in->told_limit >= CONNECTION_WINDOW / 2)
     plan_ack(s, 1);
@@ -84,6 +84,6 @@ void inflow_deliver(struct sock *s)
     pair_close(s);
   } else if (in->has_fin && !in->is_fin_told) {
     (void)shutdown(s->ours, s->is_write_shut ? SHUT_RDWR : SHUT_WR);
-    in->is_fin_told = node.has_news = 1;
+    in->is_fin_told = node.must_poll = 1;
   }
 }

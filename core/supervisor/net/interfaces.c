@@ -106,7 +106,7 @@ int interfaces_answer(struct sock *s, struct slice request)
        index++)
     reply(s, head, is_links ? RTM_NEWLINK : RTM_NEWADDR, index);
   reply(s, head, NLMSG_DONE, 0);
-  pair_ring(s);
+  pair_set_readable(s);
   return 0;
 }
 

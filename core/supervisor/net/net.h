@@ -15,7 +15,7 @@ void net_reset(int is_new_run);
 int net_take(struct slice line);
 
 /* Sends what the program has written, passes on what has arrived, and runs the timers. It sets
- * node.has_news if a descriptor may have become ready. */
+ * node.must_poll if a descriptor may have become ready. */
 void net_pump(void);
 
 /* When net_pump must run again. */

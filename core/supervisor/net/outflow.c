@@ -27,7 +27,7 @@ void outflow_collect(struct sock *s, int takes_all)
     o->bytes.length -= PIECE_BYTES - (n > 0 ? (size_t)n : 0);
     o->has_ended |= n == 0;
     s->has_unread = n > 0;
-    node.has_news |= n > 0; /* a writer may have waited for room */
+    node.must_poll |= n > 0; /* a writer may have waited for room */
   }
 }
 

@@ -14,10 +14,10 @@
 
 enum {
   BUFFER_BYTES = 100 << 10, /* the same on any machine. The kernel doubles it */
-  PLUG_BYTES = 60 << 10     /* a Unix socket is writable up to a quarter of its buffer */
+  FILLER_BYTES = 60 << 10   /* a Unix socket is writable up to a quarter of its buffer */
 };
 
-static char plug[PLUG_BYTES];
+static char filler[FILLER_BYTES];
 static int hang_ups = -1; /* an epoll of our ends */
 
 /* Returns 0, or -1 with errno. */
@@ -59,7 +59,7 @@ long pair_open(struct thread *t, struct sock *s, long flags)
 
 /* A Unix socket has an error if its peer was closed with unread bytes. So we write one from the
  * program's end, if that is still where it was last used. */
-static void plant_error(const struct sock *s)
+static void raise_error(const struct sock *s)
 {
   const struct process *p = node_process(s->user);
   const int copy = p != NULL && !p->has_ended ? tracee_copy_fd(p, s->user_fd) : -1;
@@ -76,47 +76,47 @@ void pair_close(struct sock *s)
   if (s->ours < 0)
     return;
   if (s->error != 0)
-    plant_error(s);
+    raise_error(s);
   (void)close(s->ours);
   s->ours = -1;
-  node.has_news = 1;
+  node.must_poll = 1;
 }
 
 int pair_take_error(struct sock *s, int copy)
 {
   const int error = s->error;
-  int planted;
-  (void)getsockopt(copy, SOL_SOCKET, SO_ERROR, &planted, &(socklen_t){sizeof planted});
+  int raised;
+  (void)getsockopt(copy, SOL_SOCKET, SO_ERROR, &raised, &(socklen_t){sizeof raised});
   s->error = 0;
   if (s->type == SOCK_IS_UDP && s->queue.first == NULL)
-    pair_hush(s, copy);
+    pair_clear_readable(s, copy);
   return error;
 }
 
-void pair_ring(struct sock *s)
+void pair_set_readable(struct sock *s)
 {
-  if (!s->has_rung)
+  if (!s->is_readable)
     (void)send(s->ours, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
-  s->has_rung = node.has_news = 1;
+  s->is_readable = node.must_poll = 1;
 }
 
-void pair_hush(struct sock *s, int copy)
+void pair_clear_readable(struct sock *s, int copy)
 {
-  char bell;
-  if (s->has_rung)
-    (void)recv(copy, &bell, 1, MSG_DONTWAIT);
-  s->has_rung = 0;
+  char marker;
+  if (s->is_readable)
+    (void)recv(copy, &marker, 1, MSG_DONTWAIT);
+  s->is_readable = 0;
 }
 
-void pair_plug(int copy)
+void pair_block_writes(int copy)
 {
-  (void)send(copy, plug, sizeof plug, MSG_DONTWAIT | MSG_NOSIGNAL);
+  (void)send(copy, filler, sizeof filler, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-void pair_unplug(const struct sock *s)
+void pair_allow_writes(const struct sock *s)
 {
-  (void)recv(s->ours, plug, sizeof plug, MSG_DONTWAIT);
-  node.has_news = 1;
+  (void)recv(s->ours, filler, sizeof filler, MSG_DONTWAIT);
+  node.must_poll = 1;
 }
 
 void pair_look_for_hang_ups(void)

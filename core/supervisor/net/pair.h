@@ -18,12 +18,12 @@ void pair_close(struct sock *s);
 int pair_take_error(struct sock *s, int copy);
 
 /* Makes the program's end readable, and undoes that. */
-void pair_ring(struct sock *s);
-void pair_hush(struct sock *s, int copy);
+void pair_set_readable(struct sock *s);
+void pair_clear_readable(struct sock *s, int copy);
 
 /* Makes it unwritable, and undoes that. */
-void pair_plug(int copy);
-void pair_unplug(const struct sock *s);
+void pair_block_writes(int copy);
+void pair_allow_writes(const struct sock *s);
 
 /* Sets `hang_up` of the sockets that the program has closed. */
 void pair_look_for_hang_ups(void);

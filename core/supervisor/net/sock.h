@@ -58,7 +58,7 @@ struct sock {
   int ours;            /* -1 before accept, and when the pair is closed */
   ino_t inode;         /* of the program's end; 0 before accept */
   int user, user_fd;   /* the process and descriptor of the program's last call */
-  int has_rung;        /* the program's end has a byte that makes it readable */
+  int is_readable;     /* the program's end has a byte that makes it readable */
   int has_unread;      /* our end may have bytes, or the end of the stream */
   uint32_t hang_up;    /* EPOLLHUP and EPOLLERR, once our end has them */
   int is_closed;       /* by the program */

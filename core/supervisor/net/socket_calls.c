@@ -97,7 +97,7 @@ static long shut_down(struct thread *t, struct sock *s, int copy)
   s->is_write_shut |= how != SHUT_RD;
   s->is_read_shut |= how != SHUT_WR;
   if (s->is_read_shut)
-    pair_ring(s);
+    pair_set_readable(s);
   return s->peer_ip != 0 ? 0 : -ENOTCONN;
 }
 

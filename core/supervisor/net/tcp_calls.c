@@ -34,7 +34,7 @@ long tcp_calls_listen(const struct thread *t, struct sock *s, int copy)
   if (s->state == SOCK_FRESH) {
     if (ports_assign(s) != 0 || ports_is_taken(s, s->ip, s->port))
       return -EADDRINUSE;
-    pair_plug(copy);
+    pair_block_writes(copy);
   }
   s->state = SOCK_LISTENING;
   s->backlog = (unsigned)t->args[1] < MAX_BACKLOG ? (int)t->args[1] : MAX_BACKLOG;
@@ -55,7 +55,7 @@ long tcp_calls_accept(struct thread *t, struct sock *listener, int copy)
   s->listener = NULL;
   t->spins = 0;
   if (handshake_first_waiting(listener) == NULL)
-    pair_hush(listener, copy);
+    pair_clear_readable(listener, copy);
   inflow_deliver(s);
   (void)addresses_write(t, s, t->args[1], t->args[2], (struct address){s->peer_ip, s->peer_port});
   return fd;
@@ -138,7 +138,7 @@ long tcp_calls_shutdown(struct thread *t, struct sock *s, int copy)
   /* The pair stays open for writing as long as it can, or pair_close could not give it an error. */
   if (s->is_read_shut || s->in.is_fin_told)
     (void)shutdown(copy, s->is_write_shut ? SHUT_RDWR : SHUT_RD);
-  node.has_news = 1;
+  node.must_poll = 1;
   return 0;
 }
 

@@ -5,31 +5,31 @@
 #include <limits.h>
 #include <sys/syscall.h>
 
-#define LONG_NAP (10 * MS)
+#define LONG_SLEEP (10 * MS)
 #define PATIENCE (2 * MS)
 
-enum { SHORT_NAPS = 2 };
+enum { SHORT_SLEEPS = 2 };
 
-int monitor_is_nap(const struct thread *t, int64_t ns)
+int monitor_is_short_sleep(const struct thread *t, int64_t ns)
 {
-  return t->number == SYS_nanosleep && ns == PROCESSOR_NAP_NS && t->id != t->process->id;
+  return t->number == SYS_nanosleep && ns == PROCESSOR_SLEEP_NS && t->id != t->process->id;
 }
 
-int64_t monitor_take_nap(struct thread *t)
+int64_t monitor_count_sleep(struct thread *t)
 {
   t->is_monitor = 1;
-  t->naps = t->naps < SHORT_NAPS ? t->naps + 1 : 0;
-  return t->naps == 0 ? LONG_NAP : 0;
+  t->short_sleeps = t->short_sleeps < SHORT_SLEEPS ? t->short_sleeps + 1 : 0;
+  return t->short_sleeps == 0 ? LONG_SLEEP : 0;
 }
 
-int monitor_short_naps(const struct thread *t)
+int monitor_sleeps_left(const struct thread *t)
 {
-  return t->is_monitor && t->naps < SHORT_NAPS ? SHORT_NAPS - t->naps : 0;
+  return t->is_monitor && t->short_sleeps < SHORT_SLEEPS ? SHORT_SLEEPS - t->short_sleeps : 0;
 }
 
 int64_t monitor_patience(const struct thread *t)
 {
-  return t->is_monitor && t->is_parked && t->naps == 0 ? PATIENCE : 0;
+  return t->is_monitor && t->is_parked && t->short_sleeps == 0 ? PATIENCE : 0;
 }
 
 int monitor_epoll_ms(const struct thread *t, int ms)

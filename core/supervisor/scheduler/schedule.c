@@ -126,14 +126,14 @@ void schedule_note_rest(void)
 /* --- choosing ----------------------------------------------------------- */
 
 /* Gives the program its input, and wakes the threads whose descriptors are ready. */
-static void look_for_news(void)
+static void poll_descriptors(void)
 {
   if (node.input.length > 0) {
     const ssize_t n = write(node.input_fd, node.input.data, node.input.length);
     bytes_consume(&node.input, n > 0 ? (size_t)n : 0);
   }
   descriptors_wake();
-  node.has_news = 0;
+  node.must_poll = 0;
 }
 
 static int64_t ready_at(const struct thread *t)
@@ -169,10 +169,10 @@ struct thread *schedule_choose(void)
   may_switch = 0;
   if (can_go_on && !(has_chance && one_in(SWITCHES)))
     return node.current;
-  struct thread *t = node.has_news ? NULL : draw_ready(can_go_on);
+  struct thread *t = node.must_poll ? NULL : draw_ready(can_go_on);
   if (t != NULL)
     return t;
-  look_for_news(); /* even without news: closing a pipe is no stop */
+  poll_descriptors(); /* even without must_poll: closing a pipe is no stop */
   return draw_ready(can_go_on);
 }
 
@@ -181,7 +181,7 @@ int schedule_is_alone(const struct thread *t)
   for (int i = 0; i < node.thread_count; i++)
     if (node.threads[i] != t && is_ready(node.threads[i]))
       return 0;
-  return !node.has_news;
+  return !node.must_poll;
 }
 
 int64_t schedule_first_ready_at(int64_t latest)

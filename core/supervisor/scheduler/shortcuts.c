@@ -15,7 +15,7 @@ static struct shortcuts *shared(void)
 }
 
 static int waiter_ids[SHORTCUTS_WAITERS]; /* of the threads in shared()->waiters */
-static int naps;                          /* that shared()->naps began with */
+static int short_sleeps;                  /* that shared()->short_sleeps began with */
 
 /* Lists the futexes at which the threads of a process wait. Returns 0 if they are too many. */
 static int list_waiters(struct shortcuts *s, const struct process *p)
@@ -54,7 +54,8 @@ void shortcuts_open(const struct thread *t)
       node.calls[SYS_signalfd4] + node.calls[SYS_timerfd_create] == 0 ? SHORTCUTS_POLLS : 0;
     memcpy(s->quick_reads, t->process->quick_reads, sizeof s->quick_reads);
   }
-  s->naps = naps = monitor_short_naps(t) > 0 && schedule_is_alone(t) ? monitor_short_naps(t) : 0;
+  s->short_sleeps = short_sleeps =
+    monitor_sleeps_left(t) > 0 && schedule_is_alone(t) ? monitor_sleeps_left(t) : 0;
 }
 
 /* A stray pointer of the program may have changed the counts, so they are checked. */
@@ -71,9 +72,9 @@ long shortcuts_collect(void)
     if (count > 0 && count <= SHORTCUTS_OUTPUT_BYTES)
       memcpy(node_extend(&node.output[i], count), s->output[i], count);
   }
-  if (node.current != NULL && s->naps >= 0 && s->naps < naps)
-    node.current->naps += naps - (int)s->naps;
-  naps = 0;
+  if (node.current != NULL && s->short_sleeps >= 0 && s->short_sleeps < short_sleeps)
+    node.current->short_sleeps += short_sleeps - (int)s->short_sleeps;
+  short_sleeps = 0;
   s->woken = s->output_bytes[0] = s->output_bytes[1] = 0;
   return s->budget >= 0 && s->budget <= SHORTCUTS_BUDGET ? SHORTCUTS_BUDGET - s->budget : 0;
 }

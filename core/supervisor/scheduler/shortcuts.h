@@ -1,5 +1,5 @@
 /* shortcuts.h - frequent calls that need no stop: getpid, gettid, waking a futex, writing to stdout
- * or stderr, and the naps of monitor.h. They are about half of all calls.
+ * or stderr, and the sleeps of monitor.h. They are about half of all calls.
  *
  * When such a call stops a thread for the first time, we patch the instruction before it with a jump
  * to our code in the shared pages, as the debugger rr does. That code answers from struct shortcuts,

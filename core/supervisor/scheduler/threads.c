@@ -144,7 +144,7 @@ static void leave_memory(struct process *p)
     if (t->process == p && (p->has_ended || t != node.current))
       remove_thread(t);
   }
-  node.has_news = 1;
+  node.must_poll = 1;
 }
 
 /* Tells the relatives of a process that has ended. Its children may have asked for a signal. */

@@ -118,7 +118,7 @@ struct thread {
   int64_t stalled_until; /* it gets no processor before */
   int is_awaiting_input; /* the next message ends that stall */
   int spins;             /* calls in a row that found nothing to do */
-  int naps;              /* tiny sleeps in a row */
+  int short_sleeps;      /* tiny sleeps in a row */
   int is_monitor;        /* of Go's runtime: see scheduler/monitor.h */
 
   struct spin spin;
@@ -142,7 +142,7 @@ struct node {
   int root_status;    /* as waitpid gave it */
   uint64_t tries;     /* how often we have tried a call */
   uint64_t resumes;   /* how often we have let a thread run */
-  int has_news;       /* a descriptor may have become ready */
+  int must_poll;      /* a descriptor may have become ready */
   uint64_t stalls;    /* see struct turn_head */
   int64_t sync_time;  /* of its disk */
   struct rng choices; /* of the scheduler */

@@ -17,7 +17,7 @@ enum {
 
 enum { SHORTCUTS_BUDGET = 64, SHORTCUTS_WAITERS = 64, SHORTCUTS_OUTPUT_BYTES = 4096 };
 enum { SHORTCUTS_POLLS = 8 }; /* epoll without a time-out needs no stop */
-enum { PROCESSOR_NAP_NS = 20000 };
+enum { PROCESSOR_SLEEP_NS = 20000 };
 
 /* What our code in the program reads and notes in place of a stop: see
  * scheduler/shortcuts.h. */
@@ -30,7 +30,8 @@ struct shortcuts {
   uint64_t output_bytes[2];
   long waiters[SHORTCUTS_WAITERS]; /* the futexes at which threads wait, oldest first; then 0 */
   char output[2][SHORTCUTS_OUTPUT_BYTES];
-  int64_t naps; /* how many of PROCESSOR_NAP_NS the thread may take, unless it has woken another */
+  int64_t
+    short_sleeps; /* how many of PROCESSOR_SLEEP_NS the thread may take, unless it has woken another */
   uint64_t quick_reads[NODE_QUICK_FDS / 64]; /* see struct process */
 };
 
