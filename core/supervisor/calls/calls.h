@@ -42,6 +42,9 @@ long wait_masked(struct thread *t, long mask);
 /* The same for a call that waits for some signals. Returns CALL_KERNEL once one is there. */
 long wait_for_signals(struct thread *t, uint64_t wanted);
 
+/* Counts a request of a batch as done. The next one waits as a new call would. */
+void wait_next_request(struct thread *t);
+
 long call_sleep(struct thread *t);
 
 /* --- futex.c ------------------------------------------------------------ */

@@ -1,6 +1,7 @@
 /* Time-outs and sleeps, and the signals that interrupt them. */
 #include "supervisor/calls/calls.h"
 
+#include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/monitor.h"
 #include "supervisor/scheduler/schedule.h"
 #include "supervisor/scheduler/shortcuts.h"
@@ -102,6 +103,15 @@ long wait_for_signals(struct thread *t, uint64_t wanted)
 {
   t->is_signalled = 1;
   return has_signal(t, NULL, wanted) ? CALL_KERNEL : park_or(t, -EAGAIN);
+}
+
+void wait_next_request(struct thread *t)
+{
+  descriptors_forget(t);
+  t->batch.done++;
+  t->is_retry = 0;
+  t->moved = 0;
+  t->deadline = NEVER;
 }
 
 /* A thread that takes tiny sleeps in a row is polling. They grow to 6 ms. */

@@ -1,29 +1,32 @@
-/* files.h - the handlers of system calls about files, pipes and sockets. calls/calls.h says
+/* files.h - the handlers of system calls about files and pipes. calls/calls.h says
  * what a handler returns. */
 #ifndef HEARSAY_SUPERVISOR_FILES_FILES_H
 #define HEARSAY_SUPERVISOR_FILES_FILES_H
 
 #include "supervisor/calls/calls.h"
 #include "supervisor/files/place.h"
+#include "supervisor/requests/copying.h"
+#include "supervisor/requests/transfer.h"
+#include "supervisor/scheduler/descriptors.h"
 
-/* --- transfer.c: reads and writes --------------------------------------- */
+/* --- io.c: reads and writes --------------------------------------------- */
 
 /* 0 for the node's stdout, 1 for its stderr, and -1 for any other file. */
-int transfer_stream_of(const struct stat *file);
+int io_stream_of(const struct stat *file);
 
 /* Makes one of these longer, and returns the new bytes. */
-char *transfer_extend_output(int stream, size_t count);
+char *io_extend_output(int stream, size_t count);
 
-long call_read(struct thread *t);
-long call_write(struct thread *t);
+long io_read(struct thread *t, const struct transfer *x, const struct descriptor *d);
+long io_write(struct thread *t, const struct transfer *x, const struct descriptor *d);
 long call_close(struct thread *t);
 
 /* --- storage.c: the bytes of the node's own files ----------------------- */
 
-/* The handler of a write to a regular file. `copy` is our copy of its descriptor. */
-long storage_write(struct thread *t, int copy, const struct stat *file);
+/* The handler of a write to a regular file. */
+long storage_write(struct thread *t, const struct transfer *x, const struct descriptor *d);
 
-/* Prepares a write that we make through such a copy. Returns 0, or -errno. */
+/* Prepares a write that we make through our copy of a descriptor. Returns 0, or -errno. */
 int storage_prepare(int copy, off_t at, size_t count);
 
 /* Ends a call that has so written t->moved bytes. It waits for the disk if the file has O_DSYNC. */
@@ -45,25 +48,14 @@ long call_sync(struct thread *t);
 
 /* --- copies.c and locks.c ----------------------------------------------- */
 
-long call_copy(struct thread *t);
+/* The thread watches the two descriptors of the request, and no others. */
+long copies_run(struct thread *t, struct copying *c);
+
 long call_flock(struct thread *t);
-long call_fcntl(struct thread *t);
 
-/* --- sockets.c ---------------------------------------------------------- */
-
-/* Forgets the sockets of the last start. Their files stay, as after a crash. */
-void sockets_reset(void);
-
-/* Returns 0 if the thread's call may write to a socket, or -errno. */
-int sockets_check_send(const struct thread *t);
-
-long call_socket(struct thread *t);
-long call_bind(struct thread *t);
-long call_connect(struct thread *t);
-long call_listen(struct thread *t);
-long call_accept(struct thread *t);
-long call_socket_name(struct thread *t);
-long call_socket_option(struct thread *t);
+/* The commands of fcntl that ask for the holder of a lock, and that wait for one. */
+long locks_tell_holder(struct thread *t, int fd, int command, long lock_at);
+long locks_wait(struct thread *t, int fd, int command, long lock_at);
 
 /* --- lookups.c: calls that open files or look at them ------------------- */
 

@@ -8,7 +8,6 @@
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/schedule.h"
 #include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
@@ -17,10 +16,10 @@
 #include <sys/syscall.h>
 
 /* A lock on a real file would reach other nodes, and other runs. */
-static void make_own(struct thread *t, int would_wait)
+static void make_own(struct thread *t, int fd, int would_wait)
 {
   struct place p;
-  if (t->is_retry || place_of_fd(t, t->args[0], &p) != 0 || place_is_special(&p) ||
+  if (t->is_retry || place_of_fd(t, fd, &p) != 0 || place_is_special(&p) ||
       place_own(t, &p, 0) != 0)
     return;
   if (would_wait)
@@ -36,10 +35,10 @@ static long wait_for_lock(struct thread *t)
 
 long call_flock(struct thread *t)
 {
-  const int how = (int)t->args[1];
+  const int fd = (int)t->args[0], how = (int)t->args[1];
   if (!(how & LOCK_UN))
-    make_own(t, !(how & LOCK_NB));
-  const int copy = descriptors_watch(t, (int)t->args[0], 0);
+    make_own(t, fd, !(how & LOCK_NB));
+  const int copy = descriptors_watch(t, fd, 0);
   node.must_poll = 1;
   if (flock(copy, how | LOCK_NB) == 0) /* the lock belongs to the open file, which we share */
     return 0;
@@ -51,26 +50,21 @@ long call_flock(struct thread *t)
   return -EWOULDBLOCK;
 }
 
-static long tell_holder(struct thread *t)
+long locks_tell_holder(struct thread *t, int fd, int command, long lock_at)
 {
-  const long at = t->args[2] + (long)offsetof(struct flock, l_pid);
-  const long result = inject_call(t, SYS_fcntl, t->args);
+  const long at = lock_at + (long)offsetof(struct flock, l_pid);
+  const long result = inject_call(t, SYS_fcntl, (long[6]){fd, command, lock_at});
   pid_t pid;
   if (result == 0 && tracee_peek(t, at, &pid, sizeof pid) == 0 && node_id_of(pid) != 0)
     (void)tracee_poke(t, at, &(pid_t){node_id_of(pid)}, sizeof pid);
   return result;
 }
 
-long call_fcntl(struct thread *t)
+long locks_wait(struct thread *t, int fd, int command, long lock_at)
 {
-  const int command = (int)t->args[1];
-  if (command == F_GETLK || command == F_OFD_GETLK)
-    return tell_holder(t);
-  if (command != F_SETLKW && command != F_OFD_SETLKW)
-    return notes_refuse(EINVAL, "called fcntl to get signals from a descriptor");
-  make_own(t, 1);
-  const long result = inject_call(
-    t, SYS_fcntl, (long[6]){t->args[0], command == F_SETLKW ? F_SETLK : F_OFD_SETLK, t->args[2]});
+  make_own(t, fd, 1);
+  const long result =
+    inject_call(t, SYS_fcntl, (long[6]){fd, command == F_SETLKW ? F_SETLK : F_OFD_SETLK, lock_at});
   node.must_poll = 1;
   return result == -EAGAIN ? wait_for_lock(t) : result;
 }

@@ -1,7 +1,6 @@
 /* Calls that change the bytes of the node's own files, or sync them. */
 #include "supervisor/files/files.h"
 
-#include "supervisor/files/buffers.h"
 #include "supervisor/files/place.h"
 #include "supervisor/files/touched.h"
 #include "supervisor/files/unsynced.h"
@@ -163,22 +162,21 @@ long storage_end_write(struct thread *t, int copy)
   return own != NULL ? begin_sync(t, own) : (long)t->moved;
 }
 
-long storage_write(struct thread *t, int copy, const struct stat *file)
+long storage_write(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
-  struct buffers b;
-  struct content *own = tree_content_of(file);
-  const int flags = fcntl(copy, F_GETFL), wishes = t->number == SYS_pwritev2 ? (int)t->args[5] : 0;
-  if (own == NULL || (flags & O_ACCMODE) == O_RDONLY || buffers_of_call(t, &b) != 0 || b.total == 0)
+  struct content *own = tree_content_of(&d->file);
+  const int flags = fcntl(d->copy, F_GETFL);
+  if (own == NULL || (flags & O_ACCMODE) == O_RDONLY || x->buffers.total == 0)
     return CALL_KERNEL;
-  off_t at = t->args[3];
-  if (flags & O_APPEND || wishes & RWF_APPEND)
-    at = file->st_size;
-  else if (t->number == SYS_write || t->number == SYS_writev || at == -1)
-    at = lseek(copy, 0, SEEK_CUR);
-  const int error = prepare_write(own, file, at, b.total);
-  if (error != 0 || !(flags & O_DSYNC || wishes & (RWF_DSYNC | RWF_SYNC)))
+  off_t at = x->offset;
+  if (flags & O_APPEND || x->file_flags & RWF_APPEND)
+    at = d->file.st_size;
+  else if (at == TRANSFER_AT_POSITION)
+    at = lseek(d->copy, 0, SEEK_CUR);
+  const int error = prepare_write(own, &d->file, at, x->buffers.total);
+  if (error != 0 || !(flags & O_DSYNC || x->file_flags & (RWF_DSYNC | RWF_SYNC)))
     return error != 0 ? error : CALL_KERNEL;
-  const long written = inject_call(t, t->number, t->args);
+  const long written = transfer_complete(t, x, CALL_KERNEL);
   if (written < 0)
     return written;
   t->moved = (size_t)written;

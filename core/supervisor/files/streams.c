@@ -1,7 +1,6 @@
 #include "supervisor/files/streams.h"
 
 #include "supervisor/calls/calls.h"
-#include "supervisor/files/buffers.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/schedule.h"
 #include "supervisor/tracee/inject.h"
@@ -10,18 +9,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 
 static char piece[64 << 10];
-
-long streams_flags(const struct thread *t)
-{
-  if (t->number == SYS_sendto || t->number == SYS_recvfrom)
-    return t->args[3];
-  return t->number == SYS_sendmsg || t->number == SYS_recvmsg ? t->args[2] : 0;
-}
 
 static int option_of(int socket, int name)
 {
@@ -30,9 +21,9 @@ static int option_of(int socket, int name)
   return value;
 }
 
-int streams_may_wait(const struct thread *t, int copy)
+int streams_may_wait(int copy, int flags)
 {
-  return !(streams_flags(t) & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
+  return !(flags & MSG_DONTWAIT) && !(fcntl(copy, F_GETFL) & O_NONBLOCK);
 }
 
 long streams_wait(struct thread *t, int copy, int timeout_option)
@@ -47,9 +38,9 @@ long streams_wait(struct thread *t, int copy, int timeout_option)
   return wait_or(t, -EAGAIN, t->deadline != NEVER ? -EINTR : CALL_RESTART);
 }
 
-long streams_await_input(struct thread *t, int copy)
+long streams_await_input(struct thread *t, int copy, int flags)
 {
-  if (streams_may_wait(t, copy))
+  if (streams_may_wait(copy, flags))
     return streams_wait(t, copy, SO_RCVTIMEO);
   schedule_spin(t, FREE_POLLS);
   return -EAGAIN;
@@ -83,19 +74,19 @@ static long write_piece(const struct thread *t, int copy, struct iovec from)
 
 /* Moves at least `wanted` bytes, for a call that may wait. The kernel moves the first ones, with any
  * errors, signals and control messages. We move the others whenever there are some. */
-static long move(struct thread *t, int copy, const struct buffers *b, size_t wanted, int is_read)
+static long move(struct thread *t, const struct transfer *x, int copy, size_t wanted, int is_read)
 {
   long n = 1;
   node.must_poll = 1;
   if (t->moved == 0) {
-    n = streams_try(t, copy, t->number, t->args);
+    n = streams_try(t, copy, x->number, x->args);
     if (n <= 0 && n != -EAGAIN)
       return n;
     t->moved = n > 0 ? (size_t)n : 0;
   }
   const int flags = descriptors_unblock(copy);
   while (n > 0 && t->moved < wanted) {
-    const struct iovec next = buffers_piece(b, t->moved, sizeof piece);
+    const struct iovec next = buffers_piece(&x->buffers, t->moved, sizeof piece);
     n = is_read ? read_piece(t, copy, next) : write_piece(t, copy, next);
     t->moved += n > 0 ? (size_t)n : 0;
   }
@@ -106,30 +97,31 @@ static long move(struct thread *t, int copy, const struct buffers *b, size_t wan
 /* --- reading and writing ------------------------------------------------ */
 
 /* The bytes that a read of a socket waits for. */
-static size_t low_water(const struct thread *t, int copy, size_t total)
+static size_t low_water(const struct transfer *x, int copy)
 {
-  if (streams_flags(t) & (MSG_PEEK | MSG_OOB) || option_of(copy, SO_TYPE) != SOCK_STREAM)
+  const size_t total = x->buffers.total;
+  if (x->flags & (MSG_PEEK | MSG_OOB) || option_of(copy, SO_TYPE) != SOCK_STREAM)
     return 1;
-  const size_t mark = streams_flags(t) & MSG_WAITALL ? total : (size_t)option_of(copy, SO_RCVLOWAT);
+  const size_t mark = x->flags & MSG_WAITALL ? total : (size_t)option_of(copy, SO_RCVLOWAT);
   return mark < total ? mark : total;
 }
 
-long streams_read(struct thread *t, int copy, int is_socket)
+long streams_read(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
-  struct buffers b;
-  if (buffers_of_call(t, &b) != 0 || (b.total == 0 && !is_socket))
+  const int copy = d->copy, is_socket = S_ISSOCK(d->file.st_mode);
+  if (x->buffers.total == 0 && !is_socket)
     return CALL_KERNEL;
   if (descriptors_ready(t) > 0) {
-    const size_t wanted = is_socket && streams_may_wait(t, copy) ? low_water(t, copy, b.total) : 1;
+    const size_t wanted = is_socket && streams_may_wait(copy, x->flags) ? low_water(x, copy) : 1;
     t->spins = 0;
-    return wanted > 1 ? move(t, copy, &b, wanted, 1) : CALL_KERNEL;
+    return wanted > 1 ? move(t, x, copy, wanted, 1) : CALL_KERNEL;
   }
-  if (!streams_may_wait(t, copy) || (fcntl(copy, F_GETFL) & O_ACCMODE) == O_WRONLY) {
+  if (!streams_may_wait(copy, x->flags) || (fcntl(copy, F_GETFL) & O_ACCMODE) == O_WRONLY) {
     schedule_spin(t, FREE_POLLS);
     return CALL_KERNEL;
   }
   if (is_socket && !t->is_retry) { /* it may fail at once, or have nothing to wait for */
-    const long result = streams_try(t, copy, t->number, t->args);
+    const long result = streams_try(t, copy, x->number, x->args);
     if (result != -EAGAIN)
       return result;
   }
@@ -137,15 +129,14 @@ long streams_read(struct thread *t, int copy, int is_socket)
 }
 
 /* A descriptor that is ready takes PIPE_BUF bytes. One that is not may still take some. */
-long streams_write(struct thread *t, int copy, int is_socket)
+long streams_write(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
-  struct buffers b;
+  const int copy = d->copy, is_socket = S_ISSOCK(d->file.st_mode);
   node.must_poll = 1;
-  if (buffers_of_call(t, &b) != 0 ||
-      (!is_socket && b.total <= PIPE_BUF && descriptors_ready(t) > 0))
+  if (!is_socket && x->buffers.total <= PIPE_BUF && descriptors_ready(t) > 0)
     return CALL_KERNEL;
-  if (streams_may_wait(t, copy))
-    return move(t, copy, &b, b.total, 0);
+  if (streams_may_wait(copy, x->flags))
+    return move(t, x, copy, x->buffers.total, 0);
   if (descriptors_ready(t) > 0)
     t->spins = 0;
   else

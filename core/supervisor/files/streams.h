@@ -4,23 +4,21 @@
 #ifndef HEARSAY_SUPERVISOR_FILES_STREAMS_H
 #define HEARSAY_SUPERVISOR_FILES_STREAMS_H
 
-#include "supervisor/tracee/node.h"
+#include "supervisor/requests/transfer.h"
+#include "supervisor/scheduler/descriptors.h"
 
-long streams_read(struct thread *t, int copy, int is_socket);
-long streams_write(struct thread *t, int copy, int is_socket);
+long streams_read(struct thread *t, const struct transfer *x, const struct descriptor *d);
+long streams_write(struct thread *t, const struct transfer *x, const struct descriptor *d);
 
-/* The flags of the thread's call, such as MSG_PEEK. */
-long streams_flags(const struct thread *t);
-
-/* Whether the thread's call may wait for this descriptor. */
-int streams_may_wait(const struct thread *t, int copy);
+/* Whether a call with these flags, such as MSG_DONTWAIT, may wait for this descriptor. */
+int streams_may_wait(int copy, int flags);
 
 /* For a call that may wait, and cannot go on. If it has moved some bytes, a signal or a time-out
  * ends it with their number. `timeout_option` is SO_RCVTIMEO or SO_SNDTIMEO. */
 long streams_wait(struct thread *t, int copy, int timeout_option);
 
 /* For a call that finds nothing to read or to accept. It waits if it may. */
-long streams_await_input(struct thread *t, int copy);
+long streams_await_input(struct thread *t, int copy, int flags);
 
 /* Runs a call in the thread while the descriptor does not block. Returns its result. */
 long streams_try(struct thread *t, int copy, long number, const long args[6]);

@@ -1,9 +1,9 @@
 #include "supervisor/main/call_table.h"
 
 #include "supervisor/calls/calls.h"
+#include "supervisor/dispatch/dispatch.h"
 #include "supervisor/files/files.h"
 #include "supervisor/net/interfaces.h"
-#include "supervisor/net/socket_calls.h"
 #include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
@@ -22,8 +22,9 @@ struct call {
   const char *name;
   long (*handler)(struct thread *t);
   enum call_kind kind;
-  uint32_t action; /* of the filter */
-  int error;       /* of a refusal */
+  uint32_t action;          /* of the filter */
+  int error;                /* of a refusal */
+  transfer_decoder *decode; /* of a read or a write */
 };
 
 static const struct call *find(long number);
@@ -46,18 +47,27 @@ static long warn(struct thread *t)
   return CALL_KERNEL;
 }
 
-static long pass(struct thread *t)
+static long receive(struct thread *t)
 {
-  (void)t;
-  return CALL_KERNEL;
+  return dispatch_transfers(t, find(t->number)->decode, dispatch_read);
 }
 
-#define STOP(name, handler, kind) [SYS_##name] = {#name, handler, CALL_##kind, SECCOMP_RET_TRACE, 0}
-#define ANSWER(name, error) [SYS_##name] = {#name, NULL, CALL_QUIET, SECCOMP_RET_ERRNO | (error), 0}
-#define REFUSE(name, error) [SYS_##name] = {#name, refuse, CALL_QUIET, SECCOMP_RET_TRACE, error}
-#define WARN(name) [SYS_##name] = {#name, warn, CALL_QUIET, SECCOMP_RET_TRACE, ENOSYS}
-#define FOR_SERVERS(name, handler) [SYS_##name] = {#name, handler, CALL_QUIET, 0, 0}
-#define MAY_BLOCK(name) [SYS_##name] = {#name, NULL, CALL_QUIET, 0, 0}
+static long transmit(struct thread *t)
+{
+  return dispatch_transfers(t, find(t->number)->decode, dispatch_write);
+}
+
+#define ROW(call, ...) [SYS_##call] = {.name = #call, __VA_ARGS__}
+#define TRACED(call, ...) ROW(call, .action = SECCOMP_RET_TRACE, __VA_ARGS__)
+#define STOP(call, function, cost) TRACED(call, .handler = (function), .kind = CALL_##cost)
+#define READ(call, decoder) TRACED(call, .handler = receive, .decode = (decoder))
+#define WRITE(call, decoder) \
+  TRACED(call, .handler = transmit, .decode = (decoder), .kind = CALL_EFFECT)
+#define ANSWER(call, code) ROW(call, .action = SECCOMP_RET_ERRNO | (code), .error = (code))
+#define REFUSE(call, code) TRACED(call, .handler = refuse, .error = (code))
+#define WARN(call) TRACED(call, .handler = warn, .error = ENOSYS)
+#define FOR_SERVERS(call, function) ROW(call, .handler = (function))
+#define MAY_BLOCK(call) ROW(call, .handler = NULL)
 
 static const struct call calls[NODE_CALLS] = {
   STOP(futex, call_futex, RUNTIME),
@@ -68,18 +78,20 @@ static const struct call calls[NODE_CALLS] = {
   STOP(ppoll, call_poll, RUNTIME),
   STOP(pselect6, call_select, RUNTIME),
 
-  STOP(read, call_read, QUIET),
-  STOP(readv, call_read, QUIET),
-  STOP(preadv2, call_read, QUIET),
-  STOP(recvfrom, call_read, QUIET),
-  STOP(recvmsg, call_read, QUIET),
-  STOP(write, call_write, EFFECT),
-  STOP(writev, call_write, EFFECT),
-  STOP(pwrite64, call_write, EFFECT),
-  STOP(pwritev, call_write, EFFECT),
-  STOP(pwritev2, call_write, EFFECT),
-  STOP(sendto, call_write, EFFECT),
-  STOP(sendmsg, call_write, EFFECT),
+  READ(read, decode_plain),
+  READ(readv, decode_vector),
+  READ(preadv2, decode_vector_flags),
+  READ(recvfrom, decode_recvfrom),
+  READ(recvmsg, decode_message),
+  READ(recvmmsg, decode_recvmmsg),
+  WRITE(write, decode_plain),
+  WRITE(writev, decode_vector),
+  WRITE(pwrite64, decode_plain_at),
+  WRITE(pwritev, decode_vector_at),
+  WRITE(pwritev2, decode_vector_flags),
+  WRITE(sendto, decode_sendto),
+  WRITE(sendmsg, decode_message),
+  WRITE(sendmmsg, decode_sendmmsg),
   STOP(sendfile, call_copy, EFFECT),
   STOP(copy_file_range, call_copy, EFFECT),
   STOP(splice, call_copy, EFFECT),
@@ -98,12 +110,12 @@ static const struct call calls[NODE_CALLS] = {
   STOP(accept4, call_accept, RUNTIME),
   STOP(getsockname, call_socket_name, QUIET),
   STOP(getpeername, call_socket_name, QUIET),
-  STOP(getsockopt, call_socket_option, QUIET),
+  STOP(getsockopt, call_getsockopt, QUIET),
 
   /* These stop only a server. */
-  FOR_SERVERS(setsockopt, pass),
-  FOR_SERVERS(shutdown, pass),
-  FOR_SERVERS(ioctl, pass),
+  FOR_SERVERS(setsockopt, call_setsockopt),
+  FOR_SERVERS(shutdown, call_shutdown),
+  FOR_SERVERS(ioctl, call_ioctl),
   FOR_SERVERS(uname, call_uname),
   FOR_SERVERS(shmat, call_shared_memory),
   FOR_SERVERS(shmctl, call_shared_memory),
@@ -242,8 +254,6 @@ static const struct call calls[NODE_CALLS] = {
 
   /* We do not have these. */
   REFUSE(vmsplice, ENOSYS),
-  REFUSE(sendmmsg, ENOSYS),
-  REFUSE(recvmmsg, ENOSYS),
   REFUSE(inotify_init1, ENOSYS),
   REFUSE(fanotify_init, ENOSYS),
   REFUSE(io_setup, ENOSYS),
@@ -315,9 +325,6 @@ long call_try(struct thread *t)
   if (handler != call_sleep && handler != call_clock && handler != call_machine &&
       handler != call_kill && handler != call_id)
     t->short_sleeps = 0;
-  const long result = node.is_server ? socket_calls_try(t) : CALL_NOT_NETWORK;
-  if (result != CALL_NOT_NETWORK)
-    return result;
   if (handler != NULL)
     return handler(t);
   return t->number >= FIRST_NEW_CALL ? decline(t) : -ENOSYS; /* by the program's own filter */
@@ -386,7 +393,7 @@ static void emit_condition(const struct condition *c, uint32_t action)
 /* Whether a call stops a server whatever its arguments, though it may not stop other programs. */
 static int stops_servers(const struct call *call)
 {
-  return call->handler == call_close || call->handler == call_socket_option ||
+  return call->handler == call_close || call->handler == call_getsockopt ||
          (call->handler != NULL && call->action == 0);
 }
 

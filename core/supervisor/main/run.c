@@ -60,6 +60,7 @@ static void step(struct thread *t)
   t->is_in_call = 1;
   t->is_retry = t->has_run = 0;
   t->moved = 0;
+  t->batch = (struct batch){.began_at = node.clock->now};
   t->deadline = NEVER;
   if (t->number >= 0 && t->number < NODE_CALLS)
     node.calls[t->number]++;

@@ -2,7 +2,7 @@
 
 #include "base/system.h"
 #include "supervisor/calls/calls.h"
-#include "supervisor/files/files.h"
+#include "supervisor/files/unix_sockets.h"
 #include "supervisor/files/unsynced.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
@@ -130,7 +130,7 @@ static void start(const struct turn_head *head, char **words)
   threads_kill_all();
   timers_reset();
   signal_fds_reset();
-  sockets_reset();
+  unix_reset();
   notes_restart();
   usage_restart();
   tree_sweep();

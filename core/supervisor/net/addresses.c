@@ -2,20 +2,18 @@
 
 #include "supervisor/net/hosts.h"
 #include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/netlink.h>
 #include <stdio.h>
 
-int addresses_read(const struct thread *t, long at, long length, struct address *a)
+int addresses_read(const struct thread *t, struct region from, struct address *a)
 {
   struct sockaddr_in given;
-  if ((int)length < (int)sizeof given)
-    return -EINVAL;
-  if (tracee_peek(t, at, &given, sizeof given) != 0)
-    return -EFAULT;
+  const int size = region_read(t, from, &given, sizeof given, sizeof given);
+  if (size < 0)
+    return size;
   *a = (struct address){ntohl(given.sin_addr.s_addr), ntohs(given.sin_port)};
   return given.sin_family == AF_INET ? 0 : -EAFNOSUPPORT;
 }
@@ -34,26 +32,12 @@ int addresses_route(const struct sock *s, struct address *to)
   return hosts_is_loopback(s->bound_ip) && !hosts_is_own(to->ip) ? -EINVAL : 0;
 }
 
-static int write_value(const struct thread *t, long at, long length_at, const void *value, int size)
-{
-  int room;
-  if (tracee_peek(t, length_at, &room, sizeof room) != 0)
-    return -EFAULT;
-  if (room < 0)
-    return -EINVAL;
-  if (tracee_poke(t, at, value, (size_t)(room < size ? room : size)) != 0)
-    return -EFAULT;
-  return tracee_poke(t, length_at, &size, sizeof size);
-}
-
-int addresses_write(const struct thread *t, const struct sock *s, long at, long length_at,
+int addresses_write(const struct thread *t, const struct sock *s, struct region to,
                     struct address a)
 {
   const struct sockaddr_in inet = {AF_INET, htons((uint16_t)a.port), {htonl(a.ip)}, {0}};
   const struct sockaddr_nl netlink = {.nl_family = AF_NETLINK, .nl_pid = (uint32_t)a.port};
-  if (at == 0)
-    return 0;
   if (s->type == SOCK_IS_NETLINK)
-    return write_value(t, at, length_at, &netlink, sizeof netlink);
-  return write_value(t, at, length_at, &inet, sizeof inet);
+    return region_write_address(t, to, &netlink, sizeof netlink);
+  return region_write_address(t, to, &inet, sizeof inet);
 }

@@ -3,6 +3,7 @@
 #define HEARSAY_SUPERVISOR_NET_ADDRESSES_H
 
 #include "supervisor/net/sock.h"
+#include "supervisor/requests/region.h"
 
 struct address {
   uint32_t ip;
@@ -10,15 +11,14 @@ struct address {
 };
 
 /* Reads a struct sockaddr_in. Returns 0, or -errno. */
-int addresses_read(const struct thread *t, long at, long length, struct address *a);
+int addresses_read(const struct thread *t, struct region from, struct address *a);
 
 /* Checks that a socket can send to an address, in which 0 becomes the node itself. Returns 0, or
  * -errno after a warning. */
 int addresses_route(const struct sock *s, struct address *to);
 
-/* Stores an address in the family of a socket, as far as the length at `length_at` allows, and then
- * its full length. Does nothing if `at` is 0. Returns 0, or -errno. */
-int addresses_write(const struct thread *t, const struct sock *s, long at, long length_at,
+/* Stores an address in the family of a socket, as region_write_address does. Returns 0, or -errno. */
+int addresses_write(const struct thread *t, const struct sock *s, struct region to,
                     struct address a);
 
 #endif

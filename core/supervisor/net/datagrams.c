@@ -1,6 +1,5 @@
 #include "supervisor/net/datagrams.h"
 
-#include "supervisor/files/buffers.h"
 #include "supervisor/files/streams.h"
 #include "supervisor/net/addresses.h"
 #include "supervisor/net/hosts.h"
@@ -13,7 +12,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 
 enum { MAX_DATAGRAM_BYTES = 65507, MAX_QUEUED_BYTES = 212992 };
 
@@ -39,17 +37,17 @@ void datagrams_take(const struct segment *g)
   }
 }
 
-long datagrams_connect(const struct thread *t, struct sock *s)
+long datagrams_connect(const struct thread *t, struct sock *s, struct region address)
 {
   struct address to = {0};
   sa_family_t family;
-  if (tracee_peek(t, t->args[1], &family, sizeof family) != 0)
+  if (tracee_peek(t, address.at, &family, sizeof family) != 0)
     return -EFAULT;
   if (family == AF_UNSPEC) {
     s->ip = s->bound_ip;
     s->port = s->bound_port;
   } else {
-    int error = addresses_read(t, t->args[1], t->args[2], &to);
+    int error = addresses_read(t, address, &to);
     if (error != 0 || (error = addresses_route(s, &to)) != 0 || (error = ports_assign(s)) != 0)
       return error;
     s->ip = s->bound_ip != 0 ? s->bound_ip : hosts_source_for(to.ip);
@@ -60,31 +58,28 @@ long datagrams_connect(const struct thread *t, struct sock *s)
 }
 
 /* Finds where the thread's call sends to. Returns 0, or -errno. */
-static int read_destination(const struct thread *t, const struct sock *s, struct address *to)
+static int read_destination(const struct thread *t, const struct transfer *x, const struct sock *s,
+                            struct address *to)
 {
-  struct msghdr m = {0};
-  if (t->number == SYS_sendto)
-    m = (struct msghdr){.msg_name = (void *)t->args[4], .msg_namelen = (socklen_t)t->args[5]};
-  else if (t->number == SYS_sendmsg && tracee_peek(t, t->args[1], &m, sizeof m) != 0)
-    return -EFAULT;
-  if (m.msg_controllen > 0)
+  if (x->control.size > 0)
     return notes_refuse(EINVAL, "called sendmsg with control messages on a UDP socket");
   *to = (struct address){s->peer_ip, s->peer_port};
-  if (m.msg_name == NULL || m.msg_namelen == 0)
+  if (x->address.size == 0)
     return s->peer_ip != 0 ? 0 : -EDESTADDRREQ;
-  const int error = addresses_read(t, (long)m.msg_name, m.msg_namelen, to);
+  const int error = addresses_read(t, x->address, to);
   return error != 0 ? error : to->port == 0 ? -EINVAL : addresses_route(s, to);
 }
 
-static int send_udp(const struct thread *t, struct sock *s, int copy, struct slice data)
+static int send_udp(const struct thread *t, const struct transfer *x, struct sock *s, int copy,
+                    struct slice data)
 {
   struct address to = {0};
-  int error = read_destination(t, s, &to);
+  int error = read_destination(t, x, s, &to);
   if (error != 0 || (error = ports_assign(s)) != 0)
     return error;
   if (s->error != 0 || s->is_write_shut)
     return s->error != 0 ? -pair_take_error(s, copy) : -EPIPE;
-  if (streams_flags(t) & (MSG_MORE | MSG_OOB))
+  if (x->flags & (MSG_MORE | MSG_OOB))
     return notes_refuse(EOPNOTSUPP, "sent a datagram with MSG_MORE or MSG_OOB");
   segment_send(&(struct segment){.kind = SEGMENT_UDP,
                                  .src_ip = s->ip != 0 ? s->ip : hosts_source_for(to.ip),
@@ -96,56 +91,47 @@ static int send_udp(const struct thread *t, struct sock *s, int copy, struct sli
   return 0;
 }
 
-long datagrams_send(const struct thread *t, struct sock *s, int copy)
+long datagrams_send(const struct thread *t, const struct transfer *x, struct sock *s, int copy)
 {
   static char bytes[MAX_DATAGRAM_BYTES];
-  struct buffers b;
-  int error = buffers_of_call(t, &b);
-  if (error != 0 || b.total > sizeof bytes)
-    return error != 0 ? error : -EMSGSIZE;
-  if (buffers_gather(t, &b, bytes) != 0)
+  if (x->buffers.total > sizeof bytes)
+    return -EMSGSIZE;
+  if (buffers_gather(t, &x->buffers, bytes) != 0)
     return -EFAULT;
-  const struct slice data = {bytes, b.total};
-  error = s->type == SOCK_IS_NETLINK ? interfaces_answer(s, data) : send_udp(t, s, copy, data);
-  return error != 0 ? error : (long)b.total;
+  const struct slice data = {bytes, x->buffers.total};
+  const int error =
+    s->type == SOCK_IS_NETLINK ? interfaces_answer(s, data) : send_udp(t, x, s, copy, data);
+  return error != 0 ? error : (long)x->buffers.total;
 }
 
 /* Stores the sender and the flags of a datagram where the call wants them. */
-static int write_sender(const struct thread *t, const struct sock *s, const struct segment *g,
-                        int is_cut)
+static int write_sender(const struct thread *t, const struct transfer *x, const struct sock *s,
+                        const struct segment *g, int is_cut)
 {
   const struct address from = {g->src_ip, (int)g->from};
-  struct msghdr m;
-  if (t->number == SYS_recvfrom)
-    return addresses_write(t, s, t->args[4], t->args[5], from);
-  if (t->number != SYS_recvmsg)
-    return 0;
-  if (tracee_peek(t, t->args[1], &m, sizeof m) != 0)
+  const int flags = is_cut ? MSG_TRUNC : 0;
+  if (x->flags_at != 0 && (region_write(t, x->control, "", 0) != 0 ||
+                           tracee_poke(t, x->flags_at, &flags, sizeof flags) != 0))
     return -EFAULT;
-  m.msg_controllen = 0;
-  m.msg_flags = is_cut ? MSG_TRUNC : 0;
-  if (tracee_poke(t, t->args[1], &m, sizeof m) != 0)
-    return -EFAULT;
-  const long length_at = t->args[1] + (long)offsetof(struct msghdr, msg_namelen);
-  return addresses_write(t, s, (long)m.msg_name, length_at, from);
+  return addresses_write(t, s, x->address, from);
 }
 
-long datagrams_receive(struct thread *t, struct sock *s, int copy)
+long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *s, int copy)
 {
-  const long flags = streams_flags(t);
-  struct buffers b;
-  int error = buffers_of_call(t, &b);
-  if (error != 0 || flags & MSG_ERRQUEUE)
-    return error != 0 ? error : -EAGAIN;
+  const int flags = x->flags;
+  if (flags & MSG_ERRQUEUE)
+    return -EAGAIN;
   if (s->error != 0)
     return -pair_take_error(s, copy);
   if (s->queue.first == NULL)
-    return s->is_read_shut && streams_may_wait(t, copy) ? 0 : streams_await_input(t, copy);
+    return s->is_read_shut && streams_may_wait(copy, flags) ? 0
+                                                            : streams_await_input(t, copy, flags);
   const struct segment *g = &s->queue.first->segment;
-  const size_t length = g->data.length, count = length < b.total ? length : b.total;
-  error = buffers_scatter(t, &b, (struct slice){g->data.data, count});
+  const size_t length = g->data.length,
+               count = length < x->buffers.total ? length : x->buffers.total;
+  int error = buffers_scatter(t, &x->buffers, (struct slice){g->data.data, count});
   if (error == 0)
-    error = write_sender(t, s, g, count < length);
+    error = write_sender(t, x, s, g, count < length);
   t->spins = 0;
   if (!(flags & MSG_PEEK))
     free(segment_pop(&s->queue));

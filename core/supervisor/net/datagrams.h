@@ -4,14 +4,15 @@
 #define HEARSAY_SUPERVISOR_NET_DATAGRAMS_H
 
 #include "supervisor/net/sock.h"
+#include "supervisor/requests/transfer.h"
 
 /* Takes a datagram, or the news that one was refused. */
 void datagrams_take(const struct segment *g);
 
 /* The handlers of all calls that write to such a socket, or read from it. */
-long datagrams_send(const struct thread *t, struct sock *s, int copy);
-long datagrams_receive(struct thread *t, struct sock *s, int copy);
+long datagrams_send(const struct thread *t, const struct transfer *x, struct sock *s, int copy);
+long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *s, int copy);
 
-long datagrams_connect(const struct thread *t, struct sock *s);
+long datagrams_connect(const struct thread *t, struct sock *s, struct region address);
 
 #endif

@@ -118,11 +118,11 @@ static void set_address(struct ifreq *r, uint32_t ip)
   memcpy(&r->ifr_addr, &address, sizeof address);
 }
 
-static long list_interfaces(const struct thread *t)
+static long list_interfaces(const struct thread *t, long at)
 {
   struct ifconf list;
   struct ifreq all[INTERFACES] = {0};
-  if (tracee_peek(t, t->args[2], &list, sizeof list) != 0)
+  if (tracee_peek(t, at, &list, sizeof list) != 0)
     return -EFAULT;
   for (int i = 0; i < INTERFACES; i++) {
     (void)snprintf(all[i].ifr_name, IFNAMSIZ, "%s", interface_at(i + 1).name);
@@ -133,7 +133,7 @@ static long list_interfaces(const struct thread *t)
   list.ifc_len = list.ifc_len < 0 ? 0 : list.ifc_len - list.ifc_len % (int)sizeof *all;
   if (list.ifc_buf != NULL && tracee_poke(t, (long)list.ifc_buf, all, (size_t)list.ifc_len) != 0)
     return -EFAULT;
-  return tracee_poke(t, t->args[2], &list, sizeof list);
+  return tracee_poke(t, at, &list, sizeof list);
 }
 
 static int describe(struct ifreq *r, unsigned request, struct interface i)
@@ -169,13 +169,12 @@ static int describe(struct ifreq *r, unsigned request, struct interface i)
   }
 }
 
-long interfaces_ioctl(const struct thread *t)
+long interfaces_ioctl(const struct thread *t, unsigned request, long at)
 {
-  const unsigned request = (unsigned)t->args[1];
   struct ifreq r;
   if (request == SIOCGIFCONF)
-    return list_interfaces(t);
-  if (tracee_peek(t, t->args[2], &r, sizeof r) != 0)
+    return list_interfaces(t, at);
+  if (tracee_peek(t, at, &r, sizeof r) != 0)
     return -EFAULT;
   for (int index = 1; index <= INTERFACES; index++) {
     const struct interface i = interface_at(index);
@@ -183,7 +182,7 @@ long interfaces_ioctl(const struct thread *t)
                                : strncmp(r.ifr_name, i.name, IFNAMSIZ) != 0)
       continue;
     const int error = describe(&r, request, i);
-    return error != 0 ? error : tracee_poke(t, t->args[2], &r, sizeof r);
+    return error != 0 ? error : tracee_poke(t, at, &r, sizeof r);
   }
   return -ENODEV;
 }

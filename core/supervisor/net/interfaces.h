@@ -9,7 +9,7 @@
 int interfaces_answer(struct sock *s, struct slice request);
 
 /* The handler of an ioctl about interfaces. */
-long interfaces_ioctl(const struct thread *t);
+long interfaces_ioctl(const struct thread *t, unsigned request, long at);
 
 long call_uname(struct thread *t);
 

@@ -66,9 +66,9 @@ static int is_the_kernels(int level, int name)
 }
 
 /* Returns the place of the call's option in `known`, or -errno. */
-static int find(const struct thread *t, const struct sock *s, const char *call)
+static int find(const struct option_request *r, const struct sock *s, const char *call)
 {
-  const int level = (int)t->args[1], name = (int)t->args[2];
+  const int level = r->level, name = r->name;
   if (level == IPPROTO_IPV6 || (level == IPPROTO_TCP && s->type != SOCK_IS_TCP))
     return call[0] == 's' ? -ENOPROTOOPT : -EOPNOTSUPP;
   for (int place = 0; place < (int)COUNT(known); place++)
@@ -93,16 +93,16 @@ static int store(struct sock *s, int place, int value)
   return 0;
 }
 
-long options_set(const struct thread *t, struct sock *s)
+long options_set(const struct thread *t, const struct option_request *r, struct sock *s)
 {
   int values[2];
-  if (is_the_kernels((int)t->args[1], (int)t->args[2]))
+  if (is_the_kernels(r->level, r->name))
     return CALL_KERNEL;
-  const int place = find(t, s, "setsockopt");
+  const int place = find(r, s, "setsockopt");
   const size_t size = place == OPTION_LINGERS ? sizeof values : sizeof *values;
-  if (place < 0 || (int)t->args[4] < (int)size)
+  if (place < 0 || r->value.size < (int)size)
     return place < 0 ? place : -EINVAL;
-  if (tracee_peek(t, t->args[3], values, size) != 0)
+  if (tracee_peek(t, r->value.at, values, size) != 0)
     return -EFAULT;
   if (place == OPTION_LINGERS && values[0] != 0)
     (void)store(s, OPTION_LINGER_S, values[1] < 0 ? INT_MAX : values[1]);
@@ -135,27 +135,20 @@ static int read_state(struct sock *s, int copy, int name, int *value)
   }
 }
 
-long options_get(const struct thread *t, struct sock *s, int copy)
+long options_get(const struct thread *t, const struct option_request *r, struct sock *s, int copy)
 {
-  const int level = (int)t->args[1], name = (int)t->args[2];
-  int values[2] = {0, options_value(s, OPTION_LINGER_S)}, size = sizeof *values, room;
+  const int level = r->level, name = r->name;
+  int values[2] = {0, options_value(s, OPTION_LINGER_S)}, size = sizeof *values;
   if (is_the_kernels(level, name))
     return CALL_KERNEL;
-  if (tracee_peek(t, t->args[4], &room, sizeof room) != 0)
-    return -EFAULT;
-  if (room < 0)
-    return -EINVAL;
   if (level == IPPROTO_IP && name == IP_OPTIONS) {
     size = 0; /* a packet has none */
   } else if (level != SOL_SOCKET || !read_state(s, copy, name, values)) {
-    const int place = find(t, s, "getsockopt");
+    const int place = find(r, s, "getsockopt");
     if (place < 0)
       return place;
     values[0] = value_at(s, place);
     size = place == OPTION_LINGERS ? sizeof values : sizeof *values;
   }
-  size = room < size ? room : size;
-  if (tracee_poke(t, t->args[3], values, (size_t)size) != 0)
-    return -EFAULT;
-  return tracee_poke(t, t->args[4], &size, sizeof size);
+  return region_write(t, r->value, values, (size_t)size);
 }

@@ -4,6 +4,7 @@
 #define HEARSAY_SUPERVISOR_NET_OPTIONS_H
 
 #include "supervisor/net/sock.h"
+#include "supervisor/requests/region.h"
 
 enum option {
   OPTION_REUSE_ADDRESS,
@@ -19,8 +20,13 @@ enum option {
 
 int options_value(const struct sock *s, enum option option);
 
+struct option_request {
+  int level, name;
+  struct region value;
+};
+
 /* The handlers of setsockopt and getsockopt. */
-long options_set(const struct thread *t, struct sock *s);
-long options_get(const struct thread *t, struct sock *s, int copy);
+long options_set(const struct thread *t, const struct option_request *r, struct sock *s);
+long options_get(const struct thread *t, const struct option_request *r, struct sock *s, int copy);
 
 #endif

@@ -1,12 +1,25 @@
-/* socket_calls.h - finds the handler for a server's call on a network socket. */
+/* socket_calls.h - what TCP, UDP and netlink share of a server's calls on a socket. */
 #ifndef HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
 #define HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
 
-#include "supervisor/tracee/node.h"
+#include "supervisor/net/sock.h"
+#include "supervisor/requests/region.h"
+#include "supervisor/scheduler/descriptors.h"
 
-#define CALL_NOT_NETWORK (-5002L)
+/* The network socket behind a descriptor of the thread's call, or NULL. */
+struct sock *socket_calls_find(const struct thread *t, const struct descriptor *d);
 
-/* Tries any call of a server. Returns as a handler does, or CALL_NOT_NETWORK. */
-long socket_calls_try(struct thread *t);
+/* These return as a handler does. `type` has the flags of socket() too. */
+long socket_calls_open(struct thread *t, int family, int type, int protocol);
+long socket_calls_bind(const struct thread *t, struct sock *s, struct region address);
+long socket_calls_name(const struct thread *t, const struct sock *s, int of_peer,
+                       struct region address);
+long socket_calls_shutdown(struct sock *s, int copy, int how);
+
+/* Answers FIONREAD, SIOCOUTQ or SIOCOUTQNSD with a number of bytes, or -errno. */
+int socket_calls_count(const struct sock *s, int copy, unsigned request);
+
+/* Prepares sendfile or splice to or from a socket. Returns 0, or the result of the call. */
+long socket_calls_prepare_copy(struct sock *s, int is_target);
 
 #endif

@@ -1,7 +1,6 @@
 #include "supervisor/net/tcp_calls.h"
 
 #include "supervisor/calls/calls.h"
-#include "supervisor/files/buffers.h"
 #include "supervisor/files/streams.h"
 #include "supervisor/net/addresses.h"
 #include "supervisor/net/connection.h"
@@ -27,7 +26,7 @@ enum { MAX_BACKLOG = 4096 };
 
 /* --- opening ------------------------------------------------------------ */
 
-long tcp_calls_listen(const struct thread *t, struct sock *s, int copy)
+long tcp_calls_listen(struct sock *s, int copy, unsigned backlog)
 {
   if (s->state != SOCK_FRESH && s->state != SOCK_LISTENING)
     return -EINVAL;
@@ -37,18 +36,18 @@ long tcp_calls_listen(const struct thread *t, struct sock *s, int copy)
     pair_block_writes(copy);
   }
   s->state = SOCK_LISTENING;
-  s->backlog = (unsigned)t->args[1] < MAX_BACKLOG ? (int)t->args[1] : MAX_BACKLOG;
+  s->backlog = backlog < MAX_BACKLOG ? (int)backlog : MAX_BACKLOG;
   return 0;
 }
 
-long tcp_calls_accept(struct thread *t, struct sock *listener, int copy)
+long tcp_calls_accept(struct thread *t, struct sock *listener, int copy, struct region peer,
+                      int flags)
 {
-  const long flags = t->number == SYS_accept4 ? (int)t->args[3] : 0;
   if (listener->state != SOCK_LISTENING || flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC))
     return -EINVAL;
   struct sock *s = handshake_first_waiting(listener);
   if (s == NULL)
-    return streams_await_input(t, copy);
+    return streams_await_input(t, copy, 0);
   const long fd = pair_open(t, s, flags);
   if (fd < 0)
     return fd;
@@ -57,32 +56,32 @@ long tcp_calls_accept(struct thread *t, struct sock *listener, int copy)
   if (handshake_first_waiting(listener) == NULL)
     pair_clear_readable(listener, copy);
   inflow_deliver(s);
-  (void)addresses_write(t, s, t->args[1], t->args[2], (struct address){s->peer_ip, s->peer_port});
+  (void)addresses_write(t, s, peer, (struct address){s->peer_ip, s->peer_port});
   return fd;
 }
 
 /* Linux lets a program use a socket again after a connect that failed. Its pair has hung up for good,
  * so the descriptor gets a new socket. */
-static void renew(struct thread *t, const struct sock *old, int copy)
+static void renew(struct thread *t, const struct sock *old, const struct descriptor *d)
 {
   struct sock *s = sock_add(SOCK_IS_TCP);
   s->options = old->options;
   s->ip = s->bound_ip = old->bound_ip;
   s->port = s->bound_port = old->bound_port;
-  const long fd = pair_open(t, s, fcntl(copy, F_GETFL) & O_NONBLOCK ? SOCK_NONBLOCK : 0);
+  const long fd = pair_open(t, s, fcntl(d->copy, F_GETFL) & O_NONBLOCK ? SOCK_NONBLOCK : 0);
   if (fd < 0) {
     connection_end(s, 0);
     return;
   }
-  const long closes = inject_call(t, SYS_fcntl, (long[6]){t->args[0], F_GETFD}) & FD_CLOEXEC;
-  (void)inject_call(t, SYS_dup3, (long[6]){fd, t->args[0], closes ? O_CLOEXEC : 0});
+  const long closes = inject_call(t, SYS_fcntl, (long[6]){d->fd, F_GETFD}) & FD_CLOEXEC;
+  (void)inject_call(t, SYS_dup3, (long[6]){fd, d->fd, closes ? O_CLOEXEC : 0});
   (void)inject_call(t, SYS_close, (long[6]){fd});
 }
 
-static int begin_connect(const struct thread *t, struct sock *s, int copy)
+static int begin_connect(const struct thread *t, struct sock *s, int copy, struct region address)
 {
   struct address to;
-  int error = addresses_read(t, t->args[1], t->args[2], &to);
+  int error = addresses_read(t, address, &to);
   if (error != 0 || (error = addresses_route(s, &to)) != 0 || (error = ports_assign(s)) != 0)
     return error;
   s->peer_ip = to.ip;
@@ -93,15 +92,17 @@ static int begin_connect(const struct thread *t, struct sock *s, int copy)
   return 0;
 }
 
-long tcp_calls_connect(struct thread *t, struct sock *s, int copy)
+long tcp_calls_connect(struct thread *t, struct sock *s, const struct descriptor *d,
+                       struct region address)
 {
+  const int copy = d->copy;
   if (s->state == SOCK_FRESH) {
-    const int error = begin_connect(t, s, copy);
-    if (error != 0 || !streams_may_wait(t, copy))
+    const int error = begin_connect(t, s, copy, address);
+    if (error != 0 || !streams_may_wait(copy, 0))
       return error != 0 ? error : -EINPROGRESS;
   }
   if (s->state == SOCK_CONNECTING) {
-    const long result = streams_may_wait(t, copy) ? streams_wait(t, copy, SO_SNDTIMEO) : -EALREADY;
+    const long result = streams_may_wait(copy, 0) ? streams_wait(t, copy, SO_SNDTIMEO) : -EALREADY;
     return result == -EAGAIN ? -EINPROGRESS : result;
   }
   if (s->reconnect_error != 0)
@@ -110,13 +111,12 @@ long tcp_calls_connect(struct thread *t, struct sock *s, int copy)
   if (s->state == SOCK_OPEN || (t->is_retry && s->peer_id != 0))
     return 0;
   const int error = pair_take_error(s, copy);
-  renew(t, s, copy);
+  renew(t, s, d);
   return error != 0 ? -error : -ECONNABORTED;
 }
 
-long tcp_calls_shutdown(struct thread *t, struct sock *s, int copy)
+long tcp_calls_shutdown(struct sock *s, int copy, int how)
 {
-  const int how = (int)t->args[1];
   if (s->reconnect_error == 0)
     s->reconnect_error = s->state == SOCK_OPEN ? EISCONN : EINVAL;
   if (s->state == SOCK_FRESH || s->state == SOCK_DEAD)
@@ -156,53 +156,52 @@ static long refuse_urgent_data(void)
   return notes_refuse(EOPNOTSUPP, "used MSG_OOB on a TCP socket");
 }
 
-long tcp_calls_read(struct thread *t, struct sock *s, int copy)
+long tcp_calls_read(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                    struct sock *s)
 {
-  if (streams_flags(t) & MSG_OOB)
+  if (x->flags & MSG_OOB)
     return refuse_urgent_data();
   if (s->state == SOCK_FRESH || s->state == SOCK_LISTENING)
     return -ENOTCONN;
   if (s->in.bytes.length > 0)
     inflow_deliver(s);
-  if (s->state == SOCK_OPEN)
-    shortcuts_allow_reads(t, copy);
-  if (s->state != SOCK_DEAD || tcp_calls_unread(s, copy) > 0)
-    return streams_read(t, copy, 1);
-  return t->moved > 0 || s->in.has_fin ? (long)t->moved : -pair_take_error(s, copy);
+  if (s->state == SOCK_OPEN && x->has_shortcut)
+    shortcuts_allow_reads(t, d);
+  if (s->state != SOCK_DEAD || tcp_calls_unread(s, d->copy) > 0)
+    return streams_read(t, x, d);
+  return t->moved > 0 || s->in.has_fin ? (long)t->moved : -pair_take_error(s, d->copy);
 }
 
-static long fail_write(struct thread *t, struct sock *s, int copy)
+static long fail_write(struct thread *t, struct sock *s, int copy, int flags)
 {
   if (t->moved > 0)
     return (long)t->moved;
   const int error = s->error != 0 ? pair_take_error(s, copy) : EPIPE;
-  if (error == EPIPE && !(streams_flags(t) & MSG_NOSIGNAL))
+  if (error == EPIPE && !(flags & MSG_NOSIGNAL))
     signals_send(t->process, t, &(siginfo_t){.si_signo = SIGPIPE, .si_code = SI_USER});
   return -error;
 }
 
 /* A write that fits goes past the pair. Each read from our end would wake a program that waits with
  * EPOLLET for room, as Go's runtime does for all of its sockets. */
-long tcp_calls_write(struct thread *t, struct sock *s, int copy)
+long tcp_calls_write(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                     struct sock *s)
 {
   struct bytes *out = &s->out.bytes;
-  struct buffers b;
-  if (streams_flags(t) & MSG_OOB)
+  const size_t total = x->buffers.total;
+  if (x->flags & MSG_OOB)
     return refuse_urgent_data();
   if (s->state == SOCK_CONNECTING)
-    return streams_may_wait(t, copy) ? streams_wait(t, copy, SO_SNDTIMEO) : -EAGAIN;
+    return streams_may_wait(d->copy, x->flags) ? streams_wait(t, d->copy, SO_SNDTIMEO) : -EAGAIN;
   if (s->state != SOCK_OPEN || s->is_write_shut)
-    return fail_write(t, s, copy);
-  const int error = buffers_of_call(t, &b);
-  if (error != 0)
-    return error;
-  if (s->has_unread || t->moved > 0 || out->length + b.total > CONNECTION_WINDOW) {
+    return fail_write(t, s, d->copy, x->flags);
+  if (s->has_unread || t->moved > 0 || out->length + total > CONNECTION_WINDOW) {
     s->has_unread = 1;
-    return streams_write(t, copy, 1);
+    return streams_write(t, x, d);
   }
   t->spins = 0;
-  if (buffers_gather(t, &b, node_extend(out, b.total)) == 0)
-    return (long)b.total;
-  out->length -= b.total;
+  if (buffers_gather(t, &x->buffers, node_extend(out, total)) == 0)
+    return (long)total;
+  out->length -= total;
   return -EFAULT;
 }

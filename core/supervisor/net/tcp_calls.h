@@ -4,13 +4,19 @@
 #define HEARSAY_SUPERVISOR_NET_TCP_CALLS_H
 
 #include "supervisor/net/sock.h"
+#include "supervisor/requests/transfer.h"
+#include "supervisor/scheduler/descriptors.h"
 
-long tcp_calls_listen(const struct thread *t, struct sock *s, int copy);
-long tcp_calls_accept(struct thread *t, struct sock *listener, int copy);
-long tcp_calls_connect(struct thread *t, struct sock *s, int copy);
-long tcp_calls_shutdown(struct thread *t, struct sock *s, int copy);
-long tcp_calls_read(struct thread *t, struct sock *s, int copy);
-long tcp_calls_write(struct thread *t, struct sock *s, int copy);
+long tcp_calls_listen(struct sock *s, int copy, unsigned backlog);
+long tcp_calls_accept(struct thread *t, struct sock *listener, int copy, struct region peer,
+                      int flags);
+long tcp_calls_connect(struct thread *t, struct sock *s, const struct descriptor *d,
+                       struct region address);
+long tcp_calls_shutdown(struct sock *s, int copy, int how);
+long tcp_calls_read(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                    struct sock *s);
+long tcp_calls_write(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                     struct sock *s);
 
 /* The bytes that the program could read now. */
 int tcp_calls_unread(const struct sock *s, int copy);

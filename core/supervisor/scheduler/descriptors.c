@@ -25,6 +25,14 @@ int descriptors_watch(struct thread *t, int fd, int events)
   return copy.fd;
 }
 
+struct descriptor descriptors_find(struct thread *t, int fd, int events)
+{
+  struct descriptor d = {.fd = fd, .copy = descriptors_watch(t, fd, events)};
+  if (d.copy >= 0)
+    (void)fstat(d.copy, &d.file);
+  return d;
+}
+
 int descriptors_ready(struct thread *t)
 {
   int count;

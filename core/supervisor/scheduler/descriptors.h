@@ -7,6 +7,18 @@
 
 #include "supervisor/tracee/node.h"
 
+#include <sys/stat.h>
+
+/* A descriptor of the thread's call. */
+struct descriptor {
+  int fd;   /* the program's number */
+  int copy; /* ours, which the thread watches; -1 if it is not open, and then `file` is zeroes */
+  struct stat file;
+};
+
+/* Watches a descriptor as descriptors_watch does, and finds out what it is. */
+struct descriptor descriptors_find(struct thread *t, int fd, int events);
+
 /* Adds a copy of the thread's descriptor to those that it waits for. Returns the copy, or -1. */
 int descriptors_watch(struct thread *t, int fd, int events);
 

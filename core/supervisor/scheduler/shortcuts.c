@@ -87,11 +87,11 @@ void shortcuts_offer(const struct thread *t)
     processor_patch(t, shared_pages_address());
 }
 
-void shortcuts_allow_reads(const struct thread *t, int copy)
+void shortcuts_allow_reads(const struct thread *t, const struct descriptor *d)
 {
-  const unsigned long fd = (unsigned long)t->args[0];
-  if (!node.is_server || t->number != SYS_read || fd >= NODE_QUICK_FDS ||
-      t->process->quick_reads[fd / 64] >> fd % 64 & 1 || !(fcntl(copy, F_GETFL) & O_NONBLOCK))
+  const unsigned long fd = (unsigned long)d->fd;
+  if (!node.is_server || fd >= NODE_QUICK_FDS || t->process->quick_reads[fd / 64] >> fd % 64 & 1 ||
+      !(fcntl(d->copy, F_GETFL) & O_NONBLOCK))
     return;
   t->process->quick_reads[fd / 64] |= UINT64_C(1) << fd % 64;
   shortcuts_offer(t);

@@ -12,7 +12,7 @@
 #ifndef HEARSAY_SUPERVISOR_SCHEDULER_SHORTCUTS_H
 #define HEARSAY_SUPERVISOR_SCHEDULER_SHORTCUTS_H
 
-#include "supervisor/tracee/node.h"
+#include "supervisor/scheduler/descriptors.h"
 
 /* Before a thread runs. */
 void shortcuts_open(const struct thread *t);
@@ -24,8 +24,8 @@ long shortcuts_collect(void);
 void shortcuts_offer(const struct thread *t);
 
 /* Lets later reads from the descriptor of the thread's read go without a stop, if that has
- * O_NONBLOCK. `copy` is our copy of it. */
-void shortcuts_allow_reads(const struct thread *t, int copy);
+ * O_NONBLOCK. */
+void shortcuts_allow_reads(const struct thread *t, const struct descriptor *d);
 
 /* Ends that for a descriptor of a process, or with -1 for all of its descriptors. */
 void shortcuts_forget_fd(struct process *p, int fd);

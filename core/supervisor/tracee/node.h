@@ -86,6 +86,12 @@ struct spin {
   int64_t stalled; /* in all so far; 0: it does not spin */
 };
 
+/* The progress of a call that has several requests, such as sendmmsg. */
+struct batch {
+  unsigned done;
+  int64_t began_at;
+};
+
 struct content;
 
 struct thread {
@@ -101,6 +107,7 @@ struct thread {
   int is_retry;   /* that call was tried before */
   int has_run;    /* the kernel has run that call, or another in its place */
   size_t moved;   /* bytes of a long read or write so far */
+  struct batch batch;
 
   /* What it waits for. */
   int is_parked; /* until something wakes it, or until the deadline */

@@ -1,6 +1,6 @@
 /* buffers.h - the memory that a call reads into or writes from, whichever call it is. */
-#ifndef HEARSAY_SUPERVISOR_FILES_BUFFERS_H
-#define HEARSAY_SUPERVISOR_FILES_BUFFERS_H
+#ifndef HEARSAY_SUPERVISOR_REQUESTS_BUFFERS_H
+#define HEARSAY_SUPERVISOR_REQUESTS_BUFFERS_H
 
 #include "supervisor/tracee/node.h"
 
@@ -10,11 +10,14 @@
 struct buffers {
   size_t total; /* bytes */
   int count;
-  struct iovec parts[IOV_MAX];
+  const struct iovec *parts; /* valid until the next buffers are made */
+  long list_at;              /* the program's own list of them, or 0 */
 };
 
-/* Reads them from the arguments of the thread's call. Returns 0, or -errno. */
-int buffers_of_call(const struct thread *t, struct buffers *b);
+struct buffers buffers_of_one(long at, size_t size);
+
+/* Reads the program's array of struct iovec. Returns 0, or -errno. */
+int buffers_of_list(const struct thread *t, long at, size_t count, struct buffers *b);
 
 /* The piece that follows so many bytes, up to the end of its part and `max` bytes. `skipped` must be
  * less than the total. */

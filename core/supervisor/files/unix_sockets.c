@@ -1,10 +1,6 @@
-/* Sockets. Unix sockets work between the processes of a node, and nothing leads out of it.
- * Only a server has other sockets: see net/net.h.
- *
- * The address of a socket is one of the node's own files, or an abstract name. The kernel knows the
- * socket by a file that we remove at once. Only our descriptor still leads there. */
-#include "supervisor/files/files.h"
+#include "supervisor/files/unix_sockets.h"
 
+#include "supervisor/calls/calls.h"
 #include "supervisor/files/place.h"
 #include "supervisor/files/streams.h"
 #include "supervisor/scheduler/descriptors.h"
@@ -41,7 +37,7 @@ static struct bound {
 } bound[MAX_BOUND];
 static int used;
 
-void sockets_reset(void)
+void unix_reset(void)
 {
   while (used > 0)
     (void)close(bound[--used].handle);
@@ -50,39 +46,21 @@ void sockets_reset(void)
 /* --- what is refused ---------------------------------------------------- */
 
 /* Runtimes make sockets to see what the system has. So only the use of an address is refused. */
-long call_socket(struct thread *t)
+long unix_socket(int family)
 {
-  const int family = (int)t->args[0];
   if (family == AF_UNIX || family == AF_INET || family == AF_INET6)
     return CALL_KERNEL;
   return notes_decline(EAFNOSUPPORT, "family not supported", "called socket for the family %d",
                        family);
 }
 
-static int refuse_network(const char *call)
-{
-  return notes_refuse(ENETDOWN, "called %s on a network socket", call);
-}
-
-int sockets_check_send(const struct thread *t)
-{
-  struct msghdr message = {0};
-  if (t->number == SYS_sendto && t->args[4] != 0)
-    return notes_refuse(ENETDOWN, "called sendto with an address");
-  if (t->number == SYS_sendmsg && tracee_peek(t, t->args[1], &message, sizeof message) == 0 &&
-      message.msg_name != NULL && message.msg_namelen > 0)
-    return notes_refuse(ENETDOWN, "called sendmsg with an address");
-  return 0;
-}
-
-/* Watches the socket of a call, and returns our copy. Returns -errno unless it is a Unix socket. */
-static int watch_local(struct thread *t, const char *call, int events)
+/* Returns 0 for a Unix socket, or -errno. */
+static int check_local(const struct descriptor *d, const char *call)
 {
   int family;
-  const int copy = descriptors_watch(t, (int)t->args[0], events);
-  if (getsockopt(copy, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof family}) != 0)
+  if (getsockopt(d->copy, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof family}) != 0)
     return -errno;
-  return family == AF_UNIX ? copy : refuse_network(call);
+  return family == AF_UNIX ? 0 : notes_refuse(ENETDOWN, "called %s on a network socket", call);
 }
 
 /* --- addresses ---------------------------------------------------------- */
@@ -92,14 +70,13 @@ static int is_abstract(const struct address *a)
   return a->name.sun_path[0] == '\0';
 }
 
-static int read_address(const struct thread *t, struct address *a)
+static int read_address(const struct thread *t, struct region given, struct address *a)
 {
   memset(a, 0, sizeof *a);
-  a->length = (socklen_t)t->args[2];
-  if (a->length < NAME_AT || a->length > sizeof a->name)
-    return -EINVAL;
-  if (tracee_peek(t, t->args[1], &a->name, a->length) != 0)
-    return -EFAULT;
+  const int size = region_read(t, given, &a->name, NAME_AT, sizeof a->name);
+  if (size < 0 || size > (int)sizeof a->name)
+    return size < 0 ? size : -EINVAL;
+  a->length = (socklen_t)size;
   if (a->name.sun_family != AF_UNIX)
     return -EINVAL;
   if (a->length == NAME_AT && node.is_server) /* Go's library for systemd tries this */
@@ -159,12 +136,13 @@ static int bind_really(int copy)
   return result;
 }
 
-long call_bind(struct thread *t)
+long unix_bind(const struct thread *t, const struct descriptor *d, struct region address)
 {
   struct address a;
   struct place p = {.own = NULL};
-  const int copy = watch_local(t, "bind", 0);
-  int error = copy < 0 ? copy : read_address(t, &a);
+  int error = check_local(d, "bind");
+  if (error == 0)
+    error = read_address(t, address, &a);
   if (error == 0 && !is_abstract(&a))
     error = place_resolve(t, AT_FDCWD, a.name.sun_path, AT_SYMLINK_NOFOLLOW, &p);
   if (error != 0)
@@ -173,7 +151,7 @@ long call_bind(struct thread *t)
     return -EADDRINUSE;
   if (used == MAX_BOUND)
     node_fail(ENDING_ENGINE, "has more than %d Unix sockets with a name", MAX_BOUND);
-  const int handle = bind_really(copy);
+  const int handle = bind_really(d->copy);
   if (handle < 0)
     return handle;
   error = is_abstract(&a) ? 0 : place_make(t, &p, S_IFSOCK | (0777 & ~t->process->umask));
@@ -210,72 +188,69 @@ static int look_up(const struct thread *t, const struct address *a, const struct
                       "called connect for the socket %.108s, outside this node", a->name.sun_path);
 }
 
-long call_connect(struct thread *t)
+long unix_connect(struct thread *t, const struct descriptor *d, struct region address)
 {
   struct address a;
   const struct bound *b = NULL;
-  const int copy = watch_local(t, "connect", 0);
-  int error = copy < 0 ? copy : read_address(t, &a);
+  int error = check_local(d, "connect");
+  if (error == 0)
+    error = read_address(t, address, &a);
   if (error == 0)
     error = look_up(t, &a, &b);
   if (b == NULL)
     return error;
   const struct sockaddr_un name = real_name(b);
-  const long args[6] = {t->args[0], shared_pages_lend_at(0, &name, sizeof name), sizeof name};
-  const long result = streams_try(t, copy, SYS_connect, args);
+  const long args[6] = {d->fd, shared_pages_lend_at(0, &name, sizeof name), sizeof name};
+  const long result = streams_try(t, d->copy, SYS_connect, args);
   node.must_poll = 1;
-  if (result != -EAGAIN || !streams_may_wait(t, copy))
+  if (result != -EAGAIN || !streams_may_wait(d->copy, 0))
     return result;
   descriptors_await_change(t); /* its backlog is full */
-  return streams_wait(t, copy, SO_SNDTIMEO);
+  return streams_wait(t, d->copy, SO_SNDTIMEO);
 }
 
-long call_listen(struct thread *t)
+long unix_listen(const struct descriptor *d)
 {
-  const int copy = watch_local(t, "listen", 0);
-  return copy < 0 ? copy : CALL_KERNEL;
+  const int error = check_local(d, "listen");
+  return error != 0 ? error : CALL_KERNEL;
 }
 
-long call_accept(struct thread *t)
+long unix_accept(struct thread *t, const struct descriptor *d)
 {
   int listens = 0;
-  const int copy = descriptors_watch(t, (int)t->args[0], POLLIN);
-  (void)getsockopt(copy, SOL_SOCKET, SO_ACCEPTCONN, &listens, &(socklen_t){sizeof listens});
-  if (!listens || descriptors_ready(t) > 0 || !streams_may_wait(t, copy))
+  (void)getsockopt(d->copy, SOL_SOCKET, SO_ACCEPTCONN, &listens, &(socklen_t){sizeof listens});
+  if (!listens || descriptors_ready(t) > 0 || !streams_may_wait(d->copy, 0))
     return CALL_KERNEL;
-  return streams_wait(t, copy, SO_RCVTIMEO);
+  return streams_wait(t, d->copy, SO_RCVTIMEO);
 }
 
-long call_socket_name(struct thread *t)
+long unix_name(const struct thread *t, const struct descriptor *d, int of_peer,
+               struct region address)
 {
   struct sockaddr_un real = {0};
   socklen_t room = sizeof real - 1;
-  const int copy = descriptors_watch(t, (int)t->args[0], 0);
-  if (syscall(t->number, copy, &real, &room) != 0 || real.sun_family != AF_UNIX ||
-      strncmp(real.sun_path, FOLDERS, strlen(FOLDERS)) != 0)
+  if (syscall(of_peer ? SYS_getpeername : SYS_getsockname, d->copy, &real, &room) != 0 ||
+      real.sun_family != AF_UNIX || strncmp(real.sun_path, FOLDERS, strlen(FOLDERS)) != 0)
     return CALL_KERNEL;
   const struct address *a =
     &bound[strtoul(strrchr(real.sun_path, '/') + 1, NULL, 10) % MAX_BOUND].address;
-  if (tracee_peek(t, t->args[2], &room, sizeof room) != 0 ||
-      tracee_poke(t, t->args[1], a, room < a->length ? room : a->length) != 0)
-    return -EFAULT;
-  return tracee_poke(t, t->args[2], &a->length, sizeof a->length);
+  return region_write_address(t, address, a, a->length);
 }
 
-long call_socket_option(struct thread *t)
+long unix_peer_credentials(const struct thread *t, const struct descriptor *d, struct region value)
 {
-  if ((int)t->args[2] != SO_PEERCRED)
-    return CALL_KERNEL;
-  const long result = inject_call(t, t->number, t->args);
   struct ucred peer;
-  socklen_t size;
-  if (result != 0 || (int)t->args[1] != SOL_SOCKET ||
-      tracee_peek(t, t->args[4], &size, sizeof size) != 0 || size > sizeof peer ||
-      size < sizeof peer.pid || tracee_peek(t, t->args[3], &peer, size) != 0)
-    return result;
+  if (getsockopt(d->copy, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}) != 0)
+    return -errno;
   peer.pid = node_id_of(peer.pid);
   if (node.is_server)
     peer = (struct ucred){peer.pid, node_user(), node_group()};
-  (void)tracee_poke(t, t->args[3], &peer, size);
-  return result;
+  return region_write(t, value, &peer, sizeof peer);
+}
+
+long unix_send(struct thread *t, const struct transfer *x, const struct descriptor *d)
+{
+  if (x->address.size != 0)
+    return notes_refuse(ENETDOWN, "called sendto with an address");
+  return streams_write(t, x, d);
 }

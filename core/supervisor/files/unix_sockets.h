@@ -1,0 +1,26 @@
+/* unix_sockets.h - the sockets that the kernel itself has. Unix sockets work between the processes of a
+ * node, and nothing leads out of it. Only a server can use other sockets: see net/net.h.
+ *
+ * The address of a socket is one of the node's own files, or an abstract name. The kernel knows the
+ * socket by a file that we remove at once. Only our descriptor still leads there. */
+#ifndef HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
+#define HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
+
+#include "supervisor/requests/transfer.h"
+#include "supervisor/scheduler/descriptors.h"
+
+/* Forgets the sockets of the last start. Their files stay, as after a crash. */
+void unix_reset(void);
+
+/* These return as a handler does. */
+long unix_socket(int family);
+long unix_bind(const struct thread *t, const struct descriptor *d, struct region address);
+long unix_connect(struct thread *t, const struct descriptor *d, struct region address);
+long unix_listen(const struct descriptor *d);
+long unix_accept(struct thread *t, const struct descriptor *d);
+long unix_name(const struct thread *t, const struct descriptor *d, int of_peer,
+               struct region address);
+long unix_peer_credentials(const struct thread *t, const struct descriptor *d, struct region value);
+long unix_send(struct thread *t, const struct transfer *x, const struct descriptor *d);
+
+#endif

@@ -1,0 +1,54 @@
+/* transfer.h - a read, a write, a send or a receive, whichever call has asked for it.
+ *
+ * The table of calls names a decoder for each. The code below sees only the struct. */
+#ifndef HEARSAY_SUPERVISOR_REQUESTS_TRANSFER_H
+#define HEARSAY_SUPERVISOR_REQUESTS_TRANSFER_H
+
+#include "supervisor/requests/buffers.h"
+#include "supervisor/requests/region.h"
+
+enum { TRANSFER_AT_POSITION = -1 };
+
+struct transfer {
+  int fd;
+  struct buffers buffers;
+  off_t offset;     /* in a file, or TRANSFER_AT_POSITION */
+  int file_flags;   /* such as RWF_DSYNC */
+  int has_shortcut; /* see scheduler/shortcuts.h */
+
+  int needs_socket;
+  int flags;                      /* such as MSG_PEEK */
+  struct region address, control; /* of the peer; and control messages */
+  long flags_at;                  /* for the flags of a received message, or 0 */
+
+  /* A batch has several messages. This one is the next after t->batch.done. */
+  struct {
+    unsigned count;
+    long result_at;  /* for the bytes of this message; 0: the call is no batch */
+    long timeout_at; /* of the whole batch, or 0 */
+  } batch;
+
+  long number, args[6]; /* a call with which the kernel would do just this transfer */
+};
+
+/* Each fills in a transfer from the arguments of a call. Returns 0, or -errno. */
+typedef int transfer_decoder(const struct thread *t, const long args[6], struct transfer *x);
+
+transfer_decoder decode_plain;        /* read, write */
+transfer_decoder decode_plain_at;     /* pread64, pwrite64 */
+transfer_decoder decode_vector;       /* readv, writev */
+transfer_decoder decode_vector_at;    /* preadv, pwritev */
+transfer_decoder decode_vector_flags; /* preadv2, pwritev2 */
+transfer_decoder decode_sendto, decode_recvfrom;
+transfer_decoder decode_message; /* sendmsg, recvmsg */
+transfer_decoder decode_sendmmsg, decode_recvmmsg;
+
+/* Decodes a call. Returns 0, or -errno. */
+int transfer_decode(const struct thread *t, transfer_decoder *decode, long number,
+                    const long args[6], struct transfer *x);
+
+/* Takes what a handler has returned. If that is CALL_KERNEL, the kernel does the transfer at once,
+ * and this returns its result. */
+long transfer_complete(struct thread *t, const struct transfer *x, long result);
+
+#endif
