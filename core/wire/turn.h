@@ -2,7 +2,8 @@
  * time. The engines are lua/sim/engines/wasm and core/supervisor.
  *
  * Each line on an engine's stdin names the two pipes of one more worker. A worker runs one node,
- * and writes one byte when it is ready. Then it answers each turn once its program waits.
+ * and writes one byte when it is ready. Then it answers each turn once its program waits. For
+ * an engine that cannot include this file, the line has the text of turn_describe as a third word.
  *
  *   turn:   struct turn_head, a message or nothing, a newline
  *   answer: struct turn_answer, whole lines of stdout, whole lines of stderr
@@ -15,6 +16,8 @@
  * the program is at fault, that line begins with TURN_CODE_FOLLOWS and an enum ending. */
 #ifndef HEARSAY_WIRE_TURN_H
 #define HEARSAY_WIRE_TURN_H
+
+#include "base/bytes.h"
 
 #include <stdint.h>
 
@@ -73,5 +76,12 @@ struct turn_answer {
   int64_t out_bytes, err_bytes;
   int64_t lost_writes; /* after TURN_POWER_OFF: how many changes of bytes or names it has undone */
 };
+
+/* Appends the layout of both structs, and the constants, as JSON without spaces:
+ *
+ *   {"head":{"bytes":48,"todo":0,..},"answer":{..},"codes":{"TURN_START":0,..}}
+ *
+ * Each field has its offset, and is a number of 64 bits. Returns 0, or -1 on out of memory. */
+int turn_describe(struct bytes *to);
 
 #endif

@@ -156,6 +156,19 @@ void member_end_turns(void)
   system_roam();
 }
 
+/* Asks the engine for a worker on two pipes. Returns 0, or -1 on out of memory. */
+static int request_worker(struct engine *engine, const char *to, const char *from)
+{
+  struct bytes line = {0};
+  int result = bytes_format(&line, "%s %s ", to, from);
+  if (result == 0 && !engine->is_native)
+    result = turn_describe(&line);
+  if (result == 0)
+    result = process_feed(&engine->process, bytes_slice(&line));
+  bytes_free(&line);
+  return result;
+}
+
 /* Returns an idle worker, or starts one. The words are two of the engine, the program and its
  * arguments. Returns NULL with `e` filled on failure. */
 static struct worker *take_worker(const struct member *m, struct error *e)
@@ -170,13 +183,12 @@ static struct worker *take_worker(const struct member *m, struct error *e)
     engine->idle = w->next;
     return w;
   }
-  char to[64], from[64], names[130];
+  char to[64], from[64];
   struct slice ready;
   w = calloc(1, sizeof *w);
   (void)snprintf(to, sizeof to, P_tmpdir "/hearsay-%d-%p-to", (int)getpid(), (void *)w);
   (void)snprintf(from, sizeof from, P_tmpdir "/hearsay-%d-%p-from", (int)getpid(), (void *)w);
-  (void)snprintf(names, sizeof names, "%s %s", to, from);
-  if (w == NULL || process_feed(&engine->process, slice_of(names)) != 0) {
+  if (w == NULL || request_worker(engine, to, from) != 0) {
     free(w);
     error_set(e, "out of memory");
     return NULL;

@@ -12,7 +12,7 @@ require("node:v8").setFlagsFromString("--no-concurrent-marking"); // saves a ten
 const path = process.argv[2];
 const MOST_S = 5; // seconds of processor time that a turn may take
 
-const ENDLESS_LOOP = "\x01e"; // TURN_CODE_FOLLOWS, and an enum ending
+let endlessLoop = ""; // the code of that ending
 
 function fail(why, code = "") {
   fs.writeSync(2, `${code}${path} ${why}\n`);
@@ -52,7 +52,10 @@ function startWorker() {
 
 let next = startWorker();
 require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
-  next.postMessage(line.split(" "));
+  const [from, to, layout] = line.split(" ");
+  const described = JSON.parse(layout), { codes } = described;
+  endlessLoop = String.fromCharCode(codes.TURN_CODE_FOLLOWS, codes.ENDING_ENDLESS_LOOP);
+  next.postMessage({ pipes: [from, to], described });
   next = startWorker();
 }).on("close", () => process.exit()); // the bench has ended
 
@@ -62,6 +65,6 @@ setInterval(() => {
     const count = Atomics.load(worker.turns, 0);
     if (count !== worker.seen || count % 2 === 0) [worker.seen, worker.since] = [count, now];
     else if (now - worker.since > MOST_S)
-      fail(`ran for ${MOST_S} s without waiting, as in an endless loop`, ENDLESS_LOOP);
+      fail(`ran for ${MOST_S} s without waiting, as in an endless loop`, endlessLoop);
   }
 }, 500);

@@ -1,6 +1,7 @@
 // worker.js - runs the program of one node, one turn at a time.
 //
-// Turns come over one pipe, and answers go over another. core/wire/turn.h describes them.
+// Turns come over one pipe, and answers go over another. core/wire/turn.h describes them. Their
+// layout and the constants come from there too, with the names of the pipes.
 "use strict";
 const fs = require("node:fs");
 const { parentPort, workerData } = require("node:worker_threads");
@@ -9,22 +10,19 @@ const wasi = require("./wasi.js");
 
 const ABORTED = 134; // the status of a program that traps
 const { program, words, turns } = workerData;
-const START = 0n, KILL = 2n, POWER_OFF = 4n; // enum turn_todo
-const LOST_WRITES = "W", LOST_NAME = "N", SYNC = "Y"; // enum turn_note
-const HEAD = 48; // bytes
-const QUOTED = 400; // bytes of an unfinished line
-const frame = Buffer.alloc(1 << 16), head = new BigUint64Array(frame.buffer, frame.byteOffset, 6);
+const frame = Buffer.alloc(1 << 16);
 const isGo = WebAssembly.Module.customSections(program, "go:buildid").length > 0;
 
 class Killed extends Error {}
 
-const answer = new BigInt64Array(5);
 const output = [[], []]; // what stdout and stderr got, in pieces
 let from, to; // the pipes
-let todo = START, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
+let layout, codes; // see turn_describe
+let answer; // the bytes of a struct turn_answer
+let todo = 0, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
 let notes = "", lostWrites = 0; // for its answer
 
-const isEnd = () => todo === KILL || todo === POWER_OFF;
+const isEnd = () => todo === codes.TURN_KILL || todo === codes.TURN_POWER_OFF;
 const halves = (bits) => [Number(bits & 0xffffffffn), Number(bits >> 32n)];
 
 const node = { // see wasi.js
@@ -32,17 +30,17 @@ const node = { // see wasi.js
   now: () => now,
   wall: () => wall,
   beginSync() {
-    node.note(SYNC, "");
+    node.note(codes.TURN_NOTE_SYNC, "");
     return syncTime;
   },
   wait(until) {
-    end(until, -1);
+    end(until, codes.TURN_RUNS);
     begin();
     if (isEnd()) throw new Killed();
   },
   write: (fd, data) => output[fd - 1].push(Buffer.from(data)),
   note(kind, text) {
-    notes += `${kind}${text.replace(/[\n\0]/g, "?")}\0`;
+    notes += `${String.fromCharCode(kind)}${text.replace(/[\n\0]/g, "?")}\0`;
   },
 };
 
@@ -56,8 +54,14 @@ function read() {
 // Waits for the next turn.
 function begin() {
   let length = read();
-  [todo, now, wall, seed, , syncTime] = head;
-  if (length > HEAD + 1) node.input = Buffer.concat([node.input, frame.subarray(HEAD, length)]);
+  const { head } = layout;
+  todo = Number(frame.readBigInt64LE(head.todo));
+  now = frame.readBigInt64LE(head.now_ns);
+  wall = frame.readBigInt64LE(head.wall_ns);
+  seed = frame.readBigUInt64LE(head.seed);
+  syncTime = frame.readBigInt64LE(head.sync_ns);
+  if (length > head.bytes + 1)
+    node.input = Buffer.concat([node.input, frame.subarray(head.bytes, length)]);
   while (frame[length - 1] !== 10) {
     length = read();
     node.input = Buffer.concat([node.input, frame.subarray(0, length)]);
@@ -69,10 +73,15 @@ function end(wake, status) {
   const [out, err] = output.map((pieces, i) => { // whole lines; the rest stays
     const data = Buffer.concat(pieces), length = data.lastIndexOf(10) + 1;
     output[i] = length < data.length ? [data.subarray(length)] : [];
-    return data.subarray(0, i === 0 ? length + QUOTED : length);
+    return data.subarray(0, i === 0 ? length + codes.TURN_UNFINISHED_BYTES : length);
   });
   const rest = notes === "" ? err : Buffer.concat([err, Buffer.from(notes)]);
-  answer.set([wake, BigInt(status), BigInt(out.length), BigInt(rest.length), BigInt(lostWrites)]);
+  const put = (offset, value) => answer.setBigInt64(offset, BigInt(value), true);
+  put(layout.answer.wake_ns, wake);
+  put(layout.answer.status, status);
+  put(layout.answer.out_bytes, out.length);
+  put(layout.answer.err_bytes, rest.length);
+  put(layout.answer.lost_writes, lostWrites);
   [notes, lostWrites] = ["", 0];
   Atomics.add(turns, 0, 1);
   fs.writevSync(to, [answer, out, rest]);
@@ -81,34 +90,36 @@ function end(wake, status) {
 function losePower() {
   const { names, writes, count } = node.disk.losePower(wasi.randomNumbers(halves(~seed)));
   lostWrites = count;
-  for (const path of names) node.note(LOST_NAME, path);
-  for (const path of writes) node.note(LOST_WRITES, path);
+  for (const path of names) node.note(codes.TURN_NOTE_LOST_NAME, path);
+  for (const path of writes) node.note(codes.TURN_NOTE_LOST_WRITES, path);
 }
 
-// Runs the program until it ends. Returns its status, or -1 when it was killed.
+// Runs the program until it ends. Returns its status, or TURN_RUNS when it was killed.
 function run() {
   node.seed = halves(seed);
   try {
     wasi.run(program, node);
     return 0;
   } catch (error) {
-    if (error instanceof Killed) return -1;
+    if (error instanceof Killed) return codes.TURN_RUNS;
     if (error instanceof wasi.Exit) return error.status;
     node.write(2, Buffer.from(`${error}`));
     return ABORTED;
   }
 }
 
-parentPort.once("message", (pipes) => {
+parentPort.once("message", ({ pipes, described }) => {
+  [layout, codes] = [described, described.codes];
+  answer = new DataView(new ArrayBuffer(layout.answer.bytes));
   [from, to] = [fs.openSync(pipes[0], "r"), fs.openSync(pipes[1], "w")];
   fs.writeSync(to, new Uint8Array(1));
   for (;;) {
     node.input = Buffer.alloc(0);
     [output[0], output[1]] = [[], []];
     begin();
-    if (todo === START) node.disk = new Disk(node.wall); // a new node; a restart keeps the files
-    const status = isEnd() ? -1 : run(); // killed after its end
-    if (todo === POWER_OFF) losePower();
+    if (todo === codes.TURN_START) node.disk = new Disk(node.wall); // a restart keeps the files
+    const status = isEnd() ? codes.TURN_RUNS : run(); // killed after its end
+    if (todo === codes.TURN_POWER_OFF) losePower();
     for (const fd of status < 0 ? [] : [1, 2]) // a last line may lack its end
       if ((output[fd - 1].at(-1)?.at(-1) ?? 10) !== 10) node.write(fd, Buffer.from("\n"));
     end(wasi.NEVER, status);

@@ -1,0 +1,61 @@
+#include "wire/turn.h"
+
+#include "wire/ending.h"
+
+#include <stddef.h>
+
+struct named {
+  const char *name;
+  long value;
+};
+
+#define HEAD(field) #field, offsetof(struct turn_head, field)
+#define ANSWER(field) #field, offsetof(struct turn_answer, field)
+#define CODE(constant) #constant, constant
+
+/* These need only what the engine of WebAssembly uses. */
+static const struct named head[] = {{"bytes", sizeof(struct turn_head)},
+                                    {HEAD(todo)},
+                                    {HEAD(now_ns)},
+                                    {HEAD(wall_ns)},
+                                    {HEAD(seed)},
+                                    {HEAD(sync_ns)},
+                                    {NULL, 0}};
+
+static const struct named answer[] = {{"bytes", sizeof(struct turn_answer)},
+                                      {ANSWER(wake_ns)},
+                                      {ANSWER(status)},
+                                      {ANSWER(out_bytes)},
+                                      {ANSWER(err_bytes)},
+                                      {ANSWER(lost_writes)},
+                                      {NULL, 0}};
+
+static const struct named codes[] = {{CODE(TURN_START)},
+                                     {CODE(TURN_KILL)},
+                                     {CODE(TURN_POWER_OFF)},
+                                     {CODE(TURN_RUNS)},
+                                     {CODE(TURN_NOTE_SYNC)},
+                                     {CODE(TURN_NOTE_LOST_WRITES)},
+                                     {CODE(TURN_NOTE_LOST_NAME)},
+                                     {CODE(TURN_UNFINISHED_BYTES)},
+                                     {CODE(TURN_CODE_FOLLOWS)},
+                                     {CODE(ENDING_ENDLESS_LOOP)},
+                                     {NULL, 0}};
+
+static int append_object(struct bytes *to, char before, const char *key, const struct named *all)
+{
+  if (bytes_format(to, "%c\"%s\":", before, key) != 0)
+    return -1;
+  for (const struct named *n = all; n->name != NULL; n++)
+    if (bytes_format(to, "%c\"%s\":%ld", n == all ? '{' : ',', n->name, n->value) != 0)
+      return -1;
+  return bytes_append_byte(to, '}');
+}
+
+int turn_describe(struct bytes *to)
+{
+  if (append_object(to, '{', "head", head) != 0 || append_object(to, ',', "answer", answer) != 0 ||
+      append_object(to, ',', "codes", codes) != 0)
+    return -1;
+  return bytes_append_byte(to, '}');
+}
