@@ -3,6 +3,7 @@
 #include "supervisor/calls/calls.h"
 #include "supervisor/dispatch/dispatch.h"
 #include "supervisor/files/files.h"
+#include "supervisor/files/unix_sockets.h"
 #include "supervisor/net/interfaces.h"
 #include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/notes.h"
@@ -317,6 +318,13 @@ static const struct call *find(long number)
 {
   static const struct call unknown;
   return number >= 0 && number < NODE_CALLS ? &calls[number] : &unknown;
+}
+
+void calls_restart(void)
+{
+  timers_reset();
+  signal_fds_reset();
+  unix_reset();
 }
 
 long call_try(struct thread *t)

@@ -9,6 +9,9 @@
 /* Installs the seccomp filter in the calling process. Returns 0, or -1. */
 int calls_install_filter(void);
 
+/* Removes the timers, sockets and so on of the last start, whose processes have been freed. */
+void calls_restart(void);
+
 /* Runs the handler of the thread's call. Returns as a handler does: see calls/calls.h. */
 long call_try(struct thread *t);
 

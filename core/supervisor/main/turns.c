@@ -2,12 +2,12 @@
 
 #include "base/system.h"
 #include "supervisor/calls/calls.h"
-#include "supervisor/files/unix_sockets.h"
 #include "supervisor/files/unsynced.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
 #include "supervisor/main/launch.h"
 #include "supervisor/main/placement.h"
+#include "supervisor/main/rerun.h"
 #include "supervisor/main/run.h"
 #include "supervisor/main/server.h"
 #include "supervisor/net/net.h"
@@ -84,6 +84,8 @@ static void answer(int to, int64_t wake, int status)
     abort();
   head.err_bytes = (int64_t)(all.length - sizeof head) - head.out_bytes;
   memcpy(all.data, &head, sizeof head);
+  if (rerun_repeats_answer((struct slice){all.data + sizeof head, (size_t)head.out_bytes}))
+    return;
   size_t written;
   if (system_write(to, bytes_slice(&all), &written) != 0)
     _exit(0); /* the simulator has ended */
@@ -128,9 +130,7 @@ static int status_of_node(void)
 static void start(const struct turn_head *head, char **words)
 {
   threads_kill_all();
-  timers_reset();
-  signal_fds_reset();
-  unix_reset();
+  calls_restart();
   notes_restart();
   usage_restart();
   tree_sweep();
@@ -212,10 +212,16 @@ void turns_serve(int from, int to, char **words, const char *profile)
     threads_kill_all();
     if (node.clock != NULL)
       (void)shortcuts_collect(); /* its last words */
-    notes_add(TURN_NOTE_FAILURE, node.failure);
-    answer(to, NEVER, TURN_FAILED);
+    if (!rerun_begin()) {
+      notes_add(TURN_NOTE_FAILURE, node.failure);
+      answer(to, NEVER, TURN_FAILED);
+    }
   }
-  while (read_turn(from, &turn) == 0)
+  for (struct slice again; rerun_next_turn(&again);)
+    take_turn(again, to, words, profile);
+  while (read_turn(from, &turn) == 0) {
+    rerun_record(bytes_slice(&turn));
     take_turn(bytes_slice(&turn), to, words, profile);
+  }
   threads_kill_all();
 }

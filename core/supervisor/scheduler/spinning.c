@@ -1,6 +1,7 @@
 #include "supervisor/scheduler/spinning.h"
 
 #include "base/hash.h"
+#include "supervisor/scheduler/signals.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/tracee.h"
 #include "supervisor/tracee/watchdog.h"
@@ -56,9 +57,9 @@ static uint64_t hash_everything(const struct thread *t)
 /* --- stepping ----------------------------------------------------------- */
 
 /* Returns whether the thread has run one instruction. */
-static int step(struct thread *t, int *status)
+static int step(struct thread *t, long signal_number, int *status)
 {
-  (void)ptrace(PTRACE_SINGLESTEP, t->tid, NULL, NULL);
+  (void)ptrace(PTRACE_SINGLESTEP, t->tid, NULL, signal_number);
   (void)watchdog_wait(t, t->tid, status);
   if (!WIFSTOPPED(*status))
     node_fail(ENDING_ENGINE, "was killed from outside, perhaps for lack of memory");
@@ -71,7 +72,7 @@ static enum spinning step_to(struct thread *t, uint64_t goal, uint64_t *least, i
 {
   *least = goal;
   for (int steps = 0; steps < MAX_LAP_STEPS; steps++) {
-    if (!step(t, status))
+    if (!step(t, 0, status))
       return SPINNING_STOPPED;
     const uint64_t hash = processor_hash_registers(t);
     if (hash == goal)
@@ -86,7 +87,8 @@ static enum spinning stall(struct thread *t, uint64_t state, int64_t before)
   const int64_t pause = before == 0 ? FIRST_STALL : before < MAX_STALL ? before : MAX_STALL;
   if (before >= WATCHDOG_BUSY_S * SECOND)
     watchdog_fail_busy(t);
-  t->spin = (struct spin){state, before + pause};
+  t->spin.state = state;
+  t->spin.stalled = before + pause;
   t->stalled_until = node.clock->now + pause;
   return SPINNING_STALLED;
 }
@@ -94,7 +96,7 @@ static enum spinning stall(struct thread *t, uint64_t state, int64_t before)
 enum spinning spinning_look(struct thread *t, int *status)
 {
   uint64_t least, unused, memory = 0;
-  if (!step(t, status))
+  if (!step(t, 0, status))
     return SPINNING_STOPPED;
   const uint64_t first = processor_hash_registers(t);
   for (int lap = 0; lap < MAX_LAPS; lap++) {
@@ -111,11 +113,71 @@ enum spinning spinning_look(struct thread *t, int *status)
   return SPINNING_NOT;
 }
 
-enum spinning spinning_look_again(struct thread *t, int *status)
+static enum spinning look_again(struct thread *t, int *status)
 {
   const struct spin spin = t->spin;
   uint64_t unused;
   t->spin.stalled = 0;
   const enum spinning result = step_to(t, spin.state, &unused, status);
   return result == SPINNING_STALLED ? stall(t, spin.state, spin.stalled) : result;
+}
+
+/* --- spins that count --------------------------------------------------- */
+
+enum { MAX_PLANNED = 16 };
+
+static struct {
+  uint64_t resumes;              /* since the start of the run or rerun */
+  uint64_t planned[MAX_PLANNED]; /* the resumes at which stepping begins, in order */
+  int count, next;
+  uint64_t given_up; /* the last resume at which stepping has ended without a call */
+} stepping;
+
+void spinning_reset(void)
+{
+  memset(&stepping, 0, sizeof stepping);
+}
+
+int spinning_plan_steps(void)
+{
+  if (stepping.count == MAX_PLANNED || stepping.given_up == stepping.resumes)
+    return 0;
+  stepping.planned[stepping.count++] = stepping.resumes;
+  stepping.resumes = stepping.given_up = 0;
+  stepping.next = 0;
+  return 1;
+}
+
+/* After some seconds the thread runs freely again. Its spin may have led to a long computation. */
+static enum spinning take_steps(struct thread *t, long *signal_number, int *status)
+{
+  if (t->spin.stalled >= WATCHDOG_BUSY_S * SECOND ||
+      (*signal_number != 0 && signals_is_fatal(t, (int)*signal_number))) {
+    t->spin = (struct spin){0};
+    return SPINNING_NOT;
+  }
+  for (int steps = 0; steps < MAX_LAP_STEPS; steps++) {
+    const int has_stepped = step(t, *signal_number, status);
+    *signal_number = 0;
+    if (has_stepped)
+      continue;
+    if (*status >> 16 != 0) /* a call, not a signal */
+      t->spin = (struct spin){0};
+    return SPINNING_STOPPED;
+  }
+  return stall(t, 0, t->spin.stalled);
+}
+
+enum spinning spinning_resume(struct thread *t, long *signal_number, int *status)
+{
+  stepping.resumes++;
+  if (stepping.next < stepping.count && stepping.planned[stepping.next] == stepping.resumes) {
+    stepping.next++;
+    t->spin = (struct spin){.is_stepped = 1};
+  }
+  if (t->spin.stalled >= WATCHDOG_BUSY_S * SECOND)
+    stepping.given_up = stepping.resumes;
+  if (t->spin.is_stepped)
+    return take_steps(t, signal_number, status);
+  return t->spin.stalled > 0 ? look_again(t, status) : SPINNING_NOT;
 }

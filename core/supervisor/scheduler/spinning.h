@@ -4,7 +4,11 @@
  * The watchdog interrupts a thread that computes for long, and we step it. If its registers and all
  * memory come back to what they were, it is in a cycle. We then take it to the state of that cycle
  * with the least hash, and stall it. That state does not depend on when we looked, so the run
- * repeats. */
+ * repeats.
+ *
+ * A thread that counts its tries is in no cycle, and the watchdog fails the node. A server then runs
+ * again (main/rerun.h). From the same stop on, that thread now takes a fixed number of single steps
+ * between stalls, until its next call. */
 #ifndef HEARSAY_SUPERVISOR_SCHEDULER_SPINNING_H
 #define HEARSAY_SUPERVISOR_SCHEDULER_SPINNING_H
 
@@ -19,7 +23,14 @@ enum spinning {
 /* Looks at a thread that the watchdog has interrupted. */
 enum spinning spinning_look(struct thread *t, int *status);
 
-/* Looks again at one that was stalled for that, as t->spin says. Fails after some seconds of it. */
-enum spinning spinning_look_again(struct thread *t, int *status);
+/* Call it whenever a thread is about to run. It steps one that is known to spin, and may deliver the
+ * signal, which then becomes 0. Fails after some seconds in a cycle. */
+enum spinning spinning_resume(struct thread *t, long *signal_number, int *status);
+
+/* Prepares a new run. */
+void spinning_reset(void);
+
+/* Prepares a rerun, in which the thread that ran last is stepped. Returns 0 if that would not help. */
+int spinning_plan_steps(void);
 
 #endif

@@ -287,7 +287,7 @@ static int wait_for_stop(struct thread *t, int *status)
 static int run_to_stop(struct thread *t, long signal_number, int *status)
 {
   enum { PROBES = 2 };
-  enum spinning found = t->spin.stalled > 0 ? spinning_look_again(t, status) : SPINNING_NOT;
+  enum spinning found = spinning_resume(t, &signal_number, status);
   for (int probes = node.thread_count > 1 ? PROBES : 0; found == SPINNING_NOT; signal_number = 0) {
     t->probes = probes;
     (void)ptrace(PTRACE_CONT, t->tid, NULL, signal_number);

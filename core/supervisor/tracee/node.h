@@ -84,6 +84,7 @@ struct futex_wait {
 struct spin {
   uint64_t state;  /* the hash of its registers */
   int64_t stalled; /* in all so far; 0: it does not spin */
+  int is_stepped;  /* it is in no cycle, so it runs in single steps */
 };
 
 /* The progress of a call that has several requests, such as sendmmsg. */
