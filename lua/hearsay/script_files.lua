@@ -34,16 +34,16 @@ end
 ---@param read fun(path: string): string?, string?
 ---@return string
 function script_files.find(name, script, read)
-  local first_why
-  for _, path in ipairs(script_files.places(name, script)) do
-    local text, why = read(path)
-    if text then
+  local places = script_files.places(name, script)
+  for _, path in ipairs(places) do
+    if read(path) then
       return path
     end
-    first_why = first_why or tostring(why):match("[^: ][^:]*$")
   end
-  return failure.raise(("cannot read it: %s%s"):format(first_why, name:find("^/") and ""
-    or (" (looked beside %s, and in the working folder)"):format(script)))
+  local text, why = read(places[1])
+  failure.need(text, ("cannot read it: %s%s"):format(tostring(why):match("[^: ][^:]*$"),
+    name:find("^/") and "" or (" (looked beside %s, and in the working folder)"):format(script)))
+  return places[1]
 end
 
 --- Says so if a script gets arguments, and its source has no way to read them.

@@ -158,6 +158,16 @@ describe("the graph of a script", function()
     end
   end)
 
+  it("names the nodes anew at each save under watch, and for all rows of compare", function()
+    local arguments = require "sim.cli.arguments"
+    local opts = arguments.read({ edited('"apart.txt"'), "--time-limit", "1" }, "watch")
+    edited(TABLE)
+    assert.equal(4, require("sim.commands.watch").run(opts).graph.links)
+    local _, runs = require("sim.compare.plan").make(
+      arguments.read({ edited('"grid"'), "topology=star,apart.txt" }, "compare"))
+    assert.same({ 2, 2 }, { runs[1].node_count, runs[4].node_count })
+  end)
+
   it("gives a run its latencies, but not a challenge or the command that repeats it", function()
     local script = edited('"slow.txt"')
     assert.equal(2100, bench.valid(script, "--time-limit 5").results.spread["all-ms"]["1"])

@@ -163,7 +163,8 @@ end
 ---@param wanted hearsay.graph.Wanted? from graph.read
 function graph.follow(spread, wanted)
   if wanted == "given" then
-    return follow_given(spread)
+    follow_given(spread)
+    return
   end
   function spread.take_topology() end
   if wanted then

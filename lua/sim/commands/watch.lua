@@ -98,6 +98,15 @@ local function files_of(run)
   return lists.append(list, layout.files(opts))
 end
 
+-- The run without the nodes that a script's graph has named, since a save may change them.
+local function as_asked(opts)
+  local asked = opts.asked
+  if not asked or asked.nodes or asked["node-count"] or not opts.run.engine.is_script then
+    return opts.run
+  end
+  return description.vary(opts.run, { nodes = false, ["node-count"] = false })
+end
+
 --- Runs once, with all files as they are now.
 -- @tparam table opts see sim.options.parser
 -- @treturn table verdict (see sim.verdict), figures, graph, standing,
@@ -108,7 +117,7 @@ function watch.run(opts)
   extension.forget()
   build.built = {}
   local run, message = failure.catch(function()
-    return failure.need(runner.run((options.resolve(opts.run))))
+    return failure.need(runner.run((options.resolve(as_asked(opts)))))
   end)
   if not run then
     return { problem = message, files = lists.matches(message, "[^%s:']+%.lua") }

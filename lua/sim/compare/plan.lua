@@ -237,6 +237,23 @@ local function combinations(bin, dimensions)
   return all
 end
 
+-- If the graph of one script names the nodes, the other rows get them too, to be comparable.
+---@param runs sim.Description[]
+---@return sim.Description[]
+local function with_same_nodes(runs)
+  local function has_nodes(run)
+    return run.given.nodes or run.given["node-count"]
+  end
+  local named = lists.find(runs, function(run) return run.engine.is_script and has_nodes(run) end)
+  if not named then
+    return runs
+  end
+  local nodes = named.given.nodes and { nodes = named.nodes } or { ["node-count"] = #named.nodes }
+  return lists.map(runs, function(run)
+    return has_nodes(run) and run or description.vary(run, nodes)
+  end)
+end
+
 --- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
 ---@return table[] rows with `script`, `topology` and perhaps `setting`. With --mix, `unmixed` is
@@ -266,7 +283,7 @@ function plan.make(opts)
       end
     end
   end
-  return rows, runs, swept
+  return rows, with_same_nodes(runs), swept
 end
 
 return plan
