@@ -8,10 +8,9 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
-local redraw = require "sim.explore.redraw"
-local reduce = require "sim.explore.reduce"
 local repetition = require "sim.run.repetition"
 local rivals = require "sim.explore.rivals"
+local run_passes = require "sim.explore.passes"
 local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
 local story = require "sim.show.story"
@@ -48,167 +47,8 @@ local verdicts = require "sim.show.verdict"
 
 local shrinker = {}
 
-local MAX_WRITTEN = 3000 -- operations that are written out while it shrinks
-local MAX_PRINTED = 40 -- operations in the command that it prints
-local FEW_FAULTS, FEW_OPERATIONS = 4, 4
-local LARGE, VERY_LARGE = 8, 20 -- faults or operations
-local REDRAWS = 2
 local APART_US = 2000000 -- operations that do not overlap
 local TELLING = 1 -- seconds
-local SINGLES_BUDGET = 2 -- times that of the other steps
-
--- Options that a run may not need, the least harmless first.
-local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
-  "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up" }
-
-local function size_of(trials)
-  return #trials.run.opts.nodes + #trials.run.faults + #scenario.load_of(trials.run)
-end
-
--- Takes away operations with their faults, and then faults alone, while that gains something.
-local function remove_stretches(trials)
-  trials.work = 0
-  repeat
-    local size = size_of(trials)
-    if trials.best.load and trials.best.faults then
-      reduce.stretches(trials, 0.25)
-    end
-    reduce.faults(trials, 1, 0.25)
-  until size_of(trials) == size or not trials:has_budget(0.25)
-end
-
--- Draws the faults anew for a short load, while more than so many faults or operations remain.
-local function resample(trials, first, limits, few)
-  local may_redraw = not (limits.given.load or limits.given.faults)
-    and (first.adversary[1] or first.ambush[1] or first.nemesis[1])
-  for _ = 1, may_redraw and REDRAWS or 0 do
-    local best, run, size = trials.best, trials.run, size_of(trials)
-    trials.work = 0
-    if #scenario.load_of(run) <= few and #run.faults <= LARGE
-      or not redraw.try(trials, first, 1) then
-      break
-    elseif reduce.fix_faults(trials) then
-      remove_stretches(trials)
-      reduce.singles(trials, 0.25)
-    end
-    if not trials.best.faults or size_of(trials) > size then
-      trials.best, trials.run = best, run
-    end
-  end
-  trials.work = 0
-end
-
--- Takes away what it can from a run whose faults and operations are written out, if they can be.
-local function remove_parts(trials, limits)
-  local optional = lists.filter(OPTIONAL, function(name) return limits.given[name] == nil end)
-  local function simplify()
-    reduce.options(trials, optional, limits.args)
-    if not trials.best.opts.recovery and limits.given["may-refuse"] == nil then
-      reduce.options(trials, { "may-refuse" }, trials.best.opts.args) -- else a follower is stuck
-    end
-    if not limits.given["node-count"] and not limits.given.nodes then
-      reduce.nodes(trials)
-    end
-  end
-  reduce.faults(trials, 1, 0.3)
-  reduce.span(trials)
-  reduce.load(trials, 1, 0.5)
-  reduce.span(trials)
-  simplify()
-  reduce.faults(trials, 4, 0.7)
-  reduce.load(trials, 2, 0.8)
-  if #trials.run.faults > FEW_FAULTS then
-    reduce.faults(trials, 16, 1)
-  end
-  repeat -- small runs are cheap, and each gain may allow another
-    local size = size_of(trials)
-    reduce.to_simpler(trials, limits.faults)
-    reduce.widen(trials)
-    simplify()
-    reduce.faults(trials, 6, 0.4)
-    reduce.load(trials, 6, 0.4)
-  until size_of(trials) == size or not trials:has_budget(0.4)
-end
-
--- Keeps two nodes if the run needs its faults, while one node alone fails without any. That is
--- another bug, such as a leader that waits for votes from nobody.
-local function rule_out_one_node(trials)
-  local alone = scenario.with_options(scenario.with(trials.best, { faults = {} }),
-    { ["node-count"] = 1, nodes = false })
-  if trials.best.opts.load then
-    alone.load = lists.map(trials.best.opts.load, function(request)
-      return scenario.with(request, { worker = 0 })
-    end)
-  end
-  if trials.run.faults[1] and #trials.run.opts.nodes > 1 and trials:count_failing(alone, 1) > 0 then
-    trials.min_nodes = 2
-  end
-end
-
-local function shrink(trials, limits)
-  local first = trials.best.opts
-  if trials.run.faults[1] then
-    trials:try_seeds(scenario.with(trials.best, { faults = {} }), 4)
-  end
-  if not limits.given["node-count"] and not limits.given.nodes then
-    rule_out_one_node(trials)
-    reduce.node_count(trials)
-  end
-  local census = trials.run.rules.census
-  if census and census.settling then -- without that time a slow node would fail too
-    limits = scenario.with(limits, { given = scenario.with(limits.given, { recovery = true }) })
-  end
-  if not limits.given.recovery then -- its operations could stand in for those of the story
-    reduce.options(trials, { "recovery" }, trials.best.opts.args)
-  end
-  reduce.fix_faults(trials)
-  if #trials.run.history > MAX_PRINTED and not trials.best.opts.given.load then
-    reduce.load_end(trials)
-  end
-  local drawn = trials.best
-  local is_written = #trials.run.history <= MAX_WRITTEN and reduce.fix_load(trials)
-  if first.read_back then
-    reduce.reads(trials)
-  end
-  reduce.faults(trials, 1, 0.1)
-  reduce.load(trials, 1, 0.2)
-  reduce.singles(trials, 0.25)
-  if first.adversary[1] and trials.run.faults[1] then
-    remove_stretches(trials)
-    resample(trials, first, limits, FEW_OPERATIONS)
-  end
-  if limits.gives_up and #trials.run.faults > VERY_LARGE and first.adversary[1] then
-    return ablation.unknown(trials.run)
-  end
-  remove_parts(trials, limits)
-  reduce.singles(trials, 0.5)
-  if is_written and trials.run.faults[1] and not first.adversary[1] then
-    local best = trials.best
-    resample(trials, first, limits, LARGE)
-    if trials.best ~= best then
-      remove_parts(trials, limits)
-    end
-  end
-  if is_written and #trials.best.load > MAX_PRINTED and not drawn.opts.given.load then
-    trials.work = trials.work // 2
-    trials:try(drawn)
-    remove_parts(trials, limits)
-  end
-  if not limits.given.concurrency then
-    reduce.clients(trials)
-  end
-  while true do
-    reduce.span(trials)
-    reduce.times(trials)
-    local is_complete = reduce.singles(trials, SINGLES_BUDGET)
-    local found = ablation.find(trials)
-    if found then
-      found.is_complete = is_complete
-      return found
-    end
-    reduce.load(trials, 1, 1)
-  end
-end
 
 local function keep_journal(world)
   world:journal() -- turns it on
@@ -283,7 +123,7 @@ end
 
 local function shrink_and_compare(trials, limits)
   local first, original = trials.best, trials.run
-  local found = shrink(trials, limits)
+  local found = run_passes(trials, limits)
   limit_load(trials)
   found.rival = rivals.find(trials, first, original)
   return found
@@ -336,7 +176,7 @@ function shrinker.run(opts, limits, shown)
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),
     causes = found.causes, ["cause-seeds"] = found.seeds, ["failing-seeds"] = found.failing,
-    maelstrom = #found.beyond == 0,
+    maelstrom = run.policy == "maelstrom" and #found.beyond == 0,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,

@@ -1,0 +1,281 @@
+--- The order in which the shrinker tries the steps of sim.explore.reduce, as a table of passes.
+
+local ablation = require "sim.explore.ablation"
+local lists = require "sim.base.lists"
+local redraw = require "sim.explore.redraw"
+local reduce = require "sim.explore.reduce"
+local scenario = require "sim.explore.scenario"
+
+---@class sim.Shrinking
+---@field trials sim.Trials
+---@field limits sim.Limits
+---@field first sim.Description of the run that it began with
+---@field drawn sim.Scenario? the best one before its load was written out, if that worked
+---@field is_redrawn boolean? the last redraw has found a smaller run
+
+---@alias sim.Pass fun(state: sim.Shrinking)
+---@alias sim.Condition fun(state: sim.Shrinking): any
+
+local MAX_WRITTEN = 3000 -- operations that are written out while it shrinks
+local MAX_PRINTED = 40 -- operations in the command that it prints
+local FEW_FAULTS, FEW_OPERATIONS = 4, 4
+local LARGE, VERY_LARGE = 8, 20 -- faults or operations
+local REDRAWS = 2
+local SINGLES_BUDGET = 2 -- times that of the other steps
+
+-- Options that a run may not need, the least harmless first.
+local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
+  "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up" }
+
+---@param trials sim.Trials
+---@return integer
+local function size_of(trials)
+  return #trials.run.opts.nodes + #trials.run.faults + #scenario.load_of(trials.run)
+end
+
+-- Ways to build a pass ---------------------------------------------------------
+
+---@param reduction function of sim.explore.reduce
+---@param ... number its arguments: attempts, and the share of the budget
+---@return sim.Pass
+local function step(reduction, ...)
+  local arguments = { ... }
+  return function(state) reduction(state.trials, table.unpack(arguments)) end
+end
+
+---@param passes sim.Pass[]
+---@return sim.Pass
+local function all(passes)
+  return function(state)
+    for _, pass in ipairs(passes) do
+      pass(state)
+    end
+  end
+end
+
+---@param condition sim.Condition
+---@param passes sim.Pass[]
+---@return sim.Pass
+local function when(condition, passes)
+  return function(state)
+    if condition(state) then
+      all(passes)(state)
+    end
+  end
+end
+
+---@param share number of the budget
+---@param passes sim.Pass[]
+---@return sim.Pass
+local function while_gaining(share, passes)
+  return function(state)
+    repeat
+      local size = size_of(state.trials)
+      all(passes)(state)
+    until size_of(state.trials) == size or not state.trials:has_budget(share)
+  end
+end
+
+---@type table<string, sim.Condition>
+local IF = {
+  faults = function(state) return state.trials.run.faults[1] end,
+  many_faults = function(state) return #state.trials.run.faults > FEW_FAULTS end,
+  adversary = function(state) return state.first.adversary[1] end,
+  written_without_adversary = function(state)
+    return state.drawn and not state.first.adversary[1]
+  end,
+  all_written = function(state) return state.trials.best.load and state.trials.best.faults end,
+  redrawn = function(state) return state.is_redrawn end,
+  read_back = function(state) return state.first.read_back end,
+  nodes_may_go = function(state)
+    return not state.limits.given["node-count"] and not state.limits.given.nodes
+  end,
+  clients_may_go = function(state) return not state.limits.given.concurrency end,
+  long_drawn_load = function(state)
+    return #state.trials.run.history > MAX_PRINTED and not state.trials.best.opts.given.load
+  end,
+  too_long_to_print = function(state)
+    return state.drawn and #state.trials.best.load > MAX_PRINTED and not state.drawn.opts.given.load
+  end,
+}
+
+-- Single passes ----------------------------------------------------------------
+
+---@type sim.Pass
+local function renew_budget(state)
+  state.trials.work = 0
+end
+
+---@type sim.Pass
+local function without_faults(state)
+  state.trials:try_seeds(scenario.with(state.trials.best, { faults = {} }), 4)
+end
+
+-- Keeps two nodes if the run needs its faults, while one node alone fails without any. That is
+-- another bug, such as a leader that waits for votes from nobody.
+---@param trials sim.Trials
+local function rule_out_one_node(trials)
+  local alone = scenario.with_options(scenario.with(trials.best, { faults = {} }),
+    { ["node-count"] = 1, nodes = false })
+  if trials.best.opts.load then
+    alone.load = lists.map(trials.best.opts.load, function(request)
+      return scenario.with(request, { worker = 0 })
+    end)
+  end
+  if trials.run.faults[1] and #trials.run.opts.nodes > 1 and trials:count_failing(alone, 1) > 0 then
+    trials.min_nodes = 2
+  end
+end
+
+---@param state sim.Shrinking
+---@param name string of an option
+---@return boolean
+local function may_go(state, name)
+  local census = state.trials.run.rules.census -- without time to settle, a slow node would fail too
+  return state.limits.given[name] == nil and not (name == "recovery" and census and census.settling)
+end
+
+-- The operations of --recovery could stand in for those of the story.
+---@type sim.Pass
+local function without_recovery(state)
+  if may_go(state, "recovery") then
+    reduce.options(state.trials, { "recovery" }, state.trials.best.opts.args)
+  end
+end
+
+---@type sim.Pass
+local function without_options(state)
+  local trials = state.trials
+  reduce.options(trials, lists.filter(OPTIONAL, function(name) return may_go(state, name) end),
+    state.limits.args)
+  if not trials.best.opts.recovery and may_go(state, "may-refuse") then -- else a follower is stuck
+    reduce.options(trials, { "may-refuse" }, trials.best.opts.args)
+  end
+end
+
+---@type sim.Pass
+local function simpler_faults(state)
+  reduce.to_simpler(state.trials, state.limits.faults)
+end
+
+---@type sim.Pass
+local function write_load(state)
+  local drawn = state.trials.best
+  if #state.trials.run.history <= MAX_WRITTEN and reduce.fix_load(state.trials) then
+    state.drawn = drawn
+  end
+end
+
+---@type sim.Pass
+local function back_to_drawn_load(state)
+  state.trials.work = state.trials.work // 2
+  state.trials:try(state.drawn)
+end
+
+-- Takes away operations with their faults, and then faults alone.
+local STRETCHES = all {
+  renew_budget,
+  while_gaining(0.25, {
+    when(IF.all_written, { step(reduce.stretches, 0.25) }),
+    step(reduce.faults, 1, 0.25),
+  }),
+}
+
+-- Draws the faults anew for a short load, while many faults or operations remain.
+---@param few integer operations
+---@return sim.Pass
+local function resample(few)
+  return function(state)
+    local trials, first, given = state.trials, state.first, state.limits.given
+    local before = trials.best
+    local may_redraw = not (given.load or given.faults)
+      and (first.adversary[1] or first.ambush[1] or first.nemesis[1])
+    for _ = 1, may_redraw and REDRAWS or 0 do
+      local best, run, size = trials.best, trials.run, size_of(trials)
+      renew_budget(state)
+      if #scenario.load_of(run) <= few and #run.faults <= LARGE
+        or not redraw.try(trials, first, 1) then
+        break
+      elseif reduce.fix_faults(trials) then
+        STRETCHES(state)
+        reduce.singles(trials, 0.25)
+      end
+      if not trials.best.faults or size_of(trials) > size then
+        trials.best, trials.run = best, run
+      end
+    end
+    renew_budget(state)
+    state.is_redrawn = trials.best ~= before
+  end
+end
+
+-- The order --------------------------------------------------------------------
+
+local CHEAP = all {
+  when(IF.faults, { without_faults }),
+  when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
+  without_recovery,
+  step(reduce.fix_faults),
+  when(IF.long_drawn_load, { step(reduce.load_end) }),
+  write_load,
+  when(IF.read_back, { step(reduce.reads) }),
+  step(reduce.faults, 1, 0.1),
+  step(reduce.load, 1, 0.2),
+  step(reduce.singles, 0.25),
+  when(IF.adversary, { when(IF.faults, { STRETCHES, resample(FEW_OPERATIONS) }) }),
+}
+
+local SETTING = all { without_options, when(IF.nodes_may_go, { step(reduce.nodes) }) }
+
+local PARTS = all {
+  step(reduce.faults, 1, 0.3),
+  step(reduce.span),
+  step(reduce.load, 1, 0.5),
+  step(reduce.span),
+  SETTING,
+  step(reduce.faults, 4, 0.7),
+  step(reduce.load, 2, 0.8),
+  when(IF.many_faults, { step(reduce.faults, 16, 1) }),
+  while_gaining(0.4, { -- small runs are cheap, and each gain may allow another
+    simpler_faults,
+    step(reduce.widen),
+    SETTING,
+    step(reduce.faults, 6, 0.4),
+    step(reduce.load, 6, 0.4),
+  }),
+}
+
+local THOROUGH = all {
+  PARTS,
+  step(reduce.singles, 0.5),
+  when(IF.written_without_adversary, {
+    when(IF.faults, { resample(LARGE), when(IF.redrawn, { PARTS }) }),
+  }),
+  when(IF.too_long_to_print, { back_to_drawn_load, PARTS }),
+  when(IF.clients_may_go, { step(reduce.clients) }),
+}
+
+local TIMES = all { step(reduce.span), step(reduce.times) }
+
+--- Shrinks the best run of some trials, until it needs each kind of its faults.
+---@param trials sim.Trials
+---@param limits sim.Limits
+---@return sim.Causes
+return function(trials, limits)
+  local state = { trials = trials, limits = limits, first = trials.best.opts }
+  CHEAP(state)
+  if limits.gives_up and #trials.run.faults > VERY_LARGE and IF.adversary(state) then
+    return ablation.unknown(trials.run)
+  end
+  THOROUGH(state)
+  while true do
+    TIMES(state)
+    local is_complete = reduce.singles(trials, SINGLES_BUDGET)
+    local found = ablation.find(trials)
+    if found then
+      found.is_complete = is_complete
+      return found
+    end
+    reduce.load(trials, 1, 1)
+  end
+end
