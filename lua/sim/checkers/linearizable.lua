@@ -7,6 +7,7 @@
 local lists = require "sim.base.lists"
 local register_search = require "sim.checkers.register_search"
 local value = require "sim.base.value"
+local witness_of = require "sim.checkers.register_witness"
 
 local linearizable = {}
 
@@ -35,7 +36,17 @@ local function describe(op)
   }
 end
 
-local function describe_obstacle(ops, obstacle)
+-- The witness has the operations that the description names as the sources of values.
+local function describe_witness(ops, obstacle, is_sharp, named)
+  lists.append(named, lists.map(obstacle.states, function(state) return state.op end))
+  return lists.map(witness_of(ops, obstacle.op, named, is_sharp), function(op)
+    local described = describe(op)
+    described.index = op.invoke_index
+    return described
+  end)
+end
+
+local function describe_obstacle(ops, obstacle, is_sharp)
   local op, open = obstacle.op, lists.map(obstacle.open, describe)
   local states = lists.map(obstacle.states, function(state)
     return { value = state.text, ["given-by"] = state.op and describe(state.op) }
@@ -44,7 +55,8 @@ local function describe_obstacle(ops, obstacle)
   local seen = register_search.observation(op)
   if seen then
     return { key = op.value.key, op = describe(op), possible = states, open = open,
-      expected = seen.to, unless = seen.unless }
+      expected = seen.to, unless = seen.unless,
+      witness = describe_witness(ops, obstacle, is_sharp, {}) }
   elseif op.f == "cas" then
     expected = value.text(op.value.from)
   end
@@ -74,6 +86,8 @@ local function describe_obstacle(ops, obstacle)
     ["refused-by"] = not is_given and refused and describe(refused) or nil,
     ["given-by"] = is_clear and describe(giver) or nil,
     ["overwritten-by"] = is_clear and describe(over) or nil,
+    witness = describe_witness(ops, obstacle, is_sharp,
+      { giver or not is_given and refused or nil, is_clear and over or nil }),
   }
 end
 
@@ -125,7 +139,7 @@ end
 --     `expected`, the value that it found; `possible`, the values that the register can have had,
 --     and the operation that wrote each; `open`, changes that were under way or had an unknown
 --     outcome; and, if it is that simple, the change that wrote the expected value (given-by) and a
---     later one (overwritten-by)
+--     later one (overwritten-by); `witness`, see sim.checkers.register_witness
 --   - null-read-count: reads of null after a change of the key was acknowledged; null-read, the
 --     first of them. Knossos accepts them
 function linearizable.check(history, options)
@@ -180,7 +194,7 @@ function linearizable.contradictions(history, result)
       local verdict, _, obstacle = register_search.run(ops,
         result["search-budget"] // SHARP_SHARE + #ops, true)
       if verdict == false then
-        cases[#cases + 1] = describe_obstacle(ops, obstacle)
+        cases[#cases + 1] = describe_obstacle(ops, obstacle, true)
       end
     end
   end

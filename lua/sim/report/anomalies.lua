@@ -1,7 +1,4 @@
 --- Lists the anomalies of a run, each with the operations that prove it.
---
--- Checkers name an operation by its process and either the index or the time of its beginning or
--- end, anywhere in a case. So one walk over a case finds its operations, whatever the workload.
 -- @module sim.report.anomalies
 
 local explain = require "sim.checkers.txn.explain"
@@ -12,10 +9,11 @@ local losses = require "sim.diagnosis.losses"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
+local witness = require "sim.diagnosis.witness"
 
 local anomalies = {}
 
-local PROOFS = 12 -- operations of one case
+local PROOFS = 12 -- operations of a case, unless it lists its witness
 local TEXT = 120 -- columns of a request or an answer
 
 -- The role of an operation in a case, by the key under which the checker names it. The page marks
@@ -35,21 +33,6 @@ local ROLES = {
   ops = {},
 }
 
--- Returns a function that finds the place of an operation in the history.
-local function finder(history)
-  local by_index, by_time = {}, {}
-  for i, op in ipairs(history) do
-    by_index[op.invoke_index], by_index[op.complete_index or -1] = i, i
-    by_time[("%d %d"):format(op.process, op.invoke_us)] = i
-    by_time[("%d %d"):format(op.process, op.complete_us or -1)] = i
-  end
-  return function(event)
-    local ns = event.time or event["invoke-time"]
-    return math.type(event.index) == "integer" and by_index[event.index]
-      or ns and by_time[("%d %d"):format(event.process, ns // 1000)]
-  end
-end
-
 -- Adds the operations of a case to `found`: the place of each to its role. Transactions of a list
 -- get the names T1, T2, .. as in the explanation. In other lists the last operation contradicts the
 -- rest.
@@ -57,7 +40,7 @@ local function collect(case, find, found, role)
   if type(case) ~= "table" then
     return
   end
-  local place = math.type(case.process) == "integer" and find(case)
+  local place = find(case)
   if place then
     found[place] = found[place] or role or {}
   elseif value.is_array(case) then
@@ -109,11 +92,11 @@ end
 local function proofs(history, case, find)
   local found = {}
   collect(case, find, found)
-  return lists.map(sorted.keys(found), function(place)
+  return lists.map(witness.places(case, find), function(place)
     local op, role = history[place], found[place]
     return { op = place - 1, given = given_text(op), answered = answer_text(op, case.key),
       role = role[1], wrong = role.wrong }
-  end, PROOFS)
+  end, not (type(case) == "table" and case.witness) and PROOFS or nil)
 end
 
 -- The messages of a lost value, as the events of a story.
@@ -137,7 +120,7 @@ end
 --   `role` and `wrong`. `stale`: the `node` and `time_us` of an old answer of seq-kv. `way`: the
 --   messages of a lost value, see sim.Event
 function anomalies.list(run)
-  local cases, find, last = json.array({}), finder(run.history), nil
+  local cases, find, last = json.array({}), witness.finder(run.history), nil
   for _, row in ipairs(verdicts.of(run).rows) do
     if row.severity ~= "figure" and row.severity ~= "limit" then -- the page has them elsewhere
       if row.case == nil or row.case ~= last then

@@ -13,6 +13,7 @@
 
 local format = require "sim.base.format"
 local linearizable = require "sim.checkers.linearizable"
+local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 local styles = require "sim.workloads.lin_kv_styles"
 local value = require "sim.base.value"
@@ -160,6 +161,18 @@ local function possible(failure)
   return table.concat(parts, ", or ")
 end
 
+-- The operations of the witness that the rest of the explanation does not name.
+local function unnamed(failure)
+  local named = lists.map(failure.possible, function(state) return state["given-by"] end)
+  for _, role in ipairs({ "op", "given-by", "overwritten-by", "refused-by" }) do
+    lists.append(named, { failure[role] })
+  end
+  local texts = lists.append(lists.map(named, operation), lists.map(failure.open, operation, OPEN))
+  return lists.filter(failure.witness, function(op)
+    return not lists.contains(texts, operation(op))
+  end)
+end
+
 local function explain_key(failure, page)
   local op, expected = failure.op, format.cut(failure.expected or "", 40)
   page:row("Key " .. format.short(failure.key), ("No order of its operations explains %s. When "
@@ -170,15 +183,24 @@ local function explain_key(failure, page)
       operation(failure["given-by"]), operation(failure["overwritten-by"])), nil,
       failure)
   elseif failure["refused-by"] then
-    page:row("", ("The only source of %s is %s. A definite error must mean that nothing happened; "
-      .. "a node that is not sure must answer timeout or crash."):format(expected,
-      operation(failure["refused-by"])), nil, failure)
+    local refused = failure["refused-by"]
+    -- Most cas fail for a good reason, so one that has the value may be a coincidence.
+    local is_usual = refused.f == "cas"
+      and (refused.error == "precondition_failed" or refused.error == "key_does_not_exist")
+    page:row("", ("The only source of %s is %s.%s"):format(expected, operation(refused),
+      is_usual and "" or " A definite error must mean that nothing happened; a node that is not "
+        .. "sure must answer timeout or crash."), nil, failure)
   elseif failure["ever-given?"] == false then
     page:row("", ("Nobody ever set it to %s."):format(expected), nil, failure)
   end
   if failure.open[1] then
     page:row("", ("Under way then, or of unknown outcome: %s."):format(
       format.list(failure.open, OPEN, operation, "; ")), nil, failure)
+  end
+  local rest = unnamed(failure)
+  if rest[1] then
+    page:row("", ("The proof also needs: %s."):format(format.list(rest, 2 * OPEN, operation, "; ")),
+      nil, failure)
   end
 end
 
@@ -209,7 +231,7 @@ lin_kv.words = {
     local null = result["null-read"]
     if null and not page.run.results.defects then
       page:row("Read null", ("%s after a write was acknowledged, first %s of key %s, after %s. "
-        .. "Maelstrom lets null match any value."):format(
+        .. "Knossos lets null match any value."):format(
         format.count(result["null-read-count"], "time"), operation(null.op),
         format.short(null.key), operation(null["given-by"])), "warning", null)
     end

@@ -101,6 +101,7 @@ local function prove_dropped(result, proof, is_list)
   end
   if dropped then
     proof:defect("dropped writes", count_dropped(dropped))
+    dropped.first["after-run"] = not dropped.first.op or nil
     proof:row("Dropped writes", describe_dropped(dropped.first), nil, dropped.first)
   end
 end
@@ -119,7 +120,7 @@ local function defects(result, proof, is_list)
   for _, name in ipairs(result["beyond-elle"]) do
     proof:defect(name, ("%s (%s, %s)"):format(meaning_of(name), name,
       format.count(result["anomaly-counts"][name], "time")))
-    explain_case(proof, "Beyond Maelstrom", name .. ": " .. meaning_of(name),
+    explain_case(proof, "Beyond Elle", name .. ": " .. meaning_of(name),
       result.anomalies[name][1])
   end
   if odd and not is_list then -- for lists it is among the anomalies
@@ -138,11 +139,10 @@ local words = {
     return unknown == 0 and text
       or text .. ("; %s more with an unknown outcome"):format(format.whole(unknown))
   end,
-  unknown = "hardly any transaction read what another one wrote, or Maelstrom's checker fails",
+  unknown = "hardly any transaction read what another one wrote, or Elle cannot read them",
   bad = function(result, wrong)
     if not anomalies_of(result)[1] then
-      wrong[#wrong + 1] = "hardly any transaction read what another one wrote, which Maelstrom "
-        .. "calls invalid"
+      wrong[#wrong + 1] = "hardly any transaction read what another one wrote, which Elle rejects"
     end
     count_anomalies(result, wrong)
   end,

@@ -19,6 +19,7 @@ local transactions = require "sim.checkers.txn.transactions"
 local value = require "sim.base.value"
 local versions = require "sim.checkers.txn.versions"
 local views = require "sim.checkers.txn.views"
+local witness_of = require "sim.checkers.txn.witness"
 
 local txn = {}
 
@@ -40,7 +41,23 @@ local function describe_unwritten(book)
   end, LISTED)
 end
 
---- Judges a history.
+-- Returns the book of a history with its anomalies, and whether anything depends on anything.
+local function examine(history, forbidden, is_list)
+  local book = transactions.collect(history, is_list)
+  versions.read(book)
+  book.seen_by = seen_by(forbidden)
+  local graph, is_related = dependencies.build(book)
+  if forbidden["non-monotonic-view"] and not forbidden["G-single"] then
+    views.find(book)
+  end
+  local is_causal = forbidden["G-causal"] and not forbidden["G-single-process"]
+  for _, case in ipairs(cycles.find(graph, book.seen_by, is_causal)) do
+    book:found(case.name, case)
+  end
+  return book, is_related
+end
+
+--- Judges a history. The first case of each anomaly has a `witness`, see sim.checkers.txn.witness.
 -- @tparam {operation,...} history "txn", see sim.checkers.txn.transactions
 -- @tparam[opt] table options `consistency_models`: names, default strict-serializable
 -- @tparam boolean is_list whether the keys are lists and not registers
@@ -62,18 +79,7 @@ function txn.check(history, options, is_list)
   end
   local asked = options and options.consistency_models or DEFAULT
   local forbidden = models.forbidden(asked)
-  local book = transactions.collect(history, is_list)
-  versions.read(book)
-  book.seen_by = seen_by(forbidden)
-  local graph, is_related = dependencies.build(book)
-  if forbidden["non-monotonic-view"] and not forbidden["G-single"] then
-    views.find(book)
-  end
-  local is_causal = forbidden["G-causal"] and not forbidden["G-single-process"]
-  for _, case in ipairs(cycles.find(graph, book.seen_by, is_causal)) do
-    book:found(case.name, case)
-  end
-
+  local book, is_related = examine(history, forbidden, is_list)
   if not is_related then
     book.counts[EMPTY], book.cases[EMPTY] = 1, {}
   end
@@ -85,6 +91,12 @@ function txn.check(history, options, is_list)
       counts[name], anomalies[name] = book.counts[name], value.array({})
       for i, case in ipairs(book.cases[name]) do
         anomalies[name][i] = explain.case(book, name, case)
+      end
+      local first = anomalies[name][1]
+      if first then
+        first.witness = witness_of(book, book.cases[name][1], first, function(part)
+          return examine(part, forbidden, is_list).cases[name] ~= nil
+        end)
       end
     end
   end

@@ -62,9 +62,11 @@ function overlooked.dropped(book, is_realtime)
   local function check(txn, seen, written)
     local writer = book.list[book.writer[written]]
     if (is_realtime or not is_read[written]) and is_older(book, seen, writer, is_realtime) then
+      local older = book.list[book.writer[seen]]
       found = count(found, { key = book.key_name[book.key_of[seen]], read = book.value_of[seen],
         value = book.value_of[written], writer = event(writer.op, writer.op.complete_us),
-        op = event(txn.op, txn.op.invoke_us) })
+        op = event(txn.op, txn.op.invoke_us),
+        ["given-by"] = older and event(older.op, older.op.complete_us) })
       return true
     end
   end
@@ -91,10 +93,12 @@ end
 -- Returns a case if a transaction wrote a key, read another's value of it, and wrote it again.
 local function interleaving(book, txn)
   local own, foreign = {}, {} -- by key: its last write, and what it read in place of that
+  local writers = {} -- by key, of what it read
   for _, micro in ipairs(txn.ops) do
     local key = book:key(micro[2])
     if micro[1] ~= "r" and foreign[key] then
       return { key = micro[2], value = own[key], read = foreign[key], ["then"] = micro[3],
+        ["given-by"] = event(writers[key].op, writers[key].op.invoke_us),
         op = event(txn.op, txn.op.invoke_us) }
     elseif micro[1] ~= "r" then
       own[key] = micro[3]
@@ -103,7 +107,7 @@ local function interleaving(book, txn)
       local writer = book.overwritten[version] or book.list[book.writer[version]]
       local is_meanwhile = writer and writer ~= txn
         and (not writer.is_ok or writer.op.complete_index > txn.op.invoke_index)
-      foreign[key] = is_meanwhile and micro[3] or nil
+      foreign[key], writers[key] = is_meanwhile and micro[3] or nil, writer
     end
   end
 end

@@ -147,6 +147,8 @@ describe("linearizability", function()
     end
     local second, third = op(2, "write", 2, 20, 21), op(3, "write", 3, 22, 40)
     local unknown, useless = op(4, "cas", 4, 23, nil, 2), op(5, "cas", 8, 24, nil, 7)
+    assert.equal(5, #result["worst-failures"][1].witness)
+    result["worst-failures"][1].witness = nil
     assert.same({
       key = 0, expected = "1", ["ever-given?"] = true, op = op(6, "read", 1, 30, 31),
       possible = value.array({
@@ -207,10 +209,11 @@ describe("the words on lin-kv", function()
       say("c4>5 10-11"))
   end)
 
-  it("say no more of a value that was there and is taken twice", function()
+  it("name the write of a value that is taken twice", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n3's cas from 1 to 3 (0.021 to 0.031 s). When "
-      .. "that ended, the key can only have been 2, since n2's cas from 1 to 2 (0.020 to 0.030 s).",
+      .. "that ended, the key can only have been 2, since n2's cas from 1 to 2 (0.020 to 0.030 s).\n"
+      .. ": The proof also needs: n1's write of 1 (0.010 to 0.011 s).",
       say("w1 10-11 c1>2 20-30 c1>3 21-31"))
   end)
 

@@ -146,7 +146,8 @@ describe("anomalies", function()
     for _, case in ipairs(build("txn-rw-register", h.ops).anomalies) do
       found = case.texts[1]:find("^lost%-update") and case or found
     end
-    assert.same({ { op = 1, given = "r 1=1, w 1=2", answered = "", role = "T1" },
+    assert.same({ { op = 0, given = "w 1=1", answered = "" },
+      { op = 1, given = "r 1=1, w 1=2", answered = "", role = "T1" },
       { op = 2, given = "r 1=1, w 1=3", answered = "", role = "T2" } }, found.proofs)
   end)
 

@@ -1,0 +1,135 @@
+--- Finds a witness for a register that is not linearizable: a few operations that no order explains
+--- even when they stand alone.
+---
+--- Any read fails once the write that it saw is left out. So with each operation that saw a value,
+--- a witness has every change that can have given it that value. An order of the whole history is
+--- then also an order of the witness.
+
+local lists = require "sim.base.lists"
+local register_search = require "sim.checkers.register_search"
+local value = require "sim.base.value"
+
+local BUDGET = 2000 -- configurations of one search, beside one for each operation
+local SEARCHES = 60 -- that try to make a witness smaller
+
+---@alias sim.Need {to: string?, unless: string?} the text of a value, or of one that it must not be
+
+---@param op sim.Operation
+---@return boolean
+local function is_change(op)
+  return op.f ~= "read" and op.outcome ~= "fail"
+end
+
+---@param op sim.Operation
+---@return sim.Need?
+local function need_of(op)
+  local seen = register_search.observation(op)
+  if seen or op.f == "write" or op.outcome == "fail" then
+    return seen
+  elseif op.f == "read" then
+    return { to = value.text(op.result) }
+  end
+  return { to = value.text(op.value.from) }
+end
+
+-- The changes that an operation may have seen, directly or through a cas of unknown outcome.
+---@param changes sim.Operation[]
+---@param op sim.Operation with a known outcome
+---@return sim.Operation[]
+local function sources_of(changes, op)
+  local overwritten = 0 -- a change that ended before this event is gone when `op` begins
+  for _, change in ipairs(changes) do
+    if change.outcome == "ok" and change.complete_index < op.invoke_index then
+      overwritten = change.invoke_index
+    end
+  end
+  local visible = lists.filter(changes, function(change)
+    return change ~= op and change.invoke_index < op.complete_index
+      and (change.outcome ~= "ok" or change.complete_index > overwritten)
+  end)
+  local needs, sources, is_source = { need_of(op) }, {}, {}
+  for _, need in ipairs(needs) do
+    for _, change in ipairs(visible) do
+      local given = value.text(change.value[change.f == "cas" and "to" or "value"])
+      if not is_source[change] and (given == need.to or need.unless and given ~= need.unless) then
+        is_source[change] = true
+        table.insert(sources, change)
+        if change.outcome ~= "ok" and change.f == "cas" then
+          table.insert(needs, need_of(change))
+        end
+      end
+    end
+  end
+  return sources
+end
+
+-- Returns a function that adds to some operations their sources, and the sources of those.
+---@param ops sim.Operation[]
+---@return fun(roots: sim.Operation[]): sim.Operation[]
+local function closure_in(ops)
+  local changes, sources = lists.filter(ops, is_change), {}
+  return function(roots)
+    local open, is_in = lists.append({}, roots), {}
+    for _, op in ipairs(open) do
+      if not is_in[op] and (op.outcome == "ok" or op.outcome == "fail") then
+        sources[op] = sources[op] or sources_of(changes, op)
+        lists.append(open, sources[op])
+      end
+      is_in[op] = true
+    end
+    return lists.filter(ops, function(op) return is_in[op] end)
+  end
+end
+
+-- Takes halves, then quarters and so on out of a list, while the rest is enough.
+---@param list sim.Operation[]
+---@param is_enough fun(rest: sim.Operation[]): boolean
+---@return sim.Operation[]
+local function minimize(list, is_enough)
+  local step, left = #list // 2, SEARCHES
+  while step > 0 do
+    local at = 1
+    while at <= #list and left > 0 do
+      local rest = table.move(list, at + step, #list, at, table.move(list, 1, at - 1, 1, {}))
+      left = left - 1
+      if is_enough(rest) then
+        list = rest
+      else
+        at = at + step
+      end
+    end
+    step = step // 2
+  end
+  return list
+end
+
+---@param all sim.Operation[] of one key, in the order in which they began
+---@param wrong sim.Operation the first to end that no order explains
+---@param named sim.Operation[] that the witness must have besides
+---@param is_sharp boolean? see register_search.run
+---@return sim.Operation[] witness in the same order
+return function(all, wrong, named, is_sharp)
+  local ops = lists.filter(all, function(op) return op.invoke_index < wrong.complete_index end)
+  local close = closure_in(ops)
+  local function with(more)
+    return close(lists.append(lists.append({ wrong }, named), more))
+  end
+  local function is_enough(more)
+    local witness = with(more)
+    local _, _, obstacle = register_search.run(witness, BUDGET + #witness, is_sharp)
+    return obstacle ~= nil and obstacle.op == wrong
+  end
+  local earlier = lists.filter(ops, function(op)
+    local is_observation = register_search.observation(op) ~= nil
+    return (is_observation and is_sharp or not is_observation and op.outcome == "ok")
+      and op.complete_index < wrong.complete_index
+  end)
+  local latest = {}
+  while not is_enough(latest) do
+    if #latest == #earlier then -- the search needs a larger budget
+      return with(earlier)
+    end
+    latest = table.move(earlier, math.max(1, #earlier - 2 * #latest), #earlier, 1, {})
+  end
+  return with(minimize(latest, is_enough))
+end
