@@ -79,6 +79,19 @@ function format.list(items, most, describe, separator)
   return table.concat(texts, separator or ", ")
 end
 
+local BEFORE = 20 -- bytes of two long texts that are shown before they differ
+
+--- The part of a text that shows how it differs from another, which may be nil.
+function format.excerpt(text, other, columns)
+  local at = 1
+  while other and at <= #text and text:byte(at) == other:byte(at) do
+    at = at + 1
+  end
+  local from = at > columns - BEFORE and at - BEFORE or 1
+  from = text:find("[^\x80-\xBF]", from) or from -- the beginning of a character
+  return format.cut((from > 1 and ".." or "") .. format.clean(text:sub(from)), columns)
+end
+
 --- Names a few nodes, or counts many: "n1 and n2", "7 nodes".
 function format.nodes(ids)
   return #ids > 4 and format.count(#ids, "node") or format.join(ids, " and ")

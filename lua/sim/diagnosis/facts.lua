@@ -18,7 +18,6 @@ local facts = {}
 
 local QUOTED = 60 -- columns of a value in a summary
 local DESCRIBED = 200 -- and in a full sentence
-local BEFORE = 20 -- bytes of two long values that are shown before they differ
 
 --- The source line of a statement, as in "mine.lua:12"; nil if it is not known.
 ---@param statement sim.Statement
@@ -36,21 +35,6 @@ local function details_of(statement)
   return details and " (" .. details .. ")" or ""
 end
 
--- The part of a value that shows how it differs from another.
----@param text string
----@param other string?
----@param columns integer
----@return string
-local function excerpt(text, other, columns)
-  local at = 1
-  while other and at <= #text and text:byte(at) == other:byte(at) do
-    at = at + 1
-  end
-  local from = at > columns - BEFORE and at - BEFORE or 1
-  from = text:find("[^\x80-\xBF]", from) or from -- the beginning of a character
-  return format.cut((from > 1 and ".." or "") .. format.clean(text:sub(from)), columns)
-end
-
 --- A statement in words, without its node and time.
 ---@param statement sim.Statement
 ---@param rival sim.Statement? the claim that it contradicts
@@ -59,7 +43,7 @@ function facts.describe(statement, rival)
   local place = facts.place(statement)
   local text = statement.kind == "claim"
     and ("claims that %s is %s"):format(statement.subject,
-      excerpt(statement.value, rival and rival.value, rival and QUOTED or DESCRIBED))
+      format.excerpt(statement.value, rival and rival.value, rival and QUOTED or DESCRIBED))
     or ('breaks the rule "%s"%s'):format(statement.subject,
       format.cut(details_of(statement), DESCRIBED))
   return format.clean(text) .. (place and ", at " .. place or "")
@@ -86,8 +70,8 @@ local function summarize(first, earlier)
       first.node, format.count(#first.value, "byte"))
   end
   return ("%s is %s for %s, but %s for %s"):format(first.subject,
-    excerpt(earlier.value, first.value, QUOTED), earlier.node,
-    excerpt(first.value, earlier.value, QUOTED), first.node)
+    format.excerpt(earlier.value, first.value, QUOTED), earlier.node,
+    format.excerpt(first.value, earlier.value, QUOTED), first.node)
 end
 
 local function collect_broken(run, broken)

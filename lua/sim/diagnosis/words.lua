@@ -26,8 +26,14 @@ local GENERAL = {
   good = function() return "the checker found nothing wrong" end,
   unknown = "too little to judge",
   bad = function(result, wrong)
-    wrong[#wrong + 1] = result.errors and result.errors[1]
-      and format.count(#result.errors, "error") or "the checker found a problem"
+    local errors = result.errors or {}
+    if type(errors[1]) == "string" then
+      table.insert(wrong, format.cut(format.clean(errors[1]), WIDTH)
+        .. (errors[2] and (" (and %s)"):format(format.count(#errors - 1, "more error")) or ""))
+    else
+      table.insert(wrong, errors[1] and format.count(#errors, "error")
+        or "the checker found a problem")
+    end
   end,
   explain = function(result, page)
     examples(page, "Errors", result.errors or {}, function(said)

@@ -32,6 +32,17 @@ local function shown(v, columns)
   return shortened(format.clean(value.text(v)), columns)
 end
 
+-- A value in which two messages differ. If both would look the same, it shows where they part.
+---@param v any
+---@param other any
+---@return string
+local function differing(v, other)
+  if other ~= nil and shown(v, WIDE) == shown(other, WIDE) then
+    return format.excerpt(value.text(v), value.text(other), COLUMNS)
+  end
+  return shown(v, WIDE)
+end
+
 -- The fields of a body without its envelope. Those of an inner object, such as a payload, stand
 -- beside the others, unless it has many and is rather a map.
 ---@param body table
@@ -94,11 +105,16 @@ function fields.describer(messages)
       local is_usual = seen.total >= MIN_SAMPLE
         and (seen.counts[name .. "=" .. text] or 0) >= USUAL * seen.total
       if other and (other[name] == nil or value.text(other[name]) ~= text) then
-        parts[#parts + 1] = name .. "=" .. shown(body[name], WIDE)
+        parts[#parts + 1] = name .. "=" .. differing(body[name], other[name])
       elseif not is_usual and #parts < MAX_FIELDS then
         parts[#parts + 1] = name .. "=" .. shown(body[name], COLUMNS)
       elseif not is_usual then
         has_more = true
+      end
+    end
+    for _, name in ipairs(twin and twin.kind == message.kind and sorted.keys(other) or {}) do
+      if body[name] == nil and #parts < MAX_FIELDS then
+        table.insert(parts, "no " .. name)
       end
     end
     return format.cut(message.kind, COLUMNS)

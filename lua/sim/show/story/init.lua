@@ -16,6 +16,7 @@ local server_logs = require "sim.show.story.server_logs"
 local sockets = require "sim.show.story.sockets"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
+local witness = require "sim.diagnosis.witness"
 
 ---@class sim.Event
 ---@field time integer nanoseconds since the load began
@@ -28,6 +29,12 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.Passing
 ---@field run sim.Run with a journal
 ---@field condition string how it differs, such as "Without the partition at 1.000 s"
+
+--- The operations that prove a failure.
+---@class sim.Witness
+---@field case table of the checker; empty if there is none
+---@field has table<sim.Operation, true>
+---@field end_us integer? when the proof was complete
 
 local story = {}
 
@@ -160,22 +167,45 @@ local function evidence_of(run)
   return rows
 end
 
--- The operations that may have to do with the evidence: those of its key, until it was complete.
-local function operations_about(run, load, evidence)
-  local case = evidence[1] and type(evidence[1].case) == "table" and evidence[1].case or {}
-  local ended = type(case.op) == "table" and case.op["complete-time"]
-  local about = lists.filter(load, function(op)
-    return (type(ended) ~= "number" or op.invoke_us * 1000 <= ended)
-      and (case.key == nil or not run.rules.is_about or run.rules.is_about(op, case.key))
+-- The first case of the evidence, its operations, and when the last of them ended.
+---@param run sim.Run
+---@param evidence sim.Row[]
+---@return sim.Witness
+local function witness_of(run, evidence)
+  local row = lists.find(evidence, function(of)
+    return of.about == "history" and type(of.case) == "table"
   end)
-  return about[1] and about or load
+  local found = { case = row and row.case or {}, has = {} }
+  for _, place in ipairs(witness.places(found.case, witness.finder(run.history))) do
+    local op = run.history[place]
+    local is_known = op.outcome == "ok" or op.outcome == "fail"
+    found.has[op] = true
+    found.end_us = math.max(found.end_us or 0, is_known and op.complete_us or op.invoke_us)
+  end
+  if found.case["after-run"] then -- the read that shows it is not in the history
+    found.end_us = nil
+  end
+  return found
 end
 
--- Returns those that have to do with the evidence.
-local function tell_operations(run, evidence, add)
-  local load = lists.filter(run.history, function(op) return not op.final end)
-  local about = operations_about(run, load, evidence)
-  local shown = #load <= MAX_OPERATIONS // 2 and load or last_of(about, MAX_OPERATIONS)
+-- Tells the whole witness, and the latest other operations of its key. Returns those of the load.
+---@param run sim.Run
+---@param proof sim.Witness
+---@param add sim.Add
+---@return sim.Operation[]
+local function tell_operations(run, proof, add)
+  local key = proof.case.key
+  local load = lists.filter(run.history, function(op)
+    return proof.has[op] or not op.final and op.invoke_us <= (proof.end_us or math.huge)
+  end)
+  local about = lists.filter(load, function(op)
+    return not op.final and (key == nil or not run.rules.is_about or run.rules.is_about(op, key))
+  end)
+  about = about[1] and about or load
+  local latest = #load <= MAX_OPERATIONS // 2 and load or last_of(about, MAX_OPERATIONS)
+  local shown = lists.filter(load, function(op)
+    return proof.has[op] or lists.contains(latest, op)
+  end)
   if #shown < #load then
     add(load[1].invoke_us, "operation", format.count(#load - #shown, "other operation")
       .. ", not shown")
@@ -228,7 +258,7 @@ local function tell_claims(run, claims, add)
   end
 end
 
-local function tell_end(run, rows, add)
+local function tell_end(run, rows, end_us, add)
   local broken, problem = run.broken, problem_of(run)
   if problem and problem.code == "broken fact" and broken.first then
     for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do
@@ -241,13 +271,13 @@ local function tell_end(run, rows, add)
     add(problem.time // 1000, "broken", problem.node .. (problem.rule == "stuck" and " " or ": ")
       .. problem.text, problem.node)
   else
-    add(run.duration_us, "broken", rows[1] and rows[1].label .. ": " .. rows[1].text
+    add(end_us, "broken", rows[1] and rows[1].label .. ": " .. rows[1].text
       or verdicts.line(verdicts.of(run)))
     for i = 2, #rows do -- those that continue the first
       if rows[i].label ~= "" or i > 2 and (not rows[i].case or rows[i].case ~= rows[1].case) then
         break
       end
-      add(run.duration_us, "broken", rows[i].text)
+      add(end_us, "broken", rows[i].text)
     end
   end
 end
@@ -294,14 +324,14 @@ end
 ---@param run sim.Run
 ---@param teller sim.MessageTeller
 ---@param anchors sim.Anchor[]
----@param evidence sim.Row[]
+---@param proof sim.Witness
 ---@param passing sim.Passing?
-local function tell_messages(run, teller, anchors, evidence, passing)
+local function tell_messages(run, teller, anchors, proof, passing)
   local problem, reached, end_us = problem_of(run), anchors, -math.huge
   local is_stuck = problem and problem.rule == recovery.STUCK
   if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
     reached = lists.map(run.opts.nodes, function(id)
-      return { node = id, time_us = run.duration_us }
+      return { node = id, time_us = proof.end_us or run.duration_us }
     end)
   end
   for _, anchor in ipairs(reached) do
@@ -316,8 +346,7 @@ local function tell_messages(run, teller, anchors, evidence, passing)
   if is_stuck then
     teller:stuck(problem.node, run.duration_us)
   else
-    local case = evidence[1] and type(evidence[1].case) == "table" and evidence[1].case or {}
-    teller:services(case.key, end_us, run)
+    teller:services(proof.case.key, end_us, run)
     teller:causes(anchors, run)
   end
   fates.tell_lost(teller, run, end_us)
@@ -330,13 +359,17 @@ end
 ---@param passing sim.Passing? to compare it with
 ---@return sim.Event[] events in the order of time
 function story.tell(run, is_open, passing)
-  local events, order, problem = {}, {}, problem_of(run)
+  local read, evidence, problem = journal.read(run), evidence_of(run), problem_of(run)
+  local proof, events, order, is_told = witness_of(run, evidence), {}, {}, {}
+  local end_us = proof.end_us or math.huge
   local function add(time_us, kind, text, node, arrows)
-    events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
-      node = node, arrows = arrows }
-    order[events[#events]] = #events
+    local line = time_us .. " " .. text -- two clients may well do the same at once
+    if time_us <= end_us and (kind == "operation" or not is_told[line]) then
+      events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
+        node = node, arrows = arrows }
+      order[events[#events]], is_told[line] = #events, true
+    end
   end
-  local read, evidence = journal.read(run), evidence_of(run)
   local segments = run.opts.engine.server and read
   read = segments and sockets.condense(segments) or read
   local teller = messages_of.new(read, add,
@@ -346,16 +379,16 @@ function story.tell(run, is_open, passing)
   for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
     add(0, "mix", sentence)
   end
-  local windows = tell_faults(run, told, problem and problem.time // 1000 or math.huge, add)
-  local operations = tell_operations(run, evidence, add)
+  local windows = tell_faults(run, told, problem and problem.time // 1000 or end_us, add)
+  local operations = tell_operations(run, proof, add)
   for _, window in ipairs(windows) do
     teller:struck(window, read.by_id[run.fault_origins[window.number].caught],
       faults.get(window.fault).adversary)
   end
   tell_recovery(run, add)
-  tell_messages(run, teller, anchors_of(run, operations), evidence, passing)
+  tell_messages(run, teller, anchors_of(run, operations), proof, passing)
   tell_claims(run, is_open and run.world:facts("claim") or {}, add)
-  tell_end(run, evidence, add)
+  tell_end(run, evidence, proof.end_us or run.duration_us, add)
   if segments then
     tell_of_servers(run, { all = segments, condensed = read }, operations, is_open, add)
   else

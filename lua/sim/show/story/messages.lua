@@ -154,6 +154,18 @@ function Teller:broadcast(message, run)
   return true
 end
 
+-- Says if a message or its reply is late, or if the reply is lost.
+---@param message sim.Message
+---@param last sim.Message the message itself, or its reply
+---@param run sim.Run
+---@return string
+local function fate_of(message, last, run)
+  if last.received_us and messages.is_late(last.received_us - message.sent_us, run) then
+    return "; that arrives at " .. format.seconds(last.received_us * 1000)
+  end
+  return last ~= message and not last.received_us and run.faults[1] and "; that never arrives" or ""
+end
+
 -- Tells a message with its reply, unless it is told already. A reply is told with its request.
 ---@private
 ---@param found sim.Message
@@ -170,10 +182,7 @@ function Teller:exchange(found, run)
   end
   self.is_told[message] = true
   local answer = self:answer_to(message, "which")
-  local last = answer ~= "" and message.reply or message
-  local is_late = last.received_us and messages.is_late(last.received_us - message.sent_us, run)
-  local ending = is_late and "; that arrives at " .. format.seconds(last.received_us * 1000)
-    or last ~= message and not last.received_us and run.faults[1] and "; that never arrives" or ""
+  local ending = fate_of(message, answer ~= "" and message.reply or message, run)
   self.add(message.sent_us, "message", ("%s sends %s to %s%s%s"):format(message.src,
     self:words(message), message.dest, answer, ending), message.src,
     answer ~= "" and arrows_of(message) or { arrow_of(message) })
@@ -198,12 +207,19 @@ function Teller:first_difference(passing, run)
   if twin and not first.is_clients and math.abs(twin.sent_us - first.sent_us) > LATE_US then
     twin = nil
   end
-  self.add(first.sent_us, "difference", ("the first difference: %s %s. %s, %s")
-    :format(first.src, first.is_clients and "answers " .. self:words(first)
-      or ("sends %s to %s"):format(self:words(first), first.dest), passing.condition,
-      twin and "that is " .. self.describe(twin, first) or "it sends no such message"),
-    first.src, not first.is_clients and { arrow_of(first) } or nil)
-  self.is_told[first] = first.received_us and not first.reply or nil
+  local what, arrows = "answers " .. self:words(first), nil
+  if not first.is_clients then
+    local answer = self:answer_to(first, "which")
+    arrows = answer ~= "" and arrows_of(first) or { arrow_of(first) }
+    what = ("sends %s to %s%s%s"):format(self:words(first), first.dest, answer,
+      first.received_us and fate_of(first, answer ~= "" and first.reply or first, run)
+        or ", which is lost")
+  end
+  self.add(first.sent_us, "difference", ("the first difference: %s %s. %s, %s"):format(first.src,
+    what, passing.condition,
+    twin and "that is " .. self.describe(twin, first) or "it sends no such message"),
+    first.src, arrows)
+  self.is_told[first] = true
   for _, cause in ipairs(lineage.triggers(self.journal, first, run)) do
     if not cause.is_clients then
       self:exchange(cause, run)

@@ -61,7 +61,7 @@ describe("a workload of a file", function()
     local wrong = {}
     words[path].bad({ errors = { "a", "b" } }, wrong)
     words[path].bad({}, wrong)
-    assert.same({ "2 errors", "the checker found a problem" }, wrong)
+    assert.same({ "a (and 1 more error)", "the checker found a problem" }, wrong)
     assert.equal("counted", words[path].good({}))
     assert.equal("the checker found nothing wrong", words[file(WORKLOAD:format(""))].good({}))
   end)
