@@ -1,6 +1,7 @@
 --- The checker of failure detectors: in the end, each running node holds all running nodes alive
 --- and all crashed ones dead.
 
+local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
@@ -20,6 +21,11 @@ local schema = require "sim.base.schema"
 ---@field end_us integer
 
 ---@alias sim.ViewError "unnoticed"|"came-back"|"split"|"stayed-dead"|"false-alarm"|"suspected"
+---| "mute"
+---| "unknown-id"
+---| "self"
+---| "only-suspected"
+---| "premature"
 
 --- One node's wrong view of another in the end.
 ---@class sim.WrongView
@@ -27,12 +33,14 @@ local schema = require "sim.base.schema"
 ---@field observer string
 ---@field subject string
 ---@field since integer? nanoseconds: when the observer took this view, if it ever had another
----@field event integer? nanoseconds: when the subject crashed or restarted, or the last fault ended
+---@field event integer? nanoseconds: when the subject crashed or restarted, or the last fault
+--- ended; for "premature", when the first one began
 
 local membership = {
   --- The kinds of errors, the most telling first.
   ---@type sim.ViewError[]
-  KINDS = { "came-back", "unnoticed", "stayed-dead", "split", "false-alarm", "suspected" },
+  KINDS = { "mute", "unknown-id", "self", "premature", "came-back", "unnoticed",
+    "only-suspected", "stayed-dead", "split", "false-alarm", "suspected" },
   --- The schema of sim.Views in a stored run.
   schema = schema.object({
     beliefs = schema.list(schema.object({ observer = schema.text, subject = schema.text,
@@ -42,8 +50,14 @@ local membership = {
 }
 
 local LISTED = 8 -- cases of each kind in the result
+local QUOTED = 60 -- columns of an id
 
 local SENTENCES = {
+  mute = "%s is running, and does not show its view",
+  ["unknown-id"] = '%s lists "%s", which is not the id of a node',
+  self = "%s lists itself",
+  premature = "%s holds %s dead, which is running",
+  ["only-suspected"] = "%s suspects %s, but does not hold it dead",
   unnoticed = "%s has not noticed that %s crashed",
   ["came-back"] = "%s held %s dead after its crash, and took it back",
   split = "%s still holds %s dead, which is running",
@@ -83,13 +97,15 @@ end
 ---@field crashed_us table<string, integer> by node
 ---@field restarted_us table<string, integer> by node, the last time
 ---@field stopped_us table<string, integer> by node, when it last went down
+---@field struck_us integer? when the first fault began
 ---@field healed_us integer? when the last fault ended
 
 ---@param faults sim.Strike[]
 ---@param end_us integer
 ---@return sim.MembershipEvents
 local function events_of(faults, end_us)
-  local events = { crashed_us = {}, restarted_us = {}, stopped_us = {} }
+  local events = { crashed_us = {}, restarted_us = {}, stopped_us = {},
+    struck_us = faults[1] and faults[1].from_us }
   for _, strike in ipairs(faults) do
     local is_over = strike.to_us <= end_us
     if is_over then
@@ -148,12 +164,18 @@ local function judge(observer, subject, opinion_of, events)
       return nil
     elseif revoked_us and revoked_us > crashed_us then
       return "came-back", revoked_us, crashed_us
+    elseif last then
+      return "only-suspected", last.from_us, crashed_us
     end
     return "unnoticed", nil, crashed_us
   elseif not last then
     return nil
+  elseif observer == subject then
+    return "self", last.from_us
   elseif last.state == "suspect" then
     return "suspected", last.from_us, events.healed_us
+  elseif events.struck_us and last.from_us < events.struck_us then
+    return "premature", last.from_us, events.struck_us
   elseif not events.healed_us or revoked_us and revoked_us > events.healed_us then
     return "false-alarm", last.from_us, events.healed_us
   end
@@ -162,6 +184,31 @@ local function judge(observer, subject, opinion_of, events)
     return "stayed-dead", last.from_us, events.restarted_us[subject]
   end
   return "split", last.from_us, events.healed_us
+end
+
+-- What the final operations show beyond the views.
+---@param history sim.Operation[]
+---@param nodes string[]
+---@return table<string, boolean> has_failed by node, whether all of them failed there
+---@return table<string, string> strangers by node, the first id in its view that no node has
+local function final_answers(history, nodes)
+  local has_failed, strangers, is_node = {}, {}, {}
+  for _, id in ipairs(nodes) do
+    is_node[id] = true
+  end
+  local function is_stranger(id)
+    return not is_node[id]
+  end
+  for _, op in ipairs(history) do
+    if op.final and op.outcome == "ok" then
+      has_failed[op.node] = false
+      strangers[op.node] = lists.find(op.result.dead, is_stranger)
+        or lists.find(op.result.suspect, is_stranger)
+    elseif op.final and has_failed[op.node] == nil then
+      has_failed[op.node] = true
+    end
+  end
+  return has_failed, strangers
 end
 
 --- Judges a run.
@@ -175,16 +222,29 @@ function membership.check(history, opts, faults, views)
   views = views or views_of(history)
   local events = events_of(faults or {}, views.end_us)
   local opinion_of, counts, by_kind = opinions_of(views, events), {}, {}
-  for _, observer in ipairs(views.answered) do
-    for _, subject in ipairs(events.crashed_us[observer] and {} or opts.nodes) do
-      local kind, since_us, event_us = judge(observer, subject, opinion_of, events)
-      if kind then
-        counts[kind], by_kind[kind] = (counts[kind] or 0) + 1, by_kind[kind] or {}
-        if counts[kind] <= LISTED then
-          table.insert(by_kind[kind], { kind = kind, observer = observer, subject = subject,
-            since = since_us and since_us * 1000, event = event_us and event_us * 1000 })
-        end
+  local function add(observer, subject, kind, since_us, event_us)
+    if kind and not events.crashed_us[observer] then
+      counts[kind] = (counts[kind] or 0) + 1
+      if counts[kind] <= LISTED then
+        lists.add(by_kind, kind, { kind = kind, observer = observer, subject = subject,
+          since = since_us and since_us * 1000, event = event_us and event_us * 1000 })
       end
+    end
+  end
+  local is_mute, strangers = final_answers(history, opts.nodes)
+  for _, observer in ipairs(views.answered) do
+    is_mute[observer] = false
+    if strangers[observer] then -- nobody knows whom it means
+      add(observer, format.cut(format.clean(strangers[observer]), QUOTED), "unknown-id")
+    else
+      for _, subject in ipairs(opts.nodes) do
+        add(observer, subject, judge(observer, subject, opinion_of, events))
+      end
+    end
+  end
+  for _, id in ipairs(opts.nodes) do
+    if is_mute[id] then
+      add(id, id, "mute")
     end
   end
   local cases = json.array()
@@ -192,7 +252,7 @@ function membership.check(history, opts, faults, views)
     lists.append(cases, by_kind[kind] or {})
   end
   return {
-    ["valid?"] = not views.answered[1] and "unknown" or cases[1] == nil,
+    ["valid?"] = cases[1] == nil and (views.answered[1] ~= nil or "unknown"),
     counts = counts, cases = cases, errors = lists.map(cases, membership.describe),
     running = lists.filter(opts.nodes, function(id) return not events.crashed_us[id] end),
     crashed = lists.filter(opts.nodes, function(id) return events.crashed_us[id] end),

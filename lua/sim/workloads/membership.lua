@@ -10,8 +10,14 @@ local workloads = require "sim.workloads"
 local IDS = schema.list(schema.text)
 
 -- By kind of error: the verdict, the label of its cases, the event that a case counts from, and
--- the usual cause.
+-- perhaps a question about the usual cause.
 local PHRASES = {
+  mute = { "running nodes do not show their view", "No view" },
+  ["unknown-id"] = { "views have unknown ids", "Unknown id" },
+  self = { "a node lists itself", "Lists itself" },
+  premature = { "running nodes were declared dead before any fault", "Held dead",
+    "the first fault began" },
+  ["only-suspected"] = { "a crashed node is only suspected", "Only suspected", "it crashed" },
   unnoticed = { "a crash was never noticed", "Unnoticed", "it crashed",
     "Does each node watch all others, or hear of them?" },
   ["came-back"] = { "a dead node came back", "Came back", "it crashed",
@@ -70,10 +76,16 @@ function words.explain(result, page)
   for _, kind in ipairs(kinds) do
     local cases = lists.filter(result.cases, function(case) return case.kind == kind end)
     local more = result.counts[kind] - examples(page, PHRASES[kind][2], cases, describe, 3)
-    local rest = more > 0 and format.whole(more) .. " more like these. " or ""
-    page:row("", rest .. PHRASES[kind][4])
+    local rest = { PHRASES[kind][4] }
+    if more > 0 then
+      table.insert(rest, 1, format.whole(more) .. " more like these.")
+    end
+    if rest[1] then
+      page:row("", table.concat(rest, " "))
+    end
   end
-  if kinds[1] and page.run and not page.run.opts.recovery then
+  local may_be_slow = kinds[1] and not (result.counts.self or result.counts["unknown-id"])
+  if may_be_slow and page.run and not page.run.opts.recovery then
     page:row("Only slow?", "--recovery 60 gives the views another minute to agree.")
   end
 end

@@ -93,6 +93,7 @@ local function compare_views(memory, moment)
     is_agreed = is_agreed and found == down_count
   end
   memory.is_right = is_agreed and not has_doubt
+    and #memory.views.answered + down_count == #moment.nodes
   memory.agreed_us = is_agreed and (memory.agreed_us or moment.time_us) or nil
 end
 
