@@ -5,13 +5,14 @@
 --
 -- The budget is in seeds, so the result is the same on every machine. OPTIONS go to explore. Exits
 -- with status 1 if the facts miss a bug that is not known to be hard, if a program without a bug
--- fails, or if a shrunk command fails without its bug. QUICK leaves out the first two kinds and the
--- runs without facts, and does not shrink.
+-- fails, if a shrunk command fails without its bug, or if a verdict names a false cause. QUICK
+-- leaves out the first two kinds and the runs without facts, and does not shrink.
 --
 -- `story` says whether the story has a message that the bug has mishandled, for the bugs that mark
 -- those (protocols/marks.lua). `seen` takes the first few seeds in which a fact breaks, and counts
 -- those that fail without facts too.
 
+local diagnoses = dofile("tests/verdicts/diagnoses.lua")
 local json = require "hearsay.json"
 local plant = dofile("tests/planted/plant.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -165,8 +166,12 @@ local function try(sh, bug)
   if unfair then
     print("  This fails without the bug, too: " .. unfair)
   end
+  local wrong = failure and diagnoses.false_cause(bug.name, failure["verdict-record"])
+  if wrong then
+    print("  The verdict names a false cause: " .. wrong)
+  end
   io.stdout:flush()
-  return is_fine and not unfair
+  return is_fine and not unfair and not wrong
 end
 
 local function print_heading()

@@ -2,6 +2,7 @@
 -- simulator must catch each saboteur, unless ALLOWED says why its workload allows that.
 
 local desk = dofile("tests/verdicts/desk.lua")
+local diagnoses = dofile("tests/verdicts/diagnoses.lua")
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local shell = dofile("tests/cli/shell.lua")
@@ -149,6 +150,9 @@ function saboteurs.try(at, saboteur, seed, shrinks)
     local options = options_of(saboteur, run)
     ran = at:run(("./sim test %s --no-report %s"):format(path, options))
     desk.expect(ran.status == 0 or ran.status == 1, ran, "it has no verdict")
+    local wrong = diagnoses.false_cause(saboteurs.name(saboteur),
+      at:stored("results.json")["verdict-record"])
+    desk.expect(not wrong, ran, ("it names a false cause (%s)"):format(wrong))
     if ran.status == 1 then
       desk.expect(may_show or not why_allowed, ran,
         ("it is blamed, although %s"):format(why_allowed))

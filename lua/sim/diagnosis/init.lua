@@ -1,4 +1,5 @@
---- The one place that turns the evidence of a run into causes:
+--- The one place that turns the evidence of a run into causes. Each part checks what must be true
+--- of the run for its claim, and otherwise says only what was seen:
 ---
 ---   replies    why a node did not answer, and who ended a run early
 ---   losses     why a value was lost
@@ -11,6 +12,7 @@
 ---   lineage    which messages of the `journal` led to an event; `repeats`: which go on and on
 ---   reach      whether Maelstrom could produce the run
 ---   storms     which messages a storm consists of
+---   witness    which operations prove a case
 ---   words      what a workload says of its result, in `rows`
 
 local crashes = require "sim.program.crashes"
@@ -59,8 +61,8 @@ local function collect_warnings(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
   list[#list + 1] = ignored.warning(run)
   for _, id in ipairs(run.opts.nodes) do
-    local text, time_us, is_ignored = world:warning(id)
-    if text and not is_ignored then
+    local text, time_us, is_ignored, is_early = world:warning(id)
+    if text and not is_ignored and (run.policy == "maelstrom" or not is_early) then
       warnings.add(list, "warnings", id, time_us - start_us, text)
     end
   end

@@ -2,7 +2,8 @@
 -- became of those messages, and whether anyone tried again.
 --
 -- It guesses from the journal which messages carried the value: those that contain its number, and
--- whose sender had it.
+-- whose sender had it. It says nothing of messages if that guess fails for values that did arrive,
+-- and that no message carried a value only if it works for them.
 -- @module sim.diagnosis.losses
 
 local ending = require "sim.diagnosis.ending"
@@ -10,6 +11,7 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local reads = require "sim.base.reads"
 local segments = require "sim.server.segments"
 local silence = require "sim.diagnosis.silence"
 
@@ -20,6 +22,7 @@ local contains, span = lists.contains, ending.span
 local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),"message":(.*)}$'
 local LINK = '"message":{"src":"([^"]*)","dest":"([^"]*)"'
 local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
+local CONTROLS = 3 -- values that arrived, on which the guess is tried
 local MAX_CARRIERS = 20000 -- messages with a value that are read
 
 -- Fields that hold a value if any does. Another number in a body may be a counter.
@@ -96,6 +99,51 @@ local function find_carriers(run, value, origin)
     end
   end
   return events and carriers, got
+end
+
+-- The latest few values that one node was given and another one showed, as {add, reader}.
+local function delivered_values(run)
+  local read, found, is_shown = nil, {}, {}
+  for _, op in ipairs(run.history) do
+    if op.f == "read" and op.outcome == "ok" and op.final then
+      local whole = reads.whole(op)
+      read = read and #read.result >= #whole.result and read or whole
+    end
+  end
+  for _, element in ipairs(read and read.result or {}) do
+    is_shown[element] = math.type(element) == "integer"
+  end
+  for at = #run.history, 1, -1 do
+    local op = run.history[at]
+    if #found < CONTROLS and is_shown[op.value] and op.node ~= read.node then
+      table.insert(found, { add = op, reader = read.node })
+    end
+  end
+  return found
+end
+
+local traceable = setmetatable({}, { __mode = "k" }) -- by run
+
+-- Whether the journal shows the way of values that did arrive; nil if none did.
+local function can_follow(run)
+  if traceable[run] == nil then
+    local delivered = delivered_values(run)
+    traceable[run] = delivered[1] and not lists.find(delivered, function(of)
+      local carriers, got = find_carriers(run, of.add.value, of.add.node)
+      return carriers and not got[of.reader]
+    end)
+  end
+  return traceable[run]
+end
+
+-- Whether a node has sent anything to another node or to a service.
+local function has_spoken(run, node)
+  for src, dest in run.journal:gmatch(LINK) do
+    if src == node and dest ~= node and not dest:find("^c%d+$") then
+      return true
+    end
+  end
+  return false
 end
 
 local function has_erased(fault, node)
@@ -194,7 +242,7 @@ end
 local function tell_way(run, lost, node, origin)
   local carriers, got = find_carriers(run, lost.element, origin)
   local arrival = got[node]
-  if not carriers or arrival == true then
+  if not carriers or arrival == true or can_follow(run) == false then
     return nil
   elseif arrival then
     local killed_us = killed_between(run, node, arrival.received_us,
@@ -202,7 +250,7 @@ local function tell_way(run, lost, node, origin)
     local is_late = arrival.received_us * 1000 > lost["last-absent"].time
     return ("%s got it from %s at %s%s"):format(node, arrival.src, seconds(arrival.received_us),
       killed_us and ", and was killed at " .. seconds(killed_us) or is_late and ", too late"
-        or ", in a message of the type " .. arrival.kind .. ", and did not keep it"),
+        or ", in a message of the type " .. arrival.kind),
       with_way(got, { arrival })
   end
   for _, id in ipairs(upstream_of(run, node, got)) do
@@ -213,7 +261,9 @@ local function tell_way(run, lost, node, origin)
     end
   end
   local where = carriers[1] and "to " .. node or "between nodes"
-  return #run.opts.nodes > 1 and ("no message %s contains it"):format(where) or nil, nil, true
+  local is_sure = carriers[1] or can_follow(run) or not has_spoken(run, origin)
+  return is_sure and #run.opts.nodes > 1 and ("no message %s contains it"):format(where) or nil,
+    nil, true
 end
 
 ---@type table<table, table> by lost value, the results of `explain`

@@ -8,6 +8,7 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
+local witness = require "sim.diagnosis.witness"
 local workloads = require "sim.workloads"
 
 local QUOTED = 160 -- columns of a message
@@ -106,13 +107,14 @@ function replies.observe(world, request, stray)
   end
   local warning, _, is_ignored = world:warning(request.dest)
   local mistake = stray and unmatched(request, stray) or misaddressed(output, request.body.type)
+  local is_silent = (output.wrote_us or -1) < request.sent_us
   if mistake then
     return { kind = "reply", text = mistake }
   elseif is_ignored then
     return { kind = "ignored", text = format.clean(warning) }
-  elseif output.unfinished then
+  elseif output.unfinished and is_silent then -- else it ends its lines, and is just writing one
     return { kind = "reply", text = unfinished(output) }
-  elseif (output.wrote_us or -1) < request.sent_us then
+  elseif is_silent then
     return { kind = "silent", text = silence(world, request, output) }
   end
   return { kind = "unanswered", text = ("it sent other messages since, but none to %s. Does it "
@@ -243,8 +245,7 @@ function replies.mistakes(run)
   local function add(label, found)
     if found then
       local op = found.op
-      mistakes[#mistakes + 1] = { label = label,
-        case = { op = { process = op.process, time = op.invoke_us * 1000 } },
+      mistakes[#mistakes + 1] = { label = label, case = witness.case(op),
         text = ("%s%s at %s: %s"):format(
           found.count > 1 and format.whole(found.count) .. ", first: " or "", op.node,
           format.seconds(op.invoke_us * 1000), found.text) }

@@ -70,14 +70,27 @@ local function explains(answers, wrong, acceptable)
     ~= nil
 end
 
+-- Whether an old answer errs in the same direction as a wrong read. Of values that are no integers,
+-- it only assumes that the older one has fewer adds.
+local function errs_alike(answer, wrong, run)
+  local seen, newest = integer_of(answer.seen), integer_of(answer.newest)
+  local acceptable = run.results.workload.acceptable
+  if seen and newest and seen > newest and run.workload == "pn-counter" then
+    return wrong.value > acceptable[1][1]
+  end
+  return wrong.value < acceptable[#acceptable][2]
+    or not (seen and newest) and run.workload == "pn-counter"
+end
+
 --- Finds the old answers that made a counter wrong: those that a node still relied on when it
---- answered a final read, or else the first one after which a node overwrote the key.
+--- answered a final read, or else the first one after which a node overwrote the key. An
+--- answer counts only if the sum is right without it, or errs in its direction.
 ---@param answers sim.StaleAnswer[] with the world's times
 ---@param run table a judged run, see sim.run.runner
 ---@return sim.StaleRead[]? nil unless it finds one
 function stale.blame(answers, run)
   local result, blamed = run.results.workload, {}
-  if not result["final-reads"] or result["valid?"] ~= false then
+  if not result["final-reads"] or not (result.errors and result.errors[1]) then
     return nil
   end
   local function add(answer, effect, read)
@@ -92,11 +105,18 @@ function stale.blame(answers, run)
         and (answer.fresh_us or math.huge) > end_us
     end)
     for _, answer in ipairs(relied) do
-      add(answer, explains(relied, wrong, result.acceptable) and "explains" or "may explain",
-        { process = wrong.process, time = wrong.time })
+      local is_proven = explains(relied, wrong, result.acceptable)
+      if is_proven or errs_alike(answer, wrong, run) then
+        add(answer, is_proven and "explains" or "may explain",
+          { process = wrong.process, time = wrong.time })
+      end
     end
   end
-  local lost = lists.filter(answers, function(answer) return answer.is_overwritten end)[1]
+  local lost = lists.find(answers, function(answer)
+    return answer.is_overwritten and not lists.find(result.errors, function(wrong)
+      return not errs_alike(answer, wrong, run)
+    end)
+  end)
   if lost and not (blamed[1] and blamed[1].effect == "explains") then
     blamed = {}
     add(lost, "overwrites")
@@ -130,7 +150,7 @@ end
 
 local EFFECTS = {
   explains = "",
-  ["may explain"] = " That may be why its final read is wrong.",
+  ["may explain"] = " It saw no newer value before its final read.",
   overwrites = " It then wrote the key without a cas, which loses the adds in between.",
 }
 
@@ -142,6 +162,9 @@ function stale.explain(reads, page)
     page:row(i == 1 and "Stale read" or "", ("At %s %s.%s"):format(
       format.seconds(read.time_us * 1000), describe(read), EFFECTS[read.effect] or ""), nil,
       { op = read.read, stale = { node = read.node, time_us = read.time_us } })
+  end
+  if not stale.is_certain(reads) then
+    return
   end
   page:row("To fix it", "seq-kv may answer from an old state: a read, a repeated read, and a cas "
     .. "that changes nothing. " .. (reads[1] and reads[1].effect == "overwrites"

@@ -11,11 +11,12 @@ end
 
 -- Value 7 was acknowledged by n0 at 5 s and missing at n1 at 20 s. `rest` is the journal after the
 -- request; by default n0 sends the value to n1 at 5 s, and it does not arrive.
-local function cause(faults, rest, warnings)
+local function cause(faults, rest, warnings, history)
   return (causes.find({
     journal = event(4000000, "send", 1, "c1", "n0", '{"type":"broadcast","message":7}')
       .. (rest or event(5000000, "send", 2, "n0", "n1", '{"values":[3,7]}')),
-    faults = faults, warnings = warnings, start_us = START,
+    faults = faults, warnings = warnings, start_us = START, problems = {}, workload = "broadcast",
+    history = history or {},
     opts = { nodes = { "n0", "n1", "n2" } },
   }, { element = 7, known = { node = "n0", time = 5000000000 },
     ["last-absent"] = { node = "n1", time = 20000000000 } }))
@@ -81,15 +82,20 @@ describe("a value is lost because", function()
 
   it("the node that got it lost it", function()
     local got = delivered(5000000, 2, "n0", "n1", VALUE)
-    assert.equal("n1 got it from n0 at 5.000 s, in a message of the type news, and did not keep it",
+    assert.equal("n1 got it from n0 at 5.000 s, in a message of the type news",
       cause({}, got))
     assert.equal("n1 got it from n0 at 5.000 s, and was killed at 6.000 s",
       cause({ { fault = "kill", from_us = 6000000, to_us = 7000000, silenced = { "n1" } } }, got))
   end)
 
   it("nobody was told, whatever other numbers the messages have", function()
-    assert.equal("no message between nodes contains it",
-      cause({}, delivered(5000000, 2, "n0", "n1", '{"msg_id":7,"values":[3]}')))
+    local other = event(4500000, "send", 2, "c1", "n0", '{"type":"broadcast","message":3}')
+      .. delivered(5000000, 3, "n0", "n1", '{"msg_id":7,"values":[3]}')
+    assert.is_nil(cause({}, other)) -- nothing shows that values travel as numbers
+    assert.equal("no message between nodes contains it", cause({}, other, nil, {
+      { f = "broadcast", node = "n0", value = 3 },
+      { f = "read", node = "n1", outcome = "ok", final = true, result = { 3 }, invoke_us = 0,
+        complete_us = 0 } }))
     assert.equal("no message to n1 contains it", cause({}, delivered(5000000, 2, "n0", "n2", VALUE)
       .. delivered(5000000, 3, "n0", "n1", '{"version": 7}')))
   end)
