@@ -40,7 +40,7 @@ describe("./sim check", function()
        {:type :invoke, :f :read, :process 2} {:type :ok, :f :read, :value %d, :process 2})]]
     local ran = check(text:format(3))
     assert.equal(0, ran.status, ran.err)
-    assert.matches("cas: none succeeded, which Maelstrom would call invalid", ran.out)
+    assert.matches("No success: no cas", ran.out)
     assert.matches("^INVALID: 1 key is not linearizable", check(text:format(4)).out)
   end)
 
@@ -58,6 +58,51 @@ describe("./sim check", function()
     os.remove(sh:path("jepsen.log"))
     assert.equal(0, ran.status)
     assert.matches("3 operations of txn-list-append, judged as serializable", ran.err, 1, true)
+  end)
+
+  -- Each operation is "PROCESS F VALUE | TYPE VALUE", and ends before the next one begins.
+  local function edn(...)
+    return (table.concat({ ... }, "\n"):gsub("(%S+) (%S+) ([^|]*)| (%S+) ([^\n]*)",
+      "{:process %1 :f :%2 :type :invoke :value %3}\n{:process %1 :type :%4 :value %5}"))
+  end
+
+  it("needs a success of each kind only in a history that Maelstrom wrote", function()
+    finally(function() os.remove(sh:path("jepsen.log")) end)
+    for options, status in pairs({ [""] = 0, ["-w lin-kv --bin mine"] = 1 }) do
+      sh:write("jepsen.log", "Command line:\nlein run test " .. options)
+      assert.equal(status, check(edn("0 write 1 | ok 1", "0 cas [2 3] | fail [2 3]")).status)
+    end
+  end)
+
+  it("takes integers as the keys of an assign", function()
+    assert.equal(0, check(edn('0 send [[:send "0" 1]] | ok [[:send "0" [0 1]]]',
+      "1 assign [0] | ok [0]", '1 poll [[:poll]] | ok [[:poll {"0" [[0 1]]}]]')).status)
+  end)
+
+  it("marks a defect, and fails it with --strict", function()
+    for _, text in ipairs({
+      edn("0 txn [[:w 1 1]] | ok [[:w 1 1]]", "0 txn [[:w 1 2]] | ok [[:w 1 2]]",
+        "1 txn [[:r 1 nil]] | ok [[:r 1 1]]"),
+      edn("1 read nil | ok 500", "0 add 1 | ok 1", "1 read nil | ok 1"),
+      edn("0 add 1 | ok 1", "0 add 2 | fail 2", "1 read nil | ok #{1 2}"),
+    }) do
+      assert.matches("^! VALID", check(text).out)
+      assert.same({ 0, 1 }, { check(text).status, check(text, "--strict").status })
+    end
+  end)
+
+  it("doubts a counter that nobody read in the end", function()
+    assert.matches("^! VALID", check(edn("1 read nil | ok 0", "0 add 1 | ok 1")).out)
+  end)
+
+  it("judges processes that have names", function()
+    assert.equal(1,
+      check(edn("0 write 1 | ok 1", '"a" write 2 | ok 2', ":b read nil | ok 1")).status)
+  end)
+
+  it("shows the read that used up a cas of unknown outcome", function()
+    assert.matches("also needs: .*process 2's read of 3", check(edn("1 cas [4 3] | info [4 3]",
+      "0 write 4 | ok 4", "2 read nil | ok 3", "0 write 4 | ok 4", "3 read nil | ok 3")).out)
   end)
 
   it("names the line and the cause of a damage", function()

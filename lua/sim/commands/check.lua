@@ -36,6 +36,7 @@ local check = {
       help = "The workload of a history alone" },
     { name = "consistency-models", takes = "LIST", values = models.names, many = true,
       shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
+    { name = "strict", help = "Also fail for a defect that the checker overlooks" },
   },
   status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not read it",
 }
@@ -78,7 +79,8 @@ local function open(opts)
   local run = failure.need(store.open(folder or path))
   failure.need(not opts.workload or opts.workload == run.workload,
     ("-w: %s is a run of %s"):format(path, run.workload), failure.BAD_OPTIONS)
-  run.opts = description.vary(run.opts, { ["consistency-models"] = opts.consistency_models })
+  run.opts = description.vary(run.opts, { ["consistency-models"] = opts.consistency_models,
+    strict = opts.strict or nil })
   return run
 end
 

@@ -12,6 +12,7 @@ local workloads = require "sim.workloads"
 local jepsen_reader = {}
 
 local TYPES = { "invoke", "ok", "fail", "info" }
+local NAMED = 1000000000 -- processes that have names get numbers above this
 local LATEST_NS = 1 << 62
 
 ---@class sim.JepsenOperation: sim.Operation whose `value` and `result` are still Jepsen's
@@ -37,18 +38,19 @@ end
 
 -- An :error such as :net-timeout or [:precondition-failed "text"].
 ---@param given any
+---@param is_definite boolean
 ---@return table
-local function error_of(given)
+local function error_of(given, is_definite)
   local name = is_list(given) and given[1] or given
   name = type(name) == "string" and name:gsub("%-", "_") or "unknown"
-  return { name = name == "net_timeout" and "timeout" or name,
+  return { name = name == "net_timeout" and "timeout" or name, definite = is_definite,
     text = value.is_null(given) and "no reason is given" or format.short(given) }
 end
 
 -- Checks an entry of the history, and returns its process; nil for one of the nemesis.
 ---@param entry any
 ---@param line integer
----@return integer?
+---@return integer|string|nil
 local function process_of(entry, line)
   if type(entry) ~= "table" or is_list(entry) or value.is_wide(entry) then
     refuse(line, "expected an operation such as {:type :invoke, :f :read, :process 0}, got "
@@ -62,8 +64,11 @@ local function process_of(entry, line)
   elseif not value.is_null(entry.f) and type(entry.f) ~= "string" then
     refuse(line, (":f is %s; expected a keyword"):format(format.short(entry.f)))
   end
-  return value.is_null(entry.process) and 0
-    or math.type(entry.process) == "integer" and entry.process or nil
+  local process = value.is_null(entry.process) and 0 or entry.process
+  if math.type(process) == "integer" then
+    return process
+  end
+  return process ~= "nemesis" and format.clean(value.text(process)) or nil
 end
 
 --- Pairs each invocation with its completion. Raises a failure that names a line.
@@ -72,6 +77,7 @@ end
 ---@return boolean has_times if not, line 12 counts as 12 ms
 function jepsen_reader.read(text)
   local history, open, events, time_us, has_times = {}, {}, 0, 0, false
+  local numbers = {} -- by process
   edn_reader.each(text, function(entry, line)
     local process = process_of(entry, line)
     if not process then
@@ -82,23 +88,24 @@ function jepsen_reader.read(text)
     time_us = math.max(time_us, is_timed and entry.time // 1000
       or not has_times and line * 1000 or 0)
     if entry.type == "invoke" and op then
-      refuse(line, ("process %d begins an operation, but that of line %d has not ended"):format(
+      refuse(line, ("process %s begins an operation, but that of line %d has not ended"):format(
         process, op.line))
     elseif entry.type == "invoke" then
-      open[process] = { process = process, worker = process, line = line,
+      numbers[process] = numbers[process] or type(process) == "string" and NAMED + events or process
+      open[process] = { process = numbers[process], worker = numbers[process], line = line,
         node = type(entry.node) == "string" and entry.node or "process " .. process,
         f = type(entry.f) == "string" and entry.f or "txn", value = entry.value,
         final = entry["final?"] == true or nil, invoke_us = time_us, invoke_index = events }
       history[#history + 1] = open[process]
     elseif not op then
-      refuse(line, ("process %d ends an operation that it has not begun"):format(process))
+      refuse(line, ("process %s ends an operation that it has not begun"):format(process))
     elseif type(entry.f) == "string" and entry.f ~= op.f then
-      refuse(line, ("process %d ends a %s, but began a %s in line %d"):format(process, entry.f,
+      refuse(line, ("process %s ends a %s, but began a %s in line %d"):format(process, entry.f,
         op.f, op.line))
     else
       open[process], op.complete_us, op.complete_index = nil, time_us, events
       op.outcome, op.result = entry.type, entry.value
-      op.error = entry.type ~= "ok" and error_of(entry.error) or nil
+      op.error = entry.type ~= "ok" and error_of(entry.error, entry.type == "fail") or nil
     end
   end)
   return history, has_times
@@ -125,10 +132,17 @@ local function to_register(op)
   op.result = op.f ~= "read" or shown == nil and json.null or shown
 end
 
+---@param key any
+---@return string
+local function key_text(key)
+  return type(key) == "string" and key or value.text(key)
+end
+
 ---@param op sim.JepsenOperation
 local function to_kafka(op)
   if op.f == "assign" then -- the history lacks the committed offsets that a node listed
-    op.value, op.result = { keys = op.value, seek_to_beginning = true }, true
+    local keys = is_list(op.value) and lists.map(op.value, key_text) or op.value
+    op.value, op.result = { keys = keys, seek_to_beginning = true }, true
     return
   elseif op.f ~= "send" and op.f ~= "poll" then
     op.planned = op.f == "crash" or nil
@@ -145,7 +159,7 @@ local function to_kafka(op)
   if op.f == "poll" then
     op.value, op.result = nil, done[2]
   else
-    local key = type(asked[2]) == "string" and asked[2] or value.text(asked[2])
+    local key = key_text(asked[2])
     op.value, op.result = { key = key, msg = asked[3] }, is_pair(done[3]) and done[3][1] or nil
   end
 end

@@ -115,13 +115,14 @@ function lone_history.read(text, name)
   return history, name, has_times
 end
 
--- The options that decide a verdict, from the command line in Maelstrom's jepsen.log.
+-- The options that decide a verdict, from the command line in jepsen.log. Only Maelstrom has --bin.
 ---@param folder string
 ---@return table<string, string>? # nil without such a log
 local function logged_options(folder)
   local file <close> = io.open(folder .. "jepsen.log")
   local line = (file and file:read(20000) or ""):match("Command line:%s*([^\n]*)")
-  return line and { availability = line:match("%-%-availability[ =]+([%w.]+)"),
+  return line and { bin = line:match("%-%-bin[ =]+(%S+)"),
+    availability = line:match("%-%-availability[ =]+([%w.]+)"),
     ["consistency-models"] = line:match("%-%-consistency%-models[ =]+([%w,.+-]+)") }
 end
 
@@ -138,7 +139,7 @@ end
 
 --- Reads the history in a file as a run that can be judged. Raises a failure if it cannot.
 ---@param path string
----@param given table<string, string|true> the texts of --workload and --consistency-models
+---@param given table<string, string|true> the texts of the options of `check`
 ---@return sim.Run run
 ---@return string note what was read, and how it is judged
 function lone_history.open(path, given)
@@ -162,11 +163,12 @@ function lone_history.open(path, given)
     end_us = math.max(end_us, op.complete_us or op.invoke_us)
   end
   opts.nodes, opts.time_limit = nodes_of(history), end_us / 1e6
+  opts.strict = given.strict ~= nil
   local none = { sent = 0, received = 0 }
   local run = { opts = opts, workload = name, script = path, history = history, faults = {},
     problems = json.array(), warnings = json.array(), counts = { clients = none, servers = none },
     start_us = 0, duration_us = end_us, has_unknown_faults = true,
-    policy = logged and "maelstrom" or "jepsen" }
+    policy = logged and logged.bin and "maelstrom" or "jepsen" }
   local models = assert(name):find("^txn%-") and table.concat(opts.consistency_models, ", ")
   return run, ("%s: %s of %s%s%s"):format(path, format.count(#history, "operation"), name,
     models and ", judged as " .. models or "",

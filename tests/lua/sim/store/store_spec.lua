@@ -1,6 +1,7 @@
 -- The files of a run: written, read back, and refused when they are damaged.
 
 local json = require "hearsay.json"
+local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
 local results = require "sim.run.results"
 local store = require "sim.store"
@@ -48,7 +49,8 @@ describe("the store", function()
       assert.same({ ran.workload, #ran.history, ran.duration_us },
         { back.workload, #back.history, back.duration_us })
       assert.equal(json.encode(ran.faults, true), json.encode(back.faults, true))
-      assert.equal(results.encode(ran.results), results.encode((results.build(back))))
+      back.results = results.build(back)
+      assert.equal(results.encode(ran.results), results.encode(keys.results(back)))
     end)
   end
 
