@@ -35,7 +35,8 @@ local challenge = {
       .. "3a to 3e, or a workload such as lin-kv, or all for every challenge that the program "
       .. "handles. PROGRAM may be a repository: then each challenge gets the program that is named "
       .. "after it. NAME is all by default, and PROGRAM the current folder.",
-    "It runs one seed of each challenge, and then more while time remains; all must pass. Ctrl-C "
+    "It runs three seeds of each cheap challenge and one of each heavy one, and then more while "
+      .. "time remains; all must pass. Ctrl-C "
       .. "prints what is known. A pass is marked with ! if many operations failed, if the nodes "
       .. "differ in the end, or if there are defects or warnings.",
     "Without a name it lists the challenges, and the program that you last tried with each.",
@@ -57,6 +58,8 @@ local challenge = {
     { name = "for", takes = "S", parse = kinds.seconds, key = "duration",
       shown = "60, or no limit with --seeds",
       help = "Stop the later seeds after this many seconds. The first ones always finish" },
+    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
+      help = "Threads that run the tests" },
     { name = "build", help = "First run the build of the project in the folder, such as make" },
     { name = "real-time", help = "Run the program as processes in real time" },
     { name = "virtual-time", help = "Run it in virtual time, and never fall back to real time" },

@@ -47,6 +47,7 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field seeds integer? how many should run; known after the first
 ---@field is_final boolean? nothing more will run
 ---@field is_interrupted boolean? before its last seed
+---@field is_out_of_time boolean? the same
 
 ---@class sim.Grade
 ---@field task table
@@ -59,6 +60,7 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field problem string? why the program could not run; then there is nothing more
 ---@field opts sim.Description? of the first run
 ---@field attempts sim.Attempt[]
+---@field skipped integer? seeds for which the time did not last
 ---@field passed_count integer
 ---@field shown sim.Attempt? the first that did not pass, or else the first
 ---@field ours sim.Attempt? our solution, with the first seed, if there are figures to compare
@@ -217,7 +219,9 @@ local function verdict_of(result, sheet)
     return verdicts.new(mark, code, ("interrupted after %d of %s, which passed")
       :format(#result.attempts, format.count(sheet.seeds, "seed")))
   elseif result.is_passed then
-    return verdicts.new(mark, code, code == "doubt" and result.doubts[1].text or seeds .. " passed")
+    local rest = result.skipped and ("; no time for %d more"):format(result.skipped) or ""
+    return verdicts.new(mark, code,
+      code == "doubt" and result.doubts[1].text or seeds .. " passed" .. rest)
   elseif shown.verdict.valid == true then
     return verdicts.new(mark, "over the limits", exceeded(result.task, shown))
   end
@@ -255,6 +259,7 @@ function grade.of(sheet)
   local invalid = lists.filter(blamed, function(attempt) return attempt.verdict.valid ~= true end)
   local result = { task = task, bin = bin, opts = sheet.opts, attempts = attempts,
     is_reduced = sheet.is_reduced, ours = sheet.ours, tried = tried_in(attempts),
+    skipped = sheet.is_out_of_time and sheet.seeds - #attempts or nil,
     is_passed = not failed[1], passed_count = #attempts - #failed,
     cannot_judge = failed[1] and not blamed[1] or nil,
     shown = invalid[1] or blamed[1] or failed[1] or attempts[1],

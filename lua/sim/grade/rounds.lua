@@ -1,6 +1,6 @@
---- Runs the challenges in rounds, on all processors: one seed of each first, and then more seeds
---- while time remains. Each program runs as soon as it is built, a heavy challenge at first with a
---- tenth of its load.
+--- Runs the challenges in rounds, on all processors: a few seeds of the cheap ones, one of the
+--- heavy ones, and then more while time remains. Each program runs as soon as it is built, a heavy
+--- challenge at first with a tenth of its load.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -12,12 +12,14 @@ local progress = require "sim.base.progress"
 local sweep = require "sim.batch.sweep"
 
 local MINUTE = 60 -- seconds, without --for and --seeds
+local EARLY_SEEDS = 3 -- of a cheap challenge; they run however little time there is
 local HEAVY = 40000 -- the weight of a run that waits until all programs have had their turn
 
 ---@class sim.Wanted
 ---@field seed integer the first
 ---@field seeds integer? by default as many as take a few seconds
 ---@field duration number? seconds after which no more seeds run
+---@field threads integer?
 ---@field json boolean it has no use for our solution
 
 ---@class sim.Listener
@@ -37,8 +39,9 @@ local rounds = {}
 -- Runs steps. Equal ones run once, as do those of 3d and 3e with one program. Runs in real time
 -- take turns, since they would slow each other down.
 ---@param steps sim.RunJob[]
+---@param wanted sim.Wanted
 ---@param deadline number?
-local function run(steps, deadline)
+local function run(steps, wanted, deadline)
   for _, is_virtual in ipairs({ true, false }) do
     local runs, takers, places = {}, {}, {}
     for _, step in ipairs(steps) do
@@ -51,7 +54,7 @@ local function run(steps, deadline)
     end
     if runs[1] and machine.wait(0) then
       local shown <close> = progress.new("runs", #runs)
-      local range = { first = 1, count = #runs, threads = not is_virtual and 1 or nil,
+      local range = { first = 1, count = #runs, threads = not is_virtual and 1 or wanted.threads,
         deadline = deadline, is_eager = true }
       sweep.run({ task = "sim.grade.task", runs = runs, seeds = 1 }, range, function(place, outcome)
         shown:clear()
@@ -181,7 +184,35 @@ local function first_job(round, sheet, place)
   end }
 end
 
--- Runs the first seed of some sheets. Returns those that a limit of virtual time has ended.
+-- The later seeds: the second of each sheet, then the third, and so on.
+---@param sheets sim.Sheet[]
+---@param listener sim.Listener
+---@param most number seeds of a sheet, with those that it has
+---@return sim.RunJob[]
+local function later_steps(sheets, listener, most)
+  local steps, offset = {}, 1
+  repeat
+    local has_more = false
+    for _, sheet in ipairs(sheets) do
+      local function take(outcome)
+        failure.need(not outcome.problem, outcome.problem)
+        table.insert(sheet.attempts, outcome)
+        sheet.is_final = #sheet.attempts == sheet.seeds and not sheet.awaits_ours
+        listener.done()
+      end
+      local is_wanted = offset < math.min(sheet.seeds or 0, most)
+      has_more = has_more or is_wanted
+      if is_wanted and offset >= #sheet.attempts then
+        table.insert(steps,
+          { opts = description.vary(sheet.opts, { seed = sheet.opts.seed + offset }), take = take })
+      end
+    end
+    offset = offset + 1
+  until not has_more
+  return steps
+end
+
+-- Runs the first seeds of some sheets. Returns those that a limit of virtual time has ended.
 ---@param sheets sim.Sheet[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
@@ -191,7 +222,7 @@ local function run_first(sheets, wanted, listener)
   local ready = {}
   local function run_ready()
     table.sort(ready, is_lighter)
-    run(ready)
+    run(ready, wanted)
     ready = {}
   end
   for place, sheet in ipairs(sheets) do
@@ -204,34 +235,10 @@ local function run_first(sheets, wanted, listener)
     end
   end
   run_ready()
+  run(later_steps(sheets, listener, EARLY_SEEDS), wanted)
   table.sort(round.later, is_lighter)
-  run(lists.append(round.later, round.ours))
+  run(lists.append(round.later, round.ours), wanted)
   return round.limited
-end
-
--- The later seeds: the second of each sheet, then the third, and so on.
----@param sheets sim.Sheet[]
----@param listener sim.Listener
----@return sim.RunJob[]
-local function later_steps(sheets, listener)
-  local steps, offset = {}, 1
-  repeat
-    local before = #steps
-    for _, sheet in ipairs(sheets) do
-      local function take(outcome)
-        failure.need(not outcome.problem, outcome.problem)
-        table.insert(sheet.attempts, outcome)
-        sheet.is_final = #sheet.attempts == sheet.seeds
-        listener.done()
-      end
-      if offset < (sheet.seeds or 0) then
-        table.insert(steps,
-          { opts = description.vary(sheet.opts, { seed = sheet.opts.seed + offset }), take = take })
-      end
-    end
-    offset = offset + 1
-  until #steps == before
-  return steps
 end
 
 --- Fills sheets. After an interrupt, some may have no attempt.
@@ -242,10 +249,11 @@ function rounds.run(sheets, wanted, listener)
   local seconds = wanted.duration or not wanted.seeds and MINUTE or nil
   local deadline = seconds and machine.now() + seconds
   run_first(run_first(sheets, wanted, listener), wanted, listener)
-  local steps, left = later_steps(sheets, listener), deadline and deadline - machine.now()
+  local steps = later_steps(sheets, listener, math.huge)
+  local left = deadline and deadline - machine.now()
   if steps[1] and machine.wait(0) and (not left or left > 0) then
     listener.more(left)
-    run(steps, deadline)
+    run(steps, wanted, deadline)
   end
 end
 

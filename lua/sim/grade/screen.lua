@@ -108,7 +108,7 @@ function screen.new(sheets, opts, has_program, shows_problems)
 
   function self.more(seconds)
     if has_briefs then
-      io.stderr:write(("That was one seed. More follow%s; Ctrl-C prints what is known.\n"):format(
+      io.stderr:write(("More seeds follow%s; Ctrl-C prints what is known.\n"):format(
         seconds and (" for at most %.0f s"):format(math.ceil(seconds)) or ""))
     end
   end
@@ -116,7 +116,9 @@ function screen.new(sheets, opts, has_program, shows_problems)
   function self.finish()
     local graded, not_run = {}, {}
     for _, sheet in ipairs(sheets) do
-      sheet.is_interrupted = not machine.wait(0) and #sheet.attempts < (sheet.seeds or 0)
+      local is_short = #sheet.attempts < (sheet.seeds or 0)
+      sheet.is_interrupted = is_short and not machine.wait(0)
+      sheet.is_out_of_time = is_short and not sheet.is_interrupted
     end
     while printed < #sheets do
       print_next()

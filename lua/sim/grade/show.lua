@@ -105,6 +105,10 @@ local function details(result, style)
   if not result.cannot_judge then
     table.insert(lines, summary(result, signs))
   end
+  if result.is_passed and result.skipped then
+    say(("The time ended before %s; --for SECONDS gives it more."):format(
+      format.count(result.skipped, "more seed")))
+  end
   if shown.verdict.valid ~= true then
     say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "")
       .. verdicts.line(shown.verdict))
@@ -215,7 +219,7 @@ function show.data(result)
     limits = result.task.limits, doubts = json.array(result.doubts), runs = runs,
     ["cannot-judge"] = result.cannot_judge, engine = result.opts and result.opts.engine.name,
     ["reduced-load"] = result.is_reduced, [verdicts.KEY] = result.verdict,
-    tried = result.tried,
+    tried = result.tried, ["skipped-count"] = result.skipped,
     problem = result.problem and format.clean(result.problem) }
 end
 
