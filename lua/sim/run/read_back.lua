@@ -10,6 +10,7 @@ local asking = require "sim.run.asking"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
+local recovery = require "sim.run.recovery"
 local value = require "sim.base.value"
 
 ---@class sim.Read
@@ -191,7 +192,10 @@ end
 ---@param run sim.Run whose load and faults are over
 function read_back.finish(run)
   local first = #run.history + 1
-  run.has_no_read_back = read_everywhere(run, all_reads(run)) or nil
+  recovery.read_until_healed(run, function()
+    run.has_no_read_back = read_everywhere(run, all_reads(run)) or nil
+    return not (run.has_no_read_back and has_room(run))
+  end)
   local disputed = disputed_reads(run, first)
   if disputed[1] then
     read_everywhere(run, disputed)

@@ -20,7 +20,7 @@ local recovery = {
   STUCK = "stuck",
 }
 
-local MIN_PIPE_TIME = 0.002 -- seconds
+local MIN_PIPE_TIME, READ_PAUSE = 0.002, 1 -- seconds
 
 local SECOND_CHANCE, SECOND_CHANCE_IN_REAL_TIME = 60, 10 -- seconds
 
@@ -180,6 +180,18 @@ function recovery.check(run)
         "is stuck: no %s has succeeded for %g s without faults; the last one got %s%s"):format(
         stuck.f, run.opts.recovery, stuck.err and tostring(stuck.err) or "no reply",
         warning and "; " .. warning or "")) }
+  end
+end
+
+--- Repeats the final reads of real servers that still recover from faults. They get a minute, or
+--- as long as --recovery says.
+---@param run sim.Run with all faults healed
+---@param read fun(): boolean reads once, and returns whether that was enough
+function recovery.read_until_healed(run, read)
+  local is_patient = run.opts.engine.server and run.faults[1] and ending.has_majority(run)
+  local limit_us = run:time_us() + math.max(run.opts.recovery or 0, SECOND_CHANCE) * 1e6
+  while not read() and is_patient and run:time_us() < limit_us do
+    run:wait(READ_PAUSE)
   end
 end
 

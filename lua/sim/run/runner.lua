@@ -14,6 +14,7 @@ local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
 local drawn_load = require "sim.run.drawn_load"
+local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local given_load = require "sim.run.given_load"
 local json = require "hearsay.json"
@@ -177,6 +178,17 @@ function Run:final_phase()
   end)
 end
 
+-- Whether the final operations from a place on have succeeded at each node that is up. With
+-- --may-refuse one node is enough.
+function Run:has_final_reads(first)
+  for at = first, self.opts.may_refuse and #self.history or 0 do
+    if self.history[at].outcome == "ok" then
+      return true
+    end
+  end
+  return not ending.unchecked(self)[1]
+end
+
 function Run:phases()
   local opts, rules = self.opts, self.rules
   failure.need(self.cluster:init())
@@ -201,7 +213,11 @@ function Run:phases()
     read_back.finish(self)
   end
   if rules.final then
-    self:final_phase()
+    recovery.read_until_healed(self, function()
+      local first = #self.history + 1
+      self:final_phase()
+      return self:has_final_reads(first)
+    end)
   elseif opts.quiet_time then
     self:wait(opts.quiet_time)
   end
@@ -224,6 +240,7 @@ end
 local function new_cluster(opts, folder, layout, warn)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
+    or opts.workload and not workloads.is_maelstroms(opts.workload)
     or nemeses.has(opts, function(fault) return fault.maelstrom ~= "nemesis" end)
   return clusters.new(setmetatable({
     command = folder:command(opts), limits = opts.program.limits, group_of = layout.group_of,
