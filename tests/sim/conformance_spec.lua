@@ -25,7 +25,7 @@ local cases = {
   { "unique_ids", "", "unique-ids", 1, VALID },
   { "unique_ids", "64 bits", "unique-ids", 1, VALID },
   { "unique_ids", "floats", "unique-ids", 1, INVALID },
-  { "unique_ids", "objects", "unique-ids", 1, UNKNOWN, "Maelstrom's checker fails on objects" },
+  { "unique_ids", "objects", "unique-ids", 1, UNKNOWN, "Jepsen's checker fails on objects" },
   { "unique_ids", "mixed", "unique-ids", 1, UNKNOWN, "ids are of these kinds: number, string" },
   { "broadcast", "null", "broadcast", 2, VALID },
   { "broadcast", "object", "broadcast", 2, VALID, "messages is {}, not a list; an empty list" },

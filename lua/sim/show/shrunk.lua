@@ -4,6 +4,7 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local repetition = require "sim.run.repetition"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.show.verdict"
 
 local shrunk = {}
 
@@ -27,10 +28,14 @@ local function cause_of(found)
 end
 
 local function reach_of(found)
-  if found.maelstrom then
-    return "Maelstrom could produce this run."
+  local record = found[verdicts.KEY]
+  if type(record) == "table" and record.policy == "hearsay" then
+    return ""
+  elseif found.maelstrom then
+    return " Maelstrom could produce this run."
   end
-  return ("Maelstrom cannot reproduce this: it has no %s."):format(format.join(found.needs, " or "))
+  return (" Maelstrom cannot reproduce this: it has no %s."):format(
+    format.join(found.needs, " or "))
 end
 
 --- Returns the text for a shrunk finding.
@@ -59,7 +64,7 @@ function shrunk.render(found, style)
     end
   end
   lines[#lines + 1] = ""
-  lists.append(lines, format.wrap(cause_of(found) .. " " .. reach_of(found), width))
+  lists.append(lines, format.wrap(cause_of(found) .. reach_of(found), width))
   lists.append(lines, { "  " .. format.clean(found.verdict), "  " .. format.clean(found.command) })
   if found["go-on"] then
     lists.append(lines, { "The shrinking ended before it had tried all. To go on:",

@@ -67,7 +67,7 @@ local words = {
   good = function(result)
     local reads = #result["final-reads"]
     if reads == 0 then
-      return "but the sum was not checked: no final read succeeded"
+      return "the sum was not checked: no final read succeeded"
     end
     return (reads == 1 and "the final read shows" or "all %s final reads show")
       :format(format.whole(reads)) .. " the sum of " .. adds_text(result)

@@ -350,7 +350,7 @@ local overlooked = {
 
 local NEVER_SENT = "{message}: shown at offset {offset} by {reader}"
 local EMPTY_KEY = "{key}: {reader} names it, and no poll ever shows a message of it. Leave such "
-  .. "keys out: Maelstrom's checker fails on them"
+  .. "keys out: Jepsen's checker fails on them"
 
 local function explain(found, page, label, sentence, severity)
   examples(page, label, found.errs, function(err) return say(sentence, err) end, EXAMPLES, severity)
@@ -387,7 +387,7 @@ local EXCUSES = {
     cause = "the final polls ran out of time while they still showed new messages",
     advice = "Return more messages in a poll, or answer sooner" },
   ["refused commit"] = {
-    cause = "a commit failed, and Maelstrom's client then drops the messages of its poll",
+    cause = "a commit failed, and the workload's client then drops the messages of its poll",
     advice = "Retry inside the node before you refuse a commit" },
 }
 
@@ -397,7 +397,7 @@ kafka.words = {
       .. " acknowledged, and every one polled: none lost, none twice, all in order"
   end,
   unknown = function(result)
-    return result["empty-key"] and "polls name keys without messages, on which Maelstrom's checker "
+    return result["empty-key"] and "polls name keys without messages, on which Jepsen's checker "
       .. "fails" or "no message was both acknowledged and polled"
   end,
   bad = count_errors,

@@ -48,7 +48,7 @@ unique_ids.words = {
   good = function(result)
     return format.count(result["acknowledged-count"], "id") .. ", all different"
   end,
-  unknown = "Maelstrom's checker cannot compare these ids",
+  unknown = "Jepsen's checker cannot compare these ids",
   bad = function(result, wrong)
     wrong[#wrong + 1] = format.count(result["duplicated-count"], "id")
       .. " handed out more than once" .. (are_rounded(result) and ", probably rounded" or "")
@@ -61,7 +61,8 @@ unique_ids.words = {
   explain = function(result, page)
     if are_rounded(result) then
       page:row("Cause", "The ids are above 2^53, and look as if they were rounded as floats. "
-        .. "Maelstrom's Go library does that to each number in a reply, and so does JavaScript. "
+        .. (page.run.policy == "hearsay" and "JavaScript does that to each number. "
+          or "Maelstrom's Go library does that to each number in a reply, and so does JavaScript. ")
         .. "Send strings.")
     end
     examples(page, "Twice", result["worst-duplicated"], function(twice)
@@ -75,7 +76,7 @@ unique_ids.words = {
   end,
   note = function(result, page)
     if result.kinds[2] or result.kinds[1] == "object" then
-      page:row("Note", ("the ids are of these kinds: %s. Maelstrom's checker fails on objects, and "
+      page:row("Note", ("the ids are of these kinds: %s. Jepsen's checker fails on objects, and "
         .. "on ids of several kinds."):format(table.concat(result.kinds, ", ")), "remark")
     end
   end,

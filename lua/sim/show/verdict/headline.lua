@@ -14,8 +14,11 @@ local headline = {}
 
 headline.CANNOT_JUDGE = "cannot judge, because of a limit of ours. "
 
----@type table<sim.PolicyName, string>
-local JUDGES = { maelstrom = "Maelstrom", jepsen = "Jepsen" }
+---@param run sim.Run
+---@return string
+local function checker_of(run)
+  return run.policy == "maelstrom" and "Maelstrom's checker" or "the checker"
+end
 
 ---@param found sim.Finding
 ---@param run sim.Run
@@ -154,11 +157,10 @@ end
 ---@param decision sim.Decision
 ---@return string
 local function good(run, decision)
-  local judge = JUDGES[run.policy]
   local text
   if finding.first(decision.findings, "too little", "nothing to judge") then
-    text = ("nothing is wrong in %s, which is too little for %s checker"):format(
-      format.count(#run.history, "operation"), judge and judge .. "'s" or "the")
+    text = ("nothing is wrong in %s, which is too little for %s"):format(
+      format.count(#run.history, "operation"), checker_of(run))
   else
     text = words[run.workload].good(run.results.workload, run)
   end
@@ -188,7 +190,7 @@ end
 ---@param decision sim.Decision
 ---@return string
 function headline.of(run, decision)
-  local judge, reservation = JUDGES[run.policy], headline.reservation(run, decision)
+  local reservation = headline.reservation(run, decision)
   if decision.mark == "VALID" then
     return good(run, decision)
   elseif decision.mark == "INVALID" then
@@ -196,10 +198,10 @@ function headline.of(run, decision)
   elseif decision.mark == "UNKNOWN" then
     return unjudged(run, decision)
   elseif decision.valid == "unknown" then
-    return ("%s. That is wrong, but %s checker gives no verdict on this run"):format(reservation,
-      judge and judge .. "'s" or "the")
+    return ("%s. That is wrong, but %s gives no verdict on this run"):format(reservation,
+      checker_of(run))
   end
-  return ("for %s, %s %s"):format(judge or "the checker",
+  return ("for %s, %s %s"):format(run.policy == "maelstrom" and "Maelstrom" or "the checker",
     decision.mark == "DEFECT" and "which overlooks a defect:" or "but", reservation)
 end
 

@@ -10,6 +10,7 @@ local pages = require "sim.diagnosis.rows"
 local replies = require "sim.diagnosis.replies"
 local silence = require "sim.diagnosis.silence"
 local stale = require "sim.services.stale"
+local witness = require "sim.diagnosis.witness"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
 
@@ -28,12 +29,6 @@ local function printable(text)
   return format.cut(format.clean(text), QUOTED)
 end
 
----@param op sim.Operation
----@return table
-local function case_of(op)
-  return { op = { process = op.process, time = op.invoke_us * 1000 } }
-end
-
 ---@param run sim.Run
 ---@param severity sim.Severity
 ---@param add sim.AddRow
@@ -47,7 +42,8 @@ local function add_silences(run, severity, add)
       ("%s last answered at %s. Its %s later requests timed out, from a %s at %s on."):format(
         of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
         workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
-      { kind = "silence", log = ("node-logs/%s.log"):format(of.node), case = case_of(of.first) })
+      { kind = "silence", log = ("node-logs/%s.log"):format(of.node),
+        case = witness.case(of.first) })
   end
   local ids = run.opts.nodes
   if #ending.live_nodes(run, ids) == #ids then -- else it may wait for a node that is gone
@@ -75,7 +71,8 @@ local function add_failures(run, decision, add)
   if cause and cause.code == "mostly fails" then
     local op = assert(cause.evidence.first)
     add("First failure", "remark", ("%s at %s: %s"):format(op.node,
-      format.seconds(op.invoke_us * 1000), printable(op.error.text)), { case = case_of(op) })
+      format.seconds(op.invoke_us * 1000), printable(op.error.text)),
+      { case = witness.case(op) })
   end
 end
 
@@ -139,7 +136,7 @@ local function note_unchecked(page, run)
   if op and not (finding.fatal(run.findings) or run.interrupted or silence.of(run, op.node)) then
     page:row("Not checked", ("%sthe last %s at %s got %s."):format(
       failed[2] and format.count(#failed, "node") .. ", first: " or "", op.f, op.node,
-      op.error and op.error.name or "no reply"), "warning", case_of(op))
+      op.error and op.error.name or "no reply"), "warning", witness.case(op))
   end
 end
 
