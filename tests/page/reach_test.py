@@ -16,6 +16,12 @@ class ReachTest(DiagramCase):
         self.assertRegex(self.text("#load figcaption"), r"^n0 is the busiest node, with \d+;")
         self.assertEqual(0, self.count(".sample"))
 
+    def test_an_axis_of_few_whole_numbers_repeats_no_label(self):
+        self.assertEqual(["0", "1", "2", "3"], self.open("calm").run("""
+            const x = { domain: [0, 3], format: hearsay.whole };
+            const { svg } = hearsay.frame({ width: 900, height: 100, x, label: "hops" });
+            return [...svg.querySelectorAll("text")].map((e) => e.textContent);"""))
+
     def test_regions_are_groups(self):
         self.open("world")
         circles, nodes = self.boxes(".cluster .region"), self.boxes(".cluster .node .disc")

@@ -52,6 +52,15 @@
     return unit * [1, 1.2, 1.5, 2, 2.5, 3, 4, 5, 6, 8, 10].find((m) => m * unit >= v * 0.9999);
   }
 
+  // The ticks of an axis: as many as there is room for, or fewer if two would have the same label.
+  function ticksOf(axis, scale, room) {
+    if (axis.values) return axis.values;
+    for (let n = axis.ticks || Math.max(2, room); ; n /= 1.5) {
+      const ticks = scale.ticks(n);
+      if (n <= 1 || new Set(ticks.map((t) => axis.format(t))).size === ticks.length) return ticks;
+    }
+  }
+
   // A frame: an SVG with axes. `x` and `y` are {domain, kind ("log"), hasZero (for a log), ticks,
   // values, format}; `margin` is [top, right, bottom, left]. Returns {svg, x, y, area, back, front,
   // top, right, bottom, left, start}: x and y are scales, marks go into the group area, and start
@@ -66,14 +75,14 @@
       "aria-label": label, class: "plot" });
     const back = s("g", {}), area = s("g", {}), front = s("g", {});
     if (y) {
-      for (const t of y.values || sy.ticks(y.ticks || Math.max(2, (height - top - bottom) / 36))) {
+      for (const t of ticksOf(y, sy, (height - top - bottom) / 36)) {
         const py = Math.round(sy(t)) + 0.5;
         back.append(s("line", { class: "grid", x1: left, x2: width - right, y1: py, y2: py }),
           s("text", { x: left - 8 - besideX, y: py + 4, "text-anchor": "end" }, y.format(t)));
       }
     }
     if (x.format) {
-      for (const t of x.values || sx.ticks(x.ticks || Math.max(2, (width - left - right) / 90))) {
+      for (const t of ticksOf(x, sx, (width - left - right) / 90)) {
         const px = Math.round(sx(t)) + 0.5, text = x.format(t);
         back.append(s("line", { class: x.grid ? "grid" : "axis", x1: px, x2: px,
           y1: x.grid ? top : height - bottom, y2: height - bottom + 4 }),

@@ -113,7 +113,8 @@ hearsay.panel({
       "True times in milliseconds"));
     if (spread["incomplete-count"] > 0) {
       root.append(h("p", { class: "muted" }, `${whole(spread["incomplete-count"])} of `
-        + `${count(spread["value-count"], "value")} missed some nodes that were up.`));
+        + `${count(spread["value-count"], "value")} missed some nodes that were up. The checker calls `
+        + "a value lost only if the last read of all lacks it, so it may count fewer."));
     }
     responsive(box, (/** @type {number} */ width) => box.replaceChildren(
       drawCurves(picture.curves, shared, width),
