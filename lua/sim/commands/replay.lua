@@ -3,6 +3,7 @@
 -- @module sim.commands.replay
 
 local failure = require "sim.base.failure"
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local json = require "hearsay.json"
@@ -126,8 +127,9 @@ function replay.main(opts)
     add(time_us - run.start_us, text)
   end)
   each_stale_answer(run, say)
-  for _, problem in ipairs(run.problems) do -- what ended the run early, such as the exit of a node
-    say(problem.time // 1000, "red", problem.text)
+  local fatal = finding.fatal(run.findings) -- what ended the run early, such as the exit of a node
+  if fatal then
+    say(fatal.time // 1000, "red", fatal.evidence.problem.text)
   end
   table.sort(steps, function(a, b)
     return a.time_us < b.time_us or a.time_us == b.time_us and a.order < b.order

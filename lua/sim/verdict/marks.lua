@@ -6,8 +6,9 @@
 
 ---@alias sim.Validity true|false|"unknown" it decides the exit status
 
+---@class sim.MarksModule
+---@field all sim.Mark[]
 local marks = {
-  ---@type sim.Mark[]
   all = { "VALID", "DOUBT", "DEFECT", "UNKNOWN", "INVALID" },
 }
 

@@ -51,8 +51,10 @@ local function had_copies(run)
   end)[1] ~= nil
 end
 
+---@alias sim.ProvingWarning "malformed replies"|"second replies"|"unknown requests"
+
 -- The kinds of warnings that prove a defect. Each returns its summary, or nil if this run does not.
----@type table<string, fun(warning: sim.Warning, run: sim.Run): string?>
+---@type table<sim.ProvingWarning, fun(warning: sim.Warning, run: sim.Run): string?>
 local OF_WARNINGS = {
   ["malformed replies"] = function(warning)
     return format.count(warning.count, "reply is", "replies are") .. " malformed"

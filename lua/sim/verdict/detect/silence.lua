@@ -1,11 +1,9 @@
 --- Finds nodes that do not serve, although no fault keeps them from it.
 
-local effects = require "sim.nemesis.effects"
 local extension = require "sim.base.extension"
 local ignored = require "sim.diagnosis.ignored"
 local lists = require "sim.base.lists"
 local silence = require "sim.diagnosis.silence"
-local sources = require "sim.nemesis.sources"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
@@ -51,8 +49,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function is_calm(run)
-  return not run.has_unknown_faults and (run.opts.loss or 0) == 0
-    and not lists.find(effects.of(sources.names(run.opts), run.faults), effects.has_struck)
+  return not (run.faults[1] or run.has_unknown_faults) and (run.opts.loss or 0) == 0
 end
 
 -- Most of the last quarter must fail too: a cluster may need a while to elect its first leader.

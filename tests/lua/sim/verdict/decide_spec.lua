@@ -1,0 +1,119 @@
+-- From findings and a policy to a mark.
+
+local aggregate = require "sim.verdict.aggregate"
+local decide = require "sim.verdict.decide"
+local finding = require "sim.verdict.finding"
+local lists = require "sim.base.lists"
+local policy = require "sim.verdict.policy"
+local shell = dofile("tests/cli/shell.lua")
+
+-- A code alone stands for a finding at n0, at the time 5.
+local function decided(given, ...)
+  local decision = decide(lists.map(given, function(of)
+    return type(of) == "string" and finding.new(of, { node = "n0", time = 5 }) or of
+  end), policy.get(...))
+  return { decision.mark, decision.valid, decision.cause and decision.cause.code }
+end
+
+local function limit(excuses, node, time)
+  return finding.new("cannot judge", { node = node, time = time, evidence = { excuses = excuses } })
+end
+
+describe("a decision", function()
+  it("has a mark for each code under each policy, and no violation is plainly valid", function()
+    for name in pairs(policy.CHANGES) do
+      local marks = policy.get("maelstrom", name)
+      for _, entry in ipairs(finding.CODES) do
+        assert.is_string(marks[entry.code], entry.code)
+        assert.is_false(entry.class == "violation" and marks[entry.code] == "VALID")
+        marks[entry.code] = nil
+      end
+      assert.same({}, marks)
+    end
+  end)
+
+  it("follows the policy, and keeps the code", function()
+    assert.same({ "VALID", true }, decided({}, "maelstrom"))
+    assert.same({ "DEFECT", true, "defect" }, decided({ "defect" }, "maelstrom"))
+    assert.same({ "INVALID", false, "defect" }, decided({ "defect" }, "maelstrom", "strict"))
+    assert.same({ "INVALID", false, "defect" }, decided({ "defect" }, "hearsay"))
+    assert.same({ "INVALID", false, "no success" }, decided({ "no success" }, "maelstrom"))
+    assert.same({ "UNKNOWN", "unknown", "no success" }, decided({ "no success" }, "hearsay"))
+    assert.same({ "VALID", true }, decided({ "no success" }, "jepsen"))
+    assert.same({ "DOUBT", true, "hung" }, decided({ "hung" }, "maelstrom", "strict", "search"))
+  end)
+
+  it("names the first code of the worst mark, in whatever order they were found", function()
+    assert.same({ "INVALID", false, "exited" },
+      decided({ "hung", "history", "exited", "broken fact" }, "maelstrom"))
+    assert.same({ "DEFECT", "unknown", "defect" }, decided({ "too little", "defect" }, "maelstrom"))
+    assert.same({ "UNKNOWN", "unknown", "interrupted" },
+      decided({ "history", "interrupted" }, "maelstrom"))
+  end)
+
+  it("lets a limit of ours excuse only a later crash or hang that it can have caused", function()
+    local EXCUSED, BLAMED = { "UNKNOWN", "unknown", "cannot judge" }, { "INVALID", false, "exited" }
+    assert.same(EXCUSED, decided({ limit("node", "n0", 1), "exited", "no success" }, "maelstrom"))
+    assert.same(EXCUSED, decided({ limit("run", "n1", 1), "stuck" }, "hearsay"))
+    assert.same(BLAMED, decided({ limit("node", "n1", 1), "exited" }, "maelstrom"))
+    assert.same(BLAMED, decided({ limit("run", "n0", 9), "exited" }, "maelstrom"))
+    assert.same(BLAMED, decided({ limit("nothing", "n0", 1), "exited" }, "maelstrom"))
+    assert.same({ "VALID", true }, decided({ limit("run", "n0", 1) }, "hearsay"))
+  end)
+
+  it("never lets it hide a violation", function()
+    for _, code in ipairs({ "history", "defect", "diverged", "broken fact" }) do
+      assert.same({ "INVALID", false, code },
+        decided({ limit("run", "n0", 1), "exited", code }, "hearsay"))
+    end
+  end)
+end)
+
+describe("two findings", function()
+  it("are alike by their codes and locations, whatever their words", function()
+    local function at(code, location, evidence)
+      return finding.new(code, { location = location, evidence = evidence })
+    end
+    local crash = at("exited", "a.go:1", { summary = "index 3" })
+    assert.is_true(finding.are_alike(crash, at("exited", "a.go:1", { summary = "index 4" })))
+    assert.is_false(finding.are_alike(crash, at("exited", "a.go:2", { summary = "index 3" })))
+    assert.is_false(finding.are_alike(crash, at("endless loop", "a.go:1")))
+    assert.is_true(finding.are_alike(at("history"), at("defect", "workload")))
+    assert.is_false(finding.are_alike(at("history", nil, { symptoms = { "G0" } }),
+      at("history", nil, { symptoms = { "G1a" } })))
+  end)
+end)
+
+describe("many seeds", function()
+  it("are plainly valid only if most were judged, and none gave a doubt", function()
+    local function mark(passed, failed, unknown, flag)
+      return (aggregate.decide({ passed = passed, failed = failed, unknown = unknown,
+        [flag or "none"] = true }))
+    end
+    assert.same({ "VALID", "DOUBT", "DOUBT", "UNKNOWN", "UNKNOWN", "INVALID" },
+      { mark(2, 0, 2), mark(1, 0, 2), mark(9, 0, 0, "has_doubt"), mark(0, 0, 1),
+        mark(9, 0, 1, "is_limited"), mark(9, 1, 0, "is_interrupted") })
+  end)
+end)
+
+describe("scripts/verdict-names", function()
+  local sh = shell.open(teardown)
+  sh:run("cp -R lua " .. shell.quote(sh.folder))
+
+  for _, case in ipairs({
+    { "verdict/decide.lua", '== "crash"', '== "crahs"' },
+    { "verdict/policy.lua", '%["stuck"%]', '["stuk"]' },
+    { "verdict/policy.lua", '"DOUBT"', '"DOUTB"' },
+    { "verdict/detect/limits.lua", "location =", "locaton =" },
+    { "show/screen.lua", "run.findings", "run.problems" },
+  }) do
+    it(("refuses %s in %s"):format(case[3], case[1]), function()
+      local path = "lua/sim/" .. case[1]
+      sh:write(path, (shell.read(path):gsub(case[2], case[3], 1)))
+      local ran = sh:run("scripts/verdict-names " .. shell.quote(sh.folder))
+      sh:write(path, shell.read(path))
+      assert.equal(1, ran.status)
+      assert.matches(path, ran.out, 1, true)
+    end)
+  end
+end)
