@@ -8,10 +8,11 @@ local lists = require "sim.base.lists"
 local messages = require "docs.messages"
 local options = require "docs.options"
 local system = require "sim.base.system"
+local verdicts = require "docs.verdicts"
 
 local manual = {}
 
-local PAGES = { "commands", "faults", "protocol", "services", "workloads" }
+local PAGES = { "commands", "faults", "protocol", "services", "verdicts", "workloads" }
 local PART = "(<!%-%- make docs: (%S+) (%S-) ?%-%->\n).-(<!%-%- end)"
 
 ---@param names string[]
@@ -52,6 +53,7 @@ end
 
 PARTS.messages, PARTS.service = messages.of_workload, messages.of_service
 PARTS.start, PARTS.errors = messages.of_start, messages.errors
+PARTS.codes = verdicts
 PARTS.commands, PARTS.options = options.overview, options.reference
 
 --- The pages, with their parts made anew.

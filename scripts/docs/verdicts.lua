@@ -1,0 +1,27 @@
+--- The table of codes and policies in verdicts.md.
+
+local finding = require "sim.verdict.finding"
+local lists = require "sim.base.lists"
+local policy = require "sim.verdict.policy"
+
+local SIGNS = { VALID = "✔", DOUBT = "!", DEFECT = "!", UNKNOWN = "?", INVALID = "✘" }
+local AMENDMENTS = { { "strict", "with `--strict`" }, { "search", "in a search" },
+  { "short", "in a short load" }, { "challenge", "in a challenge" } }
+
+---@return string
+return function()
+  local lines = { "| code | class | means | " .. table.concat(policy.NAMES, " | ") .. " | except |",
+    ("| --- "):rep(#policy.NAMES + 4) .. "|" }
+  for _, entry in ipairs(finding.CODES) do
+    local signs = lists.map(policy.NAMES, function(name)
+      return SIGNS[policy.get(name)[entry.code]]
+    end)
+    local exceptions = lists.map(AMENDMENTS, function(amendment)
+      local mark = policy.CHANGES[amendment[1]][entry.code]
+      return mark and SIGNS[mark] .. " " .. amendment[2]
+    end)
+    table.insert(lines, ("| `%s` | %s | %s | %s | %s |"):format(entry.code, entry.class,
+      entry.meaning, table.concat(signs, " | "), table.concat(exceptions, "; ")))
+  end
+  return table.concat(lines, "\n")
+end
