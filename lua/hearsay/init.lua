@@ -20,6 +20,7 @@ local codes = require "hearsay.codes"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay.core"
+local parameters = require "hearsay.parameters"
 
 local core_rpc, core_log, suggest = node.rpc, node.log, node.suggest
 dispatch.declare, node.declare, node.suggest = node.declare, nil, nil
@@ -174,51 +175,29 @@ end
 -- @treturn number without arguments a float in [0, 1), else an integer
 node.random = math.random
 
-local from_text = {
-  number = tonumber,
-  boolean = function(text) return ({ ["true"] = true, ["false"] = false })[text] end,
-  string = tostring,
-}
-
 --- The parameters of a script: a table at its top whose values the command line can change. So you
 -- can compare several values without an edit:
 --
 --     local policy = node.parameters({ policy = "hub", window = 0.3 }, ...)
 --
 --     ./sim compare --bin "./node mine.lua window=0.1" --bin "./node mine.lua window=1"
--- @tparam table defaults name to a number, string or boolean; or to a function or a table, which an
---   argument replaces by a string
+-- @tparam table defaults name to a number, string or boolean; to a list of the allowed ones, the
+--   default first; or to a function or another table, which an argument replaces by a string
 -- @tparam string ... the script's arguments, each `name=value`
 -- @treturn table a copy of the defaults with the changed values
 -- @raise on a name that is not in the table, and on a value of another type
 function node.parameters(defaults, ...)
-  local all, names = {}, {}
   for name, value in pairs(defaults) do
-    if not from_text[type(value)] and type(value) ~= "function" and type(value) ~= "table" then
+    if not parameters.is_plain(value) and type(value) ~= "function" and type(value) ~= "table" then
       error(("node.parameters: %s must be a number, a string, a boolean, a table or a function, "
         .. "not a %s"):format(tostring(name), type(value)), 2)
     end
-    all[name], names[#names + 1] = value, tostring(name)
   end
-  table.sort(names)
-  for _, argument in ipairs({ ... }) do
-    local name, text = argument:match("^([%w_]+)=(.*)$")
-    if defaults[name] == nil then -- the shipped scripts had other names in earlier releases
-      name = require("hearsay.compat.parameters")(debug.getinfo(2, "S").source, name, ...)
-    end
-    if name == nil or name and defaults[name] == nil then
-      error(("expected arguments of the form name=value, with one of the names %s; got %s")
-        :format(table.concat(names, ", "), argument), 0)
-    elseif name then
-      local kind = type(defaults[name])
-      all[name] = (from_text[kind] or tostring)(text)
-      if all[name] == nil then
-        error(("argument %s: expected a %s for %s, as in %s=%s"):format(argument, kind, name, name,
-          tostring(defaults[name])), 0)
-      end
-    end
-  end
-  return all
+  local source, arguments = debug.getinfo(2, "S").source, { ... }
+  return parameters.read(defaults, arguments, function(name)
+    -- The shipped scripts had other names in earlier releases.
+    return require("hearsay.compat.parameters")(source, name, table.unpack(arguments))
+  end)
 end
 
 --- Names values of parameters that `./sim explore` should try beside the defaults, because they
@@ -231,7 +210,7 @@ function node.worth_trying(choices)
   for name, values in pairs(choices) do
     local texts = {}
     for i, value in ipairs(type(values) == "table" and values or {}) do
-      texts[i] = from_text[type(value)] and tostring(value) or ","
+      texts[i] = parameters.is_plain(value) and tostring(value) or ","
     end
     if not texts[1] or table.concat(texts):find(",") then
       error(("node.worth_trying: %s: expected a list of numbers, booleans or strings without "

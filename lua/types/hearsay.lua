@@ -72,7 +72,7 @@ function node.random(m, n) end
 ---    hearsay compare --bin "hearsay node mine.lua window=0.1" --bin "hearsay node mine.lua window=1"
 ---
 ---Raises on a name that is not in the table, and on a value of another type
----@param defaults table name to a number, string or boolean; or to a function or a table, which an argument replaces by a string
+---@param defaults table name to a number, string or boolean; to a list of the allowed ones, the default first; or to a function or another table, which an argument replaces by a string
 ---@param ... string the script's arguments, each `name=value`
 ---@return table # a copy of the defaults with the changed values
 function node.parameters(defaults, ...) end

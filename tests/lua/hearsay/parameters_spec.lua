@@ -47,10 +47,17 @@ describe("a script's parameters", function()
   end)
 
   it("may be tables, which an argument replaces by a string", function()
-    local script = SCRIPT:gsub('"hub"', "{ 1 }")
-    assert.same({ 1 }, lab.start(script):ask("n0", { type = "go" }).all.policy)
+    local script = SCRIPT:gsub('"hub"', "{ a = 1 }")
+    assert.same({ a = 1 }, lab.start(script):ask("n0", { type = "go" }).all.policy)
     assert.equal("x", lab.start(script, { args = { "policy=x" } }):ask("n0", { type = "go" })
       .all.policy)
+  end)
+
+  it("may be lists of the allowed values", function()
+    local script = SCRIPT:gsub('"hub"', '{ "hub", "push" }')
+    assert.equal("hub", lab.start(script):ask("n0", { type = "go" }).all.policy)
+    assert.error_matches(function() lab.start(script, { args = { "policy=x" } }) end,
+      "expected one of hub, push")
   end)
 
   it("cannot be userdata", function()

@@ -1,0 +1,92 @@
+--- Reads arguments such as `window=0.5`, for scripts and for server files.
+
+local parameters = {}
+
+---@type table<string, fun(text: string): any>
+local FROM_TEXT = {
+  number = tonumber,
+  boolean = function(text) return ({ ["true"] = true, ["false"] = false })[text] end,
+  string = tostring,
+}
+
+--- Whether an argument can spell a value.
+---@param value any
+---@return boolean
+function parameters.is_plain(value)
+  return FROM_TEXT[type(value)] ~= nil
+end
+
+-- Whether a default is a list of the values that are allowed.
+---@param default any
+---@return boolean
+local function is_choice(default)
+  return type(default) == "table" and parameters.is_plain(rawget(default, 1))
+end
+
+---@param choices any[]
+---@param text string
+---@return any value
+---@return string? expected
+local function choose(choices, text)
+  local texts = {}
+  for i, choice in ipairs(choices) do
+    if parameters.is_plain(choice) and FROM_TEXT[type(choice)](text) == choice then
+      return choice
+    end
+    texts[i] = tostring(choice)
+  end
+  return nil, "one of " .. table.concat(texts, ", ")
+end
+
+---@param name string
+---@param default any
+---@param text string
+---@return any value
+---@return string? expected
+local function parse(name, default, text)
+  if is_choice(default) then
+    return choose(default, text)
+  end
+  local value = (FROM_TEXT[type(default)] or tostring)(text)
+  if value == nil then
+    return nil, ("a %s for %s, as in %s=%s"):format(type(default), name, name, tostring(default))
+  end
+  return value
+end
+
+--- Returns the defaults, changed by the arguments. Raises if one of those does not fit.
+---@param defaults table<string, any> a list has the allowed values, the default first. An argument
+--- replaces any other table, or a function, by a string
+---@param arguments string[]
+---@param rename? fun(name: string?): string|false|nil gets an unknown name; false ignores it
+---@return table<string, any>
+function parameters.read(defaults, arguments, rename)
+  local values, names = {}, {}
+  for name, default in pairs(defaults) do
+    values[name] = default
+    if is_choice(default) then
+      values[name] = default[1]
+    end
+    table.insert(names, tostring(name))
+  end
+  table.sort(names)
+  for _, argument in ipairs(arguments) do
+    local name, text = argument:match("^([%w_]+)=(.*)$")
+    if defaults[name] == nil and rename then
+      name = rename(name)
+    end
+    if name ~= false and defaults[name] == nil then
+      error(("expected arguments of the form name=value, with one of the names %s; got %s")
+        :format(table.concat(names, ", "), argument), 0)
+    elseif name then
+      local value, expected = parse(name, defaults[name], text)
+      if expected then
+        error(("argument %s: expected %s"):format(argument, expected), 0)
+      end
+      values[name] = value
+    end
+  end
+  return values
+end
+
+return parameters
