@@ -343,6 +343,14 @@ static const char *name_of_note(enum turn_note kind)
     return "refusal";
   case TURN_NOTE_UNREACHABLE:
     return "unreachable";
+  case TURN_NOTE_RESTART:
+    return "restart";
+  case TURN_NOTE_DAEMON:
+    return "daemon";
+  case TURN_NOTE_LISTENS:
+    return "listens";
+  case TURN_NOTE_LISTENS_LOCALLY:
+    return "listens locally";
   case TURN_NOTE_WROTE:
     return "wrote";
   case TURN_NOTE_SOUGHT:
@@ -362,7 +370,8 @@ static const char *name_of_note(enum turn_note kind)
 
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
- * @tparam string kind "refusal", of a call; "unreachable", an address; or
+ * @tparam string kind "refusal", of a call; "unreachable", an address; "restart", how a
+ *   program ended; "daemon"; "listens" or "listens locally", a port; or
  *   for the paths of files "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes" or "lost name"
  * @treturn table array of `{text, time_us}` */

@@ -51,6 +51,12 @@ enum turn_note {
   TURN_NOTE_FAILURE = 'f',     /* an enum ending, then a sentence that follows the node's name */
   TURN_NOTE_REFUSAL = 'r',     /* what the program did, as in "called mkfifo" */
   TURN_NOTE_UNREACHABLE = 'u', /* an address outside the simulation that a server has tried */
+  TURN_NOTE_RESTART = 'R',     /* how a program ended that starts again: "exited with status 1" */
+  TURN_NOTE_DAEMON = 'D',      /* a program has succeeded, and left a process behind */
+
+  /* These have a TCP port, and come once in a run. */
+  TURN_NOTE_LISTENS = 'p',
+  TURN_NOTE_LISTENS_LOCALLY = 'q', /* on an address that other hosts cannot reach */
 
   /* These have no text. The simulator counts them. */
   TURN_NOTE_SYNC = 'Y',

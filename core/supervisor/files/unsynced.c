@@ -217,6 +217,16 @@ void unsynced_end_sync(struct thread *t)
   t->sync_mark = 0;
 }
 
+void unsynced_settle(uint64_t mark)
+{
+  const struct change sync = {.mark = mark, .end = INT64_MAX};
+  for (struct content *c = tree_contents(); c != NULL; c = c->next) {
+    compare(c, 0, INT64_MAX);
+    settle(c, &sync);
+  }
+  tree_settle_names(mark);
+}
+
 void unsynced_write_back(int64_t now, int is_new_run)
 {
   enum { PERIOD_S = 5, AGE = 30 / PERIOD_S };
@@ -231,12 +241,7 @@ void unsynced_write_back(int64_t now, int is_new_run)
     return;
   for (last = last > period - AGE - 1 ? last : period - AGE - 1; last < period;)
     marks[++last % (AGE + 1)] = node.tries;
-  const struct change sync = {.mark = marks[(period + 1) % (AGE + 1)], .end = INT64_MAX};
-  for (struct content *c = tree_contents(); c != NULL; c = c->next) {
-    compare(c, 0, INT64_MAX);
-    settle(c, &sync);
-  }
-  tree_settle_names(sync.mark);
+  unsynced_settle(marks[(period + 1) % (AGE + 1)]);
 }
 
 /* --- losing ------------------------------------------------------------- */

@@ -31,6 +31,9 @@ void unsynced_begin_sync(struct thread *t, struct content *c, off_t at, off_t en
 /* Ends it. What was written meanwhile is not durable yet. */
 void unsynced_end_sync(struct thread *t);
 
+/* Makes the changes of all files durable, up to a mark. */
+void unsynced_settle(uint64_t mark);
+
 /* Does as Linux does for a server: every 5 s, what is 30 s old reaches the disk. Call it before each
  * turn, also before a power failure. */
 void unsynced_write_back(int64_t now, int is_new_run);

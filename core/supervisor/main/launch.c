@@ -147,17 +147,28 @@ void launch_program(char **words)
   close_streams(streams);
 }
 
-void launch_server(char **commands, char **environment, const char *folder)
+static int server_streams[3]; /* they stay open, for a program that starts again */
+
+struct process *launch_command(const struct launch *how, int command)
 {
   static char shell[] = "/bin/sh", flag[] = "-c";
-  int streams[3];
-  make_streams(streams);
-  for (; *commands != NULL; commands++) {
-    struct process *p = launch((char *[]){shell, flag, *commands, NULL}, environment,
-                               (int[3]){streams[0], streams[2], streams[2]});
-    char *copy = node_need(strdup(folder));
-    free(p->folder);
-    p->folder = copy;
-  }
-  close_streams(streams);
+  const int streams[3] = {server_streams[0], server_streams[how->has_stdout ? 1 : 2],
+                          server_streams[2]};
+  struct process *p =
+    launch((char *[]){shell, flag, how->commands[command], NULL}, how->environment, streams);
+  char *copy = node_need(strdup(how->folder));
+  free(p->folder);
+  p->folder = copy;
+  p->command = command;
+  return p;
+}
+
+void launch_server(const struct launch *how)
+{
+  if (server_streams[2] > 0)
+    close_streams(server_streams);
+  server_streams[2] = 0;
+  make_streams(server_streams);
+  for (int command = 0; how->commands[command] != NULL; command++)
+    (void)launch_command(how, command);
 }

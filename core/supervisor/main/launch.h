@@ -6,8 +6,18 @@
  * stays stopped until the scheduler runs it. */
 void launch_program(char **words);
 
-/* The same for each of a server's commands for /bin/sh. Their stdout is the node's stderr. Both lists
- * end with NULL. */
-void launch_server(char **commands, char **environment, const char *folder);
+/* The programs of a server. Both lists end with NULL. */
+struct launch {
+  char **commands; /* for /bin/sh */
+  char **environment;
+  const char *folder;
+  int has_stdout; /* or else their stdout is the node's stderr */
+};
+
+/* The same for each of these. */
+void launch_server(const struct launch *how);
+
+/* Starts one of them again, by its place in the list. */
+struct process *launch_command(const struct launch *how, int command);
 
 #endif

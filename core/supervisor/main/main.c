@@ -1,7 +1,7 @@
 /* The engine that runs native programs in virtual time. The simulator starts it:
  *
  *   supervisor [--profile FILE] -- PROGRAM ARGUMENTS   forks a supervisor for each node
- *   supervisor [--profile FILE] -- --server WORDS      the same for servers: see main/server.h
+ *   supervisor [--profile FILE] -- --server WORDS      the same for servers: see main/orders.h
  *   supervisor --check                                 says why this system cannot run it
  *
  * No process outlives the simulator: the kernel kills the engine when the simulator ends, each

@@ -1,100 +1,48 @@
 #include "supervisor/main/server.h"
 
+#include "supervisor/files/image.h"
 #include "supervisor/files/place.h"
+#include "supervisor/files/unsynced.h"
 #include "supervisor/main/launch.h"
+#include "supervisor/main/orders.h"
+#include "supervisor/main/restarts.h"
 #include "supervisor/net/hosts.h"
 #include "supervisor/net/net.h"
 #include "supervisor/net/segment.h"
-#include "wire/json_read.h"
+#include "supervisor/net/sock.h"
+#include "supervisor/scheduler/schedule.h"
+#include "supervisor/tracee/notes.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <stdlib.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
-enum list { SRC, TYPE, NODE_ID, NODE_IDS, FOLDER, FILES, ENVIRONMENT, PROGRAMS, LISTS };
-
-static const char *const names[LISTS] = {"src",    "type",  "node_id",     "node_ids",
-                                         "folder", "files", "environment", "programs"};
-
-/* The strings of a field. Each has a zero after its length, and NULL follows the last. */
-static struct strings {
-  char **items;
-  size_t *lengths;
-  size_t count;
-} lists[LISTS];
-
-static int64_t msg_id;
-static int has_files;
+static struct order init;    /* the latest one */
+static struct launch launch; /* points into it */
+static char image_path[PATH_MAX];
+static int has_files, is_set_up;
 
 void server_reset(void)
 {
-  has_files = 0;
+  has_files = is_set_up = 0;
 }
 
-/* --- reading the init --------------------------------------------------- */
-
-static void add_string(struct strings *l, struct slice text)
+static int has_mode(const char *mode)
 {
-  l->items = node_need(reallocarray(l->items, l->count + 2, sizeof *l->items));
-  l->lengths = node_need(reallocarray(l->lengths, l->count + 1, sizeof *l->lengths));
-  l->items[l->count] = node_need(calloc(1, text.length + 1));
-  memcpy(l->items[l->count], text.data, text.length);
-  l->lengths[l->count++] = text.length;
-  l->items[l->count] = NULL;
-}
-
-static void read_string(struct json_reader *r, enum list list)
-{
-  struct slice text;
-  if (json_peek(r) != JSON_STRING)
-    (void)json_skip(r);
-  else if (json_read_string(r, &text) == 0)
-    add_string(&lists[list], list >= FOLDER ? segment_unescape(text) : text);
-}
-
-static void read_field(struct json_reader *r, struct slice key)
-{
-  struct number n;
-  enum list list = 0;
-  while (list < LISTS && !slice_equal(key, slice_of(names[list])))
-    list++;
-  if (slice_equal(key, SLICE("msg_id")) && json_peek(r) == JSON_NUMBER)
-    msg_id = json_read_number(r, &n) == 0 ? n.integer : 0;
-  else if (list == LISTS)
-    (void)json_skip(r);
-  else if (json_peek(r) != JSON_ARRAY)
-    read_string(r, list);
-  else if (json_enter(r) == 0)
-    while (r->error == NULL && json_next(r, ']') == 1)
-      read_string(r, list);
-}
-
-/* Returns whether the line is a whole init. */
-static int read_init(struct slice line)
-{
-  static struct bytes scratch;
-  struct json_reader r;
-  for (struct strings *l = lists; l < lists + LISTS; l++)
-    while (l->count > 0)
-      free(l->items[--l->count]);
-  json_reader_init(&r, line, JSON_MAX_DEPTH, &scratch);
-  if (json_peek(&r) != JSON_OBJECT || json_enter(&r) != 0)
-    return 0;
-  for (struct slice key; r.error == NULL && json_next_key(&r, &key) == 1;)
-    if (!slice_equal(key, SLICE("body")))
-      read_field(&r, key);
-    else if (json_peek(&r) == JSON_OBJECT && json_enter(&r) == 0)
-      while (r.error == NULL && json_next_key(&r, &key) == 1)
-        read_field(&r, key);
-  for (enum list list = 0; list < LISTS; list++)
-    if (lists[list].count == 0)
-      return 0;
-  return r.error == NULL && strcmp(lists[TYPE].items[0], "init") == 0;
+  return strcmp(order_text(&init, ORDER_MODE), mode) == 0;
 }
 
 /* --- starting ----------------------------------------------------------- */
+
+static void fill(const struct content *c, struct slice bytes)
+{
+  if (write(c->fd, bytes.data, bytes.length) != (ssize_t)bytes.length)
+    (void)node_need(NULL);
+}
 
 static struct content *make(const char *path, mode_t mode)
 {
@@ -116,37 +64,106 @@ static void make_file(char *path, struct slice bytes)
       (void)make(path, S_IFDIR | 0755);
   }
   const mode_t mode = strncmp(bytes.data, "#!", 2) == 0 ? 0755 : 0644;
-  if (write(make(path, S_IFREG | mode)->fd, bytes.data, bytes.length) != (ssize_t)bytes.length)
-    (void)node_need(NULL);
+  fill(make(path, S_IFREG | mode), bytes);
 }
 
 static void make_files(void)
 {
-  const struct strings *files = &lists[FILES];
-  (void)make(lists[FOLDER].items[0], S_IFDIR | 0755);
+  const struct strings *files = &init.fields[ORDER_FILES], *link = &init.fields[ORDER_LINK];
+  (void)make(launch.folder, S_IFDIR | 0755);
   for (size_t i = 0; i + 1 < files->count; i += 2)
     make_file(files->items[i], (struct slice){files->items[i + 1], files->lengths[i + 1]});
-  tree_settle_names(node.tries);
-  has_files = 1;
+  if (link->count == 2)
+    fill(make(link->items[0], S_IFLNK | 0777), slice_of(link->items[1]));
 }
 
 static void answer_init(void)
 {
-  segment_begin_message(lists[SRC].items[0], "init_ok");
-  if (bytes_format(&node.output[0], ",\"in_reply_to\":%" PRId64 "}}\n", msg_id) != 0)
+  segment_begin_message(order_text(&init, ORDER_SRC), "init_ok");
+  if (bytes_format(&node.segments, ",\"in_reply_to\":%" PRId64 "}}\n", init.msg_id) != 0)
     (void)node_need(NULL);
+}
+
+static void start(void)
+{
+  const struct strings *ids = &init.fields[ORDER_NODE_IDS];
+  for (size_t i = 0; i < ids->count; i++)
+    hosts_add(slice_of(ids->items[i]),
+              strcmp(ids->items[i], order_text(&init, ORDER_NODE_ID)) == 0);
+  answer_init();
+  launch = (struct launch){.commands = init.fields[ORDER_PROGRAMS].items,
+                           .environment = init.fields[ORDER_ENVIRONMENT].items,
+                           .folder = order_text(&init, ORDER_FOLDER),
+                           .has_stdout = has_mode("client")};
+  launch_server(&launch);
+  if (has_files)
+    return;
+  if (strcmp(order_text(&init, ORDER_DISK), "image") == 0)
+    image_load(image_path);
+  else
+    make_files();
+  tree_settle_names(node.tries);
+  has_files = 1;
+}
+
+static void end_set_up(void)
+{
+  unsynced_settle(node.tries);
+  is_set_up = 1;
+}
+
+void server_note_ports(void)
+{
+  for (int i = 0; !is_set_up && i < sock_active.count; i++) {
+    const struct sock *s = sock_active.items[i];
+    char port[16];
+    if (s->state != SOCK_LISTENING)
+      continue;
+    (void)snprintf(port, sizeof port, "%d", s->port);
+    notes_add_once(hosts_is_loopback(s->ip) ? TURN_NOTE_LISTENS_LOCALLY : TURN_NOTE_LISTENS, port);
+  }
+}
+
+static void take_order(struct slice line)
+{
+  static struct order order;
+  if (order_read(&order, line) != 0)
+    return;
+  if (strcmp(order_text(&order, ORDER_TYPE), "image") == 0)
+    (void)snprintf(image_path, sizeof image_path, "%s", order_text(&order, ORDER_PATH));
+  else if (strcmp(order_text(&order, ORDER_TYPE), "sync") == 0)
+    end_set_up();
+  else if (node.root == NULL && order_is_init(&order) && order_read(&init, line) == 0)
+    start();
 }
 
 void server_take(struct slice line)
 {
-  if (net_take(line) || node.root != NULL || !read_init(line))
+  if (net_take(line))
     return;
-  for (size_t i = 0; i < lists[NODE_IDS].count; i++) {
-    const char *id = lists[NODE_IDS].items[i];
-    hosts_add(slice_of(id), strcmp(id, lists[NODE_ID].items[0]) == 0);
+  if (node.root != NULL && has_mode("client"))
+    schedule_take_input(line);
+  else
+    take_order(line);
+}
+
+/* --- ending ------------------------------------------------------------- */
+
+int server_lacks_command(void)
+{
+  const int status = WIFEXITED(node.root->status) ? WEXITSTATUS(node.root->status) : 0;
+  return node.is_server && (status == 126 || status == 127);
+}
+
+int server_take_exit(void)
+{
+  if (has_mode("prepare") && node.root->status == 0) {
+    image_save(image_path);
+  } else if (restarts_is_daemon()) {
+    notes_add(TURN_NOTE_DAEMON, "");
+  } else if (has_mode("restart") && !server_lacks_command()) {
+    restarts_replace_root(&launch);
+    return 1;
   }
-  answer_init();
-  launch_server(lists[PROGRAMS].items, lists[ENVIRONMENT].items, lists[FOLDER].items[0]);
-  if (!has_files)
-    make_files();
+  return 0;
 }

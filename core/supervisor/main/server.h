@@ -1,10 +1,4 @@
-/* server.h - starts the programs of a server when its init comes. Beside `node_id` and `node_ids`,
- * that message has these fields, with bytes written as in net/segment.h:
- *
- *   folder        in which the programs start
- *   files         a path and its bytes, another path and its bytes, and so on
- *   environment   all variables, each as NAME=VALUE
- *   programs      commands for /bin/sh */
+/* server.h - starts the programs of a server when its init comes: see orders.h. */
 #ifndef HEARSAY_SUPERVISOR_MAIN_SERVER_H
 #define HEARSAY_SUPERVISOR_MAIN_SERVER_H
 
@@ -13,7 +7,16 @@
 /* Prepares a run. Only its first start makes the files, since a server may change them. */
 void server_reset(void);
 
-/* Takes a message of the simulator: a segment, or the init. */
+/* Takes a message of the simulator: a segment, an order, or a request for a client program. */
 void server_take(struct slice line);
+
+/* Until the set-up ends, tells the simulator on which ports the node listens. */
+void server_note_ports(void);
+
+/* Handles the end of node.root. Returns 1 if the node goes on, since that program starts again. */
+int server_take_exit(void);
+
+/* Whether the shell of a server has ended because it could not find or run a command. */
+int server_lacks_command(void);
 
 #endif

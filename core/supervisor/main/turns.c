@@ -73,6 +73,7 @@ static void answer(int to, int64_t wake, int status)
   all.length = 0;
   bytes_trim(&all, KEPT_BYTES);
   if (bytes_append(&all, &head, sizeof head) != 0 ||
+      move_lines(&all, &node.segments, is_last) != 0 ||
       move_lines(&all, &node.output[0], is_last) != 0)
     abort();
   const size_t rest = node.output[0].length;
@@ -106,25 +107,18 @@ static void write_profile(const char *path)
   (void)fclose(file);
 }
 
-/* Whether the shell of a server has ended because it could not find or run a command. */
-static int is_missing_command(void)
-{
-  const int status = WIFEXITED(node.root_status) ? WEXITSTATUS(node.root_status) : 0;
-  return node.is_server && (status == 126 || status == 127);
-}
-
 /* The status for an answer. Fails if a signal has ended the program. */
 static int status_of_node(void)
 {
   if (!threads_are_done())
     return TURN_RUNS;
   notes_explain_end(bytes_slice(&node.output[1]));
-  if (node.root->programs == 0 || is_missing_command()) /* its stderr says why */
+  if (node.root->programs == 0 || server_lacks_command()) /* its stderr says why */
     node_fail(ENDING_NOT_STARTED, "could not be started");
-  if (WIFSIGNALED(node.root_status))
-    node_fail(ENDING_EXITED, "was killed by signal %d (%s)", WTERMSIG(node.root_status),
-              strsignal(WTERMSIG(node.root_status)));
-  return WEXITSTATUS(node.root_status);
+  if (WIFSIGNALED(node.root->status))
+    node_fail(ENDING_EXITED, "was killed by signal %d (%s)", WTERMSIG(node.root->status),
+              strsignal(WTERMSIG(node.root->status)));
+  return WEXITSTATUS(node.root->status);
 }
 
 static void start(const struct turn_head *head, char **words)
@@ -142,7 +136,7 @@ static void start(const struct turn_head *head, char **words)
     server_reset();
   }
   node.has_read_input = 0;
-  node.input.length = node.output[0].length = node.output[1].length = 0;
+  node.input.length = node.segments.length = node.output[0].length = node.output[1].length = 0;
   node.stops = 0;
   memset(node.calls, 0, sizeof node.calls);
   node.clock->now = head->now_ns;
@@ -163,7 +157,15 @@ static void take_server_turn(const struct turn_head *head, struct slice line, in
     answer(to, net_due(), TURN_RUNS);
     return;
   }
-  const int64_t wake = run_threads(head->now_ns, SLICE(""));
+  if (threads_are_done()) { /* an earlier turn has told that */
+    answer(to, NEVER, TURN_RUNS);
+    return;
+  }
+  int64_t wake;
+  do
+    wake = run_threads(head->now_ns, SLICE(""));
+  while (threads_are_done() && server_take_exit());
+  server_note_ports();
   answer(to, wake, status_of_node());
 }
 

@@ -64,7 +64,7 @@ struct segment_queue *segment_looped(void)
 static void put(const char *text)
 {
   const struct slice s = slice_of(text);
-  memcpy(node_extend(&node.output[0], s.length), s.data, s.length);
+  memcpy(node_extend(&node.segments, s.length), s.data, s.length);
 }
 
 static void need(int result)
@@ -76,7 +76,7 @@ static void need(int result)
 static void put_data(struct slice data)
 {
   static const char digits[] = "0123456789ABCDEF";
-  char *const start = node_extend(&node.output[0], 3 * data.length), *p = start;
+  char *const start = node_extend(&node.segments, 3 * data.length), *p = start;
   for (size_t i = 0; i < data.length; i++) {
     const unsigned char c = (unsigned char)data.data[i];
     if (c == '\r' || c == '\n' || c == '"' || c == '\\') {
@@ -90,12 +90,12 @@ static void put_data(struct slice data)
       *p++ = (char)c;
     }
   }
-  node.output[0].length -= 3 * data.length - (size_t)(p - start);
+  node.segments.length -= 3 * data.length - (size_t)(p - start);
 }
 
 void segment_begin_message(const char *dest, const char *type)
 {
-  struct bytes *out = &node.output[0];
+  struct bytes *out = &node.segments;
   put("{\"src\":");
   need(json_write_string(out, slice_of(hosts_name_of(hosts_own_address()))));
   put(",\"dest\":");
@@ -119,7 +119,7 @@ void segment_send(const struct segment *g)
     put(",\"");
     put(f->name);
     put("\":");
-    need(json_write_int(&node.output[0], value));
+    need(json_write_int(&node.segments, value));
   }
   if (g->data.length > 0) {
     put(",\"data\":\"");

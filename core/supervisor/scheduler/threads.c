@@ -30,6 +30,7 @@ static pid_t early_child; /* it stopped before its parent told us of it */
 
 static void inherit(struct process *p, const struct process *parent)
 {
+  p->command = parent->command;
   p->group = parent->group;
   p->session = parent->session;
   p->umask = parent->umask;
@@ -172,13 +173,12 @@ static void take_note(pid_t tid, int status)
   for (struct process *p = node.processes; p != NULL; p = p->next)
     if (p->pid == tid && !p->has_ended) {
       p->has_ended = 1;
+      p->status = status;
       (void)close(p->pidfd);
       leave_memory(p);
       bury(p);
-      if (p->is_root && (p == node.root || !node.root->has_ended)) {
+      if (p->is_root && !node.root->has_ended)
         node.root = p;
-        node.root_status = status;
-      }
     }
 }
 

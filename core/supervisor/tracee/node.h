@@ -46,13 +46,17 @@ struct process {
   int id, group, session; /* as the program sees them */
   int pidfd;
   int has_ended;
+  int status;             /* then, as waitpid gave it */
   int is_root;            /* we have started it. A server may have several such */
   int is_stopped;         /* by a signal such as SIGSTOP */
   int untold_status;      /* that it has stopped or goes on, until the parent has waited for that */
   struct process *parent; /* NULL once the parent has waited for it */
   struct process *next;
 
+  int64_t started_at, pause; /* of a root that was started again: see main/restarts.h */
+
   /* A child inherits these. */
+  int command;  /* the place of its root among the programs of a server */
   char *folder; /* its working folder, without a slash at the end */
   mode_t umask;
   int nice;
@@ -147,7 +151,6 @@ struct node {
   struct process *root; /* the first that we started, or the first of these that has ended */
   int is_server;        /* it has sockets in place of stdin and stdout: see net/net.h */
   int next_id;
-  int root_status;    /* as waitpid gave it */
   uint64_t tries;     /* how often we have tried a call */
   uint64_t resumes;   /* how often we have let a thread run */
   int must_poll;      /* a descriptor may have become ready */
@@ -160,6 +163,7 @@ struct node {
   ino_t input_inode, output_inodes[2];
   int has_read_input; /* or tried to, so its runtime has started */
   struct bytes input, output[2];
+  struct bytes segments; /* lines for the simulator; stdout may be in the middle of one */
 
   jmp_buf on_failure; /* where node_fail goes on */
   char failure[400];  /* the text of a TURN_NOTE_FAILURE */

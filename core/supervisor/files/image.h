@@ -1,0 +1,12 @@
+/* image.h - all of a node's own files in one real file, so that many runs can start from them. An
+ * image lasts only as long as the simulator's process, so its format has no version. */
+#ifndef HEARSAY_SUPERVISOR_FILES_IMAGE_H
+#define HEARSAY_SUPERVISOR_FILES_IMAGE_H
+
+/* Writes the files, folders and links into an empty file. Ends the run if it cannot. */
+void image_save(const char *path);
+
+/* Adds them to an empty tree. Ends the run if it cannot. */
+void image_load(const char *path);
+
+#endif

@@ -1,0 +1,59 @@
+#include "supervisor/main/restarts.h"
+
+#include "supervisor/scheduler/threads.h"
+#include "supervisor/tracee/notes.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <sys/wait.h>
+
+#define MIN_PAUSE (100 * MS)
+#define MAX_PAUSE (1600 * MS)
+#define STEADY SECOND /* a program that has run so long gets the shortest pause again */
+
+static struct process *left_behind(const struct process *root)
+{
+  for (struct process *p = node.processes; p != NULL; p = p->next)
+    if (p->command == root->command && !p->has_ended)
+      return p;
+  return NULL;
+}
+
+int restarts_is_daemon(void)
+{
+  return node.root->status == 0 && left_behind(node.root) != NULL;
+}
+
+static void note_restart(int status)
+{
+  char text[100];
+  if (WIFSIGNALED(status))
+    (void)snprintf(text, sizeof text, "was killed by signal %d (%s)", WTERMSIG(status),
+                   strsignal(WTERMSIG(status)));
+  else
+    (void)snprintf(text, sizeof text, "exited with status %d", WEXITSTATUS(status));
+  notes_add(TURN_NOTE_RESTART, text);
+}
+
+static int64_t next_pause(const struct process *old)
+{
+  if (old->pause == 0 || node.clock->now - old->started_at >= STEADY)
+    return MIN_PAUSE;
+  return old->pause < MAX_PAUSE ? 2 * old->pause : MAX_PAUSE;
+}
+
+void restarts_replace_root(const struct launch *how)
+{
+  struct process *old = node.root;
+  note_restart(old->status);
+  for (struct process *p; (p = left_behind(old)) != NULL;)
+    threads_signal(p, NULL, &(siginfo_t){.si_signo = SIGKILL});
+  old->is_root = 0;
+  node.root = launch_command(how, old->command);
+  node.root->pause = next_pause(old);
+  node.root->started_at = node.clock->now + node.root->pause;
+  node_thread(node.root->id)->stalled_until = node.root->started_at;
+  for (struct process *p = node.processes; p != NULL; p = p->next)
+    if (p->is_root && p->has_ended) /* one signal has ended several */
+      node.root = p;
+}
