@@ -1,5 +1,5 @@
 --- The groups of nodes that --faults can name beside single ones: a region, as in kill:tokyo@4-9,
--- and a share of all nodes, as in kill:20%@4-9.
+-- a role of a server file, as in power:db@3-4, and a share of all nodes, as in kill:20%@4-9.
 -- @module sim.nemesis.groups
 
 local failure = require "sim.base.failure"
@@ -15,7 +15,7 @@ local groups = {}
 ---@param opts sim.Description
 ---@return boolean
 function groups.may_be(word, opts)
-  return opts.network ~= nil or word:find("%%$") ~= nil
+  return opts.network ~= nil or opts.roles ~= nil or word:find("%%$") ~= nil
 end
 
 --- The nodes of a region.
@@ -40,8 +40,16 @@ local function nodes_of(word, cluster, random)
     failure.need(ids[1], ("no node is in the region %s"):format(word))
     return ids
   end
-  failure.need(word:find("%%$"), ("there is no node or region %s%s"):format(word,
-    regions[1] and "; " .. kinds.suggest(word, regions) or ""))
+  local names = lists.append({}, regions)
+  for _, role in ipairs(cluster.roles or {}) do
+    if role.name == word then
+      return role.nodes
+    end
+    table.insert(names, role.name)
+  end
+  failure.need(word:find("%%$"), ("there is no node or %s %s%s"):format(
+    cluster.roles and "role" or "region", word,
+    names[1] and "; " .. kinds.suggest(word, names) or ""))
   local percent = kinds.number(0, 100)(word:sub(1, -2))
   failure.need(percent and percent > 0, word .. ": expected a share above 0 and up to 100%")
   local count = math.max(1, math.floor(#cluster.nodes * percent / 100 + 0.5))
@@ -73,7 +81,7 @@ end
 ---@param net sim.network.Network?
 ---@return sim.Scheduled[]
 function groups.resolve(opts, net)
-  local cluster, resolved = { nodes = opts.nodes, net = net }, {}
+  local cluster, resolved = { nodes = opts.nodes, net = net, roles = opts.roles }, {}
   for i, fault in ipairs(opts.faults) do
     local random = randoms.stream(opts.seed, "group " .. i)
     resolved[i] = { name = fault.name, kind = fault.kind, turn = fault.turn, from = fault.from,

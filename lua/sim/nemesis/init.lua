@@ -12,6 +12,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local sources = require "sim.nemesis.sources"
+local spared = require "sim.nemesis.spared"
 
 --- One stretch of time in which a fault was on.
 ---@class sim.Window
@@ -48,9 +49,10 @@ local function switch(self, cluster, opts, stream, fault, tries)
     window = { number = self.count, fault = name, from_us = world:now_us() - self.start_us }
     if not self.is_over and (not opts.fault_windows or opts.fault_windows[self.count]) then
       local random = randoms.stream(opts.seed, ("%s %d"):format(stream, count))
-      self.origins[self.count] = { nodes = nodes, others = others, kind = fault.kind,
+      self.origins[self.count] = { others = others, kind = fault.kind,
+        nodes = nodes and spared.without(opts, faults.get(name), nodes),
         turn = stream == "nemesis " .. name and count or nil }
-      local begin = faults.get(name).begin
+      local begin = spared.begin(opts, faults.get(name))
       for _ = 1, tries or 1 do
         window.text, finish, window.silenced, window.cut, more =
           begin(cluster, random, nodes, others, fault.kind)

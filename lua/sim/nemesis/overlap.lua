@@ -6,6 +6,7 @@ local overlap = {}
 local holds_by_cluster = setmetatable({}, { __mode = "k" })
 
 local function holds_of(cluster, key)
+  cluster = cluster.whole or cluster -- see sim.nemesis.spared
   local holds = holds_by_cluster[cluster] or {}
   holds_by_cluster[cluster], holds[key] = holds, holds[key] or {}
   return holds[key]

@@ -9,6 +9,7 @@ local groups = require "sim.nemesis.groups"
 local lists = require "sim.base.lists"
 local services = require "sim.services"
 local sorted = require "hearsay.sorted"
+local spared = require "sim.nemesis.spared"
 
 local limits = {
   CLIENTS = 200000,
@@ -51,14 +52,19 @@ local function check_schedule(opts, scheduled)
   end
 end
 
---- Raises a failure if --faults names a node that is not there.
+--- Raises a failure if --faults names a node that is not there, or is spared.
 ---@param opts sim.Description
 ---@param nodes string[]? default: those of the run
 function limits.check_named_nodes(opts, nodes)
+  local may_have_roles = not opts.engine -- only the program tells
   for _, fault in ipairs(opts.faults) do
     local may_serve = faults.get(fault.name).takes_services
     for _, id in ipairs(lists.append(lists.append({}, fault.nodes or {}), fault.others or {})) do
-      if not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
+      local role = spared.role_of(opts, faults.get(fault.name), id)
+      if role then
+        refuse("--faults %s: the server file spares the role %s", opts.given.faults, role.name)
+      elseif not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
+        and not (may_have_roles and not id:find("^n%d+$"))
         and not (may_serve and lists.contains(services.names, id)) then
         refuse("--faults %s: there is no node %s", opts.given.faults, id)
       end

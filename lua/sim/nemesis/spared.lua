@@ -1,0 +1,56 @@
+--- Keeps faults away from the roles that a server file spares. The world itself protects the links
+--- between their nodes. Their links to other nodes can still fail.
+
+local lists = require "sim.base.lists"
+
+local spared = {}
+
+local OF_NODES = { nodes = true, clocks = true, threads = true, disks = true }
+
+--- The spared role that keeps a fault from a node, if any.
+---@param opts sim.Description
+---@param fault sim.Fault
+---@param id string or the name of a role
+---@return sim.RoleNodes?
+function spared.role_of(opts, fault, id)
+  for _, role in ipairs(opts.roles or {}) do
+    if role.spared and OF_NODES[fault.strikes]
+      and (role.name == id or lists.contains(role.nodes, id)) then
+      return role
+    end
+  end
+end
+
+--- Those of some nodes that a fault may strike.
+---@param opts sim.Description
+---@param fault sim.Fault
+---@param ids string[]
+---@return string[] exposed the same table, if none is spared
+function spared.without(opts, fault, ids)
+  if not opts.roles then
+    return ids
+  end
+  local exposed = lists.filter(ids, function(id) return not spared.role_of(opts, fault, id) end)
+  return #exposed == #ids and ids or exposed
+end
+
+--- The `begin` of a fault, which sees no spared nodes.
+---@param opts sim.Description
+---@param fault sim.Fault
+---@return sim.Begin
+function spared.begin(opts, fault)
+  return function(cluster, random, nodes, ...)
+    local exposed = spared.without(opts, fault, cluster.nodes)
+    if exposed == cluster.nodes then
+      return fault.begin(cluster, random, nodes, ...)
+    end
+    nodes = nodes and spared.without(opts, fault, nodes)
+    if (nodes or exposed)[1] then
+      local view = setmetatable({ nodes = exposed, whole = cluster },
+        { __index = cluster, __newindex = cluster })
+      return fault.begin(view, random, nodes, ...)
+    end
+  end
+end
+
+return spared
