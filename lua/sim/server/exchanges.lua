@@ -1,0 +1,59 @@
+--- What a client has sent and heard during one call of the server file. Messages about a mistake in
+--- the file quote it.
+
+local format = require "sim.base.format"
+local wording = require "sim.server.wording"
+
+---@class sim.Exchanges
+---@field has_sent boolean any bytes
+---@field repeats integer how often the last request was sent in a row, without a sleep
+---@field error string? the latest one that a server answered, or that pcall caught
+---@field is_rejected boolean the server has answered the last request with an error
+---@field private request string?
+---@field private reply string? the first bytes that followed a request
+---@field private replier string?
+---@field private is_answered boolean
+local Exchanges = {}
+Exchanges.__index = Exchanges
+
+local exchanges = {}
+
+local KEPT_BYTES, COLUMNS = 2000, 160 -- of a reply
+
+---@return sim.Exchanges
+function exchanges.new()
+  return setmetatable({ has_sent = false, repeats = 0, is_rejected = false, is_answered = false },
+    Exchanges)
+end
+
+---@param bytes string
+function Exchanges:note_sent(bytes)
+  self.repeats = bytes == self.request and self.repeats + 1 or 1
+  self.request, self.has_sent = bytes, true
+  self.is_answered, self.is_rejected = false, false
+end
+
+---@param address string such as n0:6379
+---@param bytes string
+function Exchanges:note_received(address, bytes)
+  self.reply = ((self.is_answered and self.reply or "") .. bytes):sub(1, KEPT_BYTES)
+  self.replier, self.is_answered = address, true
+end
+
+--- The last reply was an error.
+---@param text string
+function Exchanges:note_rejected(text)
+  self.error, self.is_rejected = text, true
+end
+
+--- Quotes the last reply, to follow a sentence; "" if there was none.
+---@return string
+function Exchanges:last_reply()
+  if not self.reply then
+    return ""
+  end
+  return ("; the last reply of %s was %s"):format(self.replier,
+    wording.quote(self.reply, COLUMNS) or format.count(#self.reply, "byte"))
+end
+
+return exchanges

@@ -1,0 +1,58 @@
+--- The folder of a server file, for which {dir} stands.
+
+local escape = require "sim.base.escape"
+local system = require "sim.base.system"
+
+---@class sim.ServerFolder
+---@field real string its absolute path
+---@field seen string the path that nodes get
+---@field is_used boolean some text has named it
+local Folder = {}
+Folder.__index = Folder
+
+local folder = {}
+
+-- Commands, scripts and configuration files all quote differently. So if the path would need
+-- quotes, nodes get a symbolic link to it.
+local LINK = "/hearsay-dir"
+
+local absolute = {} -- by the folder as the user wrote it
+
+---@param path string of the file
+---@return sim.ServerFolder
+function folder.of(path)
+  local given = path:match("^.*/") or "."
+  absolute[given] = absolute[given]
+    or system.run(("CDPATH= cd -P -- %s && pwd"):format(escape.shell(given))) or given
+  local real = absolute[given]
+  return setmetatable({ real = real, seen = real:find("[^%w/._-]") and LINK or real,
+    is_used = false }, Folder)
+end
+
+-- Whether a text is code with a variable `dir` of its own, as for Python's f"{dir}/log".
+---@param text string
+---@return boolean
+local function has_own_variable(text)
+  for line in text:gmatch("[^\n]+") do
+    local rest = (" " .. line):match("[ \t(,;]dir *(.*)") or ""
+    if (rest:find("^[=,)]") or rest:find("^in ")) and not rest:find("^= *[\"']?{dir}") then
+      return true
+    end
+  end
+  return false
+end
+
+--- Replaces {dir} in a text. It leaves the shell's ${dir}, and a script's own variable.
+---@param text string
+---@return string
+function Folder:fill(text)
+  if text:find("%f[%w]f[\"']") and has_own_variable(text) then
+    return text
+  end
+  return (text:gsub("([$#]?){dir}", function(sigil)
+    self.is_used = self.is_used or sigil == ""
+    return sigil == "" and self.seen or nil
+  end))
+end
+
+return folder

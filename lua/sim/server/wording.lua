@@ -1,0 +1,101 @@
+--- Finds the readable part of the bytes that a program has sent, such as a command or an SQL
+--- statement. It leaves out the framing of HTTP, RESP and PostgreSQL's protocol.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+
+local wording = {}
+
+local MIN_RUN = 4 -- printable bytes in a row, among others
+local MIN_SHARE = 0.5 -- of the bytes in such runs; encrypted data has about a twentieth
+
+---@param bytes string
+---@return string?
+local function of_http(bytes)
+  local first, head, body = bytes:match("^([^\r\n]*HTTP/1%.[01][^\r\n]*)(.-)\r\n\r\n(.*)$")
+  if not first then
+    return nil
+  elseif head:lower():find("chunked", 1, true) then
+    body = body:match("^%x+\r\n([^\r]*)") or ""
+  end
+  return first:gsub(" ?HTTP/1%.[01] ?", "") .. " " .. (body:find("[^%s -~]") and "" or body)
+end
+
+-- The values of a Bind or a DataRow, from their count on. Raises if they are cut short.
+---@param body string
+---@param at integer
+---@return string?
+local function postgres_values(body, at)
+  local values, count = {}, (">I2"):unpack(body, at)
+  at = at + 2
+  for i = 1, count do
+    local length
+    length, at = (">i4"):unpack(body, at)
+    local value = length < 0 and "NULL" or body:sub(at, at + length - 1)
+    values[i] = value:find("[^ -~]") and "?" or value
+    at = at + math.max(length, 0)
+  end
+  return values[1] and "(" .. table.concat(values, ", ") .. ")"
+end
+
+-- By the type of a message. Client and server use some letters for different messages.
+---@type table<string, fun(body: string): string?>
+local POSTGRES = {
+  Q = function(body) return body:match("^[^\0]*") end,
+  P = function(body) return body:match("\0([^\0]*)") end,
+  B = function(body)
+    local _, _, formats, at = ("zz>I2"):unpack(body)
+    return postgres_values(body, at + 2 * formats)
+  end,
+  D = function(body) return body:find("^\0") and postgres_values(body, 1) end,
+  C = function(body) return body:match("^(%u%u[%u%d ]*)\0$") end,
+  E = function(body)
+    local severity, message = body:match("^S(%u+).-\0M([^\0]*)")
+    return severity and severity .. ": " .. message
+  end,
+}
+
+---@param bytes string
+---@return string?
+local function of_postgres(bytes)
+  local parts, at = {}, 1
+  while at <= #bytes do
+    if not bytes:find("^%w\0...", at) then
+      return nil
+    end
+    local kind, length = (">c1I4"):unpack(bytes, at)
+    if length < 4 then
+      return nil
+    elseif POSTGRES[kind] then
+      local ok, part = pcall(POSTGRES[kind], bytes:sub(at + 5, at + length))
+      if ok and part then
+        table.insert(parts, part)
+      end
+    end
+    at = at + 1 + length
+  end
+  return table.concat(parts, " ")
+end
+
+-- Text, or the runs of text in a binary protocol if those are most of it.
+---@param bytes string
+---@return string?
+local function of_others(bytes)
+  if not bytes:find("[\0-\8\14-\31]") and utf8.len(bytes) then
+    return (("\r\n" .. bytes):gsub("\r\n[*$]%d+%f[\r]", ""):gsub("\r\n[*$]%-1%f[\r]", " (nil)"))
+  end
+  local runs = lists.matches(bytes, ("[ -~]"):rep(MIN_RUN) .. "+")
+  return #table.concat(runs) >= MIN_SHARE * #bytes and table.concat(runs, " ") or nil
+end
+
+--- Quotes the readable part of some bytes in one line; nil if they have none.
+---@param bytes string
+---@param columns integer at most
+---@return string?
+function wording.quote(bytes, columns)
+  local text = of_http(bytes) or of_postgres(bytes) or of_others(bytes) or ""
+  text = text:gsub("%s+", " "):match("^ ?(.-) ?$")
+  return text ~= "" and '"' .. format.cut(format.clean(text), columns) .. '"' or nil
+end
+
+return wording
