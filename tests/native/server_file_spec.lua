@@ -104,11 +104,10 @@ describe("a server file", function()
       results.exceptions.exceptions[1].text)
   end)
 
-  it("and when a node never gets ready", function()
-    local results = test(ECHO, "programs = { 'echo waiting; sleep 1000' }, "
-      .. "ready = function(node) return node:connect(1) end")
-    assert.equal("n0 was not ready within 60 s: n0:1: connection refused; its log ends: waiting",
-      results.exceptions.exceptions[1].text)
+  it("and when a node never gets ready, which has no verdict", function()
+    assert.matches("n0 was not ready within 60 s: n0:1: connection refused\n"
+      .. "Its log ends:\n  waiting", refusal(ECHO, "programs = { 'echo waiting; sleep 1000' }, "
+      .. "ready = function(node) return node:connect(1) end"), 1, true)
   end)
 
   it("names the package of a missing program, and cannot judge without it", function()

@@ -83,6 +83,15 @@ local function has_fault(names, name)
   end)[1] ~= nil
 end
 
+-- The faults that a server file asks for, as --also does.
+---@param opts sim.Description
+---@return string[]
+local function faults_of_server(opts)
+  local file = opts.engine.server
+  return file and lists.map(file.fields.faults or {}, function(name) return file:locate(name) end)
+    or {}
+end
+
 --- Makes the plan of a search. The caller adds `survey`, see sim.explore.survey. Raises a
 --- failure if a run cannot have a fault that is asked for.
 ---@param opts sim.Description what the user gave
@@ -91,6 +100,8 @@ end
 ---@param challenge? sim.Description the run of the challenge to keep to
 ---@return sim.Plan
 function plan.new(opts, wanted, challenge)
+  wanted = { also = lists.append(faults_of_server(opts), wanted.also), without = wanted.without,
+    asked = wanted.asked }
   local self = { fixed = {}, faults = drawn("always", opts.engine),
     with_disk = drawn("with a disk", opts.engine),
     of_adversary = drawn("by the adversary", opts.engine), is_maelstrom = false }

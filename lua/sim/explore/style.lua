@@ -198,6 +198,7 @@ function style.vary(opts, seed, plan)
     drawn["nemesis-interval"] = nil
   end
   drawn.strict = true
+  drawn["fast-start"] = opts.engine.server and not opts.roles or nil
   drawn.recovery = plan.survey.serves and recovery or nil
   drawn["may-refuse"] = drawn.recovery and plan.survey.may_refuse or nil
   if plan.fixed.load then

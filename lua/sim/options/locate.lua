@@ -4,6 +4,8 @@
 local description = require "sim.options.description"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
+local faults = require "sim.nemesis.faults"
+local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local names = require "sim.program.names"
@@ -13,6 +15,7 @@ local program = require "sim.program"
 local server_engine = require "sim.engines.server"
 local server_files = require "sim.server.file"
 local system = require "sim.base.system"
+local workloads = require "sim.workloads"
 local worlds = require "hearsay.world"
 
 ---@class sim.Located
@@ -119,6 +122,16 @@ local function with_program(opts, located, command, notes)
   return with_workload(description.vary(opts, changes), notes)
 end
 
+local SLOWING = { "latency", "network", "loss", "sync-time" } -- options that slow a start down
+
+-- Returns a workload that a server file names, as a run finds it.
+local function workload_of(file)
+  local name = failure.need(file.fields.workload,
+    file.path .. " has no field workload; add one, or name it with -w")
+  local found, hint = kinds.one_of(workloads.names, workloads.load)(file:locate(name))
+  return found or file:refuse("workload", ("workload %s: %s"):format(name, hint))
+end
+
 -- The file chooses the workload and the number of nodes, unless the user has.
 local function with_server(opts, located, args)
   local engine, other = server_engine(located.words[1], args), nil
@@ -128,8 +141,18 @@ local function with_server(opts, located, args)
   failure.need(not other, ("%s is a server file, which cannot run with --%s")
     :format(located.name, other))
   local fields, changes = engine.server.fields, { program = located, engine = engine }
-  changes.workload = failure.need(opts.workload or fields.workload,
-    located.name .. " has no field workload; add one, or name it with -w")
+  changes.workload = opts.workload or workload_of(engine.server)
+  for _, name in ipairs(fields.faults or {}) do
+    local found, hint = kinds.one_of(faults.all, faults.load)(engine.server:locate(name))
+    if not found then
+      engine.server:refuse("faults", ("fault %s: %s"):format(name, hint))
+    end
+  end
+  -- A command with a seed may have been printed by 0.5.0, whose servers started slowly.
+  local is_slowed = lists.find(SLOWING, function(name) return opts.given[name] end)
+  if is_slowed and not opts.given.seed and not fields.roles then
+    changes["fast-start"] = true
+  end
   if not opts.given["node-count"] and not opts.given.nodes then
     changes["node-count"] = fields.nodes[1]
   end

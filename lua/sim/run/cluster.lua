@@ -80,8 +80,11 @@ function cluster.new(options)
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
   self.stale_answers = stale_answers -- see sim.services.stale
   self.is_large = options.is_large
+  self.client_nodes = options.client_nodes or self.nodes
+  local words = lists.append({ table.unpack(engine.launcher()) }, options.command)
   if engine.server then
-    self.servers, why = failure.catch(servers.new, world, engine.server, self.nodes, options.seed)
+    self.next_client = engine.server.fields.client and 1 or 0 -- c0 is the host of that program
+    self.servers, why = failure.catch(servers.new, world, options, words)
     if why then
       return nil, why
     end
@@ -91,7 +94,6 @@ function cluster.new(options)
   end
   self.refers = #self.nodes > cluster.HUGE or options.topology == "total"
   self.ids_for = self:share("node_ids", function() return self.nodes end)
-  local words = lists.append({ table.unpack(engine.launcher()) }, options.command)
   local shown <close> = progress.new("nodes started", #self.starts)
   local now = 0
   for i, start in ipairs(self.starts) do
@@ -144,11 +146,16 @@ function Cluster:share(field, make, is_total)
   end
 end
 
---- Adds a client. Clients are called c0, c1, ..
+--- Returns the id for a new client: c0, c1, ..
+function Cluster:client_id()
+  self.next_client = self.next_client + 1
+  return "c" .. self.next_client - 1
+end
+
+--- Adds a client.
 -- @tparam[opt] boolean is_for_init a server's supervisor answers that, and not the server
 function Cluster:client(is_for_init)
-  local id = "c" .. self.next_client
-  self.next_client = self.next_client + 1
+  local id = self:client_id()
   return self.servers and not is_for_init and self.servers:client(id)
     or client.new(self.world, id, self.warn)
 end
@@ -203,11 +210,11 @@ end
 -- @return true, or nil and a message about the first bad reply
 function Cluster:ask_all(body_for, timeout, checks)
   return self:await(function(done)
-    for _, id in ipairs(self.nodes) do
+    for _, id in ipairs(self.client_nodes) do
       local body = body_for(id)
       self:ask(id, body, timeout, checks[body.type], done)
     end
-  end, timeout + 1)
+  end, timeout + 1, #self.client_nodes)
 end
 
 function Cluster:init_one(id, done)
@@ -247,7 +254,8 @@ end
 function Cluster:restart(id)
   assert(self.world:start(id))
   self:init_one(id, function(wrong)
-    if not wrong and self.repeats_setup and self.setup then
+    if not wrong and self.repeats_setup and self.setup
+      and (self.client_nodes == self.nodes or lists.contains(self.client_nodes, id)) then
       self:ask(id, self.setup(id), INIT_TIMEOUT, nil, function() end)
     end
   end)
@@ -257,6 +265,9 @@ end
 -- ready. Returns as ask_all does.
 function Cluster:init()
   local latest = self.starts[#self.starts].time * #self.starts -- with the widest gaps
+  if self.servers then
+    self.servers:before_init()
+  end
   local ok, why = self:await(function(done)
     if self.contend then
       return self:init_from(1, done)
@@ -268,7 +279,8 @@ function Cluster:init()
     end
   end, latest + INIT_TIMEOUT + 1)
   if ok and self.servers then
-    return self.servers:prepare(self)
+    why = select(2, failure.catch(self.servers.after_init, self.servers, self))
+    return not why or nil, why
   end
   return ok, why
 end

@@ -350,9 +350,10 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     run.results, run.details = results.build(run)
   end
   run.stale_reads = stale.blame(cluster.stale_answers or {}, run)
-  if cluster.servers and cluster.servers.mistake then -- in the server file, so there is no verdict
+  local mistake = cluster.servers and cluster.servers:review(run)
+  if mistake then
     local _ <close> = world
-    return nil, cluster.servers.mistake
+    return nil, mistake
   end
   return run
 end

@@ -1,10 +1,12 @@
 --- A client of real servers. It has the interface of sim.run.client, but a request calls a function
 --- of the server file, in a coroutine.
 ---
---- That coroutine yields to wait for a segment. It may yield seconds, which sets its alarm. It is
---- resumed with whether the alarm has rung.
+--- That coroutine yields a sim.Wait. It is resumed with what has happened: "segment", "alarm" or
+--- "timeout".
 
 local errors = require "hearsay.errors"
+local exchanges = require "sim.server.exchanges"
+local format = require "sim.base.format"
 local json = require "hearsay.json"
 local nodes_of = require "sim.server.nodes"
 local sandboxes = require "sim.server.sandbox"
@@ -16,19 +18,40 @@ local sockets_of = require "sim.server.sockets"
 ---@field file sim.ServerFile
 ---@field ids string[] of the nodes
 ---@field mistake string? the first one in the file, with its line. After it no request runs
+---@field blame fun(self: sim.ServerContext, text: string) notes a mistake, and ends the run
+---@field loop string? describes the first call that timed out in a busy loop
+---@field swallowed sim.Swallowed[]
+---@field is_accepted table<string, true> the types of requests that a server has not rejected
+
+--- An error in an operation that the client then reported as successful.
+---@class sim.Swallowed
+---@field type string of the request
+---@field node string
+---@field time_us integer when the operation ended, as world:now_us has it
+---@field text string
+---@field reply string? see sim.Exchanges.last_reply; only if the error was the server's last reply
+
+---@class sim.Wait
+---@field seconds number? sets the alarm
+---@field address string? from which it expects a segment; nil while it sleeps
 
 ---@alias sim.Answer fun(result: any, err: table?)
 
 ---@class sim.ServerClient
 ---@field nodes table[] as the file sees them
+---@field awaited string? the address for which it last waited
 ---@field private context sim.ServerContext
 ---@field private id string
 ---@field private sockets sim.ClientSockets
----@field private task {thread: thread, done: sim.Answer, deadline: table, alarm: table?}?
+---@field private thread thread of the latest call
+---@field private task {done: sim.Answer, timers: table<string, table>, call_timeout: number?}?
 local Client = {}
 Client.__index = Client
 
 local client = {}
+
+-- Sendings of one request in a row. The first number is suspect if the call then times out.
+local MANY_REPEATS, MAX_REPEATS = 100, 100000
 
 --- Adds a client to the world.
 ---@param context sim.ServerContext
@@ -37,10 +60,10 @@ local client = {}
 function client.new(context, id)
   local sockets = sockets_of.new(context.world, id)
   local self = setmetatable({ context = context, id = id, sockets = sockets,
-    nodes = nodes_of.new(context.ids, sockets) }, Client)
+    nodes = nodes_of.new(context.file, context.ids, sockets) }, Client)
   context.world:add(id, "client", function(body, src)
     sockets:take(body, src)
-    self:resume(false)
+    self:resume("segment")
   end)
   return self
 end
@@ -50,9 +73,28 @@ end
 ---@param text string
 ---@return table
 function Client:blame_file(text)
-  self.context.mistake = self.context.mistake or text
-  self.context.world:stop()
+  self.context:blame(text .. self:last_reply())
   return errors.new("crash", text)
+end
+
+--- Quotes the last reply of the latest call, to follow a sentence.
+---@return string
+function Client:last_reply()
+  return self.sockets.exchanges:last_reply()
+end
+
+--- Puts the line at which the latest call has stopped in front of a text.
+---@param text string
+---@return string
+function Client:at_line(text)
+  return self.context.file.sandbox:explain(self.thread, text)
+end
+
+---@private
+---@return string
+function Client:describe_loop()
+  return self:at_line(("the client loops: it sent the same request %s times without server.sleep")
+    :format(format.whole(self.sockets.exchanges.repeats)))
 end
 
 ---@private
@@ -61,51 +103,88 @@ end
 function Client:finish(result, err)
   local task = assert(self.task)
   self.task = nil
-  task.deadline:cancel()
-  if task.alarm then
-    task.alarm:cancel()
+  for _, timer in pairs(task.timers) do
+    timer:cancel()
   end
   self.context.world:after(0, function() task.done(result, err) end)
 end
 
+-- Replaces the timer that resumes the coroutine with an event.
+---@private
+---@param event "alarm"|"timeout"
+---@param seconds number? nil only cancels it
+function Client:set_timer(event, seconds)
+  local timers = assert(self.task).timers
+  if timers[event] then
+    timers[event]:cancel()
+  end
+  timers[event] = seconds and self.context.world:after(seconds, function() self:resume(event) end)
+end
+
+-- A call that hangs gets an error only where the file can catch it, and try again. Elsewhere it may
+-- as well wait for the deadline.
+---@private
+---@param wait sim.Wait
+---@param is_retry boolean it waits as before, after an alarm
+function Client:begin_wait(wait, is_retry)
+  local task = assert(self.task)
+  if wait.seconds then
+    self:set_timer("alarm", wait.seconds)
+  end
+  if not wait.address then
+    self.sockets.exchanges.repeats = 0
+  end
+  if task.call_timeout and not is_retry then
+    local can_catch = wait.address and self.context.file.sandbox:is_in_pcall(self.thread)
+    self:set_timer("timeout", can_catch and task.call_timeout or nil)
+  end
+  self.awaited = wait.address
+end
+
 ---@package
+---@param ... any the event, or at first the arguments
 function Client:resume(...)
-  local task = self.task
-  if not task then
+  if not self.task then
     return
   end
-  local ok, result = coroutine.resume(task.thread, ...)
+  local heard = self.sockets.exchanges
+  self.context.file.sandbox.on_catch = function(err)
+    heard.error = errors.is(err) and (err.text or err.name) or type(err) == "string" and err or nil
+  end
+  local ok, result = coroutine.resume(self.thread, ...)
   if not ok and errors.is(result) then
     self:finish(nil, errors.new(result.code, result.text)) -- the file could change its own
   elseif not ok then
-    self:finish(nil, self:blame_file(self.context.file.sandbox:explain(task.thread, result)))
-  elseif coroutine.status(task.thread) == "dead" then
+    self:finish(nil, self:blame_file(self:at_line(result)))
+  elseif coroutine.status(self.thread) == "dead" then
     self:finish(result)
-  elseif result then
-    if task.alarm then
-      task.alarm:cancel()
-    end
-    task.alarm = self.context.world:after(result, function() self:resume(true) end)
+  elseif heard.repeats >= MAX_REPEATS then
+    self:finish(nil, self:blame_file(self:describe_loop()))
+  else
+    self:begin_wait(result, ... == "alarm" and result.address == self.awaited)
   end
 end
 
 --- Calls a function of the file with some arguments. `done` gets its result, or nil and an error.
 ---@param fn function
----@param timeout number seconds
+---@param limits {timeout: number, call_timeout: number?} seconds in all, and for each wait
 ---@param who string whose reply it waits for
 ---@param done sim.Answer
 ---@param ... any
-function Client:call(fn, timeout, who, done, ...)
+function Client:call(fn, limits, who, done, ...)
   assert(not self.task, "a client has one request at a time")
-  self.sockets.has_sent = false
-  self.task = { thread = sandboxes.thread(fn), done = done,
-    deadline = self.context.world:after(timeout, function()
-      self.sockets:close() -- a late reply must not answer the next request
-      local has_sent = self.sockets.has_sent
-      local what = has_sent and "reply from" or "connection to"
-      self:finish(nil, errors.new(has_sent and "timeout" or "temporarily_unavailable",
-        ("no %s %s within %g s"):format(what, who, timeout)))
-    end) }
+  local deadline = self.context.world:after(limits.timeout, function()
+    self.sockets:close() -- a late reply must not answer the next request
+    if self.sockets.exchanges.repeats >= MANY_REPEATS and not self.context.loop then
+      self.context.loop = self:describe_loop() .. self:last_reply()
+    end
+    local has_sent = self.sockets.exchanges.has_sent
+    local what = has_sent and "reply from" or "connection to"
+    self:finish(nil, errors.new(has_sent and "timeout" or "temporarily_unavailable",
+      ("no %s %s within %g s"):format(what, who, limits.timeout)))
+  end)
+  self.sockets.exchanges, self.thread = exchanges.new(), sandboxes.thread(fn)
+  self.task = { done = done, timers = { deadline = deadline }, call_timeout = limits.call_timeout }
   if not self.context.mistake then
     self:resume(...)
   end
@@ -144,6 +223,20 @@ function Client:reply_of(request_type, result)
   return reply
 end
 
+---@private
+---@param dest string
+---@param request_type string
+function Client:note_success(dest, request_type)
+  local heard, context = self.sockets.exchanges, self.context
+  if not heard.is_rejected then
+    context.is_accepted[request_type] = true
+  end
+  if heard.error then
+    table.insert(context.swallowed, { type = request_type, node = dest, text = heard.error,
+      time_us = context.world:now_us(), reply = heard.is_rejected and heard:last_reply() or nil })
+  end
+end
+
 --- Calls `done` once: with the body of a reply, or with nil and an error.
 ---@param dest string
 ---@param body table
@@ -157,10 +250,11 @@ function Client:request(dest, body, timeout, done)
         body.type), 0)
     end
   end
-  self:call(operation, timeout, dest, function(result, err)
+  self:call(operation, { timeout = timeout }, dest, function(result, err)
     if err then
       return done(nil, err)
     end
+    self:note_success(dest, body.type)
     done(self:reply_of(body.type, result))
   end, self.nodes[dest], as_json(body), self.nodes)
 end

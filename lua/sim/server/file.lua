@@ -1,25 +1,16 @@
 --- A server file: how to start the programs of a node, and how a client talks to them.
 
 local bundle = require "hearsay.bundle"
+local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
+local folders = require "sim.server.folder"
 local format = require "sim.base.format"
 local library = require "sim.server.library"
 local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
 local sandboxes = require "sim.server.sandbox"
-local sorted = require "hearsay.sorted"
+local server_fields = require "sim.server.fields"
 local system = require "sim.base.system"
-
---- The table that the file returns. docs/servers.md describes it.
----@class sim.ServerFields
----@field workload string?
----@field nodes {[integer]: integer, min: integer?, max: integer?}
----@field packages table<string, string>?
----@field files table<string, string>|function|nil
----@field programs string[]|function
----@field ready function
----@field setup function?
----@field operations table<string, function>
----@field kind function?
 
 --- One run of the file. Each test has its own, so that nothing carries over.
 ---@class sim.ServerFile
@@ -29,23 +20,21 @@ local system = require "sim.base.system"
 ---@field modules string[] the paths of the files that it has required
 ---@field sandbox sim.Sandbox
 ---@field fields sim.ServerFields
+---@field roles sim.ServerRole[]
+---@field folder sim.ServerFolder
 local File = {}
 File.__index = File
 
-local file = { MAX_NODES = 250 }
+local file = { MAX_NODES = server_fields.MAX_NODES }
 
 local MODULE = "sim.server"
 
-local FIELDS = { -- with their types; those that are needed have an example
-  { "workload", "string" },
-  { "nodes", "table", "{ 3, 5 }" },
-  { "packages", "table" },
-  { "files", "table or function" },
-  { "programs", "table or function", '{ "redis-server" }' },
-  { "ready", "function", "function(node) return node:connect(6379) end" },
-  { "setup", "function" },
-  { "operations", "table", "{ read = function(node, request) .. end }" },
-  { "kind", "function" },
+-- The fields that have texts for each node: the type of their keys, and what they must be.
+local TEXTS = {
+  files = { key = "string", expected = "a table from paths to texts" },
+  env = { key = "string", expected = "a table from names to texts" },
+  programs = { key = "number", expected = "a list of commands" },
+  prepare = { key = "number", expected = "a list of commands" },
 }
 
 ---@param path string
@@ -70,66 +59,35 @@ function file.is_one(path)
   return has_asked
 end
 
---- Raises a failure about a field, with the line that sets it, if one does.
+--- A text about a field, after the file's name and the line that sets the field, if one does.
 ---@param name string
 ---@param text string
-function File:refuse(name, text)
-  local at = self.source:find("%f[%w_]" .. name:gsub("%p", "%%%0") .. "%s*=[^=]")
+---@param role sim.ServerRole? that has the field
+---@return string
+function File:about(name, text, role)
+  local from = role and type(role.name) == "string"
+    and self.source:find("name%s*=%s*[\"']" .. role.name:gsub("%p", "%%%0") .. "[\"']")
+  local pattern = "%f[%w_]" .. name:gsub("%p", "%%%0") .. "%s*=[^=]"
+  local at = self.source:find(pattern, from or 1) or from
   local line = at and ":" .. select(2, self.source:sub(1, at):gsub("\n", "")) + 1
-  failure.raise(("%s%s: %s"):format(self.path, line or "", text))
+  return ("%s%s: %s"):format(self.path, line or "", text)
 end
 
----@param t table
----@param key_type string
----@param value_type string
----@return boolean
-local function is_map(t, key_type, value_type)
-  for key, value in pairs(t) do
-    if type(key) ~= key_type or type(value) ~= value_type then
-      return false
-    end
-  end
-  return true
+--- Raises that as a failure.
+---@param name string
+---@param text string
+---@param role sim.ServerRole?
+function File:refuse(name, text, role)
+  failure.raise(self:about(name, text, role))
 end
 
----@private
-function File:check_nodes()
-  local nodes = self.fields.nodes
-  local is_right = nodes[1] ~= nil
-  for key, count in pairs(nodes) do
-    is_right = is_right and (key == "min" or key == "max" or math.type(key) == "integer")
-      and math.type(count) == "integer" and count >= 1 and count <= file.MAX_NODES
-  end
-  if not is_right or self:why_not_nodes(nodes[1]) then
-    self:refuse("nodes", ("nodes: expected numbers from 1 to %d, such as { 3, 5 } or "
-      .. "{ 5, min = 2, max = 20 }"):format(file.MAX_NODES))
-  end
-end
-
----@package
-function File:check_fields()
-  local fields, names = self.fields, lists.map(FIELDS, function(field) return field[1] end)
-  for _, name in ipairs(sorted.keys(fields, function(a, b) return tostring(a) < tostring(b) end)) do
-    if not lists.contains(names, name) then
-      self:refuse(tostring(name), ("a server has no field %s; the fields are %s"):format(name,
-        table.concat(names, ", ")))
-    end
-  end
-  for _, field in ipairs(FIELDS) do
-    local name, types, example = table.unpack(field)
-    if fields[name] == nil and example then
-      failure.raise(("%s: the field %s is missing, as in %s = %s"):format(self.path, name, name,
-        example))
-    elseif fields[name] ~= nil and not types:find(type(fields[name])) then
-      self:refuse(name, ("%s: expected a %s, got a %s"):format(name, types, type(fields[name])))
-    end
-  end
-  if not is_map(fields.operations, "string", "function") then
-    self:refuse("operations", "operations: expected a function for each type of request")
-  elseif not is_map(fields.packages or {}, "string", "string") then
-    self:refuse("packages", 'packages: expected programs and packages: { etcd = "etcd-server" }')
-  end
-  self:check_nodes()
+--- The name by which a run finds a workload or a fault that the file names. A Lua file is looked
+--- for beside it, and then in the working folder.
+---@param name string
+---@return string
+function File:locate(name)
+  local beside = (self.path:match("^.*/") or "") .. name:gsub("^{dir}/", "")
+  return extension.is_file(name) and not name:find("^/") and read(beside) and beside or name
 end
 
 -- Finds a module, for the sandbox.
@@ -154,7 +112,7 @@ end
 ---@param seed integer
 ---@return sim.ServerFile
 function file.run(path, args, seed)
-  local self = setmetatable({ path = path, args = args, modules = {},
+  local self = setmetatable({ path = path, args = args, modules = {}, folder = folders.of(path),
     source = failure.need(read(path), "cannot read " .. path) }, File)
   local has_parameters = false
   self.sandbox = sandboxes.new(seed, function(name)
@@ -170,7 +128,7 @@ function file.run(path, args, seed)
   failure.need(has_parameters or not args[1],
     ("%s has no parameters, so it does not take %s"):format(path, args[1]))
   self.fields = fields
-  self:check_fields()
+  self.roles = server_fields.read(self)
   return self
 end
 
@@ -183,31 +141,40 @@ function File:why_not_nodes(count)
   local min, max = nodes.min or 1, nodes.max or file.MAX_NODES
   if count >= min and count <= max and (is_range or lists.contains(nodes, count)) then
     return nil
+  elseif self.fields.roles then
+    return ("%s: the roles of %s have %d; change the count of a role"):format(
+      format.count(count, "node"), self.path, nodes[1])
   end
   return ("%s: %s is for %s; see its field nodes"):format(format.count(count, "node"), self.path,
     is_range and ("%d to %d"):format(min, max) or format.join(lists.map(nodes, tostring), " or "))
 end
 
---- The value of a field that may be a function of a node: strings by keys of a type, with {id},
---- {ip} and {index} filled in. Raises a failure if it is anything else.
----@param name "files"|"programs"
----@param key_type "string"|"number"
+--- The texts that a field of its role has for a node, with {id}, {ip}, {index} and {dir} filled in.
+--- Raises a failure if the field has anything else.
+---@param name "files"|"env"|"programs"|"prepare"
 ---@param node table
 ---@param nodes table[]
 ---@return table
-function File:texts(name, key_type, node, nodes)
-  local texts = self.fields[name] or {}
+function File:texts(name, node, nodes)
+  local role = roles.at(self, node.index)
+  local texts = role[name] or {}
   if type(texts) == "function" then
     local ok, result = self.sandbox:call(texts, node, nodes)
     texts = failure.need(ok, result) and result
   end
-  if type(texts) ~= "table" or not is_map(texts, key_type, "string") then
-    self:refuse(name, name .. (key_type == "string" and ": expected a table from paths to texts"
-      or ": expected a list of commands"))
+  local function need(condition)
+    if not condition then
+      self:refuse(name, ("%s: expected %s"):format(name, TEXTS[name].expected), role)
+    end
   end
+  need(type(texts) == "table")
   local filled = {}
   for key, text in pairs(texts --[[@as table]]) do
-    filled[key] = library.fill(text, node)
+    if name == "env" and (type(text) == "number" or type(text) == "boolean") then
+      text = tostring(text)
+    end
+    need(type(key) == TEXTS[name].key and type(text) == "string")
+    filled[key] = self.folder:fill(library.fill(text, node))
   end
   return filled
 end

@@ -23,10 +23,9 @@ function kinds.start(context)
     then
       return kind or nil
     end
-    context.mistake = not ok and kind or ("%s:%d: kind: expected nil or a word of up to %d "
+    context:blame(not ok and kind or ("%s:%d: kind: expected nil or a word of up to %d "
       .. "letters, digits and underscores, got %s"):format(file.path,
-      debug.getinfo(file.fields.kind, "S").linedefined, MAX_BYTES, tostring(kind))
-    context.world:stop()
+      debug.getinfo(file.fields.kind, "S").linedefined, MAX_BYTES, tostring(kind)))
   end)
 end
 

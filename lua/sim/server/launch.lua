@@ -4,8 +4,8 @@ local bundle = require "hearsay.bundle"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
-local library = require "sim.server.library"
 local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
 local segments = require "sim.server.segments"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
@@ -28,56 +28,140 @@ local function search_paths()
     return path, libraries
   end
   local folders = lists.map(LIBRARIES, function(folder) return unpacked .. folder end)
-  return ("%s:%s/usr/bin"):format(path, unpacked),
-    table.concat(lists.append(folders, { libraries }), ":")
+  for _, folder in ipairs({ "/usr/bin", "/usr/sbin" }) do
+    if system.exists(unpacked .. folder) then
+      path = ("%s:%s%s"):format(path, unpacked, folder)
+    end
+  end
+  return path, table.concat(lists.append(folders, { libraries }), ":")
 end
 
 --- Raises a failure that names the package of a program that is missing.
 ---@param file sim.ServerFile
 function launch.need_programs(file)
-  local packages = file.fields.packages or {}
-  for _, name in ipairs(sorted.keys(packages)) do
-    found[name] = found[name] or system.run(("PATH=%s command -v -- %s"):format(
-      escape.shell((search_paths())), escape.shell(name)))
-    failure.need(found[name], ("%s needs the program %s, which is not in your PATH; it is in the "
-      .. "package %s. To get that without starting a service: %s help servers"):format(file.path,
-      name, packages[name], require("cli.program").sim))
+  for _, owner in ipairs(lists.append({ file.fields }, file.roles)) do
+    local packages, env, path = owner.packages or {}, owner.env, search_paths()
+    if type(env) == "table" and type(env.PATH) == "string" then
+      path = file.folder:fill(env.PATH):gsub("%$([%w_]+)", { PATH = path })
+    end
+    for _, name in ipairs(sorted.keys(packages)) do
+      found[name] = found[name] or system.run(("PATH=%s command -v -- %s"):format(
+        escape.shell(path), escape.shell(name)))
+      failure.need(found[name], ("%s needs the program %s, which is not in your PATH; it is in the "
+        .. "package %s. To get that without starting a service: %s help servers"):format(file.path,
+        name, packages[name], require("cli.program").sim))
+    end
   end
 end
 
---- The fields that the supervisor reads from a node's init: see core/supervisor/main/server.h.
+-- The files that let a host find the nodes, by their paths.
+---@param host_name string
+---@param nodes table[]
+---@return table<string, string>
+local function system_files(host_name, nodes)
+  local hosts = lists.map(nodes, function(node)
+    local alias = node.role and nodes[node.role] == node and " " .. node.role or ""
+    return ("%s %s%s\n"):format(node.ip, node.id, alias)
+  end)
+  return { ["/etc/nsswitch.conf"] = "passwd: files\ngroup: files\nhosts: files\n",
+    ["/etc/resolv.conf"] = "nameserver 127.0.0.1\n", ["/etc/hostname"] = host_name .. "\n",
+    ["/etc/hosts"] = "127.0.0.1 localhost\n" .. table.concat(hosts) }
+end
+
+-- The usual variables and a role's own. In those, $PATH stands for the usual value.
+---@param own table<string, string>
+---@return string[] each as NAME=VALUE
+local function environment_with(own)
+  local path, libraries = search_paths()
+  local usual = { HOME = FOLDER, PATH = path, TZ = "UTC", LD_LIBRARY_PATH = libraries }
+  local list = {}
+  for _, name in ipairs({ "HOME", "PATH", "TZ", "LD_LIBRARY_PATH" }) do
+    if usual[name] and not own[name] then
+      table.insert(list, name .. "=" .. usual[name])
+    end
+  end
+  for _, name in ipairs(sorted.keys(own)) do
+    table.insert(list, name .. "=" .. own[name]:gsub("%$([%w_]+)", usual))
+  end
+  return list
+end
+
+---@param command string
+---@return string
+local function one_line(command)
+  return (command:gsub("%s*\n%s*", " "))
+end
+
+---@param file sim.ServerFile
+---@param host {files: table<string, string>, env: table<string, string>, programs: string[]}
+---@return table
+local function encode(file, host)
+  local files = json.array()
+  for _, path in ipairs(sorted.keys(host.files)) do
+    lists.append(files, { segments.escape(path), segments.escape(host.files[path]) })
+  end
+  local fields = { folder = FOLDER, files = files,
+    programs = lists.map(lists.map(host.programs, one_line), segments.escape),
+    environment = lists.map(environment_with(host.env), segments.escape) }
+  if file.folder.is_used and file.folder.seen ~= file.folder.real then
+    fields.link = { file.folder.seen, segments.escape(file.folder.real) }
+  end
+  return fields
+end
+
+--- The fields that the supervisor reads from a node's init: see core/supervisor/main/orders.h.
 --- Raises a failure for a mistake in the file.
 ---@param file sim.ServerFile
 ---@param node table
 ---@param nodes table[] as the file sees them
----@return table
+---@return table fields
+---@return table? preparing the same for its `prepare` commands, if it has any
 function launch.fields(file, node, nodes)
-  local texts = { ["/etc/nsswitch.conf"] = "passwd: files\ngroup: files\nhosts: files\n",
-    ["/etc/resolv.conf"] = "nameserver 127.0.0.1\n", ["/etc/hostname"] = node.id .. "\n",
-    ["/etc/hosts"] = "127.0.0.1 localhost\n" .. table.concat(lists.map(nodes, function(other)
-      return library.fill("{ip} {id}\n", other)
-    end)) }
-  for name, text in pairs(file:texts("files", "string", node, nodes)) do
+  local role = roles.at(file, node.index)
+  local host = { files = system_files(node.id, nodes), env = file:texts("env", node, nodes) }
+  for name, text in pairs(file:texts("files", node, nodes)) do
     if name:find("\0") or not utf8.len(name) or name:find("/$") or name == "" then
-      file:refuse("files", ("files: %q is no path of a file"):format(name))
+      file:refuse("files", ("files: %q is no path of a file"):format(name), role)
     end
-    texts[name:find("^/") and name or FOLDER .. "/" .. name] = text
+    host.files[name:find("^/") and name or FOLDER .. "/" .. name] = text
   end
-  local files, programs = json.array(), json.array()
-  for _, path in ipairs(sorted.keys(texts)) do
-    lists.append(files, { segments.escape(path), segments.escape(texts[path]) })
+  for name in pairs(host.env) do
+    if not name:find("^[%a_][%w_]*$") then
+      file:refuse("env", ("env: %q is no name of a variable"):format(name), role)
+    end
   end
-  for i, command in ipairs(file:texts("programs", "number", node, nodes)) do
-    programs[i] = segments.escape((command:gsub("%s*\n%s*", " ")))
+  host.programs = file:texts("programs", node, nodes)
+  if not host.programs[1] then
+    file:refuse("programs", "programs: expected a command for " .. node.id, role)
   end
-  if not programs[1] then
-    file:refuse("programs", "programs: expected a command for " .. node.id)
+  local steps = lists.map(file:texts("prepare", node, nodes), function(command)
+    return "/bin/sh -c " .. escape.shell(one_line(command))
+  end)
+  local fields = encode(file, host)
+  if role.restart then
+    fields.mode = "restart"
   end
-  local path, libraries = search_paths()
-  local environment = { "HOME=" .. FOLDER, "PATH=" .. path, "TZ=UTC",
-    libraries and "LD_LIBRARY_PATH=" .. libraries }
-  return { folder = FOLDER, files = files, programs = programs,
-    environment = lists.map(environment, segments.escape) }
+  if not steps[1] then
+    return fields
+  end
+  host.programs = { table.concat(steps, " && ") }
+  local preparing = encode(file, host)
+  fields.disk, preparing.mode = "image", "prepare"
+  return fields, preparing
+end
+
+--- The same for the host of the file's client program.
+---@param file sim.ServerFile
+---@param id string of that host
+---@param nodes table[]
+---@return table
+function launch.client_fields(file, id, nodes)
+  local files = system_files(id, nodes)
+  files["/etc/hosts"] = ("%s%s %s\n"):format(files["/etc/hosts"], segments.address(#nodes + 1), id)
+  local fields = encode(file,
+    { files = files, env = {}, programs = { file.folder:fill(assert(file.fields.client)) } })
+  fields.mode = "client"
+  return fields
 end
 
 return launch

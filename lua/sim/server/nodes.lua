@@ -4,6 +4,7 @@
 local http = require "sim.server.protocols.http"
 local msgpack = require "sim.server.protocols.msgpack"
 local resp = require "sim.server.protocols.resp"
+local roles = require "sim.server.roles"
 local sandboxes = require "sim.server.sandbox"
 local segments = require "sim.server.segments"
 
@@ -61,7 +62,11 @@ end
 ---@return any, string?
 function Connection:resp(...)
   self.socket:send(resp.encode(...))
-  return read_reply(self.socket, resp.read, (...))
+  local value, why = read_reply(self.socket, resp.read, (...))
+  if why then
+    self.socket.owner.exchanges:note_rejected(why)
+  end
+  return value, why
 end
 
 ---@param ... any
@@ -132,25 +137,33 @@ function Node:http(port, method, path, body, headers)
   local socket = self.sockets:open(self.id, port, false)
   socket:send(http.encode(self.ip .. ":" .. port, method, path, body, headers))
   local response = read_reply(socket, http.read, method)
+  if response.status >= 400 and not (response.status == 404 and method == "GET") then
+    self.sockets.exchanges:note_rejected("HTTP status " .. response.status)
+  end
   if response.closes then
     socket:close()
   end
   return response.body, response.status, response.headers
 end
 
---- Makes the list of nodes. It also finds a node by its id or its address.
+--- Makes the list of nodes. It also finds a node by its id or its address, and the first one of a
+--- role by that name.
+---@param file sim.ServerFile
 ---@param ids string[]
 ---@param sockets sim.ClientSockets? without them, the nodes have no methods
 ---@return table[]
-function nodes.new(ids, sockets)
+function nodes.new(file, ids, sockets)
   local list, by_name, connections = {}, {}, setmetatable({}, { __mode = "k" })
   for index, id in ipairs(ids) do
-    local ip = segments.address(index)
+    local ip, role = segments.address(index), roles.at(file, index).name
     local node = setmetatable({ id = id, ip = ip, sockets = sockets, connections = connections },
       Node)
     list[index] = sandboxes.expose(node, sockets and { "connect", "udp", "resp", "http" } or {},
-      { id = id, ip = ip, index = index })
+      { id = id, ip = ip, index = index, role = role })
     by_name[id], by_name[ip] = list[index], list[index]
+    if role and not by_name[role] then
+      by_name[role] = list[index]
+    end
   end
   return setmetatable(list, { __index = by_name })
 end

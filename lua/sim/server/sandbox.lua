@@ -9,6 +9,7 @@ local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
 
 ---@class sim.Sandbox
+---@field on_catch fun(err: any)? gets each error that the file's pcall catches
 ---@field private globals table
 ---@field private is_users table<string, true> the sources of the chunks that it has loaded
 local Sandbox = {}
@@ -20,7 +21,7 @@ local MAX_INSTRUCTIONS = 100000000 -- of one call, as for a script
 local STEP = 10000 -- instructions between two looks
 local MAX_GROWTH_KB = 1 << 20
 
-local HARMLESS = { "assert", "error", "ipairs", "next", "pcall", "rawequal", "rawget", "rawlen",
+local HARMLESS = { "assert", "error", "ipairs", "next", "rawequal", "rawget", "rawlen",
   "rawset", "select", "tonumber", "tostring", "type", "_VERSION" }
 local ABSENT = { io = true, os = true, debug = true, coroutine = true, package = true, load = true,
   dofile = true, loadfile = true, collectgarbage = true, xpcall = true }
@@ -113,6 +114,15 @@ function sandbox.new(seed, find)
     globals[name] = _G[name]
   end
   add_metatables(globals)
+  local function report(ok, ...)
+    if not ok and self.on_catch then
+      self.on_catch((...))
+    end
+    return ok, ...
+  end
+  function globals.pcall(...)
+    return report(pcall(...))
+  end
   function globals.require(name)
     if modules[name] == nil then
       local value, source, path = find(name)
@@ -160,7 +170,19 @@ function sandbox.thread(fn)
   return thread
 end
 
---- Describes the error that has ended a coroutine, beginning with the user's file and line.
+--- Whether a coroutine waits within a pcall of the file.
+---@param thread thread
+---@return boolean
+function Sandbox:is_in_pcall(thread)
+  local level, frame = 0, debug.getinfo(thread, 0, "f")
+  while frame and frame.func ~= self.globals.pcall do
+    level = level + 1
+    frame = debug.getinfo(thread, level, "f")
+  end
+  return frame ~= nil
+end
+
+--- Describes an error, beginning with the user's file and line at which a coroutine has stopped.
 ---@param thread thread
 ---@param err any
 ---@return string
@@ -173,7 +195,7 @@ function Sandbox:explain(thread, err)
       break
     elseif self.is_users[frame.source] then
       return ("%s:%d: %s"):format(frame.source:sub(2), frame.currentline,
-        (text:gsub("^[^\n]-:%d+: ", "")))
+        (text:gsub("^[^\n]-%.lua:%d+: ", "")))
     end
   end
   return text

@@ -3,11 +3,12 @@
 --- ever sent again.
 
 local errors = require "hearsay.errors"
+local exchanges = require "sim.server.exchanges"
 local segments = require "sim.server.segments"
 local streams = require "sim.server.protocols.stream"
 
 ---@class sim.ClientSockets
----@field has_sent boolean any bytes, since the caller last cleared this
+---@field exchanges sim.Exchanges the caller replaces it for each call of the file
 ---@field private world table
 ---@field private id string of the client
 ---@field private by_id table<integer, sim.ClientSocket> those that are open
@@ -43,7 +44,7 @@ local MAX_AT_ONCE = 1000 -- new sockets of a client at one instant
 ---@return sim.ClientSockets
 function sockets.new(world, id)
   return setmetatable({ world = world, id = id, by_id = {}, by_address = {}, count = 0,
-    has_sent = false, instant = { us = 0, sockets = 0 } }, Sockets)
+    exchanges = exchanges.new(), instant = { us = 0, sockets = 0 } }, Sockets)
 end
 
 ---@param body table
@@ -59,8 +60,21 @@ end
 
 -- Ends the operation. If it has sent nothing, it surely did not happen.
 function Socket:fail()
-  error(errors.new(self.owner.has_sent and "crash" or "temporarily_unavailable",
+  error(errors.new(self.owner.exchanges.has_sent and "crash" or "temporarily_unavailable",
     ("%s:%d: connection %s"):format(self.node, self.port, self.ending)), 0)
+end
+
+-- Waits for a segment, or for some seconds. Returns whether those have passed.
+---@package
+---@param seconds number?
+---@return boolean
+function Socket:wait(seconds)
+  local event = coroutine.yield({ seconds = seconds, address = self.node .. ":" .. self.port })
+  if event == "timeout" then
+    self:close()
+    error(errors.new("timeout", ("no reply from %s:%d"):format(self.node, self.port)), 0)
+  end
+  return event == "alarm"
 end
 
 --- Waits for the next datagram, or piece of the stream.
@@ -68,7 +82,7 @@ end
 ---@return string?
 function Socket:next_piece(may_end)
   while self.taken == #self.pieces and not self.ending do
-    coroutine.yield()
+    self:wait()
   end
   if self.taken == #self.pieces then
     return (not may_end or self.ending ~= "closed") and self:fail() or nil
@@ -88,7 +102,7 @@ function Socket:send(bytes)
   elseif self.ending then
     self:fail()
   end
-  self.owner.has_sent = true
+  self.owner.exchanges:note_sent(bytes)
   if self.is_udp then
     self:tell({ type = "udp", from = self:own_port(), data = segments.escape(bytes) })
     return
@@ -118,6 +132,7 @@ function Socket:take(body)
     self.peer_id = body.src_id
   elseif body.type == "tcp_data" or body.type == "udp" then
     table.insert(self.pieces, segments.unescape(body.data))
+    self.owner.exchanges:note_received(self.node .. ":" .. self.port, self.pieces[#self.pieces])
   elseif body.type == "tcp_fin" then
     self:close()
   elseif body.type == "tcp_reset" or body.type == "udp_refused" then
@@ -182,7 +197,7 @@ function Sockets:open(node, port, is_udp)
       pause = 2 * pause
       socket:tell({ type = "tcp_syn", from = socket:own_port() })
     end
-    has_passed = coroutine.yield(has_passed and pause or nil)
+    has_passed = socket:wait(has_passed and pause or nil)
   end
   return socket, true
 end

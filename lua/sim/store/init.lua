@@ -190,6 +190,10 @@ function store.save(run, root, needs_edn)
   for i, source in ipairs(sorted.keys(sources.all())) do
     texts[("sources/%d"):format(i)] = sources.all()[source]
   end
+  local client_host = run.cluster and run.cluster.servers and run.cluster.servers.client_host
+  if client_host then
+    texts["node-logs/client.log"] = run.world:log(client_host)
+  end
   for _, id in ipairs(run.opts.nodes) do
     local log = run.world:log(id)
     if log ~= "" or #run.opts.nodes <= EMPTY_LOGS then

@@ -29,9 +29,16 @@ describe("a server file", function()
     local code = "result = server.parameters({ n = 1, on = false, how = { 'a', 'b' } }, ...)"
     assert.same({ n = 1, on = false, how = "a" }, (run(code)))
     assert.same({ n = 2.5, on = true, how = "b" }, (run(code, "n=2.5", "on=true", "how=b")))
-    assert.equal("mine.lua:2: how=c: expected one of a, b", (select(2, run(code, "how=c"))))
-    assert.equal("mine.lua:2: n=x: expected a number", (select(2, run(code, "n=x"))))
+    assert.equal("mine.lua:2: argument how=c: expected one of a, b",
+      (select(2, run(code, "how=c"))))
+    assert.equal("mine.lua:2: argument n=x: expected a number for n, as in n=1",
+      (select(2, run(code, "n=x"))))
     assert.matches("one of the names how, n, on; got m=1", (select(2, run(code, "m=1"))))
+  end)
+
+  it("takes a list that begins with false", function()
+    local code = "result = server.parameters({ on = { false, true } }, ...)"
+    assert.same({ { on = false }, { on = true } }, { (run(code)), (run(code, "on=true")) })
   end)
 
   it("requires the files beside it, and no others", function()

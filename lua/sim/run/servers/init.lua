@@ -1,0 +1,173 @@
+--- What a cluster of real servers needs besides: their commands and disks, their clients, and the
+--- host of a client program.
+
+local clients = require "sim.server.client"
+local failure = require "sim.base.failure"
+local files = require "sim.server.file"
+local json = require "hearsay.json"
+local kinds = require "sim.server.kinds"
+local launch = require "sim.server.launch"
+local lists = require "sim.base.lists"
+local mistakes = require "sim.run.servers.mistakes"
+local nodes_of = require "sim.server.nodes"
+local prepared = require "sim.server.prepared"
+local program_clients = require "sim.server.program_client"
+local roles = require "sim.server.roles"
+local setup = require "sim.run.servers.setup"
+local warnings = require "sim.base.warnings"
+
+---@class sim.Servers: sim.ServerContext
+---@field init_fields table<string, table> by host, see sim.server.launch
+---@field roles sim.RoleNodes[]?
+---@field client_host string? its id, once it runs the file's client program
+---@field is_ready table<string, true> by node
+---@field private images table<string, string> by node, the path of its prepared disk
+---@field private words string[] that start a supervisor
+---@field private starts_fast boolean
+local Servers = {}
+Servers.__index = Servers
+
+local servers = {}
+
+local FAST_SYNC = 0.001 -- seconds
+
+---@package
+---@param node table
+---@param init table the fields for its `prepare` commands
+function Servers:prepare_disk(node, init)
+  init.type, init.node_id, init.node_ids = "init", node.id, self.ids
+  local path, failed = prepared.image(init, self.words)
+  if failed then
+    self.file:refuse("prepare", ("prepare of %s %s%s"):format(roles.label(self.roles, node.id),
+      failed.reason, mistakes.log_end(failed.log)), roles.at(self.file, node.index))
+  end
+  self.images[node.id] = path
+end
+
+--- Runs the server file anew. Raises a failure for a mistake in it.
+---@param world table
+---@param opts sim.Description
+---@param words string[] that start a supervisor
+---@return sim.Servers
+function servers.new(world, opts, words)
+  local found, ids = assert(opts.engine.server), opts.nodes
+  local file = files.run(found.path, found.args, opts.seed)
+  local nodes = nodes_of.new(file, ids)
+  local self = setmetatable({ world = world, file = file, ids = ids, words = words,
+    roles = opts.roles, init_fields = {}, images = {}, is_ready = {}, swallowed = {},
+    is_accepted = {}, starts_fast = opts.fast_start or opts.roles ~= nil }, Servers)
+  for i, id in ipairs(ids) do
+    local fields, preparing = launch.fields(file, nodes[i], nodes)
+    self.init_fields[id] = fields
+    if preparing then
+      self:prepare_disk(nodes[i], preparing)
+    end
+  end
+  if file.fields.client then
+    local host = program_clients.HOST
+    failure.need(#ids < files.MAX_NODES, "a client program needs an address; leave out one node")
+    self.init_fields[host] = launch.client_fields(file, host, nodes)
+    for _, fields in pairs(self.init_fields) do
+      fields.node_ids = lists.append(lists.append({}, ids), { host })
+    end
+  end
+  if file.fields.kind then
+    kinds.start(self)
+  end
+  return self
+end
+
+--- Notes a mistake in the file. The run then ends without a verdict.
+---@param text string
+function Servers:blame(text)
+  self.mistake = self.mistake or text
+  self.world:stop()
+end
+
+--- Adds a client for the workload.
+---@param id string
+---@return sim.ServerClient|sim.ProgramClient
+function Servers:client(id)
+  return (self.client_host and program_clients or clients).new(self, id)
+end
+
+---@private
+---@param is_fast boolean
+function Servers:set_fast(is_fast)
+  if self.starts_fast then
+    self.world:fast_network(is_fast)
+    for _, id in ipairs(self.ids) do
+      self.world:sync_time(id, is_fast and FAST_SYNC or nil)
+    end
+  end
+end
+
+--- Gets the nodes ready for their init.
+function Servers:before_init()
+  self:set_fast(true)
+  for i, id in ipairs(self.ids) do
+    if self.images[id] then
+      prepared.attach(self.world, id, self.images[id])
+    end
+    if roles.at(self.file, i).spared then
+      self.world:spare(id)
+    end
+  end
+end
+
+-- The host starts after the nodes, since they take a client's first message for their init.
+---@private
+---@param cluster table
+function Servers:start_client_host(cluster)
+  local host = program_clients.HOST
+  failure.need(self.world:add_node(host, self.words))
+  self.world:make_client(host)
+  self.client_host = host
+  failure.need(cluster:await(function(done) cluster:init_one(host, done) end, setup.LIMIT, 1))
+end
+
+--- Waits until all nodes are ready, sets them up, and syncs their disks. Raises a failure if the
+--- run ends meanwhile.
+---@param cluster table whose nodes have had their init
+function Servers:after_init(cluster)
+  if self.file.fields.client then
+    self:start_client_host(cluster)
+  end
+  setup.run(self, cluster)
+  for _, id in ipairs(self.ids) do
+    self.world:instruct(id, json.encode({ type = "sync" }))
+  end
+  self:set_fast(false)
+end
+
+---@private
+---@param run sim.Run
+function Servers:count_restarts(run)
+  for _, id in ipairs(self.ids) do
+    local notes = self.world:notes(id, "restart")
+    for i = #notes, 1, -1 do
+      local time_us = notes[i].time_us - run.start_us
+      warnings.add(run.warnings, "restarts", id, time_us >= 0 and time_us or nil,
+        ("a program %s%s, and was started again"):format(notes[i].text,
+          time_us < 0 and " before the load" or ""))
+    end
+  end
+end
+
+--- Reviews a run that has been judged. Restarts become a warning, and if it has failed, so do the
+--- errors that clients have swallowed.
+---@param run sim.Run
+---@return string? mistake in the server file; then the run has no verdict
+function Servers:review(run)
+  self:count_restarts(run)
+  if run.decision.valid == false then
+    for _, one in ipairs(self.swallowed) do
+      warnings.add(run.warnings, "swallowed errors", one.node, one.time_us - run.start_us,
+        ("the client reported %s as ok after an error: %s"):format(one.type, one.text))
+    end
+  end
+  local mistake = mistakes.find(self, run)
+  return mistake and mistake .. (run.faults[1] and "\nThe run was: " .. run.command or "")
+end
+
+return servers
