@@ -4,6 +4,7 @@
 -- also watches the files that the error names.
 -- @module sim.commands.watch
 
+local application = require "sim.program.application"
 local build = require "sim.program.build"
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -17,6 +18,7 @@ local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local nemesis = require "sim.nemesis"
 local options = require "sim.options"
+local prepared = require "sim.server.prepared"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
@@ -86,7 +88,6 @@ end
 -- faults.
 local function files_of(run)
   local opts, list = run.opts, run.world:sources()
-  lists.append(list, opts.engine.server and opts.engine.server.modules or {})
   for i, one in ipairs(groups.programs(opts)) do
     list[#list + 1] = not one.program.source and main_file(one) or nil
     lists.append(list, i > 1 and build.files(one.program.source) or {})
@@ -116,11 +117,16 @@ function watch.run(opts)
   local start = os.clock()
   extension.forget()
   build.built = {}
+  prepared.forget()
+  local beside = {} -- the files of a server, also if it has a mistake
   local run, message = failure.catch(function()
-    return failure.need(runner.run((options.resolve(as_asked(opts)))))
+    local resolved = options.resolve(as_asked(opts))
+    beside = application.files(resolved.engine.server)
+    return failure.need(runner.run(resolved))
   end)
   if not run then
-    return { problem = message, files = lists.matches(message, "[^%s:']+%.lua") }
+    return { problem = message,
+      files = lists.append(beside, lists.matches(message, "[^%s:']+%.lua")) }
   end
   local _ <close> = run.world -- ends its processes
   local logs = {}
@@ -132,7 +138,8 @@ function watch.run(opts)
     standing = challenges.standing(opts.challenge, run.details.figures),
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     log = table.concat(logs),
-    files = files_of(run), command = run.command, interrupted = run.interrupted,
+    files = lists.append(files_of(run), beside),
+    command = run.command, interrupted = run.interrupted,
     seconds = not run.opts.engine.is_process and os.clock() - start or nil,
   }
 end
