@@ -247,13 +247,21 @@ local function write_foreign(opts)
   return 0
 end
 
---- Copies a server file. It is no program, and editors have no types for it.
+--- Copies a server file, and its application if it has one. Editors have no types for it.
 ---@param source string
 ---@param file string
 ---@return integer status
 local function write_server(source, file)
+  local application = source:gsub("%.lua$", ".py")
+  local code, written = assets.read(application), file
+  local code_path = (file:match("^.*/") or "") .. application:match("[^/]*$")
+  failure.need(not code or not system.exists(code_path), code_path .. " exists, and stays as it is")
   create(file, assert(assets.read(source)))
-  io.stdout:write("Wrote ", file, ". Next:\n  ", program.sim, " explore ",
+  if code then
+    create(code_path, code)
+    written = file .. " and " .. code_path
+  end
+  io.stdout:write("Wrote ", written, ". Next:\n  ", program.sim, " explore ",
     escape.command({ file:find("^%-") and "./" .. file or file }), "\n")
   return 0
 end

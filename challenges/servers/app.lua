@@ -1,0 +1,25 @@
+-- Two copies of app.py and their Redis, as a counter. The guide: hearsay help application
+local server = require "sim.server"
+
+-- After an error an add may still have happened, which is what "crash" says.
+local function call(node, method, path)
+  local body, status = node:http(8000, method, path)
+  return status == 200 and body or server.fail("crash", body)
+end
+
+return {
+  workload = "g-counter",
+  packages = { python3 = "python3", ["redis-server"] = "redis-server" },
+  roles = {
+    { name = "app", count = 2, restart = true,
+      env = { LISTEN = "{ip}", REDIS_HOST = "db" },
+      programs = { "python3 {dir}/app.py" },
+      ready = function(node) return call(node, "GET", "/sum") end },
+    { name = "db", clients = false,
+      programs = { "redis-server --protected-mode no --appendonly yes --appendfsync always" } },
+  },
+  operations = {
+    add = function(node, request) call(node, "POST", "/add/" .. request.delta) end,
+    read = function(node) return { value = tonumber(call(node, "GET", "/sum")) } end,
+  },
+}
