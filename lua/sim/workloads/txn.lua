@@ -101,7 +101,6 @@ local function prove_dropped(result, proof, is_list)
   end
   if dropped then
     proof:defect("dropped writes", count_dropped(dropped))
-    dropped.first["after-run"] = not dropped.first.op or nil
     proof:row("Dropped writes", describe_dropped(dropped.first), nil, dropped.first)
   end
 end

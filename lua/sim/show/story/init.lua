@@ -176,13 +176,17 @@ local function witness_of(run, evidence)
     return of.about == "history" and type(of.case) == "table"
   end)
   local found = { case = row and row.case or {}, has = {} }
-  for _, place in ipairs(witness.places(found.case, witness.finder(run.history))) do
+  local places = witness.places(found.case, witness.finder(run.history))
+  for _, place in ipairs(places) do
     local op = run.history[place]
     local is_known = op.outcome == "ok" or op.outcome == "fail"
     found.has[op] = true
     found.end_us = math.max(found.end_us or 0, is_known and op.complete_us or op.invoke_us)
   end
-  if found.case["after-run"] then -- the read that shows it is not in the history
+  -- A case without a list may name only a write, and not the final read that shows its fate.
+  local is_whole = found.case.witness
+    or places[2] and (not run.rules.final or run.history[places[#places]].final)
+  if not is_whole then
     found.end_us = nil
   end
   return found
