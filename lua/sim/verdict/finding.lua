@@ -171,7 +171,8 @@ end
 ---@param found sim.Finding
 ---@return boolean
 function finding.refutes_history(found)
-  return found.code == "history" or found.code == "defect" and found.location == "workload"
+  return found.code == "history"
+    or found.code == "defect" and (found.location == "workload" or found.location == "refused adds")
 end
 
 --- Whether two findings may show one bug. What either of them lacks does not tell them apart.

@@ -108,8 +108,9 @@ local function defects(result, proof)
   local rest = lists.filter(history, function(op) return not is_refused(op) end)
   local exact = result["valid?"] and #rest < #history and checker.check(rest)
   if exact and not exact["valid?"] then -- Maelstrom takes every error for an unknown outcome
-    proof:defect("refused adds", "a final read counts adds that were refused")
-    examples(proof, "Refused", exact.errors, function(wrong)
+    -- A refused add may have happened, or another one twice.
+    proof:defect("refused adds", "a final read is not the sum of the adds that were accepted")
+    examples(proof, "Wrong", exact.errors, function(wrong)
       return ("%s had %s at %s. Without the %s with a definite error, the sum is %s."):format(
         wrong.node, format.whole(wrong.value), format.seconds(wrong.time),
         format.count(#history - #rest, "add"), acceptable_text(exact.acceptable))

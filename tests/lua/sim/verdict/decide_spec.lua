@@ -79,6 +79,7 @@ describe("two findings", function()
     assert.is_false(finding.are_alike(crash, at("exited", "a.go:2", { summary = "index 3" })))
     assert.is_false(finding.are_alike(crash, at("endless loop", "a.go:1")))
     assert.is_true(finding.are_alike(at("history"), at("defect", "workload")))
+    assert.is_true(finding.are_alike(at("history"), at("defect", "refused adds")))
     assert.is_false(finding.are_alike(at("history", nil, { symptoms = { "G0" } }),
       at("history", nil, { symptoms = { "G1a" } })))
   end)
