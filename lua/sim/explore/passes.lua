@@ -25,7 +25,8 @@ local SINGLES_BUDGET = 2 -- times that of the other steps
 
 -- Options that a run may not need, the least harmless first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
-  "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up" }
+  "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up",
+  "fast-start" }
 
 ---@param trials sim.Trials
 ---@return integer

@@ -6,6 +6,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local logs = require "sim.show.story.logs"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local repetition = require "sim.run.repetition"
@@ -81,14 +82,14 @@ local function passing_run(trials)
   local run = variant and machine.wait(0) and runner.run(scenario.describe(variant), keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted and not trials:shows_bug(run) then
-    return { run = run, condition = condition }
+    return { run = run, condition = condition, log = run.opts.engine.server and logs.read(run) }
   end
 end
 
 -- Runs the best scenario once more, to see its messages. Without time for that, the story has none.
 -- Also returns where two runs of it part, if it does not repeat.
 local function story_of(trials)
-  local passing = not trials.run.opts.engine.server and passing_run(trials) or nil
+  local passing = passing_run(trials)
   local run = machine.wait(0) and runner.run(trials.run.opts, keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted then

@@ -107,6 +107,9 @@ function Run:invoke(worker, f, value, final)
     worker.client:close()
     worker.client, worker.is_spent = self.cluster:client(), false
   end
+  if self.client_of then
+    self.client_of[op] = worker.client.id
+  end
   local function ask(body, answer)
     worker.client:request(worker.node, body, self.timeout, answer)
   end
@@ -328,6 +331,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     policy = policy.choose(name, opts.engine.server ~= nil),
     history = {}, faults = {}, problems = json.array({}), warnings = told,
     start_us = world:now_us(), workers = {}, events = 0, busy = 0,
+    client_of = cluster.servers and {},
     timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
   }, Run)
   laboratory.start(run)

@@ -62,6 +62,7 @@
 ---@field observe fun(op: sim.Operation)? gets each operation when it has ended
 ---@field when_free fun(worker: table) gets its worker after that
 ---@field timeout number seconds that they wait for a reply
+---@field client_of table<sim.Operation, string> only with servers: the client of each operation
 ---@field history sim.Operation[]
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> see sim.nemesis

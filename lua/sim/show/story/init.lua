@@ -12,7 +12,7 @@ local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
 local recovery = require "sim.run.recovery"
-local server_logs = require "sim.show.story.server_logs"
+local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
@@ -28,6 +28,7 @@ local witness = require "sim.diagnosis.witness"
 --- Nearly the same run, in which the rule holds.
 ---@class sim.Passing
 ---@field run sim.Run with a journal
+---@field log sim.LogLine[]? of servers
 ---@field condition string how it differs, such as "Without the partition at 1.000 s"
 
 --- The operations that prove a failure.
@@ -308,23 +309,6 @@ local function anchors_of(run, operations)
   return anchors
 end
 
--- Tells the connections, requests and logs of real servers, until the evidence was complete.
----@param run sim.Run
----@param journals {all: sim.Journal, condensed: sim.Journal}
----@param operations sim.Operation[] that have to do with the evidence
----@param is_open boolean
----@param add sim.Add
-local function tell_of_servers(run, journals, operations, is_open, add)
-  local problem, last = problem_of(run), operations[#operations]
-  local end_us = problem and problem.time // 1000
-    or not run.rules.final and last and last.complete_us or run.duration_us
-  sockets.tell_connections(journals.all, end_us, add)
-  for _, op in ipairs(last_of(operations, 2)) do
-    sockets.tell_requests(journals.condensed, op, add)
-  end
-  server_logs.tell(is_open and logs.read(run) or {}, end_us, add)
-end
-
 ---@param run sim.Run
 ---@param teller sim.MessageTeller
 ---@param anchors sim.Anchor[]
@@ -376,8 +360,9 @@ function story.tell(run, is_open, passing)
   end
   local segments = run.opts.engine.server and read
   read = segments and sockets.condense(segments) or read
+  local compared = not segments and passing or nil -- of servers, only the logs are compared
   local teller = messages_of.new(read, add,
-    passing and difference.find(read, journal.read(passing.run)))
+    compared and difference.find(read, journal.read(compared.run)))
   local told = { journal = read,
     between_servers = lists.filter(read.messages, function(m) return not m.is_clients end) }
   for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
@@ -390,11 +375,15 @@ function story.tell(run, is_open, passing)
       faults.get(window.fault).adversary)
   end
   tell_recovery(run, add)
-  tell_messages(run, teller, anchors_of(run, operations), proof, passing)
+  if not run.opts.roles then -- or else their requests say more
+    tell_messages(run, teller, anchors_of(run, operations), proof, compared)
+  end
   tell_claims(run, is_open and run.world:facts("claim") or {}, add)
   tell_end(run, evidence, proof.end_us or run.duration_us, add)
   if segments then
-    tell_of_servers(run, { all = segments, condensed = read }, operations, is_open, add)
+    servers.tell({ run = run, is_open = is_open, segments = segments, condensed = read,
+      operations = operations, passing = passing,
+      end_us = problem and problem.time // 1000 or proof.end_us or run.duration_us }, add)
   else
     logs.tell(is_open and logs.read(run) or {}, events, add)
   end

@@ -1,5 +1,5 @@
 --- The lines of real servers' logs that belong to a story. They log far more than a script does, so
---- this picks by the words in which servers report roles and trouble.
+--- this prefers lines that the passing run lacks, and words that report errors or a new leader.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -7,6 +7,7 @@ local lists = require "sim.base.lists"
 local server_logs = {}
 
 local MAX_LINES, COLUMNS = 8, 140
+local NEW_WEIGHT = 2 -- of a line that the passing run lacks
 local BURST_US, MAX_OF_BURST = 20000, 2 -- lines of one node at nearly one time
 
 -- Patterns, each with its weight.
@@ -14,8 +15,8 @@ local TELLING = {
   { "became", 3 }, { "elected", 3 }, { "switch", 3 }, { "promot", 3 }, { "convert", 3 },
   { "stepp", 3 }, { "truncat", 3 }, { "corrupt", 3 }, { "panic", 3 }, { "fatal", 3 },
   { "flush", 2 }, { "leader", 2 }, { "failover", 1 }, { "master", 1 }, { "primary", 1 },
-  { "down", 1 }, { "fail", 1 }, { "suspect", 1 }, { "dead", 1 }, { "lost", 1 }, { "error", 1 },
-  { "loaded", 1 }, { "recover", 1 },
+  { "down", 1 }, { "fail", 1 }, { "suspect", 1 }, { "dead", 1 }, { "lost", 1 }, { "error", 3 },
+  { "loaded", 1 }, { "recover", 1 }, { "exception", 3 }, { "timed? ?out", 2 }, { "retry", 2 },
 }
 
 -- A line without the time at its beginning, which the story has already.
@@ -31,24 +32,45 @@ end
 local function weight_of(text)
   local weight, lower = 0, text:lower()
   for _, entry in ipairs(TELLING) do
-    weight = weight + (lower:find(entry[1], 1, true) and entry[2] or 0)
+    weight = weight + (lower:find(entry[1]) and entry[2] or 0)
   end
   return weight
+end
+
+---@param line sim.LogLine
+---@return string
+local function pattern_of(line)
+  return (without_time(line.text):gsub("%x*%d%x*", "0"))
+end
+
+---@param passing sim.LogLine[]
+---@return table<string, true>
+local function patterns_of(passing)
+  local patterns = {}
+  for _, line in ipairs(passing) do
+    patterns[pattern_of(line)] = true
+  end
+  return patterns
 end
 
 -- Of lines that differ only in their numbers, the first; the most telling ones come first.
 ---@param lines sim.LogLine[]
 ---@param to_us number
+---@param is_usual table<string, true> by pattern: the passing run has it too
 ---@return table[]
-local function ranked(lines, to_us)
+local function ranked(lines, to_us, is_usual)
   local list, is_known = {}, {}
   for _, line in ipairs(lines) do
-    local text = line.time_us >= 0 and line.time_us <= to_us and without_time(line.text)
-    local pattern = text and text:gsub("%x*%d%x*", "0")
-    if text and pattern and not is_known[pattern] then
+    local is_frame = line.text:find("^%s+at ") or line.text:find('^%s+File "') -- of a stack trace
+    local pattern = line.time_us >= 0 and line.time_us <= to_us and pattern_of(line)
+    if pattern and not is_known[pattern] and not is_frame then
+      local text = without_time(line.text)
+      local weight = weight_of(text) + (is_usual[pattern] and 0 or NEW_WEIGHT)
       is_known[pattern] = true
-      table.insert(list, { node = line.node, time_us = line.time_us, text = text, place = #list,
-        weight = weight_of(text) })
+      if weight > 0 then
+        table.insert(list,
+          { node = line.node, time_us = line.time_us, text = text, place = #list, weight = weight })
+      end
     end
   end
   table.sort(list, function(a, b)
@@ -61,9 +83,10 @@ end
 ---@param lines sim.LogLine[]
 ---@param to_us number
 ---@param add sim.Add
-function server_logs.tell(lines, to_us, add)
+---@param passing sim.LogLine[]? those of nearly the same run, which passes
+function server_logs.tell(lines, to_us, add, passing)
   local chosen = {}
-  for _, line in ipairs(ranked(lines, to_us)) do
+  for _, line in ipairs(ranked(lines, to_us, patterns_of(passing or {}))) do
     local burst = lists.filter(chosen, function(other)
       return other.node == line.node and math.abs(other.time_us - line.time_us) < BURST_US
     end)

@@ -1,0 +1,86 @@
+--- What real servers add to a story: roles, connections, requests, restarts, the errors that
+--- clients have swallowed, and lines of the logs.
+
+local lists = require "sim.base.lists"
+local logs = require "sim.show.story.logs"
+local requests = require "sim.show.story.requests"
+local roles = require "sim.server.roles"
+local server_logs = require "sim.show.story.server_logs"
+local sockets = require "sim.show.story.sockets"
+
+---@class sim.ServerStory
+---@field run sim.Run
+---@field is_open boolean its world
+---@field segments sim.Journal all of them
+---@field condensed sim.Journal
+---@field operations sim.Operation[] that have to do with the evidence
+---@field end_us number when that was complete
+---@field passing sim.Passing?
+
+local servers = {}
+
+local DETAILED = 2 -- operations whose requests are told
+local MAX_RESTARTS, MAX_SWALLOWED = 3, 4
+
+---@param story sim.ServerStory
+---@param exchanges sim.Exchange[]
+---@param add sim.Add
+local function tell_clients(story, exchanges, add)
+  local host, operations = story.run.cluster.servers.client_host, story.operations
+  for i = math.max(1, #operations - DETAILED + 1), #operations do
+    local op = operations[i]
+    local sender = host and { id = host, name = "the client program" }
+      or { id = story.run.client_of[op], name = "the client of that " .. op.f }
+    requests.tell_of_client(exchanges, op, sender, add)
+  end
+end
+
+---@param story sim.ServerStory
+---@param add sim.Add
+local function tell_swallowed(story, add)
+  local run = story.run
+  local found = lists.filter(run.cluster.servers.swallowed, function(swallowed)
+    return lists.find(story.operations, function(op)
+      return op.node == swallowed.node and op.complete_us == swallowed.time_us - run.start_us
+    end)
+  end)
+  for i = math.max(1, #found - MAX_SWALLOWED + 1), #found do
+    add(found[i].time_us - run.start_us, "message",
+      ("the client swallows an error, and reports the %s as ok: %s"):format(found[i].type,
+        found[i].text), found[i].node)
+  end
+end
+
+---@param run sim.Run
+---@param add sim.Add
+local function tell_restarts(run, add)
+  for _, id in ipairs(run.opts.nodes) do
+    local notes = lists.filter(run.world:notes(id, "restart"), function(note)
+      return note.time_us >= run.start_us
+    end)
+    for i = #notes, math.max(1, #notes - MAX_RESTARTS + 1), -1 do
+      add(notes[i].time_us - run.start_us, "message", ("a program of %s %s, and starts again")
+        :format(roles.label(run.opts.roles, id), notes[i].text), id)
+    end
+  end
+end
+
+---@param story sim.ServerStory
+---@param add sim.Add
+function servers.tell(story, add)
+  local run, exchanges = story.run, requests.read(story.condensed)
+  sockets.tell_connections(story.segments, story.end_us, add)
+  tell_clients(story, exchanges, add)
+  if run.opts.roles then
+    add(0, "mix", table.concat(roles.describe(run.opts.roles), "; "))
+    requests.tell_between_roles(exchanges,
+      { roles = run.opts.roles, operations = story.operations, end_us = story.end_us }, add)
+  end
+  tell_swallowed(story, add)
+  if story.is_open then
+    tell_restarts(run, add)
+    server_logs.tell(logs.read(run), story.end_us, add, story.passing and story.passing.log)
+  end
+end
+
+return servers
