@@ -3,9 +3,8 @@
 
 #include "supervisor/files/unix_sockets.h"
 #include "supervisor/net/datagrams.h"
-#include "supervisor/net/options.h"
+#include "supervisor/net/option_calls.h"
 #include "supervisor/net/socket_calls.h"
-#include "supervisor/net/tcp.h"
 #include "supervisor/net/tcp_calls.h"
 
 #include <errno.h>
@@ -102,7 +101,7 @@ long call_getsockopt(struct thread *t)
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
   if (s != NULL)
-    return options_get(t, &r, s, d.copy);
+    return option_calls_get(t, &r, s, d.copy);
   if (r.level == SOL_SOCKET && r.name == SO_PEERCRED)
     return unix_peer_credentials(t, &d, r.value);
   return CALL_KERNEL;
@@ -113,9 +112,5 @@ long call_setsockopt(struct thread *t)
   const struct option_request r = {(int)t->args[1], (int)t->args[2], given(t->args + 3)};
   struct descriptor d;
   struct sock *s = find(t, 0, &d);
-  if (s == NULL)
-    return CALL_KERNEL;
-  const long result = options_set(t, &r, s);
-  tcp_keep_alive(s);
-  return result;
+  return s != NULL ? option_calls_set(t, &r, s, d.copy) : CALL_KERNEL;
 }

@@ -3,9 +3,7 @@
 
 #include "supervisor/files/files.h"
 #include "supervisor/files/unix_sockets.h"
-#include "supervisor/net/datagrams.h"
 #include "supervisor/net/socket_calls.h"
-#include "supervisor/net/tcp_calls.h"
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
@@ -25,7 +23,7 @@ long dispatch_read(struct thread *t, const struct transfer *x)
   struct sock *s = socket_calls_find(t, &d);
   if (s == NULL)
     return io_read(t, x, &d);
-  return s->type == SOCK_IS_TCP ? tcp_calls_read(t, x, &d, s) : datagrams_receive(t, x, s, d.copy);
+  return socket_calls_receive(t, x, &d, s);
 }
 
 long dispatch_write(struct thread *t, const struct transfer *x)
@@ -38,7 +36,7 @@ long dispatch_write(struct thread *t, const struct transfer *x)
   struct sock *s = socket_calls_find(t, &d);
   if (s == NULL)
     return S_ISSOCK(d.file.st_mode) ? unix_send(t, x, &d) : io_write(t, x, &d);
-  return s->type == SOCK_IS_TCP ? tcp_calls_write(t, x, &d, s) : datagrams_send(t, x, s, d.copy);
+  return socket_calls_send(t, x, &d, s);
 }
 
 /* --- batches ------------------------------------------------------------ */
@@ -95,7 +93,7 @@ long dispatch_transfers(struct thread *t, transfer_decoder *decode, transfer_han
 static long prepare_side(struct thread *t, const struct descriptor *d, int is_target)
 {
   struct sock *s = socket_calls_find(t, d);
-  return s != NULL ? socket_calls_prepare_copy(s, is_target) : 0;
+  return s != NULL ? socket_calls_prepare_copy(t, s, d->copy, is_target) : 0;
 }
 
 long call_copy(struct thread *t)

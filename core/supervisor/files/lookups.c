@@ -1,6 +1,7 @@
 /* Calls that open files or look at them. Most need no help from the kernel in the program. */
 #include "supervisor/files/files.h"
 
+#include "supervisor/files/inodes.h"
 #include "supervisor/files/proc.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/scheduler/descriptors.h"
@@ -172,6 +173,8 @@ static void settle(struct stat *file, int is_special)
     file->st_dev = own->original_device;
     file->st_ino = own->original_inode;
   }
+  if (own == NULL && (S_ISSOCK(file->st_mode) || S_ISFIFO(file->st_mode)))
+    file->st_ino = inodes_translate(file->st_ino);
   if (own != NULL && node.is_server) {
     file->st_uid = node_user();
     file->st_gid = node_group();

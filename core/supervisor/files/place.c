@@ -1,5 +1,6 @@
 #include "supervisor/files/place.h"
 
+#include "supervisor/files/inodes.h"
 #include "supervisor/files/proc.h"
 #include "supervisor/files/reopen.h"
 #include "supervisor/tracee/notes.h"
@@ -137,8 +138,10 @@ long place_read_link(const struct thread *t, const struct place *p, char to[PATH
   if (length < 0)
     return -errno;
   to[length] = '\0';
-  if (is_in_proc)
+  if (is_in_proc) {
     proc_hide_ids(to);
+    inodes_translate_link(to, PATH_MAX);
+  }
   return (long)strlen(to);
 }
 

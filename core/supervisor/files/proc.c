@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -158,6 +159,33 @@ static void write_uuid(int fd, const struct thread *t)
                 (unsigned)(0x8000 | low >> 50), low & ((UINT64_C(1) << 48) - 1));
 }
 
+/* --- the files of the network ------------------------------------------- */
+
+#define SOCKET_COLUMNS \
+  "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout " \
+  "inode"
+
+static void (*list_sockets)(int fd, int protocol);
+
+void proc_on_sockets(void (*list)(int fd, int protocol))
+{
+  list_sockets = list;
+}
+
+static void write_tcp(int fd, const struct thread *t)
+{
+  (void)t;
+  (void)dprintf(fd, SOCKET_COLUMNS "\n");
+  list_sockets(fd, IPPROTO_TCP);
+}
+
+static void write_udp(int fd, const struct thread *t)
+{
+  (void)t;
+  (void)dprintf(fd, SOCKET_COLUMNS " ref pointer drops\n");
+  list_sockets(fd, IPPROTO_UDP);
+}
+
 /* --- what is shown ------------------------------------------------------ */
 
 /* With neither `write` nor `text`, it is the real file, and all below it. */
@@ -180,6 +208,8 @@ static const struct shown of_process[] = {
   {.path = "/loginuid"},
   {.path = "/maps"},
   {.path = "/root"},
+  {"/net/tcp", write_tcp, NULL},
+  {"/net/udp", write_udp, NULL},
   {"/stat", write_stat, NULL},
   {"/statm", write_statm, NULL},
   {"/status", write_status, NULL},
@@ -190,6 +220,7 @@ static const struct shown of_process[] = {
 
 static const struct shown of_machine[] = {
   {.path = "/proc/mounts"},
+  {.path = "/proc/net"},
   {.path = "/proc/version"},
   {.path = "/proc/sys/kernel/hostname"},
   {.path = "/proc/sys/kernel/osrelease"},
@@ -201,6 +232,8 @@ static const struct shown of_machine[] = {
   {"/proc/loadavg", NULL, "0.00 0.00 0.00 1/1 1\n"},
   {"/proc/sys/kernel/random/uuid", write_uuid, NULL},
   {"/proc/sys/kernel/random/boot_id", NULL, "68656172-7361-4900-8000-000000000000\n"},
+  {"/proc/sys/net/core/somaxconn", NULL, "4096\n"},
+  {"/proc/sys/net/ipv4/ip_local_port_range", NULL, "32768\t60999\n"},
   {"/sys/devices/system/cpu/online", write_processors, NULL},
   {"/sys/devices/system/cpu/possible", write_processors, NULL},
   {"/sys/devices/system/cpu/present", write_processors, NULL},
@@ -253,6 +286,8 @@ int proc_is_hidden(const struct thread *t, const char *path)
     return 0;
   const struct proc_path p = proc_split(t, path);
   const char *name = p.owner != NULL ? p.rest : path;
+  if (!node.is_server && strstr(name, "/net") != NULL)
+    return 1;
   for (const struct shown *s = p.owner != NULL ? of_process : of_machine; s->path != NULL; s++)
     if (tree_is_within(name, s->path) || tree_below(s->path, name) != NULL)
       return 0;
@@ -267,7 +302,7 @@ int proc_refuse(const struct thread *t, const char *path)
   const struct proc_path p = proc_split(t, path);
   int is_needed = p.owner != NULL;
   for (size_t i = 0; i < COUNT(optional); i++)
-    is_needed = is_needed && strcmp(p.rest, optional[i]) != 0;
+    is_needed = is_needed && !tree_is_within(p.rest, optional[i]);
   if (is_needed)
     (void)snprintf(real, sizeof real, "/proc/self%s", p.rest);
   if (is_needed && access(real, F_OK) == 0)

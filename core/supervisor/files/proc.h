@@ -35,4 +35,7 @@ int proc_read_link(const struct thread *t, const char *path, char to[PATH_MAX]);
 /* Returns a descriptor of ours with the text of a file that is made up, or -1 for any other. */
 int proc_make_up(const struct thread *t, const char *path);
 
+/* Sets the function that writes the rows of /proc/net/tcp and /proc/net/udp. */
+void proc_on_sockets(void (*list)(int fd, int protocol));
+
 #endif

@@ -3,6 +3,7 @@
 #include "supervisor/calls/calls.h"
 #include "supervisor/dispatch/dispatch.h"
 #include "supervisor/files/files.h"
+#include "supervisor/files/inodes.h"
 #include "supervisor/files/unix_sockets.h"
 #include "supervisor/net/interfaces.h"
 #include "supervisor/tracee/new_calls.h"
@@ -325,6 +326,7 @@ void calls_restart(void)
   timers_reset();
   signal_fds_reset();
   unix_reset();
+  inodes_reset();
 }
 
 long call_try(struct thread *t)

@@ -5,6 +5,8 @@
 #include "supervisor/net/sock.h"
 #include "supervisor/requests/region.h"
 
+#include <netinet/in.h>
+
 struct address {
   uint32_t ip;
   int port; /* for netlink, the socket's number */
@@ -12,6 +14,11 @@ struct address {
 
 /* Reads a struct sockaddr_in. Returns 0, or -errno. */
 int addresses_read(const struct thread *t, struct region from, struct address *a);
+
+/* Whether an address has AF_UNSPEC, with which connect ends a connection. */
+int addresses_is_unspecified(const struct thread *t, struct region from);
+
+struct sockaddr_in addresses_encode(struct address a);
 
 /* Checks that a socket can send to an address, in which 0 becomes the node itself. Returns 0, or
  * -errno after a warning. */

@@ -44,13 +44,13 @@ void connection_refuse(const struct segment *g)
 
 void connection_end(struct sock *s, int error)
 {
-  if (s->state == SOCK_HALF_OPEN)
+  if (s->ticket == 0)
     s->listener = NULL;
   if (!s->is_closed)
     shortcuts_forget_reads(); /* only we know its error */
   s->state = SOCK_DEAD;
   s->error = error;
-  s->retry_at = s->ack_at = s->probe_at = s->expires_at = NEVER;
+  s->retry_at = s->ack_at = s->probe_at = s->expires_at = s->deferred_until = NEVER;
   bytes_free(&s->out.bytes);
   segment_clear(&s->queue);
   if (s->is_closed)

@@ -15,4 +15,7 @@ long datagrams_receive(struct thread *t, const struct transfer *x, struct sock *
 
 long datagrams_connect(const struct thread *t, struct sock *s, struct region address);
 
+/* Sends the datagram that UDP_CORK or MSG_MORE has held back, if any. */
+void datagrams_flush(struct sock *s);
+
 #endif

@@ -2,13 +2,12 @@
 
 #include "supervisor/net/connection.h"
 #include "supervisor/net/hosts.h"
+#include "supervisor/net/options.h"
 #include "supervisor/net/outflow.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/net/ports.h"
 
 #include <errno.h>
-
-enum { MAX_RETRIES = 6 };
 
 static void send_step(struct sock *s)
 {
@@ -73,26 +72,34 @@ void handshake_take_syn(const struct segment *g)
     handshake_finish(s, g);
 }
 
-void handshake_finish(struct sock *s, const struct segment *g)
+void handshake_offer(struct sock *s)
 {
   static int64_t tickets;
+  s->deferred_until = NEVER;
+  s->ticket = ++tickets;
+  pair_set_readable(s->listener);
+}
+
+void handshake_finish(struct sock *s, const struct segment *g)
+{
+  const int defer_s = options_value(s, OPTION_DEFER_ACCEPT_S);
   if (s->retries == 0)
     outflow_note_round_trip(s, node.clock->now - s->out.timed_at);
   s->state = SOCK_OPEN;
   s->peer_id = g->src_id;
   s->heard_at = node.clock->now;
   s->retry_at = NEVER;
-  if (s->is_passive) {
-    s->ticket = ++tickets;
-    pair_set_readable(s->listener);
-  } else {
+  if (!s->is_passive)
     pair_allow_writes(s);
-  }
+  else if (defer_s > 0)
+    s->deferred_until = node.clock->now + defer_s * SECOND;
+  else
+    handshake_offer(s);
 }
 
 void handshake_retry(struct sock *s)
 {
-  if (s->retries == MAX_RETRIES) {
+  if (s->retries >= options_value(s, OPTION_SYN_RETRIES)) {
     connection_end(s, ETIMEDOUT);
     return;
   }

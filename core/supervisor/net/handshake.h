@@ -13,6 +13,9 @@ void handshake_take_syn(const struct segment *g);
 /* Opens a connection whose peer has answered with this segment. */
 void handshake_finish(struct sock *s, const struct segment *g);
 
+/* Lets the listener accept an open connection. */
+void handshake_offer(struct sock *s);
+
 /* Call it at s->retry_at. It sends again, or gives up. */
 void handshake_retry(struct sock *s);
 

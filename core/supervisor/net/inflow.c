@@ -2,9 +2,12 @@
 
 #include "supervisor/net/connection.h"
 #include "supervisor/net/hosts.h"
+#include "supervisor/net/options.h"
 #include "supervisor/net/pair.h"
 
+#include <linux/sockios.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #define ACK_DELAY (40 * MS) /* in which an answer may take the acknowledgement along */
@@ -64,18 +67,21 @@ void inflow_take(struct sock *s, const struct segment *g)
   inflow_deliver(s);
 }
 
+/* A Unix socket is readable with any byte. So we keep those back that are fewer than SO_RCVLOWAT. */
+static int is_below_low_water(const struct sock *s)
+{
+  int in_pair = 0;
+  return s->in.bytes.length < (size_t)options_value(s, OPTION_LOW_WATER) && !s->has_reader &&
+         inflow_expects_more(s) && ioctl(s->ours, SIOCOUTQ, &in_pair) == 0 && in_pair == 0;
+}
+
 void inflow_deliver(struct sock *s)
 {
   struct inflow *in = &s->in;
   if (s->ours < 0)
     return;
-  const ssize_t n = in->bytes.length > 0
-                      ? send(s->ours, in->bytes.data, in->bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL)
-                      : 0;
-  if (n > 0) {
-    bytes_consume(&in->bytes, (size_t)n);
-    node.must_poll = 1;
-  }
+  if (in->bytes.length > 0 && !is_below_low_water(s))
+    pair_fill(s);
   if (s->state == SOCK_OPEN && connection_limit(s) - in->told_limit >= CONNECTION_WINDOW / 2)
     plan_ack(s, 1);
   if (in->bytes.length > 0)
@@ -84,6 +90,26 @@ void inflow_deliver(struct sock *s)
     pair_close(s);
   } else if (in->has_fin && !in->is_fin_told) {
     (void)shutdown(s->ours, s->is_write_shut ? SHUT_RDWR : SHUT_WR);
-    in->is_fin_told = node.must_poll = 1;
+    in->is_fin_told = 1;
+    pair_note_change(s);
   }
+}
+
+int inflow_expects_more(const struct sock *s)
+{
+  return s->state == SOCK_OPEN && !s->in.has_fin && !s->is_read_shut;
+}
+
+int inflow_unread(const struct sock *s, int copy)
+{
+  int count = 0;
+  (void)ioctl(copy, FIONREAD, &count);
+  return count + (int)s->in.bytes.length;
+}
+
+void inflow_apply_low_water(struct sock *s, int copy)
+{
+  if (inflow_expects_more(s) && inflow_unread(s, copy) < options_value(s, OPTION_LOW_WATER))
+    pair_take_back(s, copy);
+  inflow_deliver(s);
 }

@@ -11,4 +11,13 @@ void inflow_take(struct sock *s, const struct segment *g);
 /* Moves what has arrived into the pair, as far as there is room. */
 void inflow_deliver(struct sock *s);
 
+/* Whether more bytes may arrive for the program. */
+int inflow_expects_more(const struct sock *s);
+
+/* The bytes that the program could read now. */
+int inflow_unread(const struct sock *s, int copy);
+
+/* Leaves the pair readable only if it has SO_RCVLOWAT bytes. Call it after a read. */
+void inflow_apply_low_water(struct sock *s, int copy);
+
 #endif

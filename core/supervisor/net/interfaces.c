@@ -14,7 +14,7 @@
 #include <sys/ioctl.h>
 #include <sys/utsname.h>
 
-enum { INTERFACES = 2, PREFIX_BITS = 16, HARDWARE_BYTES = 6 };
+enum { PREFIX_BITS = 16, HARDWARE_BYTES = 6 };
 
 struct interface {
   const char *name;
@@ -34,6 +34,21 @@ static struct interface interface_at(int index)
       {0}};
   return (struct interface){"eth0", 2,         IFF_UP | IFF_RUNNING,        ARPHRD_ETHER,
                             1500,   htonl(ip), {2, 0, 0, 0, 0, (uint8_t)ip}};
+}
+
+const char *interfaces_name(int index)
+{
+  return index >= 1 && index <= INTERFACES ? interface_at(index).name : "";
+}
+
+int interfaces_index_of(uint32_t ip)
+{
+  return hosts_is_loopback(ip) ? INTERFACE_LOOPBACK : INTERFACE_ETHERNET;
+}
+
+int interfaces_mtu_to(uint32_t ip)
+{
+  return hosts_is_own(ip) ? UINT16_MAX : interface_at(INTERFACE_ETHERNET).mtu;
 }
 
 /* --- netlink ------------------------------------------------------------ */

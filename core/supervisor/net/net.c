@@ -1,17 +1,27 @@
 #include "supervisor/net/net.h"
 
+#include "supervisor/files/proc.h"
 #include "supervisor/net/connection.h"
 #include "supervisor/net/datagrams.h"
 #include "supervisor/net/hosts.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/net/ports.h"
+#include "supervisor/net/status.h"
 #include "supervisor/net/tcp.h"
 #include "supervisor/scheduler/schedule.h"
 
+#include <netinet/in.h>
 #include <stdlib.h>
+
+static void list_sockets(int fd, int protocol)
+{
+  net_pump(); /* the program may have closed some */
+  status_write_rows(fd, protocol == IPPROTO_TCP ? SOCK_IS_TCP : SOCK_IS_UDP);
+}
 
 void net_reset(int is_new_run)
 {
+  proc_on_sockets(list_sockets);
   sock_reset(is_new_run);
   segment_clear(segment_looped());
   if (is_new_run) {

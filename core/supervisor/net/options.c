@@ -1,154 +1,253 @@
 #include "supervisor/net/options.h"
 
-#include "supervisor/calls/calls.h"
-#include "supervisor/net/pair.h"
 #include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <limits.h>
-#include <linux/netlink.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <netinet/udp.h>
 #include <sys/socket.h>
 
-enum { FLAG = -1, BUFFER = -2 }; /* in place of a max */
-enum { MIN_BUFFER_BYTES = 4608, MAX_BUFFER_BYTES = 212992 };
+enum { MAX_BUFFER_BYTES = 212992 };
 
-static const struct known {
-  int level, name;
-  int preset, min, max;
-} known[] = {
-  [OPTION_REUSE_ADDRESS] = {SOL_SOCKET, SO_REUSEADDR, 0, 0, FLAG},
-  [OPTION_REUSE_PORT] = {SOL_SOCKET, SO_REUSEPORT, 0, 0, FLAG},
-  [OPTION_KEEP_ALIVE] = {SOL_SOCKET, SO_KEEPALIVE, 0, 0, FLAG},
-  [OPTION_KEEP_IDLE_S] = {IPPROTO_TCP, TCP_KEEPIDLE, 7200, 1, 32767},
-  [OPTION_KEEP_INTERVAL_S] = {IPPROTO_TCP, TCP_KEEPINTVL, 75, 1, 32767},
-  [OPTION_KEEP_COUNT] = {IPPROTO_TCP, TCP_KEEPCNT, 9, 1, 127},
-  [OPTION_USER_TIMEOUT_MS] = {IPPROTO_TCP, TCP_USER_TIMEOUT, 0, 0, INT_MAX},
-  [OPTION_LINGERS] = {SOL_SOCKET, SO_LINGER, 0, 0, FLAG},
-  [OPTION_LINGER_S] = {-1, -1, 0, 0, INT_MAX}, /* the second half of SO_LINGER */
-  {SOL_SOCKET, SO_SNDBUF, MAX_BUFFER_BYTES, 0, BUFFER},
-  {SOL_SOCKET, SO_RCVBUF, MAX_BUFFER_BYTES, 0, BUFFER},
-  {SOL_SOCKET, SO_BROADCAST, 0, 0, FLAG},
-  {SOL_SOCKET, SO_OOBINLINE, 0, 0, FLAG},
-  {SOL_SOCKET, SO_PRIORITY, 0, 0, INT_MAX},
-  {IPPROTO_TCP, TCP_NODELAY, 0, 0, FLAG},
-  {IPPROTO_TCP, TCP_CORK, 0, 0, FLAG},
-  {IPPROTO_TCP, TCP_QUICKACK, 1, 0, FLAG},
-  {IPPROTO_TCP, TCP_DEFER_ACCEPT, 0, 0, INT_MAX},
-  {IPPROTO_TCP, TCP_FASTOPEN, 0, 0, INT_MAX},
-  {IPPROTO_TCP, TCP_NOTSENT_LOWAT, 0, 0, INT_MAX},
-  {IPPROTO_TCP, TCP_MAXSEG, 536, 0, 32767},
-  {IPPROTO_IP, IP_TOS, 0, INT_MIN, INT_MAX},
-  {IPPROTO_IP, IP_TTL, 64, 1, 255},
-  {IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_WANT, 0, IP_PMTUDISC_OMIT},
-  {IPPROTO_IP, IP_MULTICAST_ALL, 1, 0, FLAG},
-  {IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 0, 0, FLAG},
-  {IPPROTO_IP, IP_RECVERR, 0, 0, FLAG},
+#define SOCKET(name) #name, SOL_SOCKET, name
+#define IP(name) #name, SOL_IP, name
+#define TCP(name) #name, SOL_TCP, name
+#define UDP(name) #name, SOL_UDP, name
+
+#define FLAG .rule = RULE_FLAG
+#define FLAG_ON .rule = RULE_FLAG, .preset = 1
+#define NUMBER(preset, min, max) RULE_NUMBER, preset, min, max
+#define CLAMPED(preset, min, max) RULE_CLAMPED, preset, min, max
+#define HOPS(preset, min) RULE_HOPS, preset, min, 255
+#define BUFFER(min) RULE_BUFFER, MAX_BUFFER_BYTES, min, MAX_BUFFER_BYTES
+#define CONSTANT(value) .rule = RULE_CONSTANT, .preset = (value)
+#define ONLY(value) .rule = RULE_PRESET, .preset = (value)
+#define REFUSED .rule = RULE_REFUSED
+#define FAILS(error) .rule = RULE_FAILS, .preset = (error)
+
+/* A row has a number where older C libraries lack the name. */
+const struct option_row option_rows[] = {
+  [OPTION_REUSE_ADDRESS] = {SOCKET(SO_REUSEADDR), FLAG},
+  [OPTION_REUSE_PORT] = {SOCKET(SO_REUSEPORT), FLAG},
+  [OPTION_KEEP_ALIVE] = {SOCKET(SO_KEEPALIVE), FLAG},
+  [OPTION_SEND_BUFFER] = {SOCKET(SO_SNDBUF), BUFFER(4608)},
+  [OPTION_RECEIVE_BUFFER] = {SOCKET(SO_RCVBUF), BUFFER(2304)},
+  [OPTION_LOW_WATER] = {SOCKET(SO_RCVLOWAT), CLAMPED(1, 1, 64 << 10)},
+  [OPTION_INTERFACE] = {SOCKET(SO_BINDTOIFINDEX), NUMBER(0, 0, INT_MAX)},
+  [OPTION_TELLS_TIME_US] = {SOCKET(SO_TIMESTAMP), FLAG},
+  [OPTION_TELLS_TIME_NS] = {SOCKET(SO_TIMESTAMPNS), FLAG},
+  [OPTION_TELLS_DROPS] = {SOCKET(SO_RXQ_OVFL), FLAG},
+  [OPTION_ZERO_COPY] = {SOCKET(SO_ZEROCOPY), NUMBER(0, 0, 1)},
+  [OPTION_TOS] = {IP(IP_TOS), .rule = RULE_BYTE},
+  [OPTION_TTL] = {IP(IP_TTL), HOPS(OPTIONS_USUAL_TTL, 1)},
+  [OPTION_MTU_DISCOVER] = {IP(IP_MTU_DISCOVER), NUMBER(IP_PMTUDISC_WANT, 0, IP_PMTUDISC_OMIT)},
+  [OPTION_FREE_BIND] = {IP(IP_FREEBIND), FLAG},
+  [OPTION_BINDS_NO_PORT] = {IP(IP_BIND_ADDRESS_NO_PORT), FLAG},
+  [OPTION_TELLS_ERRORS] = {IP(IP_RECVERR), FLAG},
+  [OPTION_TELLS_INTERFACE] = {IP(IP_PKTINFO), FLAG},
+  [OPTION_TELLS_TTL] = {IP(IP_RECVTTL), FLAG},
+  [OPTION_TELLS_TOS] = {IP(IP_RECVTOS), FLAG},
+  [OPTION_TELLS_DESTINATION] = {IP(IP_RECVORIGDSTADDR), FLAG},
+  [OPTION_KEEP_IDLE_S] = {TCP(TCP_KEEPIDLE), NUMBER(7200, 1, 32767)},
+  [OPTION_KEEP_INTERVAL_S] = {TCP(TCP_KEEPINTVL), NUMBER(75, 1, 32767)},
+  [OPTION_KEEP_COUNT] = {TCP(TCP_KEEPCNT), NUMBER(9, 1, 127)},
+  [OPTION_USER_TIMEOUT_MS] = {TCP(TCP_USER_TIMEOUT), NUMBER(0, 0, INT_MAX)},
+  [OPTION_SYN_RETRIES] = {TCP(TCP_SYNCNT), NUMBER(6, 1, 127)},
+  [OPTION_ORPHAN_S] = {TCP(TCP_LINGER2), CLAMPED(60, -1, 120)},
+  [OPTION_DEFER_ACCEPT_S] = {TCP(TCP_DEFER_ACCEPT), .rule = RULE_BACK_OFF},
+  [OPTION_MAX_SEGMENT] = {TCP(TCP_MAXSEG), NUMBER(0, 0, 32767)},
+  [OPTION_TELLS_UNREAD] = {TCP(TCP_INQ), NUMBER(0, 0, 1)},
+  [OPTION_CORK] = {UDP(UDP_CORK), FLAG},
+  [OPTION_DATAGRAM_BYTES] = {UDP(UDP_SEGMENT), NUMBER(0, 0, 65535)},
+
+  /* These tune what we do not simulate, so they are only remembered. */
+  {SOCKET(SO_DEBUG), FLAG},
+  {SOCKET(SO_DONTROUTE), FLAG},
+  {SOCKET(SO_BROADCAST), FLAG},
+  {SOCKET(SO_OOBINLINE), FLAG},
+  {SOCKET(SO_NO_CHECK), FLAG},
+  {SOCKET(SO_PASSCRED), FLAG},
+  {SOCKET(SO_PASSSEC), FLAG},
+  {SOCKET(SO_WIFI_STATUS), FLAG},
+  {SOCKET(SO_NOFCS), FLAG},
+  {SOCKET(SO_LOCK_FILTER), FLAG},
+  {"SO_PREFER_BUSY_POLL", SOL_SOCKET, 69, FLAG},
+  {SOCKET(SO_BSDCOMPAT), CLAMPED(0, 0, 0)},
+  {SOCKET(SO_CNX_ADVICE), CLAMPED(0, 0, 0)},
+  {SOCKET(SO_PRIORITY), NUMBER(0, INT_MIN, INT_MAX)},
+  {SOCKET(SO_MARK), NUMBER(0, INT_MIN, INT_MAX)},
+  {SOCKET(SO_BUSY_POLL), NUMBER(0, 0, INT_MAX)},
+  {"SO_BUSY_POLL_BUDGET", SOL_SOCKET, 70, NUMBER(0, 0, INT_MAX)},
+  {SOCKET(SO_INCOMING_CPU), NUMBER(-1, INT_MIN, INT_MAX)},
+  {"SO_BUF_LOCK", SOL_SOCKET, 72, NUMBER(0, 0, 3)},
+  {"SO_TXREHASH", SOL_SOCKET, 74, NUMBER(1, -1, 1)},
+  {IP(IP_RECVOPTS), FLAG},
+  {IP(IP_RETOPTS), FLAG},
+  {IP(IP_PASSSEC), FLAG},
+  {IP(IP_CHECKSUM), FLAG},
+  {IP(IP_RECVFRAGSIZE), FLAG},
+  {"IP_RECVERR_RFC4884", SOL_IP, 26, FLAG},
+  {IP(IP_MULTICAST_ALL), FLAG_ON},
+  {IP(IP_MULTICAST_LOOP), FLAG_ON},
+  {IP(IP_MULTICAST_TTL), HOPS(1, 0)},
+  {IP(IP_MULTICAST_IF), NUMBER(0, INT_MIN, INT_MAX)},
+  {TCP(TCP_NODELAY), FLAG},
+  {TCP(TCP_CORK), FLAG},
+  {TCP(TCP_QUICKACK), FLAG_ON},
+  {TCP(TCP_WINDOW_CLAMP), NUMBER(0, 0, INT_MAX)},
+  {TCP(TCP_FASTOPEN), NUMBER(0, 0, INT_MAX)},
+  {TCP(TCP_NOTSENT_LOWAT), NUMBER(0, 0, INT_MAX)},
+  {TCP(TCP_FASTOPEN_CONNECT), NUMBER(0, 0, 1)},
+  {TCP(TCP_FASTOPEN_NO_COOKIE), NUMBER(0, 0, 1)},
+  {TCP(TCP_THIN_LINEAR_TIMEOUTS), NUMBER(0, 0, 1)},
+  {TCP(TCP_THIN_DUPACK), CLAMPED(0, 0, 0)},
+  {UDP(UDP_NO_CHECK6_TX), FLAG},
+  {UDP(UDP_NO_CHECK6_RX), FLAG},
+  {UDP(UDP_GRO), FLAG},
+
+  {SOCKET(SO_SNDLOWAT), CONSTANT(1)},
+  {SOCKET(SO_INCOMING_NAPI_ID), CONSTANT(0)},
+  {IP(IP_HDRINCL), CONSTANT(0)},
+  {IP(IP_NODEFRAG), CONSTANT(0)},
+
+  {SOCKET(SO_PEEK_OFF), ONLY(-1)},
+  {SOCKET(SO_MAX_PACING_RATE), ONLY(-1)},
+  {SOCKET(SO_SELECT_ERR_QUEUE), ONLY(0)},
+  {SOCKET(SO_TIMESTAMPING), ONLY(0)},
+  {SOCKET(SO_TIMESTAMP_NEW), ONLY(0)},
+  {SOCKET(SO_TIMESTAMPNS_NEW), ONLY(0)},
+  {SOCKET(SO_TIMESTAMPING_NEW), ONLY(0)},
+  {"SO_RCVMARK", SOL_SOCKET, 75, ONLY(0)},
+  {IP(IP_TRANSPARENT), ONLY(0)},
+  {IP(IP_MINTTL), ONLY(0)},
+  {IP(IP_UNICAST_IF), ONLY(0)},
+  {TCP(TCP_REPAIR), ONLY(0)},
+  {TCP(TCP_SAVE_SYN), ONLY(0)},
+  {TCP(TCP_TX_DELAY), ONLY(0)},
+  {UDP(UDP_ENCAP), ONLY(0)},
+  {SOCKET(SO_ATTACH_FILTER), REFUSED},
+  {SOCKET(SO_ATTACH_BPF), REFUSED},
+  {SOCKET(SO_ATTACH_REUSEPORT_CBPF), REFUSED},
+  {SOCKET(SO_ATTACH_REUSEPORT_EBPF), REFUSED},
+  {SOCKET(SO_BPF_EXTENSIONS), REFUSED},
+  {SOCKET(SO_TXTIME), REFUSED},
+  {IP(IP_OPTIONS), REFUSED},
+  {IP(IP_PKTOPTIONS), REFUSED},
+  {IP(IP_ADD_MEMBERSHIP), REFUSED},
+  {IP(IP_DROP_MEMBERSHIP), REFUSED},
+  {IP(IP_ADD_SOURCE_MEMBERSHIP), REFUSED},
+  {IP(IP_DROP_SOURCE_MEMBERSHIP), REFUSED},
+  {IP(IP_BLOCK_SOURCE), REFUSED},
+  {IP(IP_UNBLOCK_SOURCE), REFUSED},
+  {IP(IP_MSFILTER), REFUSED},
+  {IP(MCAST_JOIN_GROUP), REFUSED},
+  {IP(MCAST_LEAVE_GROUP), REFUSED},
+  {IP(MCAST_JOIN_SOURCE_GROUP), REFUSED},
+  {IP(MCAST_LEAVE_SOURCE_GROUP), REFUSED},
+  {IP(MCAST_BLOCK_SOURCE), REFUSED},
+  {IP(MCAST_UNBLOCK_SOURCE), REFUSED},
+  {IP(MCAST_MSFILTER), REFUSED},
+  {TCP(TCP_SAVED_SYN), REFUSED},
+  {TCP(TCP_TIMESTAMP), REFUSED},
+  {TCP(TCP_FASTOPEN_KEY), REFUSED},
+  {TCP(TCP_ZEROCOPY_RECEIVE), REFUSED},
+
+  {SOCKET(SO_DETACH_FILTER), FAILS(ENOENT)},
+  {SOCKET(SO_DETACH_REUSEPORT_BPF), FAILS(ENOENT)},
+  {TCP(TCP_ULP), FAILS(ENOENT)},
+  {SOCKET(SO_PEERSEC), FAILS(ENOPROTOOPT)},
+  {"SO_NETNS_COOKIE", SOL_SOCKET, 71, FAILS(ENOPROTOOPT)},
+  {TCP(TCP_MD5SIG), FAILS(ENOPROTOOPT)},
+  {TCP(TCP_MD5SIG_EXT), FAILS(ENOPROTOOPT)},
+  {SOCKET(SO_PEERGROUPS), FAILS(ENODATA)},
+  {"SO_RESERVE_MEM", SOL_SOCKET, 73, FAILS(EOPNOTSUPP)},
+  {IP(IP_ROUTER_ALERT), FAILS(EINVAL)},
+  {TCP(TCP_QUEUE_SEQ), FAILS(EINVAL)},
+  {TCP(TCP_REPAIR_OPTIONS), FAILS(EINVAL)},
+  {IP(IP_IPSEC_POLICY), FAILS(EPERM)},
+  {IP(IP_XFRM_POLICY), FAILS(EPERM)},
+  {TCP(TCP_REPAIR_QUEUE), FAILS(EPERM)},
+  {TCP(TCP_REPAIR_WINDOW), FAILS(EPERM)},
+  {.text = NULL},
 };
-_Static_assert(COUNT(known) <= SOCK_OPTIONS, "a socket has room for all options");
 
-static int value_at(const struct sock *s, int place)
+_Static_assert(COUNT(option_rows) <= SOCK_OPTIONS, "a socket has room for all options");
+
+const struct option_row *options_find(int level, int name)
 {
-  return s->options.given >> place & 1 ? s->options.values[place] : known[place].preset;
+  for (const struct option_row *row = option_rows; row->text != NULL; row++)
+    if (row->level == level && row->name == name)
+      return row;
+  return NULL;
+}
+
+int options_read(const struct sock *s, const struct option_row *row)
+{
+  const ptrdiff_t place = row - option_rows;
+  return s->options.is_given[place] ? s->options.values[place] : row->preset;
 }
 
 int options_value(const struct sock *s, enum option option)
 {
-  return value_at(s, (int)option);
+  return options_read(s, &option_rows[option]);
 }
 
-/* These work on the pair as they would on the socket. */
-static int is_the_kernels(int level, int name)
+static int put(struct sock *s, const struct option_row *row, int value)
 {
-  return level == SOL_SOCKET && (name == SO_RCVTIMEO || name == SO_SNDTIMEO || name == SO_RCVLOWAT);
-}
-
-/* Returns the place of the call's option in `known`, or -errno. */
-static int find(const struct option_request *r, const struct sock *s, const char *call)
-{
-  const int level = r->level, name = r->name;
-  if (level == IPPROTO_IPV6 || (level == IPPROTO_TCP && s->type != SOCK_IS_TCP))
-    return call[0] == 's' ? -ENOPROTOOPT : -EOPNOTSUPP;
-  for (int place = 0; place < (int)COUNT(known); place++)
-    if (known[place].level == level && known[place].name == name && level >= 0)
-      return place;
-  return notes_refuse(ENOPROTOOPT, "called %s for the option %d of level %d", call, name, level);
-}
-
-static int store(struct sock *s, int place, int value)
-{
-  const struct known *k = &known[place];
-  if (k->max == FLAG) {
-    value = value != 0;
-  } else if (k->max == BUFFER) {
-    value = value < 0 || value > MAX_BUFFER_BYTES ? 2 * MAX_BUFFER_BYTES : 2 * value;
-    value = value < MIN_BUFFER_BYTES ? MIN_BUFFER_BYTES : value;
-  } else if (value < k->min || value > k->max) {
-    return -EINVAL;
-  }
-  s->options.given |= UINT32_C(1) << place;
-  s->options.values[place] = value;
+  s->options.is_given[row - option_rows] = 1;
+  s->options.values[row - option_rows] = value;
   return 0;
 }
 
-long options_set(const struct thread *t, const struct option_request *r, struct sock *s)
+static int clamp(int value, int min, int max)
 {
-  int values[2];
-  if (is_the_kernels(r->level, r->name))
-    return CALL_KERNEL;
-  const int place = find(r, s, "setsockopt");
-  const size_t size = place == OPTION_LINGERS ? sizeof values : sizeof *values;
-  if (place < 0 || r->value.size < (int)size)
-    return place < 0 ? place : -EINVAL;
-  if (tracee_peek(t, r->value.at, values, size) != 0)
-    return -EFAULT;
-  if (place == OPTION_LINGERS && values[0] != 0)
-    (void)store(s, OPTION_LINGER_S, values[1] < 0 ? INT_MAX : values[1]);
-  return store(s, place, values[0]);
+  if (value < min)
+    return min;
+  return value > max ? max : value;
 }
 
-/* The options that a program can only read. Returns whether the name is one of them. */
-static int read_state(struct sock *s, int copy, int name, int *value)
+static int round_to_retransmission(int seconds)
 {
-  static const int protocols[] = {IPPROTO_TCP, IPPROTO_UDP, NETLINK_ROUTE};
-  static const int types[] = {SOCK_STREAM, SOCK_DGRAM, SOCK_RAW};
-  switch (name) {
-  case SO_ERROR:
-    *value = pair_take_error(s, copy);
-    return 1;
-  case SO_TYPE:
-    *value = types[s->type];
-    return 1;
-  case SO_DOMAIN:
-    *value = s->type == SOCK_IS_NETLINK ? AF_NETLINK : AF_INET;
-    return 1;
-  case SO_PROTOCOL:
-    *value = protocols[s->type];
-    return 1;
-  case SO_ACCEPTCONN:
-    *value = s->state == SOCK_LISTENING;
-    return 1;
+  enum { MAX_TIMEOUT_S = 120, MAX_RETRIES = 255 };
+  int total = 0;
+  for (int retries = 0; total < seconds && retries < MAX_RETRIES; retries++)
+    total += clamp(total + 1, 1, MAX_TIMEOUT_S);
+  return total;
+}
+
+void options_force_buffer(struct sock *s, enum option option, int bytes)
+{
+  const struct option_row *row = &option_rows[option];
+  (void)put(s, row, 2 * clamp(bytes, row->min / 2, INT_MAX / 2));
+}
+
+int options_store(struct sock *s, const struct option_row *row, int value)
+{
+  if (row->rule == RULE_HOPS && value == -1)
+    value = row->preset;
+  switch (row->rule) {
+  case RULE_FLAG:
+    return put(s, row, value != 0);
+  case RULE_NUMBER:
+  case RULE_HOPS:
+    return value < row->min || value > row->max ? -EINVAL : put(s, row, value);
+  case RULE_CLAMPED:
+    return put(s, row, value == 0 ? row->preset : clamp(value, row->min, row->max));
+  case RULE_BYTE:
+    return put(s, row, value & UCHAR_MAX);
+  case RULE_BUFFER:
+    return put(s, row, 2 * clamp(value < 0 ? row->max : value, row->min / 2, row->max));
+  case RULE_BACK_OFF:
+    return put(s, row, round_to_retransmission(value));
+  case RULE_CONSTANT:
+    return -ENOPROTOOPT;
+  case RULE_FAILS:
+    return -row->preset;
   default:
-    return 0;
+    if (row->rule == RULE_PRESET && value == row->preset)
+      return 0;
+    return notes_refuse(ENOPROTOOPT, "called setsockopt for %s", row->text);
   }
-}
-
-long options_get(const struct thread *t, const struct option_request *r, struct sock *s, int copy)
-{
-  const int level = r->level, name = r->name;
-  int values[2] = {0, options_value(s, OPTION_LINGER_S)}, size = sizeof *values;
-  if (is_the_kernels(level, name))
-    return CALL_KERNEL;
-  if (level == IPPROTO_IP && name == IP_OPTIONS) {
-    size = 0; /* a packet has none */
-  } else if (level != SOL_SOCKET || !read_state(s, copy, name, values)) {
-    const int place = find(r, s, "getsockopt");
-    if (place < 0)
-      return place;
-    values[0] = value_at(s, place);
-    size = place == OPTION_LINGERS ? sizeof values : sizeof *values;
-  }
-  return region_write(t, r->value, values, (size_t)size);
 }

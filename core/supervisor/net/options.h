@@ -1,32 +1,86 @@
-/* options.h - the options of a socket. Those in the enum have an effect, and so do the time-outs and
- * SO_RCVLOWAT. Some more are only remembered. All others are refused with a warning. */
+/* options.h - the table of socket options, and their values in a socket.
+ *
+ * It follows socket(7), ip(7), tcp(7), udp(7) and the headers of Linux 6.1. An option with a value that
+ * is no plain number, or that tells the state of a socket, is in option_calls.c. */
 #ifndef HEARSAY_SUPERVISOR_NET_OPTIONS_H
 #define HEARSAY_SUPERVISOR_NET_OPTIONS_H
 
 #include "supervisor/net/sock.h"
-#include "supervisor/requests/region.h"
 
+enum { OPTIONS_USUAL_TTL = 64 };
+
+/* The options that have an effect. With OPTION_TELLS_.., recvmsg gets a control message. */
 enum option {
   OPTION_REUSE_ADDRESS,
   OPTION_REUSE_PORT,
   OPTION_KEEP_ALIVE,
+  OPTION_SEND_BUFFER,
+  OPTION_RECEIVE_BUFFER,
+  OPTION_LOW_WATER,
+  OPTION_INTERFACE,
+  OPTION_TELLS_TIME_US,
+  OPTION_TELLS_TIME_NS,
+  OPTION_TELLS_DROPS,
+  OPTION_ZERO_COPY,
+  OPTION_TOS,
+  OPTION_TTL,
+  OPTION_MTU_DISCOVER,
+  OPTION_FREE_BIND,
+  OPTION_BINDS_NO_PORT,
+  OPTION_TELLS_ERRORS,
+  OPTION_TELLS_INTERFACE,
+  OPTION_TELLS_TTL,
+  OPTION_TELLS_TOS,
+  OPTION_TELLS_DESTINATION,
   OPTION_KEEP_IDLE_S,
   OPTION_KEEP_INTERVAL_S,
   OPTION_KEEP_COUNT,
   OPTION_USER_TIMEOUT_MS,
-  OPTION_LINGERS,
-  OPTION_LINGER_S
+  OPTION_SYN_RETRIES,
+  OPTION_ORPHAN_S,
+  OPTION_DEFER_ACCEPT_S,
+  OPTION_MAX_SEGMENT,
+  OPTION_TELLS_UNREAD,
+  OPTION_CORK,
+  OPTION_DATAGRAM_BYTES,
+  OPTIONS_WITH_EFFECT
 };
+
+/* How an option takes a number. */
+enum option_rule {
+  RULE_FLAG,
+  RULE_NUMBER,   /* from min to max */
+  RULE_HOPS,     /* the same, and -1 is the preset */
+  RULE_CLAMPED,  /* others become min or max, and 0 is the preset */
+  RULE_BYTE,     /* only its low bits count */
+  RULE_BUFFER,   /* it is doubled */
+  RULE_BACK_OFF, /* seconds, rounded up to a retransmission */
+  RULE_CONSTANT, /* it can only be read */
+  RULE_PRESET,   /* any other value is refused */
+  RULE_REFUSED,
+  RULE_FAILS /* with the error in `preset`, as on a kernel without the feature or for a plain user */
+};
+
+struct option_row {
+  const char *text;
+  int level, name;
+  enum option_rule rule;
+  int preset, min, max;
+};
+
+/* The first rows are those of enum option. The last has no text. */
+extern const struct option_row option_rows[];
+
+/* Returns NULL if the table lacks the option. */
+const struct option_row *options_find(int level, int name);
 
 int options_value(const struct sock *s, enum option option);
+int options_read(const struct sock *s, const struct option_row *row);
 
-struct option_request {
-  int level, name;
-  struct region value;
-};
+/* Sets an option by its rule. Returns 0, or -errno. */
+int options_store(struct sock *s, const struct option_row *row, int value);
 
-/* The handlers of setsockopt and getsockopt. */
-long options_set(const struct thread *t, const struct option_request *r, struct sock *s);
-long options_get(const struct thread *t, const struct option_request *r, struct sock *s, int copy);
+/* Sets the size of a buffer, even above the usual maximum. */
+void options_force_buffer(struct sock *s, enum option option, int bytes);
 
 #endif

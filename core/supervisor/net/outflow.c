@@ -31,7 +31,7 @@ void outflow_collect(struct sock *s, int takes_all)
   }
 }
 
-static int64_t usual_timeout(const struct outflow *o)
+int64_t outflow_usual_timeout(const struct outflow *o)
 {
   if (o->round_trip == 0)
     return SECOND;
@@ -107,7 +107,7 @@ void outflow_transmit(struct sock *s)
   }
   send_unsent(s, last_allowed(o));
   if (s->retry_at == NEVER) {
-    s->timeout = usual_timeout(o);
+    s->timeout = outflow_usual_timeout(o);
     s->retry_at = node.clock->now + s->timeout;
     o->waiting_since = node.clock->now;
   }
@@ -131,6 +131,7 @@ void outflow_retry(struct sock *s)
   outflow_back_off(s);
   if (allowed > 0 && s->retry_at > o->waiting_since + allowed)
     s->retry_at = o->waiting_since + allowed;
+  o->retransmissions++;
   o->timed_place = 0;
   o->sent = o->acked;
   o->is_fin_sent = 0;

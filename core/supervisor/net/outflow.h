@@ -19,6 +19,9 @@ void outflow_take_ack(struct sock *s, const struct segment *g);
 /* Takes a measured round trip into account for the time-out. */
 void outflow_note_round_trip(struct sock *s, int64_t ns);
 
+/* The time-out of a first retransmission. */
+int64_t outflow_usual_timeout(const struct outflow *o);
+
 /* Doubles the time-out, and sets s->retry_at. */
 void outflow_back_off(struct sock *s);
 

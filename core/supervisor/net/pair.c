@@ -1,5 +1,6 @@
 #include "supervisor/net/pair.h"
 
+#include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/shared_pages.h"
 #include "supervisor/tracee/tracee.h"
@@ -7,12 +8,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 enum {
+  MAX_PIECES = 128,         /* the kernel counts about 768 bytes for each, however small */
   BUFFER_BYTES = 100 << 10, /* the same on any machine. The kernel doubles it */
   FILLER_BYTES = 60 << 10   /* a Unix socket is writable up to a quarter of its buffer */
 };
@@ -20,24 +23,29 @@ enum {
 static char filler[FILLER_BYTES];
 static int hang_ups = -1; /* an epoll of our ends */
 
-/* Returns 0, or -1 with errno. */
-static int adopt(struct sock *s, const struct process *p, int fd)
+/* The pair's time-outs are those of the socket, which may have inherited them. */
+static void set_timeout(int copy, int name, struct timeval limit)
 {
-  const int size = BUFFER_BYTES, copy = tracee_copy_fd(p, fd);
+  if (timerisset(&limit))
+    (void)setsockopt(copy, SOL_SOCKET, name, &limit, sizeof limit);
+}
+
+int pair_attach(struct sock *s, int ours, int copy)
+{
+  const int size = BUFFER_BYTES;
   struct epoll_event event = {.events = EPOLLONESHOT, .data.u64 = (uint64_t)s->id};
   struct stat file;
-  if (copy < 0)
+  s->ours = ours;
+  if (ours < 0 || copy < 0 || fstat(copy, &file) != 0)
     return -1;
   if (hang_ups < 0)
     hang_ups = epoll_create1(EPOLL_CLOEXEC);
   (void)setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
-  (void)setsockopt(s->ours, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
-  const int result = fstat(copy, &file);
-  (void)close(copy);
-  if (result != 0)
-    return -1;
+  (void)setsockopt(ours, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
+  set_timeout(copy, SO_RCVTIMEO, s->options.receive_timeout);
+  set_timeout(copy, SO_SNDTIMEO, s->options.send_timeout);
   sock_set_inode(s, file.st_ino);
-  return epoll_ctl(hang_ups, EPOLL_CTL_ADD, s->ours, &event);
+  return epoll_ctl(hang_ups, EPOLL_CTL_ADD, ours, &event);
 }
 
 long pair_open(struct thread *t, struct sock *s, long flags)
@@ -48,26 +56,43 @@ long pair_open(struct thread *t, struct sock *s, long flags)
   const long error = inject_call(t, SYS_socketpair, (long[6]){AF_UNIX, type, 0, at});
   if (error != 0 || tracee_peek(t, at, ends, sizeof ends) != 0)
     return error != 0 ? error : -EFAULT;
-  s->ours = tracee_copy_fd(t->process, ends[1]);
+  const int copy = tracee_copy_fd(t->process, ends[0]);
   s->user = t->process->id;
   s->user_fd = ends[0];
-  if (s->ours < 0 || adopt(s, t->process, ends[0]) != 0)
+  if (pair_attach(s, tracee_copy_fd(t->process, ends[1]), copy) != 0)
     node_fail(ENDING_ENGINE, "could not be given a socket: %s", strerror(errno));
+  (void)close(copy);
   (void)inject_call(t, SYS_close, (long[6]){ends[1]});
   return ends[0];
 }
 
-/* A Unix socket has an error if its peer was closed with unread bytes. So we write one from the
- * program's end, if that is still where it was last used. */
-static void raise_error(const struct sock *s)
+/* The program's end may have moved since its last call, and then we do without. */
+int pair_borrow(const struct sock *s)
 {
   const struct process *p = node_process(s->user);
   const int copy = p != NULL && !p->has_ended ? tracee_copy_fd(p, s->user_fd) : -1;
   struct stat file;
+  if (copy < 0 || (fstat(copy, &file) == 0 && S_ISSOCK(file.st_mode) && file.st_ino == s->inode))
+    return copy;
+  (void)close(copy);
+  return -1;
+}
+
+void pair_note_change(const struct sock *s)
+{
+  node.must_poll = 1;
+  if (s->has_reader)
+    descriptors_note_change();
+}
+
+/* A Unix socket has an error if its peer was closed with unread bytes. So we write one from the
+ * program's end. */
+static void raise_error(const struct sock *s)
+{
+  const int copy = pair_borrow(s);
   if (copy < 0)
     return;
-  if (fstat(copy, &file) == 0 && S_ISSOCK(file.st_mode) && file.st_ino == s->inode)
-    (void)send(copy, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+  (void)send(copy, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
   (void)close(copy);
 }
 
@@ -79,7 +104,7 @@ void pair_close(struct sock *s)
     raise_error(s);
   (void)close(s->ours);
   s->ours = -1;
-  node.must_poll = 1;
+  pair_note_change(s);
 }
 
 int pair_take_error(struct sock *s, int copy)
@@ -95,17 +120,57 @@ int pair_take_error(struct sock *s, int copy)
 
 void pair_set_readable(struct sock *s)
 {
-  if (!s->is_readable)
-    (void)send(s->ours, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
-  s->is_readable = node.must_poll = 1;
+  const int copy = s->pieces >= MAX_PIECES ? pair_borrow(s) : -1;
+  if (copy >= 0) {
+    pair_clear_readable(s, copy);
+    (void)close(copy);
+  }
+  if (send(s->ours, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL) == 1)
+    s->pieces++;
+  node.must_poll = 1;
 }
 
 void pair_clear_readable(struct sock *s, int copy)
 {
-  char marker;
-  if (s->is_readable)
-    (void)recv(copy, &marker, 1, MSG_DONTWAIT);
-  s->is_readable = 0;
+  if (s->pieces > 0)
+    (void)recv(copy, filler, sizeof filler, MSG_DONTWAIT);
+  s->pieces = 0;
+}
+
+void pair_take_back(struct sock *s, int copy)
+{
+  struct bytes *in = &s->in.bytes;
+  const size_t later = in->length;
+  int count = 0;
+  s->pieces = 0;
+  if (ioctl(copy, FIONREAD, &count) != 0 || count == 0)
+    return;
+  (void)node_extend(in, (size_t)count);
+  memmove(in->data + count, in->data, later);
+  (void)recv(copy, in->data, (size_t)count, MSG_DONTWAIT);
+}
+
+static void write_piece(struct sock *s)
+{
+  const ssize_t n =
+    send(s->ours, s->in.bytes.data, s->in.bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (n <= 0)
+    return;
+  bytes_consume(&s->in.bytes, (size_t)n);
+  s->pieces += s->pieces < MAX_PIECES;
+  pair_note_change(s);
+}
+
+/* Many small pieces fill a pair long before their bytes would. Then we join them. */
+void pair_fill(struct sock *s)
+{
+  write_piece(s);
+  const int copy = s->in.bytes.length > 0 && s->pieces >= MAX_PIECES ? pair_borrow(s) : -1;
+  if (copy < 0)
+    return;
+  pair_take_back(s, copy);
+  (void)close(copy);
+  write_piece(s);
 }
 
 void pair_block_writes(int copy)

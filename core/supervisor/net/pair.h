@@ -11,13 +11,26 @@
 /* Gives the program its end, with the flags of socket(). Returns the descriptor, or -errno. */
 long pair_open(struct thread *t, struct sock *s, long flags);
 
+/* Gives a socket a pair that exists. It then owns `ours`. Returns 0, or -1 with errno. */
+int pair_attach(struct sock *s, int ours, int copy);
+
+/* Returns a new copy of the program's end, which the caller closes; or -1. */
+int pair_borrow(const struct sock *s);
+
+/* Moves s->in.bytes into the pair, as far as there is room; and the unread ones back. */
+void pair_fill(struct sock *s);
+void pair_take_back(struct sock *s, int copy);
+
+/* Wakes the threads that wait for the program's end. */
+void pair_note_change(const struct sock *s);
+
 /* Closes our end, so that the program's has hung up. With s->error, it has an error too. */
 void pair_close(struct sock *s);
 
 /* Returns s->error, and clears it. */
 int pair_take_error(struct sock *s, int copy);
 
-/* Makes the program's end readable, and undoes that. */
+/* Makes the program's end readable, each time with an edge for epoll; and undoes that. */
 void pair_set_readable(struct sock *s);
 void pair_clear_readable(struct sock *s, int copy);
 

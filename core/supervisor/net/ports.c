@@ -1,6 +1,7 @@
 #include "supervisor/net/ports.h"
 
 #include "base/hash.h"
+#include "supervisor/net/interfaces.h"
 #include "supervisor/net/options.h"
 
 #include <errno.h>
@@ -55,6 +56,9 @@ static int fit(const struct sock *s, const struct segment *g)
   const enum sock_type type = g->kind == SEGMENT_SYN ? SOCK_IS_TCP : SOCK_IS_UDP;
   if (s->port == 0 || !has_port(s, type, g->dest_ip, g->port) ||
       (type == SOCK_IS_TCP && s->state != SOCK_LISTENING))
+    return 0;
+  const int interface = options_value(s, OPTION_INTERFACE);
+  if (interface != 0 && interface != interfaces_index_of(g->dest_ip))
     return 0;
   if (s->peer_ip != 0)
     return s->peer_ip == g->src_ip && s->peer_port == g->from ? 3 : 0;

@@ -20,15 +20,16 @@ static const char *const kinds[SEGMENT_KINDS] = {"tcp_syn",   "tcp_accept", "tcp
 static const struct field {
   const char *name;
   size_t offset;
-} fields[] = {FIELD(port),    FIELD(from), FIELD(is_reply), FIELD(src_id),
-              FIELD(dest_id), FIELD(seq),  FIELD(ack),      FIELD(limit)};
+} fields[] = {FIELD(port),    FIELD(from), FIELD(is_reply),   FIELD(src_id),
+              FIELD(dest_id), FIELD(seq),  FIELD(ack),        FIELD(limit),
+              FIELD(tos),     FIELD(ttl),  FIELD(wants_quote)};
 
 /* --- queues ------------------------------------------------------------- */
 
 void segment_push(struct segment_queue *q, const struct segment *g)
 {
   struct queued_segment *copy = node_need(malloc(sizeof *copy + g->data.length));
-  *copy = (struct queued_segment){NULL, *g};
+  *copy = (struct queued_segment){.segment = *g};
   if (g->data.length > 0)
     memcpy(copy->data, g->data.data, g->data.length);
   copy->segment.data.data = copy->data;

@@ -32,6 +32,8 @@ struct segment {
   int64_t seq;             /* the place of `data` in the sender's stream */
   int64_t ack;             /* the sender has all bytes before this place; a FIN counts as one */
   int64_t limit;           /* and has room up to this place */
+  int64_t tos, ttl;        /* of a datagram; 0: the usual ones */
+  int64_t wants_quote;     /* a refusal must have the beginning of its data */
   struct slice data;
 };
 
@@ -44,6 +46,7 @@ struct segment_queue {
 struct queued_segment {
   struct queued_segment *next;
   struct segment segment;
+  int64_t arrived_at; /* on the wall clock; only for datagrams */
   char data[];
 };
 

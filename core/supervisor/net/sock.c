@@ -31,6 +31,7 @@ static void release(struct sock *s)
   bytes_free(&s->in.bytes);
   bytes_free(&s->out.bytes);
   segment_clear(&s->queue);
+  segment_clear(&s->errors);
   free(s);
 }
 
@@ -52,7 +53,7 @@ struct sock *sock_add(enum sock_type type)
   s->type = type;
   s->ours = -1;
   s->reconnect_error = EISCONN;
-  s->retry_at = s->ack_at = s->probe_at = s->expires_at = NEVER;
+  s->retry_at = s->ack_at = s->probe_at = s->expires_at = s->deferred_until = NEVER;
   append(&sock_active, s);
   if (map_set(&by_id, (uint64_t)s->id, s) != 0)
     (void)node_need(NULL);

@@ -5,6 +5,9 @@
 #include "supervisor/net/segment.h"
 #include "supervisor/tracee/node.h"
 
+#include <sys/socket.h>
+#include <sys/time.h>
+
 enum sock_type { SOCK_IS_TCP, SOCK_IS_UDP, SOCK_IS_NETLINK };
 
 enum sock_state {
@@ -16,11 +19,14 @@ enum sock_state {
   SOCK_DEAD /* the network no longer knows it. The program may still have its descriptor */
 };
 
-enum { SOCK_OPTIONS = 32 };
+enum { SOCK_OPTIONS = 160 };
 
 struct sock_options {
-  uint32_t given; /* a bit for each value that the program has set */
+  char is_given[SOCK_OPTIONS]; /* for each row of options.h */
   int values[SOCK_OPTIONS];
+  struct linger linger;
+  struct timeval receive_timeout, send_timeout;
+  int is_reno; /* the name of its congestion control, which has no effect */
 };
 
 /* The stream that a connection sends. */
@@ -32,6 +38,7 @@ struct outflow {
   int64_t timed_place, timed_at; /* for a round trip; 0: none is being timed */
   int64_t round_trip, deviation; /* smoothed; 0 before the first */
   int64_t waiting_since;         /* for an acknowledgement */
+  int retransmissions;
 };
 
 /* The stream that it receives. */
@@ -58,7 +65,8 @@ struct sock {
   int ours;            /* -1 before accept, and when the pair is closed */
   ino_t inode;         /* of the program's end; 0 before accept */
   int user, user_fd;   /* the process and descriptor of the program's last call */
-  int is_readable;     /* the program's end has a byte that makes it readable */
+  int pieces;          /* writes to our end since we last emptied the program's */
+  int has_reader;      /* a thread waits for more bytes than poll can tell */
   int has_unread;      /* our end may have bytes, or the end of the stream */
   uint32_t hang_up;    /* EPOLLHUP and EPOLLERR, once our end has them */
   int is_closed;       /* by the program */
@@ -67,11 +75,14 @@ struct sock {
   int is_read_shut;    /* the same */
   int reconnect_error; /* of another connect; 0 while the first has not told its result */
 
-  struct segment_queue queue; /* datagrams, or segments that came early */
+  struct segment_queue queue;  /* datagrams, or segments that came early */
+  struct segment_queue errors; /* refusals, for IP_RECVERR */
+  int drops;                   /* datagrams that found the queue full */
+  struct segment corked; /* unless its port is 0: the datagram whose data `out.bytes` collects */
 
   int backlog;           /* of a listener */
   struct sock *listener; /* of a connection, until it is accepted */
-  int64_t ticket;        /* its place in that queue; 0 while it is half open */
+  int64_t ticket;        /* its place in that queue; 0 while it is half open or deferred */
 
   int64_t peer_id;
   int is_passive; /* the peer has opened the connection */
@@ -81,6 +92,7 @@ struct sock {
   int64_t heard_at; /* that time */
   int64_t timeout;  /* of the next retry */
   int64_t retry_at, ack_at, probe_at, expires_at;
+  int64_t deferred_until; /* see TCP_DEFER_ACCEPT */
 };
 
 /* The sockets that need attention, oldest first. The array moves when one is added. */

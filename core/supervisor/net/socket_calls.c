@@ -2,8 +2,11 @@
 
 #include "supervisor/net/addresses.h"
 #include "supervisor/net/connection.h"
+#include "supervisor/net/datagrams.h"
 #include "supervisor/net/hosts.h"
+#include "supervisor/net/inflow.h"
 #include "supervisor/net/net.h"
+#include "supervisor/net/options.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/net/ports.h"
 #include "supervisor/net/tcp_calls.h"
@@ -65,7 +68,7 @@ long socket_calls_bind(const struct thread *t, struct sock *s, struct region add
   const int error = addresses_read(t, address, &a);
   if (error != 0)
     return error;
-  if (a.ip != 0 && !hosts_is_own(a.ip))
+  if (a.ip != 0 && !hosts_is_own(a.ip) && !options_value(s, OPTION_FREE_BIND))
     return -EADDRNOTAVAIL;
   if (s->port != 0 || s->state != SOCK_FRESH)
     return -EINVAL;
@@ -74,6 +77,8 @@ long socket_calls_bind(const struct thread *t, struct sock *s, struct region add
     return -EADDRINUSE;
   s->ip = s->bound_ip = a.ip;
   s->port = s->bound_port = a.port;
+  if (options_value(s, OPTION_BINDS_NO_PORT))
+    return 0;
   return ports_assign(s) != 0 ? -EADDRINUSE : 0;
 }
 
@@ -100,26 +105,51 @@ long socket_calls_shutdown(struct sock *s, int copy, int how)
   return s->peer_ip != 0 ? 0 : -ENOTCONN;
 }
 
+static long refuse_urgent_data(void)
+{
+  return notes_refuse(EOPNOTSUPP, "used MSG_OOB on a TCP socket");
+}
+
+long socket_calls_receive(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                          struct sock *s)
+{
+  if (s->type != SOCK_IS_TCP)
+    return datagrams_receive(t, x, s, d->copy);
+  return x->flags & MSG_OOB ? refuse_urgent_data() : tcp_calls_read(t, x, d, s);
+}
+
+long socket_calls_send(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                       struct sock *s)
+{
+  if (x->flags & MSG_ZEROCOPY && options_value(s, OPTION_ZERO_COPY))
+    return notes_refuse(ENOBUFS, "sent with MSG_ZEROCOPY");
+  if (s->type != SOCK_IS_TCP)
+    return datagrams_send(t, x, s, d->copy);
+  return x->flags & MSG_OOB ? refuse_urgent_data() : tcp_calls_write(t, x, d, s);
+}
+
 int socket_calls_count(const struct sock *s, int copy, unsigned request)
 {
   if (s->state == SOCK_LISTENING)
     return -EINVAL;
-  if (request != FIONREAD)
+  if (request == SIOCOUTQNSD)
+    return (int)(s->out.acked + (int64_t)s->out.bytes.length - s->out.sent);
+  if (request == SIOCOUTQ)
     return (int)s->out.bytes.length;
   if (s->type == SOCK_IS_TCP)
-    return tcp_calls_unread(s, copy);
+    return inflow_unread(s, copy);
   return s->queue.first != NULL ? (int)s->queue.first->segment.data.length : 0;
 }
 
 /* sendfile and splice move bytes through the pair itself, so it must carry a connection. */
-long socket_calls_prepare_copy(struct sock *s, int is_target)
+long socket_calls_prepare_copy(struct thread *t, struct sock *s, int copy, int is_target)
 {
   if (s->type != SOCK_IS_TCP)
     return notes_refuse(EINVAL, "called sendfile or splice on a UDP socket");
   if (s->state != SOCK_OPEN && s->state != SOCK_DEAD)
     return s->state == SOCK_CONNECTING ? -EAGAIN : -ENOTCONN;
-  if (is_target && s->is_write_shut)
-    return -EPIPE;
+  if (is_target && (s->is_write_shut || s->state == SOCK_DEAD))
+    return tcp_calls_fail_write(t, s, copy, 0);
   s->has_unread |= is_target && s->state == SOCK_OPEN;
   return 0;
 }

@@ -3,7 +3,7 @@
 #define HEARSAY_SUPERVISOR_NET_SOCKET_CALLS_H
 
 #include "supervisor/net/sock.h"
-#include "supervisor/requests/region.h"
+#include "supervisor/requests/transfer.h"
 #include "supervisor/scheduler/descriptors.h"
 
 /* The network socket behind a descriptor of the thread's call, or NULL. */
@@ -15,11 +15,15 @@ long socket_calls_bind(const struct thread *t, struct sock *s, struct region add
 long socket_calls_name(const struct thread *t, const struct sock *s, int of_peer,
                        struct region address);
 long socket_calls_shutdown(struct sock *s, int copy, int how);
+long socket_calls_receive(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                          struct sock *s);
+long socket_calls_send(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                       struct sock *s);
 
 /* Answers FIONREAD, SIOCOUTQ or SIOCOUTQNSD with a number of bytes, or -errno. */
 int socket_calls_count(const struct sock *s, int copy, unsigned request);
 
 /* Prepares sendfile or splice to or from a socket. Returns 0, or the result of the call. */
-long socket_calls_prepare_copy(struct sock *s, int is_target);
+long socket_calls_prepare_copy(struct thread *t, struct sock *s, int copy, int is_target);
 
 #endif

@@ -11,8 +11,6 @@
 #include <errno.h>
 #include <sys/epoll.h>
 
-#define ORPHAN_TIME (60 * SECOND) /* that a closed connection waits for the peer's FIN */
-
 /* --- keep-alive --------------------------------------------------------- */
 
 void tcp_keep_alive(struct sock *s)
@@ -87,7 +85,7 @@ void tcp_take(const struct segment *g)
 static void close_connection(struct sock *s)
 {
   const int has_unread = s->hang_up & EPOLLERR || s->in.bytes.length > 0;
-  const int is_abrupt = options_value(s, OPTION_LINGERS) && options_value(s, OPTION_LINGER_S) == 0;
+  const int is_abrupt = s->options.linger.l_onoff && s->options.linger.l_linger == 0;
   /* The pair also hangs up when both directions have ended. */
   const int is_finished = s->is_write_shut && (s->in.is_fin_told || s->is_read_shut);
   s->has_unread = 1;
@@ -118,12 +116,14 @@ static void take_hang_up(struct sock *s)
 static void pump_open(struct sock *s)
 {
   const int64_t now = node.clock->now;
+  if (s->deferred_until != NEVER && (s->deferred_until <= now || s->in.received > 0))
+    handshake_offer(s);
   outflow_collect(s, 0);
   outflow_transmit(s);
   if (s->ack_at <= now)
     connection_tell(s, SEGMENT_ACK);
   if (s->is_closed && s->out.is_fin_acked && s->expires_at == NEVER)
-    s->expires_at = now + ORPHAN_TIME;
+    s->expires_at = now + options_value(s, OPTION_ORPHAN_S) * SECOND;
   if (s->expires_at != NEVER && (s->expires_at <= now || s->in.has_fin))
     connection_end(s, 0);
   else if (s->retry_at <= now)
@@ -151,5 +151,6 @@ static int64_t earlier(int64_t a, int64_t b)
 
 int64_t tcp_due(const struct sock *s)
 {
-  return earlier(earlier(s->retry_at, s->ack_at), earlier(s->probe_at, s->expires_at));
+  const int64_t sends_at = earlier(earlier(s->retry_at, s->ack_at), s->probe_at);
+  return earlier(sends_at, earlier(s->expires_at, s->deferred_until));
 }

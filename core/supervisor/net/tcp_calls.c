@@ -3,26 +3,26 @@
 #include "supervisor/calls/calls.h"
 #include "supervisor/files/streams.h"
 #include "supervisor/net/addresses.h"
+#include "supervisor/net/ancillary.h"
 #include "supervisor/net/connection.h"
 #include "supervisor/net/handshake.h"
 #include "supervisor/net/hosts.h"
 #include "supervisor/net/inflow.h"
+#include "supervisor/net/options.h"
 #include "supervisor/net/outflow.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/net/ports.h"
+#include "supervisor/net/renew.h"
+#include "supervisor/requests/message.h"
 #include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/scheduler/signals.h"
-#include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-enum { MAX_BACKLOG = 4096 };
+enum { MAX_BACKLOG = 4096, MAX_PEEK_BYTES = 128 << 10 };
 
 /* --- opening ------------------------------------------------------------ */
 
@@ -60,24 +60,6 @@ long tcp_calls_accept(struct thread *t, struct sock *listener, int copy, struct 
   return fd;
 }
 
-/* Linux lets a program use a socket again after a connect that failed. Its pair has hung up for good,
- * so the descriptor gets a new socket. */
-static void renew(struct thread *t, const struct sock *old, const struct descriptor *d)
-{
-  struct sock *s = sock_add(SOCK_IS_TCP);
-  s->options = old->options;
-  s->ip = s->bound_ip = old->bound_ip;
-  s->port = s->bound_port = old->bound_port;
-  const long fd = pair_open(t, s, fcntl(d->copy, F_GETFL) & O_NONBLOCK ? SOCK_NONBLOCK : 0);
-  if (fd < 0) {
-    connection_end(s, 0);
-    return;
-  }
-  const long closes = inject_call(t, SYS_fcntl, (long[6]){d->fd, F_GETFD}) & FD_CLOEXEC;
-  (void)inject_call(t, SYS_dup3, (long[6]){fd, d->fd, closes ? O_CLOEXEC : 0});
-  (void)inject_call(t, SYS_close, (long[6]){fd});
-}
-
 static int begin_connect(const struct thread *t, struct sock *s, int copy, struct region address)
 {
   struct address to;
@@ -92,10 +74,30 @@ static int begin_connect(const struct thread *t, struct sock *s, int copy, struc
   return 0;
 }
 
+static void disconnect(struct thread *t, struct sock *s, const struct descriptor *d)
+{
+  if (s->state == SOCK_FRESH)
+    return;
+  shortcuts_forget_reads();
+  if (s->state == SOCK_OPEN) {
+    outflow_transmit(s);
+    connection_abort(s);
+  } else if (s->state == SOCK_LISTENING) {
+    handshake_stop_listening(s);
+  } else {
+    connection_end(s, 0);
+  }
+  renew_socket(t, s, d);
+}
+
 long tcp_calls_connect(struct thread *t, struct sock *s, const struct descriptor *d,
                        struct region address)
 {
   const int copy = d->copy;
+  if (!t->is_retry && addresses_is_unspecified(t, address)) {
+    disconnect(t, s, d);
+    return 0;
+  }
   if (s->state == SOCK_FRESH) {
     const int error = begin_connect(t, s, copy, address);
     if (error != 0 || !streams_may_wait(copy, 0))
@@ -111,7 +113,7 @@ long tcp_calls_connect(struct thread *t, struct sock *s, const struct descriptor
   if (s->state == SOCK_OPEN || (t->is_retry && s->peer_id != 0))
     return 0;
   const int error = pair_take_error(s, copy);
-  renew(t, s, d);
+  renew_socket(t, s, d);
   return error != 0 ? -error : -ECONNABORTED;
 }
 
@@ -138,41 +140,73 @@ long tcp_calls_shutdown(struct sock *s, int copy, int how)
   /* The pair stays open for writing as long as it can, or pair_close could not give it an error. */
   if (s->is_read_shut || s->in.is_fin_told)
     (void)shutdown(copy, s->is_write_shut ? SHUT_RDWR : SHUT_RD);
-  node.must_poll = 1;
+  pair_note_change(s);
   return 0;
 }
 
 /* --- reading and writing ------------------------------------------------ */
 
-int tcp_calls_unread(const struct sock *s, int copy)
+/* The bytes that a read waits for before it takes any. */
+static size_t threshold(const struct transfer *x, const struct sock *s)
 {
-  int count = 0;
-  (void)ioctl(copy, FIONREAD, &count);
-  return count + (int)s->in.bytes.length;
+  const int peeks_all = x->flags & MSG_PEEK && x->flags & MSG_WAITALL;
+  const size_t mark = peeks_all ? MAX_PEEK_BYTES : (size_t)options_value(s, OPTION_LOW_WATER);
+  return mark < x->buffers.total ? mark : x->buffers.total;
 }
 
-static long refuse_urgent_data(void)
+/* With MSG_TRUNC, TCP drops the bytes. */
+static long discard(const struct transfer *x, int copy)
 {
-  return notes_refuse(EOPNOTSUPP, "used MSG_OOB on a TCP socket");
+  static char dropped[MAX_PEEK_BYTES];
+  const size_t count = x->buffers.total < sizeof dropped ? x->buffers.total : sizeof dropped;
+  const ssize_t n = recv(copy, dropped, count, MSG_DONTWAIT | (x->flags & MSG_PEEK));
+  return n < 0 ? -errno : n;
+}
+
+/* A read with flags or options that the pair does not have. */
+static long read_with_options(struct thread *t, const struct transfer *x,
+                              const struct descriptor *d, struct sock *s)
+{
+  const size_t unread = (size_t)inflow_unread(s, d->copy);
+  long result = 0;
+  s->has_reader = 1;
+  inflow_deliver(s);
+  if (t->moved == 0 && unread < threshold(x, s) && inflow_expects_more(s))
+    result = streams_await_input(t, d->copy, x->flags);
+  if (result == CALL_PARK)
+    descriptors_await_change(t);
+  else if (result == 0 || unread > 0)
+    result =
+      x->flags & MSG_TRUNC ? discard(x, d->copy) : transfer_complete(t, x, streams_read(t, x, d));
+  if (result == CALL_PARK)
+    return result;
+  s->has_reader = 0;
+  inflow_apply_low_water(s, d->copy);
+  if (result >= 0 && ancillary_tell_stream(t, x, s, inflow_unread(s, d->copy)) != 0)
+    return -EFAULT;
+  return result;
 }
 
 long tcp_calls_read(struct thread *t, const struct transfer *x, const struct descriptor *d,
                     struct sock *s)
 {
-  if (x->flags & MSG_OOB)
-    return refuse_urgent_data();
+  if (x->flags & MSG_ERRQUEUE)
+    return -EAGAIN;
   if (s->state == SOCK_FRESH || s->state == SOCK_LISTENING)
     return -ENOTCONN;
   if (s->in.bytes.length > 0)
     inflow_deliver(s);
+  if (s->state == SOCK_DEAD && inflow_unread(s, d->copy) == 0)
+    return t->moved > 0 || s->in.has_fin ? (long)t->moved : -pair_take_error(s, d->copy);
+  if (threshold(x, s) > 1 || options_value(s, OPTION_LOW_WATER) > 1 || x->flags & MSG_TRUNC ||
+      x->control.size > 0)
+    return read_with_options(t, x, d, s);
   if (s->state == SOCK_OPEN && x->has_shortcut)
     shortcuts_allow_reads(t, d);
-  if (s->state != SOCK_DEAD || tcp_calls_unread(s, d->copy) > 0)
-    return streams_read(t, x, d);
-  return t->moved > 0 || s->in.has_fin ? (long)t->moved : -pair_take_error(s, d->copy);
+  return streams_read(t, x, d);
 }
 
-static long fail_write(struct thread *t, struct sock *s, int copy, int flags)
+long tcp_calls_fail_write(struct thread *t, struct sock *s, int copy, int flags)
 {
   if (t->moved > 0)
     return (long)t->moved;
@@ -182,6 +216,15 @@ static long fail_write(struct thread *t, struct sock *s, int copy, int flags)
   return -error;
 }
 
+/* TCP ignores an address and control messages, but the pair would not. */
+static long write_to_pair(struct thread *t, const struct transfer *x, const struct descriptor *d)
+{
+  if (x->address.size == 0 && x->control.size == 0)
+    return streams_write(t, x, d);
+  const struct transfer plain = message_redirect_send(x, SLICE(""), SLICE(""));
+  return transfer_complete(t, &plain, streams_write(t, &plain, d));
+}
+
 /* A write that fits goes past the pair. Each read from our end would wake a program that waits with
  * EPOLLET for room, as Go's runtime does for all of its sockets. */
 long tcp_calls_write(struct thread *t, const struct transfer *x, const struct descriptor *d,
@@ -189,15 +232,15 @@ long tcp_calls_write(struct thread *t, const struct transfer *x, const struct de
 {
   struct bytes *out = &s->out.bytes;
   const size_t total = x->buffers.total;
-  if (x->flags & MSG_OOB)
-    return refuse_urgent_data();
+  if (x->flags & MSG_FASTOPEN) /* as where it is turned off */
+    return -EOPNOTSUPP;
   if (s->state == SOCK_CONNECTING)
     return streams_may_wait(d->copy, x->flags) ? streams_wait(t, d->copy, SO_SNDTIMEO) : -EAGAIN;
   if (s->state != SOCK_OPEN || s->is_write_shut)
-    return fail_write(t, s, d->copy, x->flags);
+    return tcp_calls_fail_write(t, s, d->copy, x->flags);
   if (s->has_unread || t->moved > 0 || out->length + total > CONNECTION_WINDOW) {
     s->has_unread = 1;
-    return streams_write(t, x, d);
+    return write_to_pair(t, x, d);
   }
   t->spins = 0;
   if (buffers_gather(t, &x->buffers, node_extend(out, total)) == 0)

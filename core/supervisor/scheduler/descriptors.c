@@ -47,6 +47,12 @@ void descriptors_await_change(struct thread *t)
   t->tried_at = node.resumes;
 }
 
+void descriptors_note_change(void)
+{
+  node.resumes++;
+  node.must_poll = 1;
+}
+
 int descriptors_unblock(int copy)
 {
   const int flags = fcntl(copy, F_GETFL);

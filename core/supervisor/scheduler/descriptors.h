@@ -32,6 +32,9 @@ int descriptors_ready(struct thread *t);
  * watch, such as a lock. */
 void descriptors_await_change(struct thread *t);
 
+/* Makes those threads try again although no other has run. */
+void descriptors_note_change(void);
+
 /* Sets O_NONBLOCK on a copy, and so for the program. Returns the flags that undo this. */
 int descriptors_unblock(int copy);
 void descriptors_restore(int copy, int flags);

@@ -1,0 +1,19 @@
+/* option_calls.h - setsockopt and getsockopt on a network socket. */
+#ifndef HEARSAY_SUPERVISOR_NET_OPTION_CALLS_H
+#define HEARSAY_SUPERVISOR_NET_OPTION_CALLS_H
+
+#include "supervisor/net/sock.h"
+#include "supervisor/requests/region.h"
+
+struct option_request {
+  int level, name;
+  struct region value;
+};
+
+/* These return 0, or -errno. An option that we do not know fails as on an older kernel. */
+int option_calls_set(const struct thread *t, const struct option_request *r, struct sock *s,
+                     int copy);
+int option_calls_get(const struct thread *t, const struct option_request *r, struct sock *s,
+                     int copy);
+
+#endif

@@ -1,0 +1,16 @@
+/* status.h - the state of sockets as Linux reports it, in TCP_INFO and /proc/net. */
+#ifndef HEARSAY_SUPERVISOR_NET_STATUS_H
+#define HEARSAY_SUPERVISOR_NET_STATUS_H
+
+#include "supervisor/net/sock.h"
+
+/* The most data that one packet of a connection would have. */
+int status_segment_bytes(const struct sock *s);
+
+/* A struct tcp_info, valid until the next call. */
+struct slice status_tcp_info(const struct sock *s);
+
+/* Writes the rows of /proc/net/tcp or /proc/net/udp. */
+void status_write_rows(int fd, enum sock_type type);
+
+#endif
