@@ -2,6 +2,7 @@
 #include "supervisor/dispatch/dispatch.h"
 
 #include "supervisor/files/files.h"
+#include "supervisor/files/owners.h"
 #include "supervisor/net/interfaces.h"
 #include "supervisor/net/socket_calls.h"
 #include "supervisor/scheduler/shortcuts.h"
@@ -13,6 +14,41 @@
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 
+/* --- owners ------------------------------------------------------------- */
+
+/* A negative id means a group. */
+static long set_owner(struct thread *t, int fd, int id)
+{
+  const struct descriptor d = descriptors_find(t, fd, 0);
+  return owners_set(&d, (struct f_owner_ex){id < 0 ? F_OWNER_PGRP : F_OWNER_PID, id});
+}
+
+static int get_owner(struct thread *t, int fd)
+{
+  const struct descriptor d = descriptors_find(t, fd, 0);
+  struct f_owner_ex owner;
+  const int error = owners_get(&d, &owner);
+  return error != 0 ? error : owner.pid;
+}
+
+static long set_typed_owner(struct thread *t, int fd, long at)
+{
+  const struct descriptor d = descriptors_find(t, fd, 0);
+  struct f_owner_ex owner;
+  return tracee_peek(t, at, &owner, sizeof owner) != 0 ? -EFAULT : owners_set(&d, owner);
+}
+
+static long get_typed_owner(struct thread *t, int fd, long at)
+{
+  const struct descriptor d = descriptors_find(t, fd, 0);
+  struct f_owner_ex owner;
+  const int error = owners_get(&d, &owner);
+  return error != 0 ? error : tracee_poke(t, at, &owner, sizeof owner);
+}
+
+/* --- the calls ---------------------------------------------------------- */
+
+/* The other commands of fcntl(2) need nothing from us, and the filter lets them pass. */
 long call_fcntl(struct thread *t)
 {
   const int fd = (int)t->args[0], command = (int)t->args[1];
@@ -27,9 +63,27 @@ long call_fcntl(struct thread *t)
   case F_SETLKW:
   case F_OFD_SETLKW:
     return locks_wait(t, fd, command, argument);
+  case F_SETOWN:
+    return set_owner(t, fd, (int)argument);
+  case F_GETOWN:
+    return get_owner(t, fd);
+  case F_SETOWN_EX:
+    return set_typed_owner(t, fd, argument);
+  case F_GETOWN_EX:
+    return get_typed_owner(t, fd, argument);
+  case F_SETLEASE:
+    return notes_refuse(EINVAL, "called fcntl for F_SETLEASE");
+  case F_NOTIFY:
+    return notes_refuse(EINVAL, "called fcntl for F_NOTIFY");
   default:
-    return notes_refuse(EINVAL, "called fcntl to get signals from a descriptor");
+    return CALL_KERNEL;
   }
+}
+
+/* Stores a result, unless it is -errno. */
+static long tell(const struct thread *t, long at, int result)
+{
+  return result < 0 ? result : tracee_poke(t, at, &result, sizeof result);
 }
 
 static long count_bytes(struct thread *t, int fd, unsigned request, long at)
@@ -38,8 +92,7 @@ static long count_bytes(struct thread *t, int fd, unsigned request, long at)
   const struct sock *s = socket_calls_find(t, &d);
   if (s == NULL)
     return CALL_KERNEL;
-  const int count = socket_calls_count(s, d.copy, request);
-  return count < 0 ? count : tracee_poke(t, at, &count, sizeof count);
+  return tell(t, at, request == SIOCATMARK ? 0 : socket_calls_count(s, d.copy, request));
 }
 
 /* Any socket would pass a request about interfaces on to the real ones. */
@@ -48,11 +101,28 @@ long call_ioctl(struct thread *t)
   const int fd = (int)t->args[0];
   const unsigned request = (unsigned)t->args[1];
   const long at = t->args[2];
-  if (request == FIONBIO)
+  int id;
+  switch (request) {
+  case FIONBIO:
     shortcuts_forget_reads();
-  if (request == FIONREAD || request == SIOCOUTQ || request == SIOCOUTQNSD)
+    return CALL_KERNEL;
+  case FIONREAD:
+  case SIOCOUTQ:
+  case SIOCOUTQNSD:
+  case SIOCATMARK:
     return count_bytes(t, fd, request, at);
-  if (_IOC_TYPE(request) == SOCK_IOC_TYPE && request >= SIOCADDRT)
-    return interfaces_ioctl(t, request, at);
-  return CALL_KERNEL;
+  case FIOSETOWN:
+  case SIOCSPGRP:
+    return tracee_peek(t, at, &id, sizeof id) != 0 ? -EFAULT : set_owner(t, fd, id);
+  case FIOGETOWN:
+  case SIOCGPGRP:
+    return tell(t, at, get_owner(t, fd));
+  case SIOCGSTAMP:
+  case SIOCGSTAMPNS:
+    return notes_refuse(ENOTTY, "called ioctl for SIOCGSTAMP");
+  default:
+    if (_IOC_TYPE(request) == SOCK_IOC_TYPE && request >= SIOCADDRT)
+      return interfaces_ioctl(t, request, at);
+    return CALL_KERNEL;
+  }
 }

@@ -35,4 +35,14 @@ long call_setsockopt(struct thread *t);
 long call_fcntl(struct thread *t);
 long call_ioctl(struct thread *t);
 
+/* --- async.c: Linux's own asynchronous I/O ------------------------------- */
+
+/* Removes all contexts. A start must do so, since their processes have been freed. */
+void async_reset(void);
+
+long call_io_setup(struct thread *t);
+long call_io_destroy(struct thread *t);
+long call_io_submit(struct thread *t);
+long call_io_getevents(struct thread *t);
+
 #endif

@@ -74,7 +74,7 @@ long call_accept(struct thread *t)
   struct descriptor d;
   struct sock *s = find(t, POLLIN, &d);
   if (s == NULL)
-    return unix_accept(t, &d);
+    return unix_accept(t, &d, peer, flags);
   return s->type == SOCK_IS_TCP ? tcp_calls_accept(t, s, d.copy, peer, flags) : -EOPNOTSUPP;
 }
 

@@ -22,7 +22,7 @@ long dispatch_read(struct thread *t, const struct transfer *x)
     return CALL_KERNEL;
   struct sock *s = socket_calls_find(t, &d);
   if (s == NULL)
-    return io_read(t, x, &d);
+    return S_ISSOCK(d.file.st_mode) ? unix_receive(t, x, &d) : io_read(t, x, &d);
   return socket_calls_receive(t, x, &d, s);
 }
 

@@ -2,6 +2,7 @@
 #include "supervisor/files/files.h"
 
 #include "supervisor/files/place.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
@@ -18,6 +19,7 @@ static int find(const struct thread *t, long path, long flags, struct place *p)
     path == 0 ? place_of_fd(t, t->args[0], p) : place_need(t, t->args[0], path, flags, p);
   if (error != 0 || place_is_special(p))
     return error;
+  watches_note(p->path, p->mode, IN_ATTRIB);
   return S_ISREG(p->mode) || S_ISDIR(p->mode) || S_ISLNK(p->mode) ? place_own(t, p, 0) : 0;
 }
 

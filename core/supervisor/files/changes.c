@@ -2,6 +2,7 @@
 #include "supervisor/files/files.h"
 
 #include "supervisor/files/usage.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
 
@@ -26,7 +27,7 @@ long call_mkdir(struct thread *t)
   const int error = find_free(t, t->args[0], t->args[1], &p);
   return error != 0
            ? error
-           : place_make(t, &p, S_IFDIR | ((mode_t)t->args[2] & 01777 & ~t->process->umask));
+           : place_create(t, &p, S_IFDIR | ((mode_t)t->args[2] & 01777 & ~t->process->umask));
 }
 
 long call_mknod(struct thread *t)
@@ -36,9 +37,12 @@ long call_mknod(struct thread *t)
   const int error = find_free(t, t->args[0], t->args[1], &p);
   if (error != 0)
     return error;
-  if (mode & S_IFMT && !S_ISREG(mode))
-    return notes_refuse(EPERM, "called %s", S_ISFIFO(mode) ? "mkfifo" : "mknod");
-  return place_make(t, &p, S_IFREG | (mode & 07777 & ~t->process->umask));
+  const mode_t type = mode & S_IFMT ? mode & S_IFMT : S_IFREG;
+  if (S_ISCHR(type) || S_ISBLK(type))
+    return notes_refuse(EPERM, "called mknod for a device");
+  if (!S_ISREG(type) && !S_ISFIFO(type) && !S_ISSOCK(type))
+    return S_ISDIR(type) ? -EPERM : -EINVAL;
+  return place_create(t, &p, type | (mode & 07777 & ~t->process->umask));
 }
 
 long call_symlink(struct thread *t)
@@ -49,7 +53,7 @@ long call_symlink(struct thread *t)
   if (error == 0)
     error = find_free(t, t->args[1], t->args[2], &p);
   if (error == 0)
-    error = place_make(t, &p, S_IFLNK | 0777);
+    error = place_create(t, &p, S_IFLNK | 0777);
   if (error != 0)
     return error;
   return write(p.own->fd, target, strlen(target)) < 0 ? -ENOSPC : 0;
@@ -78,6 +82,7 @@ long call_unlink(struct thread *t)
   if (error != 0)
     return error;
   tree_put(p.path, NULL);
+  watches_note_removal(p.path, p.mode);
   tree_settle_names(node.tries); /* see unsynced.h */
   return 0;
 }
@@ -96,6 +101,7 @@ long call_link(struct thread *t)
   if (error != 0)
     return error;
   tree_put(to.path, from.own);
+  watches_note(to.path, from.mode, IN_CREATE);
   usage_note(TURN_NOTE_WROTE, to.path);
   return 0;
 }
@@ -135,6 +141,7 @@ static int exchange(const struct thread *t, struct place *one, struct place *oth
   move(one->path, aside);
   move(other->path, one->path);
   move(aside, other->path);
+  watches_note_move(one->path, other->path, one->mode, other->mode);
   return 0;
 }
 
@@ -160,6 +167,7 @@ long call_rename(struct thread *t)
   if (error != 0)
     return error;
   move(from.path, to.path);
+  watches_note_move(from.path, to.path, from.mode, 0);
   if (S_ISREG(from.mode))
     usage_note(TURN_NOTE_WROTE, to.path);
   return 0;

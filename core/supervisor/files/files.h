@@ -32,6 +32,9 @@ int storage_prepare(int copy, off_t at, size_t count);
 /* Ends a call that has so written t->moved bytes. It waits for the disk if the file has O_DSYNC. */
 long storage_end_write(struct thread *t, int copy);
 
+/* Begins the sync of a descriptor. */
+long storage_sync(struct thread *t, const struct descriptor *d);
+
 /* Goes on with a call that waits for the disk, as t->sync_mark says. Its result is t->moved. */
 long storage_await_sync(struct thread *t);
 
@@ -67,6 +70,17 @@ long call_access(struct thread *t);
 long call_readlink(struct thread *t);
 long call_chdir(struct thread *t);
 long call_getcwd(struct thread *t);
+
+/* --- inotify.c ---------------------------------------------------------- */
+
+struct watcher;
+
+long inotify_read(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                  struct watcher *w);
+
+long call_inotify_init(struct thread *t);
+long call_inotify_add_watch(struct thread *t);
+long call_inotify_rm_watch(struct thread *t);
 
 /* --- exec.c ------------------------------------------------------------- */
 

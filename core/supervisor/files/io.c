@@ -3,6 +3,7 @@
 
 #include "supervisor/files/streams.h"
 #include "supervisor/files/usage.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/tracee/tracee.h"
@@ -41,8 +42,10 @@ long io_read(struct thread *t, const struct transfer *x, const struct descriptor
     struct content *own = tree_content_of(&d->file);
     if (own != NULL && S_ISDIR(own->mode))
       return -EISDIR;
-    if (own != NULL)
+    if (own != NULL) {
       usage_note_read(own);
+      watches_note_content(own, IN_ACCESS);
+    }
     return CALL_KERNEL;
   }
   if (S_ISCHR(d->file.st_mode) &&
@@ -52,6 +55,9 @@ long io_read(struct thread *t, const struct transfer *x, const struct descriptor
     node.has_read_input = 1;
   if (signal_fds_has(t, d->fd, &mask))
     return read_signals(t, x, d->copy, mask);
+  struct watcher *w = watches_find(&d->file);
+  if (w != NULL)
+    return inotify_read(t, x, d, w);
   if (S_ISFIFO(d->file.st_mode) && x->has_shortcut)
     shortcuts_allow_reads(t, d);
   return streams_read(t, x, d);

@@ -51,6 +51,16 @@ static int is_store(const char *folder, const char *name)
          strcmp(ours, folder) == 0;
 }
 
+/* Other programs of the machine fill these, so a server lists only its own files there. */
+static int is_temporary(const char *folder)
+{
+  static const char *const folders[] = {"/tmp", "/var/tmp", "/dev/shm", "/run", "/run/lock"};
+  for (size_t i = 0; i < COUNT(folders); i++)
+    if (strcmp(folder, folders[i]) == 0)
+      return 1;
+  return 0;
+}
+
 static void add_real(const struct thread *t, struct bytes *all, const struct place *p)
 {
   char path[PATH_MAX + NAME_MAX + 2];
@@ -100,7 +110,7 @@ static struct listing list(const struct thread *t, const struct place *p)
   bytes_trim(&all, 64 << 10);
   add(&all, ".", 1, DT_DIR);
   add(&all, "..", 1, DT_DIR);
-  if (!place_is_all_own(p))
+  if (!place_is_all_own(p) && !(node.is_server && is_temporary(folder)))
     add_real(t, &all, p);
   add_ids(t, &all, folder);
   for (const struct entry *e = tree_entries(); e != NULL; e = e->next) {

@@ -1,9 +1,11 @@
 /* Calls that open files or look at them. Most need no help from the kernel in the program. */
 #include "supervisor/files/files.h"
 
+#include "supervisor/files/fifos.h"
 #include "supervisor/files/inodes.h"
 #include "supervisor/files/proc.h"
 #include "supervisor/files/usage.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/new_calls.h"
@@ -51,7 +53,7 @@ static int prepare_own(const struct place *p, int flags, int is_writing)
   if (S_ISSOCK(p->mode))
     return -ENXIO;
   const int error = check_access(p->mode, (is_reading ? R_OK : 0) | (is_writing ? W_OK : 0));
-  return error == 0 && flags & O_TRUNC ? storage_resize(p->own, 0) : error;
+  return error == 0 && flags & O_TRUNC && S_ISREG(p->mode) ? storage_resize(p->own, 0) : error;
 }
 
 /* Checks an open, and makes the file the node's own if the program may write to it. */
@@ -59,7 +61,7 @@ static int prepare(const struct thread *t, struct place *p, int flags, mode_t mo
 {
   const int is_writing = (flags & (O_WRONLY | O_RDWR | O_TRUNC)) != 0;
   if (p->mode == 0)
-    return flags & O_CREAT ? place_make(t, p, S_IFREG | mode) : -ENOENT;
+    return flags & O_CREAT ? place_create(t, p, S_IFREG | mode) : -ENOENT;
   if (flags & O_CREAT && flags & O_EXCL)
     return -EEXIST;
   if (flags & O_DIRECTORY && !S_ISDIR(p->mode))
@@ -136,6 +138,8 @@ long call_open(struct thread *t)
   const int flags = (int)t->args[2];
   const mode_t mode = (mode_t)t->args[3] & 07777 & ~t->process->umask;
   const int stays = flags & O_NOFOLLOW || (flags & O_CREAT && flags & O_EXCL);
+  if (t->fifo != NULL)
+    return fifos_open(t, t->fifo, flags);
   int error = place_find(t, t->args[0], t->args[1], stays ? AT_SYMLINK_NOFOLLOW : 0, &p);
   if (error == 0 && (flags & O_TMPFILE) == O_TMPFILE)
     return open_unnamed(t, &p, flags, mode);
@@ -145,6 +149,10 @@ long call_open(struct thread *t)
   }
   if (error != 0)
     return error == -ENOENT && proc_is_hidden(t, p.path) ? proc_refuse(t, p.path) : error;
+  if (!(flags & O_PATH))
+    watches_note_open(p.path, p.mode, p.own);
+  if (p.own != NULL && S_ISFIFO(p.mode) && !(flags & O_PATH))
+    return fifos_open(t, p.own, flags);
   return p.own != NULL ? open_ours(t, p.own->fd, flags) : open_real(t, &p, flags);
 }
 
@@ -160,8 +168,10 @@ static struct timespec timespec_of(int64_t ns)
  * programs tell whether a cache is fresh. */
 static void settle(struct stat *file, int is_special)
 {
-  const struct content *own = tree_content_of(file);
+  const struct content *own =
+    S_ISFIFO(file->st_mode) ? fifos_content_of(file) : tree_content_of(file);
   if (own != NULL) {
+    file->st_dev = tree_device();
     file->st_mode = own->mode;
     file->st_ino = own->inode;
     file->st_nlink = (nlink_t)own->links;

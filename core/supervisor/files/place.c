@@ -1,8 +1,10 @@
 #include "supervisor/files/place.h"
 
+#include "supervisor/files/fifos.h"
 #include "supervisor/files/inodes.h"
 #include "supervisor/files/proc.h"
 #include "supervisor/files/reopen.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
 
@@ -115,7 +117,7 @@ static struct content *behind_link(const char *real, struct stat *file)
     *file = (struct stat){.st_nlink = 1};
     return NULL;
   }
-  return tree_content_of(file);
+  return S_ISFIFO(file->st_mode) ? fifos_content_of(file) : tree_content_of(file);
 }
 
 long place_read_link(const struct thread *t, const struct place *p, char to[PATH_MAX])
@@ -155,7 +157,8 @@ static int is_dead_end(const struct thread *t, struct place *p)
     return 0;
   struct content *own = behind_link(place_real_path(t, p, real), &file);
   if (own != NULL && own->links == 0) {
-    own->fd = own->fd >= 0 ? own->fd : open(real, O_RDWR | O_CLOEXEC);
+    if (own->fd < 0)
+      own->fd = open(real, (S_ISFIFO(own->mode) ? O_PATH : O_RDWR) | O_CLOEXEC);
     p->own = own;
     p->mode = own->mode;
     return 1;
@@ -253,6 +256,14 @@ int place_make(const struct thread *t, struct place *p, mode_t mode)
   p->mode = mode;
   p->is_diverted = 1;
   return 0;
+}
+
+int place_create(const struct thread *t, struct place *p, mode_t mode)
+{
+  const int error = place_make(t, p, mode);
+  if (error == 0)
+    watches_note(p->path, mode, IN_CREATE);
+  return error;
 }
 
 static int own_link(const struct thread *t, struct place *p)

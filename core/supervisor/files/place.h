@@ -45,6 +45,9 @@ int place_is_all_own(const struct place *p);
 /* Makes something empty at a place. Returns 0, or -errno. */
 int place_make(const struct thread *t, struct place *p, mode_t mode);
 
+/* The same for something that the program makes, which inotify reports. */
+int place_create(const struct thread *t, struct place *p, mode_t mode);
+
 /* Makes a real file, folder or link the node's own, with a copy of its bytes unless `is_emptied`.
  * Returns 0, or -errno. */
 int place_own(const struct thread *t, struct place *p, int is_emptied);

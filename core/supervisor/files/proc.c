@@ -310,24 +310,16 @@ int proc_refuse(const struct thread *t, const char *path)
   return notes_decline(ENOENT, path, "called open for a path in %s", path);
 }
 
-static int id_of_tid(pid_t tid)
-{
-  for (int i = 0; i < node.thread_count; i++)
-    if (node.threads[i]->tid == tid)
-      return node.threads[i]->id;
-  return 0;
-}
-
 void proc_hide_ids(char path[PATH_MAX])
 {
   char hidden[PATH_MAX];
   const char *rest = tree_below(path, "/proc");
-  int id = rest != NULL ? id_of_tid(take_number(&rest)) : 0;
+  int id = rest != NULL ? node_id_of_thread(take_number(&rest)) : 0;
   if (id == 0)
     return;
   const char *task = tree_below(rest, "/task");
   if (task != NULL) {
-    id = id_of_tid(take_number(&task));
+    id = node_id_of_thread(take_number(&task));
     rest = task;
   }
   (void)snprintf(hidden, sizeof hidden, "/proc/%d%s", id, rest);

@@ -5,6 +5,7 @@
 #include "supervisor/files/touched.h"
 #include "supervisor/files/unsynced.h"
 #include "supervisor/files/usage.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
@@ -24,6 +25,12 @@ static struct content *writable(int copy, struct stat *file)
   if (fstat(copy, file) != 0 || (fcntl(copy, F_GETFL) & O_ACCMODE) == O_RDONLY)
     return NULL;
   return tree_content_of(file);
+}
+
+static void note_change(struct content *own)
+{
+  tree_touch(own);
+  watches_note_content(own, IN_MODIFY);
 }
 
 /* --- syncs -------------------------------------------------------------- */
@@ -54,20 +61,25 @@ static long begin_sync(struct thread *t, struct content *c)
 }
 
 /* A real file or folder has no changes, but its sync also makes names durable. */
-long call_sync(struct thread *t)
+long storage_sync(struct thread *t, const struct descriptor *d)
 {
   static struct content unchanged = {.fd = -1, .image = -1};
-  struct stat file;
+  if (!S_ISREG(d->file.st_mode) && !S_ISDIR(d->file.st_mode))
+    return -EINVAL;
+  struct content *own = tree_content_of(&d->file);
+  return begin_sync(t, own != NULL ? own : &unchanged);
+}
+
+long call_sync(struct thread *t)
+{
   if (t->sync_mark != 0)
     return storage_await_sync(t);
-  if (t->number != SYS_sync && fstat(descriptors_watch(t, (int)t->args[0], 0), &file) != 0)
-    return -EBADF;
-  if (t->number == SYS_sync || t->number == SYS_syncfs)
+  if (t->number == SYS_sync)
     return begin_sync(t, NULL);
-  if (!S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode))
-    return -EINVAL;
-  struct content *own = tree_content_of(&file);
-  return begin_sync(t, own != NULL ? own : &unchanged);
+  const struct descriptor d = descriptors_find(t, (int)t->args[0], 0);
+  if (d.copy < 0)
+    return -EBADF;
+  return t->number == SYS_syncfs ? begin_sync(t, NULL) : storage_sync(t, &d);
 }
 
 /* --- mappings ----------------------------------------------------------- */
@@ -144,7 +156,7 @@ static int prepare_write(struct content *own, const struct stat *file, off_t at,
                         MAX_FILE_BYTES >> 30);
   usage_note_write(own);
   unsynced_write(own, file->st_size, at, count);
-  tree_touch(own);
+  note_change(own);
   return 0;
 }
 
@@ -192,7 +204,7 @@ int storage_resize(struct content *own, off_t size)
   if (size == 0)
     usage_note_emptied(own);
   unsynced_resize(own, lseek(own->fd, 0, SEEK_END), size);
-  tree_touch(own);
+  note_change(own);
   return ftruncate(own->fd, size) == 0 ? 0 : -errno;
 }
 
@@ -228,6 +240,6 @@ long call_fallocate(struct thread *t)
   if (mode & FALLOC_FL_PUNCH_HOLE && at < file.st_size)
     unsynced_write(own, file.st_size, at,
                    (size_t)(count < file.st_size - at ? count : file.st_size - at));
-  tree_touch(own);
+  note_change(own);
   return CALL_KERNEL; /* it punches holes, and fails other modes as many file systems do */
 }

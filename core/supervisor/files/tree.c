@@ -113,6 +113,11 @@ struct content *tree_content_of(const struct stat *file)
   return file->st_dev == device ? map_get(&by_inode, file->st_ino) : NULL;
 }
 
+dev_t tree_device(void)
+{
+  return device;
+}
+
 struct content *tree_copy_of(const struct stat *real)
 {
   for (struct content *c = contents; c != NULL; c = c->next)

@@ -8,8 +8,8 @@
 
 #include <sys/stat.h>
 
-/* A file, a folder, a symbolic link or a socket. The struct stays until the program ends, since a
- * descriptor may outlive all names. */
+/* A file, a folder, a symbolic link, a FIFO or a socket. The struct stays until the program ends,
+ * since a descriptor may outlive all names. */
 struct content {
   struct content *next;
   int fd; /* a memfd with its bytes or its target, which the program opens through /proc. We close
@@ -62,6 +62,9 @@ const struct entry *tree_find(const char *path);
 
 /* The content behind a descriptor, from its fstat; NULL if it is not one of ours. */
 struct content *tree_content_of(const struct stat *file);
+
+/* The device of the node's own files. */
+dev_t tree_device(void);
 
 /* The content that has taken the place of a real file, or NULL. */
 struct content *tree_copy_of(const struct stat *real);

@@ -1,8 +1,10 @@
 #include "supervisor/files/unix_sockets.h"
 
 #include "supervisor/calls/calls.h"
+#include "supervisor/files/handles.h"
 #include "supervisor/files/place.h"
 #include "supervisor/files/streams.h"
+#include "supervisor/requests/message.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
@@ -11,7 +13,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -19,7 +20,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#define FOLDERS P_tmpdir "/hearsay-socket-"
 #define NAME_AT offsetof(struct sockaddr_un, sun_path)
 
 enum { MAX_BOUND = 1024 };
@@ -36,11 +36,20 @@ static struct bound {
   int handle;
 } bound[MAX_BOUND];
 static int used;
+static int has_named_client; /* a socket with a name has called connect */
 
 void unix_reset(void)
 {
+  has_named_client = 0;
   while (used > 0)
     (void)close(bound[--used].handle);
+}
+
+static int option_of(const struct descriptor *d, int name)
+{
+  int value = 0;
+  (void)getsockopt(d->copy, SOL_SOCKET, name, &value, &(socklen_t){sizeof value});
+  return value;
 }
 
 /* --- what is refused ---------------------------------------------------- */
@@ -79,10 +88,6 @@ static int read_address(const struct thread *t, struct region given, struct addr
   a->length = (socklen_t)size;
   if (a->name.sun_family != AF_UNIX)
     return -EINVAL;
-  if (a->length == NAME_AT && node.is_server) /* Go's library for systemd tries this */
-    return notes_decline(EINVAL, "invalid argument", "used a Unix socket without a name");
-  if (a->length == NAME_AT)
-    return notes_refuse(EINVAL, "called bind or connect on a Unix socket without a name");
   if (!is_abstract(a))
     a->length = (socklen_t)(NAME_AT + strnlen(a->name.sun_path, sizeof a->name.sun_path) + 1);
   return 0;
@@ -105,6 +110,18 @@ static struct sockaddr_un real_name(const struct bound *b)
   return name;
 }
 
+/* The address that the program gave, for one that the kernel reports. */
+static struct slice translate(struct slice real)
+{
+  struct address a = {0};
+  memcpy(&a.name, real.data, real.length < sizeof a.name ? real.length : sizeof a.name);
+  const char *path = a.name.sun_path;
+  if (a.name.sun_family != AF_UNIX || strncmp(path, HANDLES_FOLDERS, strlen(HANDLES_FOLDERS)) != 0)
+    return real;
+  const struct bound *b = &bound[strtoul(strrchr(path, '/') + 1, NULL, 10) % MAX_BOUND];
+  return (struct slice){(const char *)&b->address, b->address.length};
+}
+
 /* A datagram socket can ask that without leaving a connection behind. */
 static int is_open(const struct bound *b)
 {
@@ -114,26 +131,6 @@ static int is_open(const struct bound *b)
     connect(asker, (const struct sockaddr *)&name, sizeof name) != 0 && errno == ECONNREFUSED;
   (void)close(asker);
   return !is_refused;
-}
-
-/* Binds a socket to a real file whose name is its place in `bound`. Returns the handle, or -errno. */
-static int bind_really(int copy)
-{
-  char folder[64];
-  struct sockaddr_un name = {.sun_family = AF_UNIX};
-  uint64_t bits = 0;
-  (void)syscall(SYS_getrandom, &bits, sizeof bits, 0); /* mkdtemp would read the clock */
-  (void)snprintf(folder, sizeof folder, FOLDERS "%016" PRIx64, bits);
-  if (mkdir(folder, 0700) != 0)
-    return notes_refuse(errno, "called bind on a Unix socket while " P_tmpdir " is not writable");
-  (void)snprintf(name.sun_path, sizeof name.sun_path, "%s/%d", folder, used);
-  int handle = bind(copy, (const struct sockaddr *)&name, sizeof name);
-  if (handle == 0)
-    handle = open(name.sun_path, O_PATH | O_CLOEXEC);
-  const int result = handle < 0 ? -errno : handle;
-  (void)unlink(name.sun_path);
-  (void)rmdir(folder);
-  return result;
 }
 
 long unix_bind(const struct thread *t, const struct descriptor *d, struct region address)
@@ -147,14 +144,16 @@ long unix_bind(const struct thread *t, const struct descriptor *d, struct region
     error = place_resolve(t, AT_FDCWD, a.name.sun_path, AT_SYMLINK_NOFOLLOW, &p);
   if (error != 0)
     return error;
+  if (a.length == NAME_AT) /* Linux chooses a name of five digits */
+    a.length += 1 + (socklen_t)snprintf(a.name.sun_path + 1, 9, "%05x", used);
   if (is_abstract(&a) ? find(&a, 0) != NULL && is_open(find(&a, 0)) : p.mode != 0)
     return -EADDRINUSE;
   if (used == MAX_BOUND)
     node_fail(ENDING_ENGINE, "has more than %d Unix sockets with a name", MAX_BOUND);
-  const int handle = bind_really(d->copy);
+  const int handle = handles_bind(d->copy, used);
   if (handle < 0)
     return handle;
-  error = is_abstract(&a) ? 0 : place_make(t, &p, S_IFSOCK | (0777 & ~t->process->umask));
+  error = is_abstract(&a) ? 0 : place_create(t, &p, S_IFSOCK | (0777 & ~t->process->umask));
   bound[used++] = (struct bound){a, p.own != NULL ? p.own->inode : 0, handle};
   return error;
 }
@@ -173,6 +172,8 @@ static int is_optional(const struct address *a)
 static int look_up(const struct thread *t, const struct address *a, const struct bound **b)
 {
   struct place p;
+  if (a->length == NAME_AT)
+    return -EINVAL;
   if (is_abstract(a)) {
     *b = find(a, 0);
     return *b != NULL ? 0 : -ECONNREFUSED;
@@ -182,24 +183,44 @@ static int look_up(const struct thread *t, const struct address *a, const struct
     *b = find(a, p.own->inode);
     return *b != NULL ? 0 : -ECONNREFUSED;
   }
-  if (is_optional(a))
+  if (is_optional(a) || (node.is_server && (error != 0 || p.mode == 0)))
     return -ENOENT;
   return notes_refuse(error != 0 || p.mode == 0 ? ENOENT : ENETDOWN,
                       "called connect for the socket %.108s, outside this node", a->name.sun_path);
 }
 
-long unix_connect(struct thread *t, const struct descriptor *d, struct region address)
+static int has_name(int copy)
+{
+  struct sockaddr_un name;
+  socklen_t length = sizeof name;
+  return getsockname(copy, (struct sockaddr *)&name, &length) == 0 && length > NAME_AT;
+}
+
+/* Finds the kernel's name for the address of a call. Returns 0, or -errno. */
+static int resolve(const struct thread *t, struct region given, struct sockaddr_un *real)
 {
   struct address a;
   const struct bound *b = NULL;
-  int error = check_local(d, "connect");
-  if (error == 0)
-    error = read_address(t, address, &a);
+  int error = read_address(t, given, &a);
   if (error == 0)
     error = look_up(t, &a, &b);
-  if (b == NULL)
+  if (b != NULL)
+    *real = real_name(b);
+  return error;
+}
+
+/* --- connections -------------------------------------------------------- */
+
+long unix_connect(struct thread *t, const struct descriptor *d, struct region address)
+{
+  struct sockaddr_un name = {.sun_family = AF_UNIX};
+  int error = check_local(d, "connect");
+  (void)region_read(t, address, &name.sun_family, NAME_AT, NAME_AT);
+  if (error == 0 && name.sun_family != AF_UNSPEC) /* with which a datagram socket disconnects */
+    error = resolve(t, address, &name);
+  if (error != 0)
     return error;
-  const struct sockaddr_un name = real_name(b);
+  has_named_client |= has_name(d->copy);
   const long args[6] = {d->fd, shared_pages_lend_at(0, &name, sizeof name), sizeof name};
   const long result = streams_try(t, d->copy, SYS_connect, args);
   node.must_poll = 1;
@@ -215,26 +236,62 @@ long unix_listen(const struct descriptor *d)
   return error != 0 ? error : CALL_KERNEL;
 }
 
-long unix_accept(struct thread *t, const struct descriptor *d)
+long unix_accept(struct thread *t, const struct descriptor *d, struct region peer, int flags)
 {
-  int listens = 0;
-  (void)getsockopt(d->copy, SOL_SOCKET, SO_ACCEPTCONN, &listens, &(socklen_t){sizeof listens});
-  if (!listens || descriptors_ready(t) > 0 || !streams_may_wait(d->copy, 0))
+  if (option_of(d, SO_ACCEPTCONN) && descriptors_ready(t) <= 0 && streams_may_wait(d->copy, 0))
+    return streams_wait(t, d->copy, SO_RCVTIMEO);
+  if (!has_named_client)
     return CALL_KERNEL;
-  return streams_wait(t, d->copy, SO_RCVTIMEO);
+  const long fd = inject_call(t, SYS_accept4, (long[6]){d->fd, 0, 0, flags});
+  if (fd >= 0) {
+    const struct descriptor accepted = descriptors_find(t, (int)fd, 0);
+    (void)unix_name(t, &accepted, 1, peer);
+  }
+  return fd;
 }
 
 long unix_name(const struct thread *t, const struct descriptor *d, int of_peer,
                struct region address)
 {
-  struct sockaddr_un real = {0};
-  socklen_t room = sizeof real - 1;
-  if (syscall(of_peer ? SYS_getpeername : SYS_getsockname, d->copy, &real, &room) != 0 ||
-      real.sun_family != AF_UNIX || strncmp(real.sun_path, FOLDERS, strlen(FOLDERS)) != 0)
+  struct sockaddr_storage real = {0};
+  socklen_t length = sizeof real;
+  if (syscall(of_peer ? SYS_getpeername : SYS_getsockname, d->copy, &real, &length) != 0 ||
+      real.ss_family != AF_UNIX)
     return CALL_KERNEL;
-  const struct address *a =
-    &bound[strtoul(strrchr(real.sun_path, '/') + 1, NULL, 10) % MAX_BOUND].address;
-  return region_write_address(t, address, a, a->length);
+  const struct slice name = translate((struct slice){(const char *)&real, length});
+  return region_write_address(t, address, name.data, name.length);
+}
+
+/* --- credentials -------------------------------------------------------- */
+
+static struct ucred virtual_credentials(struct ucred real)
+{
+  if (node.is_server)
+    return (struct ucred){node_id_of(real.pid), node_user(), node_group()};
+  return (struct ucred){node_id_of(real.pid), real.uid, real.gid};
+}
+
+static struct ucred real_credentials(struct ucred seen)
+{
+  const struct process *p = node_process(seen.pid);
+  return (struct ucred){p != NULL ? p->pid : INT_MAX, seen.uid == node_user() ? getuid() : seen.uid,
+                        seen.gid == node_group() ? getgid() : seen.gid};
+}
+
+/* Returns whether the control messages have any credentials. */
+static int convert_credentials(struct control *c, struct ucred (*convert)(struct ucred))
+{
+  struct control_item item;
+  struct ucred ids;
+  int has_any = 0;
+  for (size_t offset = 0; message_next_control(c, &offset, &item) == 1;)
+    if (item.level == SOL_SOCKET && item.type == SCM_CREDENTIALS && item.size == sizeof ids) {
+      memcpy(&ids, item.data, sizeof ids);
+      ids = convert(ids);
+      memcpy(item.data, &ids, sizeof ids);
+      has_any = 1;
+    }
+  return has_any;
 }
 
 long unix_peer_credentials(const struct thread *t, const struct descriptor *d, struct region value)
@@ -242,15 +299,64 @@ long unix_peer_credentials(const struct thread *t, const struct descriptor *d, s
   struct ucred peer;
   if (getsockopt(d->copy, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}) != 0)
     return -errno;
-  peer.pid = node_id_of(peer.pid);
-  if (node.is_server)
-    peer = (struct ucred){peer.pid, node_user(), node_group()};
+  peer = virtual_credentials(peer);
   return region_write(t, value, &peer, sizeof peer);
 }
 
+/* --- sending and receiving ---------------------------------------------- */
+
+/* poll cannot tell when the queue at an address has room. */
+static long send_to_address(struct thread *t, const struct transfer *x, const struct descriptor *d,
+                            struct slice control)
+{
+  struct sockaddr_un name = {0};
+  const int error = resolve(t, x->address, &name);
+  if (error != 0)
+    return error;
+  const struct transfer real =
+    message_redirect_send(x, (struct slice){(const char *)&name, sizeof name}, control);
+  const long result = streams_try(t, d->copy, real.number, real.args);
+  node.must_poll = 1;
+  if (result != -EAGAIN || !streams_may_wait(d->copy, x->flags))
+    return result;
+  descriptors_await_change(t);
+  return streams_wait(t, d->copy, SO_SNDTIMEO);
+}
+
+/* On other than datagram sockets, the kernel ignores or rejects an address. */
 long unix_send(struct thread *t, const struct transfer *x, const struct descriptor *d)
 {
-  if (x->address.size != 0)
-    return notes_refuse(ENETDOWN, "called sendto with an address");
-  return streams_write(t, x, d);
+  struct control c;
+  int error = x->address.size != 0 ? check_local(d, "sendto") : 0;
+  if (error == 0)
+    error = message_read_control(t, x->control, &c);
+  if (error != 0)
+    return error;
+  const int has_credentials = convert_credentials(&c, real_credentials);
+  const struct slice control = {c.bytes, c.length};
+  if (x->address.size != 0 && option_of(d, SO_TYPE) == SOCK_DGRAM)
+    return send_to_address(t, x, d, control);
+  if (!has_credentials)
+    return streams_write(t, x, d);
+  const struct transfer real = message_redirect_send(x, SLICE(""), control);
+  return transfer_complete(t, &real, streams_write(t, &real, d));
+}
+
+long unix_receive(struct thread *t, const struct transfer *x, const struct descriptor *d)
+{
+  const int may_get_name = x->address.at != 0 && used > 0;
+  const int may_get_ids = x->control.size > 0 && option_of(d, SO_PASSCRED);
+  if (t->moved > 0 || (!may_get_name && !may_get_ids))
+    return streams_read(t, x, d);
+  const struct transfer real = message_redirect_receive(x);
+  const long result = transfer_complete(t, &real, streams_read(t, &real, d));
+  if (result < 0 && t->moved == 0)
+    return result;
+  struct region control;
+  struct control c;
+  const struct slice sender = translate(message_end_receive(t, x, &control));
+  if (message_read_control(t, control, &c) == 0 && convert_credentials(&c, virtual_credentials))
+    (void)tracee_poke(t, control.at, c.bytes, c.length);
+  const int error = region_write_address(t, x->address, sender.data, sender.length);
+  return error != 0 ? error : result;
 }

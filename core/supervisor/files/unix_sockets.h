@@ -1,8 +1,7 @@
 /* unix_sockets.h - the sockets that the kernel itself has. Unix sockets work between the processes of a
  * node, and nothing leads out of it. Only a server can use other sockets: see net/net.h.
  *
- * The address of a socket is one of the node's own files, or an abstract name. The kernel knows the
- * socket by a file that we remove at once. Only our descriptor still leads there. */
+ * The address of a socket is one of the node's own files, or an abstract name: see handles.h. */
 #ifndef HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
 #define HEARSAY_SUPERVISOR_FILES_UNIX_SOCKETS_H
 
@@ -17,10 +16,11 @@ long unix_socket(int family);
 long unix_bind(const struct thread *t, const struct descriptor *d, struct region address);
 long unix_connect(struct thread *t, const struct descriptor *d, struct region address);
 long unix_listen(const struct descriptor *d);
-long unix_accept(struct thread *t, const struct descriptor *d);
+long unix_accept(struct thread *t, const struct descriptor *d, struct region peer, int flags);
 long unix_name(const struct thread *t, const struct descriptor *d, int of_peer,
                struct region address);
 long unix_peer_credentials(const struct thread *t, const struct descriptor *d, struct region value);
+long unix_receive(struct thread *t, const struct transfer *x, const struct descriptor *d);
 long unix_send(struct thread *t, const struct transfer *x, const struct descriptor *d);
 
 #endif

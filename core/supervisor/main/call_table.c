@@ -2,9 +2,11 @@
 
 #include "supervisor/calls/calls.h"
 #include "supervisor/dispatch/dispatch.h"
+#include "supervisor/files/fifos.h"
 #include "supervisor/files/files.h"
 #include "supervisor/files/inodes.h"
 #include "supervisor/files/unix_sockets.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/net/interfaces.h"
 #include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/notes.h"
@@ -67,6 +69,7 @@ static long transmit(struct thread *t)
   TRACED(call, .handler = transmit, .decode = (decoder), .kind = CALL_EFFECT)
 #define ANSWER(call, code) ROW(call, .action = SECCOMP_RET_ERRNO | (code), .error = (code))
 #define REFUSE(call, code) TRACED(call, .handler = refuse, .error = (code))
+#define ABSENT(call) TRACED(call, .handler = decline)
 #define WARN(call) TRACED(call, .handler = warn, .error = ENOSYS)
 #define FOR_SERVERS(call, function) ROW(call, .handler = (function))
 #define MAY_BLOCK(call) ROW(call, .handler = NULL)
@@ -98,6 +101,13 @@ static const struct call calls[NODE_CALLS] = {
   STOP(copy_file_range, call_copy, EFFECT),
   STOP(splice, call_copy, EFFECT),
   STOP(tee, call_copy, EFFECT),
+  STOP(io_setup, call_io_setup, QUIET),
+  STOP(io_destroy, call_io_destroy, QUIET),
+  STOP(io_submit, call_io_submit, EFFECT),
+  STOP(io_getevents, call_io_getevents, RUNTIME),
+  STOP(inotify_init1, call_inotify_init, QUIET),
+  STOP(inotify_add_watch, call_inotify_add_watch, QUIET),
+  STOP(inotify_rm_watch, call_inotify_rm_watch, QUIET),
   STOP(close, call_close, QUIET),
   STOP(close_range, call_close, QUIET),
   STOP(dup3, call_close, QUIET),
@@ -249,19 +259,18 @@ static const struct call calls[NODE_CALLS] = {
   ANSWER(listxattr, EOPNOTSUPP),
   ANSWER(llistxattr, EOPNOTSUPP),
   ANSWER(name_to_handle_at, EOPNOTSUPP),
-  STOP(io_uring_setup, decline, QUIET),
-  STOP(openat2, decline, QUIET),
-  STOP(futex_waitv, decline, QUIET),
-  STOP(pidfd_getfd, decline, QUIET),
+  ABSENT(io_uring_setup),
+  ABSENT(openat2),
+  ABSENT(futex_waitv),
+  ABSENT(pidfd_getfd),
+  ABSENT(io_pgetevents),
+  ABSENT(fanotify_init),
+  ABSENT(perf_event_open),
+  ABSENT(userfaultfd),
+  ABSENT(kcmp),
 
-  /* We do not have these. */
+  /* We do not have this one. */
   REFUSE(vmsplice, ENOSYS),
-  REFUSE(inotify_init1, ENOSYS),
-  REFUSE(fanotify_init, ENOSYS),
-  REFUSE(io_setup, ENOSYS),
-  REFUSE(perf_event_open, ENOSYS),
-  REFUSE(userfaultfd, ENOSYS),
-  REFUSE(kcmp, ENOSYS),
 
   /* These would change real files or the machine. */
   REFUSE(open_by_handle_at, EPERM),
@@ -306,13 +315,23 @@ static const struct condition {
   uint32_t value;
   int outcome;
 } conditions[] = {
-  {SYS_close, 0, BPF_JGT, STDERR_FILENO, 0},   {SYS_close_range, 0, BPF_JGT, STDERR_FILENO, 0},
-  {SYS_fcntl, 1, BPF_JEQ, F_GETLK, 1},         {SYS_fcntl, 1, BPF_JEQ, F_SETLKW, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_OFD_GETLK, 1},     {SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_SETOWN, 1},        {SYS_fcntl, 1, BPF_JEQ, F_SETOWN_EX, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_NOTIFY, 1},        {SYS_getsockopt, 2, BPF_JEQ, SO_PEERCRED, 1},
-  {SYS_mmap, 3, BPF_JSET, MAP_SHARED, 1},      {SYS_prlimit64, 0, BPF_JEQ, 0, 0},
-  {SYS_madvise, 2, BPF_JEQ, MADV_DONTNEED, 1}, {SYS_madvise, 2, BPF_JGE, MADV_PAGEOUT, 1},
+  {SYS_close, 0, BPF_JGT, STDERR_FILENO, 0},
+  {SYS_close_range, 0, BPF_JGT, STDERR_FILENO, 0},
+  {SYS_fcntl, 1, BPF_JEQ, F_GETLK, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_SETLKW, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_OFD_GETLK, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_SETOWN, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_SETOWN_EX, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_GETOWN, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_GETOWN_EX, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_SETLEASE, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_NOTIFY, 1},
+  {SYS_getsockopt, 2, BPF_JEQ, SO_PEERCRED, 1},
+  {SYS_mmap, 3, BPF_JSET, MAP_SHARED, 1},
+  {SYS_prlimit64, 0, BPF_JEQ, 0, 0},
+  {SYS_madvise, 2, BPF_JEQ, MADV_DONTNEED, 1},
+  {SYS_madvise, 2, BPF_JGE, MADV_PAGEOUT, 1},
 };
 
 static const struct call *find(long number)
@@ -327,6 +346,9 @@ void calls_restart(void)
   signal_fds_reset();
   unix_reset();
   inodes_reset();
+  fifos_reset();
+  watches_reset();
+  async_reset();
 }
 
 long call_try(struct thread *t)

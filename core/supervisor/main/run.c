@@ -2,6 +2,7 @@
 
 #include "supervisor/calls/calls.h"
 #include "supervisor/files/reopen.h"
+#include "supervisor/files/watches.h"
 #include "supervisor/main/call_table.h"
 #include "supervisor/net/net.h"
 #include "supervisor/scheduler/descriptors.h"
@@ -54,12 +55,13 @@ static void step(struct thread *t)
   const int64_t start = node.clock->now;
   shortcuts_open(t);
   const int is_at_call = threads_resume(t);
+  watches_collect_closes();
   schedule_charge_shortcuts(shortcuts_collect());
   if (!is_at_call)
     return;
   t->is_in_call = 1;
   t->is_retry = t->has_run = 0;
-  t->moved = 0;
+  t->moved = t->seen_signals = 0;
   t->batch = (struct batch){.began_at = node.clock->now};
   t->deadline = NEVER;
   if (t->number >= 0 && t->number < NODE_CALLS)

@@ -2,6 +2,7 @@
 
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/scheduler/monitor.h"
+#include "supervisor/scheduler/signals.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
 
@@ -133,6 +134,7 @@ static void poll_descriptors(void)
     bytes_consume(&node.input, n > 0 ? (size_t)n : 0);
   }
   descriptors_wake();
+  signals_look_for_io();
   node.must_poll = 0;
 }
 

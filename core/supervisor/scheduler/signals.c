@@ -101,6 +101,29 @@ void signals_note_child(const struct process *parent)
   wake_parents(parent);
 }
 
+/* This is much quicker than signals_of. */
+static int has_queued(const struct thread *t, uint32_t queue)
+{
+  struct __ptrace_peeksiginfo_args first = {.flags = queue, .nr = 1};
+  siginfo_t info;
+  return ptrace(PTRACE_PEEKSIGINFO, t->tid, &first, &info) > 0;
+}
+
+/* A signal that stays pending, since it is blocked, wakes a call only once. */
+void signals_look_for_io(void)
+{
+  for (int i = 0; i < node.thread_count; i++) {
+    struct thread *t = node.threads[i];
+    if (!t->process->owns_descriptors || !t->is_parked ||
+        (!has_queued(t, PTRACE_PEEKSIGINFO_SHARED) && !has_queued(t, 0)))
+      continue;
+    const uint64_t pending = signals_of(t).pending;
+    if (pending & ~t->seen_signals)
+      wake(t);
+    t->seen_signals = pending;
+  }
+}
+
 /* --- sending ------------------------------------------------------------ */
 
 /* Stops a process by a signal, or with SIGCONT lets it go on. */

@@ -32,6 +32,9 @@ void signals_wake_all(const struct process *p);
 /* The same for SIGCHLD. It also wakes the threads that wait for a child. */
 void signals_note_child(const struct process *parent);
 
+/* Wakes the waiting threads to which the kernel has sent SIGIO, or the signal of F_SETSIG. */
+void signals_look_for_io(void);
+
 /* Turns what the kernel says about a signal that a process takes into what the program must see. */
 void signals_translate(const struct process *p, siginfo_t *info);
 

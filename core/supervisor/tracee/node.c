@@ -84,3 +84,11 @@ int node_id_of(pid_t pid)
       return p->id;
   return 0;
 }
+
+int node_id_of_thread(pid_t tid)
+{
+  for (int i = 0; i < node.thread_count; i++)
+    if (node.threads[i]->tid == tid)
+      return node.threads[i]->id;
+  return 0;
+}

@@ -65,7 +65,8 @@ struct process {
   int64_t used, used_by_children; /* processor time */
   int programs;                   /* how often it has called exec */
   int timers_made;
-  int has_stale_files; /* see files/reopen.h */
+  int owns_descriptors; /* by F_SETOWN, so the kernel may send it SIGIO */
+  int has_stale_files;  /* see files/reopen.h */
 
   /* For shortcuts. */
   long near_pages[2]; /* the shared pages again, near its libraries and near address 0 */
@@ -125,6 +126,9 @@ struct thread {
   struct content *synced;  /* the file of that sync */
   off_t sync_at, sync_end; /* and its range */
   struct process *holder;  /* its child of vfork */
+  struct content *fifo;    /* that it opens, until another thread opens the other end */
+  long fifo_fd;            /* its descriptor of that, or -errno */
+  uint64_t seen_signals;   /* in this call: see signals_look_for_io */
 
   int64_t used;          /* processor time */
   int64_t stalled_until; /* it gets no processor before */
@@ -203,5 +207,8 @@ struct process *node_process(int id);
 
 /* The id that the program sees for a real pid; 0 for a process outside the node. */
 int node_id_of(pid_t pid);
+
+/* The same for a real tid. */
+int node_id_of_thread(pid_t tid);
 
 #endif

@@ -1,0 +1,42 @@
+/* watches.h - the events of inotify. The kernel does not know the names of the node's files, so we
+ * make the events. Only the node's own calls cause any, and a watch follows a path, not its hard links.
+ *
+ * The program's descriptor is a pipe with a copy of the first events, for poll and FIONREAD. */
+#ifndef HEARSAY_SUPERVISOR_FILES_WATCHES_H
+#define HEARSAY_SUPERVISOR_FILES_WATCHES_H
+
+#include "supervisor/files/tree.h"
+
+#include <sys/inotify.h>
+
+struct watcher; /* what inotify_init makes */
+
+void watches_reset(void);
+
+/* Makes a watcher, which owns the writing end of its pipe. */
+void watches_open(int pipe);
+
+/* The watcher behind a descriptor, from its fstat; or NULL. */
+struct watcher *watches_find(const struct stat *file);
+
+/* These return as inotify_add_watch and inotify_rm_watch do, with errors as -errno. */
+int watches_add(struct watcher *w, const char *path, uint32_t mask);
+int watches_remove(struct watcher *w, int id);
+
+/* The queued events; and removes so many bytes of them. `copy` is the reading end of the pipe. */
+struct slice watches_events(const struct watcher *w);
+void watches_consume(struct watcher *w, size_t count, int copy);
+
+/* These report what the program does. `mode` is that of the file. */
+void watches_note(const char *path, mode_t mode, uint32_t event);
+void watches_note_content(const struct content *c, uint32_t event);
+void watches_note_open(const char *path, mode_t mode, struct content *own);
+void watches_note_removal(const char *path, mode_t mode);
+
+/* If the two files change places, `exchanged_mode` is that of the second. Otherwise it is 0. */
+void watches_note_move(const char *from, const char *to, mode_t mode, mode_t exchanged_mode);
+
+/* Reports the files that were closed. Call it after a thread has run. */
+void watches_collect_closes(void);
+
+#endif
