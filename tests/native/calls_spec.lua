@@ -56,7 +56,7 @@ describe("a native program in virtual time", function()
 
     it("and is refused what would reach real ones", function()
       sh:run(FILL, { cwd = sh.folder })
-      assert.equal("mkfifo EPERM\nsetxattr ENOTSUP\nrename EXDEV\nreopen 3\n",
+      assert.equal("mknod EPERM\nsetxattr ENOTSUP\nrename EXDEV\nreopen 3\n",
         select(2, run("refused_files")))
       assert.equal("old\n", sh:read("old.txt"))
     end)
@@ -132,8 +132,8 @@ describe("a native program in virtual time", function()
 
   it("is warned with the name of a call that is refused", function()
     for names, deed in pairs({
-      loopback = "called bind on a network socket", inotify = "called inotify_init1",
-      hidden_file = "called open for /proc/self/io", refused_files = "called mkfifo",
+      loopback = "called bind on a network socket", vmsplice = "called vmsplice",
+      hidden_file = "called open for /proc/self/io", refused_files = "called mknod for a device",
       ["io_uring leave"] = "made the system call io_uring_setup",
     }) do
       assert.matches("it " .. deed .. ", which is refused", run(names).warnings[1].text, 1, true)

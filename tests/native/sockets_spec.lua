@@ -21,19 +21,28 @@ describe("the sockets of a server", function()
 
   -- On a busy machine Linux may deliver a segment late, so the real run has three tries.
   local function compare(words)
-    local _, virtual = sh.test(("sockets/once.lua python=%s %s --time-limit 1"):format(lab.python,
-      command(words)))
+    local results, virtual = sh.test(("sockets/once.lua python=%s %s --time-limit 1"):format(
+      lab.python, command(words)))
     local real
     for _ = 1, 3 do
       real = real == virtual and real or sh:run(("%s %s/sockets/%s"):format(lab.python, sh.folder,
         words)).out
     end
     assert.same(shell.lines(real), shell.lines(virtual))
+    assert.same({}, results.warnings)
     return virtual
   end
 
   it("give the answers that they give on 127.0.0.1", function()
     assert.matches("^refused ECONNREFUSED\n.*\ninterfaces %(%(1, 'lo'%)", compare("corners.py"))
+  end)
+
+  it("also with options, control messages, batches and edge-triggered epoll", function()
+    assert.matches("^presets .*\nlisted_by_ss [^\n]*\n$", compare("options.py"))
+  end)
+
+  it("as do Unix datagrams, SIGIO, FIFOs, inotify and asynchronous I/O", function()
+    assert.matches("^unix_datagrams .*\nasync_waits [^\n]*\n$", compare("local.py"))
   end)
 
   it("also in random sequences of calls", function()
@@ -57,12 +66,10 @@ describe("the sockets of a server", function()
       .. "EAFNOSUPPORT None\n", sh:read("sockets/store/latest/node-logs/n0.log"))
   end)
 
-  it("name a call that they lack, and a failure after it cannot be judged", function()
+  it("name an option that they refuse", function()
     local results, log = play("unsupported", "--time-limit 1")
     assert.same({ true, "ENOPROTOOPT" }, { results["valid?"], log:match("%u+") })
-    results = play("unsupported", "wrong=true --time-limit 1")
-    assert.equal("unknown", results["valid?"])
-    assert.matches("called getsockopt for the option 11 of level 6", results["cannot-judge"])
+    assert.matches("called getsockopt for TCP_SAVED_SYN", results.warnings[1].text)
   end)
 
   describe("tell a peer", function()

@@ -95,7 +95,7 @@ def files():
 
 
 def refused_files():
-    attempt("mkfifo", lambda: os.mkfifo("pipe"))
+    attempt("mknod", lambda: os.mknod("device", 0o20600, os.makedev(1, 3)))
     attempt("setxattr", lambda: os.setxattr("old.txt", "user.a", b"b"))
     attempt("rename", lambda: os.rename("kept", "moved"))
     attempt("reopen", lambda: write("/proc/self/fd/%d" % os.open("old.txt", os.O_RDONLY), "new"))
@@ -243,8 +243,8 @@ def message_queue():
     library.mq_receive(queue, ctypes.create_string_buffer(1 << 20), 1 << 20, None)
 
 
-def inotify():
-    ctypes.CDLL(None).inotify_init()
+def vmsplice():
+    ctypes.CDLL(None).vmsplice(1, None, 0, 0)
 
 
 def hidden_file():

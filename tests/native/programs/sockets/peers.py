@@ -127,7 +127,7 @@ def outside():
 
 
 def unsupported():
-    log(outcome(socket.socket().getsockopt, IPPROTO_TCP, socket.TCP_INFO))
+    log(outcome(socket.socket().getsockopt, IPPROTO_TCP, 28))  # TCP_SAVED_SYN
 
 
 spawn(serve, socket.create_server(("", MIRROR)), mirror)
