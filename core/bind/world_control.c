@@ -351,6 +351,8 @@ static const char *name_of_note(enum turn_note kind)
     return "listens";
   case TURN_NOTE_LISTENS_LOCALLY:
     return "listens locally";
+  case TURN_NOTE_PROGRAM:
+    return "program";
   case TURN_NOTE_WROTE:
     return "wrote";
   case TURN_NOTE_SOUGHT:
@@ -372,7 +374,7 @@ static const char *name_of_note(enum turn_note kind)
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "restart", how a
  *   program ended; "daemon"; "listens" or "listens locally", a port; or
- *   for the paths of files "wrote", "sought", "locked"
+ *   for the paths of files "program", "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes" or "lost name"
  * @treturn table array of `{text, time_us}` */
 static int notes(lua_State *L)

@@ -63,6 +63,7 @@ enum turn_note {
   TURN_NOTE_STALL = 'T',
 
   /* These have a path, and come once in a run. */
+  TURN_NOTE_PROGRAM = 'x', /* a real program or library that it has run */
   TURN_NOTE_WROTE = 'w',
   TURN_NOTE_SOUGHT =
     's', /* it looked for a file that is missing, or opened or read one of its own */

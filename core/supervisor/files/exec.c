@@ -72,6 +72,19 @@ static long exec_own(const struct thread *t, const struct place *p)
   return exec_instead(t, shared_pages_lend(path), args_of(t)[1]);
 }
 
+/* An argument that names a real file may be the script of an interpreter. */
+static void note_arguments(const struct thread *t)
+{
+  struct place p;
+  long word;
+  for (long i = 1; i < MAX_WORDS; i++) {
+    if (tracee_peek(t, args_of(t)[1] + i * (long)sizeof word, &word, sizeof word) != 0 || word == 0)
+      return;
+    if (place_need(t, AT_FDCWD, word, 0, &p) == 0)
+      place_note_program(&p);
+  }
+}
+
 long call_exec(struct thread *t)
 {
   struct place p;
@@ -81,6 +94,8 @@ long call_exec(struct thread *t)
     place_need(t, is_at ? t->args[0] : AT_FDCWD, args_of(t)[0], is_at ? t->args[4] : 0, &p);
   if (error != 0)
     return error;
+  place_note_program(&p);
+  note_arguments(t);
   if (p.own != NULL)
     return exec_own(t, &p);
   return p.is_diverted

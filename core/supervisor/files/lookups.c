@@ -15,6 +15,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -104,6 +105,12 @@ static long open_unnamed(struct thread *t, const struct place *folder, int flags
   return fd;
 }
 
+static int is_library(const char *path)
+{
+  return fnmatch("*.so", path, 0) == 0 || fnmatch("*.so.[0-9]*", path, 0) == 0 ||
+         fnmatch("*.jar", path, 0) == 0;
+}
+
 static long open_real(struct thread *t, const struct place *p, int flags)
 {
   char real[PATH_MAX];
@@ -113,6 +120,8 @@ static long open_real(struct thread *t, const struct place *p, int flags)
     (void)close(made_up);
     return fd;
   }
+  if (is_library(p->path))
+    place_note_program(p);
   if (!p->is_diverted)
     return CALL_KERNEL;
   const long path = shared_pages_lend(place_real_path(t, p, real));

@@ -50,6 +50,12 @@ int place_is_all_own(const struct place *p)
   return p->own != NULL && p->own->original_inode == 0;
 }
 
+void place_note_program(const struct place *p)
+{
+  if (p->own == NULL && S_ISREG(p->mode) && !place_is_special(p))
+    notes_add_once(TURN_NOTE_PROGRAM, p->path);
+}
+
 char *place_real_path(const struct thread *t, const struct place *p, char to[PATH_MAX])
 {
   const struct proc_path in_proc = proc_split(t, p->path);

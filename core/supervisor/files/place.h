@@ -42,6 +42,9 @@ int place_is_special(const struct place *p);
 /* Whether the place is a folder without real files. */
 int place_is_all_own(const struct place *p);
 
+/* Tells the simulator that the run depends on the code at a place, if that is a real file. */
+void place_note_program(const struct place *p);
+
 /* Makes something empty at a place. Returns 0, or -errno. */
 int place_make(const struct thread *t, struct place *p, mode_t mode);
 

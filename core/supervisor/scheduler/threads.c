@@ -5,13 +5,16 @@
 #include "supervisor/scheduler/signals.h"
 #include "supervisor/scheduler/spinning.h"
 #include "supervisor/tracee/inject.h"
+#include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/shared_pages.h"
 #include "supervisor/tracee/tracee.h"
 #include "supervisor/tracee/watchdog.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <sched.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -311,6 +314,15 @@ static void drop_probe(struct thread *t)
   inject_rewind(t);
 }
 
+/* Only the kernel knows the interpreter of a real script. */
+static void note_executable(const struct process *p)
+{
+  char link[32], path[PATH_MAX] = {0};
+  (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)p->pid);
+  if (readlink(link, path, sizeof path - 1) > 0 && access(path, F_OK) == 0)
+    notes_add_once(TURN_NOTE_PROGRAM, path);
+}
+
 int threads_resume(struct thread *t)
 {
   if (t->child_id != 0) {
@@ -337,6 +349,7 @@ int threads_resume(struct thread *t)
       t->tid = t->process->pid;
       t->id = t->process->id;
       t->process->programs++;
+      note_executable(t->process);
       leave_memory(t->process);
       shared_pages_after_exec(t);
     } else if (event != 0) {
