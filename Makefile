@@ -49,6 +49,7 @@ SUPERVISOR_OBJECTS = $(patsubst %.c,$(BUILD)/native/%.o,$(filter core/supervisor
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
 # The unit tests replace functions when they are linked, which Apple's linker cannot do.
 TESTS := $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard tests/c/test_*.c)))
+TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(TESTS))
 TEST_HELPERS = $(patsubst %.c,$(BUILD)/%.o,$(filter-out tests/c/test_%,$(wildcard tests/c/*.c)))
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
 SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/servers/*' 2>/dev/null))
@@ -72,7 +73,7 @@ endif
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas planted survive survive-long \
   libraries planted-libraries combinations canaries saboteurs crash soak hosts twice valgrind \
-  test-native releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
+  test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
 all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with the library of NATS ./live (the default)
@@ -162,8 +163,11 @@ $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmoc
 	@echo "  compile $<"
 	@$(COMPILE) -D_GNU_SOURCE -Itests/c @$(BUILD)/lua.cflags @$(BUILD)/cmocka.cflags -c -o $@ $<
 
+$(BUILD)/tests/c/test_sockets: $(filter-out $(BUILD)/native/core/supervisor/main/%, \
+  $(filter $(BUILD)/native/core/supervisor/%,$(SUPERVISOR_OBJECTS)))
+
 $(TESTS): %: %.o $(TEST_HELPERS) $(LIBRARY) $(BUILD)/lua.libs $(BUILD)/cmocka.libs
-	@$(LINK) $(TEST_LINK) -o $@ $< $(TEST_HELPERS) $(LIBRARY) @$(BUILD)/lua-test.libs \
+	@$(LINK) $(TEST_LINK) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua-test.libs \
 	  @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
 
 $(FUZZERS): %: %.o $(BUILD)/tests/c/fake_platform.o $(LIBRARY) $(BUILD)/lua.libs
@@ -247,6 +251,12 @@ test-servers: ## run etcd, Redis, Sentinel and Serf in virtual time; it unpacks 
 	@$(MAKE) -s all executables
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
 	  LD_LIBRARY_PATH=$$servers/lib/x86_64-linux-gnu scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
+
+test-suites: ## run tests of CPython and Go natively and in a node, and compare (ONLY=text; QUICK=1)
+	@scripts/deps build go
+	@scripts/deps suites
+	@$(MAKE) -s all
+	@. scripts/env && python3 -B tests/suites/main.py
 
 survive-servers: ## explore finds nothing in etcd, and in Redis with fsync=always (SEEDS=200)
 	@scripts/deps build
