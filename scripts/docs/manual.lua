@@ -4,6 +4,7 @@
 local ambush = require "sim.nemesis.ambush"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local linux = require "docs.linux"
 local lists = require "sim.base.lists"
 local messages = require "docs.messages"
 local options = require "docs.options"
@@ -12,7 +13,7 @@ local verdicts = require "docs.verdicts"
 
 local manual = {}
 
-local PAGES = { "commands", "faults", "protocol", "services", "verdicts", "workloads" }
+local PAGES = { "commands", "faults", "linux", "protocol", "services", "verdicts", "workloads" }
 local PART = "(<!%-%- make docs: (%S+) (%S-) ?%-%->\n).-(<!%-%- end)"
 
 ---@param names string[]
@@ -54,6 +55,8 @@ end
 PARTS.messages, PARTS.service = messages.of_workload, messages.of_service
 PARTS.start, PARTS.errors = messages.of_start, messages.errors
 PARTS.codes = verdicts
+PARTS.linux_calls, PARTS.linux_options = linux.calls, linux.options
+PARTS.linux_refusals = linux.refusals
 PARTS.commands, PARTS.options = options.overview, options.reference
 
 --- The pages, with their parts made anew.
