@@ -39,8 +39,14 @@ end
 ---@return sim.CommandLine
 function arguments.read(args, name, on_parsed)
   local command = assert(commands.find(name))
+  local recorded = command.takes_recorded and args[1]
+    and require("sim.store.recorded").read(args[1])
+  if recorded then
+    args = lists.append({ table.unpack(args, 2) }, recorded.arguments)
+  end
   local opts, why = parser.parse(args, command, commands)
   opts = failure.need(opts, why, failure.BAD_OPTIONS)
+  opts.recorded = recorded
   if on_parsed then
     on_parsed(opts)
   end

@@ -12,6 +12,7 @@
 --     If the command has the option --bin, a program and its arguments may follow
 --   - takes_words: whether any words follow the operand, which are then `args`
 --   - takes_run: whether it takes the options of a run, see sim.options.table
+--   - takes_recorded: whether a stored run or a finding may stand for those. It is `opts.recorded`
 --   - in_virtual_time: whether it runs native programs in virtual time, and refuses real time
 --   - prefers_virtual_time: the same, but it takes real time where the supervisor cannot run
 --   - memory(opts): for a command without a run, the bytes that it needs at least, and what for

@@ -7,6 +7,7 @@ local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local json = require "hearsay.json"
+local provenance = require "sim.run.provenance"
 local runner = require "sim.run.runner"
 local stale = require "sim.services.stale"
 local terminal = require "cli.terminal"
@@ -19,19 +20,22 @@ local TIME = 13 -- columns of the time
 
 local replay = {
   summary = "print a run step by step",
-  usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]" },
+  usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "STORED-RUN", "FINDING.json" },
   about = {
     "Runs a test and prints what happened, in order: operations, faults and messages, a line "
       .. "each, with the time in seconds since the load began. -> is a message sent, <- one that "
       .. "arrived, and -x one that got lost. An answer of seq-kv from an old state is marked as "
       .. "stale.",
+    "It also takes the folder of a stored run, or what explore --json or shrink --json found in a "
+      .. "native program or a server. If the run then differs, it names the programs and the "
+      .. "search paths that have changed.",
   },
   examples = {
     { "how a value spreads", "replay challenges/broadcast_3d.lua --node-count 3 --time-limit 1" },
     { "the messages of a shrunk run", "replay challenges/broadcast_3b.lua --node-count 2 "
       .. "--operations 3 --nemesis loss | less" },
   },
-  takes_run = true, prefers_virtual_time = true,
+  takes_run = true, takes_recorded = true, prefers_virtual_time = true,
   options = { { name = "full", help = "Print whole messages, however wide the terminal is" } },
   status = "0 it ran, 2 interrupted, 254 bad options, 255 could not run",
 }
@@ -105,6 +109,27 @@ local function each_message(run, style, add)
   end
 end
 
+local CHANGES = { variable = "  %s has changed; it was %q", changed = "  %s has changed",
+  gone = "  %s no longer runs", new = "  %s did not run before" }
+
+-- Says whether the run is the recorded one, and if not, what has changed.
+local function compare(recorded, run)
+  if not recorded.fingerprint then
+    return { "The recorded run was interrupted or in real time, so this one may differ." }
+  elseif recorded.fingerprint == run.fingerprint then
+    return { "This run repeats the recorded one." }
+  end
+  local lines, now = { "This run differs from the recorded one." }, provenance.of(run)
+  if recorded.provenance and now then
+    for _, change in ipairs(provenance.changes(recorded.provenance, now)) do
+      lines[#lines + 1] = CHANGES[change.kind]:format(change.name, change.before)
+    end
+    lines[2] = lines[2] or "The programs and PATH are the same. Has another file changed, the "
+      .. "environment, or the version of Hearsay?"
+  end
+  return lines
+end
+
 function replay.main(opts)
   local run = failure.need(runner.run(opts.run, function(world)
     world:journal() -- turns it on
@@ -136,6 +161,11 @@ function replay.main(opts)
   end)
   for _, step in ipairs(steps) do
     io.stdout:write(("%11.6f  %s\n"):format(step.time_us / 1e6, step.text))
+  end
+  if opts.recorded and not run.interrupted then
+    for _, line in ipairs(compare(opts.recorded, run)) do
+      io.stdout:write(format.clean(line), "\n")
+    end
   end
   return run.interrupted and failure.INTERRUPTED or 0
 end

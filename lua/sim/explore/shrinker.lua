@@ -9,6 +9,7 @@ local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
+local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
 local rivals = require "sim.explore.rivals"
 local run_passes = require "sim.explore.passes"
@@ -20,6 +21,7 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.Shrunk
 ---@field command string
+---@field provenance sim.Provenance?
 ---@field verdict string
 ---@field nodes integer
 ---@field faults integer
@@ -172,7 +174,7 @@ function shrinker.run(opts, limits, shown)
   local notices = verdicts.limits(verdict)
   return {
     command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
-    nodes = #run.opts.nodes,
+    nodes = #run.opts.nodes, provenance = provenance.of(run),
     faults = #run.faults, ["two-bugs"] = found.rival,
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),

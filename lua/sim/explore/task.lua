@@ -4,6 +4,7 @@ local decide = require "sim.verdict.decide"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local policy = require "sim.verdict.policy"
+local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
 local style = require "sim.explore.style"
 local verdicts = require "sim.show.verdict"
@@ -13,6 +14,7 @@ local verdicts = require "sim.show.verdict"
 ---@field doubt string? why its mark is "!"
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
+---@field provenance sim.Provenance? if it is invalid
 ---@field command string?
 ---@field fingerprint string?
 ---@field operations integer
@@ -51,7 +53,7 @@ end
 local function check_that_it_repeats(run, outcome)
   if outcome.verdict.valid == false then
     local parting, is_known = repetition.check(run)
-    outcome.parting = parting
+    outcome.parting, outcome.provenance = parting, provenance.of(run)
     outcome.may_not_repeat = not (run.opts.engine.is_virtual and is_known) or nil
   end
 end

@@ -15,6 +15,7 @@ local verdicts = require "sim.show.verdict"
 ---@field verdict string
 ---@field command string
 ---@field our-limits string[]? that its run met, see sim.diagnosis.our_limits
+---@field provenance sim.Provenance?
 ---@field parting sim.Parting? where a second run of the seed differed
 ---@field may-not-repeat boolean? it ran in real time, or had no second run
 ---@field shrunk sim.Shrunk? of the first failure
@@ -127,7 +128,7 @@ function totals.add(self, seed, outcome)
   tried.add_run(self.tried, verdict, seed)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
-      command = outcome.command, parting = outcome.parting,
+      command = outcome.command, parting = outcome.parting, provenance = outcome.provenance,
       ["may-not-repeat"] = outcome.may_not_repeat, ["our-limits"] = limits[1] and limits } or nil
   local reason = verdict.valid == "unknown"
     and ("in seed %d, %s"):format(seed, why_unknown(verdict)) or nil

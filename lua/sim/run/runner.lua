@@ -25,6 +25,7 @@ local options = require "sim.options"
 local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
+local provenance = require "sim.run.provenance"
 local randoms = require "hearsay.random"
 local read_back = require "sim.run.read_back"
 local recovery = require "sim.run.recovery"
@@ -348,6 +349,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   diagnosis.conclude(run, message)
   run.journal = world:journal()
   run.fingerprint = opts.engine.is_virtual and world:fingerprint() or nil
+  run.programs = provenance.programs(run)
   run.results, run.details = results.build(run)
   if (opts.load or opts.operations) and not without_second_chance and only_lacks_success(run) then
     recovery.ask_again(run)

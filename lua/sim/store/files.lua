@@ -14,7 +14,8 @@ return {
     name = "run.json",
     about = "what " .. program.sim .. " check and " .. program.sim
       .. " report need beside the history: the date, the arguments, "
-      .. "the faults (times in microseconds since the load began), counts of messages, ..",
+      .. "the faults (times in microseconds since the load began), counts of messages, the hashes "
+      .. "of native programs, ..",
   },
   {
     name = "history.jsonl",

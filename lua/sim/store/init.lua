@@ -24,6 +24,7 @@ local partition = require "sim.nemesis.partition"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
+local provenance = require "sim.run.provenance"
 local read_texts = require "sim.store.read_texts"
 local reads = require "sim.base.reads"
 local results = require "sim.run.results"
@@ -87,6 +88,7 @@ local KEPT_IF_THERE = {
   spread = spread_schema.figures, picture = spread_schema.picture,
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
   views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
+  provenance = provenance.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -179,6 +181,7 @@ function store.save(run, root, needs_edn)
   local place = folders.create(root, name, os.date("%Y%m%dT%H%M%S", now))
   run.store, run.date = root .. "/" .. place, os.date("%Y-%m-%d %H:%M", now)
   run.verdict = verdicts.line(verdicts.of(run))
+  run.provenance = provenance.of(run)
   local text_of = read_texts.new()
   local texts = {
     ["run.json"] = store.encode(run),

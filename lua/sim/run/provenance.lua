@@ -1,0 +1,108 @@
+--- What a run of native programs depends on beside its options: the programs and libraries that its
+--- nodes ran, and where they were looked for. Stored runs and findings record it, and `replay`
+--- compares it.
+
+local escape = require "sim.base.escape"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local printer = require "sim.options.printer"
+local schema = require "sim.base.schema"
+local sorted = require "hearsay.sorted"
+local system = require "sim.base.system"
+
+local VARIABLES = { "PATH", "LD_LIBRARY_PATH" }
+local PATHS_AT_ONCE = 100 -- in one command
+
+---@class sim.Provenance
+---@field arguments string[] those of `test` that repeat the run
+---@field fingerprint string
+---@field programs table<string, string> the hash of each file: its CRC and size, as cksum has them
+---@field environment table<string, string>
+
+local provenance = {}
+
+provenance.schema = schema.object({
+  arguments = schema.list(schema.text), fingerprint = schema.text,
+  programs = schema.map(schema.text), environment = schema.map(schema.text),
+}, nil, schema.any)
+
+--- The real files that the nodes of a run have executed or loaded; nil without the supervisor.
+---@param run sim.Run whose world is open
+---@return string[]?
+function provenance.programs(run)
+  if not run.opts.engine.is_virtual or run.opts.engine.is_exact then
+    return nil
+  end
+  local is_program, servers = {}, run.cluster.servers
+  for _, id in ipairs(lists.append({ servers and servers.client_host or nil }, run.opts.nodes)) do
+    for _, note in ipairs(run.world:notes(id, "program")) do
+      is_program[note.text] = true
+    end
+  end
+  if servers then
+    is_program[run.opts.engine.server.path] = true
+  end
+  return sorted.keys(is_program)
+end
+
+-- A file that cannot be read has no hash.
+---@param paths string[]
+---@return table<string, string>
+local function hashes_of(paths)
+  local hashes = {}
+  for first = 1, #paths, PATHS_AT_ONCE do
+    local some = table.move(paths, first, first + PATHS_AT_ONCE - 1, 1, {})
+    local listing = system.run(("cksum -- %s 2>/dev/null; true"):format(escape.command(some)))
+    for hash, path in (listing or ""):gmatch("(%d+ %d+) ([^\n]+)") do
+      hashes[format.clean(path)] = hash
+    end
+  end
+  return hashes
+end
+
+--- Reads the programs of a run. Returns nil without the supervisor.
+---@param run sim.Run
+---@return sim.Provenance?
+function provenance.of(run)
+  if not run.programs then
+    return nil
+  end
+  local environment = {}
+  for _, name in ipairs(VARIABLES) do
+    environment[name] = format.clean(os.getenv(name) or "")
+  end
+  return { arguments = json.array(printer.words(run.opts)), fingerprint = run.fingerprint,
+    programs = hashes_of(run.programs), environment = environment }
+end
+
+---@class sim.Change
+---@field kind "variable"|"changed"|"gone"|"new"
+---@field name string of the variable, or the path of the program
+---@field before string? the old value of a variable
+
+--- What differs between two records.
+---@param old sim.Provenance
+---@param new sim.Provenance
+---@return sim.Change[]
+function provenance.changes(old, new)
+  local changes = {}
+  for _, name in ipairs(VARIABLES) do
+    if old.environment[name] ~= new.environment[name] then
+      table.insert(changes, { kind = "variable", name = name, before = old.environment[name] })
+    end
+  end
+  for _, path in ipairs(sorted.keys(old.programs)) do
+    if old.programs[path] ~= new.programs[path] then
+      table.insert(changes, { kind = new.programs[path] and "changed" or "gone", name = path })
+    end
+  end
+  for _, path in ipairs(sorted.keys(new.programs)) do
+    if not old.programs[path] then
+      table.insert(changes, { kind = "new", name = path })
+    end
+  end
+  return changes
+end
+
+return provenance
