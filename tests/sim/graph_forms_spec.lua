@@ -109,6 +109,7 @@ describe("in each host, the topology", function()
     { '{ n0 = { "n9" } }', "", "there is no node n9" },
     { "function() return { n9 = {} } end", "", "there is no node n9" },
     { '"stranger.txt"', "", "there is no node n9" },
+    { '{ a = { "b", "c", "d", "e", "f" } }', "", "names 6 nodes, and the cluster has only 5" },
     { '"./gone.txt"', "", "topology ./gone.txt: cannot read it" },
   }) do
     it(case[1], function()

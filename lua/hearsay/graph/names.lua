@@ -1,5 +1,6 @@
 --- The names that a table or a file gives its nodes, and the ids that they stand for.
 
+local failure = require "hearsay.failure"
 local lists = require "hearsay.lists"
 local sorted = require "hearsay.sorted"
 
@@ -53,6 +54,7 @@ end
 
 --- Finds the id of each name. If none is an id or looks like one, the first name stands for the
 --- first id, and so on. Otherwise each id stands for itself, so that a mistyped one is noticed.
+--- Raises a failure if there are too few ids.
 ---@param list string[] in natural order
 ---@param ids string[]
 ---@return table<string, string> by name
@@ -67,6 +69,8 @@ function names.to_ids(list, ids)
     end
     mapped[name] = ids[i]
   end
+  failure.need(#list <= #ids, ("it names %d nodes, and the cluster has only %d (see --node-count)")
+    :format(#list, #ids))
   return list[1] and mapped or same
 end
 
