@@ -77,7 +77,7 @@ static int put(struct entries_block *b, int64_t offset, struct slice value)
   if (b->count == b->capacity && set_capacity(b, b->count == 0 ? 8 : 2 * b->count) != 0)
     return -1;
   char *text = b->text.data + begin;
-  memmove(text + length, text, b->text.length - begin);
+  memmove(text + length, text, b->text.length - begin); // NOLINT: there is room, so there are data
   memcpy(text, head, head_length);
   memcpy(text + head_length, value.data, value.length);
   memcpy(text + length - 2, "],", 2);

@@ -74,9 +74,13 @@ local function describe(name)
   for key, metatable in pairs(debug.getregistry()) do
     local class = type(key) == "string" and (key == name and name:match("[^.]+$")
       or key:match("^" .. name:gsub("%.", "%%.") .. "%.(%l+)$"))
-    if class and type(metatable) == "table" and type(metatable.__index) == "table"
+    if class and type(metatable) == "table" and metatable.__index
       and (name ~= "hearsay" or class == "timer" or class == "condition") then
-      description.classes[class] = functions_of(metatable.__index)
+      local methods = metatable.__index
+      if type(methods) == "function" then -- of a set, which is a list too: see core/bind/seen.c
+        methods = select(2, debug.getupvalue(methods, 2))
+      end
+      description.classes[class] = functions_of(methods)
     end
   end
   return description

@@ -68,10 +68,9 @@ local new = {
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "
-      .. "as etcd, it writes the file that starts it and talks to it. Without arguments it lists "
-      .. "them all.",
-    "For policy it writes a short gossip policy, or a copy of the built-in one NAME, and a "
-      .. "broadcast node that runs it.",
+      .. "as etcd, it writes the file that starts it and talks to it. For policy it writes a "
+      .. "gossip policy, or a copy of the built-in one NAME, and a node that runs it. Without "
+      .. "arguments it lists them all.",
     "It never overwrites a file. Unless the script's folder has a .luarc.json, it gets one, and "
       .. "the types in " .. TYPES .. ", for completion in editors with the Lua language server.",
   },
