@@ -39,7 +39,7 @@ local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
 local SURVEYED = 3 -- nodes
 local REAL_THREADS = 4 -- at least; a run in real time mostly waits
 local SHRINKING = 20 -- seconds that it gets at least, unless --for says otherwise
-local OF_SERVERS = { search = 180, shrinking = 120 } -- the same two, since their runs take seconds
+local OF_SERVERS = { seed = 60, search = 180, shrinking = 120 } -- the same two, since their runs take seconds
 
 local explore = {
   summary = "search many seeds for a bug, and tell its story",
@@ -186,12 +186,13 @@ local function range_of(opts)
   local count = opts.seeds or opts.duration and ENDLESS or SEEDS
   local real_threads = is_real_time(opts) and math.max(REAL_THREADS, machine.processors()) or nil
   local first = opts.run.seed
+  local seed_time = opts.run.engine.server and OF_SERVERS.seed or MIN_SEED_TIME
   return { first = first, count = math.min(count - 1, math.maxinteger - 1 - first) + 1,
     threads = opts.threads or real_threads, stops = not opts.collect,
     deadline = seconds and machine.now() + seconds,
     first_grace = seconds and not opts.run.engine.is_script and FIRST_GRACE or nil,
     min_seconds = not opts.seeds and not is_real_time(opts)
-      and math.min(MIN_SEED_TIME, math.max(seconds / 3, 1)) or nil }
+      and math.min(seed_time, math.max(seconds / 3, 1)) or nil }
 end
 
 local function shrink(failing, how, opts, range, plan)

@@ -24,7 +24,8 @@ local SEEDS, FEW_SEEDS = 12, 4
 ---@param trials sim.Trials
 ---@return sim.Causes?
 function ablation.find(trials)
-  local found, seeds = json.array(), trials:has_budget(1.5) and SEEDS or FEW_SEEDS
+  local is_cheap = trials:has_budget(1.5) and not trials.run.opts.engine.server
+  local found, seeds = json.array(), is_cheap and SEEDS or FEW_SEEDS
   for _, name in ipairs(reach.kinds(trials.run)) do
     local is_kept, has_passed = trials:try_seeds(scenario.without(trials.best, { name }), seeds)
     if is_kept then

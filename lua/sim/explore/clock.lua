@@ -4,6 +4,7 @@
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
 
 ---@class sim.Clock
 ---@field first number? seconds until the first success, if there was one
@@ -133,7 +134,9 @@ function clock.add_failover(self, run, sent, calm)
       busiest = id
     end
   end
-  if not self.first or not busiest or #nodes < 3 or not run.opts.engine.is_virtual then
+  local role = busiest and roles.find(run.opts.roles, busiest)
+  local peers = role and role.nodes or nodes -- that could take its place
+  if not self.first or not busiest or #peers < 3 or not run.opts.engine.is_virtual then
     return
   end
   local samples = { failover(self, run, busiest, LOST_AT[1], calm) }

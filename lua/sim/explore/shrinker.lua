@@ -28,6 +28,7 @@ local verdicts = require "sim.show.verdict"
 ---@field operations integer
 ---@field runs integer that it took
 ---@field story sim.Event[]
+---@field swallowed string? an error after which a server's client reported success
 ---@field causes string[] see sim.explore.ablation
 ---@field cause-seeds integer
 ---@field failing-seeds integer?
@@ -51,7 +52,7 @@ local verdicts = require "sim.show.verdict"
 local shrinker = {}
 
 local APART_US = 2000000 -- operations that do not overlap
-local TELLING = 1 -- seconds
+local TELLING, TELLING_OF_SERVERS = 1, 30 -- seconds
 
 local function keep_journal(world)
   world:journal() -- turns it on
@@ -156,6 +157,8 @@ function shrinker.run(opts, limits, shown)
   end)
   if opts.engine.is_script and limits.deadline then -- its story takes two short runs
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING))
+  elseif opts.engine.server and limits.deadline then -- without them it would have no logs
+    machine.deadline(math.max(limits.deadline, machine.now() + TELLING_OF_SERVERS))
   end
   local events, parting
   if trials.run then
@@ -172,6 +175,7 @@ function shrinker.run(opts, limits, shown)
   found = found or ablation.unknown(run)
   local verdict = verdicts.plain(verdicts.of(run))
   local notices = verdicts.limits(verdict)
+  local swallowed = run.cluster.servers and run.cluster.servers.swallowed[1]
   return {
     command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
     nodes = #run.opts.nodes, provenance = provenance.of(run),
@@ -180,6 +184,7 @@ function shrinker.run(opts, limits, shown)
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),
     causes = found.causes, ["cause-seeds"] = found.seeds, ["failing-seeds"] = found.failing,
     maelstrom = run.policy == "maelstrom" and #found.beyond == 0,
+    swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,

@@ -6,6 +6,7 @@
 -- style depends on nothing but the seed and the plan.
 
 local adversarial = require "sim.explore.adversarial"
+local applications = require "sim.explore.applications"
 local clock = require "sim.explore.clock"
 local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
@@ -175,13 +176,16 @@ function style.vary(opts, seed, plan)
     and outages.draw(seed, allowed_faults(plan, false, has_disk), opts.recovery or recovery,
       opts.engine.is_virtual) or nil
   local uptime = long and long["warm-up"]
-  local drawn = long or draw_adversarial(seed, plan, is_small, has_disk)
+  local steady = not (long or plan.fixed.faults or plan.fixed.nemesis or plan.fixed.adversary
+    or plan.fixed.ambush or plan.fixed["time-limit"])
+    and applications.draw(opts, seed, allowed_faults(plan, false, has_disk)) or nil
+  local drawn = long or steady or draw_adversarial(seed, plan, is_small, has_disk)
     or draw_swarm(seed, plan, is_small, has_disk)
   for name, value in pairs(seed == 1 and not opts.engine.is_script and SMALLEST or {}) do
     drawn[name] = value
   end
-  if not (is_small or long or plan.is_maelstrom or plan.fixed.rate or plan.fixed["time-limit"]
-    or plan.fixed.load or plan.fixed["read-back"]) then
+  if not (is_small or long or steady or plan.is_maelstrom or plan.fixed.rate
+    or plan.fixed["time-limit"] or plan.fixed.load or plan.fixed["read-back"]) then
     loads.end_early(drawn, seed)
   end
   clock.fit(plan.survey.clock, drawn)
@@ -190,7 +194,7 @@ function style.vary(opts, seed, plan)
     drawn["time-limit"] = math.max(drawn["time-limit"], fault.to)
   end
   for _, name in ipairs(plan.added) do
-    if randoms.stream(seed, name):unit() < faults.get(name).explore.own_share then
+    if not steady and randoms.stream(seed, name):unit() < faults.get(name).explore.own_share then
       drawn.nemesis = lists.append(drawn.nemesis or {}, { name })
     end
   end

@@ -12,7 +12,10 @@ local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", br
 local COLUMNS, TIME = 100, 12 -- of a line outside a terminal, and of its time
 
 local function cause_of(found)
-  if found.faults == 0 then
+  if found.swallowed then
+    return ("Check the client first: it reported an operation as ok after an error (%s).")
+      :format(format.clean(found.swallowed))
+  elseif found.faults == 0 then
     return "It fails without faults, too."
   elseif not found.causes[1] then
     return "No single kind of fault was shown to be the cause."

@@ -69,7 +69,7 @@ end
 ---@param add sim.Add
 function servers.tell(story, add)
   local run, exchanges = story.run, requests.read(story.condensed)
-  sockets.tell_connections(story.segments, story.end_us, add)
+  sockets.tell_connections(story.segments, story.end_us, add, run.opts.roles ~= nil)
   tell_clients(story, exchanges, add)
   if run.opts.roles then
     add(0, "mix", table.concat(roles.describe(run.opts.roles), "; "))

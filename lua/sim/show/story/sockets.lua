@@ -72,10 +72,14 @@ end
 ---@param journal sim.Journal with all segments
 ---@param end_us number
 ---@param add sim.Add
-function sockets.tell_connections(journal, end_us, add)
+---@param only_failures boolean leaves out those that are made, or closed in order
+function sockets.tell_connections(journal, end_us, add, only_failures)
   local groups, by_key, is_ending = {}, {}, {}
   for _, message in ipairs(journal.messages) do
     local body, news = message.body, news_of(message)
+    if only_failures and (body.type == "tcp_accept" or body.type == "tcp_fin") then
+      news = nil
+    end
     local caller, callee = message.src, message.dest
     if body.is_reply then
       caller, callee = callee, caller
