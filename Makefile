@@ -245,8 +245,8 @@ test-native: ## run a program of each installed language in virtual time, and in
 	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) ./node --lua scripts/busted.lua \
 	  -o plainTerminal tests/native/languages_spec.lua tests/native/explore_spec.lua
 
-test-servers: ## run etcd, Redis, Sentinel and Serf in virtual time; it unpacks them into vendor/local
-	@scripts/deps build test
+test-servers: ## run real servers and applications in virtual time; it unpacks them into vendor/local
+	@scripts/deps build test drivers
 	@scripts/deps servers
 	@$(MAKE) -s all executables
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \

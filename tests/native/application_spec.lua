@@ -115,6 +115,16 @@ describe("an application", function()
     assert.matches("mine.lua:%d: workload lost.lua: ", refusal())
   end)
 
+  it("has its code among the files that watch follows, even if it does not start", function()
+    write("programs = { 'sh {dir}/start' }," .. ECHO)
+    sh:write("start", "exit 1")
+    local line = require("sim.cli.arguments").read({ sh:path("mine.lua") }, "watch", function() end)
+    local seen = require("sim.commands.watch").run(line)
+    assert.matches("exited with status 1", seen.problem)
+    assert.is_true(lists.contains(seen.files, sh:path("start")))
+    assert.is_true(lists.contains(seen.files, sh:path("application/client.py")))
+  end)
+
   describe("with prepare", function()
     it("starts each seed from the same files, which survive a power failure", function()
       write([[prepare = { "mkdir d && od -An -N8 /dev/urandom >d/a", "ln d/a b; ln -s b c",

@@ -1,0 +1,49 @@
+-- What stories quote of servers: the readable part of their bytes, and lines of their logs.
+
+local lists = require "sim.base.lists"
+local server_logs = require "sim.show.story.server_logs"
+local wording = require "sim.server.wording"
+
+describe("the quotation of some bytes", function()
+  local function postgres(kind, body)
+    return (">c1I4"):pack(kind, #body + 4) .. body
+  end
+
+  it("leaves out their framing", function()
+    for bytes, expected in pairs({
+      ["*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"] = "GET k",
+      ["HTTP/1.1 503 Busy\r\nA: b\r\n\r\nlater"] = "503 Busy later",
+      [postgres("Q", "COMMIT\0")] = "COMMIT",
+      [postgres("P", "\0SELECT $1\0\0\0") .. postgres("B", "\0\0\0\0\0\1\0\0\0\00242\0\0")
+        .. postgres("S", "")] = "SELECT $1 (42)",
+      [postgres("E", "SERROR\0C40001\0Mconflict\0\0") .. postgres("Z", "I")] = "ERROR: conflict",
+      ["\9\0\0\0\3SELECT 1"] = "SELECT 1", -- MySQL
+    }) do
+      assert.equal('"' .. expected .. '"', wording.quote(bytes, 80))
+    end
+  end)
+
+  it("is nil for binary or broken data, and never has control characters", function()
+    assert.is_nil(wording.quote("\23\3\3\0\9\200abcd\1\2\3\4", 80))
+    assert.is_nil(wording.quote(postgres("B", "\0\0\255"), 80))
+    assert.not_matches("%c", wording.quote("some \27[31m red text", 80))
+  end)
+end)
+
+describe("the log lines of a story", function()
+  local function lines_of(texts)
+    local time_us = 0
+    return lists.map(texts, function(text)
+      time_us = time_us + 100000
+      return { node = "n0", time_us = time_us, text = text }
+    end)
+  end
+
+  it("are errors, and those that the passing run lacks", function()
+    local told = {}
+    server_logs.tell(lines_of({ "served in 9 ms", "second try", "an error", "  at f (a.js:1)" }),
+      math.huge, function(_, _, text) table.insert(told, text) end,
+      lines_of({ "served in 3 ms", "an error" }))
+    assert.same({ "n0 logs: second try", "n0 logs: an error" }, told)
+  end)
+end)
