@@ -39,7 +39,8 @@ local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
 local SURVEYED = 3 -- nodes
 local REAL_THREADS = 4 -- at least; a run in real time mostly waits
 local SHRINKING = 20 -- seconds that it gets at least, unless --for says otherwise
-local OF_SERVERS = { seed = 60, search = 180, shrinking = 120 } -- the same two, since their runs take seconds
+-- The same two, since their runs take seconds.
+local OF_SERVERS = { seed = 60, search = 180, shrinking = 120 }
 
 local explore = {
   summary = "search many seeds for a bug, and tell its story",
