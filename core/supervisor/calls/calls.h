@@ -98,6 +98,12 @@ long call_signalfd(struct thread *t);
 
 /* --- clocks.c ----------------------------------------------------------- */
 
+/* The time on any clock, as a thread sees it. Returns ns, or -EINVAL. */
+int64_t clocks_read(const struct thread *t, int clock);
+
+/* Whether a clock of processor time is that of a single thread. */
+int clocks_is_of_thread(int clock);
+
 long call_clock(struct thread *t);
 long call_usage(struct thread *t);
 

@@ -19,8 +19,12 @@ enum { FREE_READS = 200 };
 /* A negative id has the id of a process or thread, inverted, above these bits. */
 enum { ID_SHIFT = 3, OF_THREAD = 4 };
 
-/* Returns ns, or -EINVAL. */
-static int64_t read_clock(const struct thread *t, int clock)
+int clocks_is_of_thread(int clock)
+{
+  return clock < 0 ? clock & OF_THREAD : clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
+int64_t clocks_read(const struct thread *t, int clock)
 {
   const enum clock_kind kind = node_clock_kind(clock);
   if (kind != CLOCK_IS_USED)
@@ -29,8 +33,7 @@ static int64_t read_clock(const struct thread *t, int clock)
   const struct thread *of = id == 0 ? t : node_thread(id);
   if (of == NULL)
     return -EINVAL;
-  const int is_of_thread = clock < 0 ? clock & OF_THREAD : clock == CLOCK_THREAD_CPUTIME_ID;
-  return is_of_thread ? of->used : of->process->used;
+  return clocks_is_of_thread(clock) ? of->used : of->process->used;
 }
 
 static long tell_wall_time(const struct thread *t)
@@ -50,7 +53,7 @@ long call_clock(struct thread *t)
   schedule_spin(t, FREE_READS);
   if (t->number == SYS_gettimeofday)
     return tell_wall_time(t);
-  const int64_t ns = read_clock(t, (int)t->args[0]);
+  const int64_t ns = clocks_read(t, (int)t->args[0]);
   return ns < 0 ? ns : wait_write_time(t, t->args[1], t->number == SYS_clock_getres ? 1 : ns, 1);
 }
 

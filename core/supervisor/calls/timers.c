@@ -4,7 +4,6 @@
 #include "supervisor/calls/stand_in.h"
 #include "supervisor/scheduler/signals.h"
 #include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
@@ -19,6 +18,7 @@ enum kind { FREE, ALARM, POSIX, FD };
 struct timer {
   enum kind kind;
   int clock;
+  int clock_thread; /* the id of the thread as which it reads a clock of processor time; or 0 */
   int64_t due, interval;
   struct stand_in file; /* of a timerfd */
 
@@ -73,11 +73,20 @@ static struct timer *add(struct process *p, enum kind kind, int clock)
 
 /* --- setting ------------------------------------------------------------ */
 
+/* The time that `due` refers to. Processor time stands still once its thread has ended. */
+static int64_t now_of(const struct timer *v)
+{
+  if (v->clock_thread == 0)
+    return node.clock->now;
+  const struct thread *t = node_thread(v->clock_thread);
+  return t != NULL ? clocks_read(t, v->clock) : 0;
+}
+
 static int64_t rest_of(const struct timer *v)
 {
   if (v->due == NEVER)
     return 0;
-  return v->due > node.clock->now + US ? v->due - node.clock->now : US;
+  return v->due > now_of(v) + US ? v->due - now_of(v) : US;
 }
 
 /* Stores the interval and the time that is left, each as two numbers, unless the address is 0. */
@@ -104,12 +113,9 @@ static long set(const struct thread *t, struct timer *v, const long a[2], int64_
   if (interval < 0 || value < 0)
     return -EINVAL;
   (void)get(t, v, a[1], unit);
-  if (value != 0 &&
-      node_clock_kind(v->clock) == CLOCK_IS_USED) /* a profiler does without its ticks */
-    return notes_refuse(0, "called %s for a timer of processor time",
-                        v->kind == ALARM ? "setitimer" : "timer_settime");
+  const int64_t origin = v->clock_thread != 0 ? now_of(v) : node_time(v->clock);
   v->interval = value != 0 || v->kind == FD ? interval : 0;
-  v->due = value == 0 ? NEVER : node.clock->now + value - (is_absolute ? node_time(v->clock) : 0);
+  v->due = value == 0 ? NEVER : now_of(v) + value - (is_absolute ? origin : 0);
   v->missed = v->overrun = 0;
   if (v->kind == FD)
     stand_in_clear(&v->file);
@@ -118,6 +124,7 @@ static long set(const struct thread *t, struct timer *v, const long a[2], int64_
 
 long call_itimer(struct thread *t)
 {
+  static const int signals[] = {SIGALRM, SIGVTALRM, SIGPROF};
   const long *a = t->args;
   const int which = (int)a[0];
   if (which < ITIMER_REAL || which > ITIMER_PROF)
@@ -126,7 +133,8 @@ long call_itimer(struct thread *t)
   if (v == NULL) {
     v = add(t->process, ALARM, which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID);
     v->id = which;
-    v->signal_number = SIGALRM;
+    v->clock_thread = which == ITIMER_REAL ? 0 : t->process->id;
+    v->signal_number = signals[which];
   }
   if (t->number == SYS_getitimer)
     return get(t, v, a[1], US);
@@ -163,6 +171,8 @@ static long create_timer(const struct thread *t)
   if (node_clock_kind((int)t->args[0]) == CLOCK_IS_UNKNOWN || !is_valid(t, &e))
     return -EINVAL;
   struct timer *v = add(p, POSIX, (int)t->args[0]);
+  if (node_clock_kind(v->clock) == CLOCK_IS_USED)
+    v->clock_thread = clocks_is_of_thread(v->clock) ? t->id : p->id;
   v->id = p->timers_made++;
   v->value = e.value;
   v->signal_number = e.notify == SIGEV_NONE ? 0 : e.signal_number;
@@ -259,7 +269,7 @@ static void send_signal(struct timer *v, int64_t times)
 
 static void fire(struct timer *v)
 {
-  const int64_t times = 1 + (v->interval > 0 ? (node.clock->now - v->due) / v->interval : 0);
+  const int64_t times = 1 + (v->interval > 0 ? (now_of(v) - v->due) / v->interval : 0);
   v->due = v->interval > 0 ? v->due + times * v->interval : NEVER;
   if (v->kind != FD)
     send_signal(v, times);
@@ -282,9 +292,9 @@ int64_t timers_fire(void)
   for (struct timer *v = timers; v < timers + used; v++) {
     if (is_over(v))
       release(v);
-    if (v->kind != FREE && v->due <= node.clock->now)
+    if (v->kind != FREE && v->due <= now_of(v))
       fire(v);
-    if (v->kind != FREE && v->due < next)
+    if (v->kind != FREE && v->clock_thread == 0 && v->due < next)
       next = v->due;
   }
   return next;
