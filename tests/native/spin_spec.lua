@@ -23,6 +23,16 @@ describe("a busy thread", function()
     assert.same({ results.fingerprint, log }, { again.fingerprint, log_again })
   end)
 
+  it("of a server also if it counts its tries, and the count repeats", function()
+    local arguments = ("sockets/once.lua python=%s 'command=echo once; sleep 1; %s tries true' "
+      .. "--time-limit 1"):format(lab.python, sh:path("spin"))
+    local results, log = sh.test(arguments)
+    assert.is_true(results["valid?"])
+    assert.matches("^once\n%d+\n[1-9]%d+ tries\n$", log)
+    local again, log_again = sh.test(arguments)
+    assert.same({ results.fingerprint, log }, { again.fingerprint, log_again })
+  end)
+
   it("does not give way if it makes progress in memory only", function()
     assert.is_true(tonumber((select(2, run("count")))) < 100)
   end)

@@ -21,6 +21,16 @@ describe("the run of a server", function()
     assert.equal("/tmp/own\n0\ngo.mod\nmain.go\n", log)
   end)
 
+  it("hides the processor's vendor from std::random_device, in any register", function()
+    sh:write("vendor.c", 'int is_intel(int name) { return name == 0x756e6547; } /* "Genu" */')
+    sh:write("ask.c", "int is_intel(int); int main(void) { return is_intel(0x756e6547); }")
+    assert.equal("1\n", sh:run("cc -O2 -shared -o libstdc++.so.6 vendor.c && "
+      .. "cc -o ask ask.c $PWD/libstdc++.so.6 && { ./ask; echo $?; }", { cwd = sh.folder }).out)
+    local _, log = sh.test(("sockets/once.lua python=%s 'command=%s; echo $?' --time-limit 1")
+      :format(lab.python, sh:path("ask")))
+    assert.equal("0\n", log)
+  end)
+
   describe("is replayed", function()
     local function write_server(id)
       sh:write("ids.py", ([[
