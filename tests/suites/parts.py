@@ -44,7 +44,7 @@ def cpython_command(module):
 def build_go(package):
     """Returns a copy of the package's folder, which its tests read, with the program `tests`."""
     root = subprocess.check_output(["go", "env", "GOROOT"], text=True).strip()
-    subprocess.run(["cp", "-RL", f"{root}/src/{package}", BUILD], check=True)
+    subprocess.run(["cp", "-RL", f"{root}/src/{package}", f"{root}/src/testdata", BUILD], check=True)
     subprocess.run(["go", "test", "-c", "-vet=off", "-o", BUILD / package / "tests", package],
                    check=True, env={**os.environ, "CGO_ENABLED": "0"})
     return BUILD / package
@@ -55,7 +55,7 @@ def go_command(package, file):
     names = re.findall(r"^func (Test\w+)\(t ", (folder / f"{file}_test.go").read_text(), re.M)
     chosen = "|".join(name for name in names if not re.search(LEFT_OUT, name))
     return ["env", "-C", str(folder), str(folder / "tests"), "-test.v", "-test.short",
-            f"-test.run=^({chosen})$"]
+            f"-test.run=^({chosen})$", "-test.skip=TestSplice/./big"]  # each moves 1 GiB
 
 
 def all_parts():

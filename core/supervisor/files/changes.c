@@ -62,7 +62,7 @@ long call_symlink(struct thread *t)
 /* Whether what is at a place may go, for a call that expects a folder or not. Returns 0, or -errno. */
 static int check_removal(const struct thread *t, const struct place *p, int expects_folder)
 {
-  if (place_is_special(p))
+  if (place_is_special(p) || place_check_folder(p) != 0)
     return -EACCES;
   if (p->mode == 0)
     return 0;
@@ -97,6 +97,8 @@ long call_link(struct thread *t)
   if (error == 0)
     error = find_free(t, a[2], a[3], &to);
   if (error == 0)
+    error = place_check_folder(&to);
+  if (error == 0)
     error = S_ISDIR(from.mode) || place_is_special(&to) ? -EPERM : place_own(t, &from, 0);
   if (error != 0)
     return error;
@@ -111,6 +113,8 @@ static int prepare_move(const struct thread *t, struct place *from, const char *
 {
   if (tree_below(to, from->path) != NULL)
     return -EINVAL;
+  if (place_check_folder(from) != 0)
+    return -EACCES;
   if (S_ISDIR(from->mode) && !place_is_all_own(from)) /* as in Linux's overlay file system */
     return notes_refuse(EXDEV, "called rename for the real folder %s", from->path);
   return place_own(t, from, 0);

@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
@@ -34,13 +35,22 @@ static void advance(struct copying_side *s, off_t count)
     (void)lseek(s->d.copy, count, SEEK_CUR);
 }
 
+static int overlaps_itself(const struct copying *c, size_t count)
+{
+  const struct stat *from = &c->from.d.file, *to = &c->to.d.file;
+  if (from->st_ino != to->st_ino || from->st_dev != to->st_dev)
+    return 0;
+  const off_t distance = labs(position_of(&c->to) - position_of(&c->from));
+  return distance < (off_t)count && distance < from->st_size - position_of(&c->from);
+}
+
 /* The kernel's own call would refuse to copy between a real file and one in our memory. */
 static ssize_t copy_range(struct copying *c, size_t count)
 {
   static char piece[PIECE_BYTES];
   errno = fcntl(c->to.d.copy, F_GETFL) & O_APPEND ? EBADF : EINVAL;
   if (errno == EBADF || c->flags != 0 || !S_ISREG(c->from.d.file.st_mode) ||
-      !S_ISREG(c->to.d.file.st_mode))
+      !S_ISREG(c->to.d.file.st_mode) || overlaps_itself(c, count))
     return -1;
   ssize_t n = pread(c->from.d.copy, piece, count, position_of(&c->from));
   if (n > 0)

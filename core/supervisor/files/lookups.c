@@ -285,11 +285,11 @@ long call_statx(struct thread *t)
 /* Every file system looks like one in memory, with a fixed amount of free space. */
 long call_statfs(struct thread *t)
 {
-  enum { BLOCKS = 1 << 20 };
+  enum { BLOCKS = 1 << 20, USED_BLOCKS = 1 << 10 };
   static const struct statfs facts = {.f_type = TMPFS_MAGIC,
                                       .f_bsize = 4096,
                                       .f_frsize = 4096,
-                                      .f_blocks = BLOCKS,
+                                      .f_blocks = BLOCKS + USED_BLOCKS,
                                       .f_bfree = BLOCKS,
                                       .f_bavail = BLOCKS,
                                       .f_files = BLOCKS,

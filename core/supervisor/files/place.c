@@ -215,7 +215,7 @@ static int walk(const struct thread *t, struct place *p, const char *path, int f
 int place_of_fd(const struct thread *t, long fd, struct place *p)
 {
   int links = 0;
-  p->is_diverted = 0;
+  p->is_diverted = p->has_slash = 0;
   if ((int)fd == AT_FDCWD)
     return go_to(t, p, t->process->folder);
   (void)snprintf(p->path, sizeof p->path, "/proc/self/fd/%d", (int)fd);
@@ -228,6 +228,7 @@ int place_resolve(const struct thread *t, long at, const char *path, long flags,
 {
   int links = 0;
   p->is_diverted = 0;
+  p->has_slash = path[0] != '\0' && path[strlen(path) - 1] == '/';
   p->path[0] = '\0';
   if (path[0] == '\0' && !(flags & AT_EMPTY_PATH))
     return -ENOENT;
@@ -250,6 +251,18 @@ int place_need(const struct thread *t, long at, long address, long flags, struct
 
 /* --- making ------------------------------------------------------------- */
 
+int place_check_folder(const struct place *p)
+{
+  char folder[PATH_MAX];
+  const char *slash = strrchr(p->path, '/');
+  (void)snprintf(folder, sizeof folder, "%.*s", slash != NULL ? (int)(slash - p->path) : 0,
+                 p->path);
+  const struct entry *e = tree_find(folder);
+  const int is_read_only = e != NULL && e->content != NULL && e->content->original_inode == 0 &&
+                           !(e->content->mode & S_IWUSR);
+  return is_read_only && geteuid() != 0 ? -EACCES : 0;
+}
+
 int place_make(const struct thread *t, struct place *p, mode_t mode)
 {
   if (place_is_special(p) || place_is_hidden(t, p->path) || is_python_cache(p->path) ||
@@ -266,7 +279,11 @@ int place_make(const struct thread *t, struct place *p, mode_t mode)
 
 int place_create(const struct thread *t, struct place *p, mode_t mode)
 {
-  const int error = place_make(t, p, mode);
+  if (p->has_slash && !S_ISDIR(mode))
+    return S_ISREG(mode) ? -EISDIR : -ENOENT;
+  int error = place_check_folder(p);
+  if (error == 0)
+    error = place_make(t, p, mode);
   if (error == 0)
     watches_note(p->path, mode, IN_CREATE);
   return error;

@@ -11,6 +11,7 @@ struct place {
   mode_t mode;         /* 0: nothing is there */
   struct content *own; /* NULL unless it is one of the node's own files */
   int is_diverted;     /* the kernel would not get here by the program's path */
+  int has_slash;       /* that path ends with one, so it must be a folder */
 };
 
 /* Resolves the path at an address, from the folder `at` (or AT_FDCWD). `flags` may have
@@ -44,6 +45,10 @@ int place_is_all_own(const struct place *p);
 
 /* Tells the simulator that the run depends on the code at a place, if that is a real file. */
 void place_note_program(const struct place *p);
+
+/* Returns 0 if the program may make or remove a name at a place, or -EACCES. It may in any real
+ * folder, since it changes only its own view. */
+int place_check_folder(const struct place *p);
 
 /* Makes something empty at a place. Returns 0, or -errno. */
 int place_make(const struct thread *t, struct place *p, mode_t mode);

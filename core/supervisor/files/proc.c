@@ -232,6 +232,7 @@ static const struct shown of_machine[] = {
   {"/proc/loadavg", NULL, "0.00 0.00 0.00 1/1 1\n"},
   {"/proc/sys/kernel/random/uuid", write_uuid, NULL},
   {"/proc/sys/kernel/random/boot_id", NULL, "68656172-7361-4900-8000-000000000000\n"},
+  {"/proc/sys/fs/pipe-max-size", NULL, "1048576\n"},
   {"/proc/sys/net/core/somaxconn", NULL, "4096\n"},
   {"/proc/sys/net/ipv4/ip_local_port_range", NULL, "32768\t60999\n"},
   {"/sys/devices/system/cpu/online", write_processors, NULL},

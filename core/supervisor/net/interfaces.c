@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <linux/rtnetlink.h>
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/in.h>
@@ -179,6 +180,8 @@ static int describe(struct ifreq *r, unsigned request, struct interface i)
     r->ifr_hwaddr = (struct sockaddr){.sa_family = i.type};
     memcpy(r->ifr_hwaddr.sa_data, i.hardware, sizeof i.hardware);
     return 0;
+  case SIOCETHTOOL: /* as for a driver without it */
+    return -EOPNOTSUPP;
   default:
     return notes_refuse(EPERM, "called ioctl for the request %#x about the network", request);
   }
