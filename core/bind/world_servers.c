@@ -33,6 +33,18 @@ static int make_client(lua_State *L)
   return 0;
 }
 
+/*** Delays what a client sends to nodes, by times with an exponential distribution. The order stays.
+ * @tparam string id of the client
+ * @tparam number mean seconds */
+static int client_latency(lua_State *L)
+{
+  struct endpoint *client = world_check_endpoint(L, world_check(L), 2);
+  const lua_Number mean = luaL_checknumber(L, 3);
+  luaL_argcheck(L, mean >= 0 && mean <= 1e6, 3, "expected 0 to 1,000,000 seconds");
+  client->delay_us = (int64_t)(mean * 1e6);
+  return 0;
+}
+
 /*** Keeps all faults away from the messages between a server and other spared ones.
  * @tparam string id */
 static int spare(lua_State *L)
@@ -49,7 +61,8 @@ static int fast_network(lua_State *L)
   return 0;
 }
 
-const luaL_Reg world_servers_methods[] = {{"fast_network", fast_network},
+const luaL_Reg world_servers_methods[] = {{"client_latency", client_latency},
+                                          {"fast_network", fast_network},
                                           {"instruct", instruct},
                                           {"make_client", make_client},
                                           {"spare", spare},

@@ -98,6 +98,23 @@ describe("a server file", function()
     end
   end)
 
+  it("names the leader for faults", function()
+    local options = "--node-count 2 --faults kill:leader@0.5-0.6"
+    for _, answer in ipairs({ "node.index == 2", "'n1'", "nodes[2]", "'127.1.0.2'" }) do
+      test(ECHO, ("leader = function(node, nodes) return %s end"):format(answer), options)
+      assert.same({ "n1" }, json.decode(sh:read("store/latest/run.json")).faults[1].silenced)
+    end
+    assert.matches("mine.lua:4: leader: expected true, a node",
+      refusal(ECHO, "leader = function() return 'n7' end", options))
+  end)
+
+  it("delays requests by --client-latency, in their order", function()
+    local echo = "local udp = node:udp(9) udp:send('a') udp:send('b') "
+      .. "assert(udp:receive() .. udp:receive() == 'ab') " .. ECHO
+    assert.is_true(test(echo, ANSWERS, "--rate 30").perf.latencies.echo.max < 1)
+    assert.is_true(test(echo, ANSWERS, "--rate 30 --client-latency 9").perf.latencies.echo.max > 9)
+  end)
+
   it("shows the end of the log when any of its programs exits", function()
     local results = test(ECHO, "programs = { 'sleep 1000', 'echo a; sleep 0.5; echo b; exit 3' }")
     assert.equal("n0 exited with status 3; its log ends: a | b",

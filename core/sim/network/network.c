@@ -462,6 +462,23 @@ static int64_t due_us(struct network *n, struct endpoint *src, const struct endp
   return arrival_us > least_us ? arrival_us : least_us;
 }
 
+/* The same for a message from or to a client. Its delay depends only on its sender and its time, so
+ * it stays when the shrinker takes other requests away. */
+static int64_t client_due_us(struct endpoint *src, const struct endpoint *dest)
+{
+  const int64_t now_us = src->network->schedule->now_us;
+  if (src->delay_us == 0 || dest->kind != ENDPOINT_NODE)
+    return now_us;
+  struct rng random;
+  const uint64_t lot = hash_u64((uint64_t)now_us / 1000) + src->index;
+  rng_init(&random, src->network->options.seed ^ lot, "client latency");
+  const int64_t at_us =
+    now_us + latency_draw_us(&(struct latency){LATENCY_EXPONENTIAL, src->delay_us}, &random);
+  if (at_us > src->piped_us)
+    src->piped_us = at_us;
+  return src->piped_us;
+}
+
 /* Takes the body off the end of a line. Returns a shared copy of it, or NULL if it stays there. */
 static struct long_body *share_body(struct network *n, struct slice *line)
 {
@@ -568,7 +585,8 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
     n->tap(n->tap_ctx, src, dest, line);
   const struct sending sending = is_clients ? at_once(now_us, line) : depart(src, dest, line);
   if (is_clients || !is_lost(n, src, dest)) {
-    const int64_t at_us = is_clients ? now_us : due_us(n, src, dest, sending.left_us);
+    const int64_t at_us =
+      is_clients ? client_due_us(src, dest) : due_us(n, src, dest, sending.left_us);
     if (put(src, dest, n->next_message_id, line, sending, at_us) != 0)
       return -1;
   }

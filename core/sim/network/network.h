@@ -50,6 +50,7 @@ struct endpoint {
   int is_paused;    /* messages to it wait */
   int is_waiting;   /* messages to it wait until it has got one from a client */
   int is_spared;    /* no fault strikes a message between two such endpoints */
+  int64_t delay_us; /* the mean latency of a client's messages to nodes */
   int64_t piped_us; /* when its last message leaves its pipe */
 
   struct uplink uplink;

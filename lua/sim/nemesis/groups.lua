@@ -4,6 +4,7 @@
 
 local failure = require "sim.base.failure"
 local kinds = require "sim.base.kinds"
+local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local services = require "sim.services"
@@ -15,7 +16,7 @@ local groups = {}
 ---@param opts sim.Description
 ---@return boolean
 function groups.may_be(word, opts)
-  return opts.network ~= nil or opts.roles ~= nil or word:find("%%$") ~= nil
+  return opts.network ~= nil or opts.roles ~= nil or word == leader.WORD or word:find("%%$") ~= nil
 end
 
 --- The nodes of a region.
@@ -39,6 +40,8 @@ local function nodes_of(word, cluster, random)
     local ids = groups.of_region(word, cluster.nodes, cluster.net)
     failure.need(ids[1], ("no node is in the region %s"):format(word))
     return ids
+  elseif word == leader.WORD then -- it is known only when the fault begins
+    return { word }
   end
   local names = lists.append({}, regions)
   for _, role in ipairs(cluster.roles or {}) do

@@ -13,6 +13,7 @@ local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local sources = require "sim.nemesis.sources"
 local spared = require "sim.nemesis.spared"
+local targets = require "sim.nemesis.targets"
 
 --- One stretch of time in which a fault was on.
 ---@class sim.Window
@@ -37,17 +38,34 @@ local TRIES = 20
 
 local nemesis = {}
 
+-- The two groups of a fault that begins now. The leader has no link to itself.
+local function targets_of(cluster, fault)
+  if not cluster.leader then
+    return fault.nodes, fault.others
+  end
+  local nodes, others = cluster.leader:resolve(fault.nodes), cluster.leader:resolve(fault.others)
+  if others ~= fault.others then
+    nodes = targets.others(nodes, { cluster.leader:now() })
+  elseif others and nodes ~= fault.nodes then
+    others = targets.others(others, { cluster.leader:now() })
+  end
+  return nodes, others
+end
+
 -- Returns functions that begin and end a window of a fault; `stream` names its random numbers.
 -- Windows are numbered in the order in which they begin. A window has no effect if --fault-windows
 -- leaves it out, or if the fault finds no node to strike in so many `tries` (default 1).
 local function switch(self, cluster, opts, stream, fault, tries)
-  local world, name, nodes, others = cluster.world, fault.name, fault.nodes, fault.others
+  local world, name = cluster.world, fault.name
   local count, window, finish, more = fault.turn and fault.turn - 1 or 0, nil, nil, nil
 
   local function open()
     self.count, count = self.count + 1, count + 1
     window = { number = self.count, fault = name, from_us = world:now_us() - self.start_us }
-    if not self.is_over and (not opts.fault_windows or opts.fault_windows[self.count]) then
+    local nodes, others = targets_of(cluster, fault)
+    local has_target = not (nodes and not nodes[1] or others and not others[1])
+    if has_target and not self.is_over
+      and (not opts.fault_windows or opts.fault_windows[self.count]) then
       local random = randoms.stream(opts.seed, ("%s %d"):format(stream, count))
       self.origins[self.count] = { others = others, kind = fault.kind,
         nodes = nodes and spared.without(opts, faults.get(name), nodes),

@@ -40,6 +40,7 @@ local roles = require "sim.server.roles"
 ---@field load sim.Request[]?
 ---@field latency number milliseconds
 ---@field latency_dist "constant"|"uniform"|"exponential"|"exact"
+---@field client_latency number? milliseconds
 ---@field network string?
 ---@field loss number? a probability
 ---@field head_of_line boolean

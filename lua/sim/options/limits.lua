@@ -6,6 +6,7 @@ local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local groups = require "sim.nemesis.groups"
+local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local services = require "sim.services"
 local sorted = require "hearsay.sorted"
@@ -121,6 +122,11 @@ function limits.check(opts, layout)
     if #description.command(group.opts) + #group.opts.engine.launcher() > limits.WORDS then
       refuse("--mix: the command of %s has over %d words", group.nodes[1], most_words)
     end
+  end
+  if opts.client_latency and not opts.engine.server then
+    refuse("--client-latency: only the clients of a server file have a latency")
+  elseif opts.live and leader.is_named(opts, layout.faults) then
+    refuse("--faults: the leader is found from messages, which --live does not show")
   end
   check_schedule(opts, layout.faults)
   for _, word in ipairs(lists.append(command, opts.args)) do

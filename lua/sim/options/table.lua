@@ -105,7 +105,7 @@ local RUN = {
   { name = "load-style", takes = "NAME", shown = "Maelstrom's",
     help = "A load that makes damage easier to see, such as writes-only for lin-kv" },
   { name = "contention", takes = "SHARE", parse = kinds.share, shown = "none",
-    help = "Share of the operations that race with another one, at another node" },
+    help = "Share of the operations that race with another one, at another node if there is one" },
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",
     help = "Read at every node after this share of the changes and faults, and in the end" },
   { name = "load", takes = "JSON", parse = load.parse, format = load.format,
@@ -120,6 +120,8 @@ local RUN = {
     values = { "constant", "uniform", "exponential", "exact" }, default = "constant",
     help = "Distribution of latencies: constant, uniform, exponential; or exact, which is "
       .. "constant without the jitter of pipes" },
+  { name = "client-latency", takes = "MS", parse = kinds.number(0, 1000000), shown = "none",
+    help = "Mean delay of each request to a real server, so that transactions interleave" },
   { name = "network", takes = "NAME", values = network.names, parse = network.kind, load = true,
     shown = "Maelstrom's", help = "Regions, latencies, jitter, loss and bandwidth: "
       .. table.concat(network.names, ", ") .. "; or your own file" },

@@ -2,9 +2,10 @@
 ---
 --- The gaps between the operations of all workers are uniformly random, from 0 to about 2/rate. If
 --- no worker is free, the operation waits. With --contention, some operations get a rival, which a
---- client asks of another node at the same moment or a few messages later.
+--- client asks of another node, if there is one, at the same moment or a few messages later.
 
 local kinds = require "sim.base.kinds"
+local leader_load = require "sim.run.leader_load"
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
@@ -83,13 +84,20 @@ function drawn_load.start(run, is_over)
   local contention = randoms.stream(opts.seed, "contention")
   local mean_gap = 1 / opts.rate + WAKING * math.min(1, FASTEST / opts.rate) ^ 2
 
+  local function may_begin()
+    return not is_over() and #run.history ~= opts.operations
+  end
+  local avoided = leader_load.start(run, may_begin)
+
   local function begin(spared)
-    return not is_over() and #run.history ~= opts.operations and deal(spared)
+    return may_begin() and deal(spared or avoided())
   end
 
   local function add_competing(node)
     local latencies = contention:unit() < 0.3 and 0 or contention:unit() * CONTENTION_LATENCIES
-    world:after(latencies * run.layout.max_latency / 1000, function() begin(node) end)
+    local is_alone = not opts.client_nodes[2]
+    local latency = (opts.nodes[2] and run.layout.max_latency or 0) + (opts.client_latency or 0)
+    world:after(latencies * latency / 1000, function() begin(not is_alone and node or nil) end)
   end
 
   local function issue()

@@ -19,6 +19,7 @@ local failure = require "sim.base.failure"
 local given_load = require "sim.run.given_load"
 local json = require "hearsay.json"
 local laboratory = require "sim.run.laboratory"
+local leader = require "sim.nemesis.leader"
 local load = require "sim.options.load"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
@@ -195,6 +196,9 @@ end
 
 function Run:phases()
   local opts, rules = self.opts, self.rules
+  if leader.is_named(opts, self.layout.faults) then
+    self.cluster.leader = leader.follow(self.cluster, opts)
+  end
   failure.need(self.cluster:init())
   local setup = rules.setup and rules.setup(self.workload_opts, self.cluster)
   self.cluster.setup = setup

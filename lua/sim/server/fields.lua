@@ -26,6 +26,7 @@ local sorted = require "hearsay.sorted"
 ---@field setup function?
 ---@field operations table<string, function>?
 ---@field client string?
+---@field leader function?
 ---@field kind function?
 
 ---@class sim.ServerField
@@ -46,6 +47,7 @@ local OF_FILE = {
   { name = "setup", types = "function" },
   { name = "operations", types = "table" },
   { name = "client", types = "string" },
+  { name = "leader", types = "function" },
   { name = "kind", types = "function" },
 }
 

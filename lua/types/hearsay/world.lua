@@ -394,6 +394,11 @@ function a_world:instruct(id, order) end
 ---@param id string
 function a_world:make_client(id) end
 
+---Delays what a client sends to nodes, by times with an exponential distribution. The order stays.
+---@param id string of the client
+---@param mean number seconds
+function a_world:client_latency(id, mean) end
+
 ---Keeps all faults away from the messages between a server and other spared ones.
 ---@param id string
 function a_world:spare(id) end

@@ -6,9 +6,9 @@
 
 local faults = require "sim.nemesis.faults"
 local injectors = require "sim.nemesis.adversary.injector"
-local lists = require "sim.base.lists"
 local messages = require "sim.nemesis.adversary.messages"
 local nodes = require "sim.nemesis.adversary.nodes"
+local tap = require "sim.nemesis.tap"
 local traffic = require "sim.nemesis.adversary.traffic"
 
 local adversary = {
@@ -32,24 +32,20 @@ end
 ---@param opts sim.Description
 ---@param switch sim.Switch
 function adversary.start(cluster, opts, switch)
-  local world, injector = cluster.world, injectors.new(cluster, opts, switch)
+  local injector = injectors.new(cluster, opts, switch)
   local seen = traffic.new(cluster.nodes, injector)
   local moves = { messages.new(injector), nodes.new(injector) }
-  local function is_aim(message) -- the acknowledgements of a server's kernel say nothing
-    return not opts.engine.server or message.kind ~= "tcp_ack" and message.kind ~= "tcp_probe"
-  end
-  local function decide()
+  tap.listen(cluster, function(sent)
     if not injector:may_strike() then
-      return world:tap(nil)
+      return false
     end
-    for _, message in ipairs(seen:study(lists.filter(world:tapped(), is_aim))) do
+    for _, message in ipairs(seen:study(sent)) do
       for _, move in ipairs(moves) do
         move:consider(message)
       end
     end
-    world:tap(decide)
-  end
-  world:tap(decide)
+    return true
+  end)
 end
 
 return adversary

@@ -7,6 +7,7 @@ local files = require "sim.server.file"
 local json = require "hearsay.json"
 local kinds = require "sim.server.kinds"
 local launch = require "sim.server.launch"
+local leader = require "sim.run.servers.leader"
 local lists = require "sim.base.lists"
 local mistakes = require "sim.run.servers.mistakes"
 local nodes_of = require "sim.server.nodes"
@@ -21,6 +22,8 @@ local warnings = require "sim.base.warnings"
 ---@field roles sim.RoleNodes[]?
 ---@field client_host string? its id, once it runs the file's client program
 ---@field is_ready table<string, true> by node
+---@field named_leader (fun(): string?)? if the file says who leads
+---@field private client_latency number seconds
 ---@field private images table<string, string> by node, the path of its prepared disk
 ---@field private words string[] that start a supervisor
 ---@field private starts_fast boolean
@@ -55,7 +58,8 @@ function servers.new(world, opts, words)
   local nodes = nodes_of.new(file, ids)
   local self = setmetatable({ world = world, file = file, ids = ids, words = words,
     roles = opts.roles, init_fields = {}, images = {}, is_ready = {}, swallowed = {},
-    is_accepted = {}, starts_fast = opts.fast_start or opts.roles ~= nil }, Servers)
+    is_accepted = {}, starts_fast = opts.fast_start or opts.roles ~= nil,
+    client_latency = (opts.client_latency or 0) / 1000 }, Servers)
   for i, id in ipairs(ids) do
     local fields, preparing = launch.fields(file, nodes[i], nodes)
     self.init_fields[id] = fields
@@ -88,7 +92,12 @@ end
 ---@param id string
 ---@return sim.ServerClient|sim.ProgramClient
 function Servers:client(id)
-  return (self.client_host and program_clients or clients).new(self, id)
+  if self.client_host then
+    return program_clients.new(self, id)
+  end
+  local client = clients.new(self, id)
+  self.world:client_latency(id, self.client_latency)
+  return client
 end
 
 ---@private
@@ -138,6 +147,12 @@ function Servers:after_init(cluster)
     self.world:instruct(id, json.encode({ type = "sync" }))
   end
   self:set_fast(false)
+  if self.client_host then
+    self.world:client_latency(self.client_host, self.client_latency)
+  end
+  if self.file.fields.leader then
+    self.named_leader = leader.poll(self, cluster)
+  end
 end
 
 ---@private

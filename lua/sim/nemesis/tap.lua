@@ -1,0 +1,35 @@
+--- Lets several listeners see the messages that nodes send. A world has only one tap.
+
+local lists = require "sim.base.lists"
+
+--- Gets the latest messages, see world:tapped. Returns whether it wants more.
+---@alias sim.Listener fun(messages: table[]): boolean
+
+local tap = {}
+
+-- The acknowledgements of a server's kernel say nothing.
+---@param message table
+---@return boolean
+local function is_programs(message)
+  return message.kind ~= "tcp_ack" and message.kind ~= "tcp_probe"
+end
+
+---@param cluster table see sim.run.cluster
+---@param listener sim.Listener
+function tap.listen(cluster, listener)
+  local world = cluster.world
+  local function tell()
+    local messages = world:tapped()
+    if cluster.servers then
+      messages = lists.filter(messages, is_programs)
+    end
+    cluster.listeners = lists.filter(cluster.listeners, function(each) return each(messages) end)
+    world:tap(cluster.listeners[1] and tell)
+  end
+  cluster.listeners = lists.append(cluster.listeners or {}, { listener })
+  if not cluster.listeners[2] then
+    world:tap(tell)
+  end
+end
+
+return tap

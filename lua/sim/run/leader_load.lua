@@ -1,0 +1,90 @@
+--- Adds two operations to a drawn load for each fault that stops the `leader` or its disk. One is
+--- under way when the fault begins. The other waits at the old leader when it ends, and reads what
+--- the others have changed meanwhile.
+
+local faults = require "sim.nemesis.faults"
+local leader = require "sim.nemesis.leader"
+local lists = require "sim.base.lists"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local leader_load = {}
+
+local HOPS = 3 -- from a client's node to the leader, to the others, and back
+local LAST_MOMENT = 0.3 -- seconds before the end
+local READ_SHARE, AT_LEADER_SHARE = 0.8, 0.2 -- of the operations that are under way
+local QUIET_SHARE = 0.7 -- of the faults during which the load avoids the old leader
+
+-- A read of the latest change that has succeeded, or else the latest read.
+---@param run sim.Run
+---@return string? f
+---@return any value
+local function read_of(run)
+  for i = #run.history, 1, -1 do
+    local op = run.history[i]
+    if run.rules.read_back and op.outcome == "ok" and run.rules.read_back(op) then
+      return run.rules.read_back(op)
+    elseif not run.rules.read_back and run.rules.operations[op.f].is_read and op.value == nil then
+      return op.f
+    end
+  end
+end
+
+---@param run sim.Run
+---@param node string?
+---@param prefers_read boolean
+local function invoke_at(run, node, prefers_read)
+  local worker = lists.find(run.workers, function(one) return one.node == node and not one.busy end)
+  if not worker then
+    return
+  end
+  local f, value
+  if prefers_read then
+    f, value = read_of(run)
+  end
+  if not f then
+    f, value = run.generate(worker, run:time_us())
+  end
+  if f then
+    run:invoke(worker, f, value)
+  end
+end
+
+--- Schedules the operations.
+---@param run sim.Run at the start of its load
+---@param may_begin fun(): boolean whether the load goes on
+---@return fun(): string? avoided the node to which the rest of the load should send nothing now
+function leader_load.start(run, may_begin)
+  local world, random, avoided = run.world, randoms.stream(run.opts.seed, "leader"), nil
+  local function surround(fault)
+    local lead = random:unit() * HOPS * math.max(run.layout.max_latency, 0.2) / 1000
+    local struck
+    world:after(math.max(0, fault.from - lead), function()
+      local id = run.cluster.leader:now()
+      local others = targets.others(run.opts.client_nodes, { id })
+      local node = others[1] and random:unit() >= AT_LEADER_SHARE and targets.pick(random, others)
+      if may_begin() then
+        invoke_at(run, node or id, random:unit() < READ_SHARE)
+      end
+    end)
+    world:after(fault.from, function()
+      struck = run.cluster.leader:now()
+      avoided = run.opts.client_nodes[2] and random:unit() < QUIET_SHARE and struck or nil
+    end)
+    world:after(math.max(fault.from, fault.to - random:unit() * LAST_MOMENT), function()
+      avoided = nil
+      if may_begin() then
+        invoke_at(run, struck, true)
+      end
+    end)
+  end
+  for _, fault in ipairs(run.layout.faults) do
+    local strikes = faults.get(fault.name).strikes
+    if leader.is_in(run.opts, fault.nodes) and (strikes == "nodes" or strikes == "disks") then
+      surround(fault)
+    end
+  end
+  return function() return avoided end
+end
+
+return leader_load
