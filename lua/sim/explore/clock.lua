@@ -151,9 +151,10 @@ end
 --- Fits the options of a seed to the clock.
 ---@param self sim.Clock
 ---@param drawn sim.Changes
-function clock.fit(self, drawn)
+---@param is_scaled boolean? its load and its faults fit already
+function clock.fit(self, drawn, is_scaled)
   drawn["warm-up"] = self.warm_up > 0 and self.warm_up or nil
-  if self.scale > 1 then
+  if self.scale > 1 and not is_scaled then
     drawn.rate = tonumber(("%.2g"):format(drawn.rate / self.scale))
     drawn["time-limit"] = math.ceil(drawn["time-limit"] * self.scale)
     drawn["nemesis-interval"] = drawn["nemesis-interval"]

@@ -2,6 +2,7 @@
 
 local ablation = require "sim.explore.ablation"
 local lists = require "sim.base.lists"
+local one_outage = require "sim.explore.one_outage"
 local redraw = require "sim.explore.redraw"
 local reduce = require "sim.explore.reduce"
 local scenario = require "sim.explore.scenario"
@@ -26,7 +27,7 @@ local SINGLES_BUDGET = 2 -- times that of the other steps
 -- Options that a run may not need, the least harmless first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
   "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up",
-  "fast-start" }
+  "client-latency", "fast-start" }
 
 ---@param trials sim.Trials
 ---@return integer
@@ -213,6 +214,7 @@ end
 -- The order --------------------------------------------------------------------
 
 local CHEAP = all {
+  step(one_outage.try),
   when(IF.faults, { without_faults }),
   when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
   without_recovery,

@@ -8,6 +8,7 @@
 local adversarial = require "sim.explore.adversarial"
 local applications = require "sim.explore.applications"
 local clock = require "sim.explore.clock"
+local dense = require "sim.explore.dense"
 local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -16,6 +17,7 @@ local outages = require "sim.explore.outages"
 local overlaps = require "sim.explore.overlaps"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
+local stale_leaders = require "sim.explore.stale_leaders"
 
 local style = {}
 
@@ -26,6 +28,8 @@ local MAELSTROM_SHARE = 0.06 -- of the later seeds
 -- 145, 169, ..
 local ALONE_AFTER, ALONE_EVERY = 100, 24
 local RECOVERY = 60 -- seconds
+
+local SCHEDULING = { "faults", "nemesis", "adversary", "ambush", "load", "time-limit" }
 
 local TWO_EACH, FOUR_EACH = { count = 2, per_node = true }, { count = 4, per_node = true }
 
@@ -162,6 +166,23 @@ local function draw_adversarial(seed, plan, is_small, has_disk)
   end
 end
 
+-- Draws a seed whose load and faults are planned together, in the program's own time; nil if this
+-- one is of another style.
+---@param opts sim.Description
+---@param seed integer
+---@param plan sim.Plan
+---@param has_disk boolean
+---@return sim.Changes?
+local function draw_scheduled(opts, seed, plan, has_disk)
+  local is_fixed = lists.find(SCHEDULING, function(name) return plan.fixed[name] end)
+  if is_fixed or plan.is_maelstrom or plan.survey.needs_outages then
+    return nil
+  end
+  local allowed = allowed_faults(plan, false, has_disk)
+  return stale_leaders.draw(opts, seed, plan, allowed) or applications.draw(opts, seed, allowed)
+    or dense.draw(opts, seed)
+end
+
 --- Draws the run of a seed.
 ---@param opts sim.Description what the user gave
 ---@param seed integer
@@ -176,9 +197,7 @@ function style.vary(opts, seed, plan)
     and outages.draw(seed, allowed_faults(plan, false, has_disk), opts.recovery or recovery,
       opts.engine.is_virtual) or nil
   local uptime = long and long["warm-up"]
-  local steady = not (long or plan.fixed.faults or plan.fixed.nemesis or plan.fixed.adversary
-    or plan.fixed.ambush or plan.fixed["time-limit"])
-    and applications.draw(opts, seed, allowed_faults(plan, false, has_disk)) or nil
+  local steady = not long and draw_scheduled(opts, seed, plan, has_disk) or nil
   local drawn = long or steady or draw_adversarial(seed, plan, is_small, has_disk)
     or draw_swarm(seed, plan, is_small, has_disk)
   for name, value in pairs(seed == 1 and not opts.engine.is_script and SMALLEST or {}) do
@@ -188,7 +207,10 @@ function style.vary(opts, seed, plan)
     or plan.fixed["time-limit"] or plan.fixed.load or plan.fixed["read-back"]) then
     loads.end_early(drawn, seed)
   end
-  clock.fit(plan.survey.clock, drawn)
+  clock.fit(plan.survey.clock, drawn, steady ~= nil)
+  if opts.engine.server and not (steady or is_small) then
+    drawn["client-latency"] = dense.client_latency(seed)
+  end
   drawn["warm-up"] = uptime or drawn["warm-up"]
   for _, fault in ipairs(opts.faults) do -- the load must outlast --faults
     drawn["time-limit"] = math.max(drawn["time-limit"], fault.to)
