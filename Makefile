@@ -71,7 +71,7 @@ endif
 
 .DELETE_ON_ERROR:
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-threads test-checked \
-  test-page test-programs executables check fuzz fuzz-programs playground atlas planted survive survive-long \
+  test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
   libraries planted-libraries combinations canaries saboteurs crash soak hosts twice valgrind \
   test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
@@ -258,11 +258,17 @@ test-suites: ## run tests of CPython and Go natively and in a node, and compare 
 	@$(MAKE) -s all
 	@. scripts/env && python3 -B tests/suites/main.py
 
-survive-servers: ## explore finds nothing in etcd, and in Redis with fsync=always (SEEDS=200)
+published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no)
+	@scripts/deps build test
+	@scripts/deps servers
+	@$(MAKE) -s all $(BUILD)/tests/bench/measure
+	@./node --lua tests/published/main.lua $(BUILD)
+
+survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync=always (SEEDS=200)
 	@scripts/deps build
 	@scripts/deps servers
 	@$(MAKE) -s all
-	for name in redis etcd; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
+	for name in redis postgres; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
 
 test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
 	@scripts/deps build test

@@ -1,5 +1,8 @@
--- Consul's key-value store, with consistent reads.
+-- Consul's key-value store, with consistent reads, or with those of its default mode.
 local server = require "sim.server"
+
+local settings = server.parameters({ reads = { "consistent", "default" } }, ...)
+local MODE = settings.reads == "consistent" and "?consistent" or ""
 
 local function kv(node, method, path, body)
   local reply, status = node:http(8500, method, "/v1/kv/" .. path, body and tostring(body))
@@ -10,7 +13,7 @@ local function kv(node, method, path, body)
 end
 
 local function get(node, key)
-  local entry = kv(node, "GET", key .. "?consistent")[1]
+  local entry = kv(node, "GET", key .. MODE)[1]
   return tonumber(server.unbase64(entry.Value)), entry.ModifyIndex
 end
 

@@ -1,0 +1,36 @@
+-- Published bugs of unchanged servers. lua/sim/docs/server-bugs.md has the score.
+--
+--   program   must be there. Without `conda` it is Debian 12's, and `version` says which that is
+--   explore   the server file, and what says which promise it tests; no faults and no load
+--   shows     a pattern for the verdict line, so that another finding does not count
+--   control   the same with the fix, where one can be had
+--   shrunk    options of `test` that show the bug
+local POSTGRES = "challenges/servers/postgres.lua --consistency-models serializable"
+local MARIADB = "tests/published/mariadb.lua --consistency-models snapshot-isolation"
+
+return {
+  { name = "etcd stale read", source = "https://github.com/etcd-io/etcd/issues/20418",
+    program = "etcd", version = "3.4.23", explore = "challenges/servers/etcd.lua",
+    shows = "linearizable" },
+  { name = "etcd revoked lease", source = "https://github.com/etcd-io/etcd/issues/15247",
+    program = "etcd", version = "3.4.23", explore = "tests/published/etcd_lease.lua",
+    shows = "renewed the lease" },
+  { name = "etcd two lock holders", source = "https://github.com/etcd-io/etcd/issues/11456",
+    program = "etcd", conda = "etcd", version = "3.4.3", explore = "tests/published/etcd_lock.lua",
+    shows = "%f[%a]ids?%f[%A]" },
+  { name = "PostgreSQL G2-item", source = "https://jepsen.io/analyses/postgresql-12.3",
+    program = "postgres", conda = "postgresql", version = "12.3", explore = POSTGRES,
+    shows = "G2%-item", control = { version = "18.6" } },
+
+  -- The search was not tuned on these.
+  { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",
+    program = "nats-server", version = "2.9.10", explore = "tests/published/nats.lua",
+    shows = "%f[%a]ids?%f[%A]" },
+  { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
+    program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-single",
+    control = { explore = MARIADB .. " snapshot=ON" } },
+  { name = "Consul stale read", source = "https://aphyr.com/posts/316-jepsen-etcd-and-consul",
+    program = "consul", conda = "consul", version = "1.7.3",
+    explore = "tests/servers/consul.lua reads=default", shows = "linearizable",
+    control = { explore = "tests/servers/consul.lua" } },
+}

@@ -1,0 +1,83 @@
+-- Runs plain explore on the published bugs of bugs.lua, and prints what each has cost:
+--
+--     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no]
+--
+-- Exits with status 1 if a bug is missed, or a control fails.
+
+local json = require "hearsay.json"
+local servers = dofile("tests/published/servers.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+local function setting(name, default)
+  local text = os.getenv(name) or ""
+  return text ~= "" and text or default
+end
+
+local MEASURE = arg[1] .. "/tests/bench/measure family - "
+local counts = { ok = 0, FAIL = 0, skip = 0 }
+
+local function report(outcome, text, ...)
+  counts[outcome] = counts[outcome] + 1
+  print(("%-4s " .. text):format(outcome, ...))
+  io.stdout:flush()
+end
+
+-- Returns the JSON of a command, and the processor time of all its processes.
+local function run(prefix, command)
+  local out = shell.output(MEASURE .. "sh -c "
+    .. shell.quote(("%s %s --json; true"):format(prefix, command)))
+  local result, cost = out:match("^(.*)\n([^\n]*)$")
+  return assert(result and json.decode(result), command .. " has failed"), json.decode(cost).cpu_s
+end
+
+-- One thread, since a second one would spend time on seeds after the first failure.
+local function explore(bug, seeds)
+  local prefix, missing = servers.prefix(bug)
+  if not prefix then
+    return report("skip", "%s: %s", bug.name, missing)
+  end
+  local totals, seconds = run(prefix, ("./sim explore %s --seeds %s --no-shrink --threads 1")
+    :format(bug.explore, seeds))
+  return { prefix = prefix, failure = totals.failures[1],
+    text = ("%s, %s: %d seeds, %d unknown, %.0f CPU-s"):format(bug.name, bug.version, totals.seeds,
+      totals.unknown, seconds) }
+end
+
+local function score(bug)
+  local search = explore(bug, setting("SEEDS", 100))
+  local failure = search and search.failure
+  if search and not failure then
+    report("FAIL", "%s: missed", search.text)
+  elseif failure then
+    report(failure.verdict:find(bug.shows) and "ok" or "FAIL", "%s\n     %s\n     %s\n     %s",
+      search.text, bug.source, failure.verdict, failure.command)
+  end
+  if failure and setting("SHRINK") ~= "no" then
+    local shrunk, seconds = run(search.prefix, (failure.command:gsub(" test", " shrink", 1)))
+    print(("     shrunk in %.0f CPU-s to %d faults and %d operations\n     %s"):format(seconds,
+      shrunk.faults, shrunk.operations, shrunk.command))
+  end
+end
+
+local function try_control(bug)
+  local fixed = setmetatable(bug.control, { __index = bug })
+  fixed.name = bug.name .. ", fixed"
+  local search = explore(fixed, setting("CONTROL_SEEDS", 30))
+  if search and search.failure then
+    report("FAIL", "%s\n     %s\n     %s", search.text, search.failure.verdict,
+      search.failure.command)
+  elseif search then
+    report("ok", "%s: nothing found", search.text)
+  end
+end
+
+for _, bug in ipairs(dofile("tests/published/bugs.lua")) do
+  if bug.name:find(setting("ONLY", ""), 1, true) then
+    score(bug)
+    if bug.control and setting("CONTROL_SEEDS") ~= "0" then
+      try_control(bug)
+    end
+  end
+end
+print(("%d passed, %d failed, %d skipped"):format(counts.ok, counts.FAIL, counts.skip))
+os.exit(counts.FAIL == 0)
