@@ -43,6 +43,7 @@ static struct slice items(const struct value_splice *self)
 static struct slice push_text(lua_State *L, int index)
 {
   struct error e;
+  luaL_checkany(L, index);
   if (value_push_text(L, index, VALUE_SORTED_KEYS, &e) != 0)
     luaL_error(L, "cannot be in the set: %s", e.text);
   return bind_check_slice(L, -1);
@@ -69,7 +70,6 @@ static int add_value(lua_State *L, const struct set *s, int index)
 static int add(lua_State *L)
 {
   struct set *s = check(L);
-  luaL_checkany(L, 2);
   charge(L, s);
   lua_pushboolean(L, add_value(L, s, 2));
   return 1;
@@ -92,7 +92,10 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
   const int top = lua_gettop(L);
   lua_Integer count = 0;
   check_list(L, list);
-  for (lua_Integer i = 1; lua_geti(L, list, i) != LUA_TNIL; i++) {
+  lazy_fill(L, list);
+  int (*const get_item)(lua_State *, int, lua_Integer) =
+    lua_istable(L, list) ? lua_rawgeti : lua_geti;
+  for (lua_Integer i = 1; get_item(L, list, i) != LUA_TNIL; i++) {
     if (add_value(L, s, top + 1)) {
       count++;
       charge(L, s);
@@ -118,7 +121,6 @@ static int merge(lua_State *L)
 static int has(lua_State *L)
 {
   struct set *s = check(L);
-  luaL_checkany(L, 2);
   lua_pushboolean(L, lua_isinteger(L, 2) ? seen_has_int(s->seen, lua_tointeger(L, 2))
                                          : seen_has_text(s->seen, push_text(L, 2)));
   return 1;
