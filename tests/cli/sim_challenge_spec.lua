@@ -105,9 +105,10 @@ describe("./sim challenge", function()
     assert.matches(" %-%-converge ", result.doubts[1].command)
   end)
 
-  it("gives one seed of each challenge first, and no more when the time is up", function()
+  it("gives cheap challenges three seeds and heavy ones one, when the time is up", function()
     local ran = challenge("3 challenges/broadcast_3d.lua --for 0.001")
-    assert.equal(5, select(2, ran.out:gsub(" of 1 seed passed", "")))
+    assert.equal(3, select(2, ran.out:gsub(" of 3 seeds passed", "")))
+    assert.equal(2, select(2, ran.out:gsub(" of 1 seed passed", "")))
     assert.matches("^ ✔ 3a ", ran.err)
   end)
 

@@ -212,8 +212,8 @@ describe("the words on lin-kv", function()
   it("name the write of a value that is taken twice", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n3's cas from 1 to 3 (0.021 to 0.031 s). When "
-      .. "that ended, the key can only have been 2, since n2's cas from 1 to 2 (0.020 to 0.030 s).\n"
-      .. ": The proof also needs: n1's write of 1 (0.010 to 0.011 s).",
+      .. "that ended, the key can only have been 2, since n2's cas from 1 to 2 (0.020 to 0.030 s)."
+      .. "\n: The proof also needs: n1's write of 1 (0.010 to 0.011 s).",
       say("w1 10-11 c1>2 20-30 c1>3 21-31"))
   end)
 
