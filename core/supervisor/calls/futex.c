@@ -13,27 +13,41 @@
 
 enum { LOCK_PI2 = 13 }; /* older headers lack it */
 
-static int is_shared(const struct thread *t)
-{
-  return !(t->args[1] & FUTEX_PRIVATE_FLAG);
-}
+struct futex_request {
+  int command, is_shared, clock;
+  long address, second_address;
+  int value;        /* that a waiter expects; or how many to wake */
+  long timeout_at;  /* in the commands that wait */
+  int second_count; /* in the others: how many to move or wake at the second address */
+  uint32_t operand; /* the bits of a waiter, the value for a requeue, or an encoded operation */
+};
 
-static int clock_of(const struct thread *t)
+static struct futex_request decode(const long a[6])
 {
-  return t->args[1] & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  return (struct futex_request){.command = (int)a[1] & FUTEX_CMD_MASK,
+                                .is_shared = !(a[1] & FUTEX_PRIVATE_FLAG),
+                                .clock =
+                                  a[1] & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC,
+                                .address = a[0],
+                                .second_address = a[4],
+                                .value = (int)a[2],
+                                .timeout_at = a[3],
+                                .second_count = (int)a[3],
+                                .operand = (uint32_t)a[5]};
 }
 
 /* Linux wakes one even if the program asks for none. */
-static long wake(const struct thread *t, long address, long max, uint32_t bits)
+static long wake(const struct thread *t, const struct futex_request *r, long address, int max,
+                 uint32_t bits)
 {
-  return futex_wake(t->process, address, (int)max > 0 ? (int)max : 1, bits, is_shared(t));
+  return futex_wake(t->process, address, max > 0 ? max : 1, bits, r->is_shared);
 }
 
 /* Returns 0 if the futex has this value, or -errno. */
-static int expect(const struct thread *t, long expected)
+static int expect(const struct thread *t, const struct futex_request *r, long expected)
 {
   uint32_t value;
-  if (tracee_peek(t, t->args[0], &value, sizeof value) != 0)
+  if (tracee_peek(t, r->address, &value, sizeof value) != 0)
     return -EFAULT;
   return value == (uint32_t)expected ? 0 : -EAGAIN;
 }
@@ -47,32 +61,31 @@ static long stay(struct thread *t, long interrupted)
   return result;
 }
 
-static long wait_at(struct thread *t, uint32_t bits, int clock)
+static long wait_at(struct thread *t, const struct futex_request *r, uint32_t bits, int clock)
 {
   if (!t->is_retry) {
-    int error = bits == 0 ? -EINVAL : wait_read_timeout(t, t->args[3], 1, clock);
+    int error = bits == 0 ? -EINVAL : wait_read_timeout(t, r->timeout_at, 1, clock);
     if (error == 0)
-      error = expect(t, t->args[2]);
+      error = expect(t, r, r->value);
     if (error != 0)
       return error;
-    futex_join(t, t->args[0], bits, is_shared(t));
+    futex_join(t, r->address, bits, r->is_shared);
   }
-  return stay(t, t->args[3] != 0 ? -EINTR : CALL_RESTART);
+  return stay(t, r->timeout_at != 0 ? -EINTR : CALL_RESTART);
 }
 
 /* A waiter of another process wakes instead. That is allowed: it looks at the value again. */
-static long requeue(const struct thread *t)
+static long requeue(const struct thread *t, const struct futex_request *r)
 {
-  const long *a = t->args;
-  if ((int)a[2] < 0 || (int)a[3] < 0)
+  if (r->value < 0 || r->second_count < 0)
     return -EINVAL;
-  const long woken = futex_wake(t->process, a[0], (int)a[2], ANY, is_shared(t));
+  const long woken = futex_wake(t->process, r->address, r->value, ANY, r->is_shared);
   long moved = 0;
-  for (struct thread *next;
-       moved < (int)a[3] && (next = futex_first(t->process, a[0], ANY, is_shared(t))) != NULL;
+  for (struct thread *next; moved < r->second_count &&
+                            (next = futex_first(t->process, r->address, ANY, r->is_shared)) != NULL;
        moved++)
-    if (next->process == t->process && a[4] != a[0])
-      futex_join(next, a[4], next->futex.bits, is_shared(t));
+    if (next->process == t->process && r->second_address != r->address)
+      futex_join(next, r->second_address, next->futex.bits, r->is_shared);
     else
       futex_release(next);
   return woken + moved;
@@ -87,16 +100,15 @@ static int32_t twelve_bits(uint32_t word)
 
 /* Changes the second futex, wakes at the first, and wakes at the second if its old value passes a
  * test. */
-static long wake_and_change(const struct thread *t)
+static long wake_and_change(const struct thread *t, const struct futex_request *r)
 {
-  const long *a = t->args;
-  const uint32_t code = (uint32_t)a[5], change = code >> 28 & 7, test = code >> 24 & 15;
+  const uint32_t code = r->operand, change = code >> 28 & 7, test = code >> 24 & 15;
   const uint32_t operand =
     code >> 28 & FUTEX_OP_OPARG_SHIFT ? 1u << (code >> 12 & 31) : (uint32_t)twelve_bits(code >> 12);
   uint32_t old;
   if (change > FUTEX_OP_XOR || test > FUTEX_OP_CMP_GE)
     return -ENOSYS;
-  if (tracee_peek(t, a[4], &old, sizeof old) != 0)
+  if (tracee_peek(t, r->second_address, &old, sizeof old) != 0)
     return -EFAULT;
   const int32_t left = (int32_t)old, right = twelve_bits(code);
   const uint32_t changed[] = {[FUTEX_OP_SET] = operand,
@@ -110,17 +122,17 @@ static long wake_and_change(const struct thread *t)
     [FUTEX_OP_CMP_LT] =
       left<right, [FUTEX_OP_CMP_LE] = left <= right, [FUTEX_OP_CMP_GT] = left> right,
     [FUTEX_OP_CMP_GE] = left >= right};
-  if (tracee_poke(t, a[4], &changed[change], sizeof old) != 0)
+  if (tracee_poke(t, r->second_address, &changed[change], sizeof old) != 0)
     return -EFAULT;
-  const long count = wake(t, a[0], a[2], ANY);
-  return count + (passes[test] ? wake(t, a[4], a[3], ANY) : 0);
+  const long count = wake(t, r, r->address, r->value, ANY);
+  return count + (passes[test] ? wake(t, r, r->second_address, r->second_count, ANY) : 0);
 }
 
 /* --- priority inheritance: the futex has the id of its owner ------------ */
 
-static long lock(struct thread *t, int may_wait, int clock)
+static long lock(struct thread *t, const struct futex_request *r, int may_wait, int clock)
 {
-  const long address = t->args[0];
+  const long address = r->address;
   uint32_t value;
   if (t->is_retry)
     return stay(t, CALL_RESTART_ALWAYS);
@@ -136,58 +148,57 @@ static long lock(struct thread *t, int may_wait, int clock)
   if (node_thread(owner) == NULL)
     return -ESRCH;
   value |= FUTEX_WAITERS;
-  int error = may_wait ? wait_read_timeout(t, t->args[3], 1, clock) : -EAGAIN;
+  int error = may_wait ? wait_read_timeout(t, r->timeout_at, 1, clock) : -EAGAIN;
   if (error == 0)
     error = tracee_poke(t, address, &value, sizeof value);
   if (error != 0)
     return error;
-  futex_join(t, address, ANY, is_shared(t));
+  futex_join(t, address, ANY, r->is_shared);
   return stay(t, CALL_RESTART_ALWAYS);
 }
 
-static long unlock(const struct thread *t)
+static long unlock(const struct thread *t, const struct futex_request *r)
 {
   uint32_t value;
-  if (tracee_peek(t, t->args[0], &value, sizeof value) != 0)
+  if (tracee_peek(t, r->address, &value, sizeof value) != 0)
     return -EFAULT;
   if ((value & FUTEX_TID_MASK) != (uint32_t)t->id)
     return -EPERM;
-  return futex_hand_over(t, t->args[0], 0, is_shared(t));
+  return futex_hand_over(t, r->address, 0, r->is_shared);
 }
 
 long call_futex(struct thread *t)
 {
-  const long *a = t->args;
-  const int command = (int)a[1] & FUTEX_CMD_MASK;
-  if (a[0] % 4 != 0)
+  const struct futex_request request = decode(t->args), *r = &request;
+  if (r->address % 4 != 0)
     return -EINVAL;
-  switch (command) {
+  switch (r->command) {
   case FUTEX_WAIT:
-    return wait_at(t, ANY, WAIT_RELATIVE);
+    return wait_at(t, r, ANY, WAIT_RELATIVE);
   case FUTEX_WAIT_BITSET:
-    return wait_at(t, (uint32_t)a[5], clock_of(t));
+    return wait_at(t, r, r->operand, r->clock);
   case FUTEX_WAKE:
     shortcuts_offer(t);
-    return wake(t, a[0], a[2], ANY);
+    return wake(t, r, r->address, r->value, ANY);
   case FUTEX_WAKE_BITSET:
-    return (uint32_t)a[5] == 0 ? -EINVAL : wake(t, a[0], a[2], (uint32_t)a[5]);
+    return r->operand == 0 ? -EINVAL : wake(t, r, r->address, r->value, r->operand);
   case FUTEX_REQUEUE:
-    return requeue(t);
+    return requeue(t, r);
   case FUTEX_CMP_REQUEUE: {
-    const int error = expect(t, a[5]);
-    return error != 0 ? error : requeue(t);
+    const int error = expect(t, r, r->operand);
+    return error != 0 ? error : requeue(t, r);
   }
   case FUTEX_WAKE_OP:
-    return wake_and_change(t);
+    return wake_and_change(t, r);
   case FUTEX_LOCK_PI:
-    return lock(t, 1, CLOCK_REALTIME);
+    return lock(t, r, 1, CLOCK_REALTIME);
   case LOCK_PI2:
-    return lock(t, 1, clock_of(t));
+    return lock(t, r, 1, r->clock);
   case FUTEX_TRYLOCK_PI:
-    return lock(t, 0, CLOCK_REALTIME);
+    return lock(t, r, 0, CLOCK_REALTIME);
   case FUTEX_UNLOCK_PI:
-    return unlock(t);
+    return unlock(t, r);
   default:
-    return notes_refuse(ENOSYS, "called futex with the operation %d", command);
+    return notes_refuse(ENOSYS, "called futex with the operation %d", r->command);
   }
 }

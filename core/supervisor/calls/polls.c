@@ -15,31 +15,33 @@ enum { MAX_FDS = 65536 };
 /* The kernel answers, once it need not wait. */
 long call_epoll(struct thread *t)
 {
-  if (node.is_server && t->number == SYS_epoll_pwait && !t->is_old && (int)t->args[3] == 0)
+  const int fd = (int)t->args[0], max_events = (int)t->args[2];
+  const long timeout = t->args[3], mask_at = t->args[4];
+  if (node.is_server && t->number == SYS_epoll_pwait && !t->is_old && (int)timeout == 0)
     shortcuts_offer(t);
   if (t->number == SYS_epoll_pwait)
-    wait_set_timeout_ms(t, monitor_epoll_ms(t, (int)t->args[3]));
-  else if (wait_read_timeout(t, t->args[3], 1, WAIT_RELATIVE) != 0)
+    wait_set_timeout_ms(t, monitor_epoll_ms(t, (int)timeout));
+  else if (wait_read_timeout(t, timeout, 1, WAIT_RELATIVE) != 0)
     return CALL_KERNEL;
   signal_fds_refresh(t);
   timers_forget_closed();
-  if ((int)t->args[2] <= 0 || descriptors_watch(t, (int)t->args[0], POLLIN) < 0 ||
-      descriptors_ready(t) > 0)
+  if (max_events <= 0 || descriptors_watch(t, fd, POLLIN) < 0 || descriptors_ready(t) > 0)
     return CALL_KERNEL;
-  return wait_masked(t, t->args[4]);
+  return wait_masked(t, mask_at);
 }
 
 long call_poll(struct thread *t)
 {
+  const long fds_at = t->args[0], timeout = t->args[2], mask_at = t->args[3];
   static struct pollfd fds[MAX_FDS];
   const size_t count = (unsigned)t->args[1];
   if (count > MAX_FDS)
     return -EINVAL;
-  if (tracee_peek(t, t->args[0], fds, count * sizeof *fds) != 0)
+  if (tracee_peek(t, fds_at, fds, count * sizeof *fds) != 0)
     return -EFAULT;
   if (t->is_old)
-    wait_set_timeout_ms(t, (int)t->args[2]);
-  const int error = t->is_old ? 0 : wait_read_timeout(t, t->args[2], 1, WAIT_RELATIVE);
+    wait_set_timeout_ms(t, (int)timeout);
+  const int error = t->is_old ? 0 : wait_read_timeout(t, timeout, 1, WAIT_RELATIVE);
   if (error != 0)
     return error;
   signal_fds_refresh(t);
@@ -53,18 +55,19 @@ long call_poll(struct thread *t)
     result += fds[i].revents != 0;
   }
   if (result == 0)
-    result = wait_masked(t, t->args[3]);
+    result = wait_masked(t, mask_at);
   if (result == CALL_PARK || result == CALL_KERNEL)
     return result;
-  (void)tracee_poke(t, t->args[0], fds, count * sizeof *fds);
+  (void)tracee_poke(t, fds_at, fds, count * sizeof *fds);
   if (!t->is_old)
-    wait_write_rest(t, t->args[2], 1);
+    wait_write_rest(t, timeout, 1);
   return result;
 }
 
 /* The three sets of select: to read, to write, and exceptions. */
 struct sets {
   int count;
+  long at[3]; /* in the program, or 0 */
   unsigned char bits[3][MAX_FDS / 8];
 };
 
@@ -77,7 +80,7 @@ static int watch_sets(struct thread *t, struct sets *s)
 {
   static const int events[3] = {POLLIN, POLLOUT, POLLPRI};
   for (int set = 0; set < 3; set++) {
-    const long address = t->args[1 + set];
+    const long address = s->at[set];
     memset(s->bits[set], 0, (size_t)(s->count + 7) / 8);
     if (address != 0 && tracee_peek(t, address, s->bits[set], (size_t)(s->count + 7) / 8) != 0)
       return -EFAULT;
@@ -108,10 +111,9 @@ static long keep_ready(struct thread *t, struct sets *s)
 
 /* A program may name more descriptors than its sets have room for. Linux reads only as many as its
  * table of descriptors has. */
-static int count_of(const struct thread *t)
+static int count_of(const struct thread *t, int named)
 {
   char status[TRACEE_FACT_BYTES];
-  const int named = (int)t->args[0];
   if (named <= FD_SETSIZE)
     return named;
   const uint64_t table = tracee_number(tracee_fact(t, "status", status), "\nFDSize:", 10);
@@ -124,12 +126,14 @@ long call_select(struct thread *t)
   static struct sets s;
   const int64_t unit = t->is_old ? US : 1;
   long mask = 0;
-  s.count = count_of(t);
-  const int error = s.count < 0 ? -EINVAL : wait_read_timeout(t, t->args[4], unit, WAIT_RELATIVE);
+  const long timeout_at = t->args[4], mask_at = t->args[5];
+  s.count = count_of(t, (int)t->args[0]);
+  memcpy(s.at, t->args + 1, sizeof s.at);
+  const int error = s.count < 0 ? -EINVAL : wait_read_timeout(t, timeout_at, unit, WAIT_RELATIVE);
   if (error != 0)
     return error;
   signal_fds_refresh(t);
-  if (t->args[5] != 0 && t->is_signalled && tracee_peek(t, t->args[5], &mask, sizeof mask) != 0)
+  if (mask_at != 0 && t->is_signalled && tracee_peek(t, mask_at, &mask, sizeof mask) != 0)
     return -EFAULT;
   long result = watch_sets(t, &s);
   if (result == 0)
@@ -137,9 +141,9 @@ long call_select(struct thread *t)
   if (result == 0)
     result = wait_masked(t, mask);
   for (int set = 0; set < 3 && result >= 0; set++)
-    if (t->args[1 + set] != 0)
-      (void)tracee_poke(t, t->args[1 + set], s.bits[set], (size_t)(s.count + 7) / 8);
+    if (s.at[set] != 0)
+      (void)tracee_poke(t, s.at[set], s.bits[set], (size_t)(s.count + 7) / 8);
   if (result >= 0 || result == -EINTR)
-    wait_write_rest(t, t->args[4], unit);
+    wait_write_rest(t, timeout_at, unit);
   return result;
 }

@@ -61,18 +61,15 @@ static long make(const struct thread *t, key_t key, size_t size, int flags)
   return s->id;
 }
 
-static long get(const struct thread *t)
+static long get(const struct thread *t, key_t key, size_t size, int flags)
 {
-  const key_t key = (key_t)t->args[0];
-  const size_t size = (size_t)t->args[1];
-  const int flags = (int)t->args[2];
   for (struct segment *s = segments; key != IPC_PRIVATE && s < segments + MAX_SEGMENTS; s++)
     if (s->id != 0 && s->key == key)
       return flags & IPC_CREAT && flags & IPC_EXCL ? -EEXIST : size > s->size ? -EINVAL : s->id;
   return key == IPC_PRIVATE || flags & IPC_CREAT ? make(t, key, size, flags) : -ENOENT;
 }
 
-static long describe(const struct thread *t, const struct segment *s)
+static long describe(const struct thread *t, const struct segment *s, long at)
 {
   struct shmid_ds real, seen = {.shm_segsz = s->size, .shm_cpid = s->creator};
   if (shmctl(s->real_id, IPC_STAT, &real) != 0)
@@ -81,22 +78,23 @@ static long describe(const struct thread *t, const struct segment *s)
   seen.shm_perm.uid = seen.shm_perm.cuid = node_user();
   seen.shm_perm.gid = seen.shm_perm.cgid = node_group();
   seen.shm_perm.mode = s->mode;
-  return tracee_poke(t, t->args[2], &seen, sizeof seen);
+  return tracee_poke(t, at, &seen, sizeof seen);
 }
 
 long call_shared_memory(struct thread *t)
 {
+  const long *a = t->args;
   if (t->number == SYS_shmget)
-    return get(t);
-  struct segment *s = (int)t->args[0] > 0 ? find((int)t->args[0]) : NULL;
+    return get(t, (key_t)a[0], (size_t)a[1], (int)a[2]);
+  struct segment *s = (int)a[0] > 0 ? find((int)a[0]) : NULL;
   if (s == NULL)
     return -EINVAL;
   if (t->number == SYS_shmat)
-    return inject_call(t, SYS_shmat, (long[6]){s->real_id, t->args[1], t->args[2]});
-  if ((int)t->args[1] == IPC_STAT)
-    return describe(t, s);
-  if ((int)t->args[1] != IPC_RMID)
-    return notes_refuse(EINVAL, "called shmctl for the command %d", (int)t->args[1]);
+    return inject_call(t, SYS_shmat, (long[6]){s->real_id, a[1], a[2]});
+  if ((int)a[1] == IPC_STAT)
+    return describe(t, s, a[2]);
+  if ((int)a[1] != IPC_RMID)
+    return notes_refuse(EINVAL, "called shmctl for the command %d", (int)a[1]);
   remove_segment(s);
   return 0;
 }

@@ -162,29 +162,29 @@ static int is_valid(const struct thread *t, const struct event *e)
          to != NULL && to->process == t->process && e->signal_number > 0 && e->signal_number < NSIG;
 }
 
-static long create_timer(const struct thread *t)
+static long create_timer(const struct thread *t, int clock, long event_at, long id_at)
 {
   struct process *p = t->process;
   struct event e = {{.sival_ptr = (void *)(long)p->timers_made}, SIGALRM, SIGEV_SIGNAL, 0};
-  if (t->args[1] != 0 && tracee_peek(t, t->args[1], &e, sizeof e) != 0)
+  if (event_at != 0 && tracee_peek(t, event_at, &e, sizeof e) != 0)
     return -EFAULT;
-  if (node_clock_kind((int)t->args[0]) == CLOCK_IS_UNKNOWN || !is_valid(t, &e))
+  if (node_clock_kind(clock) == CLOCK_IS_UNKNOWN || !is_valid(t, &e))
     return -EINVAL;
-  struct timer *v = add(p, POSIX, (int)t->args[0]);
+  struct timer *v = add(p, POSIX, clock);
   if (node_clock_kind(v->clock) == CLOCK_IS_USED)
     v->clock_thread = clocks_is_of_thread(v->clock) ? t->id : p->id;
   v->id = p->timers_made++;
   v->value = e.value;
   v->signal_number = e.notify == SIGEV_NONE ? 0 : e.signal_number;
   v->thread_id = e.notify == SIGEV_THREAD_ID ? e.thread_id : 0;
-  return tracee_poke(t, t->args[2], &v->id, sizeof v->id);
+  return tracee_poke(t, id_at, &v->id, sizeof v->id);
 }
 
 long call_timer(struct thread *t)
 {
   const long *a = t->args;
   if (t->number == SYS_timer_create)
-    return create_timer(t);
+    return create_timer(t, (int)a[0], a[1], a[2]);
   struct timer *v = find(t->process, POSIX, a[0]);
   if (v == NULL)
     return -EINVAL;

@@ -3,7 +3,7 @@
 
 #include "supervisor/files/place.h"
 #include "supervisor/files/watches.h"
-#include "supervisor/tracee/new_calls.h"
+#include "supervisor/requests/path.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/tracee.h"
 
@@ -13,10 +13,10 @@
 
 /* Finds the file of a call: at a path, or without one at the descriptor. Devices and pipes keep
  * their attributes, and then p->own is NULL. */
-static int find(const struct thread *t, long path, long flags, struct place *p)
+static int find(const struct thread *t, const struct path_request *r, struct place *p)
 {
   const int error =
-    path == 0 ? place_of_fd(t, t->args[0], p) : place_need(t, t->args[0], path, flags, p);
+    r->path_at == 0 ? place_of_fd(t, r->fd, p) : place_need(t, r->fd, r->path_at, r->flags, p);
   if (error != 0 || place_is_special(p))
     return error;
   watches_note(p->path, p->mode, IN_ATTRIB);
@@ -25,25 +25,23 @@ static int find(const struct thread *t, long path, long flags, struct place *p)
 
 long call_chmod(struct thread *t)
 {
-  const long *a = t->args;
-  const int is_fd = t->number == SYS_fchmod;
+  const struct path_request r = path_decode(t);
   struct place p;
-  const int error = find(t, is_fd ? 0 : a[1], t->number == SYS_fchmodat2 ? a[3] : 0, &p);
+  const int error = find(t, &r, &p);
   if (error != 0 || p.own == NULL)
     return error;
   if (S_ISLNK(p.mode))
     return -EOPNOTSUPP;
-  p.own->mode = (p.mode & S_IFMT) | ((mode_t)a[is_fd ? 1 : 2] & 07777);
+  p.own->mode = (p.mode & S_IFMT) | ((mode_t)r.rest[0] & 07777);
   return 0;
 }
 
 long call_chown(struct thread *t)
 {
-  const long *a = t->args;
-  const int is_fd = t->number == SYS_fchown;
-  const long *ids = is_fd ? a + 1 : a + 2;
+  const struct path_request r = path_decode(t);
+  const long *ids = r.rest;
   struct place p;
-  const int error = find(t, is_fd ? 0 : a[1], a[4], &p);
+  const int error = find(t, &r, &p);
   if (error != 0 || p.own == NULL)
     return error;
   if (node.is_server)
@@ -51,15 +49,15 @@ long call_chown(struct thread *t)
   return fchown(p.own->fd, (uid_t)ids[0], (gid_t)ids[1]) == 0 ? 0 : -errno;
 }
 
-/* Reads the times of the last access and of the last change. The old calls have other layouts. */
-static int read_times(const struct thread *t, struct timespec times[2])
+/* Reads the times of the last access and of the last change. The old calls have other layouts:
+ * `each` is how many numbers a time has. */
+static int read_times(const struct thread *t, long at, long each, struct timespec times[2])
 {
   long numbers[4];
-  const long each = t->is_old ? t->args[4] : 2;
   times[0] = times[1] = (struct timespec){0, UTIME_NOW};
-  if (t->args[2] == 0)
+  if (at == 0)
     return 0;
-  if (tracee_peek(t, t->args[2], numbers, (size_t)each * 2 * sizeof *numbers) != 0)
+  if (tracee_peek(t, at, numbers, (size_t)each * 2 * sizeof *numbers) != 0)
     return -EFAULT;
   for (int i = 0; i < 2; i++) {
     const long rest = each == 1 ? 0 : numbers[2 * i + 1] % (2 * SECOND) * (t->is_old ? US : 1);
@@ -82,9 +80,10 @@ long call_utimes(struct thread *t)
 {
   struct timespec times[2];
   struct place p;
-  int error = read_times(t, times);
+  const struct path_request r = path_decode(t);
+  int error = read_times(t, r.rest[0], t->is_old ? r.rest[2] : 2, times);
   if (error == 0)
-    error = find(t, t->args[1], t->args[3], &p);
+    error = find(t, &r, &p);
   if (error != 0 || p.own == NULL)
     return error;
   set_time(&p.own->accessed, times[0]);

@@ -1,6 +1,7 @@
 /* execve and execveat. The kernel runs them, but it cannot find a file of the node's own by its name. */
 #include "supervisor/files/files.h"
 
+#include "supervisor/requests/path.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/shared_pages.h"
 #include "supervisor/tracee/tracee.h"
@@ -18,20 +19,20 @@ enum {
   SCRIPT_AT = WORDS_AT + MAX_WORDS * sizeof(long)
 };
 
-/* The addresses of the path, the arguments and the environment. */
-static const long *args_of(const struct thread *t)
-{
-  return t->number == SYS_execveat ? t->args + 1 : t->args;
-}
+/* The addresses of two lists of strings. */
+struct exec_request {
+  long words_at, environment_at;
+};
 
-static long exec_instead(const struct thread *t, long path, long words)
+static long exec_instead(const struct thread *t, struct exec_request r, long path, long words)
 {
-  processor_set_call(t, SYS_execve, (long[6]){path, words, args_of(t)[2]});
+  processor_set_call(t, SYS_execve, (long[6]){path, words, r.environment_at});
   return CALL_KERNEL;
 }
 
 /* Runs the interpreter of a script, as the kernel would. `line` is what follows the #!. */
-static long exec_script(const struct thread *t, const struct place *p, char *line)
+static long exec_script(const struct thread *t, struct exec_request r, const struct place *p,
+                        char *line)
 {
   long words[MAX_WORDS];
   size_t count = 0, length = strcspn(line, "\n");
@@ -48,37 +49,37 @@ static long exec_script(const struct thread *t, const struct place *p, char *lin
   if (second < length)
     words[count++] = lent + (long)second;
   words[count++] = shared_pages_lend_at(SCRIPT_AT, p->path, strlen(p->path) + 1);
-  for (long at = args_of(t)[1]; words[count - 1] != 0; count++) {
+  for (long at = r.words_at; words[count - 1] != 0; count++) {
     if (count == MAX_WORDS)
       return -E2BIG;
     at += (long)sizeof *words;
     if (tracee_peek(t, at, &words[count], sizeof *words) != 0)
       return -EFAULT;
   }
-  return exec_instead(t, words[0], shared_pages_lend_at(WORDS_AT, words, count * sizeof *words));
+  return exec_instead(t, r, words[0], shared_pages_lend_at(WORDS_AT, words, count * sizeof *words));
 }
 
-static long exec_own(const struct thread *t, const struct place *p)
+static long exec_own(const struct thread *t, struct exec_request r, const struct place *p)
 {
   enum { LENGTH = 32 };
   char head[LINE_BYTES] = {0}, real[PATH_MAX], path[LENGTH + 1];
   if (!S_ISREG(p->mode) || !(p->mode & S_IXUSR))
     return -EACCES;
   if (pread(p->own->fd, head, sizeof head - 1, 0) > 2 && strncmp(head, "#!", 2) == 0)
-    return exec_script(t, p, head + 2);
+    return exec_script(t, r, p, head + 2);
   /* The path has our pid, and ends up on the new stack. Slashes give it a fixed length. */
   (void)snprintf(path, sizeof path, "%*.*s", LENGTH, LENGTH, place_real_path(t, p, real));
   memset(path, '/', strspn(path, " "));
-  return exec_instead(t, shared_pages_lend(path), args_of(t)[1]);
+  return exec_instead(t, r, shared_pages_lend(path), r.words_at);
 }
 
 /* An argument that names a real file may be the script of an interpreter. */
-static void note_arguments(const struct thread *t)
+static void note_arguments(const struct thread *t, struct exec_request r)
 {
   struct place p;
   long word;
   for (long i = 1; i < MAX_WORDS; i++) {
-    if (tracee_peek(t, args_of(t)[1] + i * (long)sizeof word, &word, sizeof word) != 0 || word == 0)
+    if (tracee_peek(t, r.words_at + i * (long)sizeof word, &word, sizeof word) != 0 || word == 0)
       return;
     if (place_need(t, AT_FDCWD, word, 0, &p) == 0)
       place_note_program(&p);
@@ -89,16 +90,16 @@ long call_exec(struct thread *t)
 {
   struct place p;
   char real[PATH_MAX];
-  const int is_at = t->number == SYS_execveat;
-  const int error =
-    place_need(t, is_at ? t->args[0] : AT_FDCWD, args_of(t)[0], is_at ? t->args[4] : 0, &p);
+  const struct path_request file = path_decode(t);
+  const struct exec_request r = {file.rest[0], file.rest[1]};
+  const int error = place_need(t, file.fd, file.path_at, file.flags, &p);
   if (error != 0)
     return error;
   place_note_program(&p);
-  note_arguments(t);
+  note_arguments(t, r);
   if (p.own != NULL)
-    return exec_own(t, &p);
+    return exec_own(t, r, &p);
   return p.is_diverted
-           ? exec_instead(t, shared_pages_lend(place_real_path(t, &p, real)), args_of(t)[1])
+           ? exec_instead(t, r, shared_pages_lend(place_real_path(t, &p, real)), r.words_at)
            : CALL_KERNEL;
 }

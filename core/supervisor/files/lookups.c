@@ -6,9 +6,9 @@
 #include "supervisor/files/proc.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/files/watches.h"
+#include "supervisor/requests/path.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/inject.h"
-#include "supervisor/tracee/new_calls.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/shared_pages.h"
 #include "supervisor/tracee/tracee.h"
@@ -20,6 +20,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/statfs.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
@@ -216,31 +217,31 @@ static int stat_fd(struct thread *t, long fd, struct stat *file)
   return 0;
 }
 
-/* As place_need. The first two arguments of the call are a folder and a path. */
-static int ask_for(const struct thread *t, long flags, struct place *p)
+/* As place_need, but it notes a missing file. */
+static int ask_for(const struct thread *t, const struct path_request *r, struct place *p)
 {
-  const int error = place_find(t, t->args[0], t->args[1], flags, p);
+  const int error = place_find(t, r->fd, r->path_at, r->flags, p);
   if (error != 0 || p->mode != 0)
     return error;
   usage_note(TURN_NOTE_SOUGHT, p->path);
   return -ENOENT;
 }
 
-static int stat_path(struct thread *t, long flags, struct stat *file)
+static int stat_path(struct thread *t, const struct path_request *r, struct stat *file)
 {
-  const long *a = t->args;
   struct place p;
   char real[PATH_MAX];
-  if (flags & AT_EMPTY_PATH && (int)a[0] != AT_FDCWD &&
-      (a[1] == 0 || (tracee_peek(t, a[1], real, 1) == 0 && real[0] == '\0')))
-    return stat_fd(t, a[0], file);
-  const int error = ask_for(t, flags, &p);
+  if (r->flags & AT_EMPTY_PATH && r->fd != AT_FDCWD &&
+      (r->path_at == 0 || (tracee_peek(t, r->path_at, real, 1) == 0 && real[0] == '\0')))
+    return stat_fd(t, r->fd, file);
+  const int error = ask_for(t, r, &p);
   if (error != 0)
     return error;
   const int is_link = S_ISLNK(p.mode) && p.own == NULL;
   if (fstatat(AT_FDCWD, place_real_path(t, &p, real), file, is_link ? AT_SYMLINK_NOFOLLOW : 0) != 0)
     return -errno;
-  if (flags & AT_SYMLINK_NOFOLLOW && proc_read_link(t, p.path, real) > 0) /* such as /proc/self */
+  if (r->flags & AT_SYMLINK_NOFOLLOW &&
+      proc_read_link(t, p.path, real) > 0) /* such as /proc/self */
     file->st_mode = S_IFLNK | 0777;
   settle(file, place_is_special(&p));
   return 0;
@@ -249,9 +250,9 @@ static int stat_path(struct thread *t, long flags, struct stat *file)
 long call_stat(struct thread *t)
 {
   struct stat file = {0};
-  const int is_fd = t->number == SYS_fstat;
-  const int error = is_fd ? stat_fd(t, t->args[0], &file) : stat_path(t, t->args[3], &file);
-  return error != 0 ? error : tracee_poke(t, t->args[is_fd ? 1 : 2], &file, sizeof file);
+  const struct path_request r = path_decode(t);
+  const int error = stat_path(t, &r, &file);
+  return error != 0 ? error : tracee_poke(t, r.rest[0], &file, sizeof file);
 }
 
 static struct statx_timestamp stamp_of(struct timespec time)
@@ -262,7 +263,8 @@ static struct statx_timestamp stamp_of(struct timespec time)
 long call_statx(struct thread *t)
 {
   struct stat file = {0};
-  const int error = stat_path(t, t->args[2], &file);
+  const struct path_request r = path_decode(t);
+  const int error = stat_path(t, &r, &file);
   const struct statx facts = {.stx_mask = STATX_BASIC_STATS,
                               .stx_blksize = (uint32_t)file.st_blksize,
                               .stx_nlink = (uint32_t)file.st_nlink,
@@ -279,7 +281,7 @@ long call_statx(struct thread *t)
                               .stx_rdev_minor = minor(file.st_rdev),
                               .stx_dev_major = major(file.st_dev),
                               .stx_dev_minor = minor(file.st_dev)};
-  return error != 0 ? error : tracee_poke(t, t->args[4], &facts, sizeof facts);
+  return error != 0 ? error : tracee_poke(t, r.rest[2], &facts, sizeof facts);
 }
 
 /* Every file system looks like one in memory, with a fixed amount of free space. */
@@ -308,8 +310,9 @@ long call_access(struct thread *t)
 {
   struct place p;
   char real[PATH_MAX];
-  const int wanted = (int)t->args[2];
-  const int error = ask_for(t, t->number == SYS_faccessat2 ? t->args[3] : 0, &p);
+  const struct path_request r = path_decode(t);
+  const int wanted = (int)r.rest[0];
+  const int error = ask_for(t, &r, &p);
   if (error != 0)
     return error;
   if (p.own != NULL || S_ISLNK(p.mode))
