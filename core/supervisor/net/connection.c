@@ -1,11 +1,12 @@
 #include "supervisor/net/connection.h"
 
+#include "supervisor/net/options.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/scheduler/shortcuts.h"
 
 int64_t connection_limit(const struct sock *s)
 {
-  return s->in.received - (int64_t)s->in.bytes.length + CONNECTION_WINDOW;
+  return s->in.received - (int64_t)s->in.bytes.length + options_window(s, OPTION_RECEIVE_BUFFER);
 }
 
 void connection_send(struct sock *s, enum segment_kind kind, int64_t seq, struct slice data)

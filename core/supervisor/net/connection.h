@@ -4,8 +4,6 @@
 
 #include "supervisor/net/sock.h"
 
-enum { CONNECTION_WINDOW = 256 << 10 }; /* bytes that we keep of each stream, beside the pair's */
-
 /* The place up to which it has room for the peer's stream. */
 int64_t connection_limit(const struct sock *s);
 

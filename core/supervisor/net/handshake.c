@@ -26,6 +26,7 @@ static void begin(struct sock *s, enum sock_state state)
 void handshake_begin(struct sock *s, int copy)
 {
   pair_block_writes(copy);
+  pair_resize(s, copy);
   begin(s, SOCK_CONNECTING);
 }
 

@@ -12,7 +12,7 @@
 
 #define ACK_DELAY (40 * MS) /* in which an answer may take the acknowledgement along */
 
-enum { QUICK_ACK_BYTES = 16 << 10, MAX_EARLY_BYTES = 4 * CONNECTION_WINDOW };
+enum { QUICK_ACK_BYTES = 16 << 10, MAX_EARLY_BYTES = 4 * OPTIONS_MAX_WINDOW };
 
 /* Returns 0 if bytes before the segment are missing. */
 static int take_in_order(struct sock *s, const struct segment *g)
@@ -82,7 +82,8 @@ void inflow_deliver(struct sock *s)
     return;
   if (in->bytes.length > 0 && !is_below_low_water(s))
     pair_fill(s);
-  if (s->state == SOCK_OPEN && connection_limit(s) - in->told_limit >= CONNECTION_WINDOW / 2)
+  if (s->state == SOCK_OPEN &&
+      connection_limit(s) - in->told_limit >= options_window(s, OPTION_RECEIVE_BUFFER) / 2)
     plan_ack(s, 1);
   if (in->bytes.length > 0)
     return;

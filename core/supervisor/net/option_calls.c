@@ -118,6 +118,8 @@ static int force_buffer(const struct thread *t, const struct option_request *r, 
 static void take_effect(struct sock *s, int copy, const struct option_row *row)
 {
   tcp_keep_alive(s);
+  if (row->rule == RULE_BUFFER || row == &option_rows[OPTION_LOW_WATER])
+    pair_resize(s, copy);
   if (row == &option_rows[OPTION_CORK] && !options_read(s, row))
     datagrams_flush(s);
   if (row == &option_rows[OPTION_LOW_WATER] && s->state == SOCK_OPEN) {

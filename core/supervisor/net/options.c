@@ -208,6 +208,16 @@ static int clamp(int value, int min, int max)
   return value > max ? max : value;
 }
 
+/* A smaller window than the minimum would wait for delayed acknowledgements. */
+int options_window(const struct sock *s, enum option buffer)
+{
+  enum { MIN_WINDOW = 32 << 10 };
+  if (!s->options.is_given[buffer])
+    return OPTIONS_MAX_WINDOW;
+  const int min = clamp(2 * options_value(s, OPTION_LOW_WATER), MIN_WINDOW, OPTIONS_MAX_WINDOW);
+  return clamp(options_value(s, buffer), min, OPTIONS_MAX_WINDOW);
+}
+
 static int round_to_retransmission(int seconds)
 {
   enum { MAX_TIMEOUT_S = 120, MAX_RETRIES = 255 };

@@ -7,7 +7,7 @@
 
 #include "supervisor/net/sock.h"
 
-enum { OPTIONS_USUAL_TTL = 64 };
+enum { OPTIONS_USUAL_TTL = 64, OPTIONS_MAX_WINDOW = 256 << 10 };
 
 /* The options that have an effect. With OPTION_TELLS_.., recvmsg gets a control message. */
 enum option {
@@ -76,6 +76,10 @@ const struct option_row *options_find(int level, int name);
 
 int options_value(const struct sock *s, enum option option);
 int options_read(const struct sock *s, const struct option_row *row);
+
+/* The bytes that we keep of a stream, beside the pair's. `buffer` is OPTION_SEND_BUFFER or
+ * OPTION_RECEIVE_BUFFER, with which a program can lower them. */
+int options_window(const struct sock *s, enum option buffer);
 
 /* Sets an option by its rule. Returns 0, or -errno. */
 int options_store(struct sock *s, const struct option_row *row, int value);

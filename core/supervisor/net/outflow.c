@@ -22,7 +22,8 @@ void outflow_collect(struct sock *s, int takes_all)
 {
   enum { PIECE_BYTES = 64 << 10 };
   struct outflow *o = &s->out;
-  while (s->has_unread && (takes_all || o->bytes.length < CONNECTION_WINDOW)) {
+  while (s->has_unread &&
+         (takes_all || o->bytes.length < (size_t)options_window(s, OPTION_SEND_BUFFER))) {
     const ssize_t n = recv(s->ours, node_extend(&o->bytes, PIECE_BYTES), PIECE_BYTES, MSG_DONTWAIT);
     o->bytes.length -= PIECE_BYTES - (n > 0 ? (size_t)n : 0);
     o->has_ended |= n == 0;

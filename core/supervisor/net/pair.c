@@ -1,5 +1,6 @@
 #include "supervisor/net/pair.h"
 
+#include "supervisor/net/options.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/shared_pages.h"
@@ -30,9 +31,23 @@ static void set_timeout(int copy, int name, struct timeval limit)
     (void)setsockopt(copy, SOL_SOCKET, name, &limit, sizeof limit);
 }
 
+static void set_buffer(int end, int window)
+{
+  const int size = window / 2 < BUFFER_BYTES ? window / 2 : BUFFER_BYTES;
+  (void)setsockopt(end, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
+}
+
+/* Only a connection needs less. Other sockets need the room for their edges. */
+void pair_resize(const struct sock *s, int copy)
+{
+  const int is_connection = s->peer_ip != 0 && s->type == SOCK_IS_TCP;
+  set_buffer(copy, is_connection ? options_window(s, OPTION_SEND_BUFFER) : OPTIONS_MAX_WINDOW);
+  set_buffer(s->ours,
+             is_connection ? options_window(s, OPTION_RECEIVE_BUFFER) : OPTIONS_MAX_WINDOW);
+}
+
 int pair_attach(struct sock *s, int ours, int copy)
 {
-  const int size = BUFFER_BYTES;
   struct epoll_event event = {.events = EPOLLONESHOT, .data.u64 = (uint64_t)s->id};
   struct stat file;
   s->ours = ours;
@@ -40,8 +55,7 @@ int pair_attach(struct sock *s, int ours, int copy)
     return -1;
   if (hang_ups < 0)
     hang_ups = epoll_create1(EPOLL_CLOEXEC);
-  (void)setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
-  (void)setsockopt(ours, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
+  pair_resize(s, copy);
   set_timeout(copy, SO_RCVTIMEO, s->options.receive_timeout);
   set_timeout(copy, SO_SNDTIMEO, s->options.send_timeout);
   sock_set_inode(s, file.st_ino);
@@ -164,8 +178,9 @@ static void write_piece(struct sock *s)
 /* Many small pieces fill a pair long before their bytes would. Then we join them. */
 void pair_fill(struct sock *s)
 {
+  const int many = MAX_PIECES * options_window(s, OPTION_RECEIVE_BUFFER) / OPTIONS_MAX_WINDOW;
   write_piece(s);
-  const int copy = s->in.bytes.length > 0 && s->pieces >= MAX_PIECES ? pair_borrow(s) : -1;
+  const int copy = s->in.bytes.length > 0 && s->pieces >= many ? pair_borrow(s) : -1;
   if (copy < 0)
     return;
   pair_take_back(s, copy);

@@ -14,6 +14,9 @@ long pair_open(struct thread *t, struct sock *s, long flags);
 /* Gives a socket a pair that exists. It then owns `ours`. Returns 0, or -1 with errno. */
 int pair_attach(struct sock *s, int ours, int copy);
 
+/* Gives the pair the sizes that the options ask for. */
+void pair_resize(const struct sock *s, int copy);
+
 /* Returns a new copy of the program's end, which the caller closes; or -1. */
 int pair_borrow(const struct sock *s);
 

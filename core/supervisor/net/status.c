@@ -1,7 +1,6 @@
 #include "supervisor/net/status.h"
 
 #include "supervisor/files/inodes.h"
-#include "supervisor/net/connection.h"
 #include "supervisor/net/inflow.h"
 #include "supervisor/net/interfaces.h"
 #include "supervisor/net/options.h"
@@ -73,7 +72,8 @@ static void describe_connection(const struct sock *s, struct tcp_info *info)
   info->tcpi_last_ack_recv = info->tcpi_last_data_recv;
   info->tcpi_rtt = info->tcpi_min_rtt = (uint32_t)((o->round_trip + US - 1) / US);
   info->tcpi_rttvar = (uint32_t)(o->deviation / US);
-  info->tcpi_rcv_space = info->tcpi_rcv_ssthresh = CONNECTION_WINDOW;
+  info->tcpi_rcv_space = info->tcpi_rcv_ssthresh =
+    (uint32_t)options_window(s, OPTION_RECEIVE_BUFFER);
   info->tcpi_total_retrans = (uint32_t)o->retransmissions;
   info->tcpi_bytes_sent = (uint64_t)o->sent;
   info->tcpi_bytes_acked = (uint64_t)o->acked + !s->is_passive; /* a SYN counts as one */
@@ -92,7 +92,7 @@ struct slice status_tcp_info(const struct sock *s)
   info.tcpi_rto =
     (uint32_t)((s->retry_at != NEVER ? s->timeout : outflow_usual_timeout(&s->out)) / US);
   info.tcpi_snd_mss = (uint32_t)status_segment_bytes(s);
-  info.tcpi_snd_cwnd = CONNECTION_WINDOW / info.tcpi_snd_mss;
+  info.tcpi_snd_cwnd = (uint32_t)options_window(s, OPTION_SEND_BUFFER) / info.tcpi_snd_mss;
   info.tcpi_snd_ssthresh = INT32_MAX;
   if (s->state == SOCK_LISTENING) {
     info.tcpi_unacked = count_waiting(s);

@@ -238,7 +238,8 @@ long tcp_calls_write(struct thread *t, const struct transfer *x, const struct de
     return streams_may_wait(d->copy, x->flags) ? streams_wait(t, d->copy, SO_SNDTIMEO) : -EAGAIN;
   if (s->state != SOCK_OPEN || s->is_write_shut)
     return tcp_calls_fail_write(t, s, d->copy, x->flags);
-  if (s->has_unread || t->moved > 0 || out->length + total > CONNECTION_WINDOW) {
+  if (s->has_unread || t->moved > 0 ||
+      out->length + total > (size_t)options_window(s, OPTION_SEND_BUFFER)) {
     s->has_unread = 1;
     return write_to_pair(t, x, d);
   }

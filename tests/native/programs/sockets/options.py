@@ -105,6 +105,19 @@ def stream_ignores_address():
 
 
 @case
+def small_buffers():
+    server, a, sent = listener(), socket.socket(), 0
+    server.setsockopt(SOL_SOCKET, socket.SO_RCVBUF, 16384)
+    a.setsockopt(SOL_SOCKET, socket.SO_SNDBUF, 16384)
+    a.connect(server.getsockname())
+    b = server.accept()[0]
+    while select.select([], [a], [], 0.1)[1]:
+        sent += a.send(bytes(5000), MSG_DONTWAIT)
+    threading.Thread(target=a.sendall, args=[bytes(500000 - sent)]).start()
+    return sent < 200000, len(b.recv(500000, socket.MSG_WAITALL))
+
+
+@case
 def deferred_accept():
     server = listener()
     server.setsockopt(SOL_TCP, socket.TCP_DEFER_ACCEPT, 30)
