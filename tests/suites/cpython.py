@@ -33,6 +33,7 @@ def main(folder, module, left_out):
     test.__path__.insert(0, folder)
     cases = flatten(unittest.defaultTestLoader.loadTestsFromName("test." + module))
     unittest.TestSuite(case for case in cases if not re.search(left_out, case.id())).run(Result())
+    print("END")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Runs test suites that others wrote, natively and in a node, and compares them test by test. A
 difference fails unless differences.txt explains it. The logs stay in build/suites.
 
-ONLY=text in the environment chooses parts by name, and QUICK=1 leaves out the slow ones."""
+ONLY=pattern in the environment chooses parts by name, and QUICK=1 leaves out the slow ones."""
 import fnmatch
 import os
 import re
@@ -40,10 +40,12 @@ def in_node(command, folder):
 
 
 def outcomes(runner, command, log_name):
+    """Returns the outcome of each test, and whether the part has reached its end."""
     with tempfile.TemporaryDirectory() as folder:
         log = runner(command, folder)
     (BUILD / log_name.replace("/", "-")).write_text(log)
-    return {name: outcome for outcome, name in re.findall(r"--- (PASS|FAIL|SKIP): (\S+)", log)}
+    found = {name: outcome for outcome, name in re.findall(r"--- (PASS|FAIL|SKIP): (\S+)", log)}
+    return found, re.search(r"^(PASS|FAIL|END)$", log, re.M) is not None
 
 
 def read_known():
@@ -61,8 +63,9 @@ def compare(part, command):
     natively proves nothing, since a busy machine is enough for that."""
     start, known = time.monotonic(), read_known()
     with ThreadPoolExecutor() as pool:
-        native, node = pool.map(outcomes, (run, in_node), (command, command),
-                                (part.name + ".native.log", part.name + ".node.log"))
+        (native, has_ended), (node, _) = pool.map(
+            outcomes, (run, in_node), (command, command),
+            (part.name + ".native.log", part.name + ".node.log"))
     same = [name for name in native if native[name] == node.get(name) == "PASS"]
     failing = [name for name in native if native[name] == "FAIL"]
     different = [name for name in native
@@ -71,8 +74,8 @@ def compare(part, command):
            for name in different
            if not any(fnmatch.fnmatchcase(f"{part.name} {name}", each) for each in known)]
     explained = len(different) - len(new)
-    if "PASS" not in native.values():
-        new.append("no test passes natively")
+    if not has_ended or "PASS" not in native.values():
+        new.append("natively it does not reach its end, or no test passes")
     print(f"{'FAIL' if new else 'ok  '} {part.name}: {len(same)} pass, {explained} known to differ, "
           f"{len(failing)} fail natively ({time.monotonic() - start:.0f} s)", *new, sep="\n    ",
           flush=True)

@@ -28,9 +28,13 @@ LEFT_OUT = "|".join([
     "openpty|testAbles|TTY|TestNonPollable|TestRemoveAllNoFcntl|TestMkdirAllAtSlash",
     "test_oserror_filename|PosixUidGidTests|PosixGroupsTester|test_setres|test_initgroups",
     "test_get_and_set_scheduler",
+    # It needs the suite installed, and otherwise never ends, natively too.
+    "test_4_daemon_threads",
+    # It would end the node's run: see differences.txt.
+    "test_stress_modifying_handlers",
 ])
 
-SLOW = []
+SLOW = "selectors|test_os|threading|signal|tempfile|glob|asyncio|timeout|tcpsock"
 
 
 def cpython_command(module):
@@ -64,4 +68,5 @@ def all_parts():
     for package, files in GO.items():
         for file in files:
             commands[f"go/{package}/{file}"] = functools.partial(go_command, package, file)
-    return [Part(name, command, name not in SLOW) for name, command in commands.items()]
+    return [Part(name, command, not re.search(SLOW, name))
+            for name, command in commands.items()]
