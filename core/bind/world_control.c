@@ -50,12 +50,14 @@ static int heal(lua_State *L)
  * prefix of later writes. A program keeps all that it wrote, as after SIGKILL.
  * @tparam string id
  * @tparam[opt] boolean loses_power then a program in virtual time loses unsynced writes too
+ * @tparam[opt] boolean leaves_zeros then files keep their sizes, and lost appends read as zeros
  * @raise if the node does not run */
 static int kill_node(lua_State *L)
 {
   struct member *m = world_check_node(L);
   luaL_argcheck(L, m->is_running, 2, "expected a node that runs");
   m->loses_power = lua_toboolean(L, 3);
+  m->disk.leaves_zeros = lua_toboolean(L, 4);
   (void)world_kill(m);
   return 0;
 }

@@ -185,6 +185,9 @@ int task_handle_error(lua_State *L)
   luaL_traceback(L, L, state_error_text(L, LUA_ERRRUN), 1); // text traceback
   node_log(node_of(L), slice_of(lua_tostring(L, -1)));
   lua_pop(L, 1);
+  const struct platform *platform = &node_of(L)->platform;
+  if (platform->vtable->uncaught != NULL)
+    platform->vtable->uncaught(platform->ctx);
   return 1;
 }
 

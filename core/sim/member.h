@@ -39,6 +39,11 @@ struct member_vtable {
   /* Delivers a line, without newline. */
   void (*receive)(struct member *m, struct slice line);
 
+  /* These two are NULL in real time. The first lets the syncs go on that hang. The second returns
+   * the name of the file that it has changed, or NULL. */
+  void (*release_syncs)(struct member *m);
+  const char *(*damage)(struct member *m, struct disk_damage damage);
+
   /* Stops the node and frees its resources, but not the struct. */
   void (*free)(struct member *m);
 
@@ -67,6 +72,19 @@ struct log_mark {
   size_t start, length;
 };
 
+/* The faults of a member's disk, and what they have done. */
+struct disk_faults {
+  struct disk_rules rules;
+  uint64_t counts[DISK_CALLS][DISK_OUTCOMES];
+  int leaves_zeros; /* in its next kill */
+  uint64_t zero_tails;
+  int has_failed;           /* a call, since the node started */
+  int was_damaged;          /* ever */
+  int has_given_up;         /* since it started: see world_excuse */
+  struct bytes log_borders; /* of size_t: where the excused parts of the log begin and end */
+  struct event *alarm;      /* NULL, or runs once after a watched call or when the node gives up */
+};
+
 struct member {
   const struct member_vtable *vtable;
   int is_native, group, is_server; /* see struct member_kind */
@@ -89,6 +107,7 @@ struct member {
   struct member_note *notes;        /* the newest */
   uint64_t sync_count, stall_count; /* of a program in virtual time */
   uint64_t lost_writes;             /* of its disk, in power failures */
+  struct disk_faults disk;
 
   /* Evidence for why a reply did not come. The lines are cut to QUOTED_BYTES. */
   int64_t wrote_us;        /* when it last wrote a whole line; 0: never */

@@ -26,7 +26,9 @@ struct world *world_new(const struct world_options *options, struct error *e)
 
 static void free_member(struct member *m)
 {
+  m->disk.alarm = NULL;
   m->vtable->free(m);
+  bytes_free(&m->disk.log_borders);
   for (int i = 0; i < m->word_count; i++)
     free(m->words[i]);
   free(m->words);
@@ -87,6 +89,37 @@ void world_blame(struct member *m, enum ending code, const char *format, ...)
   va_end(args);
   m->world->culprit = m->name;
   world_fail(m->world, code, "%s", why.text);
+}
+
+static void raise_disk_alarm(struct member *m)
+{
+  if (m->disk.alarm != NULL)
+    schedule_at(&m->world->schedule, m->disk.alarm, m->world->schedule.now_us);
+  m->disk.alarm = NULL;
+}
+
+void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome)
+{
+  if (outcome == DISK_WORKS)
+    return;
+  m->disk.counts[call][outcome]++;
+  m->disk.has_failed |= outcome == DISK_FAILS || outcome == DISK_FULL;
+  if (outcome == DISK_WATCHED)
+    raise_disk_alarm(m);
+}
+
+static int has_excuse(const struct member *m)
+{
+  return m->disk.has_failed || m->disk.was_damaged;
+}
+
+int world_excuse(struct member *m)
+{
+  if (has_excuse(m) && !m->disk.has_given_up) {
+    m->disk.has_given_up = 1;
+    raise_disk_alarm(m);
+  }
+  return m->disk.has_given_up;
 }
 
 /* Keeps the beginning of some bytes. Out of memory only costs the evidence. */
@@ -321,6 +354,7 @@ int world_kill(struct member *m)
   else
     network_set_closed(m->endpoint, 1);
   m->vtable->kill(m);
+  m->disk.leaves_zeros = 0;
   m->unfinished.length = 0;
   network_pause(m->endpoint, 0);
   return 0;
@@ -330,6 +364,7 @@ int world_start(struct member *m, struct error *e)
 {
   if (m->is_running)
     return error_set(e, "%s runs already", m->name);
+  m->disk.has_failed = m->disk.has_given_up = 0;
   if (m->vtable->start(m, e) != 0)
     return -1;
   m->is_running = 1;
@@ -372,6 +407,10 @@ void world_take_diagnostics(struct member *m, struct slice line)
       return;
   }
   if (m->log.length >= MOST_BYTES)
+    return;
+  const int was_excused = m->disk.log_borders.length / sizeof m->log.length % 2 == 1;
+  if (has_excuse(m) != was_excused &&
+      bytes_append(&m->disk.log_borders, &m->log.length, sizeof m->log.length) != 0)
     return;
   const struct log_mark mark = {m->world->schedule.now_us, m->log.length, line.length};
   if (bytes_append_slice(&m->log, line) != 0)

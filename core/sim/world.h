@@ -120,6 +120,13 @@ void world_take_line(struct member *m, struct slice line);
  * that has gone. Returns 0, or -1 on out of memory. */
 int world_send(struct member *m, struct slice dest, struct slice line);
 
+/* Counts a call to a member's disk. */
+void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome);
+
+/* A program has exited, or a script has raised an error. Returns whether an error or damage of its
+ * disk excuses that. Then the member has given up, and the run goes on. */
+int world_excuse(struct member *m);
+
 /* Sets the warning of a member, unless it has one. */
 ERROR_FORMATS(3, 4)
 void world_warn(struct member *m, enum member_warning kind, const char *format, ...);

@@ -18,6 +18,7 @@
 #define HEARSAY_WIRE_TURN_H
 
 #include "base/bytes.h"
+#include "wire/disk_rules.h"
 
 #include <stdint.h>
 
@@ -27,7 +28,9 @@ enum turn_todo {
   TURN_KILL,
   TURN_RUN,
   TURN_POWER_OFF, /* kill it, and lose some of what it has not synced */
-  TURN_KERNEL     /* a server is paused or was killed, so only its sockets go on */
+  TURN_KERNEL,    /* a server is paused or was killed, so only its sockets go on */
+  TURN_ZERO_TAIL, /* as TURN_POWER_OFF, but files keep their sizes, so lost appends read as zeros */
+  TURN_DAMAGE     /* change a file; the program does not run */
 };
 
 struct turn_head {
@@ -37,9 +40,11 @@ struct turn_head {
   union {
     uint64_t seed;   /* of the latest start or restart */
     uint64_t stalls; /* in TURN_RUN: about one in so many writes stalls its thread; 0: none */
+    struct disk_damage damage; /* in TURN_DAMAGE */
   };
   int64_t processor; /* on which the simulator waits for the answer, or -1 */
   int64_t sync_ns;   /* how long the node's disk takes for a sync */
+  struct disk_rules disk;
 };
 
 enum turn_status {
@@ -61,6 +66,10 @@ enum turn_note {
   /* These have no text. The simulator counts them. */
   TURN_NOTE_SYNC = 'Y',
   TURN_NOTE_STALL = 'T',
+  TURN_NOTE_ZERO_TAIL = 'Z',
+
+  TURN_NOTE_DISK = 'd',   /* two digits: an enum disk_call, and its enum disk_outcome */
+  TURN_NOTE_DAMAGE = 'g', /* the path of the file that TURN_DAMAGE has changed */
 
   /* These have a path, and come once in a run. */
   TURN_NOTE_PROGRAM = 'x', /* a real program or library that it has run */
@@ -86,9 +95,9 @@ struct turn_answer {
 
 /* Appends the layout of both structs, and the constants, as JSON without spaces:
  *
- *   {"head":{"bytes":48,"todo":0,..},"answer":{..},"codes":{"TURN_START":0,..}}
+ *   {"head":{"bytes":56,"todo":0,..},"answer":{..},"codes":{"TURN_START":0,..}}
  *
- * Each field has its offset, and is a number of 64 bits. Returns 0, or -1 on out of memory. */
+ * Each field has its offset. Returns 0, or -1 on out of memory. */
 int turn_describe(struct bytes *to);
 
 #endif

@@ -33,10 +33,41 @@ static void make_durable(struct disk_file *f, size_t length)
   bytes_consume(&f->ends, f->ends.length - count_appends_after(f, length) * sizeof length);
 }
 
+static enum disk_outcome outcome_of(const struct disk *d, enum disk_call call)
+{
+  return d->rules != NULL ? (enum disk_outcome)d->rules->outcomes[call] : DISK_WORKS;
+}
+
+static enum disk_outcome begin_call(const struct disk *d, enum disk_call call)
+{
+  const enum disk_outcome outcome = outcome_of(d, call);
+  if (outcome != DISK_WORKS)
+    d->report(d->ctx, call, outcome);
+  return outcome;
+}
+
+static int fail(const struct disk_file *f, const char *verb, enum disk_outcome outcome,
+                struct error *e)
+{
+  return error_set(e, "cannot %s %s: %s", verb, f->name,
+                   outcome == DISK_FULL ? "No space left on device" : "Input/output error");
+}
+
+/* The size of the file has reached the disk, and its bytes from `at` on have not. */
+static void zero_from(struct disk_file *f, size_t at)
+{
+  if (at < f->content.length)
+    memset(f->content.data + at, 0, f->content.length - at);
+  make_durable(f, f->content.length);
+}
+
 static int append(struct file *file, struct slice data, struct error *e)
 {
   struct disk_file *f = disk_file(file);
   const size_t end = f->content.length + data.length;
+  const enum disk_outcome outcome = begin_call(f->disk, DISK_APPEND);
+  if (outcome == DISK_FAILS || outcome == DISK_FULL)
+    return fail(f, "write", outcome, e);
   if (bytes_reserve(&f->ends, sizeof end) != 0 || bytes_append_slice(&f->content, data) != 0)
     return error_set(e, "out of memory");
   return data.length > 0 ? bytes_append(&f->ends, &end, sizeof end) : 0;
@@ -47,6 +78,9 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
   struct disk_file *f = disk_file(file);
   (void)e;
   if (length < f->content.length) {
+    (void)begin_call(f->disk, DISK_TRUNCATE);
+    if (f->disk->repair.file == f && length <= f->disk->repair.at)
+      f->disk->repair.file = NULL;
     f->content.length = (size_t)length;
     f->ends.length -= count_appends_after(f, f->content.length) * sizeof(size_t);
     if (f->durable > length)
@@ -73,6 +107,8 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   struct disk_file *f = disk_file(file);
   if (name.length > DISK_NAME_BYTES)
     return error_set(e, "a name of %zu bytes is too long", name.length);
+  if (f->is_open) /* or else it gets its first name */
+    (void)begin_call(f->disk, DISK_RENAME);
   struct disk_file *other = find(f->disk, name);
   if (other != NULL)
     other->name[0] = '\0'; /* it is replaced */
@@ -97,10 +133,15 @@ static void persist_name(struct disk_file *f)
 
 /* -- Files */
 
+/* This takes no time, so it cannot hang. */
 static int flush(struct file *file, struct error *e)
 {
   struct disk_file *f = disk_file(file);
-  (void)e;
+  if (outcome_of(f->disk, DISK_SYNC) != DISK_HANGS &&
+      begin_call(f->disk, DISK_SYNC) == DISK_FAILS) {
+    zero_from(f, f->durable);
+    return fail(f, "sync", DISK_FAILS, e);
+  }
   make_durable(f, f->content.length);
   persist_name(f);
   return 0;
@@ -112,10 +153,16 @@ static void end_sync(struct event *self)
   struct disk *d = f->disk; /* the file may be gone when the request is done */
   struct file_sync *request = f->request;
   f->request = NULL;
-  if (f->durable < f->wanted)
-    make_durable(f, f->wanted);
-  persist_name(f); /* it was not renamed since the sync began */
-  request->done(request, NULL);
+  if (f->outcome == DISK_FAILS) {
+    struct error e;
+    (void)fail(f, "sync", DISK_FAILS, &e);
+    request->done(request, e.text);
+  } else {
+    if (f->durable < f->wanted)
+      make_durable(f, f->wanted);
+    persist_name(f); /* it was not renamed since the sync began */
+    request->done(request, NULL);
+  }
   d->synced(d->ctx);
 }
 
@@ -125,10 +172,23 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
   struct schedule *s = f->disk->schedule;
   (void)e;
   f->disk->syncs++;
-  schedule_at(s, &f->event, s->now_us + f->disk->sync_us);
+  f->outcome = begin_call(f->disk, DISK_SYNC);
+  if (f->outcome == DISK_FAILS)
+    zero_from(f, f->durable);
+  if (f->outcome != DISK_HANGS)
+    schedule_at(s, &f->event, s->now_us + f->disk->sync_us);
   f->request = request;
   f->wanted = f->content.length;
   return 0;
+}
+
+void disk_release_syncs(struct disk *d)
+{
+  for (struct disk_file *f = d->files; f != NULL; f = f->next)
+    if (f->request != NULL && f->outcome == DISK_HANGS) {
+      f->outcome = DISK_WORKS;
+      schedule_at(d->schedule, &f->event, d->schedule->now_us + d->sync_us);
+    }
 }
 
 static void close_file(struct file *file)
@@ -158,6 +218,8 @@ void disk_init(struct disk *d, struct schedule *schedule, uint64_t seed, int64_t
 
 static void free_file(struct disk_file *f)
 {
+  if (f->disk->repair.file == f)
+    f->disk->repair.file = NULL;
   bytes_free(&f->content);
   bytes_free(&f->ends);
   free(f);
@@ -165,6 +227,7 @@ static void free_file(struct disk_file *f)
 
 void disk_free(struct disk *d)
 {
+  bytes_free(&d->repair.tail);
   while (d->files != NULL) {
     struct disk_file *f = d->files;
     d->files = f->next;
@@ -299,6 +362,80 @@ size_t disk_crash(struct disk *d)
   return lost;
 }
 
+size_t disk_zero_tails(struct disk *d)
+{
+  size_t count = 0;
+  for (struct disk_file *f = d->files; f != NULL; f = f->next)
+    if (f->content.length > f->durable) {
+      zero_from(f, f->durable + survivors(&d->random, f->content.length - f->durable - 1));
+      count++;
+    }
+  return count;
+}
+
+/* -- Damage */
+
+static int is_candidate(const struct disk_file *f)
+{
+  return f->name[0] != '\0' && f->durable > 0;
+}
+
+static struct disk_file *choose(const struct disk *d, unsigned number)
+{
+  unsigned count = 0;
+  for (const struct disk_file *f = d->files; f != NULL; f = f->next)
+    count += (unsigned)is_candidate(f);
+  if (count == 0)
+    return NULL;
+  number %= count;
+  struct disk_file *f = d->files;
+  while (f != NULL && !(is_candidate(f) && number-- == 0))
+    f = f->next;
+  return f;
+}
+
+static const char *repair(struct disk_repair *r)
+{
+  struct disk_file *f = r->file;
+  r->file = NULL;
+  if (f == NULL || f->name[0] == '\0')
+    return NULL;
+  if (r->mask != 0)
+    ((uint8_t *)f->content.data)[r->at] ^= r->mask;
+  else if (f->content.length != r->at ||
+           bytes_append_slice(&f->content, bytes_slice(&r->tail)) != 0)
+    return NULL;
+  make_durable(f, f->content.length);
+  return f->name;
+}
+
+const char *disk_apply_damage(struct disk *d, struct disk_damage damage)
+{
+  struct disk_repair *r = &d->repair;
+  if (damage.kind == DISK_REPAIR)
+    return repair(r);
+  struct disk_file *f = choose(d, damage.file);
+  if (f == NULL)
+    return NULL;
+  for (struct disk_file *each = d->files; each != NULL; each = each->next)
+    make_durable(each, each->content.length);
+  persist_names(d);
+  (void)repair(r);
+  r->at = damage.place % f->content.length;
+  r->mask = damage.kind == DISK_FLIP_BIT ? damage.mask : 0;
+  r->tail.length = 0;
+  if (r->mask != 0)
+    ((uint8_t *)f->content.data)[r->at] ^= r->mask;
+  else if (bytes_append(&r->tail, f->content.data + r->at, f->content.length - r->at) == 0)
+    f->content.length = f->durable = r->at;
+  else
+    return NULL;
+  r->file = f;
+  return f->name;
+}
+
+/* -- Access from outside the node */
+
 struct slice disk_content(const struct disk *d, struct slice name)
 {
   const struct disk_file *f = find(d, name);
@@ -312,6 +449,8 @@ int disk_replace(struct disk *d, struct slice name, struct slice content)
   struct disk_file *f = closed_file(d, name, NULL);
   if (f == NULL || bytes_reserve(&f->content, content.length) != 0)
     return -1;
+  if (d->repair.file == f)
+    d->repair.file = NULL;
   f->content.length = 0;
   (void)bytes_append_slice(&f->content, content); /* there is room */
   f->durable = content.length;

@@ -8,6 +8,7 @@
 #include "base/rng.h"
 #include "node/platform.h"
 #include "sim/schedule.h"
+#include "wire/disk_rules.h"
 
 enum { DISK_NAME_BYTES = 255 };
 
@@ -23,18 +24,31 @@ struct disk_file {
   struct bytes ends;         /* of size_t: where each unsynced append ends */
   struct file_sync *request; /* of the sync under way, or NULL */
   size_t wanted;             /* the length that this sync makes durable */
+  enum disk_outcome outcome; /* of that sync */
   int is_open;
 };
 
-/* Callers may read `files` and `syncs`; the rest is private. All zeroes is a valid unused disk. */
+/* How to repair the latest damage. */
+struct disk_repair {
+  struct disk_file *file; /* NULL: that is not possible */
+  size_t at;
+  uint8_t mask;      /* 0: the file was cut */
+  struct bytes tail; /* that was cut off */
+};
+
+/* Callers may read `files` and `syncs`, and set `rules` with `report`; the rest is private. All
+ * zeroes is a valid unused disk. */
 struct disk {
   struct schedule *schedule;
   struct rng random;
   int64_t sync_us;
   void (*synced)(void *ctx);
   void *ctx;
-  struct disk_file *files; /* in the order in which they were made */
-  uint64_t syncs;          /* that have begun */
+  struct disk_file *files;        /* in the order in which they were made */
+  uint64_t syncs;                 /* that have begun */
+  const struct disk_rules *rules; /* NULL: all calls work */
+  void (*report)(void *ctx, enum disk_call call, enum disk_outcome outcome);
+  struct disk_repair repair;
 };
 
 /* Each sync takes `sync_us`. Then the disk calls the request's callback, and then `synced`. */
@@ -52,6 +66,16 @@ void disk_remove(struct disk *d, struct slice name);
 /* Decides which data survive a kill. All files must be closed. Returns the number of appends
  * that did not survive whole, and of names that were undone. */
 size_t disk_crash(struct disk *d);
+
+/* Before a crash: turns the end of each file's unsynced bytes into zeros, which then survive. Returns
+ * the number of these files. */
+size_t disk_zero_tails(struct disk *d);
+
+/* Lets the syncs go on that hang. */
+void disk_release_syncs(struct disk *d);
+
+/* Returns the name of the file that it has changed, or NULL. */
+const char *disk_apply_damage(struct disk *d, struct disk_damage damage);
 
 /* The current content of a file, valid until its next write. NULL data: there is no such file. */
 struct slice disk_content(const struct disk *d, struct slice name);

@@ -66,6 +66,16 @@ static void state(void *ctx, const struct statement *s)
   world_take_statement(&((struct virtual_node *)ctx)->member, s);
 }
 
+static void uncaught(void *ctx)
+{
+  (void)world_excuse(ctx);
+}
+
+static void report_disk_call(void *ctx, enum disk_call call, enum disk_outcome outcome)
+{
+  world_take_disk_call(ctx, call, outcome);
+}
+
 /* Each node has a disk of its own. */
 static struct file *open_file(void *ctx, struct slice node, struct slice name, struct error *e)
 {
@@ -94,6 +104,7 @@ static const struct platform_vtable platform_vtable = {
   .pending = pending,
   .log = log_line,
   .state = state,
+  .uncaught = uncaught,
   .open = open_file,
   .list = list_files,
   .remove = remove_file,
@@ -189,6 +200,8 @@ static int start(struct member *m, struct error *e)
     rng_init(&v->random, seed, "node");
     rng_init(&v->batch_random, seed, "batches");
     disk_init(&v->disk, &w->schedule, seed, w->options.sync_us, synced, v);
+    v->disk.rules = &m->disk.rules;
+    v->disk.report = report_disk_call;
     v->clock_offset_us = (int64_t)rng_below(&v->random, CLOCK_SPREAD_US);
     v->has_random = 1;
   }
@@ -223,8 +236,20 @@ static void kill_node(struct member *m)
   v->node = NULL;
   v->is_busy = 0;
   v->batch_end_us = 0;
+  if (m->disk.leaves_zeros)
+    m->disk.zero_tails += disk_zero_tails(&v->disk);
   m->lost_writes += disk_crash(&v->disk);
   follow(m);
+}
+
+static void release_syncs(struct member *m)
+{
+  disk_release_syncs(&((struct virtual_node *)m)->disk);
+}
+
+static const char *apply_damage(struct member *m, struct disk_damage damage)
+{
+  return disk_apply_damage(&((struct virtual_node *)m)->disk, damage);
 }
 
 static void free_node(struct member *m)
@@ -241,6 +266,8 @@ const struct member_vtable member_of_node = {
   .kill = kill_node,
   .pause = follow,
   .receive = receive,
+  .release_syncs = release_syncs,
+  .damage = apply_damage,
   .free = free_node,
 };
 

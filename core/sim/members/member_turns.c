@@ -228,6 +228,7 @@ struct program {
   uint64_t starts; /* so far */
   uint64_t seed;   /* of the latest start */
   int64_t wake_us;
+  struct disk_damage damage; /* for TURN_DAMAGE */
   struct bytes turn;
 };
 
@@ -275,17 +276,51 @@ static void keep_note(struct member *m, enum turn_note kind, const char *text)
   m->notes = note;
 }
 
+/* Returns the notes that follow the lines of stderr. */
+static struct slice notes_of(struct slice err)
+{
+  size_t start = err.length;
+  while (start > 0 && err.data[start - 1] != '\n')
+    start--;
+  return (struct slice){err.data + start, err.length - start};
+}
+
+/* These come before the lines of stderr, since an error of the disk excuses a stack trace there. */
+static void take_disk_notes(struct member *m, struct slice rest)
+{
+  const char *end;
+  while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
+    if (rest.data[0] == TURN_NOTE_DISK && end == rest.data + 3) {
+      const unsigned call = (unsigned)(rest.data[1] - '0'),
+                     outcome = (unsigned)(rest.data[2] - '0');
+      if (call < DISK_CALLS && outcome < DISK_OUTCOMES)
+        world_take_disk_call(m, (enum disk_call)call, (enum disk_outcome)outcome);
+    } else if (rest.data[0] == TURN_NOTE_RESTART && m->disk.was_damaged) {
+      (void)world_excuse(m); /* it needs a repair */
+    }
+    rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};
+  }
+}
+
+static void take_failure(struct member *m, enum ending code, const char *text)
+{
+  if (code != ENDING_EXITED || !world_excuse(m))
+    world_blame(m, code, "%s", text);
+}
+
 static void take_notes(struct program *v, struct slice rest)
 {
   const char *end;
   while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
     if (rest.data[0] == TURN_NOTE_FAILURE && end > rest.data + 1)
-      world_blame(&v->member, (enum ending)rest.data[1], "%s", rest.data + 2);
+      take_failure(&v->member, (enum ending)rest.data[1], rest.data + 2);
     else if (rest.data[0] == TURN_NOTE_SYNC)
       v->member.sync_count++;
     else if (rest.data[0] == TURN_NOTE_STALL)
       v->member.stall_count++;
-    else if (end > rest.data)
+    else if (rest.data[0] == TURN_NOTE_ZERO_TAIL)
+      v->member.disk.zero_tails++;
+    else if (end > rest.data && rest.data[0] != TURN_NOTE_DISK)
       keep_note(&v->member, (enum turn_note)rest.data[0], rest.data + 1);
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};
   }
@@ -306,9 +341,10 @@ static int end(struct program *v, struct error *e)
   const struct slice out = {bytes.data, (size_t)answer.out_bytes};
   world_take_unfinished(m, take_lines(m, out, world_take_line));
   const struct slice err = {out.data + out.length, (size_t)answer.err_bytes};
+  take_disk_notes(m, notes_of(err));
   take_notes(v, take_lines(m, err, world_take_diagnostics));
   m->lost_writes += (uint64_t)answer.lost_writes;
-  if (answer.status >= 0)
+  if (answer.status >= 0 && !world_excuse(m))
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0); /* never too early */
   follow(m);
@@ -323,6 +359,12 @@ static void take_answer(struct event *self)
     world_blame(&v->member, v->worker->engine->ending, "ended: %s", e.text);
 }
 
+static void end_open_turn(struct program *v)
+{
+  if (v->answer.item.sequence != 0)
+    take_answer(&v->answer);
+}
+
 /* Nodes first start at different times, but a fault restarts several at one instant. Programs that
  * seed their random numbers with the clock would then draw the same time-outs for ever. */
 static int64_t own_ns(const struct program *v)
@@ -334,15 +376,22 @@ static int64_t own_ns(const struct program *v)
 static void begin(struct program *v, enum turn_todo todo, struct slice line)
 {
   struct schedule *s = &v->member.world->schedule;
-  if (v->answer.item.sequence != 0)
-    take_answer(&v->answer);
+  end_open_turn(v);
+  if (todo == TURN_RUN && v->member.disk.has_given_up) {
+    if (!v->member.is_server)
+      return;
+    todo = TURN_KERNEL;
+  }
   const int64_t wall_us = VIRTUAL_EPOCH_US + s->now_us + v->member.wall_offset_us;
-  const struct turn_head head = {.todo = todo,
-                                 .now_ns = s->now_us * 1000,
-                                 .wall_ns = wall_us * 1000 + own_ns(v),
-                                 .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
-                                 .processor = choose_processor(v->worker->engine, todo),
-                                 .sync_ns = v->member.sync_us * 1000};
+  struct turn_head head = {.todo = todo,
+                           .now_ns = s->now_us * 1000,
+                           .wall_ns = wall_us * 1000 + own_ns(v),
+                           .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
+                           .processor = choose_processor(v->worker->engine, todo),
+                           .sync_ns = v->member.sync_us * 1000,
+                           .disk = v->member.disk.rules};
+  if (todo == TURN_DAMAGE)
+    head.damage = v->damage;
   schedule_cancel(s, &v->wake);
   v->turn.length = 0;
   if (bytes_append(&v->turn, &head, sizeof head) != 0 ||
@@ -391,11 +440,38 @@ static void kill_program(struct member *m)
 {
   struct program *v = (struct program *)m;
   struct error e;
-  begin(v, m->loses_power && !m->endpoint->is_waiting ? TURN_POWER_OFF : TURN_KILL, SLICE(""));
+  const enum turn_todo power_off = m->disk.leaves_zeros ? TURN_ZERO_TAIL : TURN_POWER_OFF;
+  begin(v, m->loses_power && !m->endpoint->is_waiting ? power_off : TURN_KILL, SLICE(""));
   m->loses_power = 0;
   (void)end(v, &e);
   if (m->is_server && !m->endpoint->is_closed && !m->endpoint->is_waiting)
     schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us); /* closes its sockets */
+}
+
+/* The engine finds the new rules in its next turn. */
+static void release_syncs(struct member *m)
+{
+  struct program *v = (struct program *)m;
+  if (m->endpoint->is_waiting)
+    return;
+  end_open_turn(v);
+  v->wake_us = m->world->schedule.now_us;
+  follow(m);
+}
+
+static const char *apply_damage(struct member *m, struct disk_damage damage)
+{
+  struct program *v = (struct program *)m;
+  end_open_turn(v);
+  const struct member_note *before = m->notes;
+  const int64_t wake_us = v->wake_us;
+  v->damage = damage;
+  begin(v, TURN_DAMAGE, SLICE(""));
+  end_open_turn(v);
+  v->wake_us =
+    m->is_server ? m->world->schedule.now_us : wake_us; /* its sockets may have to close */
+  follow(m);
+  return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : NULL;
 }
 
 static void free_program(struct member *m)
@@ -420,5 +496,7 @@ const struct member_vtable member_of_turns = {
   .kill = kill_program,
   .pause = pause_program,
   .receive = receive,
+  .release_syncs = release_syncs,
+  .damage = apply_damage,
   .free = free_program,
 };

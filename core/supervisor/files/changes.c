@@ -170,6 +170,7 @@ long call_rename(struct thread *t)
     error = prepare_move(t, &from, to.path);
   if (error != 0)
     return error;
+  (void)storage_begin_call(from.own, DISK_RENAME);
   move(from.path, to.path);
   watches_note_move(from.path, to.path, from.mode, 0);
   if (S_ISREG(from.mode))

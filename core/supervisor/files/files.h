@@ -8,6 +8,7 @@
 #include "supervisor/requests/copying.h"
 #include "supervisor/requests/transfer.h"
 #include "supervisor/scheduler/descriptors.h"
+#include "wire/turn.h"
 
 /* --- io.c: reads and writes --------------------------------------------- */
 
@@ -22,6 +23,12 @@ long io_write(struct thread *t, const struct transfer *x, const struct descripto
 long call_close(struct thread *t);
 
 /* --- storage.c: the bytes of the node's own files ----------------------- */
+
+/* Takes the speed and the rules of the disk. */
+void storage_begin_turn(const struct turn_head *head);
+
+/* Looks up and reports the outcome of a call. The file may be NULL. */
+enum disk_outcome storage_begin_call(const struct content *c, enum disk_call call);
 
 /* The handler of a write to a regular file. */
 long storage_write(struct thread *t, const struct transfer *x, const struct descriptor *d);

@@ -33,6 +33,56 @@ static void note_change(struct content *own)
   watches_note_content(own, IN_MODIFY);
 }
 
+/* --- faults ------------------------------------------------------------- */
+
+static struct disk_rules rules;
+static int64_t sync_ns;
+
+void storage_begin_turn(const struct turn_head *head)
+{
+  const int is_released =
+    rules.outcomes[DISK_SYNC] == DISK_HANGS && head->disk.outcomes[DISK_SYNC] != DISK_HANGS;
+  rules = head->disk;
+  sync_ns = head->sync_ns;
+  for (int i = 0; is_released && i < node.thread_count; i++) {
+    struct thread *t = node.threads[i];
+    if (t->sync_mark != 0 && t->deadline == NEVER)
+      t->deadline = head->now_ns + sync_ns;
+  }
+}
+
+enum disk_outcome storage_begin_call(const struct content *c, enum disk_call call)
+{
+  const enum disk_outcome outcome = (enum disk_outcome)rules.outcomes[call];
+  if (outcome == DISK_WORKS)
+    return outcome;
+  const char *path = c != NULL ? tree_path_of(c) : NULL;
+  if (path != NULL && tree_is_within(path, "/dev/shm"))
+    return DISK_WORKS;
+  notes_add(TURN_NOTE_DISK, (char[]){(char)('0' + call), (char)('0' + outcome), '\0'});
+  node.must_end_turn |= outcome == DISK_WATCHED;
+  return outcome;
+}
+
+/* Returns 0, or -errno. */
+static int begin_write(const struct content *c, int grows)
+{
+  const enum disk_outcome outcome = storage_begin_call(c, grows ? DISK_APPEND : DISK_OVERWRITE);
+  if (outcome == DISK_FULL)
+    return -ENOSPC;
+  return outcome == DISK_FAILS ? -EIO : 0;
+}
+
+/* The syncs of that file that are under way fail too, since their writes are gone. */
+static long fail_sync(struct content *c)
+{
+  unsynced_discard(c);
+  for (int i = 0; i < node.thread_count; i++)
+    if (node.threads[i]->sync_mark != 0 && node.threads[i]->synced == c)
+      node.threads[i]->moved = (size_t)-EIO;
+  return -EIO;
+}
+
 /* --- syncs -------------------------------------------------------------- */
 
 /* No signal interrupts the wait. */
@@ -47,11 +97,16 @@ long storage_await_sync(struct thread *t)
 static long begin_range_sync(struct thread *t, struct content *c, off_t at, off_t end)
 {
   notes_add(TURN_NOTE_SYNC, "");
+  const int is_spared =
+    c == NULL && rules.outcomes[DISK_SYNC] == DISK_FAILS; /* sync has no errors */
+  const enum disk_outcome outcome = is_spared ? DISK_WORKS : storage_begin_call(c, DISK_SYNC);
+  if (outcome == DISK_FAILS)
+    return fail_sync(c);
   if (c != NULL)
     c->is_synced = 1;
   unsynced_begin_sync(t, c, at, end);
-  t->deadline = node.clock->now + node.sync_time;
-  return storage_await_sync(t);
+  t->deadline = outcome == DISK_HANGS ? NEVER : node.clock->now + sync_ns;
+  return outcome == DISK_WATCHED ? CALL_PARK : storage_await_sync(t);
 }
 
 /* Syncs a file, or with NULL all files. */
@@ -154,6 +209,9 @@ static int prepare_write(struct content *own, const struct stat *file, off_t at,
   if ((size_t)file->st_blocks * BLOCK_BYTES + count > MAX_FILE_BYTES)
     return notes_refuse(ENOSPC, "called write for more than %d GiB in one file",
                         MAX_FILE_BYTES >> 30);
+  const int error = begin_write(own, at > file->st_size - (off_t)count);
+  if (error != 0)
+    return error;
   usage_note_write(own);
   unsynced_write(own, file->st_size, at, count);
   note_change(own);
@@ -203,7 +261,10 @@ int storage_resize(struct content *own, off_t size)
     return -EINVAL;
   if (size == 0)
     usage_note_emptied(own);
-  unsynced_resize(own, lseek(own->fd, 0, SEEK_END), size);
+  const off_t old_size = lseek(own->fd, 0, SEEK_END);
+  if (size < old_size)
+    (void)storage_begin_call(own, DISK_TRUNCATE);
+  unsynced_resize(own, old_size, size);
   note_change(own);
   return ftruncate(own->fd, size) == 0 ? 0 : -errno;
 }
@@ -226,7 +287,7 @@ long call_ftruncate(struct thread *t)
   return own != NULL && own->fd >= 0 ? storage_resize(own, t->args[1]) : CALL_KERNEL;
 }
 
-/* Space is never short, so a file only grows, and takes no memory for that. */
+/* A file only grows, and takes no memory for that. */
 long call_fallocate(struct thread *t)
 {
   struct stat file;
@@ -235,8 +296,12 @@ long call_fallocate(struct thread *t)
   struct content *own = writable(descriptors_watch(t, (int)t->args[0], 0), &file);
   if (own == NULL || own->fd < 0 || at < 0 || count <= 0 || count > INT64_MAX - at)
     return CALL_KERNEL;
+  if (mode == 0 && at + count > file.st_size) {
+    const int error = begin_write(own, 1);
+    return error != 0 ? error : storage_resize(own, at + count);
+  }
   if (mode == 0 || mode == FALLOC_FL_KEEP_SIZE)
-    return mode == 0 && at + count > file.st_size ? storage_resize(own, at + count) : 0;
+    return 0;
   if (mode & FALLOC_FL_PUNCH_HOLE && at < file.st_size)
     unsynced_write(own, file.st_size, at,
                    (size_t)(count < file.st_size - at ? count : file.st_size - at));

@@ -253,6 +253,27 @@ static void undo(const struct content *c, const struct change *change)
   (void)!pwrite(c->fd, change->old, change->saved, change->at);
 }
 
+void unsynced_discard(struct content *c)
+{
+  if (c->fd < 0)
+    return;
+  compare(c, 0, INT64_MAX);
+  const off_t size = size_of(c->fd);
+  off_t shortest = size; /* bytes that were cut off do not come back */
+  for (size_t i = count_of(c); i-- > 0;) {
+    const struct change *change = changes_of(c)[i];
+    undo(c, change);
+    if (change->size >= 0 && change->size < shortest)
+      shortest = change->size;
+  }
+  (void)!ftruncate(c->fd, shortest);
+  (void)!ftruncate(c->fd, size);
+  const int is_mapped = c->image >= 0;
+  tree_forget_changes(c);
+  if (is_mapped)
+    unsynced_map(c);
+}
+
 /* A disk may reorder writes. This undoes some of the first `count` changes, and returns how many. */
 static size_t lose_out_of_order(struct content *c, size_t count, struct rng *random)
 {
@@ -279,14 +300,17 @@ static size_t draw_survivors(struct rng *random, size_t count)
 }
 
 /* Returns the number of changes that a file with a name has lost. */
-static size_t lose_in_file(struct content *c, struct rng *random)
+static size_t lose_in_file(struct content *c, struct rng *random, int leaves_zeros)
 {
   compare(c, 0, INT64_MAX);
   size_t lost = 0;
   if (count_of(c) > 0) {
-    const size_t survivors = draw_survivors(random, count_of(c));
+    const off_t size = size_of(c->fd);
+    const size_t survivors = draw_survivors(random, count_of(c) - (leaves_zeros ? 1 : 0));
     for (size_t i = count_of(c); i-- > survivors; lost++)
       undo(c, changes_of(c)[i]);
+    if (leaves_zeros && c->links > 0 && size > size_of(c->fd) && ftruncate(c->fd, size) == 0)
+      notes_add(TURN_NOTE_ZERO_TAIL, "");
     if (rng_below(random, 2) == 0)
       lost += lose_out_of_order(c, survivors, random);
   }
@@ -301,7 +325,7 @@ static void tell_name(const char *path)
   notes_add(TURN_NOTE_LOST_NAME, path);
 }
 
-size_t unsynced_lose(uint64_t seed)
+size_t unsynced_lose(uint64_t seed, int leaves_zeros)
 {
   struct rng random;
   rng_init(&random, seed, "power");
@@ -309,6 +333,6 @@ size_t unsynced_lose(uint64_t seed)
   size_t lost = names - survivors;
   tree_undo_names(survivors, tell_name);
   for (struct content *c = tree_contents(); c != NULL; c = c->next)
-    lost += lose_in_file(c, &random);
+    lost += lose_in_file(c, &random, leaves_zeros);
   return lost;
 }

@@ -38,8 +38,11 @@ void unsynced_settle(uint64_t mark);
  * turn, also before a power failure. */
 void unsynced_write_back(int64_t now, int is_new_run);
 
+/* A sync has failed: see DISK_FAILS. */
+void unsynced_discard(struct content *c);
+
 /* Decides what survives a power failure, and notes what does not. All processes must have ended.
  * Returns the number of changes that it has undone, of bytes and of names. */
-size_t unsynced_lose(uint64_t seed);
+size_t unsynced_lose(uint64_t seed, int leaves_zeros);
 
 #endif

@@ -77,11 +77,12 @@ int64_t run_threads(int64_t now, struct slice input)
   if (input.length > 0)
     schedule_take_input(input);
   node.must_poll = 1;
+  node.must_end_turn = 0;
   while (!threads_are_done()) {
     const int64_t next_timer = timers_fire();
     struct thread *t = node.current = schedule_choose();
     if (t != NULL) {
-      if (node.clock->now > now + QUANTUM) {
+      if (node.clock->now > now + QUANTUM || node.must_end_turn) {
         net_pump();
         return node.clock->now;
       }

@@ -2,6 +2,8 @@
 
 #include "base/system.h"
 #include "supervisor/calls/calls.h"
+#include "supervisor/files/damage.h"
+#include "supervisor/files/files.h"
 #include "supervisor/files/unsynced.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
@@ -130,6 +132,7 @@ static void start(const struct turn_head *head, char **words)
   tree_sweep();
   if (head->todo == TURN_START) {
     tree_reset();
+    damage_reset();
     notes_reset();
     net_reset(1);
     shared_memory_reset();
@@ -177,12 +180,18 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   const struct slice line = {turn.data + sizeof head, length > 1 ? length : 0};
   if (node.is_server)
     unsynced_write_back(head.now_ns, head.todo == TURN_START);
-  if (head.todo == TURN_KILL || head.todo == TURN_POWER_OFF ||
+  if (head.todo == TURN_DAMAGE) {
+    damage_apply(head.damage);
+    answer(to, NEVER, TURN_RUNS);
+    return;
+  }
+  const int loses_power = head.todo == TURN_POWER_OFF || head.todo == TURN_ZERO_TAIL;
+  if (head.todo == TURN_KILL || loses_power ||
       (head.todo == TURN_RUN && node.root == NULL && !node.is_server)) {
     write_profile(profile);
     threads_kill_all();
-    if (head.todo == TURN_POWER_OFF) {
-      lost_writes = unsynced_lose(head.seed);
+    if (loses_power) {
+      lost_writes = unsynced_lose(head.seed, head.todo == TURN_ZERO_TAIL);
       net_reset(0);
       shared_memory_reset();
     }
@@ -193,7 +202,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   if (node.clock == NULL)
     node.clock = shared_pages_make();
   node.clock->wall_offset = head.wall_ns - head.now_ns;
-  node.sync_time = head.sync_ns;
+  storage_begin_turn(&head);
   if (head.todo == TURN_RUN)
     node.stalls = head.stalls;
   else if (head.todo != TURN_KERNEL)

@@ -110,7 +110,8 @@ function a_world:heal() end
 ---Raises if the node does not run
 ---@param id string
 ---@param loses_power? boolean then a program in virtual time loses unsynced writes too
-function a_world:kill(id, loses_power) end
+---@param leaves_zeros? boolean then files keep their sizes, and lost appends read as zeros
+function a_world:kill(id, loses_power, leaves_zeros) end
 
 ---How many unsynced writes, creations and renames a node's disk has lost so far. For a script every
 ---kill counts, and for a program every power failure. It is 0 in real time.
@@ -406,5 +407,42 @@ function a_world:spare(id) end
 ---Suspends the latency, the bandwidth and the loss of all links, or brings them back.
 ---@param is_fast boolean
 function a_world:fast_network(is_fast) end
+
+---Sets the outcome of one kind of call to a node's disk.
+---@param id string
+---@param call string "overwrite", "append", "truncate", "sync" or "rename"
+---@param outcome string "works" or "watched"; for the first two also "fails" or "full", and for a sync "fails" or "hangs"
+function a_world:disk_rule(id, call, outcome) end
+
+---Counts the calls to a node's disk that have had an outcome so far.
+---@param id string
+---@param call string as for `disk_rule`
+---@param outcome string any but "works"
+---@return integer
+function a_world:disk_count(id, call, outcome) end
+
+---What the faults of its disk have done to a node.
+---@param id string
+---@return table # `has_failed`: a call has failed since the node started. `has_given_up`: after that, or after damage, the program has exited or the script has raised an error. `zero_tails`: how many files power failures have left with zeros at the end
+function a_world:disk_status(id) end
+
+---Calls a function once, right after a watched call to a node's disk, or when the node gives up.
+---@param id string
+---@param fn function
+function a_world:watch_disk(id, fn) end
+
+---Damages a synced file of a node, or repairs the latest damage. If that changes a file, the node
+---is killed.
+---@param id string
+---@param kind string "flip", "cut" or "repair"
+---@param file? integer (default 0) chooses the file
+---@param bit? integer (default 0) chooses the place in it
+---@return string? # the name of the file; nil if none has changed
+function a_world:damage_disk(id, kind, file, bit) end
+
+---The diagnostics of a node, without those that followed an error or damage of its disk.
+---@param id string
+---@return string
+function a_world:unexcused_log(id) end
 
 return world

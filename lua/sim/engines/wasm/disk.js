@@ -5,8 +5,8 @@ const { Unsynced } = require("./unsynced.js");
 
 /** The error numbers of WASI. */
 const ERRORS = {
-  AGAIN: 6, BADF: 8, BUSY: 10, EXIST: 20, FBIG: 22, INVAL: 28, ISDIR: 31, NAMETOOLONG: 37,
-  NOENT: 44, NOSYS: 52, NOTDIR: 54, NOTEMPTY: 55, NOTSUP: 58, PERM: 63, SPIPE: 70,
+  AGAIN: 6, BADF: 8, BUSY: 10, EXIST: 20, FBIG: 22, INVAL: 28, IO: 29, ISDIR: 31, NAMETOOLONG: 37,
+  NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, NOTEMPTY: 55, NOTSUP: 58, PERM: 63, SPIPE: 70,
 };
 
 const LONGEST_NAME = 255, LARGEST_FILE = 1 << 30; // bytes
@@ -50,6 +50,7 @@ class File extends Inode {
   unsynced = new Unsynced();
   /** @type {object | undefined} stands for the start of the program that wrote its first bytes */
   writer;
+  wasSynced = false;
 
   /** @param {number} size */
   #setSize(size) {
@@ -76,6 +77,19 @@ class File extends Inode {
   resize(size) {
     if (size > LARGEST_FILE) refuse("FBIG");
     if (size !== this.size) this.#keep(size, this.size);
+    this.#setSize(size);
+  }
+
+  /** A sync has failed: see DISK_FAILS in core/wire/disk_rules.h. */
+  discardUnsynced() {
+    const { size } = this;
+    let shortest = size; // bytes that were cut off do not come back
+    for (const undo of this.unsynced.undos.reverse()) {
+      undo();
+      shortest = Math.min(shortest, this.size);
+    }
+    this.unsynced.sync();
+    this.#setSize(shortest);
     this.#setSize(size);
   }
 
@@ -278,7 +292,10 @@ class Disk {
 
   /** @param {Inode} inode */
   sync(inode) {
-    if (inode instanceof File) inode.unsynced.sync();
+    if (inode instanceof File) {
+      inode.unsynced.sync();
+      inode.wasSynced = true;
+    }
     this.names.sync();
   }
 
@@ -295,21 +312,29 @@ class Disk {
   /**
    * Decides what survives a power failure.
    * @param {() => number} random
-   * @returns {{names: string[], writes: string[], count: number}} the paths that have lost these,
-   *   and the number of all lost changes
+   * @param {boolean} leavesZeros files keep their sizes
+   * @returns {{names: string[], writes: string[], count: number, zeroTails: number}} the paths that
+   *   have lost these, the number of all lost changes, and of the files that end in zeros
    */
-  losePower(random) {
+  losePower(random, leavesZeros) {
     const before = this.list();
     let count = this.names.lose(random);
     const after = new Map(this.list());
     const names = before.filter(([path, inode]) => after.get(path) !== inode);
     const writes = [];
+    let zeroTails = 0;
     for (const [path, inode] of after) {
-      const lost = inode instanceof File ? inode.unsynced.lose(random) : 0;
+      if (!(inode instanceof File)) continue;
+      const { size } = inode, lost = inode.unsynced.lose(random, leavesZeros);
+      if (leavesZeros && inode.size < size) {
+        inode.resize(size);
+        inode.unsynced.sync();
+        zeroTails++;
+      }
       if (lost > 0) writes.push(path);
       count += lost;
     }
-    return { names: names.map(([path]) => path), writes, count };
+    return { names: names.map(([path]) => path), writes, count, zeroTails };
   }
 }
 

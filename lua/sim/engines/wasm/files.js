@@ -35,8 +35,8 @@ function encodeEntries(listing, first, most) {
 
 // Returns `open`, which maps numbers to descriptors, and the calls. `streams`: see descriptors.js.
 // Text that is written to a file called *.log also goes to stderr. `awaitSync` lets the time
-// of a sync pass.
-function files(memory, disk, streams, awaitSync) {
+// of a sync pass, and returns whether it succeeds. `beginCall`: see wasi.js.
+function files(memory, disk, streams, awaitSync, beginCall) {
   const open = new Map();
   for (const fd of [0, 1, 2])
     open.set(fd, Object.assign(new Descriptor(streams, fd === 0, fd > 0), { stream: fd }));
@@ -74,8 +74,19 @@ function files(memory, disk, streams, awaitSync) {
     });
   }
 
+  function beginWrite(grows) {
+    const error = beginCall(grows ? "DISK_APPEND" : "DISK_OVERWRITE");
+    if (error) refuse(error);
+  }
+
   function write(fd, list, count, total, place) {
     const entry = get(fd);
+    if (entry.inode && entry.canWrite) {
+      let length = 0;
+      for (let i = 0; i < count; i++) length += memory.view.getUint32(list + 8 * i + 4, true);
+      const at = entry.flags & APPEND ? entry.inode.size : whole(place ?? entry.at);
+      if (length > 0) beginWrite(at + length > entry.inode.size);
+    }
     let done = 0;
     memory.each(list, count, total, (part) => {
       entry.write(part, place === undefined ? place : whole(place) + done);
@@ -91,6 +102,7 @@ function files(memory, disk, streams, awaitSync) {
   }
 
   function resize(file, size) {
+    if (size < file.size) beginCall("DISK_TRUNCATE");
     file.resize(size);
     if (size === 0) file.writer = undefined;
     file.modified = disk.now();
@@ -139,7 +151,10 @@ function files(memory, disk, streams, awaitSync) {
 
   function sync(fd) {
     const inode = get(fd).inode ?? refuse("INVAL");
-    awaitSync();
+    if (!awaitSync()) {
+      if (inode instanceof File) inode.discardUnsynced();
+      refuse("IO");
+    }
     disk.sync(inode);
   }
 
@@ -207,6 +222,7 @@ function files(memory, disk, streams, awaitSync) {
       const entry = get(fd);
       if (length <= 0n) refuse("INVAL");
       if (!entry.canWrite) refuse("BADF");
+      if (whole(offset) + Number(length) > entry.file().size) beginWrite(true);
       resize(entry.file(), Math.max(entry.file().size, whole(offset) + Number(length)));
     },
     fd_advise: (fd) => void (get(fd).inode ?? refuse("SPIPE")),
@@ -220,6 +236,7 @@ function files(memory, disk, streams, awaitSync) {
     path_unlink_file: (fd, name, length) => disk.remove(find(fd, name, length), false),
     path_rename(fd, name, length, ...to) {
       disk.rename(find(fd, name, length), find(...to));
+      beginCall("DISK_RENAME");
       noteWrite(memory.text(to[1], to[2]).split("/").pop());
     },
     path_link: (fd, follow, name, length, ...to) => disk.link(find(fd, name, length), find(...to)),

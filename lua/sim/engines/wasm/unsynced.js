@@ -22,11 +22,13 @@ class Unsynced {
   /**
    * Undoes the changes from some point on; most often all, which finds a missing sync soonest.
    * @param {() => number} random
+   * @param {boolean} [losesLast] the last change never survives
    * @returns {number} how many were undone
    */
-  lose(random) {
+  lose(random, losesLast) {
     const { undos } = this;
-    const survivors = random() & 1 ? 0 : (random() >>> 0) % (undos.length + 1);
+    const most = losesLast ? Math.max(0, undos.length - 1) : undos.length;
+    const survivors = random() & 1 ? 0 : (random() >>> 0) % (most + 1);
     for (let i = undos.length; i-- > survivors;) undos[i]();
     this.sync();
     return undos.length - survivors;

@@ -10,6 +10,9 @@
 //   input           bytes that the program has not read yet
 //   write(fd, data)
 //   beginSync()     returns the ns that the disk takes for this sync
+//   beginCall(name) reports an enum disk_call; returns the name of its error, if it fails
+//   endCall()       ends the turn if that call was watched
+//   syncsHang()
 //   disk            see disk.js
 "use strict";
 const { NONBLOCK } = require("./descriptors.js");
@@ -65,10 +68,11 @@ function strings(memory, list) {
 }
 
 // Makes a call return 0, or the number of its Refusal.
-function withErrorNumber(call) {
+function withErrorNumber(call, node) {
   return (...args) => {
     try {
       call(...args);
+      node.endCall();
       return 0;
     } catch (error) {
       if (error instanceof Refusal) return error.code;
@@ -82,7 +86,7 @@ function run(program, node) {
   const random = randomNumbers(node.seed);
   const memory = new Memory();
   const { open, calls: disk } =
-    files(memory, node.disk, { read: readInput, write: node.write }, awaitSync);
+    files(memory, node.disk, { read: readInput, write: node.write }, awaitSync, node.beginCall);
   open.get(0).flags = node.isPolled ? NONBLOCK : 0;
   const words = strings(memory, node.words), environment = strings(memory, ["HOME=/"]);
   let looks = 0, yields = 0; // since the last wait
@@ -94,7 +98,12 @@ function run(program, node) {
   }
 
   function awaitSync() {
-    for (const until = node.now() + node.beginSync(); node.now() < until;) wait(until);
+    const duration = node.beginSync(), hangs = node.syncsHang();
+    if (node.beginCall("DISK_SYNC")) return false;
+    node.endCall();
+    while (hangs && node.syncsHang()) wait(NEVER);
+    for (const until = node.now() + duration; node.now() < until;) wait(until);
+    return true;
   }
 
   // Lets time pass for a program that is busy-waiting.
@@ -196,7 +205,7 @@ function run(program, node) {
   };
   const imports = {};
   for (const { name } of WebAssembly.Module.imports(program))
-    imports[name] = withErrorNumber(calls[name] ?? (() => refuse("NOSYS")));
+    imports[name] = withErrorNumber(calls[name] ?? (() => refuse("NOSYS")), node);
   const { exports } = new WebAssembly.Instance(program, { wasi_snapshot_preview1: imports });
   memory.exported = exports.memory;
   exports._start();

@@ -5,6 +5,7 @@
 "use strict";
 const fs = require("node:fs");
 const { parentPort, workerData } = require("node:worker_threads");
+const { Damage } = require("./damage.js");
 const { Disk } = require("./disk.js");
 const wasi = require("./wasi.js");
 
@@ -21,8 +22,12 @@ let layout, codes; // see turn_describe
 let answer; // the bytes of a struct turn_answer
 let todo = 0, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
 let notes = "", lostWrites = 0; // for its answer
+const outcomes = Buffer.alloc(8); // a struct disk_rules
+let isWatched = false; // the call under way
+let damage;
 
-const isEnd = () => todo === codes.TURN_KILL || todo === codes.TURN_POWER_OFF;
+const losesPower = () => todo === codes.TURN_POWER_OFF || todo === codes.TURN_ZERO_TAIL;
+const isEnd = () => todo === codes.TURN_KILL || losesPower();
 const halves = (bits) => [Number(bits & 0xffffffffn), Number(bits >> 32n)];
 
 const node = { // see wasi.js
@@ -33,6 +38,17 @@ const node = { // see wasi.js
     node.note(codes.TURN_NOTE_SYNC, "");
     return syncTime;
   },
+  beginCall(name) {
+    const outcome = outcomes[codes[name]];
+    if (outcome !== codes.DISK_WORKS) node.note(codes.TURN_NOTE_DISK, `${codes[name]}${outcome}`);
+    isWatched ||= outcome === codes.DISK_WATCHED;
+    if (outcome === codes.DISK_FULL) return "NOSPC";
+    return outcome === codes.DISK_FAILS ? "IO" : undefined;
+  },
+  endCall() {
+    if (isWatched) node.wait(now);
+  },
+  syncsHang: () => outcomes[codes.DISK_SYNC] === codes.DISK_HANGS,
   wait(until) {
     end(until, codes.TURN_RUNS);
     begin();
@@ -51,8 +67,7 @@ function read() {
   return length;
 }
 
-// Waits for the next turn.
-function begin() {
+function readTurn() {
   let length = read();
   const { head } = layout;
   todo = Number(frame.readBigInt64LE(head.todo));
@@ -60,6 +75,8 @@ function begin() {
   wall = frame.readBigInt64LE(head.wall_ns);
   seed = frame.readBigUInt64LE(head.seed);
   syncTime = frame.readBigInt64LE(head.sync_ns);
+  frame.copy(outcomes, 0, head.disk);
+  isWatched = false;
   if (length > head.bytes + 1)
     node.input = Buffer.concat([node.input, frame.subarray(head.bytes, length)]);
   while (frame[length - 1] !== 10) {
@@ -67,6 +84,23 @@ function begin() {
     node.input = Buffer.concat([node.input, frame.subarray(0, length)]);
   }
   Atomics.add(turns, 0, 1);
+}
+
+function applyDamage() {
+  const { head } = layout, kind = frame[head["damage.kind"]];
+  const mask = kind === codes.DISK_FLIP_BIT ? frame[head["damage.mask"]] : 0;
+  const file = frame.readUInt16LE(head["damage.file"]);
+  const place = frame.readUInt32LE(head["damage.place"]);
+  const path = kind === codes.DISK_REPAIR ? damage.repair() : damage.spoil(file, place, mask);
+  if (path) node.note(codes.TURN_NOTE_DAMAGE, path);
+}
+
+// Waits for the next turn that concerns the program.
+function begin() {
+  for (readTurn(); todo === codes.TURN_DAMAGE; readTurn()) {
+    applyDamage();
+    end(wasi.NEVER, codes.TURN_RUNS);
+  }
 }
 
 function end(wake, status) {
@@ -88,7 +122,9 @@ function end(wake, status) {
 }
 
 function losePower() {
-  const { names, writes, count } = node.disk.losePower(wasi.randomNumbers(halves(~seed)));
+  const { names, writes, count, zeroTails } =
+    node.disk.losePower(wasi.randomNumbers(halves(~seed)), todo === codes.TURN_ZERO_TAIL);
+  for (let i = 0; i < zeroTails; i++) node.note(codes.TURN_NOTE_ZERO_TAIL, "");
   lostWrites = count;
   for (const path of names) node.note(codes.TURN_NOTE_LOST_NAME, path);
   for (const path of writes) node.note(codes.TURN_NOTE_LOST_WRITES, path);
@@ -117,9 +153,12 @@ parentPort.once("message", ({ pipes, described }) => {
     node.input = Buffer.alloc(0);
     [output[0], output[1]] = [[], []];
     begin();
-    if (todo === codes.TURN_START) node.disk = new Disk(node.wall); // a restart keeps the files
+    if (todo === codes.TURN_START) { // a restart keeps the files
+      node.disk = new Disk(node.wall);
+      damage = new Damage(node.disk);
+    }
     const status = isEnd() ? codes.TURN_RUNS : run(); // killed after its end
-    if (todo === codes.TURN_POWER_OFF) losePower();
+    if (losesPower()) losePower();
     for (const fd of status < 0 ? [] : [1, 2]) // a last line may lack its end
       if ((output[fd - 1].at(-1)?.at(-1) ?? 10) !== 10) node.write(fd, Buffer.from("\n"));
     end(wasi.NEVER, status);

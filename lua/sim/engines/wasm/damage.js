@@ -1,0 +1,57 @@
+// damage.js - flips a bit of a file or cuts one short, and repairs that. The rules are those of
+// core/wire/disk_rules.h.
+"use strict";
+const { File } = require("./disk.js");
+
+/** @param {File} file */
+const usedLength = (file) => file.data.findLastIndex((byte) => byte !== 0) + 1;
+
+class Damage {
+  /** @type {(() => string | undefined) | undefined} undoes the latest damage */
+  #undo;
+
+  /** @param {import("./disk.js").Disk} disk */
+  constructor(disk) {
+    this.disk = disk;
+  }
+
+  /** @returns {string | undefined} the path of the file, if it was still damaged */
+  repair() {
+    const path = this.#undo?.();
+    this.#undo = undefined;
+    return path;
+  }
+
+  /**
+   * @param {number} number chooses the file
+   * @param {number} place chooses the byte
+   * @param {number} mask the bit to flip; 0 cuts the file
+   * @returns {string | undefined} the path of the file, if there is one to damage
+   */
+  spoil(number, place, mask) {
+    const files = this.disk.list()
+      .flatMap(([path, file]) => file instanceof File ? [{ path, file }] : []);
+    const candidates = files.filter(({ file }) => file.wasSynced && usedLength(file) > 0);
+    if (candidates.length === 0) return undefined;
+    for (const { file } of files) file.unsynced.sync();
+    this.disk.names.sync();
+    this.repair();
+    const { path, file } = candidates[number % candidates.length];
+    const at = place % Math.max(1, usedLength(file));
+    const old = Buffer.from(file.data.subarray(at, mask ? at + 1 : file.size));
+    if (mask) file.data[at] ^= mask;
+    else file.resize(at);
+    file.unsynced.sync();
+    this.#undo = () => {
+      const isDamaged = mask ? at < file.size && file.data[at] === (old[0] ^ mask)
+        : file.size === at;
+      if (!isDamaged || file.links === 0) return undefined;
+      file.write(at, old);
+      file.unsynced.sync();
+      return path;
+    };
+    return path;
+  }
+}
+
+module.exports = { Damage };
