@@ -27,6 +27,10 @@ canaries.SYMPTOMS = {
   kill = { lua = "restarted", c = "restarted" }, churn = { lua = "restarted", c = "restarted" },
   pause = { lua = "paused", c = "paused" }, skew = { c = "skewed" }, power = { c = "unsynced" },
   ["slow-disk"] = { c = "slow-sync" }, stall = { c = "stalled" },
+  ["stuck-disk"] = { c = "slow-sync" }, ["zero-tail"] = { c = "zeros" },
+  ["kill-at"] = { c = "interrupted" }, ["power-at"] = { c = "interrupted" },
+  ["disk-error"] = { c = "io-error" }, ["full-disk"] = { c = "no-space" },
+  ["flip-bit"] = { c = "flipped" }, ["cut-file"] = { c = "shortened" },
 }
 
 -- The latency of each link is constant, so that a canary can tell a late message.

@@ -1,5 +1,6 @@
 /* An echo node that exits as soon as it notices one symptom of a fault of its machine. Its argument
- * names the symptom: restarted, unsynced, paused, skewed, slow-sync or stalled. */
+ * names the symptom, see canaries.lua. */
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
@@ -8,7 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { TICK_MS = 1, PERIOD_MS = 50, WRITES = 32, MIN_STALL_US = 16 };
+enum { TICK_MS = 1, PERIOD_MS = 50, WRITES = 32, MIN_STALL_US = 16, MAX_SYNC_US = 1100 };
 
 static const char *symptom;
 
@@ -25,6 +26,30 @@ static void notice(const char *name, int has_happened)
   exit(1);
 }
 
+/* A program may exit after an error or damage of its disk, so this breaks a fact. */
+static void testify(const char *name, int has_happened)
+{
+  if (is(name) && has_happened)
+    (void)fprintf(stderr, "hearsay: always the canary has died = false\n");
+}
+
+static void check_content(int file)
+{
+  char byte;
+  testify("shortened", pread(file, &byte, 1, 0) == 0);
+  while (read(file, &byte, 1) == 1) {
+    testify("flipped", byte != 'x');
+    notice("zeros", byte == 0);
+  }
+}
+
+static void use_disk(int file)
+{
+  const int has_failed = write(file, "x", 1) != 1 || fsync(file) != 0;
+  testify("io-error", has_failed && errno == EIO);
+  testify("no-space", has_failed && errno == ENOSPC);
+}
+
 static long long now_us(clockid_t clock)
 {
   struct timespec t;
@@ -38,8 +63,10 @@ static int open_file(void)
   char byte;
   int file = open("mark", O_RDWR);
   notice("restarted", file >= 0);
+  notice("interrupted", file >= 0);
   if (file >= 0) {
-    notice("unsynced", read(file, &byte, 1) != 1);
+    notice("unsynced", pread(file, &byte, 1, 0) != 1);
+    check_content(file);
     return file;
   }
   file = open("mark", O_RDWR | O_CREAT, 0600);
@@ -106,10 +133,13 @@ int main(int argc, char **argv)
     notice("skewed", llabs(now_us(CLOCK_REALTIME) - woken_us - offset_us) > 1000);
     if (has_input)
       serve();
+    if (is("interrupted") || is("zeros") || is("io-error") || is("no-space"))
+      use_disk(file);
+    const long long served_us = now_us(CLOCK_MONOTONIC);
     if (is("slow-sync") && fsync(file) != 0)
       exit(2);
     const long long busy_us = now_us(CLOCK_MONOTONIC) - woken_us;
-    notice("slow-sync", busy_us > 50000);
+    notice("slow-sync", woken_us + busy_us - served_us > MAX_SYNC_US);
     notice("stalled", busy_us > 1000);
     if (is("stalled"))
       look_for_stalls(file);

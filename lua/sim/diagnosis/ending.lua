@@ -47,6 +47,9 @@ function ending.live_nodes(run, ids)
     for _, id in ipairs(faults.traits(window.fault).is_permanent and window.silenced or {}) do
       is_gone[id] = true
     end
+    for _, absence in ipairs(window.absences or {}) do
+      is_gone[absence.node] = is_gone[absence.node] or absence.is_final
+    end
   end
   return lists.filter(ids, function(id) return not is_gone[id] end)
 end

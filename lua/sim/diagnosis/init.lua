@@ -68,7 +68,7 @@ local function collect_warnings(run)
   end
   for _, id in ipairs(run.opts.nodes) do
     local log = world:log(id)
-    local count, first = crashes.find(log)
+    local count, first = crashes.find(world:unexcused_log(id))
     if count > 0 then
       -- A server logs the errors that it has handled too, so its log proves nothing.
       local kind = run.opts.engine.server and "logged errors" or "script errors"

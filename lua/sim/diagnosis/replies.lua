@@ -138,6 +138,13 @@ end
 local function struck(windows, op)
   local cut
   for _, fault in ipairs(windows) do
+    for _, absence in ipairs(fault.absences or {}) do
+      if absence.text and absence.node == op.node
+        and fault.from_us + absence.from_us <= op.complete_us
+        and op.invoke_us <= fault.from_us + (absence.to_us or math.huge) then
+        return ("it was down (%s: %s)"):format(fault.fault, absence.text)
+      end
+    end
     if fault.from_us <= op.complete_us and op.invoke_us <= faults.end_us(fault) then
       local span = ending.span(fault)
       if lists.contains(fault.silenced or {}, op.node) then

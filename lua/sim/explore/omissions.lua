@@ -26,12 +26,11 @@ end
 ---@param wanted {without: string[], challenge: string?}
 ---@return string
 local function why_left_out(name, plan, opts, wanted)
-  local traits = faults.get(name).explore
-  if lists.contains(wanted.without, name) or lists.contains(wanted.without, traits.implies) then
+  if lists.contains(wanted.without, name) or faults.implies_any(name, wanted.without) then
     return "--without says so"
   elseif not engines.can(opts.engine, name) then
     return opts.engine.is_virtual and "this engine cannot do that" or "that needs virtual time"
-  elseif lists.contains(plan.with_disk, name) or traits.implies == "kill" then
+  elseif lists.contains(plan.with_disk, name) or faults.implies_any(name, { "kill" }) then
     return "no disk was noticed; add --also kill"
   end
   return "drawn only with --also"
@@ -46,6 +45,7 @@ function omissions.of(plan, opts, wanted)
   local survey = plan.survey
   local drawn = lists.append(sources.names(opts), plan.faults)
   lists.append(lists.append(drawn, plan.added), plans.special_faults(plan, survey.has_disk))
+  lists.append(drawn, plans.disk_faults(plan, drawn))
   local may_erase = lists.filter(drawn, function(name) return faults.get(name).erases_memory end)[1]
   lists.append(drawn, lists.filter(plan.of_adversary, function(name)
     return may_erase or faults.get(name).strikes ~= "disks"

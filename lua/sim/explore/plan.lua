@@ -15,6 +15,7 @@ local options = require "sim.options"
 ---@field faults string[] the faults that may be drawn
 ---@field with_disk string[] and those that may if the nodes have a disk
 ---@field of_adversary string[] those that only the adversary may use
+---@field of_disks string[] those that only seeds with planned faults use, see plan.disk_faults
 ---@field for_workload string[] and those that may if the workload asks for them
 ---@field also string[] the faults that the user has asked for and the adversary cannot use
 ---@field added string[] faults that are drawn apart from all others, by their `own_share`
@@ -43,6 +44,7 @@ end
 -- Fixes the options of a challenge, except for its load and the times of its faults.
 local function keep_to(self, challenge)
   self.is_maelstrom, self.with_disk, self.of_adversary = true, json.array(), json.array()
+  self.of_disks = json.array()
   self.faults, self.max_rate = lists.append(json.array(), challenge.nemesis), challenge.rate
   for _, name in ipairs(CONDITIONS) do
     self.fixed[name] = true
@@ -104,6 +106,7 @@ function plan.new(opts, wanted, challenge)
     asked = wanted.asked }
   local self = { fixed = {}, faults = drawn("always", opts.engine),
     with_disk = drawn("with a disk", opts.engine),
+    of_disks = drawn("for programs with a disk", opts.engine),
     of_adversary = drawn("by the adversary", opts.engine), is_maelstrom = false }
   for name in pairs(opts.given) do
     self.fixed[name] = true
@@ -116,7 +119,7 @@ function plan.new(opts, wanted, challenge)
     keep_to(self, challenge)
   end
   if opts.given.nemesis then
-    self.with_disk, self.of_adversary = json.array(), json.array()
+    self.with_disk, self.of_adversary, self.of_disks = json.array(), json.array(), json.array()
     self.faults = lists.filter(opts.nemesis, function(name) return faults.get(name).ambush end)
   end
   for _, name in ipairs(wanted.also) do
@@ -126,8 +129,8 @@ function plan.new(opts, wanted, challenge)
   end
   local function is_allowed(name)
     local is_unasked = not lists.contains(wanted.also, name)
-    local implied = is_unasked and faults.get(name).explore.implies
-    return not has_fault(wanted.without, name) and not lists.contains(wanted.without, implied)
+    local is_implied = is_unasked and faults.implies_any(name, wanted.without)
+    return not has_fault(wanted.without, name) and not is_implied
       and (engines.can(opts.engine, name) or not is_unasked) -- then it is refused below
   end
   self.added = lists.filter(faults.ranked(function(fault) return fault.explore.own_share end),
@@ -139,6 +142,7 @@ function plan.new(opts, wanted, challenge)
     return is_allowed(name) and not lists.contains(self.faults, name)
   end)
   self.of_adversary = lists.filter(self.of_adversary, is_allowed)
+  self.of_disks = lists.filter(self.of_disks, is_allowed)
   self.for_workload = lists.filter((challenge or opts.given.nemesis) and {} or faults.all,
     function(name) return is_allowed(name) and not lists.contains(self.faults, name) end)
   local extra = lists.filter(self.faults, function(name) return has_fault(wanted.also, name) end)
@@ -158,6 +162,17 @@ function plan.special_faults(self, has_disk)
   return lists.append(names, lists.filter(self.survey.faults, function(name)
     return lists.contains(self.for_workload, name) and not lists.contains(names, name)
   end))
+end
+
+--- The faults of disks that go with some others, as kill-at does with kill.
+---@param self sim.Plan
+---@param names string[]
+---@return string[]
+function plan.disk_faults(self, names)
+  return lists.filter(self.of_disks, function(name)
+    return lists.contains(names, faults.get(name).explore.implies)
+      and not lists.contains(names, name)
+  end)
 end
 
 --- The faults that a search may use, for the shrinker.

@@ -10,6 +10,7 @@ local applications = require "sim.explore.applications"
 local clock = require "sim.explore.clock"
 local dense = require "sim.explore.dense"
 local description = require "sim.options.description"
+local disk_faults = require "sim.explore.disk_faults"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
@@ -179,7 +180,9 @@ local function draw_scheduled(opts, seed, plan, has_disk)
     return nil
   end
   local allowed = allowed_faults(plan, false, has_disk)
+  lists.append(allowed, plans.disk_faults(plan, allowed))
   return stale_leaders.draw(opts, seed, plan, allowed) or applications.draw(opts, seed, allowed)
+    or disk_faults.draw(opts, seed, plan, allowed)
     or dense.draw(opts, seed)
 end
 

@@ -15,6 +15,13 @@ local sources = require "sim.nemesis.sources"
 local spared = require "sim.nemesis.spared"
 local targets = require "sim.nemesis.targets"
 
+---@class sim.Absence
+---@field node string
+---@field from_us integer since its window began
+---@field to_us integer?
+---@field text string? what has happened to the node, if a story should tell that
+---@field is_final boolean? the node never returns
+
 --- One stretch of time in which a fault was on.
 ---@class sim.Window
 ---@field number integer
@@ -25,8 +32,7 @@ local targets = require "sim.nemesis.targets"
 ---@field silenced string[]? the nodes that could not reply
 ---@field cut sim.Grudge?
 ---@field struck string[]? the nodes that it affected, if they could still reply
----@field absences {node: string, from_us: integer, to_us: integer?}[]? of nodes that came and went,
---- since the window began
+---@field absences sim.Absence[]? of nodes that came and went
 ---@field effects integer? see sim.nemesis.effects. What overlapping windows strike counts for each
 
 --- Returns the functions that begin and end a fault of some nodes.
@@ -67,13 +73,16 @@ local function switch(self, cluster, opts, stream, fault, tries)
     if has_target and not self.is_over
       and (not opts.fault_windows or opts.fault_windows[self.count]) then
       local random = randoms.stream(opts.seed, ("%s %d"):format(stream, count))
-      self.origins[self.count] = { others = others, kind = fault.kind,
+      local calls = faults.get(name).calls
+      local drawn_call = calls and targets.pick(random, calls) -- also if unused, for the same nodes
+      local kind = fault.kind or drawn_call
+      self.origins[self.count] = { others = others, kind = kind,
         nodes = nodes and spared.without(opts, faults.get(name), nodes),
         turn = stream == "nemesis " .. name and count or nil }
       local begin = spared.begin(opts, faults.get(name))
       for _ = 1, tries or 1 do
         window.text, finish, window.silenced, window.cut, more =
-          begin(cluster, random, nodes, others, fault.kind)
+          begin(cluster, random, nodes, others, kind)
         window.struck, window.absences = more and more.struck, more and more.absences
         if finish then
           break

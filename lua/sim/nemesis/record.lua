@@ -28,8 +28,8 @@
 
 --- How explore draws a fault.
 ---@class sim.ExploreTraits
----@field drawn "always"|"with a disk"|"by the adversary"|nil by default it is drawn only when
---- --also names it
+---@field drawn "always"|"with a disk"|"for programs with a disk"|"by the adversary"|nil by default
+--- it is drawn only when --also names it
 ---@field ambush_share number? of the seeds with ambushes that have it; default 0.3
 ---@field own_share number? it is added to this share of all seeds, whatever else they draw
 ---@field engines string[]? those for which it is drawn by default; default: all that can do it
@@ -52,6 +52,7 @@
 ---@field takes_others boolean? and a second group
 ---@field takes_services boolean? and services among them
 ---@field takes_kind boolean? it strikes one message on each link, and --faults may name its kind
+---@field calls string[]? to the disk. `begin` gets one as its kind: from --faults, or a random one
 ---@field is_lasting boolean? under --nemesis it has one window, as long as the load
 ---@field is_permanent boolean? its nodes stay down when its window ends
 ---@field is_special boolean? it suits only some runs, so "all faults" leaves it out
@@ -82,7 +83,7 @@ local record = {
 local TYPES = {
   { "strikes", "string" }, { "engines", "table" }, { "ambush", "table" }, { "explore", "table" },
   { "shrink", "table" }, { "why_not", "function" }, { "why_not_on", "function" },
-  { "adversary", "string" }, { "effect", "table" },
+  { "adversary", "string" }, { "effect", "table" }, { "calls", "table" },
 }
 
 --- Fills in the defaults of a fault, and returns it. Raises if a field has the wrong type.

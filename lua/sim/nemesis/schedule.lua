@@ -14,7 +14,7 @@ local lists = require "sim.base.lists"
 --- An item of --faults.
 ---@class sim.Scheduled
 ---@field name string
----@field kind string? of the message that it strikes
+---@field kind string? of the message or the call that it strikes
 ---@field nodes string[]? nil: it draws them
 ---@field others string[]?
 ---@field turn integer? it draws what it strikes as this window of --nemesis does
@@ -52,7 +52,11 @@ local function parse_fault(text)
   local found, hint = kinds.one_of(faults.all, faults.load)(plain)
   if not found then
     return nil, hint
-  elseif kind and not faults.get(found).takes_kind then
+  end
+  local calls = faults.get(found).calls
+  if kind and calls and not lists.contains(calls, kind) then
+    return nil, ("%s=%s: expected one of %s"):format(found, kind, table.concat(calls, ", "))
+  elseif kind and not calls and not faults.get(found).takes_kind then
     return nil, found .. " does not strike one message: leave out =" .. kind
   elseif list and not faults.get(found).takes_nodes then
     return nil, found .. " does not take nodes: leave them out"

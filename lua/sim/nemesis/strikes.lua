@@ -73,7 +73,7 @@ function strikes.of(windows, ids)
         is_down = true, from_us = window.from_us + absence.from_us,
         to_us = window.from_us + (absence.to_us or math.huge) })
     end
-    if not window.absences then
+    if not window.absences or window.struck then
       add({ fault = window.fault, text = window.text, cut = window.cut,
         nodes = lists.append({}, nodes_of(window, ids)), is_down = window.silenced ~= nil,
         from_us = window.from_us, to_us = faults.end_us(window) or math.huge })

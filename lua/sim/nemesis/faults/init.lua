@@ -11,7 +11,8 @@ local faults = {
   all = {
     "partition", "kill", "pause", "one-way", "loss", "duplicate", "reorder", "spike", "skew",
     "peer-loss", "cut", "hold", "delay", "replay", "churn", "crash", "region", "stall", "power",
-    "drop", "slow-disk",
+    "drop", "slow-disk", "stuck-disk", "kill-at", "power-at", "zero-tail", "disk-error",
+    "full-disk", "flip-bit", "cut-file",
   },
 }
 
@@ -40,6 +41,12 @@ end
 --- When the effect of a window ends, in microseconds; never if its nodes stay down.
 function faults.end_us(window)
   return faults.traits(window.fault).is_permanent and math.huge or window.to_us
+end
+
+--- Whether a list names a fault that another one includes, see `explore.implies`.
+function faults.implies_any(name, names)
+  local implied = faults.get(name).explore.implies
+  return implied ~= nil and (lists.contains(names, implied) or faults.implies_any(implied, names))
 end
 
 --- The names of the faults whose records pass a test, in the order of the help.

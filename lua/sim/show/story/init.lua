@@ -96,6 +96,19 @@ local function back_after(run, window)
   end)
 end
 
+local function tell_absences(window, end_us, add)
+  for _, absence in ipairs(window.absences or {}) do
+    local from_us = window.from_us + absence.from_us
+    local to_us = window.from_us + (absence.to_us or math.huge)
+    if absence.text and from_us <= end_us then
+      add(from_us, "fault", ("%s %s"):format(absence.node, absence.text))
+    end
+    if absence.text and to_us <= end_us then
+      add(to_us, "fault", absence.node .. " starts again")
+    end
+  end
+end
+
 local function tell_window(run, window, messages, end_us, add)
   local nodes = lists.matches(window.text, "[^%s,]+")
   add(window.from_us, "fault", ("%s: %s%s"):format(window.fault, window.text,
@@ -108,6 +121,7 @@ local function tell_window(run, window, messages, end_us, add)
     add(window.to_us, "fault", ("%s back after the %s"):format(table.concat(back, ", "),
       window.fault))
   end
+  tell_absences(window, end_us, add)
 end
 
 -- Returns the windows that have caught one message, which are told with that.

@@ -43,7 +43,7 @@ describe("faults", function()
       local words = kinds.command_words(("%s --faults %s@1-6"):format(FLOOD, name))
       local result, why = trial.of(words, "test")
       assert(name == "skew" -- the script does not read the wall clock
-        or name == "slow-disk" and result.results.warnings[1].text:find("no disk")
+        or faults[name].strikes == "disks" and result.results.warnings[1].text:find("no disk")
         or result and result.fingerprint ~= calm or why and why:find(name, 1, true), name)
     end
   end)

@@ -1,0 +1,205 @@
+--- Decides what the disks of a cluster do. The engines only look up the outcome of each call, see
+--- core/wire/disk_rules.h.
+---
+--- A node may give up after an error or damage of its disk: a program exits, or a script raises an
+--- error. It is restarted once no such fault is on, after a repair of the damage. A script runs on
+--- until then, as it would on a real machine.
+
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local stops = require "sim.nemesis.stops"
+
+---@alias sim.DiskCall "overwrite"|"append"|"truncate"|"sync"|"rename"
+---@alias sim.DiskOutcome "hangs"|"fails"|"full"|"watched"
+
+--- What one window does to the disks of some nodes.
+---@class sim.DiskRule
+---@field calls sim.DiskCall[]
+---@field outcome sim.DiskOutcome?
+---@field excuses boolean? the nodes may give up
+---@field on_call? fun(id: string) runs after each watched call, and perhaps more often
+
+---@class sim.DiskWindow
+---@field cluster table
+---@field ids string[]
+---@field rule sim.DiskRule
+---@field absences sim.Absence[]
+---@field package began_us integer
+---@field package before table<string, integer> the counts of the nodes when it began
+local Window = {}
+Window.__index = Window
+
+---@class sim.Disk
+---@field cluster table
+---@field id string
+---@field windows sim.DiskWindow[] that are open
+---@field blamed sim.DiskWindow? the latest that excuses the node
+---@field revive function? while the node is down since it has given up
+---@field was_damaged boolean?
+local Disk = {}
+Disk.__index = Disk
+
+local disks = {}
+
+local PRECEDENCE = { "hangs", "fails", "full", "watched" } -- where windows overlap
+local RESTART_DELAY = 0.1 -- seconds, for a node that gives up after the fault
+
+---@param calls sim.DiskCall[]
+function Disk:decide(calls)
+  for _, call in ipairs(calls) do
+    local outcome = lists.find(PRECEDENCE, function(wanted)
+      return lists.find(self.windows, function(window)
+        return window.rule.outcome == wanted and lists.contains(window.rule.calls, call)
+      end)
+    end)
+    self.cluster.world:disk_rule(self.id, call, outcome or "works")
+  end
+end
+
+---@return boolean
+function Disk:is_faulty()
+  return lists.find(self.windows, function(window) return window.rule.excuses end) ~= nil
+end
+
+--- Takes the node away if it has given up.
+---@return boolean
+function Disk:stop_if_given_up()
+  local world, id = self.cluster.world, self.id
+  local status = world:disk_status(id)
+  if not (self.blamed and status.has_given_up and world:is_running(id)) then
+    return false
+  end
+  local restart, absence = self.blamed:take_away(id,
+    status.has_failed and "stopped after an error of its disk" or "refused its damaged data")
+  function self.revive()
+    local is_repaired = self.was_damaged and world:damage_disk(id, "repair")
+    if is_repaired or status.has_failed then
+      restart()
+    else
+      absence.is_final = true
+      self.cluster.warn("damaged nodes", id,
+        "it stopped, and its damage could not be undone; it stays down, and is not checked")
+    end
+  end
+  return true
+end
+
+function Disk:revive_if_healed()
+  local revive = self.revive
+  if revive and not self:is_faulty() then
+    self.revive = nil
+    revive()
+  end
+end
+
+function Disk:watch()
+  local world = self.cluster.world
+  world:watch_disk(self.id, function()
+    self:watch()
+    for _, window in ipairs(self.windows) do
+      if window.rule.on_call then
+        window.rule.on_call(self.id)
+      end
+    end
+    local runs_on = self.cluster.is_script(self.id) and self:is_faulty()
+    if not runs_on and self:stop_if_given_up() then
+      world:after(RESTART_DELAY, function() self:revive_if_healed() end)
+    end
+  end)
+end
+
+--- The disk of a node.
+---@param cluster table
+---@param id string
+---@return sim.Disk
+function disks.of(cluster, id)
+  cluster.disks = cluster.disks or {}
+  if not cluster.disks[id] then
+    cluster.disks[id] = setmetatable({ cluster = cluster.whole or cluster, id = id, windows = {} },
+      Disk)
+    cluster.disks[id]:watch()
+  end
+  return cluster.disks[id]
+end
+
+--- The calls of a node that have had the window's outcome since it began.
+---@param id string
+---@return integer
+function Window:count(id)
+  local count = 0
+  for _, call in ipairs(self.rule.calls) do
+    count = count + self.cluster.world:disk_count(id, call, self.rule.outcome)
+  end
+  return count - (self.before[id] or 0)
+end
+
+--- Kills a node unless it is down, and keeps it down.
+---@param id string
+---@param text string what has happened to it
+---@return fun() restart
+---@return sim.Absence
+function Window:take_away(id, text)
+  local world, restart = self.cluster.world, stops.take_away(self.cluster, id)
+  local absence = { node = id, from_us = world:now_us() - self.began_us, text = format.clean(text) }
+  table.insert(self.absences, absence)
+  return function()
+    absence.to_us = world:now_us() - self.began_us
+    restart()
+  end, absence
+end
+
+function Window:close()
+  for _, id in ipairs(self.ids) do
+    local disk = disks.of(self.cluster, id)
+    disk.windows = lists.filter(disk.windows, function(window) return window ~= self end)
+    disk:decide(self.rule.calls)
+    if not disk:is_faulty() then
+      disk:stop_if_given_up()
+      disk:revive_if_healed()
+    end
+  end
+end
+
+--- The last result of a fault's `begin`.
+---@param effects? fun(): integer default: the calls that it has struck
+---@return table
+function Window:details(effects)
+  local function count_calls()
+    local count = 0
+    for _, id in ipairs(self.ids) do
+      count = count + self:count(id)
+    end
+    return count
+  end
+  return { struck = self.ids, absences = self.absences, effects = effects or count_calls }
+end
+
+--- Puts the disks of some nodes under a rule.
+---@param cluster table
+---@param ids string[]
+---@param rule sim.DiskRule
+---@return sim.DiskWindow
+function disks.open(cluster, ids, rule)
+  local window = setmetatable({ cluster = cluster, ids = ids, rule = rule, before = {},
+    absences = json.array(), began_us = cluster.world:now_us() }, Window)
+  for _, id in ipairs(ids) do
+    local disk = disks.of(cluster, id)
+    window.before[id] = window:count(id)
+    table.insert(disk.windows, window)
+    if rule.excuses then
+      disk.blamed = window
+    end
+    disk:decide(rule.calls)
+  end
+  return window
+end
+
+--- The nodes of a window, for `shrink.nodes_of`.
+---@param window sim.Window
+---@return string[]?
+function disks.nodes_of(window)
+  return window.struck
+end
+
+return disks

@@ -1,0 +1,14 @@
+--- The fault flip-bit. It finds data without a checksum.
+
+local damage = require "sim.nemesis.damage"
+local record = require "sim.nemesis.record"
+
+---@type sim.Fault
+return {
+  help = "a node restarts with one bit of a synced file flipped",
+  strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  stopped = "killed", erases_memory = true,
+  effect = damage.EFFECT,
+  begin = damage.of_file("flip", "a bit flips in %s"),
+  shrink = { simpler = false }, -- without named nodes, it keeps to a minority in a smaller cluster
+}

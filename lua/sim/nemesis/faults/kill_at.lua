@@ -1,0 +1,20 @@
+--- The fault kill-at: a kill between two steps of an update on disk.
+
+local record = require "sim.nemesis.record"
+local triggers = require "sim.nemesis.triggers"
+
+---@type sim.Fault
+return {
+  help = "a write, sync or rename sets off a kill",
+  strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  calls = triggers.CALLS,
+  stopped = "killed", erases_memory = true,
+  effect = { verb = "stopped", noun = "node", idle = "the nodes made no such call meanwhile" },
+  begin = triggers.at_call("killed", function(world, id)
+    world:kill(id)
+    return 1
+  end),
+  explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" },
+    implies = "kill" },
+  shrink = { simpler = "kill", nodes_of = triggers.nodes_of },
+}

@@ -1,0 +1,22 @@
+--- The fault stuck-disk. Unlike in a pause, the node's other work goes on, such as its heartbeats.
+
+local disks = require "sim.nemesis.disks"
+local record = require "sim.nemesis.record"
+local targets = require "sim.nemesis.targets"
+
+---@type sim.Fault
+return {
+  help = "a sync returns only when the fault ends",
+  strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  effect = { verb = "held", noun = "sync", idle = "the nodes synced nothing meanwhile" },
+  begin = function(cluster, random, nodes)
+    local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
+    local window = disks.open(cluster, group,
+      { calls = { "sync" }, outcome = "hangs" })
+    return "syncs hang at " .. who, function() window:close() end, nil, nil,
+      window:details()
+  end,
+  explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" },
+    implies = "kill" },
+  shrink = { simpler = false, nodes_of = disks.nodes_of },
+}

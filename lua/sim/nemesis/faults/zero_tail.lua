@@ -1,0 +1,19 @@
+--- The fault zero-tail: a file's new size has reached the disk, and its new bytes have not.
+
+local record = require "sim.nemesis.record"
+local triggers = require "sim.nemesis.triggers"
+
+---@type sim.Fault
+return {
+  help = "as `power-at`, and the lost appends read as zeros",
+  strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  calls = triggers.CALLS,
+  stopped = "killed", erases_memory = true,
+  effect = { verb = "zeroed the end of", noun = "file", idle = "it met no unsynced append" },
+  begin = triggers.at_call("lost power", function(world, id)
+    local before = world:disk_status(id).zero_tails
+    world:kill(id, true, true)
+    return world:disk_status(id).zero_tails - before
+  end),
+  shrink = { simpler = "power", nodes_of = triggers.nodes_of },
+}
