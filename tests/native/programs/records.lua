@@ -1,0 +1,27 @@
+-- Keeps records in a file, for disks_spec.lua. records.c does the same as a program.
+
+local log = require "hearsay.log"
+local node = require "hearsay"
+
+local logs, count
+
+local function on(name, perform)
+  node.on(name, function() return { type = name .. "_ok", result = perform() } end)
+end
+
+local function put()
+  logs:append("k", 1)
+  local ok, why = logs:sync()
+  return ok and "ok" or why:find("No space") and "ENOSPC" or why:find("Input/output") and "EIO"
+end
+
+node.on_init(function()
+  logs = assert(log.open("records"))
+  count = #logs
+end)
+
+on("put", put)
+on("insist", function() return assert(put() == "ok") and "ok" end)
+on("crash", function() error("a bug") end)
+on("rewrite", function() return assert(logs:compact()) and "ok" end)
+on("recovered", function() return ("%d"):format(count) end)
