@@ -14,8 +14,8 @@ local applications = {}
 
 local EVERY = 2 -- seeds of every three
 local KINDS = { "pause", "power", "hold", "kill", "partition" } -- in turn
-local WINDOWS = 4
-local LENGTHS, RESTARTS = { 0.7, 1.5, 2.5, 6 }, { 0.1, 0.1, 1.5 } -- seconds
+local MIN_WINDOWS, MAX_WINDOWS = 3, 5
+local LENGTHS, RESTARTS = { 1.5, 3, 6, 0.7 }, { 0.1, 1.5 } -- seconds, in turn for each kind
 local GAP = 1 -- second between two windows, and before the first
 
 --- Draws the options of a seed; nil if it is of another style.
@@ -29,19 +29,20 @@ function applications.draw(opts, seed, allowed)
   if not opts.roles or not opts.nodes[2] or not kinds[1] or place >= EVERY then
     return nil
   end
-  local name = kinds[(round * EVERY + place) % #kinds + 1]
+  local number = round * EVERY + place
+  local name, lap = kinds[number % #kinds + 1], number // #kinds
   local random, fault = randoms.stream(seed, "application"), faults.get(name)
   local nodes = random:shuffle(lists.append({}, spared.without(opts, fault, opts.nodes)))
   if not nodes[1] then
     return nil
   end
-  local windows, time = {}, GAP
-  for i = 1, WINDOWS do
-    local length = targets.pick(random, fault.erases_memory and RESTARTS or LENGTHS)
+  local lengths = fault.erases_memory and RESTARTS or LENGTHS
+  local windows, time, length = {}, GAP, lengths[lap % #lengths + 1]
+  for i = 1, math.max(MIN_WINDOWS, math.min(#nodes, MAX_WINDOWS)) do
     windows[i] = { name = name, nodes = { nodes[i % #nodes + 1] }, from = time, to = time + length }
     time = time + length + GAP
   end
-  return { faults = windows, ["time-limit"] = math.ceil(time), rate = seed == 2 and 5 or 20,
+  return { faults = windows, ["time-limit"] = math.ceil(time), rate = length > 2 and 10 or 20,
     latency = targets.pick(random, { 10, 30 }), ["key-count"] = targets.pick(random, { 1, 2 }),
     concurrency = { count = targets.pick(random, { 2, 3 }), per_node = true } }
 end

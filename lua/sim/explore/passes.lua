@@ -1,6 +1,7 @@
 --- The order in which the shrinker tries the steps of sim.explore.reduce, as a table of passes.
 
 local ablation = require "sim.explore.ablation"
+local focus = require "sim.explore.focus"
 local lists = require "sim.base.lists"
 local one_outage = require "sim.explore.one_outage"
 local redraw = require "sim.explore.redraw"
@@ -82,6 +83,7 @@ end
 local IF = {
   faults = function(state) return state.trials.run.faults[1] end,
   many_faults = function(state) return #state.trials.run.faults > FEW_FAULTS end,
+  servers = function(state) return state.first.engine.server end,
   adversary = function(state) return state.first.adversary[1] end,
   written_without_adversary = function(state)
     return state.drawn and not state.first.adversary[1]
@@ -94,7 +96,8 @@ local IF = {
   end,
   clients_may_go = function(state) return not state.limits.given.concurrency end,
   long_drawn_load = function(state)
-    return #state.trials.run.history > MAX_PRINTED and not state.trials.best.opts.given.load
+    return #state.trials.run.history > MAX_PRINTED and not state.trials.best.load
+      and not state.trials.best.opts.given.load
   end,
   too_long_to_print = function(state)
     return state.drawn and #state.trials.best.load > MAX_PRINTED and not state.drawn.opts.given.load
@@ -110,7 +113,8 @@ end
 
 ---@type sim.Pass
 local function without_faults(state)
-  state.trials:try_seeds(scenario.with(state.trials.best, { faults = {} }), 4)
+  local seeds = state.first.engine.server and 1 or 4
+  state.trials:try_seeds(scenario.with(state.trials.best, { faults = {} }), seeds)
 end
 
 -- Keeps two nodes if the run needs its faults, while one node alone fails without any. That is
@@ -219,6 +223,7 @@ local CHEAP = all {
   when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
   without_recovery,
   step(reduce.fix_faults),
+  when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
   when(IF.long_drawn_load, { step(reduce.load_end) }),
   write_load,
   when(IF.read_back, { step(reduce.reads) }),

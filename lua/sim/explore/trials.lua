@@ -30,7 +30,7 @@ local trials = {}
 local UNKNOWN = 2 -- the exit status
 
 -- Work is counted in messages of a script. Starting a node costs about as much as this many.
-local START = 60
+local START, START_OF_SERVER = 60, 400
 local BUDGET = 400000
 local LIMITED_RUNS = 10 -- that end at a limit of ours use it up, since each may take seconds
 
@@ -117,7 +117,8 @@ function Trials:try(candidate)
   end
   self.runs = self.runs + 1
   local counts = run.world:counts()
-  self.work = self.work + (counts.clients.sent + counts.servers.sent + START * #run.opts.nodes)
+  local start = opts.engine.server and START_OF_SERVER or START
+  self.work = self.work + (counts.clients.sent + counts.servers.sent + start * #run.opts.nodes)
     * opts.engine.cost
   local found, is_kept = self:failure_of(run), self:shows_bug(run)
   if is_kept then
