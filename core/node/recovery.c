@@ -240,6 +240,13 @@ static int recover(struct recovery *r, struct slice content, struct error *e)
   struct wal_found found;
   if (wal_read(content, take, r, &found, e) != 0)
     return -1;
+  const uint64_t synced = r->file->vtable->noted_synced(r->file);
+  if (content.length < synced)
+    return error_set(
+      e,
+      "it ends at byte %zu, although %llu bytes were on the disk. To accept the loss, "
+      "copy it to a new file without attributes, and rename that",
+      content.length, (unsigned long long)synced);
   if (found.version == WAL_SEGMENTED)
     return convert_segments(r, content, e);
   if (found.version == 0 && check_no_segments(r, e) != 0)

@@ -14,6 +14,9 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/xattr.h>
+#endif
 
 struct posix_file {
   struct file file; /* must be first */
@@ -181,6 +184,39 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   return 0;
 }
 
+#ifdef __linux__
+#define SYNCED_ATTRIBUTE "user.hearsay.synced" /* a decimal number */
+
+static uint64_t noted_synced(struct file *file)
+{
+  struct posix_file *f = posix_file(file);
+  char text[24] = "";
+  if (fgetxattr(f->fd, SYNCED_ATTRIBUTE, text, sizeof text - 1) < 0 && errno != ENODATA)
+    f->storage->lacks_attributes = 1;
+  return strtoull(text, NULL, 10);
+}
+
+static void note_synced(struct file *file, uint64_t length)
+{
+  const struct posix_file *f = posix_file(file);
+  char text[24];
+  const int count = snprintf(text, sizeof text, "%llu", (unsigned long long)length);
+  if (!f->storage->lacks_attributes)
+    (void)fsetxattr(f->fd, SYNCED_ATTRIBUTE, text, (size_t)count, 0);
+}
+#else
+static uint64_t noted_synced(struct file *file)
+{
+  (void)file;
+  return 0;
+}
+
+static void note_synced(struct file *file, uint64_t length)
+{
+  (void)file, (void)length;
+}
+#endif
+
 static void close_file(struct file *file)
 {
   struct posix_file *f = posix_file(file);
@@ -219,6 +255,8 @@ static const struct file_vtable vtable = {
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
+  .note_synced = note_synced,
+  .noted_synced = noted_synced,
   .close = close_file,
 };
 

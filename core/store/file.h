@@ -39,6 +39,11 @@ struct file_vtable {
    * the next sync. Returns 0, or -1 with `e` filled. */
   int (*rename)(struct file *f, struct slice name, struct error *e);
 
+  /* Keep and return the length that is known to be durable, apart from the content, so that the loss
+   * of the file's end shows. A platform may forget it: then it is an earlier one, or 0. */
+  void (*note_synced)(struct file *f, uint64_t length);
+  uint64_t (*noted_synced)(struct file *f);
+
   /* Closes and frees the file. A running sync never calls `done`. */
   void (*close)(struct file *f);
 };

@@ -138,6 +138,7 @@ static void sync_done(struct file_sync *self, const char *why)
     }
     w->durable = w->target;
     w->current.synced = w->target_bytes;
+    w->current.file->vtable->note_synced(w->current.file, w->current.synced);
     mark(&w->current);
   }
   if (w->state == WAL_IDLE)
@@ -210,6 +211,7 @@ int wal_open(struct wal *w, struct file *file, const struct wal_found *found, st
                                    : file->vtable->truncate(file, found->end, e);
   if (result != 0 || flush(w, e) != 0)
     return -1;
+  file->vtable->note_synced(file, w->current.synced);
   if (found->records > 0 && !found->is_marked)
     mark(&w->current);
   return 0;

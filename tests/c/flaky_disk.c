@@ -104,6 +104,19 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
   return f->inner->vtable->sync(f->inner, &f->sync, e);
 }
 
+static void note_synced(struct file *file, uint64_t length)
+{
+  struct flaky_file *f = flaky_file(file);
+  if (!flaky_is_dead(f->disk))
+    f->inner->vtable->note_synced(f->inner, length);
+}
+
+static uint64_t noted_synced(struct file *file)
+{
+  struct flaky_file *f = flaky_file(file);
+  return f->inner->vtable->noted_synced(f->inner);
+}
+
 static void close_file(struct file *file)
 {
   struct flaky_file *f = flaky_file(file);
@@ -119,6 +132,8 @@ static const struct file_vtable vtable = {
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
+  .note_synced = note_synced,
+  .noted_synced = noted_synced,
   .close = close_file,
 };
 

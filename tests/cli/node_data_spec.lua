@@ -153,6 +153,24 @@ describe("./node --data", function()
     assert.truthy(ask(node(sh:path("file")), { type = "open" })[2].error:find("Not a directory"))
   end)
 
+  it("refuses a log that has lost its end, until it is copied", function()
+    local folder = new_folder()
+    ask(node(folder), append(1))
+    ask(node(folder), { type = "open" })
+    if sh:run("python3 -c 'import os, sys; os.setxattr(sys.argv[1], \"user.x\", b\"\")' "
+      .. folder).status ~= 0 then
+      return pending("skipped: needs Python, and extended attributes")
+    end
+    local name = folder:match("[^/]+$") .. "/n1/test.log"
+    local header = sh:read(name):sub(1, 16)
+    sh:write(name, header)
+    assert.matches("it ends at byte 16, although %d+ bytes were on the disk",
+      ask(node(folder), { type = "open" })[2].error)
+    assert(os.remove(sh:path(name)))
+    sh:write(name, header)
+    assert.is_nil(ask(node(folder), { type = "open" })[2].error)
+  end)
+
   it("counts commits and start offsets towards --max-memory", function()
     for _, call in ipairs({ "commit", "retain" }) do
       sh:write("script.lua", ([[

@@ -35,7 +35,7 @@ local CASES = {
   { "repairs a flipped bit that the node refuses",
     "put ok, put ok, +flip-bit, recovered none, -flip-bit 1, recovered 2, put ok" },
   { "repairs a cut file that the node refuses",
-    "put ok, put ok, rewrite ok, +cut-file, recovered none, -cut-file 1, recovered 2" },
+    "put ok, put ok, +cut-file, recovered none, -cut-file 1, recovered 2" },
   { "kills at a write", "+kill-at=write, recovered 0, put none, -kill-at 1, put ok" },
   { "cuts the power at the second sync", "+power-at=sync2, put ok, put none, -power-at 1, put ok" },
   { "kills at a rename", "+kill-at=rename, put ok, rewrite none, -kill-at 1, recovered 1" },

@@ -8,10 +8,14 @@ local shell = dofile("tests/cli/shell.lua")
 local solutions = dofile("tests/sim/solutions.lua")
 
 local IS_TOGETHER = (os.getenv("TOGETHER") or "") ~= ""
+local DISK_FAULTS = "stuck-disk,power-at,zero-tail,disk-error,full-disk,flip-bit,cut-file"
 
 -- Explores a node, and returns the results.
 local function explore(node, seeds)
   local case, survived = node.case, table.concat(solutions.all_but(node.case.but), ",")
+  if solutions.has_disk(node) and not IS_TOGETHER then
+    survived = survived .. "," .. DISK_FAULTS
+  end
   local command = ("./sim explore %s %s--seeds %d --json --no-shrink %s %s -- %s"):format(node.path,
     case.options or "", seeds,
     IS_TOGETHER and "--time-limit 20 --nemesis " .. survived or "--also " .. survived,

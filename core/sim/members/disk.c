@@ -191,6 +191,16 @@ void disk_release_syncs(struct disk *d)
     }
 }
 
+static void note_synced(struct file *file, uint64_t length)
+{
+  disk_file(file)->noted = length;
+}
+
+static uint64_t noted_synced(struct file *file)
+{
+  return disk_file(file)->noted;
+}
+
 static void close_file(struct file *file)
 {
   struct disk_file *f = disk_file(file);
@@ -206,6 +216,8 @@ static const struct file_vtable vtable = {
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
+  .note_synced = note_synced,
+  .noted_synced = noted_synced,
   .close = close_file,
 };
 
@@ -451,6 +463,7 @@ int disk_replace(struct disk *d, struct slice name, struct slice content)
     return -1;
   if (d->repair.file == f)
     d->repair.file = NULL;
+  f->noted = 0;
   f->content.length = 0;
   (void)bytes_append_slice(&f->content, content); /* there is room */
   f->durable = content.length;

@@ -25,6 +25,7 @@ struct disk_file {
   struct file_sync *request; /* of the sync under way, or NULL */
   size_t wanted;             /* the length that this sync makes durable */
   enum disk_outcome outcome; /* of that sync */
+  uint64_t noted;            /* see note_synced in store/file.h */
   int is_open;
 };
 
