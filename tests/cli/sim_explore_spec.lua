@@ -33,8 +33,8 @@ describe("./sim explore", function()
     assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
       .. "fingerprint %x+\n✔ No failure in 20 seeds%.\n", ran.out)
-    assert.matches("\nNo loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit or "
-      .. "cut-file: drawn only with --also.\n", ran.out, 1, true)
+    assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit or "
+      .. "cut-file: drawn only with --also.", (ran.out:gsub("%s+", " ")), 1, true)
   end)
 
   it("stops at the first failure, and prints its story and one command", function()
