@@ -24,6 +24,7 @@ local function ask(node, text, ...)
   return c:rest()
 end
 local OPERATIONS = {
+  echo = { echo = function(node, request) return { echo = ask(node, "%%q", request.echo) } end },
   ["unique-ids"] = { generate = function(node) return { id = ask(node, "next_id()") } end },
   ["g-counter"] = {
     add = function(node, request) ask(node, "open('sum', 'a').write('x' * %%d)", request.delta) end,
@@ -86,6 +87,11 @@ describe("a server", function()
   it("is invalid if it forgets a key", function()
     assert.same({ "INVALID", "defect", 1 }, (test("lin-kv", "", "--faults kill:n0@1-1.5 --load "
       .. [['[ [0,0,"write",{"key":1,"value":1}], [2.9,0,"read",{"key":1}] ]']])))
+  end)
+
+  it("may refuse an echo while it is down", function()
+    assert.same({ "VALID", "valid", 0 }, (test("echo", "", "--rate 20 --faults kill:n0@1-2")))
+    assert.is_true(at:stored("results.json").stats["fail-count"] > 0)
   end)
 
   it("is unknown if faults keep it down", function()

@@ -67,6 +67,8 @@ local function check(run)
   local function check_workload(history, opts)
     return workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)
   end
+  local options = run.workload_opts or description.for_workload(run.opts)
+  options.policy = run.policy
   return checkers.compose({
     availability = operations.availability,
     workload = extension.is_file(run.workload) and patience.watched(check_workload)
@@ -75,7 +77,7 @@ local function check(run)
     converged = run.contents and function()
       return convergence.check(run.contents, workload.contents.noun)
     end,
-  }, run.history, run.workload_opts or description.for_workload(run.opts))
+  }, run.history, options)
 end
 
 --- Judges a run, and sets its `findings` and its `decision`.
@@ -92,6 +94,7 @@ end
 --   - spread: see sim.spread; only for broadcast and sets
 --   - is_empty: no operation succeeded, so the figures mean nothing and are not shown
 function results.build(run)
+  run.policy = run.policy or policy.choose(run.workload, segments.are_in(run.journal or ""))
   local built, details
   local function find()
     run.findings = detect(run, { workload = built.workload, details = details.workload,
@@ -104,7 +107,6 @@ function results.build(run)
     run.interrupted = true
     find()
   end
-  run.policy = run.policy or policy.choose(run.workload, segments.are_in(run.journal or ""))
   run.decision = decide(run.findings, policy.of(run))
   built.net = describe_net(run.counts, #run.history)
   built.spread, built.groups = run.spread, run.groups
