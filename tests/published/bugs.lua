@@ -1,7 +1,7 @@
 -- Published bugs of unchanged servers. lua/sim/docs/server-bugs.md has the score.
 --
 --   program   must be there. Without `conda` it is Debian 12's, and `version` says which that is
---   explore   the server file, and what says which promise it tests; no faults and no load
+--   explore   the server file, and what says which promise it tests; no times and no load
 --   shows     a pattern for the verdict line, so that another finding does not count
 --   control   the same with the fix, where one can be had
 --   shrunk    options of `test` that show the bug
@@ -21,6 +21,9 @@ return {
   { name = "PostgreSQL G2-item", source = "https://jepsen.io/analyses/postgresql-12.3",
     program = "postgres", conda = "postgresql", version = "12.3", explore = POSTGRES,
     shows = "G2%-item", control = { version = "18.6" } },
+  { name = "Redis zeros in the AOF", source = "https://github.com/redis/redis/issues/5177",
+    program = "redis-server", version = "7.0.15",
+    explore = "challenges/servers/redis.lua --also zero-tail", shows = "append only file" },
 
   -- The search was not tuned on these.
   { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",
@@ -29,7 +32,7 @@ return {
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-single",
     control = { explore = MARIADB .. " snapshot=ON" } },
-  { name = "Consul stale read", source = "https://aphyr.com/posts/316-jepsen-etcd-and-consul",
+  { name = "Consul stale read", source = "https://aphyr.com/posts/316",
     program = "consul", conda = "consul", version = "1.7.3",
     explore = "tests/servers/consul.lua reads=default", shows = "linearizable",
     control = { explore = "tests/servers/consul.lua" } },

@@ -40,7 +40,7 @@ local function explore(bug, seeds)
     :format(bug.explore, seeds))
   return { prefix = prefix, failure = totals.failures[1],
     text = ("%s, %s: %d seeds, %d unknown, %.0f CPU-s"):format(bug.name, bug.version, totals.seeds,
-      totals.unknown, seconds) }
+      totals["unknown-count"], seconds) }
 end
 
 local function score(bug)

@@ -23,6 +23,7 @@ function dense.draw(opts, seed)
     ["node-count"] = #opts.nodes, concurrency = { count = math.max(10, #opts.nodes) },
     ["client-latency"] = targets.pick(random, { 2, 5 }), latency = 1,
     ["key-count"] = targets.pick(random, { 3, 8, 8 }),
+    ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil, -- more keys are new
     contention = targets.pick(random, { false, 0.3 }) or nil }
 end
 

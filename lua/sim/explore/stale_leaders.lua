@@ -12,7 +12,8 @@ local targets = require "sim.nemesis.targets"
 local stale_leaders = {}
 
 local OUTAGES = 4
-local LENGTHS = { 2, 2, 2, 3, 6 } -- times the failover; the last outlasts most leases
+-- In multiples of the failover. The longest ones outlast most leases.
+local LENGTHS = { pause = { 2, 2, 2, 3, 6 }, ["stuck-disk"] = { 2, 8, 8 } }
 local MIN_FAILOVER, USUAL_FAILOVER = 0.2, 1 -- seconds; a program that needs less has no leader
 local FIRST, GAP = 1, 1.5 -- seconds before the first outage, and between two
 local STUCK_SHARE = 0.25
@@ -50,7 +51,7 @@ function stale_leaders.draw(opts, seed, plan, allowed)
   local name = lists.contains(allowed, "stuck-disk") and random:unit() < STUCK_SHARE
     and "stuck-disk" or "pause"
   for _ = 1, OUTAGES do
-    local to = from + math.ceil(10 * failover * targets.pick(random, LENGTHS)) / 10
+    local to = from + math.ceil(10 * failover * targets.pick(random, LENGTHS[name])) / 10
     table.insert(windows, { name = name, nodes = { leader.WORD }, from = from, to = to })
     if name == "pause" and lists.contains(allowed, "hold") then
       for place, id in ipairs(random:shuffle(lists.append({}, nodes))) do
