@@ -30,8 +30,8 @@ function linux.calls()
       .. "programs get the machine's objects, and a warning"),
     row(source, "\n  ABSENT%(([%w_]+)", "absent, as is any other call from Linux 5.1 on that the "
       .. "supervisor does not know"),
-    row(source, "\n  ANSWER%(([%w_]+), E", "fails silently, as on an older kernel or a simpler file "
-      .. "system"),
+    row(source, "\n  ANSWER%(([%w_]+), E", "fails silently, as on an older kernel or a simpler "
+      .. "file system"),
     row(source, "\n  ANSWER%(([%w_]+), 0", "succeeds, and does nothing"),
     row(source, "\n  MAY_BLOCK%(([%w_]+)", "ends the run if it blocks"),
   }, "\n")

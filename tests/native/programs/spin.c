@@ -34,13 +34,13 @@ int main(int word_count, char **words)
   if (strcmp(words[1], "count") == 0) /* its registers repeat, and only memory changes */
     __asm__ volatile("1:incq %0; cmpq $1500000000, %0; jne 1b" : "+m"(count) : : "cc");
   else if (strcmp(words[1], "tries") == 0)
- while (!is_done)
- count++;
- else
- for (int i = 0; !is_done; i = (i + 1) % 7) {
+    while (!is_done)
+      count++;
+  else
+    for (int i = 0; !is_done; i = (i + 1) % 7) {
     }
   (void)fprintf(stderr, "%ld\n", now_us() - start);
   if (strcmp(words[1], "tries") == 0)
- (void)fprintf(stderr, "%ld tries\n", count);
- return execvp(words[2], words + 2);
+    (void)fprintf(stderr, "%ld tries\n", count);
+  return execvp(words[2], words + 2);
 }
