@@ -23,7 +23,9 @@ return {
     shows = "G2%-item", control = { version = "18.6" } },
   { name = "Redis zeros in the AOF", source = "https://github.com/redis/redis/issues/5177",
     program = "redis-server", version = "7.0.15",
-    explore = "challenges/servers/redis.lua --also zero-tail", shows = "append only file" },
+    explore = "challenges/servers/redis.lua --also zero-tail", shows = "exited",
+    shrunk = [=[challenges/servers/redis.lua --time-limit 2 --faults zero-tail=write:n0@0.6-1.9
+      --load '[[0.7,0,"write",{"key":0,"value":3}]]' --strict --seed 5]=] },
 
   -- The search was not tuned on these.
   { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",

@@ -53,7 +53,9 @@ local function score(bug)
       search.text, bug.source, failure.verdict, failure.command)
   end
   if failure and setting("SHRINK") ~= "no" then
-    local shrunk, seconds = run(search.prefix, (failure.command:gsub(" test", " shrink", 1)))
+    local totals, seconds = run(search.prefix, ("./sim explore %s --seed %d --seeds 1"):format(
+      bug.explore, failure.seed))
+    local shrunk = totals.failures[1].shrunk
     print(("     shrunk in %.0f CPU-s to %d faults and %d operations\n     %s"):format(seconds,
       shrunk.faults, shrunk.operations, shrunk.command))
   end
