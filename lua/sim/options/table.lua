@@ -135,7 +135,7 @@ local RUN = {
   { name = "sync-time", takes = "MS", parse = kinds.number(0, 1000000), default = 1,
     help = "Time that a disk takes for a sync, in milliseconds" },
   { name = "batch-time", takes = "MS", parse = kinds.number(0, 1000000), default = 0,
-    help = "A busy machine: a script may go on taking messages for so many milliseconds before "
+    help = "A busy machine: a script may go on taking messages for up to MS milliseconds before "
       .. "its spawned tasks and timers run" },
   { name = "nemesis", takes = "FAULTS", values = faults.all, many = true,
     load = faults.load, default = {}, shown = "none",
@@ -156,7 +156,7 @@ local RUN = {
     help = "Decide the fate of each message, with these faults: "
       .. table.concat(adversary.names, ", ") },
   { name = "fault-scale", takes = "X", parse = kinds.number(0.001, 1000), default = 1,
-    help = "Let the faults of --ambush and --adversary last so many times as long" },
+    help = "Let the faults of --ambush and --adversary last X times as long" },
 
   { title = "Verdict" },
   { name = "strict",

@@ -210,7 +210,7 @@ lin_kv.words = {
     for _, of_key in pairs(result.results) do
       count = count + of_key["op-count"]
     end
-    return ("%s on %s, each key as if there were one copy of it"):format(
+    return ("%s on %s, linearizable"):format(
       format.count(count, "operation"), format.count(result["key-count"], "key"))
   end,
   unknown = "not decided: there were too many orders to try",

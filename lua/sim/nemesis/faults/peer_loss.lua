@@ -4,7 +4,7 @@ local links = require "sim.nemesis.links"
 
 ---@type sim.Fault
 return {
-  help = "the same between nodes only; services lose nothing",
+  help = "a fifth of the messages between nodes are lost; services lose nothing",
   strikes = "messages", needs_traffic = true, loses_messages = true, variant_of = "loss",
   effect = { verb = "lost", noun = "message", idle = "it met no message" },
   begin = links.disturbing("peer-loss", 0.2, "20% lost"),

@@ -44,7 +44,8 @@ return {
   help = "a kill that also loses what was not synced to disk",
   strikes = "nodes", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   stopped = "killed", erases_memory = true,
-  effect = { verb = "took back", noun = "write", idle = "all was synced, so it acted as a kill" },
+  effect = { verb = "discarded", noun = "unsynced write",
+    idle = "all was synced, so it acted as a kill" },
   begin = function(cluster, random, nodes)
     local before = stops.count_lost_writes(cluster)
     local text, finish, stopped = stop(cluster, random, nodes)

@@ -190,7 +190,7 @@ describe("the words on lin-kv", function()
   end
 
   it("praise", function()
-    assert.equal("2 operations on 1 key, each key as if there were one copy of it",
+    assert.equal("2 operations on 1 key, linearizable",
       require("sim.diagnosis.words")["lin-kv"].good(check("w1 10-11 r1 20-21")))
   end)
 
