@@ -2,6 +2,7 @@
 
 local ablation = require "sim.explore.ablation"
 local focus = require "sim.explore.focus"
+local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local one_outage = require "sim.explore.one_outage"
 local redraw = require "sim.explore.redraw"
@@ -83,6 +84,7 @@ end
 local IF = {
   faults = function(state) return state.trials.run.faults[1] end,
   many_faults = function(state) return #state.trials.run.faults > FEW_FAULTS end,
+  leader = function(state) return leader.is_named(state.first, state.first.faults) end,
   servers = function(state) return state.first.engine.server end,
   adversary = function(state) return state.first.adversary[1] end,
   written_without_adversary = function(state)
@@ -222,6 +224,7 @@ local CHEAP = all {
   when(IF.faults, { without_faults }),
   when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
   without_recovery,
+  when(IF.leader, { step(reduce.fix_load) }), -- with a node's name it would add no operations
   step(reduce.fix_faults),
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
   when(IF.long_drawn_load, { step(reduce.load_end) }),

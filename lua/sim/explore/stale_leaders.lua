@@ -16,7 +16,7 @@ local OUTAGES = 4
 local LENGTHS = { pause = { 2, 2, 2, 3, 6 }, ["stuck-disk"] = { 2, 8, 8 } }
 local MIN_FAILOVER, USUAL_FAILOVER = 0.2, 1 -- seconds; a program that needs less has no leader
 local FIRST, GAP = 1, 1.5 -- seconds before the first outage, and between two
-local STUCK_SHARE = 0.25
+local STUCK_EVERY, STUCK_AT = 10, 4 -- which seeds; a server gets too few to leave that to chance
 local OF_SCRIPTS = { after = 100, every = 16, at = 7 } -- which seeds; their others are cheap
 
 ---@param opts sim.Description
@@ -48,7 +48,7 @@ function stale_leaders.draw(opts, seed, plan, allowed)
   local random = randoms.stream(seed, "stale leader")
   local failover = math.max(plan.survey.clock.failover or 0, USUAL_FAILOVER)
   local latency, windows, from = targets.pick(random, { 5, 20 }), {}, FIRST
-  local name = lists.contains(allowed, "stuck-disk") and random:unit() < STUCK_SHARE
+  local name = lists.contains(allowed, "stuck-disk") and seed % STUCK_EVERY == STUCK_AT
     and "stuck-disk" or "pause"
   for _ = 1, OUTAGES do
     local to = from + math.ceil(10 * failover * targets.pick(random, LENGTHS[name])) / 10

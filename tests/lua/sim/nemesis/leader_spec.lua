@@ -52,6 +52,20 @@ describe("a fault at the leader", function()
     assert.equal(done.fingerprint, written.fingerprint)
   end)
 
+  it("names its node after shrinking, also if the failure needs the added requests", function()
+    local sh = dofile("tests/cli/shell.lua").open(finally)
+    local script = sh:write("late.lua", [[local node = require "hearsay"
+      local began
+      node.on("echo", function(msg)
+        began = began or node.now()
+        return { type = "echo_ok", echo = node.now() - began < 2 and msg.body.echo or "late" }
+      end)]])
+    local out = sh:run(("./sim shrink %s --node-count 1 --concurrency 2 --rate 0.001 "
+      .. "--time-limit 4 --faults pause:leader@1-2.0001"):format(script)).out
+    assert.matches("pause:n0@", out)
+    assert.not_matches("leader", out)
+  end)
+
   it("works beside an adversary", function()
     local names = lists.map(run(TWICE .. " --adversary delay").faults, function(window)
       return window.fault
