@@ -8,7 +8,8 @@ describe("a story", function()
   local at = desk.open(teardown)
 
   it("shows the late accept of a Paxos that keeps its promise, in a few operations", function()
-    local ran = at:run("./sim explore " .. PAXOS .. " bug=accept_keeps_promise --seed 150")
+    local ran = at:run("./sim explore " .. PAXOS .. " bug=accept_keeps_promise --seed 150 "
+      .. "--seeds 1000")
     assert.is_true(tonumber(ran.text:match("(%d+) operations%. ")) <= 5, ran.out)
     assert.matches("gets the late accept {ballot=%d+", ran.text)
     at:check_regression_test(ran, "accept_keeps_promise", "none")
@@ -62,7 +63,7 @@ describe("a story", function()
     for i = 1, 20 do
       load[i] = ('[%d,0,"write",{"key":%d,"value":1}]'):format(i, i < 3 and 0 or i)
     end
-    load[3] = '[3,1,"read",{"key":0}]'
+    load[19] = '[19,1,"read",{"key":0}]'
     at.sh:write("alone.lua", [[local node = require "hearsay"
       node.on("write", function() return { type = "write_ok" } end)
       node.on("cas", function() return { type = "cas_ok" } end)
@@ -72,8 +73,8 @@ describe("a story", function()
     for i, event in ipairs(at:stored("run.json").story) do
       texts[i] = event.text
     end
-    assert.matches('17 other operations.*gets read {"key":0}', table.concat(texts, " "))
-    assert.not_matches('"key":20', table.concat(texts, " "))
+    assert.matches('16 other operations.*gets read {"key":0}', table.concat(texts, " "))
+    assert.not_matches('"key":[1-9]', table.concat(texts, " "))
   end)
 end)
 
