@@ -4,7 +4,11 @@
 const { File } = require("./disk.js");
 
 /** @param {File} file */
-const usedLength = (file) => file.data.findLastIndex((byte) => byte !== 0) + 1;
+function usedLength(file) {
+  let length = file.size;
+  while (length > 0 && file.data[length - 1] === 0) length--;
+  return length;
+}
 
 class Damage {
   /** @type {(() => string | undefined) | undefined} undoes the latest damage */
