@@ -9,7 +9,8 @@ return {
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   calls = triggers.CALLS,
   stopped = "killed", erases_memory = true,
-  effect = { verb = "zeroed the end of", noun = "file", idle = "it met no unsynced append" },
+  effect = { verb = "zeroed the end of", noun = "file",
+    idle = "it met no unsynced append, so it acted as power-at" },
   begin = triggers.at_call("lost power", function(world, id)
     local before = world:disk_status(id).zero_tails
     world:kill(id, true, true)
