@@ -99,6 +99,12 @@ describe("the disk under the supervisor", function()
   local sh = lab.open(teardown)
   assert(lab.can(("cc -o %s %s"):format(sh:path("records"), sh:path("records.c"))))
   specify("--virtual-time", "--bin", sh:path("records"))
+
+  it("is struck between two calls by a plain search", function()
+    assert(lab.can(("cc -o %s %s"):format(sh:path("counter"), sh:path("counter.c"))))
+    local ran = sh.sim("explore -w unique-ids --seeds 5 --threads 1 --bin './counter replace'")
+    assert.matches("5 seeds: 5 valid.*Faults that struck:[^.]*power%-at", ran.out)
+  end)
 end)
 
 describe("the disk in WebAssembly", function()
