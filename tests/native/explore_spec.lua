@@ -51,9 +51,9 @@ describe("a native program", function()
     assert.is_false(sh.test(load .. " --nemesis stall")["valid?"])
   end)
 
-  -- Its ids are all the same in one run. They have the number of a pipe, which is the kernel's.
-  sh:write("leaky.py", (sh:read("race.py"):gsub('"%%s%-%%d" %% %b()',
-    'os.readlink("/proc/self/fd/0")')))
+  -- Its ids are all the same in one run. They have the inode of a memfd, which is the kernel's.
+  sh:write("leaky.py", "import os\nLEAK = os.memfd_create('leak')\n"
+    .. (sh:read("race.py"):gsub('"%%s%-%%d" %% %b()', 'f"inode {os.fstat(LEAK).st_ino}"')))
   local LEAKY = ("-w unique-ids --node-count 1 --rate 20 --time-limit 1 --bin '%s leaky.py'")
     :format(lab.python)
 
@@ -62,8 +62,8 @@ describe("a native program", function()
     assert.equal(1, ran.status)
     assert.matches("^seed 1: INVALID: .*\n  %S+ test .*%-%-virtual%-time.*\nThis program does not "
       .. "repeat", ran.out)
-    local first, second = ran.out:match('first run: +at [%d.]+ s n0 sends c%d+ [^\n]*"pipe:%[(%d+)'
-      .. '.*second run: at [%d.]+ s n0 sends c%d+ [^\n]*"pipe:%[(%d+)')
+    local first, second = ran.out:match('first run: +at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)'
+      .. '.*second run: at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)')
     assert.not_equal(assert(first, ran.out), second)
     assert.matches("This program does not repeat", sh.sim("shrink --operations 2 " .. LEAKY).out)
   end)
