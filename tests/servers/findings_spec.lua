@@ -34,7 +34,9 @@ describe("a real server", function()
   local function assert_valid_twice(arguments)
     local results, log = test(arguments)
     assert.is_true(results["valid?"], json.encode(results))
-    assert.same({}, results.warnings)
+    for _, warning in ipairs(results.warnings) do -- a power failure may find everything synced
+      assert.same({ "idle faults", "power" }, { warning.kind, warning.node })
+    end
     local again, log_again = test(arguments)
     assert.same({ results.fingerprint, log }, { assert(again.fingerprint), log_again })
     return results
