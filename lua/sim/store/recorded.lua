@@ -25,9 +25,8 @@ end
 ---@return sim.Recorded
 local function read_run(folder)
   local run, why = store.meta(failure.need(system.read(folder .. "/run.json")), folder)
-  if not run then
-    refuse(folder, why)
-  elseif run.opts.live then
+  run = failure.need(run, format.clean(("%s: %s"):format(folder, why)), failure.BAD_OPTIONS)
+  if run.opts.live then
     refuse(folder, "a run on real machines cannot be replayed")
   end
   return { arguments = printer.words(run.opts), provenance = run.provenance,
