@@ -54,8 +54,8 @@ local function read_finding(path)
   local finding = dig(content, "failures", 1) or content
   local found = dig(finding, "shrunk", "provenance") or dig(finding, "provenance")
   if not found then
-    refuse(path, why or "expected a finding in a native program or a server, from explore --json "
-      .. "or shrink --json; for other findings, put replay in place of test in their command")
+    refuse(path, why or ("expected a finding in a native program or a server, from explore --json "
+      .. "or shrink --json; for other findings, put replay in place of test in their command"))
   end
   why = provenance.schema(found, "provenance")
   if why then
