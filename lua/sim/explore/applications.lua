@@ -21,9 +21,10 @@ local GAP = 1 -- second between two windows, and before the first
 --- Draws the options of a seed; nil if it is of another style.
 ---@param opts sim.Description
 ---@param seed integer
+---@param survey sim.Survey
 ---@param allowed string[] faults
 ---@return sim.Changes?
-function applications.draw(opts, seed, allowed)
+function applications.draw(opts, seed, survey, allowed)
   local kinds = lists.filter(KINDS, function(name) return lists.contains(allowed, name) end)
   local round, place = (seed - 2) // 3, (seed - 2) % 3
   if not opts.roles or not opts.nodes[2] or not kinds[1] or place >= EVERY then
@@ -44,6 +45,8 @@ function applications.draw(opts, seed, allowed)
   end
   return { faults = windows, ["time-limit"] = math.ceil(time), rate = length > 2 and 10 or 20,
     latency = targets.pick(random, { 10, 30 }), ["key-count"] = targets.pick(random, { 1, 2 }),
+    ["latency-dist"] = number % 2 == 1 and "exponential" or nil, -- one request overtakes another
+    ["load-style"] = lists.contains(survey.load_styles, "unique-values") and "unique-values" or nil,
     concurrency = { count = targets.pick(random, { 2, 3 }), per_node = true } }
 end
 

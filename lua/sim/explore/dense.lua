@@ -22,6 +22,7 @@ function dense.draw(opts, seed)
   return { rate = is_alone and 300 or 200, ["time-limit"] = is_alone and 3 or 1,
     ["node-count"] = #opts.nodes, concurrency = { count = math.max(10, #opts.nodes) },
     ["client-latency"] = targets.pick(random, { 2, 5 }), latency = 1,
+    ["latency-dist"] = opts.roles and "exponential",
     ["key-count"] = targets.pick(random, { 3, 8, 8 }),
     ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil, -- more keys are new
     contention = targets.pick(random, { false, 0.3 }) or nil }

@@ -181,7 +181,11 @@ local function draw_scheduled(opts, seed, plan, has_disk)
   end
   local allowed = allowed_faults(plan, false, has_disk)
   lists.append(allowed, plans.disk_faults(plan, allowed))
-  return stale_leaders.draw(opts, seed, plan, allowed) or applications.draw(opts, seed, allowed)
+  if not opts.engine.server and overlaps.draw(seed, allowed_faults(plan, false, has_disk)) then
+    return nil -- those seeds cover every pair of faults
+  end
+  return stale_leaders.draw(opts, seed, plan, allowed)
+    or applications.draw(opts, seed, plan.survey, allowed)
     or disk_faults.draw(opts, seed, plan, allowed)
     or dense.draw(opts, seed)
 end

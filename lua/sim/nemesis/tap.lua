@@ -3,7 +3,7 @@
 local lists = require "sim.base.lists"
 
 --- Gets the latest messages, see world:tapped. Returns whether it wants more.
----@alias sim.Listener fun(messages: table[]): boolean
+---@alias sim.TapListener fun(messages: table[]): boolean
 
 local tap = {}
 
@@ -15,7 +15,7 @@ local function is_programs(message)
 end
 
 ---@param cluster table see sim.run.cluster
----@param listener sim.Listener
+---@param listener sim.TapListener
 function tap.listen(cluster, listener)
   local world = cluster.world
   local function tell()

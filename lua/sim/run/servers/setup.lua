@@ -6,7 +6,7 @@ local mistakes = require "sim.run.servers.mistakes"
 local roles = require "sim.server.roles"
 
 --- Tries a node once, and calls `done` with nil, or with why it is not ready.
----@alias sim.Probe fun(done: fun(why: string?))
+---@alias sim.ReadyProbe fun(done: fun(why: string?))
 
 local setup = {
   LIMIT = 60, -- seconds until all nodes are ready, and again for the set-up
@@ -26,7 +26,7 @@ end
 ---@param self sim.Servers
 ---@param cluster table
 ---@param index integer
----@return sim.Probe probe
+---@return sim.ReadyProbe probe
 ---@return {close: function}? client
 local function probe_of(self, cluster, index)
   local id, role = self.ids[index], roles.at(self.file, index)

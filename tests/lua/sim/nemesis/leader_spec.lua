@@ -49,19 +49,24 @@ describe("a fault at the leader", function()
     local written = run(scenario.describe({ opts = done.opts, faults = scenario.faults_of(done),
       load = scenario.written_load_of(done) }))
     assert.not_matches("leader", written.command)
-    assert.equal(done.fingerprint, written.fingerprint)
+    assert.same({ done.history, done.counts }, { written.history, written.counts })
   end)
 
   it("names its node after shrinking, also if the failure needs the added requests", function()
     local sh = dofile("tests/cli/shell.lua").open(finally)
     local script = sh:write("late.lua", [[local node = require "hearsay"
-      local began
-      node.on("echo", function(msg)
-        began = began or node.now()
-        return { type = "echo_ok", echo = node.now() - began < 2 and msg.body.echo or "late" }
+      local last, woke
+      local function look()
+        woke = last and node.now() - last > 0.5 and node.now() or woke
+        last = node.now()
+      end
+      node.every(0.1, look)
+      node.on("echo", function(msg) -- wrong only at the moment when a pause ends
+        look()
+        return { type = "echo_ok", echo = woke == node.now() and "late" or msg.body.echo }
       end)]])
     local out = sh:run(("./sim shrink %s --node-count 1 --concurrency 2 --rate 0.001 "
-      .. "--time-limit 4 --faults pause:leader@1-2.0001"):format(script)).out
+      .. "--time-limit 4 --faults pause:leader@1-2"):format(script)).out
     assert.matches("pause:n0@", out)
     assert.not_matches("leader", out)
   end)
