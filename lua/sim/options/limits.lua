@@ -61,12 +61,13 @@ function limits.check_named_nodes(opts, nodes)
   for _, fault in ipairs(opts.faults) do
     local may_serve = faults.get(fault.name).takes_services
     for _, id in ipairs(lists.append(lists.append({}, fault.nodes or {}), fault.others or {})) do
+      local is_service = lists.contains(services.names, id)
+      local may_be_role = may_have_roles and not is_service and not id:find("^n%d+$")
       local role = spared.role_of(opts, faults.get(fault.name), id)
       if role then
         refuse("--faults %s: the server file spares the role %s", opts.given.faults, role.name)
       elseif not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
-        and not (may_have_roles and not id:find("^n%d+$"))
-        and not (may_serve and lists.contains(services.names, id)) then
+        and not may_be_role and not (may_serve and is_service) then
         refuse("--faults %s: there is no node %s", opts.given.faults, id)
       end
     end
