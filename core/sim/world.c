@@ -162,8 +162,8 @@ static void mute(struct member *m, enum member_warning kind, const char *why, st
 {
   m->is_muted = 1;
   m->warning.text[0] = '\0'; /* this one matters more */
-  world_warn(m, kind, "%s, and was ignored from then on, as in Maelstrom: %.*s", why,
-             (int)line.length, line.data);
+  world_warn(m, kind, "%s, and was ignored from then on%s: %.*s", why,
+             m->is_server ? "" : ", as in Maelstrom", (int)line.length, line.data);
 }
 
 /* Finds a sender or a receiver. Killed nodes count, since they come back; clients that left do

@@ -196,7 +196,7 @@ describe("an application", function()
     it("blames it for its own mistakes", function()
       for mistake, expected in pairs({
         crash = "the client program exited with status 1: .*client.py:16: KeyError",
-        prints = "may write only replies to stdout.*got ready",
+        prints = "may write only replies to stdout.*from then on: got ready",
         anonymous = "lacks in_reply_to",
       }) do
         write_client(mistake)
