@@ -1,7 +1,7 @@
 -- One Redis as a linearizable store. With fsync=everysec a power failure loses writes.
 local server = require "sim.server"
 
-local settings = server.parameters({ fsync = { "always", "everysec", "no" } }, ...)
+local settings = server.parameters({ fsync = { "always", "everysec", "no" }, flags = "" }, ...)
 
 local CAS = [[local v = redis.call("GET", KEYS[1])
   if not v then return -1 elseif v ~= ARGV[1] then return 0 end
@@ -18,7 +18,8 @@ return {
   nodes = { 1 },
   packages = { ["redis-server"] = "redis-server" },
   programs = {
-    "redis-server --protected-mode no --save '' --appendonly yes --appendfsync " .. settings.fsync,
+    "redis-server --protected-mode no --save '' --appendonly yes --appendfsync " .. settings.fsync
+      .. (settings.flags ~= "" and " " .. settings.flags or ""),
   },
   ready = function(node) return redis(node, "PING") end,
   operations = {

@@ -11,10 +11,17 @@ local MARIADB = "tests/published/mariadb.lua --consistency-models snapshot-isola
 return {
   { name = "etcd stale read", source = "https://github.com/etcd-io/etcd/issues/20418",
     program = "etcd", version = "3.4.23", explore = "challenges/servers/etcd.lua",
-    shows = "linearizable" },
+    shows = "linearizable",
+    shrunk = [=[challenges/servers/etcd.lua -w lin-kv --node-count 3 --time-limit 4 --load
+      '[[0,1,"write",{"key":0,"value":1}], [0.989,0,"read",{"key":0}],
+      [2.347,0,"write",{"key":0,"value":5}], [3.407,2,"read",{"key":0}]]' --latency 5 --faults
+      pause:n2@1-3.7,hold:n0/n2@1-3.703,hold:n1/n2@1-3.708 --strict --seed 19]=] },
   { name = "etcd revoked lease", source = "https://github.com/etcd-io/etcd/issues/15247",
     program = "etcd", version = "3.4.23", explore = "tests/published/etcd_lease.lua",
-    shows = "renewed the lease" },
+    shows = "renewed the lease",
+    shrunk = [=[tests/published/etcd_lease.lua -w tests/published/lease_workload.lua
+      --node-count 3 --time-limit 9 --load '[[0.98,1,"put"], [7.85,0,"renew"],
+      [8.92,1,"renew"]]' --faults stuck-disk:n2@0.5-8.5 --strict --seed 2]=] },
   { name = "etcd two lock holders", source = "https://github.com/etcd-io/etcd/issues/11456",
     program = "etcd", conda = "etcd", version = "3.4.3", explore = "tests/published/etcd_lock.lua",
     shows = "%f[%a]ids?%f[%A]" },
@@ -24,6 +31,8 @@ return {
   { name = "Redis zeros in the AOF", source = "https://github.com/redis/redis/issues/5177",
     program = "redis-server", version = "7.0.15",
     explore = "challenges/servers/redis.lua --also zero-tail", shows = "exited",
+    control = { conda = "redis-server", version = "8.8.0", explore = "challenges/servers/redis.lua "
+      .. "'flags=--aof-load-corrupt-tail-max-size 4096' --also zero-tail" },
     shrunk = [=[challenges/servers/redis.lua --time-limit 2 --faults zero-tail=write:n0@0.6-1.9
       --load '[[0.7,0,"write",{"key":0,"value":3}]]' --strict --seed 5]=] },
 
@@ -33,7 +42,13 @@ return {
     shows = "%f[%a]ids?%f[%A]" },
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-single",
-    control = { explore = MARIADB .. " snapshot=ON" } },
+    control = { explore = MARIADB .. " snapshot=ON" },
+    shrunk = [=[tests/published/mariadb.lua -w txn-list-append --node-count 1 --time-limit 3
+      --concurrency 10 --max-writes-per-key 3 --load '[[2.35512,6,"txn",[["r",237,null],
+      ["append",238,1]]], [2.36165,7,"txn",[["r",238,null], ["r",240,null]]],
+      [2.36327,8,"txn",[["append",240,2]]], [2.37563,2,"txn",[["r",240,null],
+      ["append",238,2]]], [2.38016,5,"txn",[["r",238,null]]]]' --client-latency 5 --strict
+      --consistency-models snapshot-isolation --seed 3]=] },
   { name = "Consul stale read", source = "https://aphyr.com/posts/316",
     program = "consul", conda = "consul", version = "1.7.3",
     explore = "tests/servers/consul.lua reads=default", shows = "linearizable",

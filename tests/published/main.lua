@@ -4,6 +4,7 @@
 --
 -- Exits with status 1 if a bug is missed, or a control fails.
 
+local format = require "sim.base.format"
 local json = require "hearsay.json"
 local servers = dofile("tests/published/servers.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -56,8 +57,9 @@ local function score(bug)
     local totals, seconds = run(search.prefix, ("./sim explore %s --seed %d --seeds 1"):format(
       bug.explore, failure.seed))
     local shrunk = totals.failures[1].shrunk
-    print(("     shrunk in %.0f CPU-s to %d faults and %d operations\n     %s"):format(seconds,
-      shrunk.faults, shrunk.operations, shrunk.command))
+    print(("     shrunk in %.0f CPU-s to %s and %s\n     %s"):format(seconds,
+      format.count(shrunk.faults, "fault"), format.count(shrunk.operations, "operation"),
+      shrunk.command))
   end
 end
 
