@@ -40,8 +40,9 @@ return {
   { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",
     program = "nats-server", version = "2.9.10", explore = "tests/published/nats.lua",
     shows = "%f[%a]ids?%f[%A]" },
+  -- Two writers of one row both commit, which shows as G-single or G-nonadjacent.
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
-    program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-single",
+    program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-[sn]",
     control = { explore = MARIADB .. " snapshot=ON" },
     shrunk = [=[tests/published/mariadb.lua -w txn-list-append --node-count 1 --time-limit 3
       --concurrency 10 --max-writes-per-key 3 --load '[[2.35512,6,"txn",[["r",237,null],
