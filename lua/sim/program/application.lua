@@ -29,10 +29,11 @@ function application.files(file)
       table.insert(paths, folder .. name)
     end
   end
-  return lists.append(paths, lists.filter(tree.files(folder), function(path)
+  lists.append(paths, lists.filter(tree.files(folder), function(path)
     local extension = tree.extension(path)
     return languages.interpreter(extension) or lists.contains(EXTENSIONS, extension)
   end))
+  return lists.map(paths, function(path) return (path:gsub("^%./", "")) end)
 end
 
 return application
