@@ -16,7 +16,8 @@ return function(words, limits)
     return nil
   end
   local world <close> = made
-  if not world:add_node("n0", words) then
+  local is_possible, has_started = pcall(world.add_node, world, "n0", words)
+  if not (is_possible and has_started) then -- the run says why
     return nil
   end
   return { types = world:types("n0"), graphs = declared.of(world) }
