@@ -39,7 +39,13 @@ return {
   -- The search was not tuned on these.
   { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",
     program = "nats-server", version = "2.9.10", explore = "tests/published/nats.lua",
-    shows = "%f[%a]ids?%f[%A]" },
+    shows = "%f[%a]ids?%f[%A]",
+    shrunk = [=[tests/published/nats.lua -w unique-ids --node-count 3 --time-limit 20
+      --concurrency 2n --load '[[4.3,1,"generate"], [4.7,2,"generate"], [4.8,3,"generate"],
+      [4.8,4,"generate"], [5,5,"generate"], [5.3,0,"generate"], [5.4,0,"generate"],
+      [5.6,1,"generate"], [5.9,2,"generate"], [5.9,3,"generate"], [6.1,4,"generate"],
+      [6.2,5,"generate"], [6.6,0,"generate"], [7.1,0,"generate"], [19.5,3,"generate"]]' --faults
+      power-at=write2:n1+n2@6.7-12.7 --strict --seed 1]=] },
   -- Two writers of one row both commit, which shows as G-single or G-nonadjacent.
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-[sn]",
