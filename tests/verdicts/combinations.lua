@@ -55,7 +55,7 @@ local REFUSALS = {
   "the fault region needs a network with regions",
   "--converge: nodes of the workload %S+ have no data to compare",
   "runs in virtual time only, since a run in real time does not repeat",
-  "cities.csv: line 2: there is no node paris",
+  "cities.csv: it names 3 nodes, and the cluster has only",
   "regions: london is the id of a node",
   "two.lua: nodes: there is no node n0",
   "a partition needs a node on the other side",
