@@ -1,3 +1,8 @@
 -- Runs busted in the interpreter mode of ./node, where the specs find our C
 -- modules: ./node --lua scripts/busted.lua [options] [files]
+
+-- After a failure busted would close the state itself, which LeakSanitizer takes for a leak.
+local exit = os.exit
+rawset(os, "exit", function(status) exit(status) end)
+
 require "busted.runner"({ standalone = false })
