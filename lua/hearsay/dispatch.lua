@@ -22,6 +22,7 @@ local dispatch = {
 node.load_file = nil
 
 local active = {} -- dispatch.handlers, once the node has its id
+local init_error -- after one, the node serves nothing: it may lack the data on its disk
 
 -- Returns the place of `id` in the list, and the other ids; or nothing if the list is malformed.
 local function find(id, ids)
@@ -89,8 +90,11 @@ local function start(msg)
     end)
   end
   spawn_next(function()
-    node.reply(msg, not failure and { type = "init_ok" } or { type = "error", code = CRASH,
-      text = "a function given to on_init failed: " .. first_line(failure) })
+    if failure then
+      active, init_error = {}, "a function given to on_init failed: " .. first_line(failure)
+    end
+    node.reply(msg, not failure and { type = "init_ok" }
+      or { type = "error", code = CRASH, text = init_error })
   end)
 end
 
@@ -110,7 +114,11 @@ end
 
 local function without_handler(msg)
   local body = msg.body
-  if active ~= dispatch.handlers then
+  if init_error then
+    if not body.in_reply_to then
+      refuse(UNAVAILABLE, init_error)
+    end
+  elseif active ~= dispatch.handlers then
     if body.type == "init" then
       return init(msg)
     end

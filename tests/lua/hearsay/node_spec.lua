@@ -288,12 +288,15 @@ describe("init", function()
   it("fails where one of them raises", function()
     local nodes = start([[
       node.on_init(function() error("not today") end)
+      node.on("go", function() return { type = "go_ok" } end)
     ]], { init = false })
     local ok, message = nodes.cluster:init()
     assert.is_nil(ok)
     assert.matches('n0 did not answer "init": crash %(13%): a function given to on_init failed',
       message)
     assert.matches(":3: not today\nstack traceback", nodes:log("n0"))
+    local reply, err = nodes:ask("n0", { type = "go" }) -- it must not serve without its data
+    assert.same({ nil, "temporarily_unavailable" }, { reply, err and err.name })
   end)
 
   it("comes before anything else, and only once", function()
