@@ -154,6 +154,9 @@ describe("./node --data", function()
   end)
 
   it("refuses a log that has lost its end, until it is copied", function()
+    if (os.getenv("HEARSAY_BUILD") or ""):find("%-posix") then
+      return pending("skipped: a build with POSIX=1 has no extended attributes")
+    end
     local folder = new_folder()
     ask(node(folder), append(1))
     ask(node(folder), { type = "open" })
