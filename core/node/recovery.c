@@ -16,6 +16,7 @@ struct recovery {
   struct recovered found;
   struct file *file;   /* NAME, until the write-ahead log owns it */
   char end[END_BYTES]; /* of the name of the file that an error is about */
+  int has_lost_synced; /* NAME has a synced length, and does not read back that far */
 
   /* The files that were there. */
   int has_main, has_new, has_retire;
@@ -235,18 +236,47 @@ static void clean_up(struct recovery *r)
 
 /* --- opening ------------------------------------------------------------------------- */
 
+/* Reads NAME. A torn tail can only begin after the bytes that were synced. */
+static int read_synced(struct recovery *r, struct slice content, struct wal_found *found,
+                       struct error *e)
+{
+  const unsigned long long synced = r->file->vtable->noted_synced(r->file);
+  const int result = wal_read(content, take, r, found, e);
+  if (result == 0 && found->end >= synced)
+    return 0;
+  r->has_lost_synced = synced > 0;
+  if (result != 0)
+    return -1;
+  if (content.length < synced)
+    return error_set(e, "it ends at byte %zu, although %llu bytes were on the disk", content.length,
+                     synced);
+  return error_set(e, "it is damaged from byte %zu on, although %llu bytes were on the disk",
+                   found->end, synced);
+}
+
+/* Appends the command that drops a file's synced length: a copy has no attributes. */
+static void advise(const char *path, struct error *e)
+{
+  static const char advice[] = "To accept a restored backup and the loss of later entries";
+  const struct error why = *e;
+  const char *name = strrchr(path, '/') + 1;
+  struct bytes text = {0};
+  int failed = bytes_format(&text, "%s. %s, run: (cd '", why.text, advice);
+  for (const char *c = path; c < name; c++)
+    failed |= *c == '\'' ? bytes_append_slice(&text, SLICE("'\\''")) : bytes_append(&text, c, 1);
+  failed |= bytes_format(&text, "' && cp %s %s+new && mv %s+new %s)", name, name, name, name);
+  if (failed == 0 && text.length < sizeof e->text)
+    error_set(e, "%.*s", (int)text.length, text.data);
+  else
+    error_set(e, "%s. %s, copy the file with cp, and move the copy over it", why.text, advice);
+  bytes_free(&text);
+}
+
 static int recover(struct recovery *r, struct slice content, struct error *e)
 {
   struct wal_found found;
-  if (wal_read(content, take, r, &found, e) != 0)
+  if (read_synced(r, content, &found, e) != 0)
     return -1;
-  const uint64_t synced = r->file->vtable->noted_synced(r->file);
-  if (content.length < synced)
-    return error_set(
-      e,
-      "it ends at byte %zu, although %llu bytes were on the disk. To accept the loss, "
-      "copy it to a new file without attributes, and rename that",
-      content.length, (unsigned long long)synced);
   if (found.version == WAL_SEGMENTED)
     return convert_segments(r, content, e);
   if (found.version == 0 && check_no_segments(r, e) != 0)
@@ -282,7 +312,10 @@ static int open_files(struct recovery *r, struct error *e)
     return 0;
   if (is_ours && r->file != NULL)
     (void)remove_file(r, "");
-  return error_set(e, "cannot use %.*s%s: %s", (int)r->name.length, r->name.data, r->end, why.text);
+  error_set(e, "cannot use %.*s%s: %s", (int)r->name.length, r->name.data, r->end, why.text);
+  if (e != NULL && r->has_lost_synced && r->file != NULL && r->file->path != NULL)
+    advise(r->file->path, e);
+  return -1;
 }
 
 int recovery_open(struct node *n, struct slice name, struct log *log, struct wal *w,

@@ -335,7 +335,7 @@ struct file *storage_open(struct storage *s, struct slice node, struct slice nam
     error_set(e, "out of memory");
     return NULL;
   }
-  f->file.vtable = &vtable;
+  f->file = (struct file){.vtable = &vtable, .path = f->path};
   f->storage = s;
   f->fd = f->folder_fd = -1;
   if (open_node_folder(f, node, name, e) == 0 && open_path(f, e) == 0)

@@ -51,6 +51,7 @@ struct file_vtable {
 /* The first member of a platform's file. After a failed sync, only `read` and `close` work. */
 struct file {
   const struct file_vtable *vtable;
+  const char *path; /* for a command that a person can run; NULL on a simulated disk */
 };
 
 #endif

@@ -86,6 +86,12 @@ void wal_write(struct wal *w, const struct log_record *r)
 
 /* --- syncs -------------------------------------------------------------------------- */
 
+static void set_synced(struct wal_file *f, uint64_t bytes)
+{
+  f->synced = bytes;
+  f->file->vtable->note_synced(f->file, bytes);
+}
+
 static int begin(struct wal *w, struct wal_file *f, enum wal_state state, struct error *e)
 {
   if (write_pending(f, e) != 0)
@@ -111,12 +117,13 @@ int wal_sync(struct wal *w, struct error *e)
 static void give_name(struct wal *w, const char *why)
 {
   struct error e;
+  if (why == NULL)
+    set_synced(&w->next, w->target_bytes); /* before the file has the log's name */
   if (why != NULL || write_pending(&w->next, &e) != 0 ||
       w->next.file->vtable->rename(w->next.file, w->name, &e) != 0) {
     (void)drop_next(w, why != NULL ? why : e.text);
     return;
   }
-  w->next.synced = w->target_bytes;
   if (begin(w, &w->next, WAL_RENAMES, &e) != 0)
     w->failure = e; /* either file may have the name after a crash */
 }
@@ -137,8 +144,7 @@ static void sync_done(struct file_sync *self, const char *why)
       w->next = (struct wal_file){0};
     }
     w->durable = w->target;
-    w->current.synced = w->target_bytes;
-    w->current.file->vtable->note_synced(w->current.file, w->current.synced);
+    set_synced(&w->current, w->target_bytes);
     mark(&w->current);
   }
   if (w->state == WAL_IDLE)
@@ -199,7 +205,7 @@ static int flush(struct wal *w, struct error *e)
 {
   if (w->current.file->vtable->flush(w->current.file, e) != 0)
     return -1;
-  w->current.synced = w->current.bytes;
+  set_synced(&w->current, w->current.bytes);
   w->last = w->durable = w->current.records;
   return 0;
 }
@@ -211,7 +217,6 @@ int wal_open(struct wal *w, struct file *file, const struct wal_found *found, st
                                    : file->vtable->truncate(file, found->end, e);
   if (result != 0 || flush(w, e) != 0)
     return -1;
-  file->vtable->note_synced(file, w->current.synced);
   if (found->records > 0 && !found->is_marked)
     mark(&w->current);
   return 0;

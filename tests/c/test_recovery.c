@@ -299,3 +299,90 @@ TEST_WITH(format_3_with_a_lost_write, struct fixture *x)
     assert_kept(&x->r, from(x->file, lost));
   }
 }
+
+/* --- the loss of an end that was synced -------------------------------------------- */
+
+enum loss { LOSS_CUT, LOSS_ZEROED, LOSS_OVERWRITTEN, LOSSES };
+
+static struct file *open_plainly(struct fixture *x)
+{
+  struct file *f = recovery_file(x->r.node.node, SLICE("log"), "", &x->r.e);
+  assert_non_null(f);
+  return f;
+}
+
+static uint64_t noted_length(struct fixture *x)
+{
+  struct file *f = open_plainly(x);
+  const uint64_t length = f->vtable->noted_synced(f);
+  f->vtable->close(f);
+  return length;
+}
+
+/* Opens a copy of the log that has lost its bytes from `at` on, and has kept its synced length. */
+static void try_loss(struct fixture *x, enum loss loss, size_t at, uint64_t noted)
+{
+  struct files lost = {0};
+  struct bytes *file = files_get(&lost, "log");
+  assert_int_equal(bytes_append(file, x->file->data, at), 0);
+  for (size_t i = at; i < x->file->length && loss != LOSS_CUT; i++)
+    assert_int_equal(bytes_append_byte(file, (char)(loss == LOSS_ZEROED ? 0 : ~x->file->data[i])),
+                     0);
+  recovery_put(&x->r, &lost, 1);
+  struct file *f = open_plainly(x);
+  f->vtable->note_synced(f, noted);
+  f->vtable->close(f);
+  if (recovery_try(&x->r) == 0) {
+    if (!recovery_has(&x->r, COUNT))
+      fail_msg("loss %d from byte %zu on was taken for a torn write", (int)loss, at);
+  } else {
+    assert_true(at < noted);
+    assert_files(&x->r, &lost);
+    assert_int_equal(noted_length(x), noted);
+  }
+  files_free(&lost);
+}
+
+/* Whatever end the log loses, it opens with every change, or it refuses and changes nothing. */
+static void try_every_loss(struct fixture *x)
+{
+  recovery_close(&x->r);
+  copy_file(x);
+  const uint64_t noted = noted_length(x);
+  for (int loss = 0; loss < LOSSES; loss++)
+    for (size_t at = 0; at < x->file->length; at++)
+      try_loss(x, (enum loss)loss, at, noted);
+}
+
+TEST_WITH(every_loss_after_many_syncs, struct fixture *x)
+{
+  open_log(x);
+  change(x, 1, COUNT, 2);
+  try_every_loss(x);
+}
+
+TEST_WITH(every_loss_after_a_compaction, struct fixture *x)
+{
+  open_log(x);
+  change(x, 1, COUNT, 4);
+  compact(x);
+  try_every_loss(x);
+}
+
+TEST_WITH(every_loss_right_after_the_rename_of_a_compaction, struct fixture *x)
+{
+  open_log(x);
+  change(x, 1, COUNT, 4);
+  assert_int_equal(durable_rewrite(&x->r.durable), 0);
+  flaky_pass(&x->r.disk, FLAKY_SYNC_US);
+  assert_int_equal(x->r.durable.wal.state, WAL_RENAMES);
+  try_every_loss(x);
+}
+
+TEST_WITH(every_loss_after_a_conversion, struct fixture *x)
+{
+  (void)write_format_3(x, 4);
+  recovery_put(&x->r, &x->files, 1);
+  open_log(x);
+  try_every_loss(x);
+}

@@ -147,30 +147,31 @@ describe("./node --data", function()
     sh:write(name, bytes:sub(1, 48) .. "X" .. bytes:sub(50))
     local message = ask(node(folder), { type = "open" })[2].error
     assert.equal("cannot use test.log: the record at byte 16 is damaged; the one at byte 50 was "
-      .. "written when it was on the disk", message)
+      .. "written when it was on the disk", (message:gsub("%. To accept a restored backup.*", "")))
     assert.equal(bytes:sub(1, 48) .. "X" .. bytes:sub(50), sh:read(name))
     sh:write("file", "")
     assert.truthy(ask(node(sh:path("file")), { type = "open" })[2].error:find("Not a directory"))
   end)
 
-  it("refuses a log that has lost its end, until it is copied", function()
+  it("refuses a log that has lost its end, and prints the command that accepts it", function()
     if (os.getenv("HEARSAY_BUILD") or ""):find("%-posix") then
       return pending("skipped: a build with POSIX=1 has no extended attributes")
     end
-    local folder = new_folder()
+    local folder = new_folder() .. " it's"
     ask(node(folder), append(1))
     ask(node(folder), { type = "open" })
     if sh:run("python3 -c 'import os, sys; os.setxattr(sys.argv[1], \"user.x\", b\"\")' "
-      .. folder).status ~= 0 then
+      .. quote(folder)).status ~= 0 then
       return pending("skipped: needs Python, and extended attributes")
     end
     local name = folder:match("[^/]+$") .. "/n1/test.log"
     local header = sh:read(name):sub(1, 16)
     sh:write(name, header)
-    assert.matches("it ends at byte 16, although %d+ bytes were on the disk",
-      ask(node(folder), { type = "open" })[2].error)
-    assert(os.remove(sh:path(name)))
-    sh:write(name, header)
+    local refusal = ask(node(folder), { type = "open" })[2].error
+    assert.matches("it ends at byte 16, although %d+ bytes were on the disk", refusal)
+    assert.equal(refusal, ask(node(folder), { type = "open" })[2].error)
+    assert.equal(0, sh:run(refusal:match("restored backup.*, run: (.*)")).status)
+    assert.equal(header, sh:read(name))
     assert.is_nil(ask(node(folder), { type = "open" })[2].error)
   end)
 
