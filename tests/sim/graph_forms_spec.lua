@@ -181,12 +181,12 @@ describe("the graph of a script", function()
     end
   end)
 
-  it("overrides a handler that sets the neighbours, and says so", function()
+  it("gives way to a handler that sets the neighbours", function()
     local text = shell.read(edited('"tree2"', "3e"))
       :gsub('"topology", function%(%)', "%0 spread.neighbours = node.peers")
     local links, said = HOSTS.sim(sh:write("edited.lua", text))
-    assert.equal(TREE, links)
-    assert.matches("topology tree2 overrides", said)
+    assert.matches("n3%-n4", links)
+    assert.is_nil(said:lower():find("warning"))
   end)
 end)
 

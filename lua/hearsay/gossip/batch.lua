@@ -35,6 +35,8 @@ local OPTIONS = {
 ---@class hearsay.gossip.batch.Batch: hearsay.gossip.spread
 ---@field set_window fun(self: hearsay.gossip.batch.Batch, window: number) changes the window, after
 ---   init
+---@field stop fun(self: hearsay.gossip.batch.Batch, on_batch: fun(id: string)) ends the sending, so
+---   that another policy can take over. It gets the sender of each batch that still arrives
 local Batch = {}
 Batch.__index = Batch
 
@@ -47,7 +49,7 @@ function batch.start(options)
   options = take_options("gossip.start", OPTIONS, options)
   local self = setmetatable({ values = seen.new() }, Batch)
   local links = link.all(self.values)
-  local round
+  local round, successor
   local function send_due()
     for _, id in ipairs(self.neighbours or node.peers) do
       if links[id] and links[id]:is_due(options.retry) then
@@ -59,13 +61,21 @@ function batch.start(options)
     if round then
       round:cancel()
     end
-    round = node.after(window * node.random(), function()
+    round = not successor and node.after(window * node.random(), function()
       round = node.every(window, send_due, options.jitter)
       send_due()
     end)
   end
+  function self.stop(_, on_batch)
+    successor = on_batch
+    self:set_window(options.window)
+  end
   node.on_init(function() self:set_window(options.window) end)
-  link.on(links, "batch")
+  link.on(links, "batch", function(peer)
+    if successor then
+      successor(peer.id)
+    end
+  end)
   return self
 end
 

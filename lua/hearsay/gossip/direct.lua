@@ -30,7 +30,7 @@ local MANY = 50 -- values that a message may repeat
 local Direct = {}
 Direct.__index = Direct
 
-local direct = { sends_to_all = true } -- so gossip.start warns of a topology
+local direct = { sends_to_all = true } -- so a topology gets a note
 
 local OPTIONS = {
   policy = { "string" },

@@ -10,6 +10,7 @@ local topology = require "hearsay.topology"
 ---@class hearsay.gossip.graph.Part
 ---@field neighbours string[]
 ---@field hops? integer across the graph
+---@field centre? string if the graph is a star
 ---@field warning? string
 
 local graph = {}
@@ -80,7 +81,27 @@ local function build(wanted, needs_hops)
   end
   local built, warning = graphs.for_script(wanted, node.ids, { read = files.read, run = dofile })
   return { neighbours = built.neighbours[node.id], warning = warning,
-    hops = needs_hops and graphs.hops(built.neighbours, node.ids, from) or nil }
+    hops = needs_hops and graphs.hops(built.neighbours, node.ids, from) or nil,
+    centre = needs_hops and graphs.centre(built.neighbours, node.ids) or nil }
+end
+
+---@param spread table
+---@param part hearsay.gossip.graph.Part
+local function take(spread, part)
+  spread.neighbours = part.neighbours
+  if spread.set_hops then
+    spread:set_hops(part.hops)
+  end
+  if spread.set_centre then
+    spread:set_centre(part.centre)
+    if part.centre then
+      dispatch.declare("topology centre", part.centre)
+    end
+  end
+  if spread.sends_to_all and #part.neighbours < #node.peers then
+    node.log("hearsay: note the policy direct sends to all nodes, whatever its topology is")
+    dispatch.declare("unused option topology", "direct")
+  end
 end
 
 -- A graph from the host stays as it is, so its faults are only warnings.
@@ -113,14 +134,15 @@ local function follow_given(spread)
     if taken[msg] or type(given) ~= "table" then
       return
     end
-    taken[msg], spread.neighbours = true, topology.neighbors(given, node.id)
+    taken[msg] = true
     local why = node.id == node.ids[1] and #node.ids <= CHECKED and why_odd(given)
     if why then
       node.log("hearsay: warning the given topology: " .. why)
     end
-    if spread.set_hops then
-      spread:set_hops(require("hearsay.graph").hops(given, node.ids, node.id))
-    end
+    local graphs = spread.set_hops and require "hearsay.graph"
+    take(spread, { neighbours = topology.neighbors(given, node.id),
+      hops = graphs and graphs.hops(given, node.ids, node.id),
+      centre = graphs and graphs.centre(given, node.ids) })
   end
   node.on_init(function()
     wrap_handler(function(handler, msg)
@@ -141,24 +163,20 @@ local function take_own(spread, wanted)
   elseif part.warning then
     node.log("hearsay: warning %s: %s", title, part.warning)
   end
-  spread.neighbours = part.neighbours
-  if spread.set_hops then
-    spread:set_hops(part.hops)
-  end
+  take(spread, part)
   wrap_handler(function(handler, msg)
     local before = spread.neighbours
     local reply, err = handler(msg)
     if spread.neighbours ~= before then
-      spread.neighbours = before
-      node.log('hearsay: warning %s overrides the neighbours that the handler of "topology" sets',
-        title)
+      dispatch.declare("topology replaced", "true")
     end
     return reply, err
   end)
 end
 
 --- Sets `spread.neighbours` once the graph is known. If the spread has a method `set_hops`, that
---- gets the hops across the graph. Also adds the method `take_topology`.
+--- gets the hops across the graph, and then `set_centre` gets the centre of a star, or nil. Also
+--- adds the method `take_topology`.
 ---@param spread table
 ---@param wanted hearsay.graph.Wanted? from graph.read
 function graph.follow(spread, wanted)

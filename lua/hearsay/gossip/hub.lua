@@ -17,9 +17,9 @@
 -- hurries: it ticks within the margin, and then more often until nothing has been late for ten
 -- windows. Its downs tell the leaves the shorter window.
 --
--- The first node in the list is the hub. A leaf that gets no confirmation turns to the next node,
--- and returns as soon as it hears from an earlier one. A node with no earlier node left to try
--- becomes the hub of all later nodes.
+-- The first node in the list is the hub; the centre of another star swaps places with it. A leaf
+-- that gets no confirmation turns to the next node, and returns as soon as it hears from an earlier
+-- one. A node with no earlier node left to try becomes the hub of all later nodes.
 --
 -- Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
 -- new; `hurry` times as many while nodes are late. A value reaches every node within the window
@@ -42,7 +42,7 @@ local LAZY = 2.5 -- windows after which a leaf confirms although it has no new v
 local TICK_ERROR = 1e-4 -- seconds: timers count whole microseconds, so times are rounded
 local CALM = 10 -- windows without anything late, after which the hub stops hurrying
 local FIELDS = { next = "number", time = "number", echo = "number?", window = "seconds?",
-  aim = "number?" }
+  aim = "number?", centre = "string?" }
 
 local Hub = {}
 Hub.__index = Hub
@@ -58,6 +58,26 @@ local OPTIONS = {
   retry = { "number", default = 1, above = 0 },
 }
 
+-- Registers the handlers. The rounds wait for Hub:begin.
+local function new(options, values)
+  -- `delay` and its `deviation` are the seconds that a message takes to the hub.
+  -- `window` is the present one, and `aim` the hub's time of the tick that the next up is for.
+  local self = setmetatable({ options = options, values = values, delay = 0, deviation = 0,
+    window = options.window, aim = nil, hurry_until = -math.huge, last_tick = -math.huge }, Hub)
+  self.links = link.all(self.values)
+  for _, kind in ipairs({ "hub_up", "hub_down" }) do
+    link.on(self.links, kind, function(peer, body, count)
+      if self.join then
+        self.join(self.links[body.centre or false] and body.centre or node.ids[1])
+      end
+      if self.here then
+        self:receive(peer, body, count)
+      end
+    end, FIELDS)
+  end
+  return self
+end
+
 --- Starts hub rounds.
 -- @tparam table options
 -- @tparam[opt=0.3] number options.window seconds from one round to the next
@@ -68,20 +88,8 @@ local OPTIONS = {
 -- @tparam[opt=1] number options.retry seconds from one message to an unreachable node to the next
 -- @treturn spread
 function hub.start(options)
-  options = take_options("gossip.start", OPTIONS, options)
-  -- `delay` and its `deviation` are the seconds that a message takes to the hub.
-  -- `window` is the present one, and `aim` the hub's time of the tick that the next up is for.
-  local self = setmetatable({ options = options, values = seen.new(), delay = 0, deviation = 0,
-    window = options.window, aim = nil, hurry_until = -math.huge, last_tick = -math.huge }, Hub)
-  self.links = link.all(self.values)
-  node.on_init(function()
-    self.here = self.links[node.id]
-    self:follow(self.links[node.ids[1]])
-    self:plan(self.hub == self.here and options.window or QUIET)
-  end)
-  for _, kind in ipairs({ "hub_up", "hub_down" }) do
-    link.on(self.links, kind, function(...) self:receive(...) end, FIELDS)
-  end
+  local self = new(take_options("gossip.start", OPTIONS, options), seen.new())
+  node.on_init(function() self:begin(node.ids[1]) end)
   return self
 end
 
@@ -94,22 +102,63 @@ function hub.times(options)
   return options.window, options.retry
 end
 
---- Starts hearsay.gossip.batch, with the window divided by the hops across the graph.
--- hearsay.gossip calls this in place of `start` on a graph that is no star.
--- @tparam table options as for hub.start; only `window` and `retry` count
--- @treturn spread
-function hub.start_without_star(options)
-  local window, retry = hub.times(options)
+local function warn_of_hub_options(options)
   for _, name in ipairs({ "margin", "hurry", "timeout" }) do
     if options[name] and options[name] ~= OPTIONS[name].default then
       node.log("hearsay: warning the option %s has no effect: only a star has a hub", name)
     end
   end
+end
+
+--- Starts hearsay.gossip.batch, with the window divided by the hops across the graph.
+-- hearsay.gossip calls this in place of `start` on a graph that is not known to be a star. If it
+-- turns out to be one, hub rounds take over.
+-- @tparam table options as for hub.start; without a star only `window` and `retry` count
+-- @treturn spread
+function hub.start_without_star(options)
+  local window, retry = hub.times(options)
   local spread = require("hearsay.gossip.batch").start({ window = window, retry = window + retry })
+  local rounds = new(take_options("gossip.start", OPTIONS, options), spread.values)
   function spread:set_hops(hops)
     self:set_window(window / hops)
   end
+  function spread:set_centre(centre)
+    rounds.join = nil
+    if not centre then
+      return warn_of_hub_options(options)
+    elseif not rounds.here then
+      rounds:begin(centre)
+      self.add = function(_, value) return rounds:add(value) end
+      self:stop(function(id)
+        rounds:send(rounds.links[id])
+        rounds:wake()
+      end)
+    end
+  end
+  -- A node that restarts may get no topology message. The others then tell it of their star.
+  function rounds.join(centre)
+    spread:set_centre(centre)
+  end
+  spread.policy_without_star = "batch"
   return spread
+end
+
+-- The centre of the star swaps places with the first node.
+function Hub:begin(centre)
+  local first = node.ids[1]
+  if centre ~= first then
+    self.links[first].place, self.links[centre].place = self.links[centre].place, 1
+    self.centre = centre
+  end
+  self.here = self.links[node.id]
+  self:follow(self.links[centre])
+  self:plan(self.hub == self.here and self.options.window or QUIET)
+end
+
+-- The link to the node that comes after the present hub.
+function Hub:next_hub()
+  local id = node.ids[self.hub.place + 1]
+  return self.links[id == self.centre and node.ids[1] or id]
 end
 
 -- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
@@ -118,7 +167,7 @@ function Hub:send(peer)
   peer:send(peer.place < self.here.place and "hub_up" or "hub_down", {
     next = self.next_tick - now, time = now, echo = peer.time and peer.time + (now - peer.heard_at),
     window = self.window < self.options.window and self.window or nil,
-    aim = peer == self.hub and self.aim or nil,
+    aim = peer == self.hub and self.aim or nil, centre = self.centre,
   })
 end
 
@@ -142,7 +191,7 @@ end
 -- A round. A hub looks at all nodes, a leaf only at those that it has a link to.
 function Hub:tick()
   if self:is_lost(self.hub) then
-    self:follow(self.links[node.ids[self.hub.place + 1]])
+    self:follow(self:next_hub())
   end
   local now = node.now()
   local late = math.max(0, now - self.next_tick)

@@ -35,16 +35,19 @@
 --     "given"                   the graph of Maelstrom's topology message
 --
 -- The script still answers that message. `hearsay help graphs` has the details. Only a star
--- has a hub. On any other graph the policy hub becomes batch, and divides its window by the hops
--- across the graph. So a value still waits about one window at most, on its whole way.
+-- has a hub, whatever its name or its centre is. On any other graph the policy hub becomes batch,
+-- and divides its window by the hops across the graph. So a value still waits about one window at
+-- most, on its whole way.
 --
 -- Each policy is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what
 -- it survives. `hearsay new policy` writes one of your own: see `hearsay help policies`.
 -- @module hearsay.gossip
 
+local dispatch = require "hearsay.dispatch"
 local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local policies = require "hearsay.gossip.policies"
 
 local gossip = {}
 
@@ -52,8 +55,8 @@ local gossip = {}
 -- @table spread
 -- @tfield seen values all values that this node has
 -- @tfield {string,...} neighbours node ids, for all policies but hub and direct; may be set at any
---   time, and until then all other nodes are neighbours. The option `topology` overrides what the
---   handler of the topology message sets
+--   time, and until then all other nodes are neighbours. The option `topology` sets them first,
+--   so what the handler of the topology message sets wins
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
@@ -61,11 +64,15 @@ local gossip = {}
 
 --- Starts a policy. Call once, in the script's main part.
 -- @tparam table options `policy`: a built-in name, a module, a Lua file or a table; perhaps
---   `topology`; and the options of that policy
+--   `topology`; and the options of that policy. A built-in policy leaves out the options of the
+--   other built-in ones, with a note
 -- @treturn spread
 -- @raise on an unknown policy or option, or an option out of its range
 function gossip.start(options)
-  local policy, why = require("hearsay.gossip.policies").find(options.policy)
+  if type(options) ~= "table" then
+    error("gossip.start: expected a table of options, got " .. type(options), 2)
+  end
+  local policy, why = policies.find(options.policy)
   local wanted, wrong = graph.read(options.topology)
   if why or wrong then
     error("gossip.start: " .. (why or wrong), 2)
@@ -75,6 +82,12 @@ function gossip.start(options)
     own[name] = value
   end
   own.policy, own.topology = nil, nil
+  local name = policies.name_of(options.policy)
+  for _, option in ipairs(policies.foreign_options(name, own)) do
+    own[option] = nil
+    node.log("hearsay: note the policy %s has no option %s", name, option)
+    dispatch.declare("unused option " .. option, name)
+  end
   local start = wanted and wanted ~= "star" and policy.start_without_star or policy.start
   local has_started, spread = pcall(start, own)
   if not has_started then -- an error about an option names the script's line
@@ -82,9 +95,13 @@ function gossip.start(options)
     error(text or spread, text and 2 or 0)
   elseif type(spread) ~= "table" or type(spread.add) ~= "function" or not spread.values then
     error("gossip.start: the policy's start must return a table with values and a method add", 2)
-  elseif policy.sends_to_all and wanted and wanted ~= "total" then
-    node.log("hearsay: warning the policy direct sends to all nodes, whatever its topology is")
-    wanted = nil
+  end
+  spread.sends_to_all = policy.sends_to_all
+  if type(options.policy) == "string" then
+    dispatch.declare("policy", name or options.policy)
+  end
+  if spread.policy_without_star then
+    dispatch.declare("policy without a star", spread.policy_without_star)
   end
   graph.follow(spread, wanted)
   return spread

@@ -8,6 +8,56 @@ policies.names = {
   "gossipsub",
 }
 
+--- The options of each, and after a slash those of earlier releases. They stand here so that a node
+--- need not load all policies.
+---@type table<string, string>
+policies.options = {
+  flood = "",
+  push = "cap timeout",
+  batch = "jitter retry window / resend",
+  plumtree = "retry timeout window / lazy patience resend",
+  hub = "hurry margin retry timeout window / keepalive patience",
+  direct = "retry window / backup resend",
+  push_pull = "window / interval",
+  anti_entropy = "values window / interval",
+  rumor = "counter feedback grace k period",
+  gossipsub = "degree heartbeat high lazy low relay windows",
+}
+
+--- The name of a built-in policy, as its module has it; nil for any other.
+---@param wanted any
+---@return string?
+function policies.name_of(wanted)
+  local name = type(wanted) == "string" and wanted:lower():gsub("%-", "_")
+  return policies.options[name] and name or nil
+end
+
+---@param list string
+---@param word string
+---@return boolean
+local function has_word(list, word)
+  return (" " .. list .. " "):find(" " .. word .. " ", 1, true) ~= nil
+end
+
+--- The given options that belong only to other built-in policies, sorted.
+---@param name string? of a built-in policy; without one, there are none
+---@param given table
+---@return string[]
+function policies.foreign_options(name, given)
+  local found, is_found = {}, {}
+  for _, other in ipairs(name and policies.names or {}) do
+    for option in policies.options[other]:match("^[^/]*"):gmatch("%S+") do
+      if given[option] ~= nil and not (is_found[option] or has_word(policies.options[name], option))
+      then
+        table.insert(found, option)
+        is_found[option] = true
+      end
+    end
+  end
+  table.sort(found)
+  return found
+end
+
 ---@param name string of a file
 ---@return function? chunk
 local function find_file(name)
@@ -53,13 +103,10 @@ end
 ---@return table? policy
 ---@return string? why there is none
 function policies.find(wanted)
-  local policy = wanted
-  if type(wanted) == "string" then
-    for _, name in ipairs(policies.names) do
-      if wanted:lower():gsub("%-", "_") == name then
-        return (require("hearsay.gossip." .. name))
-      end
-    end
+  local policy, name = wanted, policies.name_of(wanted)
+  if name then
+    return (require("hearsay.gossip." .. name))
+  elseif type(wanted) == "string" then
     policy = load_own(wanted)
   end
   if policy == nil then

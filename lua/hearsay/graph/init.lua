@@ -176,6 +176,26 @@ function graph.nodes_in(path, host)
   end))
 end
 
+--- The centre of a graph that is a star; nil for any other shape. Of two nodes it is the first.
+---@param neighbours table<string, any> a topology message may have anything in place of a list
+---@param ids string[]
+---@return string?
+function graph.centre(neighbours, ids)
+  local function row(id)
+    return type(neighbours[id]) == "table" and neighbours[id] or {}
+  end
+  local centre = #row(ids[1]) == #ids - 1 and ids[1] or row(ids[1])[1]
+  if not centre or #row(centre) ~= #ids - 1 or not lists.contains(ids, centre) then
+    return nil
+  end
+  for _, id in ipairs(ids) do
+    if id ~= centre and (#row(id) ~= 1 or row(id)[1] ~= centre) then
+      return nil
+    end
+  end
+  return centre
+end
+
 --- Estimates the max hops between two nodes, by two searches. That is exact on a tree, and at least
 --- half of it on any graph.
 ---@param neighbours hearsay.graph.Neighbours

@@ -21,6 +21,7 @@ local options = require "sim.options"
 local prepared = require "sim.server.prepared"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
+local spread = require "sim.show.spread"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
@@ -110,7 +111,7 @@ end
 
 --- Runs once, with all files as they are now.
 -- @tparam table opts see sim.options.parser
--- @treturn table verdict (see sim.verdict), figures, graph, standing,
+-- @treturn table verdict (see sim.verdict), figures, graph, policy, standing,
 --   fingerprint, log, files, seconds (of processor time, unless other processes did the work),
 --   command, interrupted; or `problem`, why it could not run, and the files that it names
 function watch.run(opts)
@@ -137,6 +138,7 @@ function watch.run(opts)
     verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
     standing = challenges.standing(opts.challenge, run.details.figures),
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
+    policy = run.spread and run.spread.policy,
     log = table.concat(logs),
     files = lists.append(files_of(run), beside),
     command = run.command, interrupted = run.interrupted,
@@ -183,6 +185,15 @@ local function describe_graph(before, now, style)
     .. (is_new and (" (was %s)"):format(text_of(before)) or "")
 end
 
+-- "policy batch in place of hub (was hub)"; nil if the policy is the script's, and the same.
+local function describe_policy(before, now, style)
+  local is_new = before and before.name ~= now.name
+  if is_new or now.asked or now.unused then
+    return "policy " .. paint(style, is_new and "bold", spread.policy(now))
+      .. (is_new and (" (was %s)"):format(format.clean(before.name)) or "")
+  end
+end
+
 --- Shows a run beside the run before.
 -- @tparam[opt] table before what watch.run returned
 -- @tparam table now the same
@@ -207,6 +218,7 @@ function watch.render(before, now, style)
   if now.graph then
     out[#out + 1] = describe_graph(before and before.graph, now.graph, style)
   end
+  out[#out + 1] = now.policy and describe_policy(before and before.policy, now.policy, style)
   if before and now.fingerprint and before.fingerprint == now.fingerprint then
     out[#out + 1] = paint(style, "dim", "the same run, to the last message")
   elseif now.figures[1] then

@@ -127,6 +127,7 @@ function csv.text(rows, how)
   if rows[1].limits and rows[1].plain.stats and rows[1].plain.stats.seeds > 1 then
     list[#list + 1] = column("overlaps", function(row) return row.overlaps and #row.overlaps end)
   end
+  list[#list + 1] = tables.policy_column(rows)
   local lines = {}
   for r = 0, #rows do
     lines[r + 1] = table.concat(lists.map(list, function(one)

@@ -96,6 +96,8 @@ output.schema = schema.object({
 }, { fault_median = schema.number, spread = SPREAD, fault_spread = SPREAD,
   defect = schema.text, fault_defect = schema.text, unmixed = schema.text,
   unused_topology = schema.text,
+  policy = schema.object({ name = schema.text },
+    { asked = schema.text, unused = schema.list(schema.text) }),
   stats = statistics.schema, fault_stats = statistics.schema,
   tried = tried.schema, fault_tried = tried.schema,
   [verdicts.KEY] = verdicts.schema, ["fault_" .. verdicts.KEY] = verdicts.schema,

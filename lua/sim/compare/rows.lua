@@ -30,6 +30,7 @@ local verdicts = require "sim.show.verdict"
 ---@field script string
 ---@field topology string the one that the nodes were given
 ---@field unused_topology string? the warning if --topology named it, and no value followed it
+---@field policy sim.graph.Policy? of hearsay.gossip
 ---@field plain sim.compare.Side
 ---@field faulty sim.compare.Side
 ---@field setting table<string, number|string>? the swept values
@@ -106,6 +107,7 @@ function rows.add_run(row, side, outcome, cost)
   local values = figures.read(figures.kept, of_run)
   if side == "plain" then
     row.unused_topology = row.unused_topology or outcome.unused_topology
+    row.policy = row.policy or outcome.policy
   end
   local verdict, tried_once = outcome.verdict, tried.new()
   tried.add_run(tried_once, verdict, outcome.seed)

@@ -53,6 +53,15 @@ function tables.figure_columns(rows, is_brief)
     { rows[1].limits and columns.of_text("limits", "limits") })
 end
 
+--- The column with the policy in force; nil unless the graph of some row has changed it.
+---@param rows sim.compare.Row[]
+---@return sim.compare.Column?
+function tables.policy_column(rows)
+  return lists.find(rows, function(row) return row.policy and row.policy.asked end)
+    and { heading = "policy used", short = "used",
+      text = function(row) return row.policy and format.clean(row.policy.name) or "" end }
+end
+
 ---@param side "plain"|"faulty"
 ---@return sim.compare.Column[]
 local function true_columns(side)
@@ -135,7 +144,8 @@ end
 ---@param is_brief boolean? leaves out the true figures, and those under faults
 ---@return string
 function tables.text(rows, style, goal, is_brief)
-  local text = columns.render(rows, tables.figure_columns(rows, is_brief), style)
+  local text = columns.render(rows,
+    lists.append({ tables.policy_column(rows) }, tables.figure_columns(rows, is_brief)), style)
   if not is_brief
     and lists.find(rows, function(row) return row.plain.graph and not row.plain.is_empty end) then
     text = text .. "\nTrue figures\n" .. columns.render(rows, true_columns("plain"), style)

@@ -36,6 +36,7 @@ return {
         return group
       end),
       unused_topology = own_topology.warning(run),
+      policy = run.spread and run.spread.policy,
       notes = own_topology.notes(run),
       has_only_misses = has_only_misses(run) or verdict.mark == "VALID",
       failure = verdict.mark == "INVALID" and { seed = run.opts.seed, command = run.command,

@@ -13,24 +13,45 @@ local sources = require "sim.base.sources"
 ---@field name string? of a built-in graph
 ---@field nodes string[]? those that a table names
 ---@field files {name: string, script: string, node: string}[]
+---@field is_replaced boolean? a handler has set other neighbours
+---@field policy sim.graph.Policy? of hearsay.gossip
+
+---@class sim.graph.Policy
+---@field name string the one in force
+---@field asked string? the one that the script names, if the graph has changed it
+---@field unused string[]? options that it has left out
 
 ---@class sim.graph.ScriptFile
 ---@field name string as the script has it
 ---@field path string where it was found
 ---@field graph hearsay.graph.Graph
 ---@field hops integer
+---@field centre string? of a star
 ---@field warning string?
 
 local declared = {}
 
---- What the scripts of a world have declared in their main parts.
+---@param values table<string, string> by subject
+---@param unused string[]
+---@return sim.graph.Policy?
+local function policy_of(values, unused)
+  local other = not values["topology centre"] and values["policy without a star"]
+  return values.policy and { name = other or values.policy, asked = other and values.policy or nil,
+    unused = unused[1] and unused }
+end
+
+--- What the scripts of a world have declared.
 ---@param world table
 ---@return sim.graph.Declared
 function declared.of(world)
-  local found = { files = {} }
+  local found, values, unused = { files = {} }, {}, {}
   for _, statement in ipairs(world:facts("has")) do
     local file = statement.subject:match("^topology file (.*)")
-    if file then
+    local option = statement.subject:match("^unused option (.*)")
+    values[statement.subject] = statement.value
+    if option then
+      table.insert(unused, option)
+    elseif file then
       table.insert(found.files, { name = file, script = statement.value, node = statement.node })
     elseif statement.subject == "topology" then
       found.name = statement.value
@@ -38,6 +59,7 @@ function declared.of(world)
       found.nodes = kinds.split(statement.value)
     end
   end
+  found.policy, found.is_replaced = policy_of(values, unused), values["topology replaced"] ~= nil
   return found
 end
 
@@ -65,7 +87,8 @@ function declared.read_files(cluster, regions)
       local path = script_files.find(file.name, file.script, sources.read)
       local built, warning = graphs.for_script(path, ids, graph.host(nil, regions))
       return { name = file.name, path = path, graph = built, warning = warning,
-        hops = graphs.hops(built.neighbours, ids, ids[1]) }
+        hops = graphs.hops(built.neighbours, ids, ids[1]),
+        centre = graphs.centre(built.neighbours, ids) }
     end)
     files[i] = failure.need(read, ("topology %s: %s"):format(file.name, why))
   end
@@ -80,7 +103,7 @@ function declared.parts(files, id)
   local parts = {}
   for _, file in ipairs(files) do
     parts[file.name] = { neighbours = file.graph.neighbours[id], hops = file.hops,
-      warning = file.warning }
+      centre = file.centre, warning = file.warning }
   end
   return parts
 end

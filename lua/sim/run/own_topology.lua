@@ -4,6 +4,7 @@
 local challenges = require "sim.options.challenges"
 local declared = require "sim.graph.declared"
 local faults = require "sim.nemesis.faults"
+local graphs = require "hearsay.graph"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local topology = require "hearsay.topology"
@@ -22,8 +23,12 @@ local own_topology = {
 ---@param run sim.Run
 ---@return sim.spread.Chosen?
 function own_topology.chosen(run)
-  local file, name = run.cluster.graph_files[1], declared.of(run.world).name
-  if file then
+  local file, found = run.cluster.graph_files[1], declared.of(run.world)
+  local name = found.name
+  if found.is_replaced or found.policy and lists.contains(found.policy.unused or {}, "topology")
+  then
+    return nil
+  elseif file then
     return { name = file.name, neighbours = file.graph.neighbours }
   elseif name then -- any program can state that, so the name may be unknown
     local is_known, built = pcall(topology.build, name, run.opts.nodes)
@@ -64,6 +69,13 @@ function own_topology.file_with_latencies(opts, cluster)
   return file.path
 end
 
+--- The gossip policy of a run. Nodes under --mix may have several, so such a run has none.
+---@param run sim.Run
+---@return sim.graph.Policy?
+function own_topology.policy(run)
+  return not run.opts.mix and declared.of(run.world).policy or nil
+end
+
 --- Warns that a run has used another graph than that of --topology.
 ---@param run sim.Run
 ---@param given string
@@ -82,8 +94,8 @@ end
 ---@param chosen sim.spread.Chosen?
 function own_topology.check(run, chosen)
   local used = run.spread and run.spread.graph
-  if used and chosen and chosen.name ~= "star" and not run.opts.mix
-    and used["leaves-chosen"] then
+  if used and chosen and used["leaves-chosen"] and not run.opts.mix
+    and not graphs.centre(chosen.neighbours, run.opts.nodes) then
     warnings.add(run.warnings, own_topology.IGNORED, "topology " .. chosen.name, nil,
       "the values took other links. Does the policy use its neighbours?")
   end
@@ -115,10 +127,14 @@ end
 ---@return string[]
 function own_topology.notes(run)
   local kinds = { own_topology.IGNORED, own_topology.LATENCIES, "node warnings" }
-  return lists.map(run.warnings, function(warning)
+  local notes, policy = lists.map(run.warnings, function(warning)
     return lists.contains(kinds, warning.kind)
       and ("warning: %s: %s"):format(warning.node, warning.text) or nil
-  end)
+  end), own_topology.policy(run)
+  for _, option in ipairs(policy and policy.unused or {}) do
+    table.insert(notes, ("note: the policy %s does not use %s"):format(policy.name, option))
+  end
+  return notes
 end
 
 return own_topology

@@ -82,6 +82,10 @@ function screen.facts(opts, workload, figures)
   if workloads.get(workload).has_topology then
     table.insert(facts, 2, figures and figures.graph and figures.graph.name or opts.topology)
   end
+  local policy = figures and figures.policy
+  if policy and (policy.asked or policy.unused) then
+    table.insert(facts, "policy " .. spread.policy(policy))
+  end
   facts[#facts + 1] = opts.payload and "values of " .. spread.bytes(opts.payload)
   lists.append(facts, roles.describe(opts.roles))
   for _, part in ipairs(opts.mix or {}) do

@@ -26,6 +26,7 @@ local FIGURES = schema.object({
   ["messages-per-value"] = number, ["mean-ms"] = number, ["shown-fraction"] = number,
   ["reached-fraction"] = number, ["incomplete-count"] = integer,
   graph = schema.object({ name = text, links = integer }, { ["is-given"] = schema.exactly(true) }),
+  policy = schema.object({ name = text }, { asked = text, unused = schema.list(text) }),
 }, schema.any)
 
 ---@param v any
