@@ -17,9 +17,8 @@ WARNINGS = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-proto
   -Wwrite-strings -Wundef -Wconversion -Wformat=2 -Wvla -Wnull-dereference
 
 # In CI a warning is an error, except with sanitizers, which confuse the flow analysis of some.
-ifeq ($(SAN),)
-  WARNINGS += $(if $(CI),-Werror)
-else
+WERROR = $(if $(CI),-Werror)
+ifneq ($(SAN),)
   SANITIZE = -fsanitize=$(SAN) -fno-omit-frame-pointer -fno-sanitize-recover=all
 endif
 
@@ -31,10 +30,18 @@ export CC LUA_FROM
 
 SYSTEM = $(if $(POSIX),-U__linux__ -D_DEFAULT_SOURCE,-D_GNU_SOURCE)
 # Without fused multiply-add, which would change the last bits of random latencies on arm64.
-ALL_CFLAGS = -std=c11 -ffp-contract=off $(SYSTEM) -Icore $(WARNINGS) $(CFLAGS) $(SANITIZE) $(CPPFLAGS)
+ALL_CFLAGS = -std=c11 -ffp-contract=off $(SYSTEM) -Icore $(WARNINGS) $(if $(SAN),,$(WERROR)) \
+  $(CFLAGS) $(SANITIZE) $(CPPFLAGS)
 COMPILE = $(CC) $(ALL_CFLAGS) -MMD -MP
 LINK = $(CC) $(CFLAGS) $(SANITIZE) $(LDFLAGS)
 SYSTEM_LIBS = -lm -ldl -lpthread
+
+# A plain make names each file that it compiles. Targets such as demo and test name only folders.
+ifeq ($(MAKELEVEL),0)
+  PROGRESS = echo "  compile $<"
+else
+  PROGRESS = $(if $(filter $<,$(firstword $(sort $(wildcard $(<D)/*.c)))),echo "  compile $(<D)")
+endif
 
 LIBRARY = $(BUILD)/libhearsay.a
 SOURCES := $(sort $(wildcard core/*/*.c core/*/*/*.c))
@@ -43,7 +50,11 @@ LIVE_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/live/%,$(SOURCES)))
 LIVE := $(shell scripts/libs has nats && echo live)
 # The supervisor runs native programs in virtual time. It exists for Linux on x86-64.
 SUPERVISOR := $(if $(shell $(CC) -dumpmachine 2>/dev/null | grep '^x86_64.*linux'),build/native/supervisor)
-SUPERVISOR_OBJECTS = $(patsubst %.c,$(BUILD)/native/%.o,$(filter core/supervisor/%,$(SOURCES)) \
+# All builds with one compiler share its objects. They have no sanitizers, since those read the
+# processor's clock, which the supervisor traps.
+NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
+NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
+SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/supervisor/%,$(SOURCES)) \
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
   $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
@@ -65,12 +76,12 @@ TEST_LINK = $(addprefix -Wl$(comma)--wrap=,$(FAILING_ALLOC) $(FAILING_CALLS))
 ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS)),0)
   MAKEFLAGS += -j$(shell getconf _NPROCESSORS_ONLN || echo 2)
 endif
-ifneq ($(filter demo test test-slow test-c test-lua test-page test-threads test-checked check lint,$(MAKECMDGOALS)),)
+ifneq ($(filter demo test test-slow test-c test-lua test-page test-core test-posix test-threads test-checked check lint,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 
 .DELETE_ON_ERROR:
-.PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-threads test-checked \
+.PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-core test-posix test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
   libraries planted-libraries combinations canaries saboteurs crash soak hosts twice valgrind \
   test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
@@ -95,7 +106,7 @@ $(BUILD)/live: $(BUILD)/core/main/not_embedded.o
 $(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
 
 # The files inside the executable: see core/base/bundle.h, and lua/sim/base/assets.lua to read them.
-BUNDLED = $(shell find lua challenges -type f ! -name '.*' \
+BUNDLED = $(shell find lua challenges -type f ! -name '.*' ! -name Cargo.lock \
   ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES)
 OTHER_PAGES = README.md .github/CONTRIBUTING.md core/README.md lua/playground/README.md \
   tests/README.md tests/bench/README.md vendor/README.md
@@ -110,7 +121,7 @@ $(BUILD)/embed: $(addprefix $(BUILD)/core/,main/embed.o base/bytes.o base/hash.o
 	@$(LINK) -o $@ $^
 
 $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
-	@echo "  compile $<"
+	@$(PROGRESS)
 	@$(CC) -Icore -c -o $@ $<
 
 $(BUILD)/node $(BUILD)/sim $(BUILD)/hearsay: $(BUILD)/%: $(BUILD)/core/main/%.o $(LIBRARY) $(BUILD)/lua.libs
@@ -126,27 +137,27 @@ build/native/supervisor: $(BUILD)/supervisor FORCE
 	@[ $@ -ef $< ] || ln -f $< $@ 2>/dev/null || cp $< $@
 
 $(BUILD)/supervisor: $(SUPERVISOR_OBJECTS)
+	@mkdir -p $(@D)
 	@echo "  link    $@"
 	@$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^
 
 # The one executable has the supervisor linked in, unless it has a sanitizer.
 ifneq ($(if $(SAN),,$(SUPERVISOR)),)
-$(BUILD)/hearsay $(BUILD)/hearsay-static: $(BUILD)/native/supervisor_main.o \
-  $(filter-out %/main.o $(BUILD)/native/core/base/% $(BUILD)/native/core/wire/%,$(SUPERVISOR_OBJECTS))
+$(BUILD)/hearsay $(BUILD)/hearsay-static: $(NATIVE)/supervisor_main.o \
+  $(filter-out %/main.o $(NATIVE)/core/base/% $(NATIVE)/core/wire/%,$(SUPERVISOR_OBJECTS))
 endif
 
-$(BUILD)/native/supervisor_main.o: core/supervisor/main/main.c $(BUILD)/native/core/supervisor/main/main.o
+$(NATIVE)/supervisor_main.o: core/supervisor/main/main.c $(NATIVE)/core/supervisor/main/main.o
 	@$(CC) -std=c11 -D_GNU_SOURCE -Icore $(CFLAGS) $(CPPFLAGS) -Dmain=supervisor_main -c -o $@ $<
 
-# Without sanitizers: they read the processor's clock, which the supervisor traps.
-$(BUILD)/native/%.o: %.c $(BUILD)/options
+$(NATIVE)/%.o: %.c $(NATIVE)/options
 	@mkdir -p $(@D)
-	@echo "  compile $<"
-	@$(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(CFLAGS) $(CPPFLAGS) -MMD -MP -c -o $@ $<
+	@$(PROGRESS)
+	@$(NATIVE_COMPILE) -c -o $@ $<
 
 $(BUILD)/core/live/%.o: core/live/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/nats.cflags
 	@mkdir -p $(@D)
-	@echo "  compile $<"
+	@$(PROGRESS)
 	@$(COMPILE) @$(BUILD)/lua.cflags @$(BUILD)/nats.cflags -c -o $@ $<
 
 $(LIBRARY): $(OBJECTS) $(BUILD)/objects
@@ -155,16 +166,16 @@ $(LIBRARY): $(OBJECTS) $(BUILD)/objects
 
 $(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
 	@mkdir -p $(@D)
-	@echo "  compile $<"
+	@$(PROGRESS)
 	@$(COMPILE) @$(BUILD)/lua.cflags -c -o $@ $<
 
 $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmocka.cflags
 	@mkdir -p $(@D)
-	@echo "  compile $<"
+	@$(PROGRESS)
 	@$(COMPILE) -D_GNU_SOURCE -Itests/c @$(BUILD)/lua.cflags @$(BUILD)/cmocka.cflags -c -o $@ $<
 
-$(BUILD)/tests/c/test_sockets: $(filter-out $(BUILD)/native/core/supervisor/main/%, \
-  $(filter $(BUILD)/native/core/supervisor/%,$(SUPERVISOR_OBJECTS)))
+$(BUILD)/tests/c/test_sockets: $(filter-out $(NATIVE)/core/supervisor/main/%, \
+  $(filter $(NATIVE)/core/supervisor/%,$(SUPERVISOR_OBJECTS)))
 
 $(TESTS): %: %.o $(TEST_HELPERS) $(LIBRARY) $(BUILD)/lua.libs $(BUILD)/cmocka.libs
 	@$(LINK) $(TEST_LINK) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua-test.libs \
@@ -184,9 +195,10 @@ $(BUILD)/lua.libs $(BUILD)/cmocka.libs $(BUILD)/nats.libs: %.libs: %.cflags ;
 
 # Files that change when what they say changes: the options, the list of objects.
 $(BUILD)/options: SAYS = $(COMPILE) $(LINK)
+$(NATIVE)/options: SAYS = $(NATIVE_COMPILE) $(LDFLAGS)
 $(BUILD)/objects: SAYS = $(OBJECTS)
 $(BUILD)/bundled: SAYS = $(BUNDLED)
-$(BUILD)/options $(BUILD)/objects $(BUILD)/bundled: FORCE
+$(BUILD)/options $(NATIVE)/options $(BUILD)/objects $(BUILD)/bundled: FORCE
 	@mkdir -p $(@D)
 	@echo '$(SAYS)' | cmp -s - $@ || echo '$(SAYS)' >$@
 
@@ -199,7 +211,7 @@ deps: ## get every package that building, testing and lint need (DEPS=unpack: in
 
 demo: ## 25 nodes broadcast over a slow and partitioned network
 	@scripts/deps build
-	@$(MAKE) -s all
+	@$(MAKE) -s node sim
 	./sim test -w broadcast --bin "./node challenges/broadcast_3e.lua" --node-count 25 --time-limit 20 --rate 100 --latency 100 --nemesis partition
 
 test: ## run the C tests and the quick specs (ONLY=string: all with it in their names)
@@ -228,16 +240,20 @@ test-page: ## look at the pages in a headless Chromium (ONLY=text); with emcc, a
 	+@! command -v emcc >/dev/null || scripts/playground
 	@python3 tests/page/main.py "$(ONLY)"
 
+# $(call specs_at,START..): the specs whose paths begin so. A start without a spec is an error.
+specs_at = $(foreach start,$1,$(or $(filter $(start)%,$(SPECS)),$(error no spec begins with $(start))))
+
+# Another build changes only the C code, so it repeats only the tests that drive that code.
+CORE_SPECS = $(call specs_at,$(shell grep '^tests/' tests/core.txt))
+POSIX_SPECS = $(call specs_at,tests/cli/node_ tests/sim/real_time_)
+
 # Specs of what runs threads: sweeps over seeds, logs that a thread syncs, worlds of processes.
-THREADED = cli/sim_explore cli/sim_compare cli/node_data lua/task lua/long_sweep sim/real_time
+THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_ tests/cli/sim_compare_ tests/cli/node_data_ \
+  tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ tests/sim/real_time_)
 
-# $(call find_spec,FOLDER/NAME): each NAME_spec.lua in tests/FOLDER or below it. None is an error.
-find_spec = $(or $(filter %/$(notdir $1)_spec.lua,$(filter tests/$(dir $1)%,$(SPECS))), \
-  $(error no $(notdir $1)_spec.lua below tests/$(dir $1): correct THREADED in the Makefile))
-
-# ThreadSanitizer is not for these unit tests. It holds signals back from code that calls nothing,
-# as the loops that the watchdog is to end. The other two start no thread, and would take a minute.
-UNTHREADED = $(addprefix $(BUILD)/tests/c/test_,watchdog state node_memory)
+# The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from
+# code that calls nothing, as the loops that the watchdog is to end.
+THREADED_TESTS = $(addprefix $(BUILD)/tests/c/test_,bind_memory ids memory_watch storage sweep world)
 
 test-native: ## run a program of each installed language in virtual time, and in real time
 	@scripts/deps build test
@@ -270,16 +286,24 @@ survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync
 	@$(MAKE) -s all
 	for name in redis postgres; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
 
-test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
+test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(filter-out $(UNTHREADED),$(TESTS)) \
-	  $(foreach spec,$(THREADED),$(call find_spec,$(spec)))
+	@scripts/test $(BUILD) $(TESTS) $(CORE_SPECS)
 
-test-checked: ## run the unit tests and the specs of Lua modules with a Lua that checks itself
+test-posix: ## run the unit tests and the specs of what calls the system (for POSIX=1)
+	@scripts/deps build test
+	@$(MAKE) -s all test-programs
+	@scripts/test $(BUILD) $(TESTS) $(POSIX_SPECS)
+
+test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
+	@scripts/deps build test
+	@$(MAKE) -s all $(THREADED_TESTS)
+	@scripts/test $(BUILD) $(THREADED_TESTS) $(THREADED_SPECS)
+
+test-checked: ## run the unit tests and the specs of C modules with a Lua that checks itself
 	@[ -e build/checked-lua/lib/liblua5.4.a ] || scripts/checked-lua build/checked-lua
-	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked test-c
-	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked ONLY=tests/lua test-lua
+	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked EXCEPT='^tests/(cli|live|native|sim)/' test-core
 
 test-programs: $(TESTS) executables
 
