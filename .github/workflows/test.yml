@@ -3,15 +3,18 @@ on: [push, pull_request]
 jobs:
   test:
     runs-on: ubuntu-latest
-    container: debian:12
-    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --security-opt seccomp=unconfined # for the supervisor
+    timeout-minutes: 60
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # make releases builds the releases from the history
-      - run: make deps
-      - run: make test
-      - run: make test-slow
-      - run: make test-servers
-      - run: git config --global --add safe.directory "$PWD" && make releases
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2 # for zig, Consul and lua-language-server
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run
