@@ -1,6 +1,9 @@
 --- Writes the history of a run as Maelstrom does: history.edn and history.txt. They have a line for
 --- the beginning of each operation, and one for its end. Starting and ending a fault are operations
 --- of the nemesis.
+---
+--- An operation whose result is `true` ends with the value that it began with. Where a workload of
+--- one's own could also have that value as a result, `:result true` tells the two apart.
 
 local edn = require "sim.store.edn"
 local faults = require "sim.nemesis.faults"
@@ -8,6 +11,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"
 local value = require "sim.base.value"
+local workloads = require "sim.workloads"
 
 local keyword = edn.keyword
 
@@ -191,12 +195,12 @@ end
 ---@return table<string, fun(): string?>
 function jepsen_history.texts(run, text_of)
   local maps, rows, count = {}, {}, 0 -- each line is three strings, since a value may be long
-  local function add(time_us, kind, process, f, text, final, err)
+  local function add(time_us, kind, process, f, text, final, err, is_true)
     local at = 3 * count
     maps[at + 1] = ("{:index %d, :time %d, :type :%s, :process %s, :f %s, :value "):format(count,
       time_us * 1000, kind, process, f)
-    maps[at + 2], maps[at + 3] = text,
-      (final and ", :final? true" or "") .. (err and ", :error " .. err or "") .. "}\n"
+    maps[at + 2], maps[at + 3] = text, (is_true and ", :result true" or "")
+      .. (final and ", :final? true" or "") .. (err and ", :error " .. err or "") .. "}\n"
     rows[at + 1] = process .. "\t:" .. kind .. "\t" .. f .. "\t"
     rows[at + 2], rows[at + 3] = text, err and "\t" .. err .. "\n" or "\n"
     count = count + 1
@@ -217,6 +221,7 @@ function jepsen_history.texts(run, text_of)
     last = math.max(last, op.complete_index or op.invoke_index)
   end
   local value_of, names, asked = VALUES[run.workload] or plain_values(text_of), {}, {}
+  local is_own = not lists.contains(workloads.names, run.workload)
   for index = 1, last do
     local op = by_index[index]
     if op and op.invoke_index == index then
@@ -227,7 +232,7 @@ function jepsen_history.texts(run, text_of)
       add_faults(op.complete_us)
       add(op.complete_us, op.outcome, op.process, names[op.f],
         op.outcome == "ok" and value_of(op, op.result) or asked[op], op.final,
-        op.error and error_of(op.error))
+        op.error and error_of(op.error), is_own and op.result == true)
       asked[op] = nil
     end
   end

@@ -104,7 +104,7 @@ function jepsen_reader.read(text)
         op.f, op.line))
     else
       open[process], op.complete_us, op.complete_index = nil, time_us, events
-      op.outcome, op.result = entry.type, entry.value
+      op.outcome, op.result = entry.type, entry.result == true or entry.value
       op.error = entry.type ~= "ok" and error_of(entry.error, entry.type == "fail") or nil
     end
   end)
@@ -176,7 +176,7 @@ local function to_change_or_read(op)
   end
 end
 
----@type table<string, fun(op: sim.JepsenOperation)>
+---@type table<string, fun(op: sim.JepsenOperation, operation: table)>
 local CONVERSIONS = {
   ["lin-kv"] = to_register, kafka = to_kafka, broadcast = to_change_or_read,
   ["g-set"] = to_change_or_read, ["g-counter"] = to_change_or_read,
@@ -187,6 +187,19 @@ local CONVERSIONS = {
     end
   end,
 }
+
+-- For any other workload. An operation without a value has nil there, and one without a result ends
+-- with its value again.
+---@param op sim.JepsenOperation
+---@param operation table its entry in the workload
+local function to_declared(op, operation)
+  if not operation.value and value.is_null(op.value) then
+    op.value = nil
+  end
+  if not operation.result(true) and operation.result(false) then -- a schema returns what is wrong
+    op.result = true
+  end
+end
 
 -- Jepsen's own counters mark no read as final. There, a read after all adds must show the sum.
 ---@param history sim.Operation[]
@@ -208,10 +221,10 @@ end
 ---@param history sim.JepsenOperation[]
 ---@param name string
 function jepsen_reader.convert(history, name)
-  local workload, convert = workloads.get(name), CONVERSIONS[name]
+  local workload, convert = workloads.get(name), CONVERSIONS[name] or to_declared
   for _, op in ipairs(history) do
-    if convert and workload.operations[op.f] then
-      convert(op)
+    if workload.operations[op.f] then
+      convert(op, workload.operations[op.f])
     end
     if op.outcome ~= "ok" then
       op.result = nil
