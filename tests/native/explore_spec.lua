@@ -51,7 +51,8 @@ describe("a native program", function()
     assert.is_false(sh.test(load .. " --nemesis stall")["valid?"])
   end)
 
-  -- Its ids are all the same in one run. They have the inode of a memfd, which is the kernel's.
+  -- Its ids are all the same in one run. They have the inode of a memfd, which is the kernel's,
+  -- as linux.md says.
   sh:write("leaky.py", "import os\nLEAK = os.memfd_create('leak')\n"
     .. (sh:read("race.py"):gsub('"%%s%-%%d" %% %b()', 'f"inode {os.fstat(LEAK).st_ino}"')))
   local LEAKY = ("-w unique-ids --node-count 1 --rate 20 --time-limit 1 --bin '%s leaky.py'")
