@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -98,4 +99,68 @@ int check_system(void)
   if (missing != ALL_THERE)
     (void)printf("this system %s\n", reasons[missing]);
   return missing != ALL_THERE;
+}
+
+/* --- servers ------------------------------------------------------------ */
+
+static const long socket_calls[] = {SYS_bind,    SYS_listen, SYS_connect,
+                                    SYS_accept4, SYS_sendto, SYS_sendmsg};
+
+/* The child and its tracer share this. */
+struct probe {
+  volatile int stops;
+  volatile int missed; /* one more than the index of a call that did not stop */
+};
+
+/* In the child. Makes each call on no descriptor. */
+static void make_socket_calls(struct probe *probe)
+{
+  system_end_with_parent();
+  node.is_server = 1;
+  if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0 || raise(SIGSTOP) != 0 ||
+      calls_install_filter() != 0)
+    return;
+  for (size_t i = 0; i < COUNT(socket_calls) && probe->missed == 0; i++) {
+    const int before = probe->stops;
+    probe->missed = (int)i + 1; /* the filter may kill us */
+    (void)syscall(socket_calls[i], -1L, 0L, 0L, 0L, 0L, 0L);
+    if (probe->stops != before)
+      probe->missed = 0;
+  }
+}
+
+static void count_stops(pid_t pid, struct probe *probe)
+{
+  int status;
+  while (waitpid(pid, &status, 0) == pid && WIFSTOPPED(status)) {
+    if (status >> 16 == PTRACE_EVENT_SECCOMP)
+      probe->stops++;
+    else
+      (void)ptrace(PTRACE_SETOPTIONS, pid, NULL, (long)PTRACE_O_TRACESECCOMP);
+    (void)ptrace(PTRACE_CONT, pid, NULL, NULL);
+  }
+}
+
+/* If the probe itself fails, so will the start of the node, with its own message. */
+int check_servers(void)
+{
+  struct probe *probe =
+    mmap(NULL, sizeof *probe, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (probe == MAP_FAILED)
+    return 0;
+  const pid_t pid = fork();
+  if (pid == 0) {
+    make_socket_calls(probe);
+    _exit(0);
+  }
+  if (pid > 0)
+    count_stops(pid, probe);
+  const int missed = probe->missed;
+  (void)munmap(probe, sizeof *probe);
+  if (missed != 0)
+    (void)fprintf(stderr,
+                  "a seccomp filter of this system takes the call %s before the supervisor; on "
+                  "WSL2, set networkingMode=nat in .wslconfig, and " IN_DOCKER "\n",
+                  call_name(socket_calls[missed - 1]));
+  return missed != 0;
 }

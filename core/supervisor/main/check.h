@@ -6,4 +6,8 @@
  * and returns 1. */
 int check_system(void);
 
+/* Tries whether the calls of a server's sockets reach the supervisor. A seccomp filter of the host
+ * can take them first. Returns 0; or says so on stderr, and returns 1. */
+int check_servers(void);
+
 #endif
