@@ -13,7 +13,9 @@
 #include "sim/world.h"
 #include "wire/turn.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,7 +57,9 @@ static void discard(struct worker *w)
 
 static void stop_engine(struct engine *engine)
 {
-  if (engine->process.pid != 0)
+  if (engine->process.pid != 0 && engine->is_native)
+    process_finish(&engine->process); /* it reaps its supervisors */
+  else if (engine->process.pid != 0)
     process_kill(&engine->process);
   bytes_free(&engine->program);
   while (engine->idle != NULL) {
@@ -71,11 +75,18 @@ void member_stop_engine(void)
     stop_engine(&engines[group]);
 }
 
+static void stop_engine_at_exit(void)
+{
+  (void)atexit(member_stop_engine);
+}
+
 /* Starts the engine, unless it already runs the same command line and version of the file. */
 static int start_engine(struct engine *engine, char *const *words, struct error *e)
 {
+  static pthread_once_t once = PTHREAD_ONCE_INIT;
   struct bytes program = {0};
   struct stat file = {0};
+  (void)pthread_once(&once, stop_engine_at_exit);
   (void)stat(words[2], &file);
   int result = bytes_append(&program, &file.st_ctim, sizeof file.st_ctim);
   for (int i = 0; words[i] != NULL; i++)
@@ -89,10 +100,18 @@ static int start_engine(struct engine *engine, char *const *words, struct error 
   return result;
 }
 
-/* Makes a named pipe. The engine opens the other end. */
+/* Makes a named pipe. The engine opens the other end. Leaves some descriptors for the files that
+ * the simulator needs to report the run. */
 static int open_pipe(const char *name)
 {
-  return mkfifo(name, 0600) == 0 ? open(name, O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
+  enum { SPARE_DESCRIPTORS = 16 };
+  const long limit = sysconf(_SC_OPEN_MAX);
+  const int fd = mkfifo(name, 0600) == 0 ? open(name, O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
+  if (fd < 0 || limit < 0 || fd < limit - SPARE_DESCRIPTORS)
+    return fd;
+  (void)close(fd);
+  errno = EMFILE;
+  return -1;
 }
 
 /* Takes the code off the last words of an engine. */
@@ -169,36 +188,48 @@ static int request_worker(struct engine *engine, const char *to, const char *fro
   return result;
 }
 
+/* Opens the pipes of a new worker, and waits until it is ready. Returns 0, or -1 with `e` filled. */
+static int connect_worker(struct worker *w, const char *to, const char *from, struct error *e)
+{
+  struct slice ready;
+  w->pipes = (struct process){.in = open_pipe(to), .from = {-1, -1}};
+  lines_init(&w->pipes.lines[PROCESS_OUT], PROCESS_LINE_BYTES);
+  if (w->pipes.in < 0 || (w->pipes.from[PROCESS_OUT] = open_pipe(from)) < 0) {
+    w->engine->ending = ENDING_NOT_STARTED;
+    return error_set(e, "the simulator cannot make a pipe in " P_tmpdir ": %s%s", strerror(errno),
+                     errno == EMFILE ? "; raise the limit with ulimit -n" : "");
+  }
+  if (request_worker(w->engine, to, from) != 0)
+    return error_set(e, "out of memory");
+  (void)process_flush(&w->engine->process);
+  return read_answer(w, 1, &ready, e);
+}
+
 /* Returns an idle worker, or starts one. The words are two of the engine, the program and its
  * arguments. Returns NULL with `e` filled on failure. */
 static struct worker *take_worker(const struct member *m, struct error *e)
 {
   struct engine *engine = &engines[m->group];
+  engine->ending = ENDING_ENGINE;
   if (start_engine(engine, m->words, e) != 0)
     return NULL;
   engine->is_native = m->is_native;
-  engine->ending = ENDING_ENGINE;
   struct worker *w = engine->idle;
   if (w != NULL) {
     engine->idle = w->next;
     return w;
   }
   char to[64], from[64];
-  struct slice ready;
   w = calloc(1, sizeof *w);
   (void)snprintf(to, sizeof to, P_tmpdir "/hearsay-%d-%p-to", (int)getpid(), (void *)w);
   (void)snprintf(from, sizeof from, P_tmpdir "/hearsay-%d-%p-from", (int)getpid(), (void *)w);
-  if (w == NULL || request_worker(engine, to, from) != 0) {
-    free(w);
+  if (w == NULL) {
     error_set(e, "out of memory");
     return NULL;
   }
   w->engine = engine;
   w->engine_pid = engine->process.pid;
-  w->pipes = (struct process){.in = open_pipe(to), .from = {open_pipe(from), -1}};
-  lines_init(&w->pipes.lines[PROCESS_OUT], PROCESS_LINE_BYTES);
-  (void)process_flush(&engine->process);
-  int result = read_answer(w, 1, &ready, e);
+  const int result = connect_worker(w, to, from, e);
   (void)unlink(to);
   (void)unlink(from);
   if (result == 0)
@@ -221,12 +252,12 @@ static void give_back(struct worker *w)
 /* --- its nodes -------------------------------------------------------------------- */
 
 struct program {
-  struct member member; /* must be first */
-  struct event wake;    /* when the program wants to run */
-  struct event answer;  /* scheduled while a turn is open */
-  struct worker *worker;
-  uint64_t starts; /* so far */
-  uint64_t seed;   /* of the latest start */
+  struct member member;  /* must be first */
+  struct event wake;     /* when the program wants to run */
+  struct event answer;   /* scheduled while a turn is open */
+  struct worker *worker; /* NULL if there was no pipe for it; the run has ended then */
+  uint64_t starts;       /* so far */
+  uint64_t seed;         /* of the latest start */
   int64_t wake_us;
   struct disk_damage damage; /* for TURN_DAMAGE */
   struct bytes turn;
@@ -333,6 +364,8 @@ static int end(struct program *v, struct error *e)
   struct turn_answer answer;
   struct slice bytes;
   schedule_cancel(&m->world->schedule, &v->answer);
+  if (v->worker == NULL)
+    return 0;
   if (read_answer(v->worker, sizeof answer, &bytes, e) != 0)
     return -1;
   memcpy(&answer, bytes.data, sizeof answer);
@@ -376,6 +409,8 @@ static int64_t own_ns(const struct program *v)
 static void begin(struct program *v, enum turn_todo todo, struct slice line)
 {
   struct schedule *s = &v->member.world->schedule;
+  if (v->worker == NULL)
+    return;
   end_open_turn(v);
   if (todo == TURN_RUN && v->member.disk.has_given_up) {
     if (!v->member.is_server)
@@ -422,8 +457,11 @@ static int start(struct member *m, struct error *e)
 {
   struct program *v = (struct program *)m;
   const uint64_t seed = m->world->network.options.seed ^ v->starts++ << 32;
-  if (v->worker == NULL && (v->worker = take_worker(m, e)) == NULL)
-    return -1;
+  if (v->worker == NULL && (v->worker = take_worker(m, e)) == NULL) {
+    if (engines[m->group].ending != ENDING_NOT_STARTED)
+      return -1;
+    world_blame(m, ENDING_NOT_STARTED, "could not be started: %s", e->text);
+  }
   v->seed = hash_bytes(m->name, strlen(m->name), seed);
   v->wake_us = INT64_MAX;
   v->wake.run = wake;

@@ -85,7 +85,9 @@ int process_start(struct process *p, char *const *words, struct error *e)
   }
   process_kill(p);
   return error_set(e, "%s could not be started: %s%s", words[0], strerror(reason),
-                   reason == EACCES ? "; chmod +x makes a file executable" : "");
+                   reason == EACCES   ? "; chmod +x makes a file executable"
+                   : reason == EMFILE ? "; raise the limit with ulimit -n"
+                                      : "");
 }
 
 void process_kill(struct process *p)
@@ -104,6 +106,20 @@ void process_kill(struct process *p)
   }
   bytes_free(&p->input);
   p->written = 0;
+}
+
+void process_finish(struct process *p)
+{
+  enum { PATIENCE_US = 10 * 1000 * 1000 };
+  const int64_t end_us = system_clock_us(CLOCK_MONOTONIC) + PATIENCE_US;
+  close_fd(&p->in);
+  for (int64_t left_us = PATIENCE_US; left_us > 0 && p->from[PROCESS_ERR] >= 0;
+       left_us = end_us - system_clock_us(CLOCK_MONOTONIC)) {
+    (void)system_poll(&(struct pollfd){.fd = p->from[PROCESS_ERR], .events = POLLIN}, 1, left_us);
+    if (process_read(p, PROCESS_ERR) == PROCESS_NO_MEMORY)
+      break;
+  }
+  process_kill(p);
 }
 
 void process_pause(struct process *p, int is_paused)

@@ -30,6 +30,9 @@ int process_start(struct process *p, char *const *words, struct error *e);
 /* Kills and reaps the process if it runs, and frees its pipes and buffers. */
 void process_kill(struct process *p);
 
+/* Closes its input, waits up to 10 s for the end of its stderr, and then does process_kill. */
+void process_finish(struct process *p);
+
 /* Sends SIGSTOP or SIGCONT to the process and its children. */
 void process_pause(struct process *p, int is_paused);
 

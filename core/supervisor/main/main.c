@@ -4,8 +4,9 @@
  *   supervisor [--profile FILE] -- --server WORDS      the same for servers: see main/orders.h
  *   supervisor --check                                 says why this system cannot run it
  *
- * No process outlives the simulator: the kernel kills the engine when the simulator ends, each
- * supervisor when the engine ends, and each program when its supervisor ends. */
+ * At the end of its input the engine ends its supervisors and reaps them, so that time(1) counts
+ * their work. No process outlives the simulator either way: the kernel kills the engine when the
+ * simulator ends, each supervisor when the engine ends, and each program when its supervisor ends. */
 #include "base/system.h"
 #include "supervisor/main/check.h"
 #include "supervisor/main/placement.h"
@@ -49,11 +50,35 @@ static void on_child(int signal_number)
   errno = before;
 }
 
+/* SIGTERM must end a supervisor, and reach nothing but our own processes. */
+static void prepare_end(void)
+{
+  sigset_t term;
+  (void)setpgid(0, 0);
+  (void)signal(SIGTERM, SIG_DFL);
+  (void)sigemptyset(&term);
+  (void)sigaddset(&term, SIGTERM);
+  (void)sigprocmask(SIG_UNBLOCK, &term, NULL);
+}
+
+static void end_supervisors(void)
+{
+  (void)signal(SIGCHLD, SIG_DFL);
+  (void)signal(SIGTERM, SIG_IGN);
+  (void)prctl(PR_SET_CHILD_SUBREAPER, 1); /* for the programs of supervisors that end */
+  (void)kill(-getpid(), SIGTERM);
+  while (wait(NULL) > 0 || errno == EINTR) {
+  }
+}
+
 static int run_engine(char **words, const char *profile)
 {
   const pid_t engine = getpid();
   const struct sigaction action = {.sa_handler = on_child, .sa_flags = SA_RESTART | SA_NOCLDSTOP};
   char from[200], to[200];
+  if (strcmp(words[0], "--server") == 0 && check_servers() != 0)
+    return 1;
+  prepare_end();
   (void)sigaction(SIGCHLD, &action, NULL);
   while (scanf("%199s %199s", from, to) == 2) {
     const pid_t pid = fork();
@@ -66,6 +91,7 @@ static int run_engine(char **words, const char *profile)
       _exit(getppid() == engine ? supervise(from, to, words, profile) : 0);
     }
   }
+  end_supervisors();
   return 0;
 }
 
