@@ -80,30 +80,57 @@ local function check(release, where, command)
   return true
 end
 
-return function(release)
-  local count, files, is_done = 0, 0, {}
-  local function check_all(where, text)
+-- Calls `on_file` with the name and text of each file that a page shows, and `on_command` with each
+-- command line, its place, and a key. The key has the files that the command may read: those of its
+-- page, and those that it names.
+local function each_example(release, on_file, on_command)
+  local files = {}
+  local function take(where, text, page_files)
     for _, command in ipairs(commands_of(text)) do
-      if not is_done[command] and check(release, where, command) then
-        count, is_done[command] = count + 1, true
+      local parts = { command, page_files }
+      for word in command:gmatch("[%w_./-]+") do
+        parts[#parts + 1] = files[word]
       end
+      on_command(command, where, table.concat(parts, "\0"))
     end
   end
   for _, path in ipairs(release:files(PAGES)) do
+    local page_files = ""
     for _, block in ipairs(page.blocks(release:read(path))) do
       if block.name then
-        shell.write(release.folders.old .. "/" .. block.name, block.text)
-        shell.write(release.folders.new .. "/" .. block.name, block.text)
-        files, is_done = files + 1, {}
+        files[block.name], page_files = block.text, page_files .. block.text
+        on_file(block.name, block.text)
       elseif block.language == "sh" then
-        check_all(path .. ":" .. block.line, block.text)
+        take(path .. ":" .. block.line, block.text, page_files)
       end
     end
   end
   for _, command in ipairs({ "./node", table.unpack(release:commands()) }) do
     local help = (command == "./node" and command or "./sim " .. command) .. " --help"
-    check_all(help, release:output("old", help):match("[Ee]xamples:(.*)") or "")
+    take(help, release:output("old", help):match("[Ee]xamples:(.*)") or "", "")
   end
+end
+
+return function(release)
+  local count, later_count, files, is_done, is_later = 0, 0, 0, {}, {}
+  release:each_later(function(later)
+    each_example(later, function() end, function(_, _, key) is_later[key] = true end)
+  end)
+  each_example(release, function(name, text)
+    shell.write(release.folders.old .. "/" .. name, text)
+    shell.write(release.folders.new .. "/" .. name, text)
+    files, is_done = files + 1, {}
+  end, function(command, where, key)
+    local name = command:match("^%./sim (%l+)")
+    if is_done[command] then
+      return
+    elseif is_later[key] and (HAS_LOAD[name] or name == "challenge") then -- `new` writes files
+      later_count, is_done[command] = later_count + 1, true
+    elseif check(release, where, command) then
+      count, is_done[command] = count + 1, true
+    end
+  end)
   assert(count > 0, "the release has no examples")
-  return ("%d command lines, with %d files from the pages"):format(count, files)
+  return ("%d command lines, with %d files from the pages; a later release has %d more")
+    :format(count, files, later_count)
 end

@@ -45,16 +45,22 @@ if one_commit then
   return check(one_commit)
 end
 
+-- First, since the checks of a release also look at the later ones.
+for _, commit in ipairs(releases.list()) do
+  if releases.is_in_history(commit) then
+    releases.build(commit)
+  end
+end
+
 local pipes, passed, failed = {}, 0, 0
-for _, line in ipairs(shell.lines(shell.read("tests/releases/list"))) do
-  local commit = line:match("^%w+")
-  if commit and releases.is_in_history(commit) then
+for _, commit in ipairs(releases.list()) do
+  if releases.is_in_history(commit) then
     pipes[#pipes + 1] = assert(io.popen(("./node --lua tests/releases/main.lua %s %s")
       :format(shell.quote(only), commit)))
-  elseif commit and releases.has_history() then
+  elseif releases.has_history() then
     report(commit, { "correct tests/releases/list" }, "the git history has no such commit")
     failed = failed + 1
-  elseif commit then
+  else
     print(("skip %s: it needs the git history, which this copy does not have"):format(commit))
   end
 end
@@ -65,7 +71,7 @@ for _, pipe in ipairs(pipes) do
     passed = passed + (line:find("^ok ") and 1 or 0)
     failed = failed + (line:find("^FAIL ") and 1 or 0)
   end
-  if not pipe:close() then -- for example, the release does not build
+  if not pipe:close() then
     failed = failed + 1
   end
 end

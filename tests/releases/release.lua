@@ -20,7 +20,18 @@ function releases.has_history()
     and shell.output("git rev-parse --is-shallow-repository 2>/dev/null") == "false"
 end
 
-local function build(commit, tree)
+--- The commits of tests/releases/list, the oldest first.
+function releases.list()
+  local commits = {}
+  for _, line in ipairs(shell.lines(shell.read("tests/releases/list"))) do
+    commits[#commits + 1] = line:match("^%w+")
+  end
+  return commits
+end
+
+--- Builds a release, unless that is done. Returns its checkout.
+function releases.build(commit)
+  local tree = shell.output("pwd") .. "/build/releases/" .. commit
   local log = tree .. ".log"
   local script = ([[
     set -e
@@ -38,18 +49,34 @@ local function build(commit, tree)
   if not os.execute(script) then
     error(("release %s does not build:\n%s"):format(commit, shell.read(log)), 0)
   end
+  return tree
 end
 
 --- Builds a release, unless that is done. `tree` is its checkout, and `root` today's.
 function releases.open(commit)
-  local sh = shell.open()
-  local tree = sh.root .. "/build/releases/" .. commit
-  build(commit, tree)
+  local tree, sh = releases.build(commit), shell.open()
   return setmetatable({ commit = commit, tree = tree, root = sh.root, sh = sh }, Release)
 end
 
 function Release:close()
   self.sh:close()
+end
+
+--- Calls a function with each later release, in which a check has begun.
+--
+-- Each release passed these checks against all earlier ones. So where a later release has the very
+-- same script or command line, it stands for this one too, and today's build runs it only once.
+function Release:each_later(visit)
+  local is_later = false
+  for _, commit in ipairs(releases.list()) do
+    if is_later then
+      local later = releases.open(commit)
+      later:begin("later")
+      visit(later)
+      later:close()
+    end
+    is_later = is_later or commit == self.commit
+  end
 end
 
 --- Begins a check, with new folders and no faults.

@@ -74,11 +74,19 @@ return function(release)
   release:output("old",
     ("mkdir copy && cp -R %s/challenges copy"):format(shell.quote(release.tree)))
   local paths = release:files("challenges/*.lua challenges/variants/*.lua")
-  local same, parameters = 0, 0
+  local same, own, parameters, is_later = 0, 0, 0, {}
+  release:each_later(function(later)
+    for _, path in ipairs(paths) do
+      is_later[path] = is_later[path] or later:read(path) == release:read(path)
+    end
+  end)
   for _, path in ipairs(paths) do
-    same = same + (check_run(release, path) and 1 or 0)
-    parameters = parameters + check_parameters(release, path)
+    if not is_later[path] then
+      own, same = own + 1, same + (check_run(release, path) and 1 or 0)
+      parameters = parameters + check_parameters(release, path)
+    end
   end
   assert(paths[1], "the release has no challenges")
-  return ("%d of %d scripts with the same verdict, %d parameters"):format(same, #paths, parameters)
+  return ("%d of %d scripts with the same verdict, %d parameters; a later release has %d more")
+    :format(same, own, parameters, #paths - own)
 end
