@@ -1,5 +1,7 @@
---- What the faults that stop nodes share.
+--- Stops nodes for a fault that has its own `begin`: a pause, a fault of a disk, or a user's copy
+--- of one of ours.
 
+local lifecycle = require "sim.nemesis.lifecycle"
 local overlap = require "sim.nemesis.overlap"
 local targets = require "sim.nemesis.targets"
 
@@ -44,8 +46,8 @@ end
 ---@return integer
 function stops.count_lost_writes(cluster)
   local count = 0
-  for _, id in ipairs(cluster.world.lost_writes and cluster.nodes or {}) do -- not of real machines
-    count = count + cluster.world:lost_writes(id)
+  for _, id in ipairs(cluster.nodes) do
+    count = count + lifecycle.lost_writes(cluster.world, id)
   end
   return count
 end
@@ -62,15 +64,8 @@ end
 ---@param id string
 ---@return fun()
 function stops.take_away(cluster, id)
-  if cluster.world:is_running(id) then
-    cluster.world:kill(id)
-  end
-  local release = overlap.hold(cluster, "kill " .. id, true)
-  return function()
-    if not release() and not cluster.world:is_running(id) then
-      cluster:restart(id)
-    end
-  end
+  local stopped = lifecycle.stop(cluster, id, lifecycle.STOPS.kill)
+  return function() stopped:restart() end
 end
 
 return stops

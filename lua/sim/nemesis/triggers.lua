@@ -1,8 +1,9 @@
---- What the faults share that a call to the disk sets off. A node is stopped right after a write or
---- a rename, or during a sync, and restarts when the window ends.
+--- When a fault stops nodes. Each function takes a stop (sim.nemesis.lifecycle), and returns the
+--- `begin` of a fault. All nodes that it still holds restart when its window ends.
 
 local disks = require "sim.nemesis.disks"
-local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
@@ -15,37 +16,190 @@ local WATCHED = { write = { "overwrite", "append", "truncate" }, sync = { "sync"
   rename = { "rename" } }
 local ORDINALS = { "next", "second", "third" }
 
---- Returns the `begin` of such a fault.
----@param verb string for its description, such as "killed"
----@param stop fun(world: table, id: string): integer returns its effects
+local AWAY = 0.1 -- of the nodes are away at a time under churn, on average
+local CHURN_RATE = 0.02 -- of the nodes leave each second, by default
+local ROLLING_GAP = 2 -- seconds from the restart of one node until the next is stopped
+
+---@alias sim.Choose fun(ids: string[], random: table, chosen: string[]?): string[], string
+
+--- Stops the nodes when the window begins.
+---@param stop sim.Stop
+---@param how? {choose: sim.Choose?, counts: "effects"|"lost_writes"|nil} how it draws and names
+--- its nodes, and what its effects are
 ---@return sim.Begin
-function triggers.at_call(verb, stop)
+function triggers.at_once(stop, how)
+  how = how or {}
+  return function(cluster, random, nodes)
+    local group, who = (how.choose or targets.chosen_or_drawn)(cluster.nodes, random, nodes)
+    local ids = lists.filter(group, function(id)
+      return cluster.world:is_running(id) or lifecycle.is_held(cluster, id)
+    end)
+    if not ids[1] then
+      return nil
+    end
+    local all = lists.map(ids, function(id) return lifecycle.stop(cluster, id, stop) end)
+    local details = { effects = function() return lifecycle.sum(all, how.counts or "effects") end }
+    local function finish()
+      for _, stopped in ipairs(all) do
+        stopped:restart()
+      end
+      if lists.find(all, function(stopped) return stopped.was_forced end) then
+        details.ending = ", and had to be killed"
+      end
+    end
+    return ("%s %s%s"):format(who, stop.verb, lifecycle.losses(cluster.world, all)), finish, ids,
+      nil, details
+  end
+end
+
+--- Stops a node right after a write or a rename, or during a sync.
+---@param stop sim.Stop
+---@return sim.Begin
+function triggers.at_disk_call(stop)
   return function(cluster, random, nodes, _, kind)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
     local call, digit = assert(kind):match("^(%l+)(%d?)$")
-    local world, nth, restarts, effects = cluster.world, tonumber(digit) or 1, {}, 0
+    local world, nth, restarts, all = cluster.world, tonumber(digit) or 1, {}, {}
     local window
     local function on_call(id)
       if window:count(id) < nth or not world:is_running(id) then
         return
       end
-      local before = world:lost_writes(id)
-      effects = effects + stop(world, id)
-      local lost = world:lost_writes(id) - before
-      local text = ("%s %s a %s"):format(verb, call == "sync" and "during" or "after", call)
-      if lost > 0 then
-        text = ("%s, and with it %s"):format(text, format.count(lost, "unsynced write"))
-      end
-      table.insert(restarts, (window:take_away(id, text)))
+      local stopped = lifecycle.stop(cluster, id, stop)
+      table.insert(all, stopped)
+      table.insert(restarts, (window:take_away(id, ("%s %s a %s%s"):format(stop.verb,
+        call == "sync" and "during" or "after", call, lifecycle.losses(world, { stopped })))))
     end
     window = disks.open(cluster, group,
       { calls = WATCHED[call], outcome = "watched", on_call = on_call })
     return ("waits for the %s %s of %s"):format(ORDINALS[nth], call, who), function()
       window:close()
-      for _, restart in ipairs(restarts) do
-        restart()
+      for i, stopped in ipairs(all) do
+        restarts[i]()
+        stopped:restart()
       end
-    end, nil, nil, window:details(function() return effects end)
+    end, nil, nil, window:details(function() return lifecycle.sum(all, "effects") end)
+  end
+end
+
+--- The same, in the form that the faults of 0.6.0 use, and so their copies.
+---@param verb string
+---@param halt fun(world: table, id: string): integer
+---@return sim.Begin
+function triggers.at_call(verb, halt)
+  return triggers.at_disk_call({ verb = verb, halt = halt })
+end
+
+--- The nodes that come and go in one window.
+---@class sim.Rota
+---@field absences sim.Absence[]
+---@field is_over boolean
+---@field cluster table
+---@field stop sim.Stop
+---@field began_us integer
+---@field away table<string, {stopped: sim.Stopped, absence: sim.Absence}>
+local Rota = {}
+Rota.__index = Rota
+
+---@param cluster table
+---@param stop sim.Stop
+---@return sim.Rota
+local function new_rota(cluster, stop)
+  return setmetatable({ cluster = cluster, stop = stop, absences = json.array(), away = {},
+    began_us = cluster.world:now_us(), is_over = false }, Rota)
+end
+
+---@param id string
+---@param on_down fun()? see lifecycle.stop
+function Rota:leave(id, on_down)
+  local absence = { node = id, from_us = self.cluster.world:now_us() - self.began_us,
+    text = self.stop.is_graceful and self.stop.verb or nil }
+  table.insert(self.absences, absence)
+  self.away[id] = { stopped = lifecycle.stop(self.cluster, id, self.stop, on_down),
+    absence = absence }
+end
+
+---@param id string
+function Rota:come_back(id)
+  local away = self.away[id]
+  self.away[id] = nil
+  if away then
+    away.absence.to_us = self.cluster.world:now_us() - self.began_us
+    away.stopped:restart()
+  end
+end
+
+-- The results of a `begin`.
+---@param text string
+---@param ids string[]
+---@return string, function, nil, nil, table
+function Rota:window(text, ids)
+  local function finish()
+    self.is_over = true
+    for _, id in ipairs(ids) do
+      self:come_back(id)
+    end
+  end
+  return text, finish, nil, nil,
+    { absences = self.absences, effects = function() return #self.absences end }
+end
+
+---@param random hearsay.random.random
+---@param mean number
+---@return number seconds
+local function exponential(random, mean)
+  return math.min(1e9, -math.log(1 - random:unit()) * mean)
+end
+
+--- Stops nodes at random times, at --churn-rate, and restarts each after a random time.
+---@param stop sim.Stop
+---@return sim.Begin
+function triggers.at_random(stop)
+  return function(cluster, random, nodes)
+    local world, ids, rota = cluster.world, nodes or cluster.nodes, new_rota(cluster, stop)
+    local rate = cluster.churn_rate or CHURN_RATE * #ids
+    local mean_away = AWAY * #ids / rate
+    local function leave(id)
+      if not rota.away[id] and world:is_running(id) then
+        rota:leave(id)
+        world:after(exponential(random, mean_away), function() rota:come_back(id) end)
+      end
+    end
+    local function leave_later()
+      world:after(exponential(random, 1 / rate), function()
+        if not rota.is_over then
+          leave(ids[random:upto(#ids)])
+          leave_later()
+        end
+      end)
+    end
+    local late = random:shuffle(lists.append({}, ids))
+    for i = 1, math.ceil(AWAY * #ids) do
+      leave(late[i])
+    end
+    leave_later()
+    return rota:window(
+      ("%.3g nodes leave each second, for %.3g s on average"):format(rate, mean_away), ids)
+  end
+end
+
+--- Restarts the nodes one after the other, by default all of them.
+---@param stop sim.Stop a graceful one
+---@return sim.Begin
+function triggers.in_turn(stop)
+  return function(cluster, _, nodes)
+    local ids, rota = nodes or cluster.nodes, new_rota(cluster, stop)
+    local function restart_from(place)
+      if ids[place] and not rota.is_over then
+        rota:leave(ids[place], function()
+          rota:come_back(ids[place])
+          cluster.world:after(ROLLING_GAP, function() restart_from(place + 1) end)
+        end)
+      end
+    end
+    restart_from(1)
+    local who = nodes and (nodes["name"] or table.concat(nodes, ", ")) or "all nodes"
+    return rota:window("a rolling restart of " .. who, ids)
   end
 end
 
@@ -53,8 +207,8 @@ end
 ---@param window sim.Window
 ---@return string[]?
 function triggers.nodes_of(window)
-  local stopped = lists.map(window.absences, function(absence) return absence.node end)
-  return stopped[1] and stopped or window.struck
+  local stopped = lists.map(window.absences or {}, function(absence) return absence.node end)
+  return stopped[1] and stopped or window.silenced or window.struck
 end
 
 return triggers

@@ -1,5 +1,6 @@
 --- The fault kill-at: a kill between two steps of an update on disk.
 
+local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"
 local triggers = require "sim.nemesis.triggers"
 
@@ -10,10 +11,7 @@ return {
   calls = triggers.CALLS,
   stopped = "killed", erases_memory = true,
   effect = { verb = "stopped", noun = "node", idle = "the nodes made no such call meanwhile" },
-  begin = triggers.at_call("killed", function(world, id)
-    world:kill(id)
-    return 1
-  end),
+  begin = triggers.at_disk_call(lifecycle.STOPS.kill),
   explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" },
     implies = "kill" },
   shrink = { simpler = "kill", nodes_of = triggers.nodes_of },

@@ -1,5 +1,6 @@
 --- The fault zero-tail: a file's new size has reached the disk, and its new bytes have not.
 
+local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"
 local triggers = require "sim.nemesis.triggers"
 
@@ -11,10 +12,6 @@ return {
   stopped = "killed", erases_memory = true,
   effect = { verb = "zeroed the end of", noun = "file",
     idle = "it met no unsynced append, so it acted as power-at" },
-  begin = triggers.at_call("lost power", function(world, id)
-    local before = world:disk_status(id).zero_tails
-    world:kill(id, true, true)
-    return world:disk_status(id).zero_tails - before
-  end),
+  begin = triggers.at_disk_call(lifecycle.STOPS.zeros),
   shrink = { simpler = "power", nodes_of = triggers.nodes_of },
 }

@@ -1,0 +1,181 @@
+--- The life cycle of a node under faults: it runs, perhaps shuts down, is down, and restarts.
+---
+--- Every fault that takes a node's memory goes through here. Such a fault is a stop, which says how
+--- the node ends, and a trigger (sim.nemesis.triggers), which says when. Several faults may hold one
+--- node down; it restarts when the last one lets go.
+
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local overlap = require "sim.nemesis.overlap"
+
+--- How a node ends.
+---@class sim.Stop
+---@field verb string for descriptions, such as "killed"
+---@field halt fun(world: table, id: string): integer? ends a running node at once. It may return
+--- the effects of that; by default the node is the one effect
+---@field is_graceful boolean? SIGTERM and a grace period come before `halt`
+---@field is_final boolean? the node never restarts
+
+--- A node that one fault holds down.
+---@class sim.Stopped
+---@field id string
+---@field effects integer 0 if the node was down already
+---@field lost_writes integer
+---@field is_down boolean false during the grace period
+---@field was_forced boolean? it was still running when the grace period ended
+---@field package cluster table
+---@field package stop sim.Stop
+---@field package release fun(): any
+local Stopped = {}
+Stopped.__index = Stopped
+
+local lifecycle = {}
+
+local GRACE = 10 -- seconds, as in `docker stop`
+local LOOK = 0.05 -- seconds between two looks at a node that shuts down
+local SHOWN = 3 -- losses
+
+-- The notes of an engine, see world:notes.
+local LOSSES = {
+  { kind = "lost writes", text = "unsynced writes to %s" },
+  { kind = "lost name", text = "the name %s (no sync of its folder)" },
+}
+
+---@param world table
+---@param id string
+local function kill(world, id)
+  world:kill(id)
+end
+
+---@type table<"kill"|"crash"|"term"|"power"|"zeros", sim.Stop>
+lifecycle.STOPS = {
+  kill = { verb = "killed", halt = kill },
+  crash = { verb = "gone for good", halt = kill, is_final = true },
+  term = { verb = "got SIGTERM", halt = kill, is_graceful = true },
+  power = { verb = "lost power", halt = function(world, id) world:kill(id, true) end },
+  zeros = { verb = "lost power", halt = function(world, id)
+    local before = world:disk_status(id).zero_tails
+    world:kill(id, true, true)
+    return world:disk_status(id).zero_tails - before
+  end },
+}
+
+--- The writes that a node's disk has lost so far. Real machines do not tell.
+---@param world table
+---@param id string
+---@return integer
+function lifecycle.lost_writes(world, id)
+  return world.lost_writes and world:lost_writes(id) or 0
+end
+
+---@package
+function Stopped:halt()
+  local world = self.cluster.world
+  self.is_down = true
+  if world:is_running(self.id) then
+    local before = lifecycle.lost_writes(world, self.id)
+    self.effects = self.stop.halt(world, self.id) or 1
+    self.lost_writes = lifecycle.lost_writes(world, self.id) - before
+  end
+end
+
+---@package
+---@param on_down fun()?
+function Stopped:shut_down(on_down)
+  local world, since_us = self.cluster.world, self.cluster.world:now_us()
+  local function look()
+    if self.is_down then
+      return
+    end
+    local note = world:notes(self.id, "shut down")[1]
+    self.was_forced = world:is_running(self.id) and not (note and note.time_us >= since_us)
+    if self.was_forced and world:now_us() - since_us < GRACE * 1e6 then
+      world:after(LOOK, look)
+      return
+    end
+    self:halt()
+    if on_down then
+      on_down()
+    end
+  end
+  if world:is_running(self.id) then
+    self.effects, self.was_forced = 1, true
+    world:instruct(self.id, json.encode({ type = "term" }))
+  end
+  world:after(LOOK, look)
+end
+
+--- Lets go of the node, and cuts its grace period short. It restarts unless another fault holds it.
+function Stopped:restart()
+  if not self.is_down then
+    self:halt()
+  end
+  if not self.stop.is_final and not self.release()
+    and not self.cluster.world:is_running(self.id) then
+    self.cluster:restart(self.id)
+  end
+end
+
+--- Whether a fault holds a node down.
+---@param cluster table
+---@param id string
+---@return boolean
+function lifecycle.is_held(cluster, id)
+  return overlap.is_held(cluster, "kill " .. id)
+end
+
+--- Stops a node unless it is down, and holds it down.
+---@param cluster table
+---@param id string
+---@param stop sim.Stop
+---@param on_down fun()? for a graceful stop: called when the node has ended, or had to be killed
+---@return sim.Stopped
+function lifecycle.stop(cluster, id, stop, on_down)
+  local self = setmetatable({ cluster = cluster, id = id, stop = stop, effects = 0,
+    lost_writes = 0, is_down = false, release = overlap.hold(cluster, "kill " .. id, true) },
+    Stopped)
+  if stop.is_graceful then
+    self:shut_down(on_down)
+  else
+    self:halt()
+  end
+  return self
+end
+
+--- Adds up a field of some stopped nodes.
+---@param all sim.Stopped[]
+---@param field "effects"|"lost_writes"
+---@return integer
+function lifecycle.sum(all, field)
+  local sum = 0
+  for _, stopped in ipairs(all) do
+    sum = sum + stopped[field]
+  end
+  return sum
+end
+
+--- Says what nodes have lost that were stopped just now, as in ", and with it 2 unsynced writes".
+---@param world table
+---@param all sim.Stopped[]
+---@return string text empty if they have lost nothing
+function lifecycle.losses(world, all)
+  local texts, count = {}, lifecycle.sum(all, "lost_writes")
+  for _, loss in ipairs(count > 0 and LOSSES or {}) do
+    for _, stopped in ipairs(all) do
+      for _, note in ipairs(world:notes(stopped.id, loss.kind)) do
+        local text = note.time_us == world:now_us()
+          and loss.text:format(format.clean(note.text:match("[^/]*$")))
+        if text and not lists.contains(texts, text) then
+          table.insert(texts, text)
+        end
+      end
+    end
+  end
+  if texts[1] then
+    return ", and with it " .. format.list(texts, SHOWN, tostring)
+  end
+  return count > 0 and ", and with it " .. format.count(count, "unsynced write") or ""
+end
+
+return lifecycle
