@@ -349,6 +349,12 @@ static const char *name_of_note(enum turn_note kind)
     return "restart";
   case TURN_NOTE_DAEMON:
     return "daemon";
+  case TURN_NOTE_MEMORY_FAULT:
+    return "memory fault";
+  case TURN_NOTE_SHUT_DOWN:
+    return "shut down";
+  case TURN_NOTE_RESET:
+    return "reset";
   case TURN_NOTE_LISTENS:
     return "listens";
   case TURN_NOTE_LISTENS_LOCALLY:
@@ -375,10 +381,11 @@ static const char *name_of_note(enum turn_note kind)
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "restart", how a
- *   program ended; "daemon"; "listens" or "listens locally", a port; or
+ *   program ended; "memory fault"; "daemon"; "shut down"; "reset";
+ *   "listens" or "listens locally", a port; or
  *   for the paths of files "program", "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes" or "lost name"
- * @treturn table array of `{text, time_us}` */
+ * @treturn table array of `{text, time_us, log_bytes}`; the last is the size of its log then */
 static int notes(lua_State *L)
 {
   const struct member_note *note = world_check_node(L)->notes;
@@ -390,6 +397,7 @@ static int notes(lua_State *L)
       lua_pushstring(L, note->text);
       lua_setfield(L, -2, "text");
       set_integer(L, "time_us", (uint64_t)note->time_us);
+      set_integer(L, "log_bytes", note->log_bytes);
       lua_rawseti(L, -2, ++count);
     }
   return 1;

@@ -20,6 +20,7 @@ struct world;
 struct member_note {
   struct member_note *older;
   int64_t time_us;
+  size_t log_bytes; /* the size of the member's log then */
   enum turn_note kind;
   char text[];
 };

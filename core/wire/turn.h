@@ -59,6 +59,11 @@ enum turn_note {
   TURN_NOTE_RESTART = 'R',     /* how a program ended that starts again: "exited with status 1" */
   TURN_NOTE_DAEMON = 'D',      /* a program has succeeded, and left a process behind */
 
+  /* These have no text. */
+  TURN_NOTE_MEMORY_FAULT = 'M', /* has caused the restart before this note */
+  TURN_NOTE_SHUT_DOWN = 'H',    /* all programs have ended after SIGTERM */
+  TURN_NOTE_RESET = 'C',        /* a fault has reset a connection */
+
   /* These have a TCP port, and come once in a run. */
   TURN_NOTE_LISTENS = 'p',
   TURN_NOTE_LISTENS_LOCALLY = 'q', /* on an address that other hosts cannot reach */

@@ -302,7 +302,7 @@ static void keep_note(struct member *m, enum turn_note kind, const char *text)
   struct member_note *note = malloc(sizeof *note + size);
   if (note == NULL)
     return;
-  *note = (struct member_note){m->notes, m->world->schedule.now_us, kind};
+  *note = (struct member_note){m->notes, m->world->schedule.now_us, m->log.length, kind};
   memcpy(note->text, text, size);
   m->notes = note;
 }

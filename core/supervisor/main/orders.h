@@ -3,6 +3,8 @@
  *
  *   image   `path` is a real file for the node's prepared disk: see files/image.h
  *   sync    the set-up has ended, and all that the node has written is durable now
+ *   term    asks the programs to end: see shutdown.h
+ *   begin resets, reset idle, end resets   see net/resets.h
  *   init    starts the programs. Beside `node_id` and `node_ids` it has these fields:
  *
  *     folder        in which the programs start
@@ -11,9 +13,10 @@
  *     programs      commands for /bin/sh
  *     link          optional: a symbolic link, and its target
  *     disk          optional: "image", if the node starts from that in place of `files`
- *     mode          optional: "restart", a program that exits starts again; "prepare", the files go
- *                   to the image when the program succeeds; or "client", the program reads
- *                   requests from stdin, and its stdout has the replies */
+ *     mode          optional: "restart", a program that exits starts again; "restart until set up",
+ *                   the same until `sync`; "prepare", the files go to the image when the program
+ *                   succeeds; or "client", the program reads requests from stdin, and its stdout
+ *                   has the replies */
 #ifndef HEARSAY_SUPERVISOR_MAIN_ORDERS_H
 #define HEARSAY_SUPERVISOR_MAIN_ORDERS_H
 

@@ -24,6 +24,13 @@ int restarts_is_daemon(void)
   return node.root->status == 0 && left_behind(node.root) != NULL;
 }
 
+int restarts_is_memory_fault(int status)
+{
+  enum { SHELL_ADDS = 128 };
+  const int number = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - SHELL_ADDS;
+  return number == SIGSEGV || number == SIGBUS || number == SIGILL;
+}
+
 static void note_restart(int status)
 {
   char text[100];
@@ -33,6 +40,8 @@ static void note_restart(int status)
   else
     (void)snprintf(text, sizeof text, "exited with status %d", WEXITSTATUS(status));
   notes_add(TURN_NOTE_RESTART, text);
+  if (restarts_is_memory_fault(status))
+    notes_add(TURN_NOTE_MEMORY_FAULT, "");
 }
 
 static int64_t next_pause(const struct process *old)

@@ -6,8 +6,10 @@
 #include "supervisor/main/launch.h"
 #include "supervisor/main/orders.h"
 #include "supervisor/main/restarts.h"
+#include "supervisor/main/shutdown.h"
 #include "supervisor/net/hosts.h"
 #include "supervisor/net/net.h"
+#include "supervisor/net/resets.h"
 #include "supervisor/net/segment.h"
 #include "supervisor/net/sock.h"
 #include "supervisor/scheduler/schedule.h"
@@ -95,6 +97,7 @@ static void start(void)
                            .environment = init.fields[ORDER_ENVIRONMENT].items,
                            .folder = order_text(&init, ORDER_FOLDER),
                            .has_stdout = has_mode("client")};
+  shutdown_forget();
   launch_server(&launch);
   if (has_files)
     return;
@@ -129,10 +132,19 @@ static void take_order(struct slice line)
   static struct order order;
   if (order_read(&order, line) != 0)
     return;
-  if (strcmp(order_text(&order, ORDER_TYPE), "image") == 0)
+  const char *type = order_text(&order, ORDER_TYPE);
+  if (strcmp(type, "image") == 0)
     (void)snprintf(image_path, sizeof image_path, "%s", order_text(&order, ORDER_PATH));
-  else if (strcmp(order_text(&order, ORDER_TYPE), "sync") == 0)
+  else if (strcmp(type, "sync") == 0)
     end_set_up();
+  else if (strcmp(type, "term") == 0)
+    shutdown_begin();
+  else if (strcmp(type, "begin resets") == 0)
+    resets_begin();
+  else if (strcmp(type, "reset idle") == 0)
+    resets_strike_idle();
+  else if (strcmp(type, "end resets") == 0)
+    resets_end();
   else if (node.root == NULL && order_is_init(&order) && order_read(&init, line) == 0)
     start();
 }
@@ -155,13 +167,20 @@ int server_lacks_command(void)
   return node.is_server && (status == 126 || status == 127);
 }
 
+static int may_restart(void)
+{
+  return has_mode("restart") || (has_mode("restart until set up") && !is_set_up);
+}
+
 int server_take_exit(void)
 {
+  if (shutdown_take_exit())
+    return 1;
   if (has_mode("prepare") && node.root->status == 0) {
     image_save(image_path);
   } else if (restarts_is_daemon()) {
     notes_add(TURN_NOTE_DAEMON, "");
-  } else if (has_mode("restart") && !server_lacks_command()) {
+  } else if (may_restart() && !server_lacks_command()) {
     restarts_replace_root(&launch);
     return 1;
   }

@@ -149,6 +149,12 @@ static void start(const struct turn_head *head, char **words)
     launch_program(words);
 }
 
+static void take_kernel_turn(int to)
+{
+  net_pump();
+  answer(to, net_due(), TURN_RUNS);
+}
+
 static void take_server_turn(const struct turn_head *head, struct slice line, int to)
 {
   if (node.clock->now < head->now_ns)
@@ -156,18 +162,21 @@ static void take_server_turn(const struct turn_head *head, struct slice line, in
   if (line.length > 0)
     server_take(line);
   if (head->todo == TURN_KERNEL || node.root == NULL) {
-    net_pump();
-    answer(to, net_due(), TURN_RUNS);
+    take_kernel_turn(to);
     return;
   }
   if (threads_are_done()) { /* an earlier turn has told that */
     answer(to, NEVER, TURN_RUNS);
     return;
   }
-  int64_t wake;
-  do
+  int64_t wake = run_threads(head->now_ns, SLICE(""));
+  while (threads_are_done() && server_take_exit()) {
+    if (node.root == NULL) { /* it has shut down */
+      take_kernel_turn(to);
+      return;
+    }
     wake = run_threads(head->now_ns, SLICE(""));
-  while (threads_are_done() && server_take_exit());
+  }
   server_note_ports();
   answer(to, wake, status_of_node());
 }

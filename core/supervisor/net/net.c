@@ -6,6 +6,7 @@
 #include "supervisor/net/hosts.h"
 #include "supervisor/net/pair.h"
 #include "supervisor/net/ports.h"
+#include "supervisor/net/resets.h"
 #include "supervisor/net/status.h"
 #include "supervisor/net/tcp.h"
 #include "supervisor/scheduler/schedule.h"
@@ -27,6 +28,7 @@ void net_reset(int is_new_run)
   if (is_new_run) {
     hosts_reset();
     ports_reset();
+    resets_end();
   }
 }
 

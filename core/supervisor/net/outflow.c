@@ -92,6 +92,12 @@ static int64_t last_allowed(const struct outflow *o)
   return end_of(o) < o->limit ? end_of(o) : o->limit;
 }
 
+int outflow_has_unsent(const struct sock *s)
+{
+  const struct outflow *o = &s->out;
+  return o->sent < (hosts_is_client(s->peer_ip) ? end_of(o) : last_allowed(o));
+}
+
 void outflow_transmit(struct sock *s)
 {
   struct outflow *o = &s->out;

@@ -28,4 +28,7 @@ void outflow_back_off(struct sock *s);
 /* Call it at s->retry_at. It sends again, or gives up. */
 void outflow_retry(struct sock *s);
 
+/* Whether outflow_transmit would send bytes. */
+int outflow_has_unsent(const struct sock *s);
+
 #endif

@@ -93,6 +93,10 @@ struct sock {
   int64_t timeout;  /* of the next retry */
   int64_t retry_at, ack_at, probe_at, expires_at;
   int64_t deferred_until; /* see TCP_DEFER_ACCEPT */
+
+  /* See resets.h. */
+  int is_doomed;        /* it was open when the resets began */
+  int replies_to_reset; /* with the one that it loses; 0: not drawn yet */
 };
 
 /* The sockets that need attention, oldest first. The array moves when one is added. */

@@ -7,6 +7,7 @@
 #include "supervisor/net/options.h"
 #include "supervisor/net/outflow.h"
 #include "supervisor/net/pair.h"
+#include "supervisor/net/resets.h"
 
 #include <errno.h>
 #include <sys/epoll.h>
@@ -70,6 +71,8 @@ void tcp_take(const struct segment *g)
   }
   if (s->state != SOCK_OPEN)
     handshake_finish(s, g);
+  if (g->kind == SEGMENT_DATA && !s->is_passive && resets_take_reply(s))
+    return;
   s->retries = 0;
   s->heard_at = node.clock->now;
   tcp_keep_alive(s);
@@ -119,6 +122,8 @@ static void pump_open(struct sock *s)
   if (s->deferred_until != NEVER && (s->deferred_until <= now || s->in.received > 0))
     handshake_offer(s);
   outflow_collect(s, 0);
+  if (s->is_passive && outflow_has_unsent(s) && resets_take_reply(s))
+    return;
   outflow_transmit(s);
   if (s->ack_at <= now)
     connection_tell(s, SEGMENT_ACK);

@@ -1,0 +1,65 @@
+#include "supervisor/main/shutdown.h"
+
+#include "supervisor/main/restarts.h"
+#include "supervisor/scheduler/threads.h"
+#include "supervisor/tracee/notes.h"
+
+#include <signal.h>
+
+static int has_begun;
+
+void shutdown_forget(void)
+{
+  has_begun = 0;
+}
+
+static void terminate(struct process *p)
+{
+  threads_signal(p, NULL, &(siginfo_t){.si_signo = SIGTERM});
+}
+
+/* A root that has called exec only once is still the shell, so the program is its child. */
+static void terminate_command(struct process *root)
+{
+  int has_child = 0;
+  for (struct process *p = node.processes; p != NULL && root->programs <= 1; p = p->next)
+    if (p->parent == root && !p->has_ended) {
+      terminate(p);
+      has_child = 1;
+    }
+  if (!has_child)
+    terminate(root);
+}
+
+void shutdown_begin(void)
+{
+  has_begun = 1;
+  for (struct process *p = node.processes; p != NULL; p = p->next)
+    if (p->is_root && !p->has_ended)
+      terminate_command(p);
+}
+
+/* One that has ended comes first, since nothing else will announce its end. */
+static struct process *next_root(void)
+{
+  struct process *found = NULL;
+  for (struct process *p = node.processes; p != NULL; p = p->next)
+    if (p->is_root && (found == NULL || p->has_ended))
+      found = p;
+  return found;
+}
+
+int shutdown_take_exit(void)
+{
+  if (!has_begun || restarts_is_memory_fault(node.root->status))
+    return 0;
+  node.root->is_root = 0;
+  struct process *next = next_root();
+  if (next != NULL) {
+    node.root = next;
+  } else {
+    notes_add(TURN_NOTE_SHUT_DOWN, "");
+    threads_kill_all();
+  }
+  return 1;
+}

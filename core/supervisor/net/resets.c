@@ -1,0 +1,58 @@
+#include "supervisor/net/resets.h"
+
+#include "supervisor/net/connection.h"
+#include "supervisor/net/hosts.h"
+#include "supervisor/tracee/notes.h"
+
+#include <errno.h>
+
+enum { FIRST_REPLIES = 4 };
+
+static int is_on;
+
+static int is_exposed(const struct sock *s)
+{
+  return s->type == SOCK_IS_TCP && s->state == SOCK_OPEN && !hosts_is_own(s->peer_ip);
+}
+
+static void strike(struct sock *s)
+{
+  connection_tell(s, SEGMENT_RESET);
+  connection_end(s, ECONNRESET);
+  notes_add(TURN_NOTE_RESET, "");
+  node.must_poll = 1;
+}
+
+void resets_begin(void)
+{
+  is_on = 1;
+  for (int i = 0; i < sock_active.count; i++) {
+    struct sock *s = sock_active.items[i];
+    s->is_doomed = is_exposed(s) && !s->is_closed;
+    s->replies_to_reset = s->is_doomed;
+  }
+}
+
+void resets_strike_idle(void)
+{
+  for (int i = 0; i < sock_active.count; i++)
+    if (sock_active.items[i]->is_doomed && is_exposed(sock_active.items[i]))
+      strike(sock_active.items[i]);
+}
+
+void resets_end(void)
+{
+  is_on = 0;
+}
+
+int resets_take_reply(struct sock *s)
+{
+  if (!is_on || !is_exposed(s))
+    return 0;
+  if (s->replies_to_reset == 0)
+    s->replies_to_reset = 1 + (int)rng_below(&node.choices, FIRST_REPLIES);
+  if (--s->replies_to_reset > 0)
+    return 0;
+  strike(s);
+  return 1;
+}
