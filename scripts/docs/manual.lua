@@ -31,6 +31,9 @@ local function where_it_runs(fault)
   elseif lists.contains(engines, "process") then
     return "in the simulator"
   end
+  if fault.needs_servers then
+    return "servers"
+  end
   return lists.contains(engines, "lua") and "in virtual time" or "native programs in virtual time"
 end
 

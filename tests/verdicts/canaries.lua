@@ -16,7 +16,7 @@ local canaries = {}
 
 local expect = desk.expect
 
---- What canary.lua and canary.c notice of each fault.
+--- What canary.lua, canary.c and canary_server.lua notice of each fault.
 canaries.SYMPTOMS = {
   partition = { lua = "lost" }, ["one-way"] = { lua = "lost" }, cut = { lua = "lost" },
   region = { lua = "lost" }, loss = { lua = "lost" }, ["peer-loss"] = { lua = "lost" },
@@ -31,6 +31,8 @@ canaries.SYMPTOMS = {
   ["kill-at"] = { c = "interrupted" }, ["power-at"] = { c = "interrupted" },
   ["disk-error"] = { c = "io-error" }, ["full-disk"] = { c = "no-space" },
   ["flip-bit"] = { c = "flipped" }, ["cut-file"] = { c = "shortened" },
+  term = { server = "restarted" }, ["rolling-term"] = { server = "restarted" },
+  reset = { server = "reset" },
 }
 
 -- The latency of each link is constant, so that a canary can tell a late message.
@@ -75,6 +77,10 @@ local function programs_for(name, is_quick)
           symptoms.lua)
       end
     end
+  end
+  if symptoms.server and has_supervisor then
+    table.insert(found, { engine = engines.supervised, options = "tests/verdicts/canary_server.lua",
+      symptom = symptoms.server })
   end
   if symptoms.c and has_supervisor then
     add(engines.supervised, "--native tests/verdicts/canary.c", symptoms.c)

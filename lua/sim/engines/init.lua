@@ -31,7 +31,8 @@ end
 ---@return sim.Engine? # the first of its parts that cannot do the fault
 local function unable(engine, name)
   return lists.filter(engine.parts or { engine }, function(part)
-    return not lists.contains(faults.get(name).engines, part.name)
+    local fault = faults.get(name)
+    return not lists.contains(fault.engines, part.name) or fault.needs_servers and not part.server
   end)[1]
 end
 
@@ -53,6 +54,9 @@ function engines.why_not(opts, name)
     return nil
   end
   local fault = faults.get(name)
+  if fault.needs_servers then
+    return name .. ": only for the nodes of a server file"
+  end
   return ("%s: %s"):format(name, engine.why_not(fault, opts)
     or ("only for the engines %s; this run has %s"):format(table.concat(fault.engines, ", "),
       engine.name))

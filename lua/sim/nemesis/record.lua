@@ -6,8 +6,9 @@
 --- Starts a fault. It returns a description, the function that ends the fault, the nodes that
 --- cannot reply meanwhile, the links that it cuts, and a table that may have `struck` and
 --- `absences` of its window (see sim.nemesis), and `effects`, a function that counts them once the
---- window has ended; or nothing if it has nothing to strike. If it takes a kind, the
---- function that ends it returns the id of the message that it has caught, if any.
+--- window has ended; or nothing if it has nothing to strike. The function that ends it may put
+--- `ending` there, which is added to the description. If the fault takes a kind, that function
+--- returns the id of the message that it has caught, if any.
 ---@alias sim.Begin fun(cluster: table, random: table, nodes: string[]?, others: string[]?,
 ---  kind: string?): string?, function?, string[]?, sim.Grudge?, table?
 
@@ -59,6 +60,7 @@
 ---@field variant_of string? the fault of which it is a narrower form
 ---@field maelstrom "nemesis"|"by chance"|nil whether a run under Maelstrom can have it
 ---@field engines string[]? those that can do it, see sim.engines; default: all but live
+---@field needs_servers boolean? only the nodes of a server file can have it
 ---@field stopped string? what it has done to nodes that cannot reply; default: "stopped"
 ---@field erases_memory boolean? of the nodes that it stops
 ---@field loses_messages boolean? at random, beside those on the links that it cuts

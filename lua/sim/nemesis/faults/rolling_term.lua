@@ -1,0 +1,17 @@
+--- The fault rolling-term: a rolling restart, as in a deployment.
+
+local lifecycle = require "sim.nemesis.lifecycle"
+local triggers = require "sim.nemesis.triggers"
+
+---@type sim.Fault
+return {
+  help = "`term` for one server after the other; each restarts once it has ended, 2 s before the "
+    .. "next",
+  strikes = "nodes", takes_nodes = true, is_special = true,
+  engines = { "supervised" }, needs_servers = true,
+  stopped = "killed", erases_memory = true,
+  effect = { verb = "restarted", noun = "node" },
+  begin = triggers.in_turn(lifecycle.STOPS.term),
+  explore = { drawn = "with a disk", implies = "term" },
+  shrink = { simpler = "term", nodes_of = triggers.nodes_of },
+}

@@ -1,0 +1,16 @@
+--- The fault term: a server is stopped as systemd or Docker stops it.
+
+local lifecycle = require "sim.nemesis.lifecycle"
+local triggers = require "sim.nemesis.triggers"
+
+---@type sim.Fault
+return {
+  help = "servers get SIGTERM, are killed if they outlast the fault or 10 s, and restart",
+  strikes = "nodes", takes_nodes = true, is_special = true,
+  engines = { "supervised" }, needs_servers = true,
+  stopped = "killed", erases_memory = true,
+  effect = { verb = "stopped", noun = "node" },
+  begin = triggers.at_once(lifecycle.STOPS.term),
+  explore = { drawn = "with a disk", implies = "kill" },
+  shrink = { simpler = "kill", nodes_of = triggers.nodes_of },
+}
