@@ -1,4 +1,5 @@
--- Runs that once failed, each with its seed and the cause.
+-- Runs that once failed, each with its cause. Give a new one the --faults and --load that `shrink`
+-- prints: the faults that --nemesis draws for a seed change between releases.
 local bench = dofile("tests/sim/bench.lua")
 
 describe("once", function()
@@ -7,20 +8,24 @@ describe("once", function()
     -- two more: a leaf's first outbox after a restart was taken for its first one before, and a
     -- hub that came back with nothing was not sent what its leaves had once told it.
     bench.same_in_the_end(bench.run("challenges/broadcast_3d.lua", "--node-count 5 --rate 40 "
-      .. "--time-limit 30 --latency 100 --nemesis kill --nemesis-interval 3 --seed 3"))
+      .. "--time-limit 30 --latency 100 --seed 3 --faults kill:n4+n2@0-4.599978,"
+      .. "kill:n4+n3@9.76395-12.716325,kill:n2+n0+n3@12.784021-18.072161,"
+      .. "kill:n4@22.921416-27.863356"))
   end)
 
   it("a leaf took eight seconds to repeat itself, since its hub had stood still", function()
     -- Messages that had waited for the hub inflated the estimated delay.
     bench.same_in_the_end(bench.valid("challenges/broadcast_3e.lua", "--node-count 4 --rate 20 "
       .. "--time-limit 5 --latency 100 --latency-dist exponential --topology total "
-      .. "--nemesis partition,pause,one-way,loss,reorder,spike --nemesis-interval 7 --seed 428"))
+      .. "--seed 428 --faults partition#1@0-0.923896,pause:n3+n0@0-6.140185,"
+      .. "one-way:n0+n3@0-3.72979,loss@0-6.140185,reorder@0-3.826924,spike@0-3.25195,"
+      .. "partition:n2@1.286349-6.140185,spike@4.307851-6.140185"))
   end)
 
   it("two nodes never began to serve, since answers to first messages were lost", function()
     -- Each had told the other its session, and then neither had anything new to say.
     bench.valid("challenges/kafka_5c.lua", "--node-count 4 --rate 50 --time-limit 5 --latency 100 "
-      .. "--nemesis loss --nemesis-interval 8 --seed 18")
+      .. "--faults loss@0-2.985666 --seed 18")
   end)
 
   it("a node with an empty disk told a leap of its clock, which its next restart forgot", function()
@@ -63,7 +68,7 @@ describe("once", function()
 
   it("followers woke up to old heartbeats, and refused to elect their sender again", function()
     bench.valid("challenges/lin_kv.lua", "--node-count 5 --concurrency 10 --rate 100 "
-      .. "--time-limit 20 --latency 10 --nemesis pause --seed 3")
+      .. "--time-limit 20 --latency 10 --faults pause:n2+n1+n4@0-19.583128 --seed 3")
   end)
 
   it("a client gave up on a poll that reads each message by a request", function()
