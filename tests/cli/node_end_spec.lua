@@ -151,8 +151,10 @@ describe("without a reader", function()
 
   it("ends quietly when it has written little and the input goes on", function()
     local status = shell.quote(sh:path("node.status"))
-    local ran = sh:run(("{ echo '%s'; sleep 0.2; echo '%s'; sleep 0.2; echo '%s'; } | "
-      .. "{ %s; echo $? >%s; } | head -n 1"):format(talk.init(), echo, echo, ECHO, status))
+    local gone = shell.quote(sh:path("reader.gone"))
+    local ran = sh:run(("{ echo '%s'; until [ -e %s ]; do sleep 0.02; done; echo '%s\n%s'; } | "
+      .. "{ %s; echo $? >%s; } | { head -n 1; exec <&-; touch %s; }")
+      :format(talk.init(), gone, echo, echo, ECHO, status, gone))
     assert.equal(1, #shell.lines(ran.out))
     assert.equal("", ran.err)
     assert.equal("0\n", sh:read("node.status"))

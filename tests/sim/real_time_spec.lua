@@ -31,10 +31,15 @@ describe("nodes that are processes", function()
         :format(runs[name], sh:path("store-" .. name), sh:path(name .. ".json"),
           sh:path(name .. ".err"), sh:path(name .. ".status"))
     end
-    -- One more, which is interrupted.
-    commands[#commands + 1] = ("./sim test %s --json --store %s >%s 2>&1 & p=$!; sleep 2; "
-      .. "kill -INT $p; wait $p; echo $? >%s; wait"):format(runs.ours:gsub("limit 4", "limit 62"),
-      sh:path("store-interrupted"), sh:path("interrupted.json"), sh:path("interrupted.status"))
+    -- One more, which is interrupted once a node has got a broadcast.
+    commands[#commands + 1] = ([[
+      ./sim test $options --bin "sh -c 'tee -a $at.input | ./node challenges/broadcast_3d.lua'" \
+        --json --store $store >$at.json 2>&1 &
+      pid=$!
+      until grep -qs '"broadcast"' $at.input || [ -s $at.json ]; do sleep 0.05; done
+      kill -INT $pid; wait $pid; echo $? >$at.status; wait]]):gsub("%$(%l+)", {
+      options = OPTIONS:gsub("limit 4", "limit 62"), at = sh:path("interrupted"),
+      store = sh:path("store-interrupted") })
     -- An environment variable marks each process, so the spec can find leftovers.
     local mark = "HEARSAY_SPEC=" .. sh:path("processes")
     sh:run("export " .. mark .. "\n" .. table.concat(commands, "\n"))

@@ -1,5 +1,6 @@
 -- Processes that stop reading their input, and slow ones that must not be mistaken for them.
 
+local shell = dofile("tests/cli/shell.lua")
 local watch = require "hearsay.machine"
 local worlds = require "hearsay.world"
 
@@ -16,6 +17,13 @@ local function send(script)
 end
 
 describe("a process", function()
+  local sh = shell.open(teardown)
+
+  -- A command that waits until the spec writes a file.
+  local function await(name)
+    return ("until [ -e %s ]; do sleep 0.02; done; "):format(shell.quote(sh:path(name)))
+  end
+
   it("that stops reading is told, with how much waits", function()
     local world = send("sleep 61")
     while not world:warning("n0") do
@@ -38,8 +46,9 @@ describe("a process", function()
   end)
 
   it("is not blamed while it is paused", function()
-    local world = send("sleep 0.2; cat >/dev/null")
+    local world = send(await("paused") .. "cat >/dev/null")
     world:pause("n0")
+    sh:write("paused", "")
     assert(world:run(2 * PATIENCE))
     assert.is_nil((world:warning("n0")))
     world:resume("n0")
@@ -63,13 +72,18 @@ describe("a process", function()
 
   it("has answered in time also when the bench itself stood still", function()
     local world, answer = worlds.new({ seed = 1, real_time = true }), nil
-    assert(world:add_node("n0", { "sh", "-c",
-      [[read line; sleep 0.2; echo '{"src":"n0","dest":"c0","body":{"type":"ok"}}'; sleep 61]] }))
+    assert(world:add_node("n0", { "sh", "-c", "read line; " .. await("still")
+      .. [[echo '{"src":"n0","dest":"c0","body":{"type":"ok"}}'; touch "$0"; sleep 61]],
+      sh:path("answered") }))
     world:add("c0", "client", function(body) answer = body.type end)
     world:send("c0", "n0", { type = "question" })
     local at_timeout
     world:after(1, function() at_timeout = answer end)
-    world:after(0.01, function() watch.wait(1.5) end)
+    world:after(0.01, function()
+      sh:write("still", "")
+      watch.wait(1.5)
+      sh:run(await("answered"))
+    end)
     assert(world:run(1.1))
     assert.equal("ok", at_timeout)
   end)

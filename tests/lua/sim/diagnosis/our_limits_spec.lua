@@ -44,11 +44,13 @@ describe("a program that the supervisor refuses a call", function()
 end)
 
 describe("a process that misses its init", function()
-  -- Starts a command in a process group of its own, and returns what starvation.find says of it.
-  local function evidence(command)
+  -- Starts a command in a process group of its own, and returns what starvation.find says of it
+  -- once it has a state of ps.
+  local function evidence(command, state)
     local pid = shell.output(("bash -c 'set -m; %s >/dev/null 2>&1 & echo $!'"):format(command))
     finally(function() os.execute("kill " .. pid) end)
-    os.execute(("until ps -o args= -p %s | grep -qv bash; do :; done; sleep 0.2"):format(pid))
+    os.execute(("until ps -o stat= -o args= -p %s | grep -q '^ *%s[^ ]*  *%s'; do :; done")
+      :format(pid, state, command))
     return starvation.find({
       cluster = { failed = { node = "n1", error = { cause = { kind = "silent" } } } },
       world = { output = function() return { pid = tonumber(pid) } end },
@@ -56,10 +58,10 @@ describe("a process that misses its init", function()
   end
 
   it("was starved if it still wants a processor and has had little of one", function()
-    assert.matches("this machine is busy", evidence("yes").text)
+    assert.matches("this machine is busy", evidence("yes", "R").text)
   end)
 
   it("was not if it sleeps", function()
-    assert.is_nil(evidence("sleep 60"))
+    assert.is_nil(evidence("sleep 60", "S"))
   end)
 end)
