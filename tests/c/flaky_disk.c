@@ -149,7 +149,7 @@ static struct file *open_file(void *disk, struct slice name, struct error *e)
     error_set(e, "out of memory");
     return NULL;
   }
-  *f = (struct flaky_file){.file = {&vtable}, .sync = {sync_done}, .disk = d, .inner = inner};
+  *f = (struct flaky_file){.file.vtable = &vtable, .sync = {sync_done}, .disk = d, .inner = inner};
   d->open_files++;
   return &f->file;
 }
