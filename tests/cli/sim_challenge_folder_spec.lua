@@ -22,6 +22,40 @@ describe("./sim challenge in a folder", function()
     assert.matches("there is no challenge", sim("two", "challenge 9z").err)
   end)
 
+  it("takes a challenge from a maelstrom test line, and says where a name decides", function()
+    os.execute("mkdir -p " .. sh:path("lines/first") .. " " .. sh:path("lines/kafka"))
+    sh:write("lines/first/main.lua", shell.read("challenges/broadcast_3a.lua"))
+    sh:write("lines/first/run.sh", "touch ran\n./maelstrom/maelstrom test -w broadcast \\\n"
+      .. "  --bin ~/bin/mine --node-count 1\n")
+    sh:write("lines/kafka/main.lua", shell.read("challenges/broadcast_3b.lua"))
+    sh:write("lines/README.md", "`$MAELSTROM test --workload=broadcast --bin kafka/main.lua`\n")
+    sh:write("lines/echo.lua", shell.read("challenges/echo_1.lua"))
+    local ran = sim("lines", "challenge . --seeds 1 --json")
+    local judged = {}
+    for _, result in ipairs(json.decode(ran.out).challenges) do
+      table.insert(judged, result.name .. " " .. result.program)
+    end
+    assert.same({ "1 ./echo.lua", "3a ./first/main.lua", "3b ./kafka/main.lua" }, judged)
+    assert.matches("main.lua is for 3a, by the maelstrom test line in ./first/run.sh", ran.err)
+    assert.matches("no maelstrom test line is about ./echo.lua, so its name decides", ran.err)
+    assert.is_nil(sh:read("lines/ran") or sh:read("lines/first/ran"))
+  end)
+
+  it("prefers the reading of a name under which the program is valid", function()
+    os.execute("mkdir -p " .. sh:path("doubt/6x_datomic"))
+    sh:write("doubt/6x_datomic/main.lua", [=[
+      local node, json, data = require "hearsay", require "hearsay.json", {}
+      node.on("txn", function(msg)
+        for _, op in ipairs(msg.body.txn) do
+          op[3] = op[1] == "r" and (data[op[2]] or json.null) or op[3]
+          data[op[2]] = op[3]
+        end
+        return { type = "txn_ok", txn = msg.body.txn }
+      end)]=])
+    local ran = sim("doubt", "challenge 6a --seeds 1")
+    assert.matches("6x_datomic/main.lua, so its name decides", ran.err)
+  end)
+
   it("refuses a folder without a program", function()
     local ran = sim("empty", "challenge 3d")
     assert.equal(254, ran.status)

@@ -27,6 +27,8 @@ describe("a name", function()
     ["maelstrom-echo/counter"] = { "g-counter" }, ["5b/lin_kv"] = { "kafka", "5b" },
     ["4-broadcast-counter"] = { "g-counter" }, ["part3/b"] = { "broadcast", "3b" },
     ["broadcast-efficiency-part-2"] = { "broadcast", "3e" },
+    ["cmd/c3-broadcast/single-node"] = { "broadcast", "3a" }, ["cmd/c5-kafka"] = { "kafka" },
+    ["cmd/c3-broadcast/c"] = { "broadcast", "3c" },
     ["python3 mine"] = {}, ["internal/v2/server"] = {}, ["grid"] = {},
   }) do
     it(name .. " stands for " .. (meant[2] or meant[1] or "nothing"), function()

@@ -33,8 +33,9 @@ local challenge = {
     "Runs a challenge with the options of its page at https://fly.io/dist-sys, and compares your "
       .. "figures with its limits, with our solution and with published ones. NAME is 3d, or 3 for "
       .. "3a to 3e, or a workload such as lin-kv, or all for every challenge that the program "
-      .. "handles. PROGRAM may be a repository: then each challenge gets the program that is named "
-      .. "after it. NAME is all by default, and PROGRAM the current folder.",
+      .. "handles. PROGRAM may be a repository: then each challenge gets the program that a "
+      .. "maelstrom test line there names for it, or else the one that is named after it. "
+      .. "NAME is all by default, and PROGRAM the current folder.",
     "It runs three seeds of each cheap challenge and one of each heavy one, and then more while "
       .. "time remains; all must pass. Ctrl-C "
       .. "prints what is known. A pass is marked with ! if many operations failed, if the nodes "
@@ -180,10 +181,13 @@ function challenge.main(opts)
   if not opts.operand then
     return list()
   end
-  local chosen, missing = entries.of(opts)
+  local chosen, missing, notes = entries.of(opts)
   local sheets = lists.map(chosen, function(entry) return { entry = entry, attempts = {} } end)
   -- Among the programs of a repository, one that does not compile is only a result.
   local shown = screen.new(sheets, opts, missing ~= nil, missing and #chosen > 1)
+  for _, note in ipairs(notes or {}) do
+    shown.note(note)
+  end
   rounds.run(sheets, opts, shown)
   local is_interrupted = not machine.wait(0)
   local graded, not_run = shown.finish()

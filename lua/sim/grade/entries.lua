@@ -3,14 +3,17 @@
 local challenges = require "sim.options.challenges"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local format = require "sim.base.format"
 local grade = require "sim.grade"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local ours = require "cli.program"
 local program = require "sim.program"
 local search = require "sim.program.search"
+local test_lines = require "sim.grade.test_lines"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
+local NAMED = 3 -- programs in a note
 -- Options of challenge that its runs take too.
 local FLAGS = { "real-time", "virtual-time", "native", "wasm" }
 
@@ -121,9 +124,12 @@ local function settle(opts, candidate)
   local names = lists.map(candidate.readings, function(reading) return reading.workload end)
   local attempts, why, status = failure.catch(probe, opts, candidate.path, names)
   failure.need(status ~= failure.INTERRUPTED, why, status)
-  local handled = lists.filter(candidate.readings, function(reading)
+  local working = lists.filter(candidate.readings, function(reading)
     return attempts and has_worked(attempts[reading.workload])
-  end)[1]
+  end)
+  local handled = lists.find(working, function(reading) -- some answer what they do not understand
+    return attempts[reading.workload].verdict.mark == "VALID"
+  end) or working[1]
   if handled then
     candidate.workload, candidate.challenge = handled.workload, handled.challenge
   end
@@ -144,35 +150,64 @@ local function is_in_doubt(candidate, candidates, tasks)
   return false
 end
 
--- Pairs challenges with the programs of a repository that are named after them.
+-- Says how the programs of a repository got their challenges.
+local function notes_of(chosen, stated)
+  local notes, by_name = {}, {}
+  for _, candidate in ipairs(chosen) do
+    local of = stated[candidate]
+    if of then
+      table.insert(notes, ("%s is for %s, by the maelstrom test line in %s"):format(candidate.path,
+        format.join(of.challenges, " and "), of.file))
+    else
+      table.insert(by_name, candidate.path)
+    end
+  end
+  if by_name[1] then
+    table.insert(notes, ("no maelstrom test line is about %s, so %s"):format(
+      format.list(by_name, NAMED), by_name[2] and "their names decide" or "its name decides"))
+  end
+  return lists.map(notes, format.clean)
+end
+
+-- Pairs challenges with the programs of a repository: by their maelstrom test lines, or else by
+-- their names.
 local function of_repository(opts, tasks, folder)
-  local candidates, found, missing = search.programs(folder), {}, {}
-  for _, candidate in ipairs(candidates) do
-    if is_in_doubt(candidate, candidates, tasks) then
+  local all, found, missing, chosen = search.programs(folder), {}, {}, {}
+  local stated = test_lines.read(folder, all)
+  local others = lists.filter(all, function(candidate) return not stated[candidate] end)
+  for _, candidate in ipairs(others) do
+    if is_in_doubt(candidate, others, tasks) then
       settle(opts, candidate)
     end
   end
   for _, task in ipairs(tasks) do
-    local best = search.best(candidates, workload_of(task), task.name)
+    local best = search.surest(lists.filter(all, function(candidate)
+      return stated[candidate] and lists.contains(stated[candidate].challenges, task.name)
+    end))
+    best = best[1] and best or search.best(others, workload_of(task), task.name)
     for _, candidate in ipairs(best) do
       found[#found + 1] = entry_of(opts, task, candidate.path)
+      if not lists.contains(chosen, candidate) then
+        table.insert(chosen, candidate)
+      end
     end
     missing[#missing + 1] = not best[1] and task.name:find("^%d") and task.name or nil
   end
-  return found, missing
+  return found, missing, notes_of(chosen, stated)
 end
 
 --- Returns what `challenge NAME PROGRAM` runs. Raises a failure if that is not clear.
 ---@param opts table of the command
 ---@return sim.Entry[] entries
 ---@return string[]? missing if it chose programs from a repository: the challenges without one
+---@return string[]? notes how it chose them
 function entries.of(opts)
   local tasks, path = named(opts.operand), nil
   local folder = program.locate(opts.bin[1], opts.bin[2] ~= nil)
   if program.is_repository(folder) then
-    local found, missing = of_repository(opts, tasks, folder)
+    local found, missing, notes = of_repository(opts, tasks, folder)
     if #found == 1 or found[1] and #tasks > 1 then
-      return found, missing
+      return found, missing, notes
     end
     path = program.choose(folder, { workload = opts.operand ~= "all" and workload_of(tasks[1])
       or nil, challenge = #tasks == 1 and tasks[1].name or nil }, command_for(opts))

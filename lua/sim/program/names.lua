@@ -97,7 +97,9 @@ local function letter_of(text, number)
   if not TITLES[number] then
     return nil
   end
-  local letter = text:match("^.* 0?" .. number .. " ([a-e]) ") or text:match("^ .* ([a-e]) ")
+  local without_prefix = text:gsub(" c( 0?" .. number .. " )", "%1") -- as in c3, for challenge 3
+  local letter = text:match("^.* 0?" .. number .. " ([a-e]) ")
+    or without_prefix:match("^ .* ([a-e]) ")
   for _, title in ipairs(TITLES[number]) do
     letter = letter or text:find(title[1]) and title[2] or nil
   end

@@ -1,0 +1,176 @@
+--- Reads the `maelstrom test` lines of a repository, to learn which challenges its programs are
+--- for. The lines are only read: nothing runs, and no variable is expanded.
+
+local challenges = require "sim.options.challenges"
+local lists = require "sim.base.lists"
+local projects = require "sim.program.projects"
+local search = require "sim.program.search"
+local system = require "sim.base.system"
+local tree = require "sim.program.tree"
+
+---@alias sim.TestLine table<string, string> its options, by their long names
+
+---@class sim.Stated
+---@field challenges string[]
+---@field file string with the first line
+
+local test_lines = {}
+
+-- Files that hold commands, by the patterns of their names in lower case.
+local FILES = { "^readme", "makefile$", "^justfile$", "^taskfile", "^package%.json$", "%.md$",
+  "%.txt$", "%.org$", "%.mk$", "%.%a*sh$", "%.ps1$", "%.bat$", "^run[^.]*$", "^test[^.]*$" }
+local SMALL = "-size -256k" -- for find(1)
+
+-- The options that tell the parts of a challenge apart, with Maelstrom's defaults.
+local TELLING = {
+  { name = "node-count", default = "5", weight = 2 },
+  { name = "nemesis", default = "", weight = 1 },
+  { name = "latency", default = "0", weight = 1 },
+  { name = "consistency-models", default = "", weight = 1 },
+}
+
+---@param text string options
+---@return sim.TestLine
+local function options_of(text)
+  local words, options = lists.matches(text:gsub("[\"'`]", ""), "%S+"), {}
+  for i, word in ipairs(words) do
+    local name, value = word:match("^%-%-([%l-]+)=(.*)")
+    name = name or word == "-w" and "workload" or word:match("^%-%-([%l-]+)$")
+    if name and not options[name] then
+      options[name] = (value or words[i + 1] or ""):gsub("[,;]$", "")
+    end
+  end
+  return options
+end
+
+---@param text string of a file
+---@return sim.TestLine[]
+local function lines_of(text)
+  return lists.map(lists.matches(text:gsub("\\\r?\n", " "), "[^\n]+"), function(line)
+    local _, stop = line:lower():find("maelstrom[%w_.]*[\"'})]*%s+test%s")
+    local options = stop and options_of(line:sub(stop))
+    return options and options.workload and options or nil
+  end)
+end
+
+---@param line sim.TestLine
+---@param asked sim.TestLine the options of a challenge
+---@return integer
+local function distance(line, asked)
+  local sum = 0
+  for _, option in ipairs(TELLING) do
+    local given, wanted = line[option.name] or option.default, asked[option.name] or option.default
+    if given ~= wanted and not given:find("[$%%{]") then
+      local is_about_one_node = option.name == "node-count" and (given == "1" or wanted == "1")
+      sum = sum + option.weight * (is_about_one_node and 3 or 1)
+    end
+  end
+  return sum
+end
+
+-- The challenges whose options are nearest to a line's. Some have the same, as 3d and 3e do.
+---@param line sim.TestLine
+---@return string[]
+local function challenges_of(line)
+  local nearest, min = {}, math.huge
+  for _, task in ipairs(challenges.all) do
+    local asked = options_of(task.options)
+    if asked.workload == line.workload then
+      local far = distance(line, asked)
+      if far < min then
+        nearest, min = {}, far
+      end
+      if far == min then
+        table.insert(nearest, task.name)
+      end
+    end
+  end
+  return nearest
+end
+
+---@param path string
+---@return string # without its extension, and without the parts . and ..
+local function plain(path)
+  local parts = {}
+  for part in path:gsub("([^/.])%.%w+$", "%1"):gmatch("[^/]+") do
+    if part == ".." and parts[1] then
+      table.remove(parts)
+    elseif part ~= "." then
+      table.insert(parts, part)
+    end
+  end
+  return table.concat(parts, "/")
+end
+
+-- The candidates that a line is about: one program, perhaps as source and as built.
+---@param line sim.TestLine
+---@param folder string of its file
+---@param is_only boolean that file names no other program
+---@param root string
+---@param all sim.Candidate[]
+---@return sim.Candidate[]
+local function programs_of(line, folder, is_only, root, all)
+  local bin = line.bin or ""
+  local name, places = tree.name(plain(bin)), { plain(folder .. "/" .. bin),
+    plain(root .. "/" .. bin) }
+  local beside = lists.filter(all, function(found) return tree.is_below(found.path, folder) end)
+  local named = lists.filter(beside[1] and beside or all, function(found)
+    local path = plain(found.path)
+    return tree.name(path) == name or tree.name(path) == "main"
+      and tree.name(tree.parent(path)) == name
+  end)
+  local at_path = lists.filter(all, function(found)
+    return line.bin and lists.contains(places, plain(found.path))
+  end)
+  local in_its_folder = lists.filter(all, function(found) -- a package that is built in place
+    return line.bin and lists.contains(lists.map(places, tree.parent), plain(found.path))
+  end)
+  local fitting = lists.filter(beside, function(found)
+    return is_only or found.workload == line.workload
+  end)
+  for _, group in ipairs({ named, at_path, in_its_folder, fitting }) do
+    if #search.surest(group) == 1 then
+      return group
+    end
+  end
+  return {}
+end
+
+---@param stated sim.Stated
+---@param names string[] challenges that a line may stand for
+---@param found sim.Candidate its name decides between them
+local function add(stated, names, found)
+  for _, name in ipairs(lists.contains(names, found.challenge) and { found.challenge } or names) do
+    if not lists.contains(stated.challenges, name) then
+      table.insert(stated.challenges, name)
+    end
+  end
+end
+
+--- Returns the challenges of those candidates that some line is about.
+---@param folder string
+---@param candidates sim.Candidate[] its programs
+---@return table<sim.Candidate, sim.Stated>
+function test_lines.read(folder, candidates)
+  local root, by_candidate = folder:gsub("/+$", ""), {}
+  local files = lists.filter(projects.files(root, SMALL), function(path)
+    local name = tree.name(path):lower()
+    return lists.find(FILES, function(pattern) return name:find(pattern) end)
+  end)
+  table.sort(files)
+  for _, file in ipairs(files) do
+    local lines = lines_of(system.is_file(file) and system.read(file) or "")
+    local is_only = not lists.find(lines, function(line) return line.bin ~= lines[1].bin end)
+    for _, line in ipairs(lines) do
+      local names = challenges_of(line)
+      local programs = names[1] and programs_of(line, tree.parent(file), is_only, root, candidates)
+      for _, found in ipairs(programs or {}) do
+        by_candidate[found] = by_candidate[found] or { challenges = {}, file = file }
+        add(by_candidate[found], names, found)
+      end
+    end
+  end
+  return by_candidate
+end
+
+return test_lines

@@ -1,0 +1,52 @@
+-- Which challenges the `maelstrom test` lines of a repository give its programs.
+
+local challenges = require "sim.options.challenges"
+local search = require "sim.program.search"
+local shell = dofile("tests/cli/shell.lua")
+local test_lines = require "sim.grade.test_lines"
+
+local GO = "package main\nfunc main() {}\n"
+
+describe("a maelstrom test line", function()
+  local sh, count = shell.open(teardown), 0
+
+  -- By the path of each program that a line is about, its challenges.
+  local function read(files)
+    count = count + 1
+    for path, text in pairs(files) do
+      os.execute("mkdir -p " .. sh:path(count .. "/" .. path):match("^(.*)/"))
+      sh:write(count .. "/" .. path, text)
+    end
+    local root, found = sh:path(tostring(count)), {}
+    for candidate, stated in pairs(test_lines.read(root, search.programs(root))) do
+      found[candidate.path:sub(#root + 2)] = table.concat(stated.challenges, " ")
+    end
+    return found
+  end
+
+  it("stands for the challenge that has its options, or for both that have them", function()
+    local files, wanted = {}, {}
+    local same = { ["3d"] = "3d 3e", ["3e"] = "3d 3e", ["5b"] = "5b 5c", ["5c"] = "5b 5c" }
+    for i, task in ipairs(challenges.all) do
+      local folder = "p" .. ("x"):rep(i)
+      files[folder .. "/main.go"], wanted[folder] = GO, same[task.name] or task.name
+      files[folder .. "/README.md"] = "./maelstrom test --bin ~/go/bin/node " .. task.options
+    end
+    assert.same(wanted, read(files))
+  end)
+
+  it("leaves the choice between two such challenges to the name", function()
+    assert.same({ ["3e"] = "3e" }, read({ ["3e/main.go"] = GO,
+      ["3e/test.sh"] = "maelstrom test -w broadcast --node-count 25 --nemesis partition" }))
+  end)
+
+  it("finds its program by --bin, and takes none that it does not name", function()
+    assert.same({ ["cmd/ping"] = "1" }, read({ ["cmd/ping/main.go"] = GO,
+      ["cmd/other/main.go"] = GO,
+      Makefile = "a:\n\t$(MAELSTROM) test -w echo --bin bin/ping\n"
+        .. "b:\n\t$(MAELSTROM) test -w kafka --bin bin/later\n"
+        .. "c:\n\t$(MAELSTROM) test -w $(W) --bin bin/other\n" }))
+    assert.same({ echo = "1" }, read({ ["echo/main.go"] = GO,
+      README = "maelstrom test -w echo --bin a\nmaelstrom test -w kafka --bin b\n" }))
+  end)
+end)
