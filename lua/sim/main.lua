@@ -60,6 +60,10 @@ local function run(guard, parsed, name, ...)
     return 0
   end
   local command = commands.find(name) or failure.raise(unknown(name), BAD_OPTIONS)
+  local status = command.shortcut and command.shortcut({ ... })
+  if status then
+    return status
+  end
   local opts = arguments.read({ ... }, name, function(line) parsed.opts = line end)
   for _, note in ipairs(opts.notes) do
     io.stderr:write("hearsay: ", note, "\n")

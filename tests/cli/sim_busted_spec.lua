@@ -24,6 +24,18 @@ describe("a spec that is given to test", function()
     end
   end)
 
+  it("runs with others, also as a folder", function()
+    os.execute("mkdir -p " .. sh:path("spec/deep"))
+    local first = sh:write("spec/a_spec.lua", 'it("a", function() assert.is_true(true) end)')
+    local second = sh:write("spec/deep/b_spec.lua", 'it("b", function() assert.equal(1, 2) end)')
+    for _, words in ipairs({ sh:path("spec"), sh:path("spec/"), first .. " " .. second }) do
+      local ran = sh:run("env LUA_CPATH=/none ./sim test " .. words)
+      assert.same({ 1, "1 success / 1 failure" }, { ran.status, ran.out:match("1 succ.-failure") })
+      assert.equal(0, sh:run("./sim test " .. words .. " -- --filter a").status)
+    end
+    assert.matches("after %-%-", sh:run("./sim test " .. sh:path("spec") .. " --seed 2").err)
+  end)
+
   it("runs as a node if it is one", function()
     local ran = sh:run(("./sim test %s --time-limit 1 --json --no-report --store %s"):format(
       sh:write("node_spec.lua", shell.read("challenges/echo_1.lua")), sh:path("store")))

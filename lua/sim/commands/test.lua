@@ -23,7 +23,8 @@ local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
 local test = {
   summary = "run nodes under a workload and judge what clients saw",
   usage = { "SCRIPT [NAME=VALUE ..] [OPTIONS] [-- ARGUMENTS]", "PROGRAM [OPTIONS] [-- ARGUMENTS]",
-    '--bin "PROGRAM ARGUMENTS" [OPTIONS]', "NAME_spec.lua [-- BUSTED'S OPTIONS]" },
+    '--bin "PROGRAM ARGUMENTS" [OPTIONS]',
+    "NAME_spec.lua .. | FOLDER [-- BUSTED'S OPTIONS]" },
   about = {
     "Runs a cluster of nodes under a workload, with faults, and judges what clients saw. Lua "
       .. "scripts and programs in WebAssembly run in virtual time: the same seed gives the same "
@@ -122,10 +123,16 @@ local function run_once(opts, seed)
   return run, unsaved
 end
 
+--- Runs several specs, if the arguments name nothing else.
+function test.shortcut(args)
+  local paths, busteds = busted.find(args)
+  return paths and busted.run(paths, busteds or {})
+end
+
 function test.main(opts)
   local script = opts.run.engine.is_script and opts.run.program.words[1]
   if script and busted.is_spec(script, opts.run.args) then
-    return busted.run(script, opts.run.args)
+    return busted.run({ script }, opts.run.args)
   end
   local worst = 0
   for i = 1, opts.test_count do

@@ -25,6 +25,7 @@ local workloads = require "sim.workloads"
 ---@field takes_several boolean?
 ---@field swept string[]? more options whose texts it gets in `several`
 ---@field first_value? fun(name: string, text: string): string the one that such a text begins with
+---@field shortcut? fun(args: string[]): integer? may do the work before they are read; its status
 ---@field in_virtual_time boolean?
 ---@field prefers_virtual_time boolean?
 ---@field presets? fun(opts: table): table<string, string|true> texts of options that are not given

@@ -1,9 +1,12 @@
---- Runs a user's busted spec in this process, where it finds hearsay.testing.
+--- Runs a user's busted specs in this process, where they find hearsay.testing.
 
 local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
+local search = require "sim.program.search"
 local system = require "sim.base.system"
+local tree = require "sim.program.tree"
 
 local busted = {}
 
@@ -45,12 +48,48 @@ function busted.is_spec(path, args)
   return not (node and node.types[1])
 end
 
---- Runs a spec. If a test fails, busted ends the process with status 1.
----@param path string
+-- The specs in a folder, unless it is that of a program.
+---@param folder string
+---@return string[]
+local function specs_in(folder)
+  local specs = lists.filter(tree.files(folder .. "/", nil, "-name '*_spec.lua'"), function(path)
+    return busted.is_spec(path, {})
+  end)
+  table.sort(specs)
+  local is_meant = specs[1] and (tree.name(folder) == "spec" or not search.programs(folder)[1])
+  return is_meant and specs or {}
+end
+
+--- Reads a command line that names several specs, or folders of them.
+---@param words string[]
+---@return string[]? paths nil if it is another command line
+---@return string[]? args busted's own options
+function busted.find(words)
+  local paths, at = {}, 1
+  while words[at] and not words[at]:find("^%-") do
+    local word = words[at]
+    local found = system.is_folder(word) and specs_in((word:gsub("(.)/+$", "%1")))
+      or (words[2] and system.is_file(word) and busted.is_spec(word, {})) and { word } or {}
+    if not found[1] then
+      return nil
+    end
+    lists.append(paths, found)
+    at = at + 1
+  end
+  if at == 1 or at == 2 and paths[1] == words[1] or lists.contains(words, "--help") then
+    return nil
+  end
+  failure.need((words[at] or "--") == "--",
+    ("%s: specs take only busted's options, after --"):format(words[at]), failure.BAD_OPTIONS)
+  return paths, { table.unpack(words, at + 1) }
+end
+
+--- Runs specs. If a test fails, busted ends the process with status 1.
+---@param paths string[]
 ---@param args string[] busted's own options
 ---@return integer status
-function busted.run(path, args)
-  failure.need(package.searchpath("busted.runner", package.path), MISSING:format(path))
+function busted.run(paths, args)
+  failure.need(package.searchpath("busted.runner", package.path), MISSING:format(paths[1]))
   for name, stand_in in pairs(STAND_INS) do
     if not pcall(require, name) then
       package.loaded[name] = stand_in
@@ -58,7 +97,7 @@ function busted.run(path, args)
   end
   local exit = os.exit
   rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end) -- not 2, or 256
-  rawset(_G, "arg", { path, table.unpack(args) })
+  rawset(_G, "arg", lists.append(lists.append({}, paths), args))
   require("busted.runner")({ standalone = false })
   return 0
 end
