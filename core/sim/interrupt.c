@@ -7,17 +7,45 @@
 #include <signal.h>
 #include <stdatomic.h>
 #include <stddef.h>
+#include <sys/time.h>
+#include <unistd.h>
 
-enum { SAME_US = 200 * 1000 };
+enum { SAME_US = 200 * 1000, GRACE_US = 1500 * 1000, TICK_US = 50 * 1000, EXIT_INTERRUPTED = 2 };
 
 static _Atomic int64_t first_us; /* when the first one came; 0: none did */
 static _Thread_local int64_t thread_deadline_us;
 static _Thread_local const _Atomic int *thread_flag;
 
+/* Several threads use up the processor time of the grace before it has passed on the clock. */
+static void end_if_late(int signal_number)
+{
+  static const char text[] = "\nhearsay: interrupted; the rest would have taken too long\n";
+  (void)signal_number;
+  if (system_clock_us(CLOCK_MONOTONIC) - first_us < GRACE_US)
+    return;
+  (void)!write(STDERR_FILENO, text, sizeof text - 1);
+  _exit(EXIT_INTERRUPTED);
+}
+
+/* The grace counts processor time, so a busy machine, or a wait for others, cuts nothing short. */
+static void begin_grace(void)
+{
+  const struct itimerval timer = {.it_value = {GRACE_US / 1000000, GRACE_US % 1000000},
+                                  .it_interval = {0, TICK_US}};
+  struct sigaction action = {.sa_handler = end_if_late, .sa_flags = SA_RESTART};
+  (void)sigemptyset(&action.sa_mask);
+  (void)sigaction(SIGPROF, &action, NULL);
+  (void)setitimer(ITIMER_PROF, &timer, NULL);
+}
+
 static void take_note(int signal_number)
 {
   int64_t none = 0, now_us = system_clock_us(CLOCK_MONOTONIC);
-  if (atomic_compare_exchange_strong(&first_us, &none, now_us) || now_us - none < SAME_US)
+  if (atomic_compare_exchange_strong(&first_us, &none, now_us)) {
+    begin_grace();
+    return;
+  }
+  if (now_us - none < SAME_US)
     return;
   (void)signal(signal_number, SIG_DFL);
   (void)raise(signal_number); /* arrives when this handler returns */

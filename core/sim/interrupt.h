@@ -4,7 +4,8 @@
 
 #include <stdint.h>
 
-/* Catches SIGINT and SIGTERM. A second signal, at least 0.2 s later, ends the process. */
+/* Catches SIGINT and SIGTERM. A second signal, at least 0.2 s later, ends the process. It also
+ * ends, with status 2, if it goes on computing for 1.5 s after the first. */
 void interrupt_watch(void);
 
 /* Interrupts this thread from a time of CLOCK_MONOTONIC on. 0 takes that back. */

@@ -67,3 +67,17 @@ TEST(a_second_interrupt_ends_the_process)
   assert_int_equal(in_child(interrupt_doubly), 1);
   assert_int_equal(in_child(interrupt_twice), -SIGINT);
 }
+
+static int compute_for_ever(void)
+{
+  (void)close(STDERR_FILENO);
+  (void)note(SIGINT);
+  while (interrupt_came())
+    continue;
+  return 0;
+}
+
+TEST(a_process_that_goes_on_computing_ends)
+{
+  assert_int_equal(in_child(compute_for_ever), 2);
+}
