@@ -291,7 +291,10 @@ static int journal(lua_State *L)
 static int log_of(lua_State *L)
 {
   const struct bytes *log = &world_check_node(L)->log;
-  const lua_Integer skipped = luaL_optinteger(L, 3, 0);
+  const size_t head = world_check_node(L)->log_head;
+  lua_Integer skipped = luaL_optinteger(L, 3, 0);
+  if (log->length > head && skipped > (lua_Integer)log->length) /* its middle was dropped since */
+    skipped = (lua_Integer)log->length;
   luaL_argcheck(L, skipped >= 0 && (size_t)skipped <= log->length, 3, "beyond the log");
   lua_pushlstring(L, log->data == NULL ? "" : log->data + skipped, log->length - (size_t)skipped);
   return 1;

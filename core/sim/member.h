@@ -101,7 +101,8 @@ struct member {
   int loses_power;        /* in its next kill */
   int is_muted;           /* the world ignores what it writes */
   struct bytes log;       /* its diagnostics */
-  struct bytes log_marks; /* while there is a journal, a struct log_mark for each line */
+  size_t log_head;        /* the bytes at its start that stay, however long it gets */
+  struct bytes log_marks; /* while there is a journal, a struct log_mark for each of their lines */
   int64_t warned_us;      /* when `warning` was set */
   struct error warning;   /* its first fault that did not end the run, or empty */
   enum member_warning warning_kind;

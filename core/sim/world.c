@@ -214,6 +214,20 @@ static void check_soliloquy(struct member *m, const struct endpoint *to, struct 
     world_storm(m->world, "a node has sent itself 20,000 messages within a second", line);
 }
 
+static void check_growth(struct member *m, const struct endpoint *to, struct slice line)
+{
+  struct world *w = m->world;
+  struct error sign;
+  if (to->kind == ENDPOINT_CLIENT || m->is_server ||
+      !growth_see(&w->growth, line.length, w->schedule.now_us, w->network.clients_bytes))
+    return;
+  error_set(&sign,
+            "messages grow without bound. %s has sent %s one of %zu bytes, although all clients "
+            "have sent only %" PRIu64,
+            m->name, to->name.data, line.length, w->network.clients_bytes);
+  world_storm(w, sign.text, line);
+}
+
 /* Ends the run before a flood of messages fills the memory. */
 static int send(struct member *m, struct endpoint *from, struct endpoint *to, struct slice line)
 {
@@ -222,6 +236,7 @@ static int send(struct member *m, struct endpoint *from, struct endpoint *to, st
   warn_if_early(m, to);
   m->wrote_us = w->schedule.now_us;
   check_soliloquy(m, to, line);
+  check_growth(m, to, line);
   if (to->kind != ENDPOINT_CLIENT)
     samples_see(&w->samples, line);
   if (to == m->endpoint && m->to_itself.length == 0)
@@ -396,18 +411,37 @@ void world_take_statement(struct member *m, const struct statement *s)
     world_fail(w, ENDING_BROKEN_FACT, "a broken fact");
 }
 
+enum { LOG_HEAD_BYTES = 32 << 20, LOG_TAIL_BYTES = 1 << 20 };
+
+/* Drops the lines between the head of a log and its tail, once they are as long as the tail. */
+static void shorten_log(struct member *m)
+{
+  static const char gap[] = "over 32 MiB of diagnostics: some lines are left out here\n";
+  const size_t to = m->log_head + sizeof gap - 1;
+  if (m->log.length < to + 2 * (size_t)LOG_TAIL_BYTES)
+    return;
+  size_t from = m->log.length - LOG_TAIL_BYTES;
+  while (from > to && m->log.data[from - 1] != '\n')
+    from--;
+  if (from == to)
+    return;
+  memcpy(m->log.data + m->log_head, gap, sizeof gap - 1);
+  memmove(m->log.data + to, m->log.data + from, m->log.length - from);
+  m->log.length -= from - to;
+  size_t *borders = (size_t *)(void *)m->disk.log_borders.data;
+  for (size_t i = 0; i < m->disk.log_borders.length / sizeof *borders; i++)
+    if (borders[i] > m->log_head)
+      borders[i] = borders[i] > from ? borders[i] - (from - to) : to;
+}
+
 void world_take_diagnostics(struct member *m, struct slice line)
 {
-  enum { MOST_BYTES = 32 << 20 };
-  static const char no_more[] = "over 32 MiB of diagnostics: what follows is not kept\n";
   struct statement s;
   if (statement_read(&s, line)) {
     world_take_statement(m, &s);
     if (s.kind == STATEMENT_HAS) /* an engine may have written it, and not the program */
       return;
   }
-  if (m->log.length >= MOST_BYTES)
-    return;
   const int was_excused = m->disk.log_borders.length / sizeof m->log.length % 2 == 1;
   if (has_excuse(m) != was_excused &&
       bytes_append(&m->disk.log_borders, &m->log.length, sizeof m->log.length) != 0)
@@ -416,10 +450,13 @@ void world_take_diagnostics(struct member *m, struct slice line)
   if (bytes_append_slice(&m->log, line) != 0)
     return;
   (void)bytes_append_byte(&m->log, '\n');
-  if (m->world->network.journal != NULL && m->log_marks.length < MOST_BYTES)
+  if (m->log_head >= LOG_HEAD_BYTES) {
+    shorten_log(m);
+    return;
+  }
+  m->log_head = m->log.length;
+  if (m->world->network.journal != NULL && m->log_marks.length < LOG_HEAD_BYTES)
     (void)bytes_append(&m->log_marks, &mark, sizeof mark);
-  if (m->log.length >= MOST_BYTES)
-    (void)bytes_append(&m->log, no_more, sizeof no_more - 1);
 }
 
 /* Many programs read lines into a buffer of a fixed size, and fail on a longer one. */

@@ -14,6 +14,7 @@
 #include "sim/network/lookout.h"
 #include "sim/network/tap.h"
 #include "sim/observers/facts.h"
+#include "sim/observers/growth.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
 #include "wire/ending.h"
@@ -47,6 +48,7 @@ struct world {
   struct holds holds;
   struct lookout lookout;
   struct samples samples;
+  struct growth growth;
   struct tap tap;
 
   /* Why the run has ended. */
@@ -105,7 +107,7 @@ int world_run(struct world *w, int64_t until_us, const int *stop, struct error *
 void world_take_statement(struct member *m, const struct statement *s);
 
 /* Stores a line of a member's diagnostics, given without newline, and takes the statement in it.
- * Keeps the first 32 MiB. */
+ * Keeps the first 32 MiB, and at least the last MiB. */
 void world_take_diagnostics(struct member *m, struct slice line);
 
 /* Appends the line that is being delivered, as Maelstrom writes it: with its id in front. Returns

@@ -4,6 +4,7 @@
 #include "bind/bind.h"
 #include "failing_alloc.h"
 #include "node/node_data.h"
+#include "node_fixture.h"
 #include "sim/member.h"
 #include "sim/world.h"
 #include "temp_file.h"
@@ -144,15 +145,18 @@ TEST(each_node_has_its_own_clock)
   world_fixture_close(&b);
 }
 
-TEST(diagnostics_have_a_limit)
+TEST(diagnostics_have_a_limit_and_keep_their_end)
 {
-  static const char no_more[] = "over 32 MiB of diagnostics: what follows is not kept\n";
   struct world_fixture b;
-  world_fixture_open(&b, 1, "local text = ('x'):rep(1 << 20) for i = 1, 40 do print(text) end");
-  struct slice log = bytes_slice(&world_fixture_add(&b, "n1")->log);
-  assert_in_range(log.length, 32 << 20, (32 << 20) + 1000);
-  log.data += log.length - (sizeof no_more - 1);
-  assert_memory_equal(log.data, no_more, sizeof no_more - 1);
+  world_fixture_open(&b, 1,
+                     "local text = ('x'):rep(1 << 16) print('first words') "
+                     "for i = 1, 640 do print(text) end print('last words')");
+  const struct slice log = bytes_slice(&world_fixture_add(&b, "n1")->log);
+  assert_in_range(log.length, 33 << 20, 35 << 20);
+  assert_true(slice_contains((struct slice){log.data, 100}, "first words\n"));
+  assert_true(slice_contains((struct slice){log.data + (32 << 20), 1 << 17},
+                             "x\nover 32 MiB of diagnostics: some lines are left out here\n "));
+  assert_true(slice_contains((struct slice){log.data + log.length - 20, 20}, "last words\n"));
   world_fixture_close(&b);
 }
 
