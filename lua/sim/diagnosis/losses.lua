@@ -23,6 +23,7 @@ local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),"message":(.*)}$'
 local LINK = '"message":{"src":"([^"]*)","dest":"([^"]*)"'
 local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
 local CONTROLS = 3 -- values that arrived, on which the guess is tried
+local TUPLE = 3 -- items at most
 local MAX_CARRIERS = 20000 -- messages with a value that are read
 
 -- Fields that hold a value if any does. Another number in a body may be a counter.
@@ -33,17 +34,32 @@ local function seconds(time_us)
   return format.seconds(time_us * 1000)
 end
 
+-- Whether a list of numbers is no list of values, such as a digest: it has numbers that no client
+-- sent, or the same one throughout. A short list may be a tuple of a value and a counter.
+local function is_other_numbers(list, is_sent)
+  local is_uniform, has_foreign = true, false
+  for _, item in ipairs(list) do
+    if type(item) ~= "number" then
+      return false
+    end
+    is_uniform, has_foreign = is_uniform and item == list[1], has_foreign or not is_sent[item]
+  end
+  return #list > TUPLE and (is_uniform or has_foreign)
+end
+
 -- How surely a part of a body has the value: 0 not at all, 1 as some number, 2 in a list, as a key
 -- or in a field with a telling name.
-local function certainty(part, value, is_telling)
+local function certainty(part, value, is_sent, is_telling)
   if type(part) ~= "table" then
     local is_it = part == value or part == ("%d"):format(value)
     return not is_it and 0 or is_telling and 2 or 1
+  elseif is_other_numbers(part, is_sent) then
+    return 0
   end
   local best = part[("%d"):format(value)] ~= nil and 2 or 0
   for key, field in pairs(part) do
     if best < 2 and not IS_ENVELOPE[key] then
-      best = math.max(best, certainty(field, value, type(key) ~= "string"
+      best = math.max(best, certainty(field, value, is_sent, type(key) ~= "string"
         or lists.filter(VALUE_NAMES, function(name) return key:lower():find(name) end)[1]))
     end
   end
@@ -58,6 +74,10 @@ local function events_with(run, value)
   for _, id in ipairs(run.opts.nodes) do
     is_node[id] = true
   end
+  local is_sent = { [value] = true }
+  for _, op in ipairs(run.history) do
+    is_sent[op.value or value] = true
+  end
   for line in run.journal:gmatch("[^\n]+") do
     local body = line:find('"body":', 1, true)
     local at = body and line:find(digits, body, true) -- much faster than the pattern
@@ -71,7 +91,8 @@ local function events_with(run, value)
         local decoded = json.decode(text)
         local fields = type(decoded) == "table" and decoded.body or {}
         by_id[id] = { src = src, dest = dest, sent_us = time_us,
-          certainty = certainty(fields, value), kind = tostring(fields.type or "a message") }
+          certainty = certainty(fields, value, is_sent),
+          kind = tostring(fields.type or "a message") }
         events[#events + 1], surest = { message = by_id[id] }, math.max(surest, by_id[id].certainty)
       end
       is_added = is_added or event == "send" and not is_node[src]

@@ -80,6 +80,12 @@ describe("a value is lost because", function()
       .. event(5000000, "send", 3, "n0", "n2", VALUE)))
   end)
 
+  it("it was never sent, although a digest has its number", function()
+    for _, digest in ipairs({ "[7,7,7,7]", "[7,912837465,7,5]" }) do
+      assert.is_nil(cause({}, delivered(5000000, 2, "n0", "n1", '{"digest":' .. digest .. "}")))
+    end
+  end)
+
   it("the node that got it lost it", function()
     local got = delivered(5000000, 2, "n0", "n1", VALUE)
     assert.equal("n1 got it from n0 at 5.000 s, in a message of the type news",
