@@ -2,14 +2,16 @@
 
 #include <string.h>
 
-int luaopen_cjson(lua_State *L); /* from lua-cjson */
+/* From lua-cjson. */
+int luaopen_cjson(lua_State *L);
+int luaopen_cjson_safe(lua_State *L);
 
 static const luaL_Reg for_all[] = {
 #ifndef HEARSAY_NO_CJSON
-  {"cjson", luaopen_cjson},
+  {"cjson", luaopen_cjson},    {"cjson.safe", luaopen_cjson_safe},
 #endif
-  {"hearsay.core", bind_core}, {"hearsay.ids", bind_ids},   {"hearsay.json", bind_json},
-  {"hearsay.log", bind_log},   {"hearsay.seen", bind_seen}, {NULL, NULL}};
+  {"hearsay.core", bind_core}, {"hearsay.ids", bind_ids},          {"hearsay.json", bind_json},
+  {"hearsay.log", bind_log},   {"hearsay.seen", bind_seen},        {NULL, NULL}};
 
 static const luaL_Reg for_bench[] = {{"hearsay.bundle", bind_bundle},
                                      {"hearsay.command_line", bind_command_line},
