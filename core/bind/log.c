@@ -424,6 +424,7 @@ static struct logs *push_logs(lua_State *L)
  * @treturn log */
 static int new_logs(lua_State *L)
 {
+  luaL_argcheck(L, lua_type(L, 1) != LUA_TSTRING, 1, "logs in memory have no name; see log.open");
   (void)push_logs(L);
   return 1;
 }

@@ -8,6 +8,7 @@
  * @module hearsay.random */
 #include "base/rng.h"
 #include "bind/bind.h"
+#include "script/lazy.h"
 
 #define RANDOM_TYPE "hearsay.random"
 
@@ -43,6 +44,11 @@ static int shuffle(lua_State *L)
 {
   struct rng *r = check(L);
   luaL_checktype(L, 2, LUA_TTABLE);
+  lazy_fill(L, 2);
+  lua_settop(L, 2);
+  lua_pushnil(L);
+  luaL_argcheck(L, lua_rawlen(L, 2) > 0 || lua_next(L, 2) == 0, 2, "expected a list");
+  lua_settop(L, 2);
   for (lua_Integer i = (lua_Integer)lua_rawlen(L, 2); i > 1; i--) {
     lua_Integer j = (lua_Integer)rng_below(r, (uint64_t)i) + 1;
     lua_rawgeti(L, 2, i); // a

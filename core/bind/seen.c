@@ -84,6 +84,13 @@ static void check_list(lua_State *L, int argument)
   lua_len(L, argument);
   luaL_argcheck(L, !lua_isnil(L, -1), argument, "expected a list, got the text of json.raw");
   lua_pop(L, 1);
+  lazy_fill(L, argument);
+  const lua_Unsigned length = lua_rawlen(L, argument);
+  lua_Unsigned count = 0;
+  for (lua_pushnil(L); lua_next(L, argument) != 0; lua_pop(L, 1), count++)
+    luaL_argcheck(L, lua_isinteger(L, -2) && (lua_Unsigned)lua_tointeger(L, -2) - 1 < length,
+                  argument, "expected a list, got a table with other keys than 1, 2, ..");
+  luaL_argcheck(L, count == length, argument, "expected a list, got a table with a gap");
 }
 
 /* Adds the values of the list at an absolute index. Returns how many were new. */
@@ -108,7 +115,8 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
 
 /*** Adds the elements of an array, or of another set. O(length).
  * @tparam table|seen array
- * @treturn integer the number of new values */
+ * @treturn integer the number of new values
+ * @raise on a table that is no list, such as `{ [7] = true }` */
 static int merge(lua_State *L)
 {
   lua_pushinteger(L, add_all(L, check(L), 2));

@@ -70,8 +70,15 @@ static int claim(lua_State *L)
   return state(L, STATEMENT_CLAIM, subject, push_words(L, count, count));
 }
 
+/* A function in place of its result would always hold. */
+static void check_condition(lua_State *L)
+{
+  luaL_argcheck(L, !lua_isfunction(L, 1), 1, "expected a condition, got a function; call it");
+  luaL_checktype(L, 2, LUA_TSTRING);
+}
+
 /*** States a rule that must hold whenever this line runs. The simulator reports it if it does not.
- * Unlike `assert` it never raises, and elsewhere it does nothing.
+ * Unlike `assert` it does not raise then, and elsewhere it does nothing.
  *
  *     node.always(balance >= 0, "no account is overdrawn", account, balance)
  * @param condition
@@ -79,7 +86,7 @@ static int claim(lua_State *L)
  * @param ... details to show if it is broken */
 static int always(lua_State *L)
 {
-  luaL_checktype(L, 2, LUA_TSTRING);
+  check_condition(L);
   if (lua_toboolean(L, 1) || !is_checked(L))
     return 0;
   lua_pushliteral(L, "false");
@@ -95,7 +102,7 @@ static int always(lua_State *L)
  * @tparam string situation */
 static int sometimes(lua_State *L)
 {
-  luaL_checktype(L, 2, LUA_TSTRING);
+  check_condition(L);
   if (!is_checked(L))
     return 0;
   return state(L, STATEMENT_SOMETIMES, bind_check_slice(L, 2),

@@ -216,13 +216,14 @@ static void push_fact(lua_State *L, const struct fact *f)
   set_number(L, "line", f->statement.line);
   set_text(L, "node", slice_of(f->node));
   set_number(L, "time_us", f->time_us);
+  set_number(L, "count", (lua_Integer)f->count);
   lua_pushboolean(L, f->has_held);
   lua_setfield(L, -2, "has_held");
 }
 
 /*** The first statement of the nodes about each subject, oldest first.
  * @tparam string kind "claim", "sometimes", "try" or "has"
- * @treturn table array of `{kind, subject, value, file, line, node, time_us, has_held}` */
+ * @treturn table array of `{kind, subject, value, file, line, node, time_us, count, has_held}` */
 static int facts(lua_State *L)
 {
   const struct fact *f = world_check(L)->world->facts.oldest;

@@ -1,5 +1,6 @@
 /* The encoder recurses up to JSON_MAX_DEPTH, which also catches cycles. After a failure each level
  * puts its key in front of the error: "messages[3].x: cannot encode a function". */
+#include "base/nearest.h"
 #include "script/lazy.h"
 #include "script/shared.h"
 #include "script/state_data.h"
@@ -262,6 +263,20 @@ static int encode_other(struct encoder *c, int index, int type)
   return error_set(c->e, ": cannot encode a %s", lua_typename(L, type));
 }
 
+/* Fills `e` for a body without a type, and names a field that may be meant as one. */
+static void refuse_typeless(lua_State *L, int index, struct error *e)
+{
+  static const char text[] = "a body needs a string field \"type\"";
+  struct nearest search;
+  nearest_begin(&search, SLICE("type"));
+  error_set(e, "%s", text);
+  for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1)) {
+    const char *key = lua_type(L, -2) == LUA_TSTRING ? lua_tostring(L, -2) : "type";
+    if (strcmp(key, "type") != 0 && nearest_is(&search, slice_of(key)))
+      error_set(e, "%s; this one has \"%.40s\"", text, key);
+  }
+}
+
 /* Encodes the value at `index`. */
 ALWAYS_INLINE int run(struct encoder *c, int index)
 {
@@ -272,7 +287,7 @@ ALWAYS_INLINE int run(struct encoder *c, int index)
   if ((is_body ? encode_object(c, index) : encode(c, index)) >= 0 && check_length(c) == 0) {
     if (c->has_type || !is_body)
       return 0;
-    error_set(e, "a body needs a string field \"type\"");
+    refuse_typeless(c->L, index, e);
   }
   c->out->length = before;
   lua_settop(c->L, top);

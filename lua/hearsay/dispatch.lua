@@ -21,6 +21,34 @@ local dispatch = {
 }
 node.load_file = nil
 
+local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
+local watchers = {} -- metatables, by what their tables are
+
+-- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads.
+function dispatch.watch(fields, owner)
+  if node.is_checked and not getmetatable(fields) then
+    watchers[owner] = watchers[owner] or { __index = function(t, name)
+      return require("hearsay.misreads")(t, name, owner)
+    end }
+    setmetatable(fields, watchers[owner])
+  end
+  return fields
+end
+
+local watched, watched_types = nil, 0 -- by type; nil on a node that watches no messages
+
+-- A few messages show a misspelt name as well as all do, and the rest stay fast.
+function dispatch.watch_message(body, msg)
+  local count = watched and (watched[body.type] or watched_types < WATCHED_TYPES and 0)
+  if count and count < WATCHED_MESSAGES then
+    watched[body.type], watched_types = count + 1, watched_types + (count == 0 and 1 or 0)
+    dispatch.watch(body, "message")
+    if msg then
+      dispatch.watch(msg, "envelope")
+    end
+  end
+end
+
 local active = {} -- dispatch.handlers, once the node has its id
 local init_error -- after one, the node serves nothing: it may lack the data on its disk
 
@@ -108,8 +136,16 @@ local function init(msg)
   node.id, node.ids, node.peers = id, ids, peers
   set_id(id, place - 1, #ids)
   active, dispatch.graphs = dispatch.handlers, msg.body.graphs
+  watched = node.is_checked and place <= WATCHED_NODES and {} or nil
   warn_of_arguments()
   start(msg)
+end
+
+-- `field` is the declared one that the message lacks, if it has a handler.
+function dispatch.report_refusal(msg, field)
+  if node.is_checked then
+    require("hearsay.refusals")(msg, field)
+  end
 end
 
 local function without_handler(msg)
@@ -126,13 +162,18 @@ local function without_handler(msg)
   elseif body.type == "init" then
     refuse(PRECONDITION_FAILED, ("a second init: this node is %s already"):format(node.id))
   elseif not body.in_reply_to then -- a late reply is dropped
+    dispatch.report_refusal(msg)
     refuse(NOT_SUPPORTED, ('no handler for message type "%s"; this script handles: %s')
       :format(body.type, dispatch.types[1] and table.concat(dispatch.types, ", ") or "none"))
   end
 end
 
 serve(function(src, dest, body)
-  return (active[body.type] or without_handler)({ src = src, dest = dest, body = body })
+  local msg = { src = src, dest = dest, body = body }
+  if watched then
+    dispatch.watch_message(body, msg)
+  end
+  return (active[body.type] or without_handler)(msg)
 end, dispatch.types)
 
 return dispatch

@@ -13,6 +13,7 @@
 -- @module hearsay.errors
 
 local codes = require "hearsay.codes"
+local expect = require "hearsay.expect"
 
 local errors = {}
 
@@ -107,6 +108,9 @@ function errors.define(code, name, options)
     error("errors.define: options must be a table, got " .. type(options), 2)
   end
   options = options or {}
+  expect.that("errors.define", not options[1], "options with names", options)
+  expect.that("errors.define", not options.definite or options.definite == true,
+    "true or false for definite", options.definite)
   local integer = type(code) == "number" and math.tointeger(code)
   if not integer or integer < FIRST_CUSTOM_CODE then
     error(string.format("errors.define: code must be an integer from %d on, got %s",

@@ -57,7 +57,9 @@ local function compile(fields)
 end
 
 -- Raises the error for a missing field, or for one of the wrong type.
-local function refuse(body, field, value)
+local function refuse(msg, field, value)
+  local body = msg.body
+  dispatch.report_refusal(msg, field)
   if value == nil then
     error(codes.make("malformed_request", ("%s: expected a field %q (%s)")
       :format(body.type, field.name, field.kind)), 0)
@@ -73,10 +75,10 @@ local function checked(field, fn)
     local value = msg.body[name]
     if value == nil then
       if not field.optional then
-        refuse(msg.body, field)
+        refuse(msg, field)
       end
     elseif test and test(value) ~= result then
-      refuse(msg.body, field, value)
+      refuse(msg, field, value)
     end
     return fn(msg)
   end
@@ -156,17 +158,20 @@ function node.rpc(dest, body, timeout)
   elseif reply.type == "error" then
     return nil, codes.from_body(reply)
   end
+  dispatch.watch_message(reply)
   return reply
 end
 
 --- Writes a line to standard error, with the time and the node's id.
 -- @tparam string format see string.format; plain text if there are no other arguments
--- @param ... values for the format
+-- @param ... values for the format; any further ones follow, as with print
 function node.log(format, ...)
-  if select("#", ...) > 0 then
-    format = results("log", pcall(string.format, format, ...))
+  if select("#", ...) == 0 then
+    return core_log(format)
   end
-  core_log(format)
+  local _, used = tostring(format):gsub("%%%%", ""):gsub("%%", "")
+  local text = results("log", pcall(string.format, format, ...))
+  core_log(text, select(used + 1, ...))
 end
 
 --- Random numbers, as math.random. In the simulator the same seed gives the same numbers.
@@ -194,10 +199,10 @@ function node.parameters(defaults, ...)
     end
   end
   local source, arguments = debug.getinfo(2, "S").source, { ... }
-  return parameters.read(defaults, arguments, function(name)
+  return dispatch.watch(parameters.read(defaults, arguments, function(name)
     -- The shipped scripts had other names in earlier releases.
     return require("hearsay.compat.parameters")(source, name, table.unpack(arguments))
-  end)
+  end), "parameters")
 end
 
 --- Names values of parameters that `./sim explore` should try beside the defaults, because they
@@ -219,6 +224,8 @@ function node.worth_trying(choices)
     suggest(name, table.concat(texts, ","))
   end
 end
+
+dispatch.watch(node, "node")
 
 --- A field that the host sets.
 -- @tfield boolean is_checked whether a simulator checks node.claim and its relatives. Test it to

@@ -20,6 +20,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 
@@ -71,30 +72,36 @@ end
 -- @tparam[opt] fun(keys:{string,...}):table script.committed_all in place of committed: returns key
 --   to offset
 function kafka.serve(script)
+  expect.that("kafka.serve", type(script) == "table" and not script[1], "a table of functions",
+    script)
+  local function given(name)
+    return script[name] or error(("kafka.serve: the script has no function %s; it has %s"):format(
+      name, table.concat(require("hearsay.sorted").keys(script), ", ")), 0)
+  end
   local refresh = script.refresh or function() end
   local poll_all = script.poll_all or function(offsets, keys)
     local msgs = {}
     for _, key in ipairs(keys) do
-      msgs[key] = script.poll(key, offsets[key])
+      msgs[key] = given("poll")(key, offsets[key])
     end
     return msgs
   end
   local commit_all = script.commit_all or function(offsets, keys)
     for _, key in ipairs(keys) do
-      script.commit(key, offsets[key])
+      given("commit")(key, offsets[key])
     end
   end
   local committed_all = script.committed_all or function(keys)
     local offsets = {}
     for _, key in ipairs(keys) do
-      offsets[key] = script.committed(key)
+      offsets[key] = given("committed")(key)
     end
     return offsets
   end
 
   node.on("send", { key = "string", msg = "any" }, function(msg)
     nesting.check(msg.body.msg)
-    local offset, err = script.send(msg.body.key, msg.body.msg, msg)
+    local offset, err = given("send")(msg.body.key, msg.body.msg, msg)
     if offset then
       node.claim("the message at offset", offset, "of key", msg.body.key, msg.body.msg)
     end

@@ -29,6 +29,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local node = require "hearsay"
@@ -102,6 +103,7 @@ end
 -- @treturn[2] err precondition_failed, key_does_not_exist, ..; after a time-out it may be
 --   done, now or later
 function Store:cas(key, from, to, create)
+  expect.that("kv.cas", not create or create == true, "true or false for create", create)
   need(key, "cas", "key")
   need(from, "cas", "value to compare with")
   need(to, "cas", "value to set")

@@ -16,6 +16,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
@@ -28,7 +29,8 @@ local registers = {}
 
 --- Makes an empty set of registers.
 -- @treturn registers
-function registers.new()
+function registers.new(...)
+  expect.nothing("registers.new", registers, ...)
   return setmetatable({
     clock = lamport.new(),
     latest = {}, -- key to its latest write
@@ -56,6 +58,8 @@ end
 -- @tparam {{key, value},...} changes each key once
 -- @treturn unit for other nodes to merge
 function Registers:write(changes)
+  expect.that("registers:write", expect.is_list(changes)
+    and (changes[1] == nil or type(changes[1]) == "table"), "a list of {key, value}", changes)
   if not changes[1] then
     return json.array()
   end

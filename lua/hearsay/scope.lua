@@ -7,6 +7,8 @@
 -- Use it for each flag that other handlers wait for. Otherwise one error stops them all for good.
 -- @module hearsay.scope
 
+local expect = require "hearsay.expect"
+
 local Guard = { __close = function(self) self.fn() end }
 
 local scope = {}
@@ -15,6 +17,7 @@ local scope = {}
 ---@param fn function is called when the variable's block ends
 ---@return table guard
 function scope.on_exit(fn)
+  expect.that("scope.on_exit", type(fn) == "function", "a function", fn)
   return setmetatable({ fn = fn }, Guard)
 end
 

@@ -26,6 +26,7 @@
 -- @module hearsay.swim
 
 local dispatch = require "hearsay.dispatch"
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local sorted = require "hearsay.sorted"
@@ -281,6 +282,7 @@ end
 ---@param id string
 ---@return string # "alive", "suspect" or "dead"
 function Detector:state(id)
+  expect.that("detector:state", type(id) == "string", "a node's id", id)
   return self.known[id] and self.known[id].state or "alive"
 end
 
@@ -288,6 +290,8 @@ end
 ---@param state string "alive", "suspect" or "dead"
 ---@return string[]
 function Detector:all(state)
+  expect.that("detector:all", state == "alive" or state == "suspect" or state == "dead",
+    '"alive", "suspect" or "dead"', state)
   local ids = json.array()
   for _, id in ipairs(state == "alive" and node.ids or sorted.keys(self.known)) do
     if self:state(id) == state then

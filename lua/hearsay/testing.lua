@@ -17,18 +17,24 @@
 --
 -- Run it with `./sim test my_spec.lua`. Nothing here waits for real time, and
 -- the same seed gives the same run. Functions raise if the cluster itself fails. With `strict` they
--- also raise if a node breaks a fact or has an error in a handler or timer.
+-- also raise if a node breaks a fact, has an error in a handler or timer, or refuses a message of
+-- another node.
 -- @module hearsay.testing
 
 local clusters = require "sim.run.cluster"
 local crashes = require "sim.program.crashes"
+local expect = require "hearsay.expect"
 local facts = require "sim.diagnosis.facts"
 local failure = require "hearsay.failure"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local graphs = require "hearsay.graph"
 local json = require "hearsay.json"
+local lists = require "hearsay.lists"
+local parameters = require "hearsay.parameters"
+local refusals = require "sim.diagnosis.refusals"
 local script_files = require "hearsay.script_files"
+local sorted = require "hearsay.sorted"
 local worlds = require "hearsay.world"
 
 local Nodes = {}
@@ -45,6 +51,44 @@ function testing.ids(n)
     ids[i] = "n" .. i - 1
   end
   return ids
+end
+
+-- The words of the option args: a list, a map such as { window = 1 }, both, or one word.
+local function words_of(args)
+  if type(args) ~= "table" then
+    expect.that("testing.start", not args or type(args) == "string", "a list or a map as args",
+      args)
+    return { args or nil }
+  end
+  local words, named = lists.append({}, args), {}
+  for name, value in pairs(args) do
+    if not words[name] then
+      expect.that("testing.start", type(name) == "string" and parameters.is_plain(value),
+        "a string, a number or a boolean for the argument " .. tostring(name), value)
+      named[name] = tostring(value)
+    end
+  end
+  return lists.append(words, lists.map(sorted.keys(named), function(name)
+    return name .. "=" .. named[name]
+  end))
+end
+
+-- One id, or a list of them, as a list.
+local function ids_of(where, ids)
+  if type(ids) == "string" then
+    return { ids }
+  end
+  expect.that(where, expect.is_list(ids), "an id or a list of ids", ids)
+  return ids
+end
+
+-- The ids of several such arguments.
+local function all_ids(where, ...)
+  local all = {}
+  for i = 1, select("#", ...) do
+    lists.append(all, ids_of(where, (select(i, ...))))
+  end
+  return all
 end
 
 --- Loads a script into the nodes of a new cluster; no message is sent yet.
@@ -64,7 +108,7 @@ function testing.load(script, options)
   end
   local found = worlds.find_script(path) or path -- our challenges, from any folder
   local cluster, message = clusters.new({
-    command = table.move(options.args or {}, 1, #(options.args or {}), 2, { found }),
+    command = lists.append({ found }, words_of(options.args)),
     nodes = options.nodes, seed = options.seed or 1,
     latency = options.latency,
     latency_dist = options.latency_dist,
@@ -99,6 +143,11 @@ local function check(self)
   if broken.first and not self.has_broken then
     self.has_broken = true
     report(self, "fact", broken.first.node .. " " .. facts.describe_broken(broken, self.start_us))
+  end
+  local refusal = not self.has_refused and refusals.find(self.world)[1]
+  if refusal then
+    self.has_refused = true
+    report(self, "refusal", refusal.node .. ": " .. refusals.describe(refusal))
   end
   for _, id in ipairs(self.has_warned.error and {} or self.ids) do
     local news = self.world:log(id, self.checked_bytes[id])
@@ -140,7 +189,7 @@ local function warn_of_unused(script, options)
       io.stderr:write("hearsay.testing: warning: the option ", tostring(name), " has no effect\n")
     end
   end
-  local why = script_files.why_unread(script, options.args or {}, script_files.read)
+  local why = script_files.why_unread(script, words_of(options.args), script_files.read)
   if why then
     io.stderr:write("hearsay.testing: warning: ", format.clean(why), "\n")
   end
@@ -150,7 +199,7 @@ end
 -- @tparam string script its source, or its path
 -- @tparam[opt] table options
 -- @tparam[opt=1] integer|{string,...} options.nodes a list of ids, or how many
--- @tparam[opt] {string,...} options.args the script's arguments
+-- @tparam[opt] table options.args the script's arguments: a list of words, or parameters by name
 -- @tparam[opt] string|table|function options.topology a graph for a topology message to each node,
 --   as --topology sends it. A script that chooses its own graph needs none
 -- @tparam[opt=1] integer options.seed the same one gives the same run
@@ -162,13 +211,18 @@ end
 -- @tparam[opt=0] number options.batch_time milliseconds for which a node may go on taking messages
 --   before it runs its tasks and timers, as on a busy machine
 -- @tparam[opt=true] boolean options.init false leaves it to the test
--- @tparam[opt] boolean options.strict true: a broken fact (node.claim, node.always) or an error in
---   a handler or timer fails the test. By default they print a warning; false ignores them
+-- @tparam[opt] boolean options.strict true: a broken fact (node.claim, node.always), an error in a
+--   handler or timer, or a message without a handler or a declared field fails the test, unless
+--   the test gets that error as a reply. By default they print a warning; false ignores them
 -- @treturn nodes `ids`, and the methods below
 function testing.start(script, options)
   options = options or {}
+  expect.that("testing.start", type(options) == "table" and not options[1], "options with names",
+    options)
   warn_of_unused(script, options)
   local nodes = options.nodes or 1
+  expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),
+    "a number or a list of ids as nodes", nodes)
   local ids = type(nodes) == "table" and nodes or testing.ids(nodes)
   local cluster = assert(testing.load(script, setmetatable({ nodes = ids }, { __index = options })))
   local self = setmetatable({
@@ -225,7 +279,7 @@ end
 -- @treturn table id to reply, for the nodes that replied at once
 function Nodes:ask_now(ids, body_for)
   local replies = {}
-  for _, id in ipairs(ids) do
+  for _, id in ipairs(ids_of("nodes:ask_now", ids)) do
     local client = self.askers[id] or self.cluster:client()
     self.askers[id] = client
     client:request(id, body_for(id), 1e-6, function(reply)
@@ -248,17 +302,19 @@ function Nodes:tell(id, body)
 end
 
 --- Cuts the network between two sides, in both directions.
--- @tparam {string,...} left node ids
--- @tparam {string,...} right node ids
-function Nodes:cut(left, right)
+-- @tparam string|{string,...} left a node's id, or several
+-- @tparam string|{string,...} right the same
+function Nodes:cut(left, right, ...)
+  expect.that("nodes:cut", not ..., "only two sides", ...)
   self:cut_one_way(left, right)
   self:cut_one_way(right, left)
 end
 
 --- Cuts the network in one direction.
--- @tparam {string,...} senders node ids
--- @tparam {string,...} receivers node ids: they no longer get messages from the senders
+-- @tparam string|{string,...} senders a node's id, or several
+-- @tparam string|{string,...} receivers the same: they no longer get messages from the senders
 function Nodes:cut_one_way(senders, receivers)
+  senders, receivers = ids_of("nodes:cut", senders), ids_of("nodes:cut", receivers)
   for _, sender in ipairs(senders) do
     for _, receiver in ipairs(receivers) do
       self.world:cut(receiver, sender)
@@ -269,7 +325,7 @@ end
 --- Cuts each of these nodes off from all others.
 -- @tparam string ... node ids
 function Nodes:isolate(...)
-  for _, alone in ipairs({ ... }) do
+  for _, alone in ipairs(all_ids("nodes:isolate", ...)) do
     for _, id in ipairs(self.ids) do
       if id ~= alone then
         self:cut({ alone }, { id })
@@ -279,7 +335,8 @@ function Nodes:isolate(...)
 end
 
 --- Ends all cuts. Held messages stay held.
-function Nodes:heal()
+function Nodes:heal(...)
+  expect.that("nodes:heal", not ..., "no argument, since it ends all cuts", ...)
   self.world:heal()
 end
 
@@ -340,28 +397,36 @@ end
 
 --- Ends a node as a power failure would. Its disk keeps synced data, and a random prefix of later
 -- writes.
--- @tparam string id
-function Nodes:kill(id)
-  self.world:kill(id)
+-- @tparam string|{string,...} id or several
+function Nodes:kill(id, ...)
+  for _, one in ipairs(all_ids("nodes:kill", id, ...)) do
+    self.world:kill(one)
+  end
 end
 
 --- Starts a node that was killed. It has only its disk.
--- @tparam string id
-function Nodes:start(id)
-  self.cluster:restart(id)
+-- @tparam string|{string,...} id or several
+function Nodes:start(id, ...)
+  for _, one in ipairs(all_ids("nodes:start", id, ...)) do
+    self.cluster:restart(one)
+  end
   self:run(0)
 end
 
 --- Pauses a node. Messages to it wait.
--- @tparam string id
-function Nodes:pause(id)
-  self.world:pause(id)
+-- @tparam string|{string,...} id or several
+function Nodes:pause(id, ...)
+  for _, one in ipairs(all_ids("nodes:pause", id, ...)) do
+    self.world:pause(one)
+  end
 end
 
 --- Resumes a paused node.
--- @tparam string id
-function Nodes:resume(id)
-  self.world:resume(id)
+-- @tparam string|{string,...} id or several
+function Nodes:resume(id, ...)
+  for _, one in ipairs(all_ids("nodes:resume", id, ...)) do
+    self.world:resume(one)
+  end
 end
 
 --- Lets time pass until a condition holds.
@@ -381,10 +446,10 @@ function Nodes:eventually(bound, holds)
 end
 
 --- Kills a node and starts it again at the same instant.
--- @tparam string id
-function Nodes:restart(id)
-  self:kill(id)
-  self:start(id)
+-- @tparam string|{string,...} id or several
+function Nodes:restart(id, ...)
+  self:kill(id, ...)
+  self:start(id, ...)
 end
 
 --- The names of the files on a node's disk, sorted.
@@ -408,7 +473,8 @@ end
 --- Messages sent and received since the last call, without those of clients.
 -- @treturn {table,...} {time (seconds since the start), event ("send" or "recv"), src, dest, body},
 --   in order
-function Nodes:journal()
+function Nodes:journal(...)
+  expect.that("nodes:journal", not ..., "no argument, since it lists all messages", ...)
   local list = {}
   for line in self.world:journal():gmatch("[^\n]+") do
     if not line:find('"src":"c', 1, true) and not line:find('"dest":"c', 1, true) then
@@ -425,7 +491,8 @@ end
 
 --- Messages that nodes sent each other since the last call of this function or of journal.
 -- @treturn {table,...} see journal
-function Nodes:sent()
+function Nodes:sent(...)
+  expect.that("nodes:sent", not ..., "no argument, since it lists all messages", ...)
   local list = {}
   for _, entry in ipairs(self:journal()) do
     if entry.event == "send" then

@@ -32,6 +32,7 @@
 --     clusters:COUNT:DEGREE      COUNT random graphs (4) of DEGREE (4), whose hubs are all linked
 -- @module hearsay.topology
 
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
@@ -50,6 +51,7 @@ end
 -- Makes a table of neighbours. `connect` calls link(i, j) for each edge between two positions. It
 -- may link two nodes twice, or a node with itself, which changes nothing.
 local function build(ids, connect)
+  expect.that("topology", expect.is_list(ids), "a list of ids", ids)
   local rows = {}
   for i = 1, #ids do
     rows[i] = {}
@@ -254,6 +256,7 @@ end
 -- @tparam string id a node id
 -- @treturn {string,...} neighbour ids; empty if the message names none
 function topology.neighbors(message, id)
+  expect.that("topology.neighbors", type(id) == "string", "a node's id", id)
   local graph = message
   for _, field in ipairs({ "body", "topology" }) do
     if type(graph) == "table" and type(graph[field]) == "table" then
@@ -279,6 +282,7 @@ function topology.path_lengths(graph, from)
   if not graph[from] then
     error("topology.path_lengths: no such node: " .. tostring(from), 2)
   end
+  expect.that("topology.path_lengths", expect.is_list(graph[from]), "lists of ids", graph[from])
   local hops, queue = { [from] = 0 }, { from }
   for _, id in ipairs(queue) do
     for _, neighbour in ipairs(graph[id] or {}) do
@@ -311,6 +315,7 @@ end
 function topology.degree(graph)
   local degree = 0
   for _, neighbours in pairs(graph) do
+    expect.that("topology.degree", expect.is_list(neighbours), "lists of ids", neighbours)
     degree = math.max(degree, #neighbours)
   end
   return degree
@@ -322,6 +327,7 @@ end
 function topology.edges(graph)
   local ends = 0
   for _, neighbours in pairs(graph) do
+    expect.that("topology.edges", expect.is_list(neighbours), "lists of ids", neighbours)
     ends = ends + #neighbours
   end
   return ends // 2

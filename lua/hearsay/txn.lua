@@ -17,6 +17,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
 
@@ -35,8 +36,10 @@ end
 -- @tparam[opt] {string,...} kinds the operations that are allowed; default: all three
 -- @raise error malformed_request
 function txn.check(operations, kinds)
+  expect.that("txn.check", kinds == nil or expect.is_list(kinds), "a list of kinds", kinds)
   local forms, is_allowed = {}, {}
   for i, kind in ipairs(kinds or { "r", "w", "append" }) do
+    expect.that("txn.check", FORMS[kind], 'the kind "r", "w" or "append"', kind)
     forms[i], is_allowed[kind] = FORMS[kind], true
   end
   local expected = table.concat(forms, " or ")
@@ -76,6 +79,8 @@ end
 -- @raise error malformed_request for an operation of another form; precondition_failed for an
 --   append to a value that is not a list
 function txn.run(operations, get, kinds)
+  expect.that("txn.run", get == nil or type(get) == "function" or getmetatable(get)
+    and getmetatable(get).__call, "a function from a key to its value", get)
   txn.check(operations, kinds)
   local done, writes, own = json.array(), {}, {} -- own: key to its entry in `writes`
   local function read(key)

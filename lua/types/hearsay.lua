@@ -55,7 +55,7 @@ function node.rpc(dest, body, timeout) end
 
 ---Writes a line to standard error, with the time and the node's id.
 ---@param format string see string.format; plain text if there are no other arguments
----@param ... any values for the format
+---@param ... any values for the format; any further ones follow, as with print
 function node.log(format, ...) end
 
 ---Random numbers, as math.random. In the simulator the same seed gives the same numbers.
@@ -153,7 +153,7 @@ function node.now() end
 function node.claim(subject, ...) end
 
 ---States a rule that must hold whenever this line runs. The simulator reports it if it does not.
----Unlike `assert` it never raises, and elsewhere it does nothing.
+---Unlike `assert` it does not raise then, and elsewhere it does nothing.
 ---
 ---    node.always(balance >= 0, "no account is overdrawn", account, balance)
 ---@param condition any

@@ -34,7 +34,7 @@ files.internal = {
   "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "raft.transfer", "random_graphs",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
-  "graph.names", "parameters", "script_files",
+  "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
 }
 
 local function exists(path)

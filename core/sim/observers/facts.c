@@ -52,6 +52,7 @@ static struct fact *new_fact(struct facts *f, const struct statement *s, const c
   *fact = (struct fact){.statement = *s,
                         .node = node,
                         .time_us = now_us,
+                        .count = 1,
                         .has_held = statement_holds(s),
                         .value_hash = hash_of(s->value, 0)};
   char *to = fact->text;
@@ -88,6 +89,7 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
     f->full_us = f->full_us == 0 ? now_us : f->full_us;
     return 0;
   } else if (s->kind != STATEMENT_CLAIM || known->value_hash == hash_of(s->value, 0)) {
+    known->count++;
     known->has_held |= statement_holds(s);
     return 0;
   }

@@ -11,6 +11,7 @@ struct fact {
   struct statement statement; /* its slices point into `text` */
   const char *node;
   int64_t time_us;
+  uint64_t count;    /* of the statements that agree with it, itself included */
   int has_held;      /* a sometimes was true at least once */
   struct fact *next; /* the next newer one */
 

@@ -19,6 +19,7 @@
 -- @module hearsay.clock.hybrid
 
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local take_options = require "hearsay.take_options"
@@ -119,6 +120,8 @@ end
 ---@param b table a stamp
 ---@return integer # -1 if a is before b, 1 if it is after b, 0 if they are equal
 function hybrid.compare(a, b)
+  expect.that("hybrid.compare", type(a) == "table" and a[1], "a stamp", a)
+  expect.that("hybrid.compare", type(b) == "table" and b[1], "a stamp", b)
   for i = 1, 3 do
     if a[i] ~= b[i] then
       return a[i] < b[i] and -1 or 1

@@ -16,6 +16,7 @@
 -- 1978. All calls are O(1).
 -- @module hearsay.clock.lamport
 
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 
@@ -32,7 +33,8 @@ end
 
 --- Makes a clock at 0.
 -- @treturn lamport
-function lamport.new()
+function lamport.new(...)
+  expect.nothing("lamport.new", lamport, ...)
   return setmetatable({ time = 0 }, Lamport)
 end
 
@@ -47,6 +49,7 @@ end
 -- @tparam string id of the node
 -- @treturn table the array [time, id]
 function Lamport:stamp(id)
+  expect.that("lamport:stamp", id ~= nil and type(id) ~= "table", "a node's id", id)
   return json.array({ self:tick(), id })
 end
 
@@ -95,6 +98,8 @@ end
 -- @tparam table b a stamp
 -- @treturn integer -1 if a is before b, 1 if it is after b, 0 if they are equal
 function lamport.compare(a, b)
+  expect.that("lamport.compare", type(a) == "table" and a[1], "a stamp", a)
+  expect.that("lamport.compare", type(b) == "table" and b[1], "a stamp", b)
   for i = 1, 2 do
     if a[i] ~= b[i] then
       return a[i] < b[i] and -1 or 1

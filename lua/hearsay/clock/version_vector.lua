@@ -19,6 +19,7 @@
 -- @module hearsay.clock.version_vector
 
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 
@@ -31,7 +32,8 @@ local version_vector = {}
 
 --- Makes a vector with all counts at 0.
 ---@return hearsay.clock.version_vector.Vector
-function version_vector.new()
+function version_vector.new(...)
+  expect.nothing("version_vector.new", version_vector, ...)
   return setmetatable({ counts = {} }, Vector)
 end
 
@@ -65,6 +67,7 @@ end
 ---@param id string
 ---@return integer
 function Vector:get(id)
+  expect.that("vector:get", type(id) == "string", "a replica's id, a string", id)
   return self.counts[id] or 0
 end
 

@@ -12,6 +12,7 @@
 -- @module hearsay.crdt.g_counter
 
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local malformed = require "hearsay.malformed"
 local version_vector = require "hearsay.clock.version_vector"
 
@@ -22,7 +23,8 @@ local g_counter = {}
 
 --- Makes a counter at 0.
 -- @treturn g_counter
-function g_counter.new()
+function g_counter.new(...)
+  expect.nothing("g_counter.new", g_counter, ...)
   return setmetatable({ vector = version_vector.new() }, GCounter)
 end
 

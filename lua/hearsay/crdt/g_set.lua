@@ -5,6 +5,7 @@
 -- O(state), and `state` sorts: O(n log(n)).
 -- @module hearsay.crdt.g_set
 
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
@@ -18,7 +19,8 @@ local g_set = {}
 
 --- Makes an empty set.
 -- @treturn g_set
-function g_set.new()
+function g_set.new(...)
+  expect.nothing("g_set.new", g_set, ...)
   return setmetatable({ elements = seen.new() }, GSet)
 end
 

@@ -20,6 +20,7 @@
 -- @module hearsay.crdt.gossip
 
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
@@ -43,6 +44,8 @@ local gossip = {}
 --   own
 -- @raise on unknown options, or an option out of its range
 function gossip.start(replica, options)
+  expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
+    and replica.state and replica.merge, "a replica with the methods state and merge", replica)
   options = take_options("gossip.start", OPTIONS, options or {})
   local self = setmetatable({
     replica = replica, name = options.name,

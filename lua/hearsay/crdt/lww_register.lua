@@ -9,6 +9,7 @@
 -- the same one everywhere; use an or_set if both matter. All calls are O(1).
 -- @module hearsay.crdt.lww_register
 
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"
@@ -23,7 +24,8 @@ local lww_register = {}
 
 --- Makes a register without a value.
 ---@return hearsay.crdt.lww_register.Register
-function lww_register.new()
+function lww_register.new(...)
+  expect.nothing("lww_register.new", lww_register, ...)
   return setmetatable({}, Register)
 end
 

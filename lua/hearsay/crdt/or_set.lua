@@ -18,6 +18,7 @@
 -- `has` are O(1), `merge` is O(n), and `state` sorts: O(n log(n)).
 -- @module hearsay.crdt.or_set
 
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local sorted = require "hearsay.sorted"
@@ -37,7 +38,8 @@ local NO_DOTS = {}
 
 --- Makes an empty set.
 ---@return hearsay.crdt.or_set.ORSet
-function or_set.new()
+function or_set.new(...)
+  expect.nothing("or_set.new", or_set, ...)
   return setmetatable({ seen = version_vector.new(), entries = {} }, ORSet)
 end
 

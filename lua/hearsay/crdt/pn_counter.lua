@@ -9,6 +9,7 @@
 -- @module hearsay.crdt.pn_counter
 
 local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
 local g_counter = require "hearsay.crdt.g_counter"
 local malformed = require "hearsay.malformed"
 
@@ -19,7 +20,8 @@ local pn_counter = {}
 
 --- Makes a counter at 0.
 -- @treturn pn_counter
-function pn_counter.new()
+function pn_counter.new(...)
+  expect.nothing("pn_counter.new", pn_counter, ...)
   return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
 end
 

@@ -74,6 +74,11 @@ function gossip.start(options)
   end
   local policy, why = policies.find(options.policy)
   local wanted, wrong = graph.read(options.topology)
+  if options.policy == nil and next(options) then
+    local names = require("hearsay.lists").map(require("hearsay.sorted").keys(options,
+      function(a, b) return tostring(a) < tostring(b) end), tostring)
+    why = ("%s; the options are %s"):format(why, table.concat(names, ", "))
+  end
   if why or wrong then
     error("gossip.start: " .. (why or wrong), 2)
   end
@@ -121,7 +126,7 @@ function gossip.graph(topology)
   if wrong then
     error("gossip.graph: " .. wrong, 2)
   end
-  local found = { neighbours = {} }
+  local found = dispatch.watch({ neighbours = {} }, "graph")
   node.on_init(function() found.neighbours = node.peers end)
   graph.follow(found, wanted)
   return found

@@ -2,6 +2,7 @@
 --- hearsay.testing all come here. The host only says how files are read.
 
 local checks = require "hearsay.graph.checks"
+local expect = require "hearsay.expect"
 local failure = require "hearsay.failure"
 local lists = require "hearsay.lists"
 local names = require "hearsay.graph.names"
@@ -204,10 +205,10 @@ end
 ---@return integer hops at least 1
 function graph.hops(neighbours, ids, from)
   local farthest, max = from, 1
-  for _ = 1, neighbours[from] and 2 or 0 do
+  for _ = 1, expect.is_list(neighbours[from]) and 2 or 0 do
     local lengths = topology.path_lengths(neighbours, farthest)
     for _, id in ipairs(ids) do
-      if neighbours[id] and (lengths[id] or 0) >= max then
+      if expect.is_list(neighbours[id]) and (lengths[id] or 0) >= max then
         farthest, max = id, lengths[id]
       end
     end

@@ -12,6 +12,7 @@ local warnings = require "sim.base.warnings"
 ---@field line integer
 ---@field node string
 ---@field time_us integer by the clock of the world
+---@field count integer of the statements about its subject
 ---@field has_held boolean
 
 local facts = {}

@@ -8,6 +8,9 @@
 ---   ending     whether the run reached its end, and which nodes were checked then
 ---   our_limits whether a limit of the simulator or the machine is to blame
 ---   facts      which statements of the nodes broke
+---   floats     why a script has sent 5.0 for 5
+---   misreads   which fields were nil, beside one of nearly that name
+---   refusals   which messages had no handler, or lacked a field
 ---   shortfall  whether the run did less than its options asked for
 ---   lineage    which messages of the `journal` led to an event; `repeats`: which go on and on
 ---   reach      whether Maelstrom could produce the run
@@ -16,10 +19,13 @@
 ---   words      what a workload says of its result, in `rows`
 
 local crashes = require "sim.program.crashes"
+local explain_floats = require "sim.diagnosis.floats"
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
+local misreads = require "sim.diagnosis.misreads"
 local our_limits = require "sim.diagnosis.our_limits"
+local refusals = require "sim.diagnosis.refusals"
 local replies = require "sim.diagnosis.replies"
 local shortfall = require "sim.diagnosis.shortfall"
 local storms = require "sim.diagnosis.storms"
@@ -110,6 +116,9 @@ function diagnosis.conclude(run, message)
   collect_warnings(run)
   warn_of_early_messages(run)
   facts.collect(run)
+  refusals.collect(run)
+  misreads.collect(run)
+  explain_floats(run)
   our_limits.collect(run)
   shortfall.collect(run)
 end

@@ -12,16 +12,33 @@ local TAIL_LINES, TAIL_COLUMNS, TAIL_BYTES = 4, 200, 256 << 10
 -- How a crash looks in the log of a program: a pattern for a line, and where to find the reason.
 -- "here" is that line, "before" the line above it, "after" the next line that is not indented, and
 -- "error" the line above it if that names an error. A third item reads its frames, see
--- sim.program.traces.
+-- sim.program.traces; or `caller` finds the user's line, where the reason may have another.
 local REPORTS = languages.collect("crashes")
 
 -- Lines that name an error in any language. They count only near the end of a dead program's log.
 local ERRORS = { "^[Ee]rror[:%[]", "^[%w.]*Error[: ]", "^[%w.]*Exception[: ]", "^%*%* %(",
   "^Unhandled exception", "^Fatal error", "^escript: ", "^terminate called" }
 local NEAR_THE_END = 60 -- lines
+local LINE_BYTES = 4096 -- that are read of a line
 
 local function without_colours(log)
   return log:find("\27", 1, true) and log:gsub("\27%[[%d;]*m", "") or log
+end
+
+-- The lines of a log, without the far end of very long ones. Searches for plain text are many times
+-- faster than patterns, and a log may have 32 MiB.
+local function lines_of(log)
+  log = without_colours(log)
+  log = log:find("\r", 1, true) and log:gsub("\r", "\n") or log
+  local lines, from = {}, 1
+  while from <= #log do
+    local stop = log:find("\n", from, true) or #log + 1
+    if stop > from then
+      lines[#lines + 1] = log:sub(from, math.min(stop - 1, from + LINE_BYTES - 1))
+    end
+    from = stop + 1
+  end
+  return lines
 end
 
 -- Removes the time and the name that our own nodes put in front.
@@ -35,10 +52,16 @@ end
 ---@return string? first its reason in one line; "file:line: message" if the log says where
 function crashes.find(log)
   local count, first, awaited, awaited_at = 0, nil, nil, 0
-  local lines = lists.matches(without_colours(log), "[^\r\n]+")
+  local lines = lines_of(log)
   local function take(line, report, at)
     count = count + 1
-    first = first or report[3] and traces.describe(report[3], lines, at, line) or sentence(line)
+    if not first then
+      first = report[3] and traces.describe(report[3], lines, at, line) or sentence(line)
+      local caller = report.caller and report.caller(lines, at)
+      if caller and not first:find(caller .. ":", 1, true) then
+        first = ("%s (from %s)"):format(first, caller)
+      end
+    end
   end
   for at, line in ipairs(lines) do
     local before = lines[at - 1] or ""
@@ -67,7 +90,7 @@ end
 ---@return string?
 function crashes.last_words(log)
   local _, why = crashes.find(log)
-  local lines = why and {} or lists.matches(without_colours(log), "[^\r\n]+")
+  local lines = why and {} or lines_of(log)
   for at = math.max(1, #lines - NEAR_THE_END), #lines do
     for _, pattern in ipairs(ERRORS) do
       if lines[at]:find(pattern) then

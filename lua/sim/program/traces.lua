@@ -147,6 +147,22 @@ function traces.java(lines, at)
   return frames, message and (message:gsub("^java%.lang%.", ""))
 end
 
+--- The deepest line of the user's own Lua in a traceback, such as "mine.lua:12".
+---@param lines string[]
+---@param at integer where it begins
+---@return string?
+function traces.own_lua(lines, at)
+  for i = at + 1, math.min(#lines, at + LONGEST) do
+    local place = lines[i]:match("^\t(.-%.lua:%d+): in ")
+    if not lines[i]:find("^\t") then
+      break
+    elseif place and not place:find("lua/hearsay/", 1, true) then
+      return place
+    end
+  end
+  return nil
+end
+
 --- Puts a report into one line, "file:line: message". A path from the root is cut to its last part.
 ---@param read sim.TraceReader
 ---@param lines string[]

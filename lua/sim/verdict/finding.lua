@@ -26,6 +26,8 @@ local lists = require "sim.base.lists"
 ---| "undecided"
 ---| "too little"
 ---| "no final read"
+---| "no handler"
+---| "bad field"
 ---| "endless retries"
 ---| "hung"
 ---| "ignored"
@@ -101,6 +103,8 @@ finding.CODES = {
   entry("undecided", "gap", "the checker gave up, or cannot read the values"),
   entry("too little", "gap", "the checker needs more operations"),
   entry("no final read", "gap", "no final read succeeded"),
+  entry("no handler", "violation", "a script had no handler for a message of a node"),
+  entry("bad field", "violation", "such a message lacked a field that its handler declares"),
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),
   entry("hung", "hang", "a node answered at first, and then never again"),
   entry("ignored", "hang", "a node is no longer read, after a line that could not be delivered"),

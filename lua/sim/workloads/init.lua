@@ -83,6 +83,7 @@
 local command_line = require "hearsay.command_line"
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
@@ -200,6 +201,18 @@ local function keep(operation, reply)
   return result
 end
 
+-- A copy of a JSON value in which 5.0 is 5.
+local function with_integers(part)
+  if type(part) ~= "table" then
+    return type(part) == "number" and math.tointeger(part) or part
+  end
+  local copy = json.is_array(part) and json.array() or {}
+  for key, field in pairs(part) do
+    copy[key] = with_integers(field)
+  end
+  return copy
+end
+
 --- Does an operation.
 -- @tparam table workload
 -- @tparam table op with `f` and `value`
@@ -213,6 +226,7 @@ function workloads.perform(workload, op, request, done, process)
       local wrong = check and check(reply)
       if wrong then
         return answer(nil, { code = 13, name = workloads.MALFORMED, definite = false,
+          has_floats = not check(with_integers(reply)) or nil,
           text = ("answered %s with %s: %s"):format(body.type,
             format.cut(value.text(reply), QUOTED), wrong) })
       end

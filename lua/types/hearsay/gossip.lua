@@ -4,7 +4,7 @@
 ---What `gossip.start` returns.
 ---@class hearsay.gossip.spread
 ---@field values hearsay.seen.seen all values that this node has
----@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours. The option `topology` overrides what the handler of the topology message sets
+---@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours. The option `topology` sets them first, so what the handler of the topology message sets wins
 ---@field add fun(self:hearsay.gossip.spread,value:any):boolean takes a value from a client; returns whether it is new
 ---@field take_topology fun(self:hearsay.gossip.spread,msg:table) takes a topology message, and uses its graph if the option `topology` is "given". A message of the type topology gets there without this call
 
@@ -45,8 +45,9 @@
 ---    "given"                   the graph of Maelstrom's topology message
 ---
 ---The script still answers that message. `hearsay help graphs` has the details. Only a star
----has a hub. On any other graph the policy hub becomes batch, and divides its window by the hops
----across the graph. So a value still waits about one window at most, on its whole way.
+---has a hub, whatever its name or its centre is. On any other graph the policy hub becomes batch,
+---and divides its window by the hops across the graph. So a value still waits about one window at
+---most, on its whole way.
 ---
 ---Each policy is a module hearsay.gossip.NAME. Its header says how it works, what it costs and what
 ---it survives. `hearsay new policy` writes one of your own: see `hearsay help policies`.
@@ -56,7 +57,7 @@ local gossip = {}
 ---Starts a policy. Call once, in the script's main part.
 ---
 ---Raises on an unknown policy or option, or an option out of its range
----@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy
+---@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note
 ---@return hearsay.gossip.spread
 function gossip.start(options) end
 

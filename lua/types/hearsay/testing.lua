@@ -20,7 +20,8 @@
 ---
 ---Run it with `hearsay test my_spec.lua`. Nothing here waits for real time, and
 ---the same seed gives the same run. Functions raise if the cluster itself fails. With `strict` they
----also raise if a node breaks a fact or has an error in a handler or timer.
+---also raise if a node breaks a fact, has an error in a handler or timer, or refuses a message of
+---another node.
 ---@class hearsay.testing
 local testing = {}
 
@@ -38,7 +39,7 @@ function testing.load(script, options) end
 
 ---@class hearsay.testing.start.options
 ---@field nodes? integer|string[] (default 1) a list of ids, or how many
----@field args? string[] the script's arguments
+---@field args? table the script's arguments: a list of words, or parameters by name
 ---@field topology? string|table|function a graph for a topology message to each node, as --topology sends it. A script that chooses its own graph needs none
 ---@field seed? integer (default 1) the same one gives the same run
 ---@field latency? number (default 0) mean, in milliseconds; 0 counts as 0.2
@@ -47,7 +48,7 @@ function testing.load(script, options) end
 ---@field sync_time? number (default 1) how long a disk sync takes, in milliseconds
 ---@field batch_time? number (default 0) milliseconds for which a node may go on taking messages before it runs its tasks and timers, as on a busy machine
 ---@field init? boolean (default true) false leaves it to the test
----@field strict? boolean true: a broken fact (node.claim, node.always) or an error in a handler or timer fails the test. By default they print a warning; false ignores them
+---@field strict? boolean true: a broken fact (node.claim, node.always), an error in a handler or timer, or a message without a handler or a declared field fails the test, unless the test gets that error as a reply. By default they print a warning; false ignores them
 
 ---Starts a cluster and initialises it.
 ---@param script string its source, or its path
@@ -86,13 +87,13 @@ function a_nodes:ask_now(ids, body_for) end
 function a_nodes:tell(id, body) end
 
 ---Cuts the network between two sides, in both directions.
----@param left string[] node ids
----@param right string[] node ids
+---@param left string|string[] a node's id, or several
+---@param right string|string[] the same
 function a_nodes:cut(left, right) end
 
 ---Cuts the network in one direction.
----@param senders string[] node ids
----@param receivers string[] node ids: they no longer get messages from the senders
+---@param senders string|string[] a node's id, or several
+---@param receivers string|string[] the same: they no longer get messages from the senders
 function a_nodes:cut_one_way(senders, receivers) end
 
 ---Cuts each of these nodes off from all others.
@@ -138,19 +139,19 @@ function a_nodes:release(hold) end
 
 ---Ends a node as a power failure would. Its disk keeps synced data, and a random prefix of later
 ---writes.
----@param id string
+---@param id string|string[] or several
 function a_nodes:kill(id) end
 
 ---Starts a node that was killed. It has only its disk.
----@param id string
+---@param id string|string[] or several
 function a_nodes:start(id) end
 
 ---Pauses a node. Messages to it wait.
----@param id string
+---@param id string|string[] or several
 function a_nodes:pause(id) end
 
 ---Resumes a paused node.
----@param id string
+---@param id string|string[] or several
 function a_nodes:resume(id) end
 
 ---Lets time pass until a condition holds.
@@ -162,7 +163,7 @@ function a_nodes:resume(id) end
 function a_nodes:eventually(bound, holds) end
 
 ---Kills a node and starts it again at the same instant.
----@param id string
+---@param id string|string[] or several
 function a_nodes:restart(id) end
 
 ---The names of the files on a node's disk, sorted.

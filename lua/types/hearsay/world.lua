@@ -375,7 +375,7 @@ function a_world:calm() end
 
 ---The first statement of the nodes about each subject, oldest first.
 ---@param kind string "claim", "sometimes", "try" or "has"
----@return table # array of `{kind, subject, value, file, line, node, time_us, has_held}`
+---@return table # array of `{kind, subject, value, file, line, node, time_us, count, has_held}`
 function a_world:facts(kind) end
 
 ---Whether the nodes have broken their own rules.

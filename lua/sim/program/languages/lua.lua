@@ -1,10 +1,11 @@
 --- Lua. sim.program.languages describes the fields.
 
 local program = require "cli.program"
+local traces = require "sim.program.traces"
 
 ---@type sim.Language
 return {
   name = "Lua",
   interpreters = { lua = function() return assert(program.words("node")) end },
-  crashes = { { "^stack traceback:$", "before" } },
+  crashes = { { "^stack traceback:$", "before", caller = traces.own_lua } },
 }

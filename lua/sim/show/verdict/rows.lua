@@ -6,6 +6,7 @@ local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local lists = require "sim.base.lists"
+local misreads = require "sim.diagnosis.misreads"
 local pages = require "sim.diagnosis.rows"
 local replies = require "sim.diagnosis.replies"
 local silence = require "sim.diagnosis.silence"
@@ -77,15 +78,17 @@ local function add_failures(run, decision, add)
 end
 
 ---@param run sim.Run
+---@param decision sim.Decision
 ---@param add sim.AddRow
-local function add_warnings(run, add)
+local function add_warnings(run, decision, add)
   local fatal = finding.fatal(run.findings)
   local crash = fatal and fatal.evidence.problem.crash -- the headline has it
   local limits = lists.map(finding.all(run.findings, "cannot judge"), function(limit)
     return limit.evidence.warning
   end)
   for _, warning in ipairs(run.warnings) do
-    if warning.text ~= crash and not lists.contains(limits, warning) then
+    local is_harmless = warning.kind == misreads.FIELDS and decision.mark == "VALID"
+    if warning.text ~= crash and not lists.contains(limits, warning) and not is_harmless then
       local count = warning.count > 1 and format.whole(warning.count) .. ", first: " or ""
       local when = warning.time and " at " .. format.seconds(warning.time) or ""
       local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
@@ -123,7 +126,7 @@ local function of_nodes(run, decision)
   for _, mistake in ipairs(replies.mistakes(run)) do
     add(mistake.label, "warning", printable(mistake.text), mistake)
   end
-  add_warnings(run, add)
+  add_warnings(run, decision, add)
   return rows
 end
 

@@ -20,9 +20,9 @@
 ---hurries: it ticks within the margin, and then more often until nothing has been late for ten
 ---windows. Its downs tell the leaves the shorter window.
 ---
----The first node in the list is the hub. A leaf that gets no confirmation turns to the next node,
----and returns as soon as it hears from an earlier one. A node with no earlier node left to try
----becomes the hub of all later nodes.
+---The first node in the list is the hub; the centre of another star swaps places with it. A leaf
+---that gets no confirmation turns to the next node, and returns as soon as it hears from an earlier
+---one. A node with no earlier node left to try becomes the hub of all later nodes.
 ---
 ---Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
 ---new; `hurry` times as many while nodes are late. A value reaches every node within the window
@@ -53,8 +53,9 @@ function hub.start(options) end
 function hub.times(options) end
 
 ---Starts hearsay.gossip.batch, with the window divided by the hops across the graph.
----hearsay.gossip calls this in place of `start` on a graph that is no star.
----@param options table as for hub.start; only `window` and `retry` count
+---hearsay.gossip calls this in place of `start` on a graph that is not known to be a star. If it
+---turns out to be one, hub rounds take over.
+---@param options table as for hub.start; without a star only `window` and `retry` count
 ---@return hearsay.gossip.spread
 function hub.start_without_star(options) end
 

@@ -1,0 +1,63 @@
+--- Tells the simulator when code reads a field that is nil, while the table has one that is spelt
+--- nearly the same: see sim.diagnosis.misreads. hearsay.dispatch chooses the tables.
+
+local dispatch = require "hearsay.dispatch"
+local json = require "hearsay.json"
+
+local MAX_NAMES = 200 -- that a node examines; a script may make up a name for each read
+local MAX_FIELDS = 100 -- that are compared with one
+
+local is_examined, count = {}, 0
+
+-- Whether one letter more or less, or two swapped ones, make the difference. In names of four
+-- letters or more, one other letter counts too.
+---@param a string
+---@param b string
+---@return boolean
+local function is_near(a, b)
+  local at = 1
+  while at <= #a and a:byte(at) == b:byte(at) do
+    at = at + 1
+  end
+  return a:sub(at + 1) == b:sub(at) or a:sub(at) == b:sub(at + 1)
+    or #a > 3 and a:sub(at + 1) == b:sub(at + 1)
+    or a:sub(at, at + 1):reverse() == b:sub(at, at + 1) and a:sub(at + 2) == b:sub(at + 2)
+end
+
+---@param fields table
+---@param name string
+---@return string? # the first in byte order
+local function near_field(fields, name)
+  local found, compared = nil, 0
+  for key in next, fields do
+    compared = compared + 1
+    if compared > MAX_FIELDS then
+      return nil -- it holds data, and is no record
+    elseif type(key) == "string" and key:find("^%a[%a_]+$") and is_near(name, key)
+      and not (found and found < key) then
+      found = key
+    end
+  end
+  return found
+end
+
+--- Examines a read that has found nothing. Call it from `__index` as a tail call, so that its
+--- caller is the reader.
+---@param fields table
+---@param name any
+---@param owner "node"|"parameters"|"graph"|"envelope"|"message"
+return function(fields, name, owner)
+  if count >= MAX_NAMES or type(name) ~= "string" or not name:find("^%a[%a_]+$") then
+    return
+  end
+  local kind = rawget(fields, "type")
+  local subject = ("misread %s %s %s"):format(owner, type(kind) == "string" and kind or "", name)
+  if not is_examined[subject] then
+    is_examined[subject], count = true, count + 1
+    local near, reader = near_field(fields, name), debug.getinfo(2, "Sl")
+    if near and reader.currentline > 0 then
+      dispatch.declare(subject, json.encode({ owner = owner, name = name, near = near,
+        file = reader.source:match("^@(.*)") or reader.short_src, line = reader.currentline }))
+    end
+  end
+end

@@ -1,0 +1,43 @@
+--- Tells the simulator of a message that the node has refused: see sim.diagnosis.refusals.
+
+local dispatch = require "hearsay.dispatch"
+local json = require "hearsay.json"
+local sorted = require "hearsay.sorted"
+
+local MAX_KINDS = 20 -- that a node reports; a script may make up a type for each message
+local MAX_NAMES, MAX_NAME_BYTES = 100, 100
+
+local kinds, count = {}, 0
+
+---@param names any[]
+---@return string[]
+local function listed(names)
+  local kept = json.array()
+  for _, name in ipairs(names) do
+    if type(name) == "string" and #name <= MAX_NAME_BYTES and #kept < MAX_NAMES then
+      table.insert(kept, name)
+    end
+  end
+  return kept
+end
+
+--- Reports a refusal, unless the message is a late reply, or a client gets the error.
+---@param msg table
+---@param field {name: string, kind: string}? that it lacks; nil if it has no handler
+return function(msg, field)
+  local body = msg.body
+  if body.in_reply_to or body.msg_id and not dispatch.place_of(msg.src) then
+    return
+  end
+  local subject = "refused " .. json.encode({ body.type, field and field.name })
+  if not kinds[subject] and count < MAX_KINDS then
+    local value = field and body[field.name]
+    kinds[subject], count = json.encode({ type = body.type, src = msg.src,
+      field = field and field.name, kind = field and field.kind,
+      got = value ~= nil and require("hearsay.brief")(value) or nil,
+      names = listed(field and sorted.keys(body) or dispatch.types) }, true), count + 1
+  end
+  if kinds[subject] then
+    dispatch.declare(subject, kinds[subject])
+  end
+end

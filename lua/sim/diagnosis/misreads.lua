@@ -1,0 +1,52 @@
+--- Tells of the fields that scripts have read and found nil, in a table that had a field of nearly
+--- that name. See hearsay.misreads.
+
+local facts = require "sim.diagnosis.facts"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local warnings = require "sim.base.warnings"
+
+local misreads = {
+  --- The kind of the warning about `node`, the parameters, a graph or the envelope of a message.
+  NAMES = "unknown names",
+  --- The same for bodies. A field may be optional, so this counts only in a run that has failed.
+  FIELDS = "absent fields",
+}
+
+local OWNERS = { node = "node has", parameters = "the parameters have", graph = "the graph has",
+  envelope = "the message has", message = "the message has" }
+local SHOWN = 3 -- reads in a warning
+
+---@param read any any program can make a statement
+---@return boolean
+local function is_read(read)
+  return type(read) == "table" and OWNERS[read.owner] ~= nil and type(read.file) == "string"
+    and math.type(read.line) == "integer"
+end
+
+--- Adds the warnings to a run that has ended.
+---@param run sim.Run
+function misreads.collect(run)
+  local texts, firsts = { [misreads.NAMES] = {}, [misreads.FIELDS] = {} }, {}
+  for _, statement in ipairs(run.world:facts("has")) do
+    local read = statement.subject:find("^misread ") and json.decode(statement.value)
+    if is_read(read) then
+      local kind = read.owner == "message" and misreads.FIELDS or misreads.NAMES
+      local text = ('%s read "%s", which is nil; %s "%s"'):format(facts.place(read), read.name,
+        OWNERS[read.owner], read.near)
+      firsts[kind] = firsts[kind] or statement
+      if not lists.contains(texts[kind], text) then
+        table.insert(texts[kind], text)
+      end
+    end
+  end
+  for _, kind in ipairs({ misreads.NAMES, misreads.FIELDS }) do
+    if firsts[kind] then
+      warnings.add(run.warnings, kind, firsts[kind].node, nil,
+        format.list(texts[kind], SHOWN, tostring, ". "))
+    end
+  end
+end
+
+return misreads
