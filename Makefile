@@ -83,7 +83,7 @@ endif
 .DELETE_ON_ERROR:
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-core test-posix test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
-  libraries planted-libraries combinations canaries saboteurs crash soak hosts twice valgrind \
+  libraries planted-libraries combinations canaries saboteurs typos crash soak hosts twice valgrind \
   test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
@@ -415,6 +415,11 @@ saboteurs: ## spoil one kind of reply of each correct node, and see it caught (C
 	@scripts/deps build test
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/verdicts/main.lua saboteurs
+
+typos: ## misspell each name of some scripts, and score how often the screen names the typo
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/typos/main.lua
 
 ROUNDS = 100
 
