@@ -37,8 +37,8 @@ local commands = {
   -- The ways in, with which the README begins too.
   ways = {
     { "Solve a challenge", SIM .. " new 3b; " .. SIM .. " challenge 3b mine_3b.lua" },
-    { "Try a topology", SIM .. " new 3e --solution; " .. SIM
-      .. " watch broadcast_3e.lua --challenge 3e" },
+    { "Try a topology", SIM .. " new 3e --solution, and then" },
+    { "", SIM .. " watch broadcast_3e.lua --challenge 3e" },
     { "Find a bug", SIM .. " explore PROGRAM, or in a server: " .. SIM .. " new etcd" },
   },
   more = program.sim .. " help COMMAND explains a command, and help alone lists the manual.\n"
