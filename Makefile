@@ -54,9 +54,9 @@ SUPERVISOR := $(if $(shell $(CC) -dumpmachine 2>/dev/null | grep '^x86_64.*linux
 # processor's clock, which the supervisor traps.
 NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
 NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
-SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/supervisor/%,$(SOURCES)) \
+SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/disk/% core/supervisor/%,$(SOURCES)) \
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
-  $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
+  $(addprefix core/wire/,disk_rules.c json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
 # The unit tests replace functions when they are linked, which Apple's linker cannot do.
 TESTS := $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard tests/c/test_*.c)))
@@ -84,7 +84,7 @@ endif
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-core test-posix test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
   libraries planted-libraries combinations canaries saboteurs typos crash soak hosts twice valgrind \
-  test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
+  test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
 all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with the library of NATS ./live (the default)
@@ -144,7 +144,7 @@ $(BUILD)/supervisor: $(SUPERVISOR_OBJECTS)
 # The one executable has the supervisor linked in, unless it has a sanitizer.
 ifneq ($(if $(SAN),,$(SUPERVISOR)),)
 $(BUILD)/hearsay $(BUILD)/hearsay-static: $(NATIVE)/supervisor_main.o \
-  $(filter-out %/main.o $(NATIVE)/core/base/% $(NATIVE)/core/wire/%,$(SUPERVISOR_OBJECTS))
+  $(filter-out %/main.o $(NATIVE)/core/base/% $(NATIVE)/core/disk/% $(NATIVE)/core/wire/%,$(SUPERVISOR_OBJECTS))
 endif
 
 $(NATIVE)/supervisor_main.o: core/supervisor/main/main.c $(NATIVE)/core/supervisor/main/main.o
@@ -273,6 +273,11 @@ test-suites: ## run tests of CPython and Go natively and in a node, and compare 
 	@scripts/deps suites
 	@$(MAKE) -s all
 	@. scripts/env && python3 -B tests/suites/main.py
+
+test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEEDS=30; ONLY=kind)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/ext4/main.lua
 
 published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no)
 	@scripts/deps build test

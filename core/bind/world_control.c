@@ -376,6 +376,8 @@ static const char *name_of_note(enum turn_note kind)
     return "lost writes";
   case TURN_NOTE_LOST_NAME:
     return "lost name";
+  case TURN_NOTE_LOST_REMOVAL:
+    return "lost removal";
   default:
     return "";
   }
@@ -387,7 +389,7 @@ static const char *name_of_note(enum turn_note kind)
  *   program ended; "memory fault"; "daemon"; "shut down"; "reset";
  *   "listens" or "listens locally", a port; or
  *   for the paths of files "program", "wrote", "sought", "locked"
- *   or "read back", and after a power failure "lost writes" or "lost name"
+ *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
  * @treturn table array of `{text, time_us, log_bytes}`; the last is the size of its log then */
 static int notes(lua_State *L)
 {

@@ -22,34 +22,88 @@ static int is_possible(int call, int outcome)
   return (call == DISK_OVERWRITE || call == DISK_APPEND) && outcome != DISK_HANGS;
 }
 
+/* The empty pattern matches every file. */
+static const char *opt_pattern(lua_State *L, int index)
+{
+  size_t length;
+  const char *pattern = luaL_optlstring(L, index, "", &length);
+  luaL_argcheck(L, strcspn(pattern, "\n") == length, index, "expected one line without zero bytes");
+  return pattern;
+}
+
 /*** Sets the outcome of one kind of call to a node's disk.
  * @tparam string id
  * @tparam string call "overwrite", "append", "truncate", "sync" or "rename"
  * @tparam string outcome "works" or "watched"; for the first two also "fails" or "full", and for a
- *   sync "fails" or "hangs" */
+ *   sync "fails" or "hangs". With "full" the whole disk is full
+ * @tparam[opt] string file only for paths that end so. A star stands for any part of a name. Each
+ *   pattern has its own rule, and the worst outcome wins */
 static int disk_rule(lua_State *L)
 {
   struct member *m = check_virtual_node(L);
   const int call = luaL_checkoption(L, 3, NULL, calls);
   const int outcome = luaL_checkoption(L, 4, NULL, outcomes);
+  const char *pattern = opt_pattern(L, 5);
   luaL_argcheck(L, is_possible(call, outcome), 4, "that call cannot have this outcome");
-  const int has_hung = m->disk.rules.outcomes[call] == DISK_HANGS;
-  m->disk.rules.outcomes[call] = (uint8_t)outcome;
+  const int has_hung =
+    disk_look_up(bytes_slice(&m->disk.rules), (enum disk_call)call, pattern) == DISK_HANGS;
+  if (disk_set_rule(&m->disk.rules, (enum disk_call)call, (enum disk_outcome)outcome, pattern) != 0)
+    return luaL_error(L, "out of memory");
   if (has_hung && outcome != DISK_HANGS && m->is_running)
     m->vtable->release_syncs(m);
   return 0;
 }
 
+/* The first tally from `t` on that the arguments select, or NULL. */
+static const struct disk_tally *select_tally(lua_State *L, const struct disk_tally *t)
+{
+  const int call = luaL_checkoption(L, 3, NULL, calls);
+  const int outcome = luaL_checkoption(L, 4, NULL, outcomes);
+  const char *pattern = opt_pattern(L, 5);
+  while (t != NULL &&
+         ((int)t->call != call || (int)t->outcome != outcome || !disk_matches(pattern, t->path)))
+    t = t->next;
+  return t;
+}
+
 /*** Counts the calls to a node's disk that have had an outcome so far.
  * @tparam string id
  * @tparam string call as for `disk_rule`
- * @tparam string outcome any but "works"
+ * @tparam string outcome "works" is counted only for syncs
+ * @tparam[opt] string file as for `disk_rule`
  * @treturn integer */
 static int disk_count(lua_State *L)
 {
-  const struct member *m = world_check_node(L);
-  const int call = luaL_checkoption(L, 3, NULL, calls);
-  lua_pushinteger(L, (lua_Integer)m->disk.counts[call][luaL_checkoption(L, 4, NULL, outcomes)]);
+  const struct disk_tally *t = world_check_node(L)->disk.calls.first;
+  uint64_t count = 0;
+  for (; (t = select_tally(L, t)) != NULL; t = t->next)
+    count += t->count;
+  lua_pushinteger(L, (lua_Integer)count);
+  return 1;
+}
+
+/*** The same for each file, in the order of their first such calls.
+ * @tparam string id
+ * @tparam string call
+ * @tparam string outcome
+ * @tparam[opt] string file
+ * @treturn table array of `{path, count, last_us}`. The path is empty for a sync of the whole disk,
+ *   and for a file without a name */
+static int disk_files(lua_State *L)
+{
+  const struct disk_tally *t = world_check_node(L)->disk.calls.first;
+  lua_settop(L, 5);
+  lua_newtable(L); // list
+  for (lua_Integer count = 0; (t = select_tally(L, t)) != NULL; t = t->next) {
+    lua_createtable(L, 0, 3); // list file
+    lua_pushstring(L, t->path);
+    lua_setfield(L, -2, "path");
+    lua_pushinteger(L, (lua_Integer)t->count);
+    lua_setfield(L, -2, "count");
+    lua_pushinteger(L, t->last_us);
+    lua_setfield(L, -2, "last_us");
+    lua_rawseti(L, -2, ++count);
+  }
   return 1;
 }
 
@@ -82,12 +136,13 @@ static int watch_disk(lua_State *L)
   return 0;
 }
 
-/*** Damages a synced file of a node, or repairs the latest damage. If that changes a file, the node
+/*** Damages a file on the disk of a node, or repairs the latest damage. If that changes a file, the node
  * is killed.
  * @tparam string id
  * @tparam string kind "flip", "cut" or "repair"
  * @tparam[opt=0] integer file chooses the file
  * @tparam[opt=0] integer bit chooses the place in it
+ * @tparam[opt] string pattern of the files to choose from, as for `disk_rule`
  * @treturn ?string the name of the file; nil if none has changed */
 static int damage_disk(lua_State *L)
 {
@@ -98,7 +153,9 @@ static int damage_disk(lua_State *L)
                                      .mask = (uint8_t)(1u << bit % 8),
                                      .file = (uint16_t)luaL_optinteger(L, 4, 0),
                                      .place = (uint32_t)(bit / 8)};
-  if (lua_pushstring(L, m->endpoint->is_waiting ? NULL : m->vtable->damage(m, damage)) != NULL) {
+  const char *pattern = opt_pattern(L, 6);
+  const char *path = m->endpoint->is_waiting ? NULL : m->vtable->damage(m, damage, pattern);
+  if (lua_pushstring(L, path) != NULL) {
     m->disk.was_damaged = 1;
     (void)world_kill(m);
   }
@@ -123,10 +180,8 @@ static int unexcused_log(lua_State *L)
   return 1;
 }
 
-const luaL_Reg world_disks_methods[] = {{"damage_disk", damage_disk},
-                                        {"disk_count", disk_count},
-                                        {"disk_rule", disk_rule},
-                                        {"disk_status", disk_status},
-                                        {"unexcused_log", unexcused_log},
-                                        {"watch_disk", watch_disk},
-                                        {NULL, NULL}};
+const luaL_Reg world_disks_methods[] = {
+  {"damage_disk", damage_disk}, {"disk_count", disk_count},
+  {"disk_files", disk_files},   {"disk_rule", disk_rule},
+  {"disk_status", disk_status}, {"unexcused_log", unexcused_log},
+  {"watch_disk", watch_disk},   {NULL, NULL}};

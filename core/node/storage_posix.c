@@ -325,6 +325,10 @@ static int open_path(struct posix_file *f, struct error *e)
   if (stat(f->path, &named) != 0 || named.st_dev != s.st_dev || named.st_ino != s.st_ino)
     return error_set(e, "cannot lock %s: another process has just replaced it", f->path);
   f->length = (uint64_t)s.st_size;
+#ifdef POSIX_FADV_DONTNEED
+  /* A failed sync leaves pages in the cache that no later sync writes. Recovery must not trust them. */
+  (void)posix_fadvise(f->fd, 0, 0, POSIX_FADV_DONTNEED);
+#endif
   return 0;
 }
 

@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/error.h"
 #include "sim/network/network.h"
+#include "sim/observers/disk_calls.h"
 #include "wire/turn.h"
 
 #define VIRTUAL_EPOCH_US INT64_C(1767225600000000) /* virtual time starts on 2026-01-01 UTC */
@@ -43,7 +44,7 @@ struct member_vtable {
   /* These two are NULL in real time. The first lets the syncs go on that hang. The second returns
    * the name of the file that it has changed, or NULL. */
   void (*release_syncs)(struct member *m);
-  const char *(*damage)(struct member *m, struct disk_damage damage);
+  const char *(*damage)(struct member *m, struct disk_damage damage, const char *pattern);
 
   /* Stops the node and frees its resources, but not the struct. */
   void (*free)(struct member *m);
@@ -75,8 +76,8 @@ struct log_mark {
 
 /* The faults of a member's disk, and what they have done. */
 struct disk_faults {
-  struct disk_rules rules;
-  uint64_t counts[DISK_CALLS][DISK_OUTCOMES];
+  struct bytes rules; /* see wire/disk_rules.h */
+  struct disk_calls calls;
   int leaves_zeros; /* in its next kill */
   uint64_t zero_tails;
   int has_failed;           /* a call, since the node started */

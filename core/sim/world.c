@@ -28,6 +28,8 @@ static void free_member(struct member *m)
 {
   m->disk.alarm = NULL;
   m->vtable->free(m);
+  bytes_free(&m->disk.rules);
+  disk_calls_free(&m->disk.calls);
   bytes_free(&m->disk.log_borders);
   for (int i = 0; i < m->word_count; i++)
     free(m->words[i]);
@@ -98,11 +100,11 @@ static void raise_disk_alarm(struct member *m)
   m->disk.alarm = NULL;
 }
 
-void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome)
+void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,
+                          const char *path)
 {
-  if (outcome == DISK_WORKS)
-    return;
-  m->disk.counts[call][outcome]++;
+  if (disk_calls_add(&m->disk.calls, call, outcome, path, m->world->schedule.now_us) != 0)
+    world_fail(m->world, ENDING_NO_MEMORY, "out of memory");
   m->disk.has_failed |= outcome == DISK_FAILS || outcome == DISK_FULL;
   if (outcome == DISK_WATCHED)
     raise_disk_alarm(m);

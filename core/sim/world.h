@@ -123,7 +123,8 @@ void world_take_line(struct member *m, struct slice line);
 int world_send(struct member *m, struct slice dest, struct slice line);
 
 /* Counts a call to a member's disk. */
-void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome);
+void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,
+                          const char *path);
 
 /* A program has exited, or a script has raised an error. Returns whether an error or damage of its
  * disk excuses that. Then the member has given up, and the run goes on. */

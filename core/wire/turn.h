@@ -5,7 +5,7 @@
  * and writes one byte when it is ready. Then it answers each turn once its program waits. For
  * an engine that cannot include this file, the line has the text of turn_describe as a third word.
  *
- *   turn:   struct turn_head, a message or nothing, a newline
+ *   turn:   struct turn_head, the rules of the disk, a message or nothing, a newline
  *   answer: struct turn_answer, whole lines of stdout, whole lines of stderr
  *
  * If stdout has an unfinished line, a copy of its beginning follows the whole lines. After the lines
@@ -44,7 +44,8 @@ struct turn_head {
   };
   int64_t processor; /* on which the simulator waits for the answer, or -1 */
   int64_t sync_ns;   /* how long the node's disk takes for a sync */
-  struct disk_rules disk;
+  int64_t
+    rule_bytes; /* see disk_rules.h. TURN_DAMAGE has a pattern and a zero byte in their place */
 };
 
 enum turn_status {
@@ -73,7 +74,7 @@ enum turn_note {
   TURN_NOTE_STALL = 'T',
   TURN_NOTE_ZERO_TAIL = 'Z',
 
-  TURN_NOTE_DISK = 'd',   /* two digits: an enum disk_call, and its enum disk_outcome */
+  TURN_NOTE_DISK = 'd',   /* a report, see disk_rules.h */
   TURN_NOTE_DAMAGE = 'g', /* the path of the file that TURN_DAMAGE has changed */
 
   /* These have a path, and come once in a run. */
@@ -86,7 +87,8 @@ enum turn_note {
 
   /* These have a path, and answer TURN_POWER_OFF. */
   TURN_NOTE_LOST_WRITES = 'W',
-  TURN_NOTE_LOST_NAME = 'N' /* a creation or a rename */
+  TURN_NOTE_LOST_NAME = 'N', /* a creation or a rename */
+  TURN_NOTE_LOST_REMOVAL = 'V'
 };
 
 enum { TURN_UNFINISHED_BYTES = 400, TURN_CODE_FOLLOWS = 1 };

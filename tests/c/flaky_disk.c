@@ -196,7 +196,7 @@ void flaky_attach(struct flaky_disk *d, struct fake_platform *world)
 
 void flaky_crash(struct flaky_disk *d)
 {
-  disk_crash(&d->disk);
+  disk_crash(&d->disk, 0);
   d->flaw = FLAW_NONE;
 }
 

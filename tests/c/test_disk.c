@@ -71,7 +71,7 @@ static void assert_log(struct fixture *b, struct file *f, const char *text)
 static struct file *crash(struct fixture *b, struct file *f)
 {
   f->vtable->close(f);
-  disk_crash(&b->disk);
+  disk_crash(&b->disk, 0);
   return open_file(b, "log");
 }
 
@@ -87,7 +87,7 @@ TEST(a_crash_counts_the_appends_that_it_spoils)
     for (int i = 0; i < 5; i++)
       assert_int_equal(f->vtable->append(f, SLICE("abc"), &e), 0);
     f->vtable->close(f);
-    const size_t lost = disk_crash(&b.disk);
+    const size_t lost = disk_crash(&b.disk, 0).changes;
     const struct slice left = disk_content(&b.disk, SLICE("log"));
     size_t whole = 0;
     for (size_t at = 0; at + 3 <= left.length; at += 3)
@@ -243,7 +243,7 @@ TEST(a_file_is_open_once_at_a_time)
 
   assert_int_equal(disk_replace(&b.disk, SLICE("log"), SLICE("new")), 0);
   assert_int_equal(disk_replace(&b.disk, SLICE("made"), SLICE("")), 0);
-  disk_crash(&b.disk);
+  disk_crash(&b.disk, 0);
   assert_true(slice_equal(disk_content(&b.disk, SLICE("log")), SLICE("new")));
   assert_non_null(disk_content(&b.disk, SLICE("made")).data);
   end(&b);
@@ -308,7 +308,7 @@ TEST(synced_names_survive)
     g->vtable->close(g);
     h->vtable->close(h);
     i->vtable->close(i);
-    disk_crash(&b.disk);
+    disk_crash(&b.disk, 0);
     assert_true(has(&b, "synced", "") && has(&b, "flushed", ""));
     counts[has(&b, "first", "") + 2 * has(&b, "second", "")]++;
     end(&b);
@@ -335,7 +335,7 @@ TEST(a_rename_is_one_change)
     if (seed % 2 == 0)
       flush(aside);
     aside->vtable->close(aside);
-    disk_crash(&b.disk);
+    disk_crash(&b.disk, 0);
     int is_old = has(&b, "log", "old");
     assert_true(is_old ? has(&b, "aside", "new") : has(&b, "log", "new") && has(&b, "aside", NULL));
     assert_true(seed % 2 != 0 || !is_old);

@@ -1,6 +1,7 @@
 /* Opening a log of today's format, or of format 3, in which any byte is wrong. */
 #include "unit.h"
 
+#include "disk/changes.h"
 #include "recovery_fixture.h"
 
 #include <stdio.h>
@@ -171,7 +172,9 @@ TEST_WITH(every_byte_after_reopening_what_was_not_synced, struct fixture *x)
   open_log(x);
   recovery_apply(x->r.log, 1, COUNT);
   open_log(x);
-  assert_int_equal(x->r.disk.disk.files->durable, x->r.durable.wal.current.bytes - MARK_BYTES);
+  const struct change *oldest = changes_of(&x->r.disk.disk.files->state)[0];
+  assert_int_equal(oldest->at,
+                   x->r.durable.wal.current.bytes - MARK_BYTES); /* the rest is synced */
   assert_is_safe(x);
 }
 

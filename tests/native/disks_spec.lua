@@ -8,7 +8,7 @@ local options = require "sim.options"
 
 -- The steps of a case, each of which takes a second:
 --
---   +FAULT, +FAULT=CALL  a fault begins; damage strikes byte 60
+--   +FAULT, +FAULT=KIND  a fault begins; damage strikes byte 60
 --   -FAULT N             it ends, and has had N effects; "some" is one or more
 --   TYPE RESULT          a request to programs/records.*; "none" is no reply, or an error
 --   late RESULT          the reply to the previous request
@@ -18,13 +18,14 @@ local CASES = {
   { "releases a sync of a paused node",
     "+stuck-disk, put none, +pause, -stuck-disk 1, late none, -pause, late ok" },
   { "forgets a held sync in a kill", "+stuck-disk, put none, +kill, -stuck-disk 1, -kill, put ok" },
-  { "has room again", "+full-disk, put ENOSPC, -full-disk some, put ok, recovered 0" },
+  { "has room again", "+full-disk, fill ENOSPC, -full-disk some, put ok, recovered 0" },
+  { "has room in the last block of a file", "put ok, +full-disk, put ok, -full-disk 0" },
   { "fails a write, and changes nothing",
     "put ok, +disk-error=write, put EIO, +kill, -disk-error some, -kill, recovered 1" },
   { "discards the writes of a failed sync",
     "put ok, +disk-error=sync, put EIO, -disk-error 1, +kill, -kill, recovered 1" },
   { "keeps the rule of the window that is left",
-    "+full-disk, +disk-error=write, put EIO, -disk-error, put ENOSPC, -full-disk, put ok" },
+    "+full-disk, +disk-error=write, put EIO, -disk-error, fill ENOSPC, -full-disk, put ok" },
   { "restarts a node that has stopped on an error",
     "put ok, +disk-error=sync, insist none, -disk-error 1, recovered 1, put ok" },
   { "restarts a node that stops after the fault",
@@ -40,6 +41,15 @@ local CASES = {
   { "cuts the power at the second sync", "+power-at=sync2, put ok, put none, -power-at 1, put ok" },
   { "kills at a rename", "+kill-at=rename, put ok, rewrite none, -kill-at 1, recovered 1" },
   { "spares a node that makes no such call", "+power-at=rename, put ok, -power-at 0, recovered 0" },
+  { "fails only the file that it names",
+    "+disk-error=write/other, put ok, -disk-error 0, +disk-error=sync/rec*s, put EIO, -disk-error 1" },
+  { "keeps the rules of two files apart",
+    "+stuck-disk=records, +disk-error=sync/other, put none, -disk-error 0, late none, "
+    .. "-stuck-disk 1, late ok" },
+  { "waits for a call to the file that it names",
+    "+kill-at=sync/other, +power-at=sync2/records, put ok, put none, -kill-at 0, -power-at 1" },
+  { "damages only the file that it names",
+    "put ok, put ok, +flip-bit=other, -flip-bit 0, +cut-file=records, -cut-file 1" },
   { "leaves zeros", "put ok, +zero-tail=sync, put none, -zero-tail 1, recovered 1, put ok" },
 }
 
@@ -48,9 +58,10 @@ local BYTE_60 = { upto = function() return 60 * 8 + 1 end }
 local function play(cluster, steps)
   local client, open, result = cluster:client(), {}, nil
   for step in steps:gmatch("[^, ][^,]*") do
-    local sign, name, call, expected = step:match("^([+-]?)([%l-]+)=?(%w*) ?(%w*)$")
+    local sign, name, kind, expected = step:match("^([+-]?)([%l-]+)=?([%w/*]*) ?(%w*)$")
     if sign == "+" then
-      local _, finish, _, _, more = faults[name].begin(cluster, BYTE_60, { "n0" }, nil, call)
+      local _, finish, _, _, more = faults[name].begin(cluster, BYTE_60, { "n0" }, nil,
+        kind ~= "" and kind or nil)
       open[name] = { finish = finish, effects = more.effects }
     elseif sign == "-" then
       open[name].finish()

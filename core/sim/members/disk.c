@@ -1,6 +1,6 @@
-/* Files only grow at the end, and truncation is durable at once. So the durable content is always a
- * prefix of the current content. Each file also has a current and a durable name. */
 #include "sim/members/disk.h"
+
+#include "disk/damage.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,40 +10,119 @@ static struct disk_file *disk_file(struct file *f)
   return (struct disk_file *)f;
 }
 
-static int read_all(struct file *file, struct bytes *into, struct error *e)
+/* -- The host of the volume */
+
+/* How to undo a change of a file's name. */
+struct renaming {
+  struct volume_name name; /* must be first */
+  struct disk_file *file;
+  char before[DISK_NAME_BYTES + 1];
+};
+
+static struct disk_file *file_of(struct volume_file *state)
 {
-  struct disk_file *f = disk_file(file);
-  return bytes_append_slice(into, bytes_slice(&f->content)) == 0 ? 0
-                                                                 : error_set(e, "out of memory");
+  return (struct disk_file *)((char *)state - offsetof(struct disk_file, state));
 }
 
-/* Counts the appends that end after `length`. Only unsynced ones are known. */
-static size_t count_appends_after(const struct disk_file *f, size_t length)
+static struct volume_file *next_file(struct volume *v, struct volume_file *state)
 {
-  const size_t *ends = (const size_t *)(void *)f->ends.data, all = f->ends.length / sizeof *ends;
-  size_t count = 0;
-  while (count < all && ends[all - 1 - count] > length)
-    count++;
-  return count;
+  struct disk_file *f = state != NULL ? file_of(state)->next : ((struct disk *)v)->files;
+  return f != NULL ? &f->state : NULL;
 }
 
-static void make_durable(struct disk_file *f, size_t length)
+static const char *path_of(struct volume_file *state)
 {
-  f->durable = length;
-  bytes_consume(&f->ends, f->ends.length - count_appends_after(f, length) * sizeof length);
+  return file_of(state)->name[0] != '\0' ? file_of(state)->name : NULL;
 }
 
-static enum disk_outcome outcome_of(const struct disk *d, enum disk_call call)
+static int64_t size_of(struct volume_file *state)
 {
-  return d->rules != NULL ? (enum disk_outcome)d->rules->outcomes[call] : DISK_WORKS;
+  return (int64_t)file_of(state)->content.length;
 }
 
-static enum disk_outcome begin_call(const struct disk *d, enum disk_call call)
+/* A file only gets longer in a repair, and its buffer still has that room. */
+static void resize(struct volume_file *state, int64_t size)
 {
-  const enum disk_outcome outcome = outcome_of(d, call);
-  if (outcome != DISK_WORKS)
-    d->report(d->ctx, call, outcome);
+  struct bytes *content = &file_of(state)->content;
+  if ((size_t)size > content->length)
+    memset(content->data + content->length, 0, (size_t)size - content->length);
+  content->length = (size_t)size;
+}
+
+static void read_bytes(struct volume_file *state, int64_t at, char *bytes, size_t count)
+{
+  memcpy(bytes, file_of(state)->content.data + at, count);
+}
+
+static void write_bytes(struct volume_file *state, int64_t at, const char *bytes, size_t count)
+{
+  if (bytes != NULL)
+    memcpy(file_of(state)->content.data + at, bytes, count);
+  else
+    memset(file_of(state)->content.data + at, 0, count);
+}
+
+static int64_t find_data(struct volume_file *state, int64_t at, int64_t *hole)
+{
+  *hole = size_of(state);
+  return at < *hole ? at : -1;
+}
+
+static void end_name(struct volume_name *n, int is_durable)
+{
+  struct renaming *r = (struct renaming *)n;
+  if (!is_durable)
+    memcpy(r->file->name, r->before, sizeof r->before);
+  r->file->holds--;
+  free(r);
+}
+
+static const struct volume_host host = {.next = next_file,
+                                        .path = path_of,
+                                        .size = size_of,
+                                        .resize = resize,
+                                        .read = read_bytes,
+                                        .write = write_bytes,
+                                        .find_data = find_data,
+                                        .end_name = end_name};
+
+/* -- Faults */
+
+static struct slice rules_of(const struct disk *d)
+{
+  return d->rules != NULL ? bytes_slice(d->rules) : (struct slice){0};
+}
+
+static enum disk_outcome outcome_of(const struct disk_file *f, enum disk_call call)
+{
+  return disk_look_up(rules_of(f->disk), call, f->name);
+}
+
+static enum disk_outcome report(const struct disk_file *f, enum disk_call call,
+                                enum disk_outcome outcome)
+{
+  const struct disk *d = f->disk;
+  if (d->report != NULL && (outcome != DISK_WORKS || call == DISK_SYNC))
+    d->report(d->ctx, call, outcome, f->name);
   return outcome;
+}
+
+static enum disk_outcome begin_call(const struct disk_file *f, enum disk_call call)
+{
+  return report(f, call, outcome_of(f, call));
+}
+
+/* Call this before a file takes or frees blocks. */
+static void update_space(struct disk *d)
+{
+  volume_set_full(&d->volume, disk_is_full(rules_of(d)));
+}
+
+static void free_if_removed(struct disk_file *f)
+{
+  update_space(f->disk);
+  if (f->name[0] == '\0' && !f->is_open)
+    volume_free_blocks(&f->disk->volume, &f->state);
 }
 
 static int fail(const struct disk_file *f, const char *verb, enum disk_outcome outcome,
@@ -51,44 +130,6 @@ static int fail(const struct disk_file *f, const char *verb, enum disk_outcome o
 {
   return error_set(e, "cannot %s %s: %s", verb, f->name,
                    outcome == DISK_FULL ? "No space left on device" : "Input/output error");
-}
-
-/* The size of the file has reached the disk, and its bytes from `at` on have not. */
-static void zero_from(struct disk_file *f, size_t at)
-{
-  if (at < f->content.length)
-    memset(f->content.data + at, 0, f->content.length - at);
-  make_durable(f, f->content.length);
-}
-
-static int append(struct file *file, struct slice data, struct error *e)
-{
-  struct disk_file *f = disk_file(file);
-  const size_t end = f->content.length + data.length;
-  const enum disk_outcome outcome = begin_call(f->disk, DISK_APPEND);
-  if (outcome == DISK_FAILS || outcome == DISK_FULL)
-    return fail(f, "write", outcome, e);
-  if (bytes_reserve(&f->ends, sizeof end) != 0 || bytes_append_slice(&f->content, data) != 0)
-    return error_set(e, "out of memory");
-  return data.length > 0 ? bytes_append(&f->ends, &end, sizeof end) : 0;
-}
-
-static int truncate_file(struct file *file, uint64_t length, struct error *e)
-{
-  struct disk_file *f = disk_file(file);
-  (void)e;
-  if (length < f->content.length) {
-    (void)begin_call(f->disk, DISK_TRUNCATE);
-    if (f->disk->repair.file == f && length <= f->disk->repair.at)
-      f->disk->repair.file = NULL;
-    f->content.length = (size_t)length;
-    f->ends.length -= count_appends_after(f, f->content.length) * sizeof(size_t);
-    if (f->durable > length)
-      f->durable = (size_t)length;
-    if (f->wanted > length)
-      f->wanted = (size_t)length;
-  }
-  return 0;
 }
 
 /* -- Names */
@@ -102,49 +143,75 @@ static struct disk_file *find(const struct disk *d, struct slice name)
   return f;
 }
 
+/* The empty name removes the file. On out of memory the change is durable at once. */
+static void set_name(struct disk_file *f, struct slice name, int is_same_call)
+{
+  struct volume *v = &f->disk->volume;
+  struct renaming *r = malloc(sizeof *r);
+  if (r != NULL) {
+    r->file = f;
+    memcpy(r->before, f->name, sizeof f->name);
+    f->holds++;
+    volume_rename(v, &r->name, name.length == 0 ? &f->state : NULL,
+                  name.length > 0 ? &f->state : NULL, is_same_call);
+  } else {
+    volume_commit(v);
+  }
+  memcpy(f->name, name.data, name.length);
+  f->name[name.length] = '\0';
+  free_if_removed(f);
+}
+
 static int rename_file(struct file *file, struct slice name, struct error *e)
 {
   struct disk_file *f = disk_file(file);
   if (name.length > DISK_NAME_BYTES)
     return error_set(e, "a name of %zu bytes is too long", name.length);
-  if (f->is_open) /* or else it gets its first name */
-    (void)begin_call(f->disk, DISK_RENAME);
   struct disk_file *other = find(f->disk, name);
   if (other != NULL)
-    other->name[0] = '\0'; /* it is replaced */
-  memcpy(f->name, name.data, name.length);
-  f->name[name.length] = '\0';
+    set_name(other, SLICE(""), 0);
+  set_name(f, name, other != NULL);
+  if (f->is_open) /* or else it gets its first name */
+    (void)begin_call(f, DISK_RENAME);
   return 0;
 }
 
-/* Syncs the folder, which makes all names durable. */
-static void persist_names(struct disk *d)
+/* -- Syncs */
+
+static void start_sync(struct disk_file *f, struct volume_sync *s, enum disk_outcome outcome)
 {
-  for (struct disk_file *f = d->files; f != NULL; f = f->next)
-    memcpy(f->durable_name, f->name, sizeof f->name);
+  *s = (struct volume_sync){.scope = VOLUME_FILE, .file = &f->state, .end = INT64_MAX};
+  volume_begin_sync(&f->disk->volume, s);
+  if (outcome == DISK_FAILS)
+    volume_fail_sync(&f->disk->volume, s, &f->state);
 }
 
-/* As a real file does, syncs the folder only when the file has a new name. */
-static void persist_name(struct disk_file *f)
+/* As a real file does, this syncs the folder too if the file has a new name. */
+static int finish_sync(struct disk_file *f, const struct volume_sync *s, struct error *e)
 {
-  if (strcmp(f->name, f->durable_name) != 0)
-    persist_names(f->disk);
+  struct volume *v = &f->disk->volume;
+  const int has_new_name = volume_has_new_name(v, &f->state);
+  unsigned errors = 0; /* nobody else has the file open */
+  if (volume_end_sync(v, s, &errors) != 0)
+    return fail(f, "sync", DISK_FAILS, e);
+  if (has_new_name)
+    volume_commit(v);
+  return 0;
 }
 
-/* -- Files */
+static int sync_now(struct disk_file *f, enum disk_outcome outcome, struct error *e)
+{
+  struct volume_sync s;
+  start_sync(f, &s, outcome);
+  return finish_sync(f, &s, e);
+}
 
 /* This takes no time, so it cannot hang. */
 static int flush(struct file *file, struct error *e)
 {
   struct disk_file *f = disk_file(file);
-  if (outcome_of(f->disk, DISK_SYNC) != DISK_HANGS &&
-      begin_call(f->disk, DISK_SYNC) == DISK_FAILS) {
-    zero_from(f, f->durable);
-    return fail(f, "sync", DISK_FAILS, e);
-  }
-  make_durable(f, f->content.length);
-  persist_name(f);
-  return 0;
+  const enum disk_outcome outcome = outcome_of(f, DISK_SYNC);
+  return sync_now(f, report(f, DISK_SYNC, outcome == DISK_HANGS ? DISK_WORKS : outcome), e);
 }
 
 static void end_sync(struct event *self)
@@ -152,17 +219,9 @@ static void end_sync(struct event *self)
   struct disk_file *f = (struct disk_file *)((char *)self - offsetof(struct disk_file, event));
   struct disk *d = f->disk; /* the file may be gone when the request is done */
   struct file_sync *request = f->request;
+  struct error e;
   f->request = NULL;
-  if (f->outcome == DISK_FAILS) {
-    struct error e;
-    (void)fail(f, "sync", DISK_FAILS, &e);
-    request->done(request, e.text);
-  } else {
-    if (f->durable < f->wanted)
-      make_durable(f, f->wanted);
-    persist_name(f); /* it was not renamed since the sync began */
-    request->done(request, NULL);
-  }
+  request->done(request, finish_sync(f, &f->sync, &e) != 0 ? e.text : NULL);
   d->synced(d->ctx);
 }
 
@@ -170,25 +229,73 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
 {
   struct disk_file *f = disk_file(file);
   struct schedule *s = f->disk->schedule;
+  const enum disk_outcome outcome = begin_call(f, DISK_SYNC);
   (void)e;
   f->disk->syncs++;
-  f->outcome = begin_call(f->disk, DISK_SYNC);
-  if (f->outcome == DISK_FAILS)
-    zero_from(f, f->durable);
-  if (f->outcome != DISK_HANGS)
+  start_sync(f, &f->sync, outcome);
+  f->is_hanging = outcome == DISK_HANGS;
+  if (!f->is_hanging)
     schedule_at(s, &f->event, s->now_us + f->disk->sync_us);
   f->request = request;
-  f->wanted = f->content.length;
   return 0;
 }
 
 void disk_release_syncs(struct disk *d)
 {
   for (struct disk_file *f = d->files; f != NULL; f = f->next)
-    if (f->request != NULL && f->outcome == DISK_HANGS) {
-      f->outcome = DISK_WORKS;
+    if (f->request != NULL && f->is_hanging && outcome_of(f, DISK_SYNC) != DISK_HANGS) {
+      f->is_hanging = 0;
       schedule_at(d->schedule, &f->event, d->schedule->now_us + d->sync_us);
     }
+}
+
+/* -- Files */
+
+static int read_all(struct file *file, struct bytes *into, struct error *e)
+{
+  struct disk_file *f = disk_file(file);
+  return bytes_append_slice(into, bytes_slice(&f->content)) == 0 ? 0
+                                                                 : error_set(e, "out of memory");
+}
+
+static int add_bytes(struct disk_file *f, struct slice data)
+{
+  const int64_t size = size_of(&f->state);
+  if (bytes_reserve(&f->content, data.length) != 0 ||
+      volume_write(&f->disk->volume, &f->state, size, size, (int64_t)data.length) != 0)
+    return -1;
+  return bytes_append_slice(&f->content, data);
+}
+
+static int append(struct file *file, struct slice data, struct error *e)
+{
+  struct disk_file *f = disk_file(file);
+  const int64_t count = (int64_t)data.length;
+  update_space(f->disk);
+  if (begin_call(f, DISK_APPEND) == DISK_FAILS)
+    return fail(f, "write", DISK_FAILS, e);
+  if (volume_room(&f->disk->volume, &f->state, size_of(&f->state), count) < count)
+    return fail(f, "write", report(f, DISK_APPEND, DISK_FULL), e);
+  return add_bytes(f, data) == 0 ? 0 : error_set(e, "out of memory");
+}
+
+static int cut(struct disk_file *f, size_t length)
+{
+  struct volume *v = &f->disk->volume;
+  update_space(f->disk);
+  if (volume_resize(v, &f->state, size_of(&f->state), (int64_t)length) != 0)
+    return -1;
+  f->content.length = length;
+  return 0;
+}
+
+static int truncate_file(struct file *file, uint64_t length, struct error *e)
+{
+  struct disk_file *f = disk_file(file);
+  if (length >= f->content.length)
+    return 0;
+  (void)begin_call(f, DISK_TRUNCATE);
+  return cut(f, (size_t)length) == 0 ? sync_now(f, DISK_WORKS, e) : error_set(e, "out of memory");
 }
 
 static void note_synced(struct file *file, uint64_t length)
@@ -207,6 +314,7 @@ static void close_file(struct file *file)
   schedule_cancel(f->disk->schedule, &f->event);
   f->request = NULL;
   f->is_open = 0;
+  free_if_removed(f);
 }
 
 static const struct file_vtable vtable = {
@@ -225,21 +333,20 @@ void disk_init(struct disk *d, struct schedule *schedule, uint64_t seed, int64_t
                void (*synced)(void *ctx), void *ctx)
 {
   *d = (struct disk){.schedule = schedule, .sync_us = sync_us, .synced = synced, .ctx = ctx};
+  d->volume.host = &host;
   rng_init(&d->random, seed, "disk");
 }
 
 static void free_file(struct disk_file *f)
 {
-  if (f->disk->repair.file == f)
-    f->disk->repair.file = NULL;
+  volume_free_file(&f->disk->volume, &f->state);
   bytes_free(&f->content);
-  bytes_free(&f->ends);
   free(f);
 }
 
 void disk_free(struct disk *d)
 {
-  bytes_free(&d->repair.tail);
+  volume_reset(&d->volume);
   while (d->files != NULL) {
     struct disk_file *f = d->files;
     d->files = f->next;
@@ -253,7 +360,7 @@ static void free_lost(struct disk *d)
   struct disk_file **at = &d->files;
   while (*at != NULL) {
     struct disk_file *f = *at;
-    if (f->name[0] == '\0' && f->durable_name[0] == '\0' && !f->is_open) {
+    if (f->name[0] == '\0' && f->holds == 0 && !f->is_open) {
       *at = f->next;
       free_file(f);
     } else {
@@ -297,6 +404,7 @@ struct file *disk_open(struct disk *d, struct slice name, struct error *e)
   struct disk_file *f = closed_file(d, name, e);
   if (f == NULL)
     return NULL;
+  volume_evict(&d->volume, &f->state, 0, INT64_MAX); /* as storage_posix.c asks for */
   f->is_open = 1;
   return &f->file;
 }
@@ -313,137 +421,19 @@ void disk_remove(struct disk *d, struct slice name)
 {
   struct disk_file *f = find(d, name);
   if (f != NULL)
-    f->name[0] = '\0';
+    set_name(f, SLICE(""), 0);
 }
 
-/* Draws how many of `count` unsynced bytes survive. All and none each get a chance of 1 in 4. */
-static size_t survivors(struct rng *random, size_t count)
+struct crash_losses disk_crash(struct disk *d, int leaves_zeros)
 {
-  switch (rng_below(random, 4)) {
-  case 0:
-    return 0;
-  case 1:
-    return count;
-  default:
-    return (size_t)rng_below(random, count + 1);
-  }
-}
-
-/* A disk may reorder writes. So a range of the surviving bytes of a file may read as zeroes. Returns
- * the number of whole appends that this spoils. */
-static size_t lose_some(struct rng *random, struct disk_file *f, size_t length)
-{
-  if (length == 0 || rng_below(random, 4) > 0)
-    return 0;
-  const size_t skipped = (size_t)rng_below(random, length), begin = f->durable + skipped;
-  const size_t count = (size_t)rng_below(random, length - skipped) + 1;
-  memset(f->content.data + begin, 0, count);
-  const size_t later = count_appends_after(f, begin + count - 1);
-  const size_t cut = count_appends_after(f, f->durable + length);
-  return count_appends_after(f, begin) - later + (later > cut);
-}
-
-/* Unsynced changes of names survive together or not at all. Files left without a name are lost.
- * Returns the number of names that it undoes. */
-static size_t crash_names(struct disk *d)
-{
-  size_t lost = 0;
-  if (rng_below(&d->random, 2) == 0)
-    persist_names(d);
-  for (struct disk_file *f = d->files; f != NULL; f = f->next) {
-    lost += strcmp(f->name, f->durable_name) != 0;
-    memcpy(f->name, f->durable_name, sizeof f->name);
-  }
+  const struct crash_losses lost = crash_logs(&d->volume, &d->random, leaves_zeros);
   free_lost(d);
   return lost;
 }
 
-size_t disk_crash(struct disk *d)
+const char *disk_apply_damage(struct disk *d, struct disk_damage damage, const char *pattern)
 {
-  size_t lost = crash_names(d);
-  for (struct disk_file *f = d->files; f != NULL; f = f->next) {
-    if (f->content.length == f->durable)
-      continue;
-    size_t left = survivors(&d->random, f->content.length - f->durable);
-    lost += lose_some(&d->random, f, left);
-    f->durable += left;
-    lost += count_appends_after(f, f->durable);
-    f->content.length = f->durable;
-    f->ends.length = 0;
-  }
-  return lost;
-}
-
-size_t disk_zero_tails(struct disk *d)
-{
-  size_t count = 0;
-  for (struct disk_file *f = d->files; f != NULL; f = f->next)
-    if (f->content.length > f->durable) {
-      zero_from(f, f->durable + survivors(&d->random, f->content.length - f->durable - 1));
-      count++;
-    }
-  return count;
-}
-
-/* -- Damage */
-
-static int is_candidate(const struct disk_file *f)
-{
-  return f->name[0] != '\0' && f->durable > 0;
-}
-
-static struct disk_file *choose(const struct disk *d, unsigned number)
-{
-  unsigned count = 0;
-  for (const struct disk_file *f = d->files; f != NULL; f = f->next)
-    count += (unsigned)is_candidate(f);
-  if (count == 0)
-    return NULL;
-  number %= count;
-  struct disk_file *f = d->files;
-  while (f != NULL && !(is_candidate(f) && number-- == 0))
-    f = f->next;
-  return f;
-}
-
-static const char *repair(struct disk_repair *r)
-{
-  struct disk_file *f = r->file;
-  r->file = NULL;
-  if (f == NULL || f->name[0] == '\0')
-    return NULL;
-  if (r->mask != 0)
-    ((uint8_t *)f->content.data)[r->at] ^= r->mask;
-  else if (f->content.length != r->at ||
-           bytes_append_slice(&f->content, bytes_slice(&r->tail)) != 0)
-    return NULL;
-  make_durable(f, f->content.length);
-  return f->name;
-}
-
-const char *disk_apply_damage(struct disk *d, struct disk_damage damage)
-{
-  struct disk_repair *r = &d->repair;
-  if (damage.kind == DISK_REPAIR)
-    return repair(r);
-  struct disk_file *f = choose(d, damage.file);
-  if (f == NULL)
-    return NULL;
-  for (struct disk_file *each = d->files; each != NULL; each = each->next)
-    make_durable(each, each->content.length);
-  persist_names(d);
-  (void)repair(r);
-  r->at = damage.place % f->content.length;
-  r->mask = damage.kind == DISK_FLIP_BIT ? damage.mask : 0;
-  r->tail.length = 0;
-  if (r->mask != 0)
-    ((uint8_t *)f->content.data)[r->at] ^= r->mask;
-  else if (bytes_append(&r->tail, f->content.data + r->at, f->content.length - r->at) == 0)
-    f->content.length = f->durable = r->at;
-  else
-    return NULL;
-  r->file = f;
-  return f->name;
+  return damage_apply(&d->volume, damage, pattern);
 }
 
 /* -- Access from outside the node */
@@ -459,17 +449,14 @@ struct slice disk_content(const struct disk *d, struct slice name)
 int disk_replace(struct disk *d, struct slice name, struct slice content)
 {
   struct disk_file *f = closed_file(d, name, NULL);
-  if (f == NULL || bytes_reserve(&f->content, content.length) != 0)
+  if (f == NULL || bytes_reserve(&f->content, content.length) != 0 || cut(f, 0) != 0)
     return -1;
-  if (d->repair.file == f)
-    d->repair.file = NULL;
+  const int result = add_bytes(f, content);
+  if (d->volume.repair.file == &f->state)
+    d->volume.repair.file = NULL;
   f->noted = 0;
-  f->content.length = 0;
-  (void)bytes_append_slice(&f->content, content); /* there is room */
-  f->durable = content.length;
-  f->ends.length = 0;
-  persist_name(f);
-  return 0;
+  (void)sync_now(f, DISK_WORKS, NULL);
+  return result;
 }
 
 int disk_delete(struct disk *d, struct slice name)
@@ -478,6 +465,6 @@ int disk_delete(struct disk *d, struct slice name)
   if (f != NULL && f->is_open)
     return -1;
   disk_remove(d, name);
-  persist_names(d);
+  volume_commit(&d->volume);
   return 0;
 }

@@ -1,11 +1,10 @@
-/* disk.h - the disk of a simulated machine, which outlives the node. A kill keeps all synced bytes
- * and a random prefix of later writes, sometimes with a hole of zeroes. It may also undo an
- * unsynced creation, rename or removal. */
+/* disk.h - the disk of a script's machine, which outlives the node. Its files are in memory, and a
+ * volume (disk/volume.h) decides what is durable. */
 #ifndef HEARSAY_SIM_MEMBERS_DISK_H
 #define HEARSAY_SIM_MEMBERS_DISK_H
 
 #include "base/bytes.h"
-#include "base/rng.h"
+#include "disk/crash.h"
 #include "node/platform.h"
 #include "sim/schedule.h"
 #include "wire/disk_rules.h"
@@ -13,43 +12,34 @@
 enum { DISK_NAME_BYTES = 255 };
 
 struct disk_file {
-  struct file file;   /* must be first */
+  struct file file; /* must be first */
+  struct volume_file state;
   struct event event; /* the end of the sync under way */
   struct disk *disk;
   struct disk_file *next;
-  char name[DISK_NAME_BYTES + 1];         /* empty: it is replaced or removed */
-  char durable_name[DISK_NAME_BYTES + 1]; /* after a crash */
+  char name[DISK_NAME_BYTES + 1]; /* empty: it is replaced or removed */
+  int holds;                      /* changes of its name that a crash may undo */
   struct bytes content;
-  size_t durable;            /* length of the synced prefix */
-  struct bytes ends;         /* of size_t: where each unsynced append ends */
   struct file_sync *request; /* of the sync under way, or NULL */
-  size_t wanted;             /* the length that this sync makes durable */
-  enum disk_outcome outcome; /* of that sync */
-  uint64_t noted;            /* see note_synced in store/file.h */
+  struct volume_sync sync;
+  int is_hanging;
+  uint64_t noted; /* see note_synced in store/file.h */
   int is_open;
-};
-
-/* How to repair the latest damage. */
-struct disk_repair {
-  struct disk_file *file; /* NULL: that is not possible */
-  size_t at;
-  uint8_t mask;      /* 0: the file was cut */
-  struct bytes tail; /* that was cut off */
 };
 
 /* Callers may read `files` and `syncs`, and set `rules` with `report`; the rest is private. All
  * zeroes is a valid unused disk. */
 struct disk {
+  struct volume volume; /* must be first */
   struct schedule *schedule;
   struct rng random;
   int64_t sync_us;
   void (*synced)(void *ctx);
   void *ctx;
-  struct disk_file *files;        /* in the order in which they were made */
-  uint64_t syncs;                 /* that have begun */
-  const struct disk_rules *rules; /* NULL: all calls work */
-  void (*report)(void *ctx, enum disk_call call, enum disk_outcome outcome);
-  struct disk_repair repair;
+  struct disk_file *files;   /* in the order in which they were made */
+  uint64_t syncs;            /* that have begun */
+  const struct bytes *rules; /* NULL: all calls work */
+  void (*report)(void *ctx, enum disk_call call, enum disk_outcome outcome, const char *name);
 };
 
 /* Each sync takes `sync_us`. Then the disk calls the request's callback, and then `synced`. */
@@ -64,19 +54,14 @@ struct file *disk_open(struct disk *d, struct slice name, struct error *e);
 int disk_list(const struct disk *d, struct bytes *names, struct error *e);
 void disk_remove(struct disk *d, struct slice name);
 
-/* Decides which data survive a kill. All files must be closed. Returns the number of appends
- * that did not survive whole, and of names that were undone. */
-size_t disk_crash(struct disk *d);
+/* Decides which data survive a kill: see crash_logs. All files must be closed. */
+struct crash_losses disk_crash(struct disk *d, int leaves_zeros);
 
-/* Before a crash: turns the end of each file's unsynced bytes into zeros, which then survive. Returns
- * the number of these files. */
-size_t disk_zero_tails(struct disk *d);
-
-/* Lets the syncs go on that hang. */
+/* Lets the syncs go on that no longer hang. */
 void disk_release_syncs(struct disk *d);
 
-/* Returns the name of the file that it has changed, or NULL. */
-const char *disk_apply_damage(struct disk *d, struct disk_damage damage);
+/* As damage_apply. */
+const char *disk_apply_damage(struct disk *d, struct disk_damage damage, const char *pattern);
 
 /* The current content of a file, valid until its next write. NULL data: there is no such file. */
 struct slice disk_content(const struct disk *d, struct slice name);

@@ -71,9 +71,10 @@ static void uncaught(void *ctx)
   (void)world_excuse(ctx);
 }
 
-static void report_disk_call(void *ctx, enum disk_call call, enum disk_outcome outcome)
+static void report_disk_call(void *ctx, enum disk_call call, enum disk_outcome outcome,
+                             const char *name)
 {
-  world_take_disk_call(ctx, call, outcome);
+  world_take_disk_call(ctx, call, outcome, name);
 }
 
 /* Each node has a disk of its own. */
@@ -236,9 +237,9 @@ static void kill_node(struct member *m)
   v->node = NULL;
   v->is_busy = 0;
   v->batch_end_us = 0;
-  if (m->disk.leaves_zeros)
-    m->disk.zero_tails += disk_zero_tails(&v->disk);
-  m->lost_writes += disk_crash(&v->disk);
+  const struct crash_losses lost = disk_crash(&v->disk, m->disk.leaves_zeros);
+  m->disk.zero_tails += lost.zero_tails;
+  m->lost_writes += lost.changes;
   follow(m);
 }
 
@@ -247,9 +248,9 @@ static void release_syncs(struct member *m)
   disk_release_syncs(&((struct virtual_node *)m)->disk);
 }
 
-static const char *apply_damage(struct member *m, struct disk_damage damage)
+static const char *apply_damage(struct member *m, struct disk_damage damage, const char *pattern)
 {
-  return disk_apply_damage(&((struct virtual_node *)m)->disk, damage);
+  return disk_apply_damage(&((struct virtual_node *)m)->disk, damage, pattern);
 }
 
 static void free_node(struct member *m)

@@ -260,6 +260,7 @@ struct program {
   uint64_t seed;         /* of the latest start */
   int64_t wake_us;
   struct disk_damage damage; /* for TURN_DAMAGE */
+  const char *damaged;       /* its pattern of files */
   struct bytes turn;
 };
 
@@ -321,11 +322,11 @@ static void take_disk_notes(struct member *m, struct slice rest)
 {
   const char *end;
   while (rest.length > 0 && (end = memchr(rest.data, '\0', rest.length)) != NULL) {
-    if (rest.data[0] == TURN_NOTE_DISK && end == rest.data + 3) {
+    if (rest.data[0] == TURN_NOTE_DISK && end >= rest.data + 3) {
       const unsigned call = (unsigned)(rest.data[1] - '0'),
                      outcome = (unsigned)(rest.data[2] - '0');
       if (call < DISK_CALLS && outcome < DISK_OUTCOMES)
-        world_take_disk_call(m, (enum disk_call)call, (enum disk_outcome)outcome);
+        world_take_disk_call(m, (enum disk_call)call, (enum disk_outcome)outcome, rest.data + 3);
     } else if (rest.data[0] == TURN_NOTE_RESTART && m->disk.was_damaged) {
       (void)world_excuse(m); /* it needs a repair */
     }
@@ -418,18 +419,21 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
     todo = TURN_KERNEL;
   }
   const int64_t wall_us = VIRTUAL_EPOCH_US + s->now_us + v->member.wall_offset_us;
+  const struct slice rules = todo == TURN_DAMAGE
+                               ? (struct slice){v->damaged, strlen(v->damaged) + 1}
+                               : bytes_slice(&v->member.disk.rules);
   struct turn_head head = {.todo = todo,
                            .now_ns = s->now_us * 1000,
                            .wall_ns = wall_us * 1000 + own_ns(v),
                            .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
                            .processor = choose_processor(v->worker->engine, todo),
                            .sync_ns = v->member.sync_us * 1000,
-                           .disk = v->member.disk.rules};
+                           .rule_bytes = (int64_t)rules.length};
   if (todo == TURN_DAMAGE)
     head.damage = v->damage;
   schedule_cancel(s, &v->wake);
   v->turn.length = 0;
-  if (bytes_append(&v->turn, &head, sizeof head) != 0 ||
+  if (bytes_append(&v->turn, &head, sizeof head) != 0 || bytes_append_slice(&v->turn, rules) != 0 ||
       (line.length > 0 && world_number_line(v->member.world, &v->turn, line) != 0) ||
       process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0)
     world_fail(v->member.world, ENDING_NO_MEMORY, "out of memory");
@@ -497,13 +501,14 @@ static void release_syncs(struct member *m)
   follow(m);
 }
 
-static const char *apply_damage(struct member *m, struct disk_damage damage)
+static const char *apply_damage(struct member *m, struct disk_damage damage, const char *pattern)
 {
   struct program *v = (struct program *)m;
   end_open_turn(v);
   const struct member_note *before = m->notes;
   const int64_t wake_us = v->wake_us;
   v->damage = damage;
+  v->damaged = pattern;
   begin(v, TURN_DAMAGE, SLICE(""));
   end_open_turn(v);
   v->wake_us =

@@ -125,10 +125,10 @@ static int check(const struct iocb *r, const struct descriptor *d)
 static long perform(struct thread *t, const struct iocb *r, const struct descriptor *d)
 {
   const int code = r->aio_lio_opcode, is_read = code == IOCB_CMD_PREAD || code == IOCB_CMD_PREADV;
-  if (t->sync_mark != 0)
-    return storage_await_sync(t);
+  if (t->sync.is_waiting)
+    return syncs_await(t);
   if (code == IOCB_CMD_FSYNC || code == IOCB_CMD_FDSYNC)
-    return storage_sync(t, d);
+    return syncs_begin(t, d, code == IOCB_CMD_FDSYNC);
   const long offset = S_ISREG(d->file.st_mode) ? r->aio_offset : TRANSFER_AT_POSITION;
   long args[6] = {d->fd, (long)r->aio_buf, (long)r->aio_nbytes, offset, 0, r->aio_rw_flags};
   if (code == IOCB_CMD_PREAD || code == IOCB_CMD_PWRITE) {
@@ -165,7 +165,7 @@ static long submit(struct thread *t, struct context *c, long pointer_at)
   if (c->events.length >= MAX_EVENTS * sizeof(struct io_event))
     return -EAGAIN;
   const struct descriptor d = descriptors_find(t, (int)r.aio_fildes, 0);
-  const int error = t->sync_mark == 0 ? check(&r, &d) : 0;
+  const int error = !t->sync.is_waiting ? check(&r, &d) : 0;
   const long result = error != 0 ? error : perform(t, &r, &d);
   if (error != 0 || result == CALL_PARK)
     return result;
@@ -188,7 +188,7 @@ long call_io_submit(struct thread *t)
     result = submit(t, c, list_at + (long)(t->batch.done * sizeof(long)));
   if (result == CALL_PARK)
     return result;
-  t->sync_mark = 0; /* another thread may have destroyed the context during a sync */
+  t->sync.is_waiting = 0; /* another thread may have destroyed the context during a sync */
   return t->batch.done > 0 ? t->batch.done : result;
 }
 

@@ -28,8 +28,8 @@ long dispatch_read(struct thread *t, const struct transfer *x)
 
 long dispatch_write(struct thread *t, const struct transfer *x)
 {
-  if (t->sync_mark != 0)
-    return storage_await_sync(t);
+  if (t->sync.is_waiting)
+    return syncs_await(t);
   const struct descriptor d = descriptors_find(t, x->fd, POLLOUT);
   if (is_misplaced(x, &d))
     return CALL_KERNEL;
@@ -99,8 +99,8 @@ static long prepare_side(struct thread *t, const struct descriptor *d, int is_ta
 long call_copy(struct thread *t)
 {
   struct copying c;
-  if (t->sync_mark != 0)
-    return storage_await_sync(t);
+  if (t->sync.is_waiting)
+    return syncs_await(t);
   long result = copying_decode(t, &c);
   if (result == 0)
     result = prepare_side(t, &c.from.d, 0);

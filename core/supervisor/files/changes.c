@@ -1,6 +1,7 @@
 /* Calls that make, remove or rename files. None of them reaches the kernel: they change only the node's own. */
 #include "supervisor/files/files.h"
 
+#include "supervisor/files/rules.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/files/watches.h"
 #include "supervisor/tracee/notes.h"
@@ -24,10 +25,14 @@ static int find_free(const struct thread *t, long at, long address, struct place
 long call_mkdir(struct thread *t)
 {
   struct place p;
-  const int error = find_free(t, t->args[0], t->args[1], &p);
-  return error != 0
-           ? error
-           : place_create(t, &p, S_IFDIR | ((mode_t)t->args[2] & 01777 & ~t->process->umask));
+  int error = find_free(t, t->args[0], t->args[1], &p);
+  if (error == 0)
+    error = storage_check_folder(p.path);
+  if (error == 0)
+    error = place_create(t, &p, S_IFDIR | ((mode_t)t->args[2] & 01777 & ~t->process->umask));
+  if (error == 0)
+    tree_need(volume_reserve(&tree_volume, &p.own->file, 0, VOLUME_PAGE));
+  return error;
 }
 
 long call_mknod(struct thread *t)
@@ -83,7 +88,6 @@ long call_unlink(struct thread *t)
     return error;
   tree_put(p.path, NULL);
   watches_note_removal(p.path, p.mode);
-  tree_settle_names(node.tries); /* see unsynced.h */
   return 0;
 }
 
@@ -170,7 +174,7 @@ long call_rename(struct thread *t)
     error = prepare_move(t, &from, to.path);
   if (error != 0)
     return error;
-  (void)storage_begin_call(from.own, DISK_RENAME);
+  (void)rules_begin_call_at(to.path, DISK_RENAME);
   move(from.path, to.path);
   watches_note_move(from.path, to.path, from.mode, 0);
   if (S_ISREG(from.mode))

@@ -91,13 +91,15 @@ static size_t available(const struct copying_side *from, size_t count)
 /* Returns the bytes that it has copied, or -errno. */
 static long copy_piece(const struct thread *t, struct copying *c)
 {
-  const size_t rest = c->count - t->moved, count = rest < PIECE_BYTES ? rest : PIECE_BYTES;
+  const size_t rest = c->count - t->moved;
+  size_t count = rest < PIECE_BYTES ? rest : PIECE_BYTES;
   const int stream = io_stream_of(&c->to.d.file);
   if (S_ISREG(c->to.d.file.st_mode)) {
-    const int error =
-      storage_prepare(c->to.d.copy, position_of(&c->to), available(&c->from, count));
-    if (error != 0)
-      return error;
+    const size_t wanted = available(&c->from, count);
+    const long room = storage_prepare(c->to.d.copy, position_of(&c->to), wanted);
+    if (room < 0)
+      return room;
+    count = (size_t)room < wanted ? (size_t)room : count;
   }
   const int from_flags = descriptors_unblock(c->from.d.copy);
   const int to_flags = descriptors_unblock(c->to.d.copy);
@@ -139,7 +141,7 @@ long copies_run(struct thread *t, struct copying *c)
   if (c->to.offset_at != 0)
     (void)tracee_poke(t, c->to.offset_at, &c->to.offset, sizeof c->to.offset);
   if (t->moved > 0 && S_ISREG(c->to.d.file.st_mode))
-    return storage_end_write(t, c->to.d.copy);
+    return storage_end_write(t, &c->to.d);
   if (n == -EAGAIN && !(t->moved > 0 && S_ISFIFO(c->to.d.file.st_mode)))
     return wait_for_side(t, c);
   return t->moved > 0 ? (long)t->moved : n;

@@ -24,26 +24,21 @@ long call_close(struct thread *t);
 
 /* --- storage.c: the bytes of the node's own files ----------------------- */
 
-/* Takes the speed and the rules of the disk. */
-void storage_begin_turn(const struct turn_head *head);
-
-/* Looks up and reports the outcome of a call. The file may be NULL. */
-enum disk_outcome storage_begin_call(const struct content *c, enum disk_call call);
-
 /* The handler of a write to a regular file. */
 long storage_write(struct thread *t, const struct transfer *x, const struct descriptor *d);
 
-/* Prepares a write that we make through our copy of a descriptor. Returns 0, or -errno. */
-int storage_prepare(int copy, off_t at, size_t count);
+/* Prepares a write that we make through our copy of a descriptor. Returns how many of the bytes there
+ * is room for, or -errno. */
+long storage_prepare(int copy, off_t at, size_t count);
 
 /* Ends a call that has so written t->moved bytes. It waits for the disk if the file has O_DSYNC. */
-long storage_end_write(struct thread *t, int copy);
+long storage_end_write(struct thread *t, const struct descriptor *d);
 
-/* Begins the sync of a descriptor. */
-long storage_sync(struct thread *t, const struct descriptor *d);
+/* The blocks that a full disk has. */
+int64_t storage_free_blocks(void);
 
-/* Goes on with a call that waits for the disk, as t->sync_mark says. Its result is t->moved. */
-long storage_await_sync(struct thread *t);
+/* Returns 0 if there is room for a new folder, or -ENOSPC. */
+int storage_check_folder(const char *path);
 
 /* Sets the size of a file. Returns 0, or -errno. */
 int storage_resize(struct content *own, off_t size);
@@ -51,8 +46,24 @@ int storage_resize(struct content *own, off_t size);
 long call_truncate(struct thread *t);
 long call_ftruncate(struct thread *t);
 long call_fallocate(struct thread *t);
+long call_fadvise(struct thread *t);
 long call_map(struct thread *t);
 long call_madvise(struct thread *t);
+
+/* --- syncs.c ------------------------------------------------------------ */
+
+/* Takes the time of a sync, and lets the syncs go on that no longer hang. */
+void syncs_begin_turn(const struct turn_head *head);
+
+/* Begins the sync of a descriptor. */
+long syncs_begin(struct thread *t, const struct descriptor *d, int is_data_only);
+
+/* Begins the sync of a range of a file that was just written. */
+long syncs_begin_range(struct thread *t, int fd, struct content *own, struct volume_sync range);
+
+/* Goes on with a call that waits for the disk, as t->sync says. Its result is t->moved. */
+long syncs_await(struct thread *t);
+
 long call_msync(struct thread *t);
 long call_sync(struct thread *t);
 

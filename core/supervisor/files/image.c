@@ -14,7 +14,7 @@ struct record {
   int64_t path_bytes;
   uint64_t inode; /* the same for all names of a content; 0: the path was removed */
   uint64_t mode, original_device, original_inode;
-  int64_t size, changed, accessed;
+  int64_t size, changed, accessed, has_reached_disk;
 };
 
 struct extent {
@@ -84,7 +84,8 @@ static void save_entry(const struct entry *e)
                         .original_inode = c->original_inode,
                         .size = lseek(c->fd, 0, SEEK_END),
                         .changed = c->changed,
-                        .accessed = c->accessed};
+                        .accessed = c->accessed,
+                        .has_reached_disk = c->file.has_reached_disk};
   r.path_bytes = (int64_t)strlen(e->path) + 1;
   put(&r, sizeof r);
   put(e->path, (size_t)r.path_bytes);
@@ -99,6 +100,7 @@ void image_save(const char *path)
   static struct bytes list; /* of pointers to entries, newest first */
   const void *entry;
   list.length = 0;
+  volume_sync_all(&tree_volume);
   for (const struct entry *e = tree_entries(); (entry = e) != NULL; e = e->next)
     memcpy(node_extend(&list, sizeof entry), &entry, sizeof entry);
   image = open(path, O_WRONLY | O_CLOEXEC);
@@ -122,6 +124,7 @@ static struct content *load_content(const struct record *r)
   c->original_inode = r->original_inode;
   c->changed = r->changed;
   c->accessed = r->accessed;
+  c->file.has_reached_disk = (int)r->has_reached_disk;
   for (get(&e, sizeof e); e.bytes > 0; get(&e, sizeof e)) {
     need(lseek(c->fd, e.at, SEEK_SET) == e.at);
     copy(c->fd, image, e.bytes);

@@ -284,24 +284,26 @@ long call_statx(struct thread *t)
   return error != 0 ? error : tracee_poke(t, r.rest[2], &facts, sizeof facts);
 }
 
-/* Every file system looks like one in memory, with a fixed amount of free space. */
+/* Every file system looks like one in memory, with a fixed amount of free space unless it is full. */
 long call_statfs(struct thread *t)
 {
   enum { BLOCKS = 1 << 20, USED_BLOCKS = 1 << 10 };
-  static const struct statfs facts = {.f_type = TMPFS_MAGIC,
-                                      .f_bsize = 4096,
-                                      .f_frsize = 4096,
-                                      .f_blocks = BLOCKS + USED_BLOCKS,
-                                      .f_bfree = BLOCKS,
-                                      .f_bavail = BLOCKS,
-                                      .f_files = BLOCKS,
-                                      .f_ffree = BLOCKS,
-                                      .f_namelen = NAME_MAX};
+  struct statfs facts = {.f_type = TMPFS_MAGIC,
+                         .f_bsize = 4096,
+                         .f_frsize = 4096,
+                         .f_blocks = BLOCKS + USED_BLOCKS,
+                         .f_bfree = BLOCKS,
+                         .f_bavail = BLOCKS,
+                         .f_files = BLOCKS,
+                         .f_ffree = BLOCKS,
+                         .f_namelen = NAME_MAX};
   struct place p;
   const int error = t->number == SYS_fstatfs ? place_of_fd(t, t->args[0], &p)
                                              : place_need(t, AT_FDCWD, t->args[0], 0, &p);
   if (error != 0)
     return error;
+  if (tree_volume.is_full && !tree_is_in_memory(p.path))
+    facts.f_bfree = facts.f_bavail = (fsblkcnt_t)storage_free_blocks();
   return place_is_special(&p) ? CALL_KERNEL : tracee_poke(t, t->args[1], &facts, sizeof facts);
 }
 

@@ -263,7 +263,8 @@ int place_check_folder(const struct place *p)
   return is_read_only && geteuid() != 0 ? -EACCES : 0;
 }
 
-int place_make(const struct thread *t, struct place *p, mode_t mode)
+static int make(const struct thread *t, struct place *p, mode_t mode,
+                void (*put)(const char *path, struct content *c))
 {
   if (place_is_special(p) || place_is_hidden(t, p->path) || is_python_cache(p->path) ||
       strstr(p->path, "/__pycache__/") != NULL)
@@ -271,10 +272,16 @@ int place_make(const struct thread *t, struct place *p, mode_t mode)
   p->own = tree_make(mode);
   if (p->own == NULL)
     return notes_refuse(ENOSPC, "made more files than ulimit -Hn allows");
-  tree_put(p->path, p->own);
+  p->own->file.is_in_memory = tree_is_in_memory(p->path);
+  put(p->path, p->own);
   p->mode = mode;
   p->is_diverted = 1;
   return 0;
+}
+
+int place_make(const struct thread *t, struct place *p, mode_t mode)
+{
+  return make(t, p, mode, tree_put);
 }
 
 int place_create(const struct thread *t, struct place *p, mode_t mode)
@@ -293,7 +300,7 @@ static int own_link(const struct thread *t, struct place *p)
 {
   char target[PATH_MAX];
   const long length = place_read_link(t, p, target);
-  const int error = length < 0 ? (int)length : place_make(t, p, p->mode);
+  const int error = length < 0 ? (int)length : make(t, p, p->mode, tree_put_copy);
   if (error != 0)
     return error;
   return write(p->own->fd, target, (size_t)length) == length ? 0 : -ENOSPC;
@@ -304,7 +311,7 @@ static int own_bytes(const struct thread *t, struct place *p)
   const int real = open(p->path, O_RDONLY | O_CLOEXEC);
   if (real < 0)
     return -errno;
-  int error = place_make(t, p, p->mode);
+  int error = make(t, p, p->mode, tree_put_copy);
   for (ssize_t n; error == 0 && (n = sendfile(p->own->fd, real, NULL, 1 << 30)) != 0;)
     if (n < 0 && errno != EINTR)
       error = -errno;
@@ -324,12 +331,11 @@ int place_own(const struct thread *t, struct place *p, int is_emptied)
       stat(place_real_path(t, p, path), &real) != 0)
     return -EPERM;
   const int has_bytes = S_ISREG(p->mode) && !is_emptied;
-  const int error = has_bytes ? own_bytes(t, p) : place_make(t, p, p->mode);
+  const int error = has_bytes ? own_bytes(t, p) : make(t, p, p->mode, tree_put_copy);
   if (error != 0 || p->own == NULL)
     return error;
   if (has_bytes)
     p->own->changed = p->own->accessed = real.st_mtim.tv_sec * SECOND + real.st_mtim.tv_nsec;
-  tree_settle_names(node.tries); /* the file was there before */
   reopen_later(p->path, &real, p->own);
   return 0;
 }

@@ -1,23 +1,25 @@
-/* Calls that change the bytes of the node's own files, or sync them. */
+/* Calls that change the bytes of the node's own files. */
 #include "supervisor/files/files.h"
 
+#include "supervisor/files/drive.h"
+#include "supervisor/files/mapped.h"
+#include "supervisor/files/open_files.h"
 #include "supervisor/files/place.h"
+#include "supervisor/files/rules.h"
 #include "supervisor/files/touched.h"
-#include "supervisor/files/unsynced.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/files/watches.h"
 #include "supervisor/scheduler/descriptors.h"
-#include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
-#include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 enum { MAX_FILE_BYTES = 1 << 30, BLOCK_BYTES = 512 }; /* holes do not count */
+#define MAX_OFFSET (INT64_MAX / 2)
 
 /* Returns the own file behind our copy of a descriptor, if that may write; or else NULL. */
 static struct content *writable(int copy, struct stat *file)
@@ -33,108 +35,33 @@ static void note_change(struct content *own)
   watches_note_content(own, IN_MODIFY);
 }
 
-/* --- faults ------------------------------------------------------------- */
+/* --- space -------------------------------------------------------------- */
 
-static struct disk_rules rules;
-static int64_t sync_ns;
-
-void storage_begin_turn(const struct turn_head *head)
+int64_t storage_free_blocks(void)
 {
-  const int is_released =
-    rules.outcomes[DISK_SYNC] == DISK_HANGS && head->disk.outcomes[DISK_SYNC] != DISK_HANGS;
-  rules = head->disk;
-  sync_ns = head->sync_ns;
-  for (int i = 0; is_released && i < node.thread_count; i++) {
-    struct thread *t = node.threads[i];
-    if (t->sync_mark != 0 && t->deadline == NEVER)
-      t->deadline = head->now_ns + sync_ns;
-  }
+  open_files_free_removed();
+  return tree_volume.free_blocks;
 }
 
-enum disk_outcome storage_begin_call(const struct content *c, enum disk_call call)
+int storage_check_folder(const char *path)
 {
-  const enum disk_outcome outcome = (enum disk_outcome)rules.outcomes[call];
-  if (outcome == DISK_WORKS)
-    return outcome;
-  const char *path = c != NULL ? tree_path_of(c) : NULL;
-  if (path != NULL && tree_is_within(path, "/dev/shm"))
-    return DISK_WORKS;
-  notes_add(TURN_NOTE_DISK, (char[]){(char)('0' + call), (char)('0' + outcome), '\0'});
-  node.must_end_turn |= outcome == DISK_WATCHED;
-  return outcome;
+  if (!tree_volume.is_full || tree_is_in_memory(path) || storage_free_blocks() > 0)
+    return 0;
+  rules_report(path, DISK_APPEND, DISK_FULL);
+  return -ENOSPC;
 }
 
-/* Returns 0, or -errno. */
-static int begin_write(const struct content *c, int grows)
+/* Returns how many bytes of a range there is room for. */
+static off_t find_room(struct content *own, off_t at, off_t count)
 {
-  const enum disk_outcome outcome = storage_begin_call(c, grows ? DISK_APPEND : DISK_OVERWRITE);
-  if (outcome == DISK_FULL)
-    return -ENOSPC;
-  return outcome == DISK_FAILS ? -EIO : 0;
+  if (volume_room(&tree_volume, &own->file, at, count) < count)
+    open_files_free_removed();
+  return volume_room(&tree_volume, &own->file, at, count);
 }
 
-/* The syncs of that file that are under way fail too, since their writes are gone. */
-static long fail_sync(struct content *c)
+static void report_full(const struct content *own)
 {
-  unsynced_discard(c);
-  for (int i = 0; i < node.thread_count; i++)
-    if (node.threads[i]->sync_mark != 0 && node.threads[i]->synced == c)
-      node.threads[i]->moved = (size_t)-EIO;
-  return -EIO;
-}
-
-/* --- syncs -------------------------------------------------------------- */
-
-/* No signal interrupts the wait. */
-long storage_await_sync(struct thread *t)
-{
-  if (node.clock->now < t->deadline)
-    return CALL_PARK;
-  unsynced_end_sync(t);
-  return (long)t->moved;
-}
-
-static long begin_range_sync(struct thread *t, struct content *c, off_t at, off_t end)
-{
-  notes_add(TURN_NOTE_SYNC, "");
-  const int is_spared =
-    c == NULL && rules.outcomes[DISK_SYNC] == DISK_FAILS; /* sync has no errors */
-  const enum disk_outcome outcome = is_spared ? DISK_WORKS : storage_begin_call(c, DISK_SYNC);
-  if (outcome == DISK_FAILS)
-    return fail_sync(c);
-  if (c != NULL)
-    c->is_synced = 1;
-  unsynced_begin_sync(t, c, at, end);
-  t->deadline = outcome == DISK_HANGS ? NEVER : node.clock->now + sync_ns;
-  return outcome == DISK_WATCHED ? CALL_PARK : storage_await_sync(t);
-}
-
-/* Syncs a file, or with NULL all files. */
-static long begin_sync(struct thread *t, struct content *c)
-{
-  return begin_range_sync(t, c, 0, INT64_MAX);
-}
-
-/* A real file or folder has no changes, but its sync also makes names durable. */
-long storage_sync(struct thread *t, const struct descriptor *d)
-{
-  static struct content unchanged = {.fd = -1, .image = -1};
-  if (!S_ISREG(d->file.st_mode) && !S_ISDIR(d->file.st_mode))
-    return -EINVAL;
-  struct content *own = tree_content_of(&d->file);
-  return begin_sync(t, own != NULL ? own : &unchanged);
-}
-
-long call_sync(struct thread *t)
-{
-  if (t->sync_mark != 0)
-    return storage_await_sync(t);
-  if (t->number == SYS_sync)
-    return begin_sync(t, NULL);
-  const struct descriptor d = descriptors_find(t, (int)t->args[0], 0);
-  if (d.copy < 0)
-    return -EBADF;
-  return t->number == SYS_syncfs ? begin_sync(t, NULL) : storage_sync(t, &d);
+  rules_report(rules_path_of(own), DISK_APPEND, DISK_FULL);
 }
 
 /* --- mappings ----------------------------------------------------------- */
@@ -151,7 +78,7 @@ long call_map(struct thread *t)
   usage_note_read(own);
   if (writable(copy, &file) != NULL) {
     usage_note_write(own);
-    unsynced_map(own);
+    mapped_begin(own);
   }
   return CALL_KERNEL;
 }
@@ -165,71 +92,71 @@ long call_madvise(struct thread *t)
   return CALL_KERNEL;
 }
 
-struct search {
-  long start, end; /* addresses */
-  struct content *found;
-  int count;         /* of different files */
-  off_t first, last; /* the range of the file that they map */
-};
-
-static int find_mapped(const struct mapping *m, void *ctx)
+/* The filter stops only for POSIX_FADV_DONTNEED. */
+long call_fadvise(struct thread *t)
 {
-  struct search *s = ctx;
-  struct content *own = tree_content_of(&(struct stat){.st_dev = m->device, .st_ino = m->inode});
-  if (own != NULL && m->is_shared && m->start < s->end && m->end > s->start) {
-    const off_t first = (off_t)m->offset + (s->start > m->start ? s->start - m->start : 0);
-    const off_t last = (off_t)m->offset + (s->end < m->end ? s->end : m->end) - m->start;
-    s->first = first < s->first ? first : s->first;
-    s->last = last > s->last ? last : s->last;
-    s->count += own != s->found;
-    s->found = own;
-  }
-  return 0;
-}
-
-/* A range that maps several files syncs all files. */
-long call_msync(struct thread *t)
-{
-  if (t->sync_mark != 0)
-    return storage_await_sync(t);
-  const long error = t->args[2] & MS_SYNC ? inject_call(t, SYS_msync, t->args) : CALL_KERNEL;
-  if (error != 0 || t->args[1] == 0)
-    return error;
-  struct search s = {.start = t->args[0], .end = t->args[0] + t->args[1], .first = INT64_MAX};
-  (void)tracee_visit_mappings(t->process, find_mapped, &s);
-  if (s.count == 1)
-    return begin_range_sync(t, s.found, s.first, s.last);
-  return s.count == 0 ? 0 : begin_sync(t, NULL);
+  struct stat file;
+  const off_t at = t->args[1], count = t->args[2];
+  const int copy = tree_volume.failures > 0 ? descriptors_watch(t, (int)t->args[0], 0) : -1;
+  struct content *own = copy >= 0 && fstat(copy, &file) == 0 ? tree_content_of(&file) : NULL;
+  if (own != NULL && at >= 0 && count >= 0)
+    drive_evict(own, at, count == 0 || count >= file.st_size - at ? INT64_MAX : at + count);
+  return CALL_KERNEL;
 }
 
 /* --- writes ------------------------------------------------------------- */
 
-static int prepare_write(struct content *own, const struct stat *file, off_t at, size_t count)
+/* Returns how many of the bytes there is room for, or -errno. */
+static long prepare_write(struct content *own, const struct stat *file, off_t at, size_t count)
 {
   if ((size_t)file->st_blocks * BLOCK_BYTES + count > MAX_FILE_BYTES)
     return notes_refuse(ENOSPC, "called write for more than %d GiB in one file",
                         MAX_FILE_BYTES >> 30);
-  const int error = begin_write(own, at > file->st_size - (off_t)count);
-  if (error != 0)
-    return error;
+  if (at < 0 || at > MAX_OFFSET)
+    return at < 0 ? -EINVAL : -EFBIG;
+  const int grows = at + (off_t)count > file->st_size;
+  if (rules_begin_call(own, grows ? DISK_APPEND : DISK_OVERWRITE) == DISK_FAILS)
+    return -EIO;
+  off_t room = find_room(own, at, (off_t)count);
+  if (room < (off_t)count)
+    room = volume_retry_write(&tree_volume, &own->file, file->st_size, at, (off_t)count);
+  if (room < (off_t)count)
+    report_full(own);
+  if (room == 0)
+    return -ENOSPC;
   usage_note_write(own);
-  unsynced_write(own, file->st_size, at, count);
+  mapped_prepare_write(own, at, at + room);
+  tree_need(volume_write(&tree_volume, &own->file, file->st_size, at, room));
   note_change(own);
-  return 0;
+  return room;
 }
 
-int storage_prepare(int copy, off_t at, size_t count)
+long storage_prepare(int copy, off_t at, size_t count)
 {
   struct stat file;
   struct content *own = writable(copy, &file);
-  return own != NULL && count > 0 ? prepare_write(own, &file, at, count) : 0;
+  return own != NULL && count > 0 ? prepare_write(own, &file, at, count) : (long)count;
 }
 
-long storage_end_write(struct thread *t, int copy)
+long storage_end_write(struct thread *t, const struct descriptor *d)
 {
   struct stat file;
-  struct content *own = fcntl(copy, F_GETFL) & O_DSYNC ? writable(copy, &file) : NULL;
-  return own != NULL ? begin_sync(t, own) : (long)t->moved;
+  const int flags = fcntl(d->copy, F_GETFL);
+  if (!(flags & O_DSYNC) || writable(d->copy, &file) == NULL)
+    return (long)t->moved;
+  return syncs_begin(t, d, (flags & O_SYNC) != O_SYNC);
+}
+
+/* Writes only the first bytes of a transfer. */
+static long write_part(const struct thread *t, const struct transfer *x, int copy, size_t count)
+{
+  struct bytes all = {0};
+  long result = buffers_gather(t, &x->buffers, node_extend(&all, x->buffers.total));
+  const struct iovec part = {all.data, count};
+  if (result == 0 && (result = pwritev2(copy, &part, 1, x->offset, x->file_flags & RWF_APPEND)) < 0)
+    result = -errno;
+  bytes_free(&all);
+  return result;
 }
 
 long storage_write(struct thread *t, const struct transfer *x, const struct descriptor *d)
@@ -243,14 +170,21 @@ long storage_write(struct thread *t, const struct transfer *x, const struct desc
     at = d->file.st_size;
   else if (at == TRANSFER_AT_POSITION)
     at = lseek(d->copy, 0, SEEK_CUR);
-  const int error = prepare_write(own, &d->file, at, x->buffers.total);
-  if (error != 0 || !(flags & O_DSYNC || x->file_flags & (RWF_DSYNC | RWF_SYNC)))
-    return error != 0 ? error : CALL_KERNEL;
-  const long written = transfer_complete(t, x, CALL_KERNEL);
+  const long room = prepare_write(own, &d->file, at, x->buffers.total);
+  if (room < 0)
+    return room;
+  long written =
+    (size_t)room < x->buffers.total ? write_part(t, x, d->copy, (size_t)room) : CALL_KERNEL;
+  if (!(flags & O_DSYNC || x->file_flags & (RWF_DSYNC | RWF_SYNC)))
+    return written;
+  written = transfer_complete(t, x, written);
   if (written < 0)
     return written;
   t->moved = (size_t)written;
-  return begin_range_sync(t, own, at, at + written);
+  const int is_whole = (flags & O_SYNC) == O_SYNC || x->file_flags & RWF_SYNC;
+  const struct volume_sync range = {
+    .scope = is_whole ? VOLUME_FILE : VOLUME_DATA, .at = at, .end = at + written};
+  return syncs_begin_range(t, d->fd, own, range);
 }
 
 /* --- sizes -------------------------------------------------------------- */
@@ -263,8 +197,9 @@ int storage_resize(struct content *own, off_t size)
     usage_note_emptied(own);
   const off_t old_size = lseek(own->fd, 0, SEEK_END);
   if (size < old_size)
-    (void)storage_begin_call(own, DISK_TRUNCATE);
-  unsynced_resize(own, old_size, size);
+    (void)rules_begin_call(own, DISK_TRUNCATE);
+  mapped_prepare_resize(own, old_size, size);
+  tree_need(volume_resize(&tree_volume, &own->file, old_size, size));
   note_change(own);
   return ftruncate(own->fd, size) == 0 ? 0 : -errno;
 }
@@ -284,27 +219,46 @@ long call_ftruncate(struct thread *t)
 {
   struct stat file;
   struct content *own = writable(descriptors_watch(t, (int)t->args[0], 0), &file);
-  return own != NULL && own->fd >= 0 ? storage_resize(own, t->args[1]) : CALL_KERNEL;
+  if (own != NULL && own->fd >= 0)
+    return storage_resize(own, t->args[1]);
+  if (own != NULL && t->args[1] >= 0)
+    tree_need(volume_resize(&tree_volume, &own->file, file.st_size, t->args[1]));
+  return CALL_KERNEL;
 }
 
-/* A file only grows, and takes no memory for that. */
+/* The blocks take no memory. On a full disk the file keeps those that it got, as on ext4. */
+static int reserve(struct content *own, int copy, off_t at, off_t count, off_t size)
+{
+  if (at + count > size && rules_begin_call(own, DISK_APPEND) == DISK_FAILS)
+    return -EIO;
+  const off_t room = find_room(own, at, count);
+  int error = 0;
+  if (room < count)
+    report_full(own);
+  tree_need(volume_reserve(&tree_volume, &own->file, at, room));
+  if (room > 0 && at + room > size && own->fd >= 0)
+    error = storage_resize(own, at + room);
+  else if (room > 0 && at + room > size && ftruncate(copy, at + room) != 0)
+    error = -errno;
+  return error == 0 && room < count ? -ENOSPC : error;
+}
+
 long call_fallocate(struct thread *t)
 {
   struct stat file;
-  const int mode = (int)t->args[1];
+  const int mode = (int)t->args[1], copy = descriptors_watch(t, (int)t->args[0], 0);
   const off_t at = t->args[2], count = t->args[3];
-  struct content *own = writable(descriptors_watch(t, (int)t->args[0], 0), &file);
-  if (own == NULL || own->fd < 0 || at < 0 || count <= 0 || count > INT64_MAX - at)
+  struct content *own = writable(copy, &file);
+  if (own == NULL || at < 0 || count <= 0)
     return CALL_KERNEL;
-  if (mode == 0 && at + count > file.st_size) {
-    const int error = begin_write(own, 1);
-    return error != 0 ? error : storage_resize(own, at + count);
-  }
+  if (count > MAX_OFFSET - at)
+    return -EFBIG;
   if (mode == 0 || mode == FALLOC_FL_KEEP_SIZE)
-    return 0;
-  if (mode & FALLOC_FL_PUNCH_HOLE && at < file.st_size)
-    unsynced_write(own, file.st_size, at,
-                   (size_t)(count < file.st_size - at ? count : file.st_size - at));
+    return reserve(own, copy, at, count, mode == 0 ? file.st_size : INT64_MAX);
+  if (mode == (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) {
+    mapped_prepare_write(own, at, at + count);
+    tree_need(volume_punch(&tree_volume, &own->file, file.st_size, at, count));
+  }
   note_change(own);
   return CALL_KERNEL; /* it punches holes, and fails other modes as many file systems do */
 }

@@ -9,18 +9,15 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-enum { MAX_RENAMINGS = 1024 }; /* then the older half reaches the disk, as it would in time */
-
 /* A change of a name that is not durable yet. */
 struct renaming {
-  uint64_t mark; /* of its call, see node.tries */
+  struct volume_name name; /* must be first */
   struct entry *entry;
   struct content *before;
   int was_void;
 };
 
-static struct renaming renamings[MAX_RENAMINGS];
-static size_t renaming_count;
+struct volume tree_volume;
 
 static struct entry *entries;
 static struct content *contents;
@@ -34,12 +31,14 @@ static uint64_t key_of(const char *path)
   return hash_bytes(path, strlen(path), 0);
 }
 
-void tree_forget_changes(struct content *c)
+void tree_need(int result)
 {
-  void **changes = (void **)(void *)c->changes.data;
-  for (size_t i = 0; i < c->changes.length / sizeof *changes; i++)
-    free(changes[i]);
-  bytes_free(&c->changes);
+  if (result != 0)
+    node_fail(ENDING_ENGINE, "ran out of memory");
+}
+
+void tree_forget_image(struct content *c)
+{
   if (c->image >= 0)
     (void)close(c->image);
   c->image = -1;
@@ -50,7 +49,8 @@ void tree_close_unnamed(struct content *c)
 {
   if (c->links > 0 || c->holds > 0 || c->fd < 0)
     return;
-  tree_forget_changes(c);
+  tree_forget_image(c);
+  volume_unlink(&tree_volume, &c->file);
   (void)close(c->fd);
   c->fd = -1;
 }
@@ -73,13 +73,14 @@ void tree_sweep(void)
     }
     *at = c->next;
     (void)map_remove(&by_inode, c->real_inode);
+    volume_free_file(&tree_volume, &c->file);
     free(c);
   }
 }
 
 void tree_reset(void)
 {
-  tree_settle_names(UINT64_MAX);
+  volume_reset(&tree_volume);
   while (entries != NULL) {
     struct entry *e = entries;
     entries = e->next;
@@ -151,77 +152,58 @@ static void set_content(struct entry *e, struct content *c)
   e->content = c;
 }
 
-void tree_settle_names(uint64_t mark)
+void tree_end_renaming(struct volume_name *n, int is_durable)
 {
-  size_t count = 0;
-  for (; count < renaming_count && renamings[count].mark <= mark; count++)
-    if (renamings[count].before != NULL) {
-      renamings[count].before->holds--;
-      tree_close_unnamed(renamings[count].before);
-    }
-  renaming_count -= count;
-  memmove(renamings, renamings + count, renaming_count * sizeof *renamings);
+  struct renaming *r = (struct renaming *)n;
+  if (!is_durable) {
+    set_content(r->entry, r->before);
+    r->entry->is_void = r->was_void;
+  }
+  if (r->before != NULL) {
+    r->before->holds--;
+    tree_close_unnamed(r->before);
+  }
+  free(r);
 }
 
-/* The changes of one call are durable together. */
-static void remember(struct entry *e)
+static void remember(struct entry *e, struct content *c)
 {
-  static uint64_t settled;
-  if (renaming_count == MAX_RENAMINGS) {
-    settled = renamings[MAX_RENAMINGS / 2].mark;
-    tree_settle_names(settled);
-  }
-  if (node.tries == settled)
-    return;
-  renamings[renaming_count++] = (struct renaming){node.tries, e, e->content, e->is_void};
+  static uint64_t last_call;
+  struct renaming *r = node_need(malloc(sizeof *r));
+  *r = (struct renaming){.entry = e, .before = e->content, .was_void = e->is_void};
   if (e->content != NULL)
     e->content->holds++;
+  volume_rename(&tree_volume, &r->name, (struct volume_file *)e->content, (struct volume_file *)c,
+                node.tries == last_call);
+  last_call = node.tries;
 }
 
-static int begins_call(size_t i)
+static struct entry *entry_at(const char *path)
 {
-  return i == 0 || renamings[i].mark != renamings[i - 1].mark;
+  struct entry *e = map_get(&by_path, key_of(path));
+  if (e != NULL)
+    return e;
+  e = node_need(calloc(1, sizeof *e));
+  e->next = entries;
+  entries = e;
+  e->is_void = 1;
+  e->path = node_need(strdup(path));
+  tree_need(map_set(&by_path, key_of(path), e));
+  return e;
 }
 
-size_t tree_count_unsettled_names(void)
+void tree_put_copy(const char *path, struct content *c)
 {
-  size_t calls = 0;
-  for (size_t i = 0; i < renaming_count; i++)
-    calls += (size_t)begins_call(i);
-  return calls;
-}
-
-void tree_undo_names(size_t survivors, void (*tell)(const char *path))
-{
-  size_t first = renaming_count;
-  for (size_t calls = tree_count_unsettled_names(); calls > survivors;)
-    calls -= (size_t)begins_call(--first);
-  for (size_t i = first; i < renaming_count; i++)
-    if (renamings[i].entry->content != NULL)
-      tell(renamings[i].entry->path);
-  for (size_t i = renaming_count; i-- > first;) {
-    set_content(renamings[i].entry, renamings[i].before);
-    renamings[i].entry->is_void = renamings[i].was_void;
-  }
-  tree_settle_names(UINT64_MAX);
+  struct entry *e = entry_at(path);
+  set_content(e, c);
+  e->is_void = 0;
+  touch_folder_of(path);
 }
 
 void tree_put(const char *path, struct content *c)
 {
-  struct entry *e = map_get(&by_path, key_of(path));
-  if (e == NULL) {
-    e = node_need(calloc(1, sizeof *e));
-    e->next = entries;
-    entries = e;
-    e->is_void = 1;
-    e->path = node_need(strdup(path));
-    if (map_set(&by_path, key_of(path), e) != 0)
-      node_fail(ENDING_ENGINE, "ran out of memory");
-  }
-  remember(e);
-  set_content(e, c);
-  e->is_void = 0;
-  touch_folder_of(path);
+  remember(entry_at(path), c);
+  tree_put_copy(path, c);
 }
 
 struct content *tree_make(mode_t mode)
@@ -238,8 +220,7 @@ struct content *tree_make(mode_t mode)
   device = file.st_dev;
   tree_touch(c);
   c->accessed = c->changed;
-  if (map_set(&by_inode, c->real_inode, c) != 0)
-    node_fail(ENDING_ENGINE, "ran out of memory");
+  tree_need(map_set(&by_inode, c->real_inode, c));
   return c;
 }
 
@@ -252,6 +233,11 @@ const char *tree_below(const char *path, const char *folder)
 int tree_is_within(const char *path, const char *folder)
 {
   return strcmp(path, folder) == 0 || tree_below(path, folder) != NULL;
+}
+
+int tree_is_in_memory(const char *path)
+{
+  return tree_is_within(path, "/dev/shm");
 }
 
 /* New entries go to the front, so the loop does not meet them. */

@@ -4,6 +4,7 @@
 #ifndef HEARSAY_SUPERVISOR_FILES_TREE_H
 #define HEARSAY_SUPERVISOR_FILES_TREE_H
 
+#include "disk/volume.h"
 #include "supervisor/tracee/node.h"
 
 #include <sys/stat.h>
@@ -11,6 +12,7 @@
 /* A file, a folder, a symbolic link, a FIFO or a socket. The struct stays until the program ends,
  * since a descriptor may outlive all names. */
 struct content {
+  struct volume_file file; /* must be first */
   struct content *next;
   int fd; /* a memfd with its bytes or its target, which the program opens through /proc. We close
            * it with the last name, and then it is -1 */
@@ -26,12 +28,10 @@ struct content {
   dev_t original_device;
   ino_t original_inode;
 
-  struct bytes changes;      /* pointers from malloc: see unsynced.h */
   int image;                 /* a memfd with an earlier state of a mapped file, or -1 */
   off_t stale_at, stale_end; /* the latest write by a call, which the image does not have yet */
   uint64_t layout;           /* of its mappings: see touched.c */
 
-  int is_synced;           /* ever */
   int is_log;              /* see usage.h */
   int is_changed_by_input; /* it was written after the program had read its input */
   int written_in, read_in; /* the latest start of the program that did so, from 1; or 0 */
@@ -44,6 +44,12 @@ struct entry {
   int is_void;             /* a power failure took it, so the real file shows again */
   char *path;              /* absolute, and without links */
 };
+
+/* Knows which changes of these files are durable. */
+extern struct volume tree_volume;
+
+/* Takes the result of a function that fails only on out of memory, and then ends the run. */
+void tree_need(int result);
 
 /* Removes all files. */
 void tree_reset(void);
@@ -81,21 +87,17 @@ void tree_close_unnamed(struct content *c);
 /* Sets the content of a path. With NULL it removes what is there. */
 void tree_put(const char *path, struct content *c);
 
+/* The same for the copy of a real file, whose name is durable already. */
+void tree_put_copy(const char *path, struct content *c);
+
 /* Moves what is at a path, and all below it. */
 void tree_move(const char *from, const char *to);
 
-/* Makes the changes of names durable, up to a value of node.tries. */
-void tree_settle_names(uint64_t mark);
+/* For `end_name` of the volume's host. */
+void tree_end_renaming(struct volume_name *n, int is_durable);
 
-/* The number of calls whose changes of names are not durable yet. */
-size_t tree_count_unsettled_names(void);
-
-/* Keeps the first so many of these, and undoes the others. Before that, `tell` gets the paths that
- * lose their contents. */
-void tree_undo_names(size_t survivors, void (*tell)(const char *path));
-
-/* Makes all changes of a content's bytes durable. */
-void tree_forget_changes(struct content *c);
+/* Closes the image of a mapped file. */
+void tree_forget_image(struct content *c);
 
 /* Notes that a content changes now. */
 void tree_touch(struct content *c);
@@ -105,5 +107,8 @@ const char *tree_below(const char *path, const char *folder);
 
 /* Whether a path is that folder, or below it. */
 int tree_is_within(const char *path, const char *folder);
+
+/* Whether a path is in memory on a real machine too, so that no fault of the disk strikes it. */
+int tree_is_in_memory(const char *path);
 
 #endif

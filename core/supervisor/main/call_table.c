@@ -230,6 +230,7 @@ static const struct call calls[NODE_CALLS] = {
   STOP(syncfs, call_sync, EFFECT),
   STOP(msync, call_msync, EFFECT),
   STOP(mmap, call_map, QUIET),
+  STOP(fadvise64, call_fadvise, QUIET),
   STOP(madvise, call_madvise, QUIET),
   STOP(umask, call_umask, QUIET),
   STOP(fchmodat, call_chmod, QUIET),
@@ -315,23 +316,15 @@ static const struct condition {
   uint32_t value;
   int outcome;
 } conditions[] = {
-  {SYS_close, 0, BPF_JGT, STDERR_FILENO, 0},
-  {SYS_close_range, 0, BPF_JGT, STDERR_FILENO, 0},
-  {SYS_fcntl, 1, BPF_JEQ, F_GETLK, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_SETLKW, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_OFD_GETLK, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_SETOWN, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_SETOWN_EX, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_GETOWN, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_GETOWN_EX, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_SETLEASE, 1},
-  {SYS_fcntl, 1, BPF_JEQ, F_NOTIFY, 1},
-  {SYS_getsockopt, 2, BPF_JEQ, SO_PEERCRED, 1},
-  {SYS_mmap, 3, BPF_JSET, MAP_SHARED, 1},
-  {SYS_prlimit64, 0, BPF_JEQ, 0, 0},
-  {SYS_madvise, 2, BPF_JEQ, MADV_DONTNEED, 1},
-  {SYS_madvise, 2, BPF_JGE, MADV_PAGEOUT, 1},
+  {SYS_close, 0, BPF_JGT, STDERR_FILENO, 0},    {SYS_close_range, 0, BPF_JGT, STDERR_FILENO, 0},
+  {SYS_fcntl, 1, BPF_JEQ, F_GETLK, 1},          {SYS_fcntl, 1, BPF_JEQ, F_SETLKW, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_OFD_GETLK, 1},      {SYS_fcntl, 1, BPF_JEQ, F_OFD_SETLKW, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_SETOWN, 1},         {SYS_fcntl, 1, BPF_JEQ, F_SETOWN_EX, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_GETOWN, 1},         {SYS_fcntl, 1, BPF_JEQ, F_GETOWN_EX, 1},
+  {SYS_fcntl, 1, BPF_JEQ, F_SETLEASE, 1},       {SYS_fcntl, 1, BPF_JEQ, F_NOTIFY, 1},
+  {SYS_getsockopt, 2, BPF_JEQ, SO_PEERCRED, 1}, {SYS_fadvise64, 3, BPF_JEQ, POSIX_FADV_DONTNEED, 1},
+  {SYS_mmap, 3, BPF_JSET, MAP_SHARED, 1},       {SYS_prlimit64, 0, BPF_JEQ, 0, 0},
+  {SYS_madvise, 2, BPF_JEQ, MADV_DONTNEED, 1},  {SYS_madvise, 2, BPF_JGE, MADV_PAGEOUT, 1},
 };
 
 static const struct call *find(long number)

@@ -2,7 +2,6 @@
 
 #include "supervisor/files/image.h"
 #include "supervisor/files/place.h"
-#include "supervisor/files/unsynced.h"
 #include "supervisor/main/launch.h"
 #include "supervisor/main/orders.h"
 #include "supervisor/main/restarts.h"
@@ -105,13 +104,13 @@ static void start(void)
     image_load(image_path);
   else
     make_files();
-  tree_settle_names(node.tries);
+  volume_commit(&tree_volume);
   has_files = 1;
 }
 
 static void end_set_up(void)
 {
-  unsynced_settle(node.tries);
+  volume_sync_all(&tree_volume);
   is_set_up = 1;
 }
 

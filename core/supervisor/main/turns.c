@@ -2,9 +2,9 @@
 
 #include "base/system.h"
 #include "supervisor/calls/calls.h"
-#include "supervisor/files/damage.h"
+#include "supervisor/files/drive.h"
 #include "supervisor/files/files.h"
-#include "supervisor/files/unsynced.h"
+#include "supervisor/files/rules.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
 #include "supervisor/main/launch.h"
@@ -132,7 +132,6 @@ static void start(const struct turn_head *head, char **words)
   tree_sweep();
   if (head->todo == TURN_START) {
     tree_reset();
-    damage_reset();
     notes_reset();
     net_reset(1);
     shared_memory_reset();
@@ -185,22 +184,26 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
 {
   struct turn_head head;
   memcpy(&head, turn.data, sizeof head);
-  const size_t length = turn.length - sizeof head;
-  const struct slice line = {turn.data + sizeof head, length > 1 ? length : 0};
-  if (node.is_server)
-    unsynced_write_back(head.now_ns, head.todo == TURN_START);
+  const struct slice rules = {turn.data + sizeof head, (size_t)head.rule_bytes};
+  const size_t length = turn.length - sizeof head - rules.length;
+  const struct slice line = {rules.data + rules.length, length > 1 ? length : 0};
+  if (node.is_server && head.todo != TURN_START)
+    volume_write_back(&tree_volume, head.now_ns);
   if (head.todo == TURN_DAMAGE) {
-    damage_apply(head.damage);
+    drive_damage(head.damage, rules.data);
     answer(to, NEVER, TURN_RUNS);
     return;
   }
   const int loses_power = head.todo == TURN_POWER_OFF || head.todo == TURN_ZERO_TAIL;
   if (head.todo == TURN_KILL || loses_power ||
       (head.todo == TURN_RUN && node.root == NULL && !node.is_server)) {
+    const int is_cut_short = head.todo == TURN_KILL && node.root != NULL && !threads_are_done();
     write_profile(profile);
     threads_kill_all();
+    if (is_cut_short) /* a program that exits is back too soon for that */
+      drive_evict_all();
     if (loses_power) {
-      lost_writes = unsynced_lose(head.seed, head.todo == TURN_ZERO_TAIL);
+      lost_writes = drive_lose_power(head.seed, head.todo == TURN_ZERO_TAIL);
       net_reset(0);
       shared_memory_reset();
     }
@@ -211,11 +214,12 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   if (node.clock == NULL)
     node.clock = shared_pages_make();
   node.clock->wall_offset = head.wall_ns - head.now_ns;
-  storage_begin_turn(&head);
   if (head.todo == TURN_RUN)
     node.stalls = head.stalls;
   else if (head.todo != TURN_KERNEL)
     start(&head, words);
+  rules_begin_turn(rules);
+  syncs_begin_turn(&head);
   if (node.is_server) {
     take_server_turn(&head, line, to);
     return;
@@ -228,6 +232,7 @@ void turns_serve(int from, int to, char **words, const char *profile)
 {
   static struct bytes turn;
   node.is_server = strcmp(words[0], "--server") == 0;
+  drive_install();
   if (setjmp(node.on_failure) != 0) {
     threads_kill_all();
     if (node.clock != NULL)

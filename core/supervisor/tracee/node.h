@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/map.h"
 #include "base/rng.h"
+#include "disk/volume.h"
 #include "wire/ending.h"
 
 #include <poll.h>
@@ -100,6 +101,14 @@ struct batch {
 
 struct content;
 
+/* See files/syncs.c. */
+struct disk_wait {
+  int is_waiting;
+  int fd;                  /* the program's number of the open file, or -1 */
+  struct content *content; /* the file or folder, if it is the node's own */
+  struct volume_sync request;
+};
+
 struct thread {
   pid_t tid;
   int id; /* the tid that the program sees */
@@ -119,16 +128,14 @@ struct thread {
   int is_parked; /* until something wakes it, or until the deadline */
   int64_t deadline;
   struct futex_wait futex;
-  struct bytes watched;    /* of struct pollfd: our copies of its descriptors */
-  uint64_t tried_at;       /* unless 0: it tries again once node.resumes has passed this */
-  int is_signalled;        /* a signal may be pending */
-  uint64_t sync_mark;      /* unless 0: it waits for a sync, see files/unsynced.h */
-  struct content *synced;  /* the file of that sync */
-  off_t sync_at, sync_end; /* and its range */
-  struct process *holder;  /* its child of vfork */
-  struct content *fifo;    /* that it opens, until another thread opens the other end */
-  long fifo_fd;            /* its descriptor of that, or -errno */
-  uint64_t seen_signals;   /* in this call: see signals_look_for_io */
+  struct bytes watched; /* of struct pollfd: our copies of its descriptors */
+  uint64_t tried_at;    /* unless 0: it tries again once node.resumes has passed this */
+  int is_signalled;     /* a signal may be pending */
+  struct disk_wait sync;
+  struct process *holder; /* its child of vfork */
+  struct content *fifo;   /* that it opens, until another thread opens the other end */
+  long fifo_fd;           /* its descriptor of that, or -errno */
+  uint64_t seen_signals;  /* in this call: see signals_look_for_io */
 
   int64_t used;          /* processor time */
   int64_t stalled_until; /* it gets no processor before */

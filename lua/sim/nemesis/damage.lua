@@ -1,13 +1,14 @@
 --- What the faults share that damage a file. The node restarts at once, so that it reads the file.
 
 local disks = require "sim.nemesis.disks"
-local format = require "sim.base.format"
+local files = require "sim.nemesis.files"
 local lists = require "sim.base.lists"
 
 local damage = {
   --- For a fault's `effect`.
   EFFECT = { verb = "damaged", noun = "file",
-    idle = "it needs a synced file, and 3 nodes or more unless --faults names one" },
+    idle = "it needs a file that has reached the disk, and 3 nodes or more unless --faults names "
+      .. "one" },
 }
 
 local FILES, BITS = 1 << 16, 1 << 35 -- see struct disk_damage
@@ -35,15 +36,15 @@ end
 ---@param text string for its description, with a place for the files
 ---@return sim.Begin
 function damage.of_file(kind, text)
-  return function(cluster, random, nodes)
+  return function(cluster, random, nodes, _, pattern)
     local world, ids, names = cluster.world, {}, {}
     local file, bit = random:upto(FILES) - 1, random:upto(BITS) - 1
     for _, id in ipairs(nodes or draw_node(cluster, random)) do
-      local path = world:is_running(id) and world:damage_disk(id, kind, file, bit)
+      local path = world:is_running(id) and world:damage_disk(id, kind, file, bit, pattern)
       if path then
         disks.of(cluster, id).was_damaged = true
         table.insert(ids, id)
-        table.insert(names, ("%s of %s"):format(format.clean(path:match("[^/]*$")), id))
+        table.insert(names, ("%s of %s"):format(files.describe({ path }), id))
       end
     end
     local window = disks.open(cluster, ids, { calls = {}, excuses = true })

@@ -5,6 +5,7 @@
 --- error. It is restarted once no such fault is on, after a repair of the damage. A script runs on
 --- until then, as it would on a real machine.
 
+local files = require "sim.nemesis.files"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -17,6 +18,7 @@ local stops = require "sim.nemesis.stops"
 ---@class sim.DiskRule
 ---@field calls sim.DiskCall[]
 ---@field outcome sim.DiskOutcome?
+---@field file string? a pattern: see sim.nemesis.files
 ---@field excuses boolean? the nodes may give up
 ---@field on_call? fun(id: string) runs after each watched call, and perhaps more often
 
@@ -26,7 +28,8 @@ local stops = require "sim.nemesis.stops"
 ---@field rule sim.DiskRule
 ---@field absences sim.Absence[]
 ---@field package began_us integer
----@field package before table<string, integer> the counts of the nodes when it began
+---@field package before table<string, table<string, integer>> the counts when it began, by node and
+--- path
 local Window = {}
 Window.__index = Window
 
@@ -45,15 +48,18 @@ local disks = {}
 local PRECEDENCE = { "hangs", "fails", "full", "watched" } -- where windows overlap
 local RESTART_DELAY = 0.1 -- seconds, for a node that gives up after the fault
 
----@param calls sim.DiskCall[]
-function Disk:decide(calls)
-  for _, call in ipairs(calls) do
+--- Sets the outcomes for the calls and the files of a rule.
+---@param rule sim.DiskRule
+function Disk:decide(rule)
+  for _, call in ipairs(rule.calls) do
     local outcome = lists.find(PRECEDENCE, function(wanted)
       return lists.find(self.windows, function(window)
-        return window.rule.outcome == wanted and lists.contains(window.rule.calls, call)
+        local other = window.rule
+        return other.outcome == wanted and other.file == rule.file
+          and lists.contains(other.calls, call)
       end)
     end)
-    self.cluster.world:disk_rule(self.id, call, outcome or "works")
+    self.cluster.world:disk_rule(self.id, call, outcome or "works", rule.file)
   end
 end
 
@@ -123,15 +129,40 @@ function disks.of(cluster, id)
   return cluster.disks[id]
 end
 
---- The calls of a node that have had the window's outcome since it began.
+-- The calls of a node that have had the outcome of a rule so far, by path; and these paths.
+---@param world table
+---@param id string
+---@param rule sim.DiskRule
+---@return table<string, integer>
+---@return string[]
+local function count_by_path(world, id, rule)
+  local counts, paths = {}, {}
+  for _, call in ipairs(rule.calls) do
+    for _, file in ipairs(world:disk_files(id, call, rule.outcome, rule.file)) do
+      if not counts[file.path] then
+        table.insert(paths, file.path)
+      end
+      counts[file.path] = (counts[file.path] or 0) + file.count
+    end
+  end
+  return counts, paths
+end
+
+--- The calls of a node that have had the window's outcome since it began, and their files.
 ---@param id string
 ---@return integer
+---@return string[] paths
 function Window:count(id)
-  local count = 0
-  for _, call in ipairs(self.rule.calls) do
-    count = count + self.cluster.world:disk_count(id, call, self.rule.outcome)
+  local counts, paths = count_by_path(self.cluster.world, id, self.rule)
+  local sum, struck = 0, {}
+  for _, path in ipairs(paths) do
+    local count = counts[path] - (self.before[id][path] or 0)
+    if count > 0 then
+      sum = sum + count
+      table.insert(struck, path)
+    end
   end
-  return count - (self.before[id] or 0)
+  return sum, struck
 end
 
 --- Kills a node unless it is down, and keeps it down.
@@ -153,7 +184,7 @@ function Window:close()
   for _, id in ipairs(self.ids) do
     local disk = disks.of(self.cluster, id)
     disk.windows = lists.filter(disk.windows, function(window) return window ~= self end)
-    disk:decide(self.rule.calls)
+    disk:decide(self.rule)
     if not disk:is_faulty() then
       disk:stop_if_given_up()
       disk:revive_if_healed()
@@ -175,6 +206,23 @@ function Window:details(effects)
   return { struck = self.ids, absences = self.absences, effects = effects or count_calls }
 end
 
+--- All results of a fault's `begin`. Once the window has ended, its description names the files that
+--- it has struck.
+---@param describe fun(files: string?): string
+---@return string, function, nil, nil, table
+function Window:results(describe)
+  local details = self:details()
+  local function finish()
+    self:close()
+    local paths = {}
+    for _, id in ipairs(self.ids) do
+      lists.append(paths, select(2, self:count(id)))
+    end
+    details.text = describe(files.describe(paths) or self.rule.file)
+  end
+  return describe(self.rule.file), finish, nil, nil, details
+end
+
 --- Puts the disks of some nodes under a rule.
 ---@param cluster table
 ---@param ids string[]
@@ -185,12 +233,12 @@ function disks.open(cluster, ids, rule)
     absences = json.array(), began_us = cluster.world:now_us() }, Window)
   for _, id in ipairs(ids) do
     local disk = disks.of(cluster, id)
-    window.before[id] = window:count(id)
+    window.before[id] = count_by_path(cluster.world, id, rule)
     table.insert(disk.windows, window)
     if rule.excuses then
       disk.blamed = window
     end
-    disk:decide(rule.calls)
+    disk:decide(rule)
   end
   return window
 end

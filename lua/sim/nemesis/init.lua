@@ -100,7 +100,7 @@ local function switch(self, cluster, opts, stream, fault, tries)
       local caught, origin = finish(), self.origins[window.number]
       window.to_us = world:now_us() - self.start_us
       window.effects = more and more.effects and math.tointeger(more.effects())
-      window.text = window.text .. (more and more.ending or "")
+      window.text = (more and more.text or window.text) .. (more and more.ending or "")
       local has_stopped_nodes = window.silenced or window.absences and window.absences[1]
       if window.effects == 0 and not has_stopped_nodes then
         window.text = more.idle_text or window.text .. " (idle)"

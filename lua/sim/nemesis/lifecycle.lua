@@ -4,6 +4,7 @@
 --- the node ends, and a trigger (sim.nemesis.triggers), which says when. Several faults may hold one
 --- node down; it restarts when the last one lets go.
 
+local files = require "sim.nemesis.files"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -40,6 +41,7 @@ local SHOWN = 3 -- losses
 local LOSSES = {
   { kind = "lost writes", text = "unsynced writes to %s" },
   { kind = "lost name", text = "the name %s (no sync of its folder)" },
+  { kind = "lost removal", text = "the removal of %s (no sync of its folder)" },
 }
 
 ---@param world table
@@ -165,7 +167,7 @@ function lifecycle.losses(world, all)
     for _, stopped in ipairs(all) do
       for _, note in ipairs(world:notes(stopped.id, loss.kind)) do
         local text = note.time_us == world:now_us()
-          and loss.text:format(format.clean(note.text:match("[^/]*$")))
+          and loss.text:format(files.describe({ note.text }))
         if text and not lists.contains(texts, text) then
           table.insert(texts, text)
         end

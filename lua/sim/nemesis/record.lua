@@ -7,8 +7,8 @@
 --- cannot reply meanwhile, the links that it cuts, and a table that may have `struck` and
 --- `absences` of its window (see sim.nemesis), and `effects`, a function that counts them once the
 --- window has ended; or nothing if it has nothing to strike. The function that ends it may put
---- `ending` there, which is added to the description. If the fault takes a kind, that function
---- returns the id of the message that it has caught, if any.
+--- `ending` there, which is added to the description, or `text`, which replaces it. If the fault
+--- takes a kind, that function returns the id of the message that it has caught, if any.
 ---@alias sim.Begin fun(cluster: table, random: table, nodes: string[]?, others: string[]?,
 ---  kind: string?): string?, function?, string[]?, sim.Grudge?, table?
 
@@ -54,6 +54,8 @@
 ---@field takes_services boolean? and services among them
 ---@field takes_kind boolean? it strikes one message on each link, and --faults may name its kind
 ---@field calls string[]? to the disk. `begin` gets one as its kind: from --faults, or a random one
+---@field takes_file boolean? its kind may be a pattern of files, after a call and a slash if it has
+--- `calls`: see sim.nemesis.files
 ---@field is_lasting boolean? under --nemesis it has one window, as long as the load
 ---@field is_permanent boolean? its nodes stay down when its window ends
 ---@field is_special boolean? it suits only some runs, so "all faults" leaves it out

@@ -3,10 +3,12 @@
 --     ./sim test mine.lua --faults kill:n3@4-9,partition:n1+n2@12-15,loss@20-25
 --
 -- A fault of links has two groups, as in hold:n0/n1+n2@1-2. skew#3@1-2 strikes what the third
--- window of --nemesis skew would. delay=accept:n0/n1@1-2 strikes a message of that kind.
+-- window of --nemesis skew would. delay=accept:n0/n1@1-2 strikes a message of that kind, and
+-- disk-error=sync/wal:n0@1-2 the syncs of a file.
 -- @module sim.nemesis.schedule
 
 local faults = require "sim.nemesis.faults"
+local files = require "sim.nemesis.files"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -33,6 +35,25 @@ function schedule.is_kind(text)
   return text:find("^[%w_.-]+$") ~= nil and not text:find("%.lua$")
 end
 
+-- Returns what is wrong with the text after the = of a fault, if anything.
+local function check_kind(name, kind)
+  local fault, call, pattern = faults.get(name), kind, nil
+  if fault.takes_file and fault.calls then
+    call, pattern = files.split(kind)
+  elseif fault.takes_file then
+    pattern = kind
+  end
+  if fault.calls and not lists.contains(fault.calls, call) then
+    return ("%s=%s: expected one of %s"):format(name, kind, table.concat(fault.calls, ", "))
+  elseif pattern and not files.is_pattern(pattern) then
+    return ("%s=%s: expected a file such as wal/*.log; write * for other characters than "
+      .. "letters, digits and _.+-"):format(name, kind)
+  elseif not (fault.calls or fault.takes_file or fault.takes_kind) then
+    return ("%s does not strike one %s: leave out =%s"):format(name,
+      fault.strikes == "disks" and "file" or "message", kind)
+  end
+end
+
 -- Parses one fault. Returns nil and a hint if it is wrong.
 local function parse_fault(text)
   local what, from, to = text:match("^(.+)@([%d.]+)%-([%d.]+)$")
@@ -46,18 +67,17 @@ local function parse_fault(text)
   local name, list = what:match("^([^:]+):(.+)$")
   name = drawn or name or what
   local plain, kind = name:match("^(.+)=([^=]*)$")
-  if not (kind and schedule.is_kind(kind)) then -- a file may have = in its name
+  local takes_file = kind and lists.contains(faults.all, plain) and faults[plain].strikes == "disks"
+  if not (takes_file or kind and schedule.is_kind(kind)) then -- a file may have = in its name
     plain, kind = name, nil
   end
   local found, hint = kinds.one_of(faults.all, faults.load)(plain)
   if not found then
     return nil, hint
   end
-  local calls = faults.get(found).calls
-  if kind and calls and not lists.contains(calls, kind) then
-    return nil, ("%s=%s: expected one of %s"):format(found, kind, table.concat(calls, ", "))
-  elseif kind and not calls and not faults.get(found).takes_kind then
-    return nil, found .. " does not strike one message: leave out =" .. kind
+  hint = kind and check_kind(found, kind)
+  if hint then
+    return nil, hint
   elseif list and not faults.get(found).takes_nodes then
     return nil, found .. " does not take nodes: leave them out"
   end

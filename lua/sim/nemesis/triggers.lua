@@ -2,6 +2,7 @@
 --- `begin` of a fault. All nodes that it still holds restart when its window ends.
 
 local disks = require "sim.nemesis.disks"
+local files = require "sim.nemesis.files"
 local json = require "hearsay.json"
 local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
@@ -58,21 +59,26 @@ end
 function triggers.at_disk_call(stop)
   return function(cluster, random, nodes, _, kind)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
-    local call, digit = assert(kind):match("^(%l+)(%d?)$")
+    local counted, file = files.split(assert(kind))
+    local call, digit = counted:match("^(%l+)(%d?)$")
     local world, nth, restarts, all = cluster.world, tonumber(digit) or 1, {}, {}
     local window
     local function on_call(id)
-      if window:count(id) < nth or not world:is_running(id) then
+      local count, paths = window:count(id)
+      if count < nth or not world:is_running(id) then
         return
       end
       local stopped = lifecycle.stop(cluster, id, stop)
       table.insert(all, stopped)
-      table.insert(restarts, (window:take_away(id, ("%s %s a %s%s"):format(stop.verb,
-        call == "sync" and "during" or "after", call, lifecycle.losses(world, { stopped })))))
+      local name = #paths == 1 and files.describe(paths) -- of several, any may have been the last
+      table.insert(restarts, (window:take_away(id, ("%s %s a %s%s%s"):format(stop.verb,
+        call == "sync" and "during" or "after", call, name and " of " .. name or "",
+        lifecycle.losses(world, { stopped })))))
     end
     window = disks.open(cluster, group,
-      { calls = WATCHED[call], outcome = "watched", on_call = on_call })
-    return ("waits for the %s %s of %s"):format(ORDINALS[nth], call, who), function()
+      { calls = WATCHED[call], file = file, outcome = "watched", on_call = on_call })
+    local where = file and ("%s at %s"):format(file, who) or who
+    return ("waits for the %s %s of %s"):format(ORDINALS[nth], call, where), function()
       window:close()
       for i, stopped in ipairs(all) do
         restarts[i]()

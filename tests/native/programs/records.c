@@ -8,15 +8,16 @@
 
 static const char record[] = "a record of thirty-two letters.\n";
 
-enum { BYTES = sizeof record - 1 };
+enum { BYTES = sizeof record - 1, MORE_THAN_A_BLOCK = 200 };
 
 static int file, count;
 
-/* Zeros are a torn tail. Anything else is damage. */
+/* Zeros are a torn tail. Anything else is damage. The cache may have pages of a failed sync. */
 static void recover(void)
 {
   char bytes[BYTES];
   file = open("records", O_RDWR | O_CREAT | O_APPEND, 0600);
+  (void)posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
   for (ssize_t n; (n = read(file, bytes, BYTES)) > 0 && bytes[0] != 0; count++)
     if (n != BYTES || memcmp(bytes, record, BYTES) != 0)
       exit(1);
@@ -24,9 +25,11 @@ static void recover(void)
     exit(1);
 }
 
-static const char *put(void)
+static const char *put(int records)
 {
-  if (write(file, record, BYTES) == BYTES && fsync(file) == 0)
+  while (records > 0 && write(file, record, BYTES) == BYTES)
+    records--;
+  if (records == 0 && fsync(file) == 0)
     return "ok";
   return errno == ENOSPC ? "ENOSPC" : errno == EIO ? "EIO" : "other";
 }
@@ -35,8 +38,10 @@ static const char *perform(const char *type)
 {
   static char number[16];
   if (strcmp(type, "put") == 0)
-    return put();
-  if (strcmp(type, "insist") == 0 && strcmp(put(), "ok") != 0)
+    return put(1);
+  if (strcmp(type, "fill") == 0)
+    return put(MORE_THAN_A_BLOCK);
+  if (strcmp(type, "insist") == 0 && strcmp(put(MORE_THAN_A_BLOCK), "ok") != 0)
     abort();
   if (strcmp(type, "crash") == 0)
     exit(1);

@@ -3,14 +3,16 @@
 local log = require "hearsay.log"
 local node = require "hearsay"
 
+local MORE_THAN_A_BLOCK = ("x"):rep(6400)
+
 local logs, count
 
 local function on(name, perform)
   node.on(name, function() return { type = name .. "_ok", result = perform() } end)
 end
 
-local function put()
-  logs:append("k", 1)
+local function put(value)
+  logs:append("k", value)
   local ok, why = logs:sync()
   return ok and "ok" or why:find("No space") and "ENOSPC" or why:find("Input/output") and "EIO"
 end
@@ -20,8 +22,9 @@ node.on_init(function()
   count = #logs
 end)
 
-on("put", put)
-on("insist", function() return assert(put() == "ok") and "ok" end)
+on("put", function() return put(1) end)
+on("fill", function() return put(MORE_THAN_A_BLOCK) end)
+on("insist", function() return assert(put(MORE_THAN_A_BLOCK) == "ok") and "ok" end)
 on("crash", function() error("a bug") end)
 on("rewrite", function() return assert(logs:compact()) and "ok" end)
 on("recovered", function() return ("%d"):format(count) end)

@@ -1,7 +1,8 @@
 // damage.js - flips a bit of a file or cuts one short, and repairs that. The rules are those of
-// core/wire/disk_rules.h.
+// core/disk/damage.h.
 "use strict";
 const { File } = require("./disk.js");
+const { matches } = require("./rules.js");
 
 /** @param {File} file */
 function usedLength(file) {
@@ -30,12 +31,14 @@ class Damage {
    * @param {number} number chooses the file
    * @param {number} place chooses the byte
    * @param {number} mask the bit to flip; 0 cuts the file
+   * @param {string} pattern of the files to choose from
    * @returns {string | undefined} the path of the file, if there is one to damage
    */
-  spoil(number, place, mask) {
+  spoil(number, place, mask, pattern) {
     const files = this.disk.list()
       .flatMap(([path, file]) => file instanceof File ? [{ path, file }] : []);
-    const candidates = files.filter(({ file }) => file.wasSynced && usedLength(file) > 0);
+    const candidates = files.filter(({ path, file }) =>
+      file.wasSynced && matches(pattern, path) && usedLength(file) > 0);
     if (candidates.length === 0) return undefined;
     for (const { file } of files) file.unsynced.sync();
     this.disk.names.sync();

@@ -32,6 +32,9 @@ function refuse(name) {
 }
 
 class Inode {
+  /** @type {{folder: Folder, name: string} | undefined} its latest name */
+  home;
+
   /**
    * @param {number} number
    * @param {bigint} now ns since 1970
@@ -80,7 +83,7 @@ class File extends Inode {
     this.#setSize(size);
   }
 
-  /** A sync has failed: see DISK_FAILS in core/wire/disk_rules.h. */
+  /** A sync has failed: its writes are gone, and appended bytes read as zeros. */
   discardUnsynced() {
     const { size } = this;
     let shortest = size; // bytes that were cut off do not come back
@@ -199,6 +202,7 @@ class Disk {
     folder.entries.set(name, inode);
     folder.modified = this.now();
     inode.links++;
+    inode.home = { folder, name };
     if (inode instanceof Folder) inode.parent = folder;
   }
 
@@ -250,8 +254,9 @@ class Disk {
    */
   remove(place, isFolder) {
     this.checkRemoval(place, isFolder);
+    const { folder, name, inode } = place;
     this.detach(place);
-    this.names.sync();
+    this.names.add(() => inode && this.attach(folder, name, inode));
   }
 
   /**
@@ -290,6 +295,14 @@ class Disk {
     });
   }
 
+  /**
+   * @param {Inode} inode
+   * @returns {string} empty if it has no name
+   */
+  pathOf({ home, links }) {
+    return home && links > 0 ? `${this.pathOf(home.folder)}/${home.name}` : "";
+  }
+
   /** @param {Inode} inode */
   sync(inode) {
     if (inode instanceof File) {
@@ -313,14 +326,17 @@ class Disk {
    * Decides what survives a power failure.
    * @param {() => number} random
    * @param {boolean} leavesZeros files keep their sizes
-   * @returns {{names: string[], writes: string[], count: number, zeroTails: number}} the paths that
-   *   have lost these, the number of all lost changes, and of the files that end in zeros
+   * @returns {{names: string[], removals: string[], writes: string[], count: number,
+   *   zeroTails: number}} the paths that have lost these, the number of all lost changes, and of the
+   *   files that end in zeros
    */
   losePower(random, leavesZeros) {
     const before = this.list();
     let count = this.names.lose(random);
     const after = new Map(this.list());
     const names = before.filter(([path, inode]) => after.get(path) !== inode);
+    const named = new Set(before.map(([, inode]) => inode)), paths = new Map(before);
+    const removals = [...after].filter(([path, inode]) => !named.has(inode) && !paths.has(path));
     const writes = [];
     let zeroTails = 0;
     for (const [path, inode] of after) {
@@ -334,8 +350,9 @@ class Disk {
       if (lost > 0) writes.push(path);
       count += lost;
     }
-    return { names: names.map(([path]) => path), writes, count, zeroTails };
+    return { names: names.map(([path]) => path), removals: removals.map(([path]) => path),
+      writes, count, zeroTails };
   }
 }
 
-module.exports = { Disk, ERRORS, File, Folder, Inode, Refusal, refuse };
+module.exports = { Disk, ERRORS, File, Folder, Inode, PAGE, Refusal, refuse };

@@ -2,7 +2,7 @@
 // A call that fails throws a Refusal.
 "use strict";
 const { APPEND, Descriptor, NONBLOCK } = require("./descriptors.js");
-const { File, Folder, refuse } = require("./disk.js");
+const { File, Folder, PAGE, refuse } = require("./disk.js");
 
 const ROOT = 3; // the one folder that is open at the start
 const CHARACTER_DEVICE = 2, FOLDER = 3, FILE = 4; // kinds
@@ -74,8 +74,9 @@ function files(memory, disk, streams, awaitSync, beginCall) {
     });
   }
 
-  function beginWrite(grows) {
-    const error = beginCall(grows ? "DISK_APPEND" : "DISK_OVERWRITE");
+  function beginWrite(file, end) {
+    const call = end > file.size ? "DISK_APPEND" : "DISK_OVERWRITE";
+    const error = beginCall(call, file, Math.ceil(end / PAGE) > Math.ceil(file.size / PAGE));
     if (error) refuse(error);
   }
 
@@ -85,7 +86,7 @@ function files(memory, disk, streams, awaitSync, beginCall) {
       let length = 0;
       for (let i = 0; i < count; i++) length += memory.view.getUint32(list + 8 * i + 4, true);
       const at = entry.flags & APPEND ? entry.inode.size : whole(place ?? entry.at);
-      if (length > 0) beginWrite(at + length > entry.inode.size);
+      if (length > 0) beginWrite(entry.inode, at + length);
     }
     let done = 0;
     memory.each(list, count, total, (part) => {
@@ -102,7 +103,7 @@ function files(memory, disk, streams, awaitSync, beginCall) {
   }
 
   function resize(file, size) {
-    if (size < file.size) beginCall("DISK_TRUNCATE");
+    if (size < file.size) beginCall("DISK_TRUNCATE", file);
     file.resize(size);
     if (size === 0) file.writer = undefined;
     file.modified = disk.now();
@@ -151,7 +152,7 @@ function files(memory, disk, streams, awaitSync, beginCall) {
 
   function sync(fd) {
     const inode = get(fd).inode ?? refuse("INVAL");
-    if (!awaitSync()) {
+    if (!awaitSync(inode)) {
       if (inode instanceof File) inode.discardUnsynced();
       refuse("IO");
     }
@@ -222,8 +223,9 @@ function files(memory, disk, streams, awaitSync, beginCall) {
       const entry = get(fd);
       if (length <= 0n) refuse("INVAL");
       if (!entry.canWrite) refuse("BADF");
-      if (whole(offset) + Number(length) > entry.file().size) beginWrite(true);
-      resize(entry.file(), Math.max(entry.file().size, whole(offset) + Number(length)));
+      const end = whole(offset) + Number(length);
+      if (end > entry.file().size) beginWrite(entry.file(), end);
+      resize(entry.file(), Math.max(entry.file().size, end));
     },
     fd_advise: (fd) => void (get(fd).inode ?? refuse("SPIPE")),
     fd_filestat_set_times: (fd, ...times) => setTimes(get(fd).inode ?? refuse("NOTSUP"), ...times),
@@ -235,8 +237,9 @@ function files(memory, disk, streams, awaitSync, beginCall) {
     path_remove_directory: (fd, name, length) => disk.remove(find(fd, name, length), true),
     path_unlink_file: (fd, name, length) => disk.remove(find(fd, name, length), false),
     path_rename(fd, name, length, ...to) {
-      disk.rename(find(fd, name, length), find(...to));
-      beginCall("DISK_RENAME");
+      const moved = find(fd, name, length);
+      disk.rename(moved, find(...to));
+      beginCall("DISK_RENAME", moved.inode);
       noteWrite(memory.text(to[1], to[2]).split("/").pop());
     },
     path_link: (fd, follow, name, length, ...to) => disk.link(find(fd, name, length), find(...to)),

@@ -10,9 +10,10 @@
 //   input           bytes that the program has not read yet
 //   write(fd, data)
 //   beginSync()     returns the ns that the disk takes for this sync
-//   beginCall(name) reports an enum disk_call; returns the name of its error, if it fails
+//   beginCall(name, inode, needsBlock)
+//                   reports an enum disk_call; returns the name of its error, if it fails
 //   endCall()       ends the turn if that call was watched
-//   syncsHang()
+//   syncHangs(inode)
 //   disk            see disk.js
 "use strict";
 const { NONBLOCK } = require("./descriptors.js");
@@ -97,11 +98,11 @@ function run(program, node) {
     node.wait(until);
   }
 
-  function awaitSync() {
-    const duration = node.beginSync(), hangs = node.syncsHang();
-    if (node.beginCall("DISK_SYNC")) return false;
+  function awaitSync(inode) {
+    const duration = node.beginSync(), hangs = node.syncHangs(inode);
+    if (node.beginCall("DISK_SYNC", inode)) return false;
     node.endCall();
-    while (hangs && node.syncsHang()) wait(NEVER);
+    while (hangs && node.syncHangs(inode)) wait(NEVER);
     for (const until = node.now() + duration; node.now() < until;) wait(until);
     return true;
   }

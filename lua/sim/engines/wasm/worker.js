@@ -7,6 +7,7 @@ const fs = require("node:fs");
 const { parentPort, workerData } = require("node:worker_threads");
 const { Damage } = require("./damage.js");
 const { Disk } = require("./disk.js");
+const { matches, parseRules } = require("./rules.js");
 const wasi = require("./wasi.js");
 
 const ABORTED = 134; // the status of a program that traps
@@ -22,13 +23,19 @@ let layout, codes; // see turn_describe
 let answer; // the bytes of a struct turn_answer
 let todo = 0, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
 let notes = "", lostWrites = 0; // for its answer
-const outcomes = Buffer.alloc(8); // a struct disk_rules
+let ruleText = "", rules = []; // of its disk
 let isWatched = false; // the call under way
 let damage;
 
 const losesPower = () => todo === codes.TURN_POWER_OFF || todo === codes.TURN_ZERO_TAIL;
 const isEnd = () => todo === codes.TURN_KILL || losesPower();
 const halves = (bits) => [Number(bits & 0xffffffffn), Number(bits >> 32n)];
+
+function lookUp(call, path) {
+  const found = rules.filter((rule) =>
+    rule.call === call && rule.outcome !== codes.DISK_FULL && matches(rule.pattern, path));
+  return Math.max(codes.DISK_WORKS, ...found.map((rule) => rule.outcome));
+}
 
 const node = { // see wasi.js
   words, isPolled: isGo,
@@ -38,17 +45,22 @@ const node = { // see wasi.js
     node.note(codes.TURN_NOTE_SYNC, "");
     return syncTime;
   },
-  beginCall(name) {
-    const outcome = outcomes[codes[name]];
-    if (outcome !== codes.DISK_WORKS) node.note(codes.TURN_NOTE_DISK, `${codes[name]}${outcome}`);
+  beginCall(name, inode, needsBlock) {
+    if (rules.length === 0 && name !== "DISK_SYNC") return undefined;
+    const path = node.disk.pathOf(inode), outcome = lookUp(codes[name], path);
+    const report = (what) => node.note(codes.TURN_NOTE_DISK, `${codes[name]}${what}${path}`);
+    if (outcome !== codes.DISK_WORKS || name === "DISK_SYNC") report(outcome);
     isWatched ||= outcome === codes.DISK_WATCHED;
-    if (outcome === codes.DISK_FULL) return "NOSPC";
-    return outcome === codes.DISK_FAILS ? "IO" : undefined;
+    if (outcome === codes.DISK_FAILS) return "IO";
+    if (!needsBlock || !rules.some((rule) => rule.outcome === codes.DISK_FULL)) return undefined;
+    report(codes.DISK_FULL);
+    return "NOSPC";
   },
   endCall() {
     if (isWatched) node.wait(now);
   },
-  syncsHang: () => outcomes[codes.DISK_SYNC] === codes.DISK_HANGS,
+  syncHangs: (inode) =>
+    rules.length > 0 && lookUp(codes.DISK_SYNC, node.disk.pathOf(inode)) === codes.DISK_HANGS,
   wait(until) {
     end(until, codes.TURN_RUNS);
     begin();
@@ -75,14 +87,17 @@ function readTurn() {
   wall = frame.readBigInt64LE(head.wall_ns);
   seed = frame.readBigUInt64LE(head.seed);
   syncTime = frame.readBigInt64LE(head.sync_ns);
-  frame.copy(outcomes, 0, head.disk);
-  isWatched = false;
-  if (length > head.bytes + 1)
-    node.input = Buffer.concat([node.input, frame.subarray(head.bytes, length)]);
-  while (frame[length - 1] !== 10) {
+  const end = head.bytes + Number(frame.readBigInt64LE(head.rule_bytes));
+  const pieces = [Buffer.from(frame.subarray(0, length))];
+  for (let total = length; total <= end || frame[length - 1] !== 10; total += length) {
     length = read();
-    node.input = Buffer.concat([node.input, frame.subarray(0, length)]);
+    pieces.push(Buffer.from(frame.subarray(0, length)));
   }
+  const turn = pieces.length > 1 ? Buffer.concat(pieces) : pieces[0];
+  ruleText = turn.toString("utf8", head.bytes, end);
+  if (todo !== codes.TURN_DAMAGE) rules = parseRules(ruleText);
+  isWatched = false;
+  if (turn.length > end + 1) node.input = Buffer.concat([node.input, turn.subarray(end)]);
   Atomics.add(turns, 0, 1);
 }
 
@@ -91,7 +106,8 @@ function applyDamage() {
   const mask = kind === codes.DISK_FLIP_BIT ? frame[head["damage.mask"]] : 0;
   const file = frame.readUInt16LE(head["damage.file"]);
   const place = frame.readUInt32LE(head["damage.place"]);
-  const path = kind === codes.DISK_REPAIR ? damage.repair() : damage.spoil(file, place, mask);
+  const path = kind === codes.DISK_REPAIR ? damage.repair()
+    : damage.spoil(file, place, mask, ruleText.slice(0, -1));
   if (path) node.note(codes.TURN_NOTE_DAMAGE, path);
 }
 
@@ -122,11 +138,12 @@ function end(wake, status) {
 }
 
 function losePower() {
-  const { names, writes, count, zeroTails } =
+  const { names, removals, writes, count, zeroTails } =
     node.disk.losePower(wasi.randomNumbers(halves(~seed)), todo === codes.TURN_ZERO_TAIL);
   for (let i = 0; i < zeroTails; i++) node.note(codes.TURN_NOTE_ZERO_TAIL, "");
   lostWrites = count;
   for (const path of names) node.note(codes.TURN_NOTE_LOST_NAME, path);
+  for (const path of removals) node.note(codes.TURN_NOTE_LOST_REMOVAL, path);
   for (const path of writes) node.note(codes.TURN_NOTE_LOST_WRITES, path);
 }
 

@@ -5,8 +5,9 @@ local record = require "sim.nemesis.record"
 
 ---@type sim.Fault
 return {
-  help = "a node restarts without the end of a synced file",
+  help = "a node restarts without the end of a file on its disk",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  takes_file = true,
   stopped = "killed", erases_memory = true,
   effect = damage.EFFECT,
   begin = damage.of_file("cut", "the end of %s is lost"),

@@ -5,8 +5,9 @@ local record = require "sim.nemesis.record"
 
 ---@type sim.Fault
 return {
-  help = "a node restarts with one bit of a synced file flipped",
+  help = "a node restarts with one bit of a file on its disk flipped",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  takes_file = true,
   stopped = "killed", erases_memory = true,
   effect = damage.EFFECT,
   begin = damage.of_file("flip", "a bit flips in %s"),

@@ -1,4 +1,4 @@
---- The fault full-disk: files cannot grow for a while.
+--- The fault full-disk: no block is free for a while.
 
 local disks = require "sim.nemesis.disks"
 local record = require "sim.nemesis.record"
@@ -6,16 +6,17 @@ local targets = require "sim.nemesis.targets"
 
 ---@type sim.Fault
 return {
-  help = "writes that make a file longer fail with `ENOSPC`",
+  help = "writes that need another block fail with `ENOSPC`",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   stopped = "killed", erases_memory = true,
-  effect = { verb = "refused", noun = "write", idle = "no file grew meanwhile" },
+  effect = { verb = "refused", noun = "write", idle = "no file needed another block meanwhile" },
   begin = function(cluster, random, nodes)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
     local window = disks.open(cluster, group,
       { calls = { "append" }, outcome = "full", excuses = true })
-    return "the disk is full at " .. who, function() window:close() end, nil, nil,
-      window:details()
+    return window:results(function(names)
+      return ("the disk is full at %s%s"):format(who, names and ", with no room for " .. names or "")
+    end)
   end,
   shrink = { simpler = false, nodes_of = disks.nodes_of },
 }

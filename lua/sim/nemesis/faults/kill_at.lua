@@ -8,7 +8,7 @@ local triggers = require "sim.nemesis.triggers"
 return {
   help = "a write, sync or rename sets off a kill",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
-  calls = triggers.CALLS,
+  calls = triggers.CALLS, takes_file = true,
   stopped = "killed", erases_memory = true,
   effect = { verb = "stopped", noun = "node", idle = "the nodes made no such call meanwhile" },
   begin = triggers.at_disk_call(lifecycle.STOPS.kill),

@@ -8,13 +8,14 @@ local targets = require "sim.nemesis.targets"
 return {
   help = "a sync returns only when the fault ends",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
+  takes_file = true,
   effect = { verb = "held", noun = "sync", idle = "the nodes synced nothing meanwhile" },
-  begin = function(cluster, random, nodes)
+  begin = function(cluster, random, nodes, _, file)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
-    local window = disks.open(cluster, group,
-      { calls = { "sync" }, outcome = "hangs" })
-    return "syncs hang at " .. who, function() window:close() end, nil, nil,
-      window:details()
+    local window = disks.open(cluster, group, { calls = { "sync" }, file = file, outcome = "hangs" })
+    return window:results(function(names)
+      return ("syncs%s hang at %s"):format(names and " of " .. names or "", who)
+    end)
   end,
   explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" },
     implies = "kill" },

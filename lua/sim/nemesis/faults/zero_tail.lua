@@ -8,7 +8,7 @@ local triggers = require "sim.nemesis.triggers"
 return {
   help = "as `power-at`, and the lost appends read as zeros",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
-  calls = triggers.CALLS,
+  calls = triggers.CALLS, takes_file = true,
   stopped = "killed", erases_memory = true,
   effect = { verb = "zeroed the end of", noun = "file",
     idle = "it met no unsynced append, so it acted as power-at" },

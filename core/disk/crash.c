@@ -1,0 +1,306 @@
+/* A printed command repeats its run in later releases, so keep the order of the draws. Here a chosen
+ * change is one that survives. */
+#include "disk/crash.h"
+
+#include "disk/changes.h"
+
+enum { PAGE = VOLUME_PAGE };
+
+/* --- names -------------------------------------------------------------- */
+
+static size_t count_name_calls(const struct volume *v)
+{
+  size_t calls = 0;
+  for (const struct volume_name *n = v->oldest; n != NULL; n = n->newer)
+    calls += n->older == NULL || n->older->mark != n->mark;
+  return calls;
+}
+
+/* Undoes the latest calls, and commits the others. */
+static void undo_names(struct volume *v, size_t calls)
+{
+  for (struct volume_name *n; calls > 0 && (n = v->newest) != NULL;) {
+    v->newest = n->older;
+    *(v->newest != NULL ? &v->newest->newer : &v->oldest) = NULL;
+    calls -= n->older == NULL || n->older->mark != n->mark;
+    v->name_count--;
+    v->held_blocks -= n->held_blocks;
+    v->host->end_name(n, 0);
+  }
+  volume_commit(v);
+}
+
+/* --- pages -------------------------------------------------------------- */
+
+/* What survives of a file, beside its chosen changes. */
+struct fate {
+  size_t sized;   /* the sizes of so many changes */
+  int keeps_size; /* it does not get shorter */
+};
+
+static int begins_call(const struct volume_file *f, size_t i)
+{
+  struct change **all = changes_of(f);
+  return !all[i]->has_failed &&
+         (i == 0 || all[i - 1]->mark != all[i]->mark || all[i - 1]->has_failed);
+}
+
+static size_t count_calls(const struct volume_file *f)
+{
+  size_t calls = 0;
+  for (size_t i = 0; i < changes_count(f); i++)
+    calls += (size_t)begins_call(f, i);
+  return calls;
+}
+
+/* How many of so many calls survive. Most often none does, which finds a missing sync soonest. */
+static size_t draw_survivors(struct rng *random, size_t count)
+{
+  return rng_below(random, 2) == 0 ? 0 : (size_t)rng_below(random, count + 1);
+}
+
+/* Chooses the first calls. Returns the number of changes before the first lost call. */
+static size_t choose_calls(struct volume_file *f, size_t calls)
+{
+  size_t sized = 0, begun = 0;
+  for (size_t i = 0; i < changes_count(f); i++) {
+    begun += (size_t)begins_call(f, i);
+    changes_of(f)[i]->is_chosen = begun <= calls && !changes_of(f)[i]->has_failed;
+    sized += begun <= calls;
+  }
+  return sized;
+}
+
+/* A disk may reorder writes. Of the first `count` changes, this drops some calls that wrote in place.
+ * Returns whether it has dropped any. */
+static int drop_out_of_order(struct volume_file *f, size_t count, struct rng *random)
+{
+  struct change **all = changes_of(f);
+  struct pages kept = {0};
+  int has_dropped = 0;
+  for (size_t end = count, first; end > 0; end = first) {
+    first = end - 1;
+    if (all[first]->has_failed)
+      continue;
+    while (!begins_call(f, first))
+      first--;
+    int is_needed = 0;
+    for (size_t i = first; i < end; i++)
+      is_needed |= all[i]->size >= 0;
+    is_needed = is_needed || rng_below(random, 2) == 0;
+    for (size_t i = first; i < end; i++)
+      is_needed |= pages_have(&kept, all[i]);
+    for (size_t i = first; i < end; i++) {
+      all[i]->is_chosen = is_needed;
+      if (is_needed)
+        pages_add(&kept, all[i]);
+    }
+    has_dropped |= !is_needed;
+  }
+  map_free(&kept.map);
+  return has_dropped;
+}
+
+/* Draws the size and each page on its own. A truncation goes with the size. If it is lost, so are the
+ * later writes to its pages. But ext4 may write the zeros of its first page early. */
+static struct fate scatter(struct volume_file *f, struct rng *random, int leaves_zeros)
+{
+  const struct fate fate = {.sized = (size_t)rng_below(random, changes_count(f) + 1)};
+  int64_t first_cut_page = INT64_MAX;
+  int is_resized = 0;
+  for (size_t i = 0; i < changes_count(f); i++) {
+    struct change *c = changes_of(f)[i];
+    if (c->kind == CHANGE_RESIZE)
+      is_resized = i < fate.sized;
+    if (c->kind == CHANGE_RESIZE && !is_resized && c->at < c->size) {
+      const int64_t page = leaves_zeros ? changes_pages(c->at) : c->at / PAGE;
+      first_cut_page = page < first_cut_page ? page : first_cut_page;
+    }
+    if (c->has_failed || c->at / PAGE >= first_cut_page)
+      c->is_chosen = 0;
+    else if (c->kind == CHANGE_CUT ? is_resized : c->size >= 0 && i < fate.sized && !leaves_zeros)
+      c->is_chosen = 1;
+    else
+      c->is_chosen = rng_below(random, 2) == 0;
+  }
+  return fate;
+}
+
+/* Whether the file has only the states before and after one change. */
+static int is_one_step(const struct volume_file *f)
+{
+  const struct change *first = changes_of(f)[0];
+  return changes_count(f) == 1 && !first->has_failed && (first->size < 0 || first->saved == 0);
+}
+
+static struct fate draw_fate(struct volume_file *f, struct rng *random, struct rng *scattering,
+                             int leaves_zeros)
+{
+  const size_t calls = count_calls(f);
+  const size_t survivors = calls > 0 ? draw_survivors(random, calls - (leaves_zeros ? 1 : 0)) : 0;
+  const struct fate fate = {choose_calls(f, survivors), leaves_zeros};
+  const int has_dropped =
+    calls > 0 && rng_below(random, 2) == 0 && drop_out_of_order(f, fate.sized, random);
+  const int may_scatter = leaves_zeros || (survivors == calls && !has_dropped);
+  if (may_scatter && !is_one_step(f) && rng_below(scattering, leaves_zeros ? 8 : 2) == 0)
+    return scatter(f, scattering, leaves_zeros);
+  return fate;
+}
+
+static int64_t size_after(const struct volume_file *f, struct fate fate, int64_t size)
+{
+  for (size_t i = fate.sized; i < changes_count(f); i++) {
+    const int64_t before = changes_of(f)[i]->size;
+    if (before >= 0)
+      return fate.keeps_size && size > before ? size : before;
+  }
+  return size;
+}
+
+static struct crash_losses undo_changes(struct volume *v, struct volume_file *f, struct fate fate)
+{
+  struct crash_losses lost = {0};
+  const int64_t size = size_after(f, fate, v->host->size(f));
+  uint64_t counted = 0;
+  changes_choose_covered(f);
+  v->host->resize(f, size);
+  for (size_t i = changes_count(f); i-- > 0;) {
+    const struct change *c = changes_of(f)[i];
+    const int loses_bytes = !c->is_chosen && c->at < c->end;
+    const int loses_size = c->size >= 0 && i >= fate.sized;
+    if (loses_bytes)
+      changes_undo(v, f, c, size);
+    if (loses_bytes || loses_size) {
+      lost.changes += c->mark != counted;
+      counted = c->mark;
+      lost.zero_tails |= c->size >= 0 && c->size < size && c->end > c->size && !c->has_failed;
+    } else {
+      f->has_reached_disk = 1;
+    }
+  }
+  (void)blocks_set(&f->written, changes_pages(size), INT64_MAX, 0);
+  return lost;
+}
+
+static void restart(struct volume *v)
+{
+  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
+    changes_drop_all(f);
+    f->has_unseen_error = 0;
+    f->is_freed &= f->is_unlinked;
+  }
+  v->has_unseen_error = 0;
+}
+
+struct crash_losses crash_volume(struct volume *v, uint64_t seed, int leaves_zeros)
+{
+  struct rng random, scattering;
+  rng_init(&random, seed, "power");
+  rng_init(&scattering, seed, "scattered pages");
+  const size_t names = count_name_calls(v);
+  struct crash_losses all = {.changes = names - draw_survivors(&random, names)};
+  undo_names(v, all.changes);
+  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
+    struct crash_losses lost = {0};
+    if (v->host->find_writes != NULL)
+      v->host->find_writes(f);
+    if (changes_count(f) > 0)
+      lost = undo_changes(v, f, draw_fate(f, &random, &scattering, leaves_zeros));
+    f->has_lost_writes = lost.changes > 0;
+    all.changes += lost.changes;
+    all.zero_tails += leaves_zeros ? lost.zero_tails : 0;
+  }
+  restart(v);
+  return all;
+}
+
+/* --- logs --------------------------------------------------------------- */
+
+/* The length before the first append that a sync could still write. */
+static int64_t durable_length(struct volume *v, struct volume_file *f)
+{
+  for (size_t i = 0; i < changes_count(f); i++)
+    if (!changes_of(f)[i]->has_failed)
+      return changes_of(f)[i]->at;
+  return v->host->size(f);
+}
+
+static size_t count_appends_after(const struct volume_file *f, int64_t length)
+{
+  size_t count = 0;
+  uint64_t counted = 0;
+  for (size_t i = changes_count(f); i-- > 0 && changes_of(f)[i]->end > length;) {
+    count += changes_of(f)[i]->mark != counted;
+    counted = changes_of(f)[i]->mark;
+  }
+  return count;
+}
+
+/* Draws how many of `count` unsynced bytes survive. All and none each get a chance of 1 in 4. */
+static int64_t draw_bytes(struct rng *random, int64_t count)
+{
+  switch (rng_below(random, 4)) {
+  case 0:
+    return 0;
+  case 1:
+    return count;
+  default:
+    return (int64_t)rng_below(random, (uint64_t)count + 1);
+  }
+}
+
+/* Zeroes a range of the surviving bytes. Returns the number of whole appends that this spoils. */
+static size_t punch_log(struct volume *v, struct volume_file *f, struct rng *random, int64_t at,
+                        int64_t end)
+{
+  if (at == end || rng_below(random, 4) > 0)
+    return 0;
+  at += (int64_t)rng_below(random, (uint64_t)(end - at));
+  const int64_t count = (int64_t)rng_below(random, (uint64_t)(end - at)) + 1;
+  v->host->write(f, at, NULL, (size_t)count);
+  const size_t later = count_appends_after(f, at + count - 1);
+  return count_appends_after(f, at) - later + (later > count_appends_after(f, end));
+}
+
+static size_t tear_log(struct volume *v, struct volume_file *f, struct rng *random)
+{
+  const int64_t durable = durable_length(v, f), size = v->host->size(f);
+  if (durable == size)
+    return 0;
+  const int64_t left = durable + draw_bytes(random, size - durable);
+  const size_t lost = punch_log(v, f, random, durable, left) + count_appends_after(f, left);
+  v->host->resize(f, left);
+  (void)changes_set_blocks(v, f, changes_pages(left), INT64_MAX, BLOCK_HOLE);
+  f->has_reached_disk |= left > 0;
+  return lost;
+}
+
+/* Returns whether the file had unsynced bytes. */
+static int zero_log(struct volume *v, struct volume_file *f, struct rng *random)
+{
+  const int64_t durable = durable_length(v, f), size = v->host->size(f);
+  if (durable == size)
+    return 0;
+  const int64_t at = durable + draw_bytes(random, size - durable - 1);
+  v->host->write(f, at, NULL, (size_t)(size - at));
+  changes_drop_all(f);
+  return 1;
+}
+
+struct crash_losses crash_logs(struct volume *v, struct rng *random, int leaves_zeros)
+{
+  struct crash_losses lost = {0};
+  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
+    volume_evict(v, f, 0, INT64_MAX);
+    lost.zero_tails += leaves_zeros && zero_log(v, f, random);
+  }
+  lost.changes = rng_below(random, 2) == 0 ? 0 : count_name_calls(v);
+  undo_names(v, lost.changes);
+  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;) {
+    const size_t appends = v->host->path(f) != NULL ? tear_log(v, f, random) : 0;
+    f->has_lost_writes = appends > 0;
+    lost.changes += appends;
+  }
+  restart(v);
+  return lost;
+}

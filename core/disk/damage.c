@@ -1,0 +1,122 @@
+#include "disk/damage.h"
+
+#include "disk/changes.h"
+
+enum { PAGE = VOLUME_PAGE };
+
+/* The length of a file without the zeros at its end. */
+static int64_t used_length(struct volume *v, struct volume_file *f)
+{
+  char page[PAGE];
+  const int64_t size = v->host->size(f);
+  (void)volume_blocks(v, f);
+  for (int64_t block = changes_pages(size); (block = blocks_last_below(&f->written, block)) >= 0;) {
+    int64_t count = size - block * PAGE < PAGE ? size - block * PAGE : PAGE;
+    v->host->read(f, block * PAGE, page, (size_t)count);
+    for (; count > 0; count--)
+      if (page[count - 1] != 0)
+        return block * PAGE + count;
+  }
+  return 0;
+}
+
+static int is_candidate(struct volume *v, struct volume_file *f, const char *pattern,
+                        int needs_sync)
+{
+  if (!(f->was_synced || (f->has_reached_disk && !needs_sync)))
+    return 0;
+  const char *path = v->host->path(f);
+  return path != NULL && disk_matches(pattern, path) && used_length(v, f) > 0;
+}
+
+static struct volume_file *choose_among(struct volume *v, unsigned number, const char *pattern,
+                                        int needs_sync)
+{
+  unsigned count = 0;
+  struct volume_file *f = NULL;
+  while ((f = v->host->next(v, f)) != NULL)
+    count += (unsigned)is_candidate(v, f, pattern, needs_sync);
+  if (count == 0)
+    return NULL;
+  number %= count;
+  do
+    f = v->host->next(v, f);
+  while (!is_candidate(v, f, pattern, needs_sync) || number-- > 0);
+  return f;
+}
+
+/* A program syncs the files that matter most, so three draws in four prefer those. */
+static struct volume_file *choose(struct volume *v, uint16_t number, const char *pattern)
+{
+  struct volume_file *f = number < UINT16_MAX / 4 * 3 ? choose_among(v, number, pattern, 1) : NULL;
+  return f != NULL ? f : choose_among(v, number, pattern, 0);
+}
+
+static int is_still_damaged(struct volume *v, const struct volume_repair *r)
+{
+  char byte;
+  if (r->file == NULL || v->host->path(r->file) == NULL)
+    return 0;
+  const int64_t size = v->host->size(r->file);
+  if (r->mask == 0 || size <= r->at)
+    return r->mask == 0 && size == r->at;
+  v->host->read(r->file, r->at, &byte, 1);
+  return (uint8_t)(byte ^ r->old.data[0]) == r->mask;
+}
+
+static struct volume_file *repair(struct volume *v)
+{
+  struct volume_repair *r = &v->repair;
+  struct volume_file *f = is_still_damaged(v, r) ? r->file : NULL;
+  r->file = NULL;
+  if (f == NULL)
+    return NULL;
+  changes_drop_all(f);
+  if (r->mask == 0)
+    v->host->resize(f, r->size);
+  v->host->write(f, r->at, r->old.data, r->old.length);
+  (void)changes_set_blocks(v, f, r->at / PAGE, changes_pages(r->at + (int64_t)r->old.length),
+                           BLOCK_WRITTEN);
+  return f;
+}
+
+static struct volume_file *spoil(struct volume *v, struct disk_damage damage, const char *pattern)
+{
+  struct volume_repair *r = &v->repair;
+  for (struct volume_file *each = NULL;
+       v->host->find_writes != NULL && (each = v->host->next(v, each)) != NULL;)
+    v->host->find_writes(each);
+  struct volume_file *f = choose(v, damage.file, pattern);
+  if (f == NULL)
+    return NULL;
+  volume_sync_all(v);
+  (void)repair(v);
+  volume_evict(v, f, 0, INT64_MAX);
+  changes_drop_all(f);
+  const int64_t used = used_length(v, f);
+  if (used == 0)
+    return NULL;
+  r->at = damage.place % used;
+  r->size = v->host->size(f);
+  r->mask = damage.kind == DISK_FLIP_BIT ? damage.mask : 0;
+  const size_t count = r->mask != 0 ? 1 : (size_t)(used - r->at);
+  r->old.length = 0;
+  if (bytes_reserve(&r->old, count) != 0)
+    return NULL;
+  r->old.length = count;
+  r->file = f;
+  v->host->read(f, r->at, r->old.data, count);
+  if (r->mask != 0) {
+    v->host->write(f, r->at, &(char){(char)(r->old.data[0] ^ r->mask)}, 1);
+  } else {
+    v->host->resize(f, r->at);
+    (void)changes_set_blocks(v, f, changes_pages(r->at), INT64_MAX, BLOCK_HOLE);
+  }
+  return f;
+}
+
+const char *damage_apply(struct volume *v, struct disk_damage damage, const char *pattern)
+{
+  struct volume_file *f = damage.kind == DISK_REPAIR ? repair(v) : spoil(v, damage, pattern);
+  return f != NULL ? v->host->path(f) : NULL;
+}

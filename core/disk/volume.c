@@ -1,0 +1,449 @@
+#include "disk/volume.h"
+
+#include "disk/changes.h"
+
+enum {
+  PAGE = VOLUME_PAGE,
+  MAX_WHOLE_APPEND = 16 * PAGE,
+
+  /* Past this many changes of a file, we save each page only once. That bounds the memory, and only
+   * rules out the states in between. */
+  MANY_CHANGES = 4096,
+
+  /* The journal is full, and commits its older half. */
+  MAX_NAMES = 1024,
+  MAX_HELD_BLOCKS = (1 << 30) / PAGE
+};
+
+static int64_t min(int64_t a, int64_t b)
+{
+  return a < b ? a : b;
+}
+
+static int64_t max(int64_t a, int64_t b)
+{
+  return a > b ? a : b;
+}
+
+static int64_t end_in_page(int64_t at, int64_t end)
+{
+  return min(at - at % PAGE + PAGE, end);
+}
+
+static void find_writes(struct volume *v, struct volume_file *f)
+{
+  if (v->host->find_writes != NULL)
+    v->host->find_writes(f);
+}
+
+/* --- space -------------------------------------------------------------- */
+
+/* A file may come with data. */
+static void count_blocks(struct volume *v, struct volume_file *f)
+{
+  if (f->is_counted)
+    return;
+  f->is_counted = 1;
+  for (int64_t at, hole = 0; (at = v->host->find_data(f, hole, &hole)) >= 0;) {
+    (void)blocks_set(&f->taken, at / PAGE, changes_pages(hole), 1);
+    (void)blocks_set(&f->written, at / PAGE, changes_pages(hole), 1);
+  }
+}
+
+static enum block_state state_of(const struct volume_file *f, int64_t block)
+{
+  if (blocks_count(&f->written, block, block + 1) > 0)
+    return BLOCK_WRITTEN;
+  return blocks_count(&f->taken, block, block + 1) > 0 ? BLOCK_RESERVED : BLOCK_HOLE;
+}
+
+int64_t volume_blocks(struct volume *v, struct volume_file *f)
+{
+  count_blocks(v, f);
+  return blocks_count(&f->taken, 0, INT64_MAX);
+}
+
+void volume_set_full(struct volume *v, int is_full)
+{
+  if (is_full == v->is_full)
+    return;
+  for (struct volume_file *f = NULL; is_full && (f = v->host->next(v, f)) != NULL;)
+    find_writes(v, f);
+  v->is_full = is_full;
+  v->free_blocks = 0;
+}
+
+int64_t volume_room(struct volume *v, struct volume_file *f, int64_t at, int64_t count)
+{
+  if (!v->is_full || f->is_in_memory)
+    return count;
+  count_blocks(v, f);
+  const int64_t end = blocks_find_missing(&f->taken, at / PAGE, v->free_blocks);
+  return end >= changes_pages(at + count) ? count : max(end * PAGE - at, 0);
+}
+
+int64_t volume_retry_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at,
+                           int64_t count)
+{
+  const int64_t room = volume_room(v, f, at, count);
+  if (room < count && end_in_page(at + room, at + count) > size)
+    (void)changes_set_blocks(v, f, changes_pages(room > 0 ? max(size, at + room) : size), INT64_MAX,
+                             BLOCK_HOLE);
+  return volume_room(v, f, at, count);
+}
+
+int volume_reserve(struct volume *v, struct volume_file *f, int64_t at, int64_t count)
+{
+  const int64_t first = at / PAGE, end = count > 0 ? changes_pages(at + count) : first;
+  count_blocks(v, f);
+  if (v->is_full && !f->is_in_memory)
+    v->free_blocks = max(v->free_blocks - (end - first) + blocks_count(&f->taken, first, end), 0);
+  return blocks_set(&f->taken, first, end, 1);
+}
+
+void volume_unlink(struct volume *v, struct volume_file *f)
+{
+  count_blocks(v, f);
+  changes_drop_all(f);
+  f->is_unlinked = 1;
+}
+
+void volume_free_blocks(struct volume *v, struct volume_file *f)
+{
+  if (v->is_full && !f->is_in_memory && !f->is_freed)
+    v->free_blocks += volume_blocks(v, f);
+  f->is_freed = 1;
+}
+
+void volume_free_file(struct volume *v, struct volume_file *f)
+{
+  volume_free_blocks(v, f);
+  if (v->repair.file == f)
+    v->repair.file = NULL;
+  changes_drop_all(f);
+  blocks_free(&f->taken);
+  blocks_free(&f->written);
+}
+
+/* --- bytes -------------------------------------------------------------- */
+
+/* Keeps how to undo a change of a range within one page. */
+static int keep(struct volume *v, struct volume_file *f, struct change *c, int64_t size,
+                const char *old)
+{
+  const int64_t page = c->at / PAGE;
+  if (f->is_unlinked)
+    return 0;
+  c->mark = v->mark;
+  c->block = state_of(f, page);
+  c->size = c->end > size ? size : -1;
+  if (changes_count(f) >= MANY_CHANGES && c->size < 0 && c->kind == CHANGE_WRITE) {
+    if (map_get(&f->saved_whole, (uint64_t)page) != NULL)
+      return 0;
+    if (map_set(&f->saved_whole, (uint64_t)page, f) != 0)
+      return -1;
+    c->at = page * PAGE;
+    c->end = old != NULL ? c->end : c->at + PAGE;
+  }
+  c->saved = (size_t)max(min(c->end, size) - c->at, 0);
+  return changes_add(v, f, c, old);
+}
+
+/* A short write gets one mark, so that most power failures leave it whole. */
+int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count)
+{
+  const int is_short = count <= (at >= size ? MAX_WHOLE_APPEND : PAGE);
+  const size_t before = changes_count(f);
+  int result = 0;
+  count_blocks(v, f);
+  for (int64_t from = at, to; result == 0 && from < at + count; from = to) {
+    to = end_in_page(from, at + count);
+    v->mark += from == at || !is_short;
+    result = keep(v, f, &(struct change){.at = from, .end = to}, size, NULL);
+    size = max(size, to);
+  }
+  if (result == 0 && count > 0)
+    result = changes_set_blocks(v, f, at / PAGE, changes_pages(at + count), BLOCK_WRITTEN);
+  for (size_t i = 0; result != 0 && i < changes_count(f); i++)
+    changes_of(f)[i]->is_chosen = i >= before;
+  if (result != 0) /* the host will not write */
+    changes_drop_chosen(f);
+  return result;
+}
+
+int volume_wrote(struct volume *v, struct volume_file *f, int64_t at, struct slice before)
+{
+  const int64_t end = at + (int64_t)before.length;
+  v->mark++;
+  if (keep(v, f, &(struct change){.at = at, .end = end}, end, before.data) != 0)
+    return -1;
+  return changes_set_blocks(v, f, at / PAGE, at / PAGE + 1, BLOCK_WRITTEN);
+}
+
+/* Keeps the data of a range that is about to read as zeros. */
+static int keep_data(struct volume *v, struct volume_file *f, enum change_kind kind, int64_t size,
+                     int64_t at, int64_t end)
+{
+  for (int64_t hole; at < end && (at = v->host->find_data(f, at, &hole)) >= 0;)
+    for (; at < min(hole, end); at = end_in_page(at, end))
+      if (keep(v, f, &(struct change){.kind = kind, .at = at, .end = end_in_page(at, end)}, size,
+               NULL) != 0)
+        return -1;
+  return 0;
+}
+
+int volume_punch(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count)
+{
+  count_blocks(v, f);
+  v->mark++;
+  if (keep_data(v, f, CHANGE_WRITE, size, at, min(at + count, size)) != 0)
+    return -1;
+  return changes_set_blocks(v, f, changes_pages(at), (at + count) / PAGE, BLOCK_HOLE);
+}
+
+/* Unless the file grows, it also loses the blocks that were reserved past its end. */
+int volume_resize(struct volume *v, struct volume_file *f, int64_t size, int64_t new_size)
+{
+  count_blocks(v, f);
+  if (new_size != size && !f->is_unlinked) {
+    const struct change resize = {
+      .mark = ++v->mark, .kind = CHANGE_RESIZE, .at = new_size, .end = new_size, .size = size};
+    map_free(&f->saved_whole);
+    if (changes_add(v, f, &resize, NULL) != 0 ||
+        keep_data(v, f, CHANGE_CUT, size, new_size, size) != 0)
+      return -1;
+  }
+  if (new_size > size)
+    return 0;
+  return changes_set_blocks(v, f, changes_pages(new_size), INT64_MAX, BLOCK_HOLE);
+}
+
+/* --- names -------------------------------------------------------------- */
+
+static void commit(struct volume *v, uint64_t mark)
+{
+  for (struct volume_name *n; (n = v->oldest) != NULL && n->mark <= mark;) {
+    v->oldest = n->newer;
+    if (v->oldest != NULL)
+      v->oldest->older = NULL;
+    else
+      v->newest = NULL;
+    v->name_count--;
+    v->held_blocks -= n->held_blocks;
+    v->host->end_name(n, 1);
+  }
+}
+
+void volume_commit(struct volume *v)
+{
+  commit(v, v->mark);
+}
+
+static void make_room_in_journal(struct volume *v)
+{
+  if (v->name_count < MAX_NAMES && v->held_blocks < MAX_HELD_BLOCKS)
+    return;
+  const struct volume_name *middle = v->oldest;
+  for (size_t i = 0; i < v->name_count / 2; i++)
+    middle = middle->newer;
+  commit(v, middle->mark);
+}
+
+void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *from,
+                   struct volume_file *to, int is_same_call)
+{
+  is_same_call = is_same_call && v->newest != NULL;
+  if (!is_same_call)
+    make_room_in_journal(v);
+  *n = (struct volume_name){.older = v->newest, .mark = is_same_call ? v->newest->mark : ++v->mark};
+  if (from != NULL && from->named_mark != n->mark) /* or else it only moves */
+    n->held_blocks = volume_blocks(v, from);
+  if (from != NULL)
+    from->named_mark = n->mark;
+  if (to != NULL) {
+    to->is_unlinked = 0; /* it was made without a name */
+    to->named_mark = n->mark;
+    to->made_mark = to->made_mark != 0 ? to->made_mark : n->mark;
+  }
+  *(v->newest != NULL ? &v->newest->newer : &v->oldest) = n;
+  v->newest = n;
+  v->name_count++;
+  v->held_blocks += n->held_blocks;
+}
+
+int volume_has_new_name(const struct volume *v, const struct volume_file *f)
+{
+  return v->oldest != NULL && f->named_mark >= v->oldest->mark;
+}
+
+void volume_reset(struct volume *v)
+{
+  volume_commit(v);
+  bytes_free(&v->repair.old);
+  *v = (struct volume){.host = v->host};
+}
+
+/* --- syncs -------------------------------------------------------------- */
+
+static int is_covered(const struct change *c, const struct volume_sync *s)
+{
+  if (c->mark > s->mark || c->has_failed)
+    return 0;
+  return c->kind != CHANGE_WRITE ||
+         (c->at / PAGE >= s->at / PAGE && c->at / PAGE < changes_pages(s->end));
+}
+
+/* Forgets the changes that a sync has written. Returns the mark of the last one that went through the
+ * journal, or 0. */
+static uint64_t settle(struct volume_file *f, const struct volume_sync *s)
+{
+  struct change **all = changes_of(f);
+  uint64_t journaled = 0;
+  int is_size_durable = 0;
+  for (size_t i = 0; i < changes_count(f); i++)
+    all[i]->is_chosen = is_covered(all[i], s);
+  changes_choose_covered(f);
+  for (size_t i = changes_count(f); i-- > 0;) {
+    struct change *c = all[i];
+    if (c->is_chosen) {
+      f->has_reached_disk = 1;
+      is_size_durable |= c->size >= 0;
+      if (journaled == 0 && (c->size >= 0 || c->block != BLOCK_WRITTEN))
+        journaled = c->mark;
+    } else if (is_size_durable) {
+      c->size = -1;
+      c->is_chosen = c->at == c->end;
+    }
+  }
+  changes_drop_chosen(f);
+  return journaled;
+}
+
+static void settle_all(struct volume *v, uint64_t mark)
+{
+  const struct volume_sync all = {.end = INT64_MAX, .mark = mark};
+  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;)
+    (void)settle(f, &all);
+}
+
+static int is_of_disk(const struct volume_sync *s)
+{
+  return s->scope == VOLUME_DISK || s->scope == VOLUME_SILENT;
+}
+
+void volume_begin_sync(struct volume *v, struct volume_sync *s)
+{
+  struct volume_file *f = s->file;
+  s->has_failed = 0;
+  s->mark = s->names_mark = v->mark;
+  s->failures = f != NULL ? f->failures : v->failures;
+  if (f != NULL) {
+    s->names_mark = s->scope == VOLUME_DATA ? f->made_mark : f->named_mark;
+    map_free(&f->saved_whole);
+  }
+  while (is_of_disk(s) && (f = v->host->next(v, f)) != NULL)
+    map_free(&f->saved_whole);
+}
+
+int volume_is_dirty(const struct volume_file *f)
+{
+  for (size_t i = changes_count(f); i-- > 0;)
+    if (changes_of(f)[i]->kind == CHANGE_WRITE && !changes_of(f)[i]->has_failed)
+      return 1;
+  return 0;
+}
+
+void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_file *f)
+{
+  int has_lost = 0;
+  s->has_failed = !is_of_disk(s);
+  for (size_t i = 0; f != NULL && i < changes_count(f); i++) {
+    struct change *c = changes_of(f)[i];
+    if (c->kind == CHANGE_WRITE && is_covered(c, s))
+      c->has_failed = has_lost = 1;
+  }
+  if (has_lost) {
+    f->has_unseen_error = v->has_unseen_error = 1;
+    f->failures++;
+    v->failures++;
+  }
+}
+
+/* An error is for all files that are open when a sync first sees it. */
+static int take_error(struct volume *v, struct volume_file *f, unsigned *errors)
+{
+  const unsigned bit = f != NULL ? VOLUME_FILE_ERROR : VOLUME_DISK_ERROR;
+  int *is_unseen = f != NULL ? &f->has_unseen_error : &v->has_unseen_error;
+  const int has_error = *is_unseen || (*errors & bit) != 0;
+  if (*is_unseen && v->host->flag_open_files != NULL)
+    v->host->flag_open_files(f, bit);
+  *is_unseen = 0;
+  *errors &= ~bit;
+  return has_error;
+}
+
+int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *errors)
+{
+  struct volume_file *f = s->file;
+  uint64_t journaled = 0;
+  if (is_of_disk(s))
+    settle_all(v, s->mark);
+  if (f != NULL && !s->has_failed) {
+    journaled = settle(f, s);
+    f->was_synced = 1;
+  }
+  if (!s->has_failed)
+    commit(v, journaled > s->names_mark ? journaled : s->names_mark);
+  if (s->scope == VOLUME_FOLDER || s->scope == VOLUME_SILENT)
+    return s->has_failed ? -1 : 0;
+  const int has_failed_meanwhile = s->failures != (f != NULL ? f->failures : v->failures);
+  return take_error(v, f, errors) || s->has_failed || has_failed_meanwhile ? -1 : 0;
+}
+
+static void find_all_writes(struct volume *v)
+{
+  for (struct volume_file *f = NULL; (f = v->host->next(v, f)) != NULL;)
+    find_writes(v, f);
+}
+
+void volume_sync_all(struct volume *v)
+{
+  find_all_writes(v);
+  settle_all(v, v->mark);
+  volume_commit(v);
+}
+
+void volume_write_back(struct volume *v, int64_t now_ns)
+{
+  const int64_t period = now_ns / INT64_C(5000000000);
+  if (period <= v->period)
+    return;
+  find_all_writes(v);
+  for (v->period = max(v->period, period - VOLUME_AGES); v->period < period;)
+    v->period_marks[++v->period % VOLUME_AGES] = v->mark;
+  settle_all(v, v->period_marks[(period + 1) % VOLUME_AGES]);
+  commit(v, v->period_marks[(period - 1) % VOLUME_AGES]);
+}
+
+/* A page stays if it is dirty again. The file keeps its size. */
+void volume_evict(struct volume *v, struct volume_file *f, int64_t at, int64_t end)
+{
+  if (f->failures == 0 || f->is_unlinked)
+    return;
+  find_writes(v, f);
+  struct change **all = changes_of(f);
+  const int64_t size = v->host->size(f);
+  for (size_t i = 0; i < changes_count(f); i++)
+    all[i]->is_chosen = !all[i]->has_failed;
+  changes_choose_covered(f);
+  for (size_t i = changes_count(f); i-- > 0;) {
+    struct change *c = all[i];
+    if (!c->is_chosen && c->at / PAGE >= changes_pages(at) && c->at / PAGE < end / PAGE) {
+      c->block = c->block == BLOCK_HOLE ? BLOCK_RESERVED : c->block;
+      changes_undo(v, f, c, size);
+      c->end = c->at;
+    }
+    c->is_chosen = c->at == c->end && c->size < 0;
+  }
+  changes_drop_chosen(f);
+}

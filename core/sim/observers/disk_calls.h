@@ -1,0 +1,29 @@
+/* disk_calls.h - counts the calls that a node's disk reports (wire/disk_rules.h), for each file. */
+#ifndef HEARSAY_SIM_OBSERVERS_DISK_CALLS_H
+#define HEARSAY_SIM_OBSERVERS_DISK_CALLS_H
+
+#include "base/map.h"
+#include "wire/disk_rules.h"
+
+struct disk_tally {
+  struct disk_tally *next; /* in the order of their first calls */
+  enum disk_call call;
+  enum disk_outcome outcome;
+  uint64_t count;
+  int64_t last_us;
+  char path[];
+};
+
+/* All zeroes is valid. Callers may read `first`. */
+struct disk_calls {
+  struct disk_tally *first, *last;
+  struct map by_hash;
+};
+
+void disk_calls_free(struct disk_calls *d);
+
+/* Returns 0, or -1 on out of memory. */
+int disk_calls_add(struct disk_calls *d, enum disk_call call, enum disk_outcome outcome,
+                   const char *path, int64_t now_us);
+
+#endif

@@ -1,0 +1,23 @@
+/* rules.h - the faults of the node's disk in this turn: see wire/disk_rules.h. */
+#ifndef HEARSAY_SUPERVISOR_FILES_RULES_H
+#define HEARSAY_SUPERVISOR_FILES_RULES_H
+
+#include "supervisor/files/tree.h"
+#include "wire/disk_rules.h"
+
+void rules_begin_turn(struct slice rules);
+
+int rules_exist(void);
+
+/* A path of a content. It is empty for NULL, and if there is none. */
+const char *rules_path_of(const struct content *c);
+
+enum disk_outcome rules_look_up(const char *path, enum disk_call call);
+
+void rules_report(const char *path, enum disk_call call, enum disk_outcome outcome);
+
+/* These look up the outcome of a call, and report it unless the call just works. */
+enum disk_outcome rules_begin_call(const struct content *c, enum disk_call call);
+enum disk_outcome rules_begin_call_at(const char *path, enum disk_call call);
+
+#endif

@@ -1,0 +1,64 @@
+--- Names the files of a node, in stories and in --faults. A pattern matches the last names of a path,
+--- and a star in it stands for any part of one name.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+
+local files = {}
+
+local SHOWN = 3
+
+--- Whether a text can be a pattern in --faults.
+---@param text string
+---@return boolean
+function files.is_pattern(text)
+  return text:find("^[%w_.*/+-]*[%w_.*+-]$") ~= nil and not text:find("//", 1, true)
+end
+
+--- The end of a path that says what the file is: from the last name with a word in it.
+---@param path string
+---@return string
+function files.shorten(path)
+  local names = lists.matches(path, "[^/]+")
+  for first = #names, 1, -1 do
+    if names[first]:find("%l") then
+      return table.concat(names, "/", first)
+    end
+  end
+  return names[#names] or ""
+end
+
+--- The pattern for all files of the same kind, such as pg_wal/* or *.sst. They differ in numbers.
+---@param path string
+---@return string
+function files.kind_of(path)
+  local kind = files.shorten(path):gsub("%w+", function(word)
+    return word:find("^%x*%d%x*$") and "*" or word:gsub("%d+", "*")
+  end)
+  return (kind:gsub("[^%w_./+-]+", "*"))
+end
+
+--- Lists some files for a story; nil if none has a name.
+---@param paths string[]
+---@return string?
+function files.describe(paths)
+  local names = {}
+  for _, path in ipairs(paths) do
+    local name = format.clean(files.shorten(path))
+    if name ~= "" and not lists.contains(names, name) then
+      table.insert(names, name)
+    end
+  end
+  return names[1] and format.list(names, SHOWN, tostring)
+end
+
+--- Splits the kind of a fault such as disk-error=sync/pg_wal/* into its call and its pattern.
+---@param kind string
+---@return string call
+---@return string? pattern
+function files.split(kind)
+  local call, pattern = kind:match("^([^/]*)/(.*)$")
+  return call or kind, pattern
+end
+
+return files
