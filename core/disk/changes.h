@@ -2,7 +2,7 @@
 #ifndef HEARSAY_DISK_CHANGES_H
 #define HEARSAY_DISK_CHANGES_H
 
-#include "disk/volume.h"
+#include "disk/host.h"
 
 enum change_kind {
   CHANGE_WRITE,

@@ -1,8 +1,9 @@
 -- Compares the simulated disk with ext4: make test-ext4
 --
--- Each sequence runs on a scratch image and in a node. All calls must have the same results. Then the
--- image loses its power, and the node does so again and again, until it has shown the same names and,
--- for each file, the same bytes. SEEDS and FIRST choose the sequences, and ONLY their kind.
+-- Each sequence runs on a scratch image and in a node. All calls must have the same results. Then
+-- the image loses its power, and the node does so again and again, until it has shown the same
+-- names and, for each file, the same bytes. SEEDS and FIRST choose the sequences, and ONLY their
+-- kind.
 
 local lab = dofile("tests/native/lab.lua")
 local lists = require "sim.base.lists"

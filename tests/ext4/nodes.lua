@@ -16,7 +16,8 @@ function nodes.build(path)
 end
 
 function nodes.start(path)
-  local opts = options.describe({ "-w", "echo", "--node-count", "1", "--virtual-time", "--bin", path })
+  local opts = options.describe({ "-w", "echo", "--node-count", "1", "--virtual-time", "--bin",
+    path })
   local folder = data_folder.new()
   local cluster = assert(clusters.new(setmetatable(
     { command = folder:command(opts), lenient = true }, { __index = opts })))

@@ -38,7 +38,9 @@ local function steps_of(random)
         fresh())
     end,
     truncate = function() return step("t", fd(), pick(PLACES)) end,
-    reserve = function() return step("a", fd(), pick(PLACES), pick(LENGTHS), random:upto(2) - 1) end,
+    reserve = function()
+      return step("a", fd(), pick(PLACES), pick(LENGTHS), random:upto(2) - 1)
+    end,
     punch = function() return step("h", fd(), pick({ 0, PAGE }), PAGE) end,
     rename = function() return step("m", name(), name()) end,
     link = function() return step("l", name(), name()) end,
@@ -61,15 +63,16 @@ local function steps_of(random)
 end
 
 local PHASES = {
-  power = { { 7, "write write write write sync open truncate reserve punch rename rename link remove "
-    .. "remove folder background background background" }, { 3, "background" } },
+  power = { { 7, "write write write write sync open truncate reserve punch rename rename link "
+    .. "remove remove folder background background background" }, { 3, "background" } },
   full = { { 3, "write truncate reserve" }, "F1",
     { 10, "write write write write reserve truncate punch remove open folder space space" },
     "r0 r1 F0", { 2, "write" } },
   failing = { { 1, "fail" }, { 8, "write fail ask ask ask reopen read" } },
 
   -- These files have all their blocks. Kernels differ in what a new block reads as after a failure.
-  evicting = { "w0,0,24576,0 w1,0,24576,0 y0", { 1, "fail" }, { 8, "write write fail evict evict" } },
+  evicting = { "w0,0,24576,0 w1,0,24576,0 y0", { 1, "fail" },
+    { 8, "write write fail evict evict" } },
 }
 
 --- The steps for a kind and a seed, separated by spaces.

@@ -42,7 +42,8 @@ local CASES = {
   { "kills at a rename", "+kill-at=rename, put ok, rewrite none, -kill-at 1, recovered 1" },
   { "spares a node that makes no such call", "+power-at=rename, put ok, -power-at 0, recovered 0" },
   { "fails only the file that it names",
-    "+disk-error=write/other, put ok, -disk-error 0, +disk-error=sync/rec*s, put EIO, -disk-error 1" },
+    "+disk-error=write/other, put ok, -disk-error 0, +disk-error=sync/rec*s, put EIO, "
+    .. "-disk-error 1" },
   { "keeps the rules of two files apart",
     "+stuck-disk=records, +disk-error=sync/other, put none, -disk-error 0, late none, "
     .. "-stuck-disk 1, late ok" },

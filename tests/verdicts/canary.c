@@ -45,6 +45,8 @@ static void check_content(int file)
 
 static void use_disk(int file)
 {
+  if (is("no-space") && lseek(file, 4096, SEEK_END) < 0) /* so that it needs a block */
+    exit(2);
   const int has_failed = write(file, "x", 1) != 1 || fsync(file) != 0;
   testify("io-error", has_failed && errno == EIO);
   testify("no-space", has_failed && errno == ENOSPC);

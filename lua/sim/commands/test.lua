@@ -13,6 +13,7 @@ local program = require "cli.program"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
+local stage = require "sim.run.stage"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
 local terminal = require "cli.terminal"
@@ -87,17 +88,17 @@ local function run_with_progress(opts)
   local shown <close> = progress.new("s", opts.time_limit)
   local shown_from = opts.engine.is_virtual and os.time() + 2 or 0
   local steps = #opts.nodes > SLOW and 64 or 1 -- in a simulated second
-  local function step(world, s)
-    if os.time() >= shown_from then
-      shown:step(math.max(0, math.min(s // 1, opts.time_limit)),
-        s < 0 and "warming up" or s >= opts.time_limit and "waiting for the last replies"
-          or steps > 1 and format.count(world:counts().servers.sent, "message") or nil)
+  return failure.need(runner.run(opts, function(world, _, get_run)
+    local function step()
+      if os.time() >= shown_from then
+        local seconds, text = stage.of(get_run())
+        shown:step(seconds,
+          text or steps > 1 and format.count(world:counts().servers.sent, "message") or nil)
+      end
+      world:after(1 / steps, step)
     end
-    world:after(1 / steps, function() step(world, s + 1 / steps) end)
-  end
-  return failure.need(runner.run(opts, function(world)
     world:journal() -- turns it on
-    step(world, -math.ceil(opts.warm_up))
+    step()
   end))
 end
 

@@ -99,6 +99,29 @@ function Disk:revive_if_healed()
   end
 end
 
+--- When a call of the running node last failed; nil if none has since it started.
+---@return integer?
+function Disk:failed_us()
+  local world, id, last_us = self.cluster.world, self.id, 0
+  if not (self.blamed and world:is_running(id) and world:disk_status(id).has_failed) then
+    return nil
+  end
+  for _, call in ipairs({ "overwrite", "append", "sync" }) do
+    local failed = lists.append(world:disk_files(id, call, "fails"),
+      world:disk_files(id, call, "full"))
+    for _, file in ipairs(failed) do
+      last_us = math.max(last_us, file.last_us)
+    end
+  end
+  return last_us
+end
+
+--- Restarts a node that runs on after such a failure.
+function Disk:restart()
+  local restart = self.blamed:take_away(self.id, "killed, since its disk had failed")
+  restart()
+end
+
 function Disk:watch()
   local world = self.cluster.world
   world:watch_disk(self.id, function()
@@ -206,8 +229,8 @@ function Window:details(effects)
   return { struck = self.ids, absences = self.absences, effects = effects or count_calls }
 end
 
---- All results of a fault's `begin`. Once the window has ended, its description names the files that
---- it has struck.
+--- All results of a fault's `begin`. Once the window has ended, its description names the files
+--- that it has struck.
 ---@param describe fun(files: string?): string
 ---@return string, function, nil, nil, table
 function Window:results(describe)

@@ -1,5 +1,5 @@
---- Names the files of a node, in stories and in --faults. A pattern matches the last names of a path,
---- and a star in it stands for any part of one name.
+--- Names the files of a node, in stories and in --faults. A pattern matches the last names of a
+--- path, and a star in it stands for any part of one name.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"

@@ -13,6 +13,7 @@ local data_folder = require "sim.run.data_folder"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
+local disk_errors = require "sim.run.disk_errors"
 local drawn_load = require "sim.run.drawn_load"
 local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
@@ -210,13 +211,14 @@ function Run:phases()
       node = opts.client_nodes[i % #opts.client_nodes + 1] }
   end
   self:wait(PREPARING + (opts.warm_up or 0))
-  self.start_us = self.world:now_us()
+  self.start_us, self.has_begun = self.world:now_us(), true
   local nemesis = nemeses.start(opts.engine.target(self.cluster), opts, self.layout.faults)
   self.faults, self.fault_origins = nemesis.windows, nemesis.origins
   local stop_census = census.start(self)
   local _, message = failure.catch(self.main_phase, self, nemesis)
   nemesis.stop()
   failure.need(not message, message)
+  disk_errors.restart_refusing(self)
   if opts.read_back and not opts.load then
     read_back.finish(self)
   end
@@ -270,7 +272,8 @@ local runner = {}
 
 --- Runs one test and judges it.
 -- @tparam table opts its description, with the program: see sim.options
--- @tparam[opt] function on_start gets the world and the options before the first message
+-- @tparam[opt] function on_start gets the world and the options before the first message, and a
+--   function that returns the run from then on
 -- @tparam[opt] boolean without_spread saves the work for the true figures and the measures
 -- @tparam[opt] boolean without_second_chance the caller ignores kinds of operations that never
 --   succeeded, see sim.run.recovery
@@ -324,12 +327,13 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if opts.strict then
     world:be_strict()
   end
+  local run
   if on_start then
-    on_start(world, opts)
+    on_start(world, opts, function() return run end)
   end
   local workload_opts = description.for_workload(opts)
   workload_opts.layout, workload_opts.real_time = layout, not opts.engine.is_virtual
-  local run = setmetatable({
+  run = setmetatable({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = world,
     layout = layout, workload_opts = workload_opts, without_spread = without_spread,
     script = description.title(opts), command = printer.command(opts),

@@ -83,6 +83,7 @@
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal
+---@field has_begun boolean? its load
 ---@field start_us integer when the load began, by the clock of the journal
 ---@field duration_us integer
 ---@field without_spread boolean? nobody needs `spread`, `picture` and `measures`

@@ -208,7 +208,7 @@ function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.
 ---@param id string
----@param kind string "refusal", of a call; "unreachable", an address; "restart", how a program ended; "memory fault"; "daemon"; "shut down"; "reset"; "listens" or "listens locally", a port; or for the paths of files "program", "wrote", "sought", "locked" or "read back", and after a power failure "lost writes" or "lost name"
+---@param kind string "refusal", of a call; "unreachable", an address; "restart", how a program ended; "memory fault"; "daemon"; "shut down"; "reset"; "listens" or "listens locally", a port; or for the paths of files "program", "wrote", "sought", "locked" or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
 ---@return table # array of `{text, time_us, log_bytes}`; the last is the size of its log then
 function a_world:notes(id, kind) end
 
@@ -411,15 +411,25 @@ function a_world:fast_network(is_fast) end
 ---Sets the outcome of one kind of call to a node's disk.
 ---@param id string
 ---@param call string "overwrite", "append", "truncate", "sync" or "rename"
----@param outcome string "works" or "watched"; for the first two also "fails" or "full", and for a sync "fails" or "hangs"
-function a_world:disk_rule(id, call, outcome) end
+---@param outcome string "works" or "watched"; for the first two also "fails" or "full", and for a sync "fails" or "hangs". With "full" the whole disk is full
+---@param file? string only for paths that end so. A star stands for any part of a name. Each pattern has its own rule, and the worst outcome wins
+function a_world:disk_rule(id, call, outcome, file) end
 
 ---Counts the calls to a node's disk that have had an outcome so far.
 ---@param id string
 ---@param call string as for `disk_rule`
----@param outcome string any but "works"
+---@param outcome string "works" is counted only for syncs
+---@param file? string as for `disk_rule`
 ---@return integer
-function a_world:disk_count(id, call, outcome) end
+function a_world:disk_count(id, call, outcome, file) end
+
+---The same for each file, in the order of their first such calls.
+---@param id string
+---@param call string
+---@param outcome string
+---@param file? string
+---@return table # array of `{path, count, last_us}`. The path is empty for a sync of the whole disk, and for a file without a name
+function a_world:disk_files(id, call, outcome, file) end
 
 ---What the faults of its disk have done to a node.
 ---@param id string
@@ -431,14 +441,15 @@ function a_world:disk_status(id) end
 ---@param fn function
 function a_world:watch_disk(id, fn) end
 
----Damages a synced file of a node, or repairs the latest damage. If that changes a file, the node
+---Damages a file on the disk of a node, or repairs the latest damage. If that changes a file, the node
 ---is killed.
 ---@param id string
 ---@param kind string "flip", "cut" or "repair"
 ---@param file? integer (default 0) chooses the file
 ---@param bit? integer (default 0) chooses the place in it
+---@param pattern? string of the files to choose from, as for `disk_rule`
 ---@return string? # the name of the file; nil if none has changed
-function a_world:damage_disk(id, kind, file, bit) end
+function a_world:damage_disk(id, kind, file, bit, pattern) end
 
 ---The diagnostics of a node, without those that followed an error or damage of its disk.
 ---@param id string

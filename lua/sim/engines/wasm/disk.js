@@ -327,8 +327,8 @@ class Disk {
    * @param {() => number} random
    * @param {boolean} leavesZeros files keep their sizes
    * @returns {{names: string[], removals: string[], writes: string[], count: number,
-   *   zeroTails: number}} the paths that have lost these, the number of all lost changes, and of the
-   *   files that end in zeros
+   *   zeroTails: number}} the paths that have lost these, the number of all lost changes, and of
+   *   the files that end in zeros
    */
   losePower(random, leavesZeros) {
     const before = this.list();

@@ -15,7 +15,8 @@ return {
     local window = disks.open(cluster, group,
       { calls = { "append" }, outcome = "full", excuses = true })
     return window:results(function(names)
-      return ("the disk is full at %s%s"):format(who, names and ", with no room for " .. names or "")
+      return ("the disk is full at %s%s"):format(who,
+        names and ", with no room for " .. names or "")
     end)
   end,
   shrink = { simpler = false, nodes_of = disks.nodes_of },

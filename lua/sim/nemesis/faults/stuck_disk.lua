@@ -12,7 +12,8 @@ return {
   effect = { verb = "held", noun = "sync", idle = "the nodes synced nothing meanwhile" },
   begin = function(cluster, random, nodes, _, file)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
-    local window = disks.open(cluster, group, { calls = { "sync" }, file = file, outcome = "hangs" })
+    local window = disks.open(cluster, group,
+      { calls = { "sync" }, file = file, outcome = "hangs" })
     return window:results(function(names)
       return ("syncs%s hang at %s"):format(names and " of " .. names or "", who)
     end)

@@ -1,5 +1,6 @@
 -- Faults of disks in whole runs. tests/native/disks_spec.lua has their rules.
 
+local files = require "sim.nemesis.files"
 local kinds = require "sim.base.kinds"
 local schedule = require "sim.nemesis.schedule"
 local sorted = require "hearsay.sorted"
@@ -33,6 +34,27 @@ describe("faults of disks", function()
       table.concat(drawn.faults[1].struck, "+")))
     assert.is_true(drawn.faults[1].effects > 0)
     assert.equal(drawn.fingerprint, named.fingerprint)
+  end)
+
+  it("take a file, and print it again", function()
+    for _, text in ipairs({ "disk-error=sync/pg_wal/*:n0@1-2", "kill-at=write2/*.sst#3@1-2",
+      "flip-bit=member/snap/db@1-2", "stuck-disk=a.lua:n1@1-2" }) do
+      assert.equal(text, schedule.format(assert(schedule.parse(text))))
+    end
+    for text, hint in pairs({ ["disk-error=wal@1-2"] = "expected one of write, sync",
+      ["disk-error=sync/@1-2"] = "expected a file", ["cut-file=a b@1-2"] = "expected a file",
+      ["full-disk=wal@1-2"] = "does not strike one file" }) do
+      assert.matches(hint, select(2, schedule.parse(text)))
+    end
+  end)
+
+  it("tell kinds of files apart by all but their numbers", function()
+    for path, kind in pairs({ ["/d/base/5/16384"] = "base/*/*", ["/d/n0.count"] = "n*.count",
+      ["/d/pg_wal/00000001000000000000000A"] = "pg_wal/*", ["/d/000012.sst"] = "*.sst",
+      ["/d/0000000a-000000ff.wal"] = "*-*.wal", ["/d/db"] = "db",
+      ["/d/my file:1"] = "my*file*" }) do
+      assert.equal(kind, files.kind_of(path))
+    end
   end)
 
   it("list the valid calls for an unknown one", function()

@@ -1,0 +1,59 @@
+--- Restarts the nodes that refuse their work after an error of their disk. That is as safe as to
+--- exit, and an operator would restart them too. It happens before the last reads, which check
+--- their data.
+
+local disks = require "sim.nemesis.disks"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+
+local disk_errors = {}
+
+-- A node that works may answer so.
+local ANSWERS = { key_does_not_exist = true, key_already_exists = true, precondition_failed = true,
+  txn_conflict = true }
+
+-- The last operation of each kind at a node; at any node, if it has no clients of its own.
+---@param run sim.Run
+---@param id string
+---@return table<string, sim.Operation>
+local function last_operations(run, id)
+  local has_clients, last = lists.contains(run.opts.client_nodes, id), {}
+  for _, op in ipairs(run.history) do
+    if op.node == id or not has_clients then
+      last[op.f] = op
+    end
+  end
+  return last
+end
+
+-- Without an operation since the failure we cannot tell. Then a node counts if it keeps its data on
+-- disk: another may only have failed to write its log.
+---@param run sim.Run
+---@param id string
+---@param failed_us integer since the load began
+---@return boolean
+local function may_refuse(run, id, failed_us)
+  local last = last_operations(run, id)
+  for _, f in ipairs(sorted.keys(last)) do
+    local op = last[f]
+    if op.outcome ~= "ok" and not (op.error and ANSWERS[op.error.name]) then
+      return true
+    elseif op.invoke_us < failed_us and run.world:activity(id).syncs > 0 then
+      return true
+    end
+  end
+  return false
+end
+
+---@param run sim.Run with all faults healed
+function disk_errors.restart_refusing(run)
+  for _, id in ipairs(run.cluster.disks and run.opts.nodes or {}) do
+    local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
+    local failed_us = disk and disk:failed_us()
+    if failed_us and may_refuse(run, id, failed_us - run.start_us) then
+      disk:restart()
+    end
+  end
+end
+
+return disk_errors
