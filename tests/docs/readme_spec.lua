@@ -27,6 +27,6 @@ describe("the README", function()
         assert(utf8.len(line) <= 80, line)
       end
     end
-    assert.equal(8, #shell.lines(sh:read("compare"))) -- a heading, five rows, and the best one
+    assert.equal(9, #shell.lines(sh:read("compare"))) -- a heading, five rows, the policy, the best
   end)
 end)

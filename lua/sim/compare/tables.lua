@@ -9,6 +9,7 @@ local lists = require "sim.base.lists"
 local means = require "sim.compare.means"
 local rows_of = require "sim.compare.rows"
 local shown = require "sim.show.spread"
+local sorted = require "hearsay.sorted"
 local statistics = require "sim.compare.statistics"
 local verdicts = require "sim.show.verdict"
 
@@ -58,7 +59,7 @@ end
 ---@return sim.compare.Column?
 function tables.policy_column(rows)
   return lists.find(rows, function(row) return row.policy and row.policy.asked end)
-    and { heading = "policy used", short = "used",
+    and { heading = "policy used",
       text = function(row) return row.policy and format.clean(row.policy.name) or "" end }
 end
 
@@ -137,6 +138,24 @@ local function reasons(rows, style)
     .. (#lines > REASONS and ("and %d more; --json has them all\n"):format(#lines - REASONS) or "")
 end
 
+-- Names the rows whose graph has changed the policy. A brief table has no room for that column.
+---@param rows sim.compare.Row[]
+---@param style table
+---@return string
+local function changed_policies(rows, style)
+  local names, by_change = labels.columns(rows), {}
+  for _, row in ipairs(rows) do
+    if row.policy and row.policy.asked then
+      lists.add(by_change, shown.policy(row.policy),
+        table.concat(lists.map(names, function(name) return name.text(row) end), " "))
+    end
+  end
+  return table.concat(lists.map(sorted.keys(by_change), function(change)
+    local line = ("Policy %s: %s"):format(change, format.list(by_change[change], REASONS, tostring))
+    return table.concat(format.wrap(line, (style.width or 100) - 2), "\n  ") .. "\n"
+  end))
+end
+
 --- Maelstrom's figures; for broadcast and sets the true ones; and the means.
 ---@param rows sim.compare.Row[]
 ---@param style table `color`, `width`: see cli.terminal
@@ -144,8 +163,9 @@ end
 ---@param is_brief boolean? leaves out the true figures, and those under faults
 ---@return string
 function tables.text(rows, style, goal, is_brief)
-  local text = columns.render(rows,
-    lists.append({ tables.policy_column(rows) }, tables.figure_columns(rows, is_brief)), style)
+  local policy = not is_brief and tables.policy_column(rows) or nil
+  local text = columns.render(rows, lists.append({ policy }, tables.figure_columns(rows, is_brief)),
+    style) .. (is_brief and changed_policies(rows, style) or "")
   if not is_brief
     and lists.find(rows, function(row) return row.plain.graph and not row.plain.is_empty end) then
     text = text .. "\nTrue figures\n" .. columns.render(rows, true_columns("plain"), style)
