@@ -164,7 +164,8 @@ local function notes_of(chosen, stated)
   end
   if by_name[1] then
     table.insert(notes, ("no maelstrom test line is about %s, so %s"):format(
-      format.list(by_name, NAMED), by_name[2] and "their names decide" or "its name decides"))
+      format.list(by_name, NAMED, tostring),
+      by_name[2] and "their names decide" or "its name decides"))
   end
   return lists.map(notes, format.clean)
 end
