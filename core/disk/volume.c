@@ -345,10 +345,13 @@ void volume_begin_sync(struct volume *v, struct volume_sync *s)
     map_free(&f->saved_whole);
 }
 
-int volume_is_dirty(const struct volume_file *f)
+int volume_must_write(const struct volume *v, const struct volume_sync *s,
+                      const struct volume_file *f)
 {
+  if (f == NULL)
+    return v->oldest != NULL;
   for (size_t i = changes_count(f); i-- > 0;)
-    if (changes_of(f)[i]->kind == CHANGE_WRITE && !changes_of(f)[i]->has_failed)
+    if (changes_of(f)[i]->kind == CHANGE_WRITE && is_covered(changes_of(f)[i], s))
       return 1;
   return 0;
 }

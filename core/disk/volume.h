@@ -95,8 +95,9 @@ struct volume_sync {
 /* Begins a sync, whose first four fields are set. It does not cover later changes. */
 void volume_begin_sync(struct volume *v, struct volume_sync *s);
 
-/* Whether the file has writes that a sync would write. */
-int volume_is_dirty(const struct volume_file *f);
+/* Whether a sync has pages of a file to write, or with NULL names. Otherwise it cannot fail. */
+int volume_must_write(const struct volume *v, const struct volume_sync *s,
+                      const struct volume_file *f);
 
 /* The sync cannot write to a file: its own, or any for a sync of the whole disk. */
 void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_file *f);

@@ -273,7 +273,8 @@ TEST(a_write_without_memory_leaves_no_change)
     failing_alloc_after(n);
     result = volume_write(&m.volume, &m.files[A].state, 0, 0, (int64_t)3 * PAGE);
     failing_alloc_off();
-    assert_int_equal(volume_is_dirty(&m.files[A].state), result == 0);
+    const struct volume_sync all = {.end = INT64_MAX, .mark = UINT64_MAX};
+    assert_int_equal(volume_must_write(&m.volume, &all, &m.files[A].state), result == 0);
     memory_end(&m);
   }
 }

@@ -51,7 +51,7 @@ local function steps_of(random)
     background = function() return pick({ "J", step("W", fd(), random:upto(4) - 1) }) end,
     fail = function()
       local of = fd()
-      return ("%s E1 %s E0"):format(write(of), pick({ sync(of), sync(of), "y" .. of }))
+      return ("%s E1 %s %s E0"):format(write(of), pick({ sync(of), sync(of), "y" .. of }), sync())
     end,
     ask = function() return pick({ sync(2), sync(), "y" .. random:upto(3) - 1 }) end,
     reopen = function() return step("o", 2, 0, PLAIN, 0) end,

@@ -16,6 +16,7 @@ local RESULTS = {
   { "frees a removed file once it is closed", "w0,0,1,0 F1 u0 o0,1,0,2 k o1,1,0,2 k",
     "/-28 /0 /0" },
   { "tells each open file once", "w0,0,1,0 E1 s1,0 E0 s0,0 s0,0 s1,0", "/-5 /-5 /0 /0" },
+  { "lets a second sync succeed at once", "w0,0,1,0 E1 s0,0 s0,0 w0,0,1,0 s0,0", "/-5 /0 /1 /-5" },
   { "does not tell a file that is opened later", "w0,0,1,0 E1 s0,0 E0 o1,0,0,1 s1,0", "/0 /0" },
   { "fails syncfs", "w0,0,1,0 E1 y0 E0 y0 y1 o2,0,0,1 s2,0", "/-5 /0 /-5 /0 /-5" },
   { "keeps the pages of a failed sync until they are evicted",

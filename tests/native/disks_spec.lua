@@ -83,9 +83,9 @@ local function play(cluster, steps)
   end
 end
 
-local function specify(...)
+local function specify(cases, ...)
   local opts = options.describe({ "-w", "echo", "--node-count", "1", ... })
-  for _, case in ipairs(CASES) do
+  for _, case in ipairs(cases) do
     it(case[1], function()
       local folder <close> = data_folder.new()
       local cluster = assert(clusters.new(setmetatable(
@@ -100,7 +100,7 @@ local function specify(...)
 end
 
 describe("the disk of a script", function()
-  specify("tests/native/programs/records.lua")
+  specify(CASES, "tests/native/programs/records.lua")
 end)
 
 describe("the disk under the supervisor", function()
@@ -110,7 +110,11 @@ describe("the disk under the supervisor", function()
   end
   local sh = lab.open(teardown)
   assert(lab.can(("cc -o %s %s"):format(sh:path("records"), sh:path("records.c"))))
-  specify("--virtual-time", "--bin", sh:path("records"))
+  specify(CASES, "--virtual-time", "--bin", sh:path("records"))
+  specify({ { "does not fool our log with the cached pages of a failed sync",
+    "put ok, +disk-error=sync, fill EIO, -disk-error 1, quit none, recovered 1, put ok, +kill, "
+    .. "-kill, recovered 2" } },
+    "--virtual-time", "--bin", ("%s/node --data data %s"):format(sh.root, sh:path("records.lua")))
 
   it("is struck between two calls by a plain search", function()
     assert(lab.can(("cc -o %s %s"):format(sh:path("counter"), sh:path("counter.c"))))
@@ -126,5 +130,5 @@ describe("the disk in WebAssembly", function()
     pending("skipped: needs Node.js, and clang with wasi-libc")
     return
   end
-  specify(sh:path("records.wasm"))
+  specify(CASES, sh:path("records.wasm"))
 end)

@@ -178,12 +178,18 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
 
 /* -- Syncs */
 
-static void start_sync(struct disk_file *f, struct volume_sync *s, enum disk_outcome outcome)
+/* Returns the outcome that it really has. */
+static enum disk_outcome start_sync(struct disk_file *f, struct volume_sync *s,
+                                    enum disk_outcome outcome)
 {
+  struct volume *v = &f->disk->volume;
   *s = (struct volume_sync){.scope = VOLUME_FILE, .file = &f->state, .end = INT64_MAX};
-  volume_begin_sync(&f->disk->volume, s);
+  volume_begin_sync(v, s);
+  if (outcome == DISK_FAILS && !volume_must_write(v, s, &f->state))
+    return DISK_WORKS;
   if (outcome == DISK_FAILS)
-    volume_fail_sync(&f->disk->volume, s, &f->state);
+    volume_fail_sync(v, s, &f->state);
+  return outcome;
 }
 
 /* As a real file does, this syncs the folder too if the file has a new name. */
@@ -199,10 +205,11 @@ static int finish_sync(struct disk_file *f, const struct volume_sync *s, struct 
   return 0;
 }
 
-static int sync_now(struct disk_file *f, enum disk_outcome outcome, struct error *e)
+/* No fault strikes this one. */
+static int sync_now(struct disk_file *f, struct error *e)
 {
   struct volume_sync s;
-  start_sync(f, &s, outcome);
+  (void)start_sync(f, &s, DISK_WORKS);
   return finish_sync(f, &s, e);
 }
 
@@ -210,8 +217,10 @@ static int sync_now(struct disk_file *f, enum disk_outcome outcome, struct error
 static int flush(struct file *file, struct error *e)
 {
   struct disk_file *f = disk_file(file);
-  const enum disk_outcome outcome = outcome_of(f, DISK_SYNC);
-  return sync_now(f, report(f, DISK_SYNC, outcome == DISK_HANGS ? DISK_WORKS : outcome), e);
+  struct volume_sync s;
+  const enum disk_outcome outcome = start_sync(f, &s, outcome_of(f, DISK_SYNC));
+  (void)report(f, DISK_SYNC, outcome == DISK_HANGS ? DISK_WORKS : outcome);
+  return finish_sync(f, &s, e);
 }
 
 static void end_sync(struct event *self)
@@ -229,11 +238,10 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
 {
   struct disk_file *f = disk_file(file);
   struct schedule *s = f->disk->schedule;
-  const enum disk_outcome outcome = begin_call(f, DISK_SYNC);
+  const enum disk_outcome outcome = start_sync(f, &f->sync, outcome_of(f, DISK_SYNC));
   (void)e;
   f->disk->syncs++;
-  start_sync(f, &f->sync, outcome);
-  f->is_hanging = outcome == DISK_HANGS;
+  f->is_hanging = report(f, DISK_SYNC, outcome) == DISK_HANGS;
   if (!f->is_hanging)
     schedule_at(s, &f->event, s->now_us + f->disk->sync_us);
   f->request = request;
@@ -295,7 +303,7 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
   if (length >= f->content.length)
     return 0;
   (void)begin_call(f, DISK_TRUNCATE);
-  return cut(f, (size_t)length) == 0 ? sync_now(f, DISK_WORKS, e) : error_set(e, "out of memory");
+  return cut(f, (size_t)length) == 0 ? sync_now(f, e) : error_set(e, "out of memory");
 }
 
 static void note_synced(struct file *file, uint64_t length)
@@ -455,7 +463,7 @@ int disk_replace(struct disk *d, struct slice name, struct slice content)
   if (d->volume.repair.file == &f->state)
     d->volume.repair.file = NULL;
   f->noted = 0;
-  (void)sync_now(f, DISK_WORKS, NULL);
+  (void)sync_now(f, NULL);
   return result;
 }
 

@@ -22,13 +22,15 @@ static int is_of_disk(const struct volume_sync *s)
 /* A sync of the whole disk meets the rules of the files that it writes, and fails only by those. */
 static enum disk_outcome look_up(const struct thread *t, const char **path)
 {
+  const struct volume_sync *s = &t->sync.request;
   *path = rules_path_of(t->sync.content);
   enum disk_outcome outcome = rules_look_up(*path, DISK_SYNC);
-  if (!is_of_disk(&t->sync.request) || !rules_exist())
+  if (outcome == DISK_FAILS && (is_of_disk(s) || !volume_must_write(&tree_volume, s, s->file)))
+    outcome = DISK_WORKS;
+  if (!is_of_disk(s) || !rules_exist())
     return outcome;
-  outcome = outcome == DISK_FAILS ? DISK_WORKS : outcome;
   for (const struct content *c = tree_contents(); c != NULL; c = c->next) {
-    const char *own = volume_is_dirty(&c->file) ? rules_path_of(c) : NULL;
+    const char *own = volume_must_write(&tree_volume, s, &c->file) ? rules_path_of(c) : NULL;
     if (own != NULL && rules_look_up(own, DISK_SYNC) > outcome) {
       outcome = rules_look_up(own, DISK_SYNC);
       *path = own;
@@ -74,7 +76,8 @@ static long fail(struct thread *t)
   if (!is_of_disk(s))
     volume_fail_sync(&tree_volume, s, s->file);
   for (struct content *c = is_of_disk(s) ? tree_contents() : NULL; c != NULL; c = c->next)
-    if (volume_is_dirty(&c->file) && rules_look_up(rules_path_of(c), DISK_SYNC) == DISK_FAILS)
+    if (volume_must_write(&tree_volume, s, &c->file) &&
+        rules_look_up(rules_path_of(c), DISK_SYNC) == DISK_FAILS)
       volume_fail_sync(&tree_volume, s, &c->file);
   return end(t, 1);
 }

@@ -303,6 +303,14 @@ class Disk {
     return home && links > 0 ? `${this.pathOf(home.folder)}/${home.name}` : "";
   }
 
+  /**
+   * @param {Inode} inode
+   * @returns {boolean} whether its sync has something to write. Otherwise it cannot fail
+   */
+  mustWrite(inode) {
+    return (inode instanceof File ? inode.unsynced : this.names).undos.length > 0;
+  }
+
   /** @param {Inode} inode */
   sync(inode) {
     if (inode instanceof File) {

@@ -47,7 +47,10 @@ const node = { // see wasi.js
   },
   beginCall(name, inode, needsBlock) {
     if (rules.length === 0 && name !== "DISK_SYNC") return undefined;
-    const path = node.disk.pathOf(inode), outcome = lookUp(codes[name], path);
+    const path = node.disk.pathOf(inode);
+    let outcome = lookUp(codes[name], path);
+    if (name === "DISK_SYNC" && outcome === codes.DISK_FAILS && !node.disk.mustWrite(inode))
+      outcome = codes.DISK_WORKS;
     const report = (what) => node.note(codes.TURN_NOTE_DISK, `${codes[name]}${what}${path}`);
     if (outcome !== codes.DISK_WORKS || name === "DISK_SYNC") report(outcome);
     isWatched ||= outcome === codes.DISK_WATCHED;
