@@ -17,8 +17,7 @@ local starvation = require "sim.diagnosis.starvation"
 ---@field text string continues "n1: ..", and says what would help
 ---@field time_us integer? by the clock of the world
 ---@field is_the_end boolean? the text says why the run ended, so the screen need not repeat that
----@field excuses "nothing"|"node"|"run"|nil whose later crash or hang it may have caused: that of
---- its node, which is the default, or of any node of the run
+---@field excuses sim.Excuses? default: node
 
 ---@class sim.LimitKind
 ---@field name string a few words in lower case; the label on the screen

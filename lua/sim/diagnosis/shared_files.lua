@@ -2,24 +2,28 @@
 --- each node has its own.
 
 local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+local written_files = require "sim.program.written_files"
 
 local shared_files = {}
 
 local TEXT = "it %s %s, %s. In virtual time each node has its own files. Put the node's id into "
   .. "the path; a program whose nodes share a file runs with --real-time"
+local OF_SERVERS = "it wrote its own copy of %s, as %s did: nodes share no files, not even in "
+  .. "{dir}. Keep shared data in a role of its own, or run the programs that share it on one node"
 
 ---@class sim.Sharing one way in which two nodes meet at a path
 ---@field own string what a node does, see world:notes
 ---@field other string what another one does
 ---@field verb string
 ---@field rest string with %s for the other node
----@field excuses "run"|"node"|"nothing"
+---@field excuses sim.Excuses
 
 -- The strongest evidence comes first. Nodes that wait for a lock take turns at one file on purpose.
 -- A file that no node looks for cannot have ended the run.
 ---@type sim.Sharing[]
 local WAYS = {
-  { own = "locked", other = "locked", verb = "locked", rest = "as %s did", excuses = "run" },
+  { own = "locked", other = "locked", verb = "locked", rest = "as %s did", excuses = "all" },
   { own = "sought", other = "wrote", verb = "looked for", rest = "which %s wrote",
     excuses = "node" },
   { own = "wrote", other = "wrote", verb = "wrote", rest = "as %s did", excuses = "nothing" },
@@ -66,13 +70,30 @@ local function evidence_of(run, way, ids)
   end
 end
 
+-- Each server has a machine of its own, but the folder of the server file looks like a shared one.
+---@param run sim.Run
+---@return sim.LimitEvidence?
+local function find_in_folder(run)
+  local folder, users = run.opts.engine.server.folder, users_of(run, "wrote")
+  for _, path in ipairs(sorted.keys(users)) do
+    local first, last = table.unpack(users[path])
+    local is_inside = lists.find({ folder.real, folder.seen }, function(prefix)
+      return path:sub(1, #prefix + 1) == prefix .. "/"
+    end)
+    if first ~= last and is_inside and written_files.is_data(path:sub(#is_inside + 2)) then
+      return { node = last, excuses = "all",
+        text = OF_SERVERS:format(path:sub(#is_inside + 2), first) }
+    end
+  end
+end
+
 --- The `find` of a limit, see sim.diagnosis.our_limits.
 ---@param run sim.Run
 ---@param suspects string[] all nodes, with those first that have a problem
 ---@return sim.LimitEvidence?
 function shared_files.find(run, suspects)
-  if run.opts.engine.server then -- each has a machine of its own
-    return nil
+  if run.opts.engine.server then
+    return find_in_folder(run)
   end
   for _, way in ipairs(WAYS) do
     local found = evidence_of(run, way, suspects)

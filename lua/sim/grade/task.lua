@@ -128,7 +128,7 @@ local function summarize(run)
     or verdicts.plain(verdicts.of(run, decision))
   collect_notes(run, decision, attempt)
   local wide = decision.valid ~= true and lists.find(run.findings, function(found)
-    return found.evidence.excuses == "run"
+    return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
   attempt.limit = attempt.verdict.limit or wide and headline.phrase(wide, run) or nil
   attempt.has_defects = finding.first(findings, "broken fact", "script error", "defect") ~= nil

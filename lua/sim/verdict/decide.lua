@@ -19,12 +19,15 @@ local PRECEDENCE = { "INVALID", "DEFECT", "UNKNOWN", "DOUBT" }
 ---@return boolean
 local function excuses(limit, found)
   local scope = limit.evidence.excuses
+  if scope == "all" then
+    return true
+  end
   local is_in_scope = scope == "run" or scope == "node" and limit.node == found.node
   local is_earlier = found.time and limit.time and found.time < limit.time
   return (found.class == "crash" or found.class == "hang") and is_in_scope and not is_earlier
 end
 
--- The limit of ours that excuses the first crash or hang which would fail the run.
+-- The limit of ours that excuses the first crash or hang which would fail the run, or else all.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding?
@@ -35,11 +38,16 @@ local function obstacle_in(findings, policy)
       return lists.find(limits, function(limit) return excuses(limit, found) end)
     end
   end
-  return nil
+  local is_failing = lists.find(findings, function(found)
+    return policy[found.code] == "INVALID" or policy[found.code] == "DEFECT"
+  end)
+  return is_failing
+    and lists.find(limits, function(limit) return limit.evidence.excuses == "all" end)
 end
 
 -- After an interrupt nothing else counts, since the nodes might have recovered. After an excused
--- crash or hang only violations do, since all the rest may follow from it.
+-- crash or hang only violations do, since all the rest may follow from it. A limit that excuses
+-- all leaves nothing.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]
@@ -51,7 +59,7 @@ local function counted(findings, policy)
   local obstacle = obstacle_in(findings, policy)
   return lists.filter(findings, function(found)
     if obstacle then
-      return found == obstacle or found.class == "violation"
+      return found == obstacle or found.class == "violation" and obstacle.evidence.excuses ~= "all"
     end
     return found.class ~= "limit"
   end)
