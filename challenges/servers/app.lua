@@ -11,7 +11,7 @@ return {
   workload = "g-counter",
   packages = { python3 = "python3", ["redis-server"] = "redis-server" },
   roles = {
-    { name = "app", count = 2, restart = true,
+    { name = "app", count = 2,
       env = { LISTEN = "{ip}", REDIS_HOST = "db" },
       programs = { "python3 {dir}/app.py" },
       ready = function(node) return call(node, "GET", "/sum") end },

@@ -8,9 +8,9 @@
 
 local asking = require "sim.run.asking"
 local faults = require "sim.nemesis.faults"
+local final_reads = require "sim.run.final_reads"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
-local recovery = require "sim.run.recovery"
 local value = require "sim.base.value"
 
 ---@class sim.Read
@@ -192,7 +192,7 @@ end
 ---@param run sim.Run whose load and faults are over
 function read_back.finish(run)
   local first = #run.history + 1
-  recovery.read_until_healed(run, function()
+  final_reads.repeat_until_healed(run, function()
     run.has_no_read_back = read_everywhere(run, all_reads(run)) or nil
     return not (run.has_no_read_back and has_room(run))
   end)

@@ -13,6 +13,7 @@ local format = require "sim.base.format"
 local fresh = require "sim.run.fresh"
 local laboratory = require "sim.run.laboratory"
 local lists = require "sim.base.lists"
+local new_work = require "sim.run.new_work"
 local warnings = require "sim.base.warnings"
 
 local recovery = {
@@ -20,7 +21,7 @@ local recovery = {
   STUCK = "stuck",
 }
 
-local MIN_PIPE_TIME, READ_PAUSE = 0.002, 1 -- seconds
+local MIN_PIPE_TIME = 0.002 -- seconds
 
 local SECOND_CHANCE, SECOND_CHANCE_IN_REAL_TIME = 60, 10 -- seconds
 
@@ -40,6 +41,7 @@ end
 ---@field node string
 ---@field f string
 ---@field draw fun(): sim.Step[]? see sim.run.fresh
+---@field has_always_worked boolean before the faults
 ---@field is_answered boolean?
 ---@field is_spent boolean? the workload has no more operations of this kind
 ---@field err table? the last error
@@ -74,6 +76,21 @@ local function repeat_probe(run, probe, on_attempt)
   end)
 end
 
+-- Whether all operations of a kind succeeded that ended before the first fault, and there were
+-- some.
+local function has_always_worked(run, f)
+  local until_us, has_worked = run.faults[1] and run.faults[1].from_us or math.huge, false
+  for _, op in ipairs(run.history) do
+    if op.f == f and op.complete_us and op.complete_us <= until_us then
+      if op.outcome ~= "ok" then
+        return false
+      end
+      has_worked = true
+    end
+  end
+  return has_worked
+end
+
 -- Probes some nodes until `is_enough(probes)`, or for so many seconds. Returns the probes. Raises a
 -- failure if the run ends meanwhile.
 local function run_probes(run, samples, nodes, seconds, is_enough)
@@ -83,8 +100,9 @@ local function run_probes(run, samples, nodes, seconds, is_enough)
     places[id] = place
   end
   for _, sample in ipairs(samples) do
+    local has_worked = has_always_worked(run, sample.f)
     for _, id in ipairs(nodes) do
-      probes[#probes + 1] = { node = id, f = sample.f,
+      probes[#probes + 1] = { node = id, f = sample.f, has_always_worked = has_worked,
         draw = function() return draw(sample, places[id]) end }
     end
   end
@@ -106,11 +124,17 @@ local function run_probes(run, samples, nodes, seconds, is_enough)
   return probes
 end
 
--- Whether a probe needs no answer of its own. An operation of a user's workload may wait or fail by
--- design, like taking a lock, so any answer of its node will do.
+-- An operation of a user's workload may wait or be refused by design, like taking a lock.
+local function may_fail_by_design(run, probe)
+  local err = probe.err
+  return asking.is_own_workload(run) and (not probe.has_always_worked
+    or err ~= nil and err.definite and err.name ~= "temporarily_unavailable")
+end
+
+-- Whether a probe needs no answer of its own, since another one has an answer.
 local function is_excused(run, probe, probes)
   local has_refused = run.opts.may_refuse and probe.err and probe.err.definite
-  local is_lenient = asking.is_own_workload(run)
+  local is_lenient = may_fail_by_design(run, probe)
   for _, other in ipairs((is_lenient or has_refused) and probes or {}) do
     if other.is_answered and (is_lenient and other.node == probe.node
       or has_refused and (is_lenient or other.f == probe.f)) then
@@ -137,27 +161,28 @@ local function are_all_served(samples, probes)
   return not lists.filter(samples, function(sample) return not is_served[sample.f] end)[1]
 end
 
--- Whether a node has fallen silent on a kind of operation that it served before. A node may refuse
--- or ignore some kinds by design, but no design does that.
-local function has_hung(run, probes)
-  local has_served = {}
-  for _, op in ipairs(run.history) do
-    local key = op.node .. " " .. op.f
-    has_served[key] = has_served[key] or op.outcome == "ok"
-      or op.error and op.error.name ~= "temporarily_unavailable" and op.error.definite
-  end
-  return lists.filter(probes, function(probe)
-    local is_silent = not probe.is_answered and (not probe.err or probe.err.name == "timeout")
-    return is_silent and not probe.is_spent and has_served[probe.node .. " " .. probe.f]
-  end)[1] ~= nil
-end
-
 local function nodes_up(run)
   return lists.filter(ending.live_nodes(run), function(id) return run.world:is_running(id) end)
 end
 
---- Waits until all nodes that are up answer, and adds a problem to the run if one does not. Sets
--- `has_recovered` and `has_hung`. Raises a failure if the run ends meanwhile.
+local function add_problem(run, node, summary, text)
+  local warning = run.world:warning(node)
+  run.problems[#run.problems + 1] = { node = node, time = run:time_us() * 1000,
+    rule = recovery.STUCK, code = recovery.STUCK, summary = node .. " is stuck: " .. summary,
+    text = format.clean("is stuck: " .. text .. (warning and "; " .. warning or "")) }
+end
+
+-- The nodes that have answered every probe.
+local function nodes_serving(run, probes)
+  return lists.filter(nodes_up(run), function(id)
+    return not lists.find(probes, function(probe)
+      return probe.node == id and not probe.is_answered
+    end)
+  end)
+end
+
+--- Waits until all nodes that are up answer and do new work, and adds a problem to the run if one
+--- does not. Sets `has_recovered`. Raises a failure if the run ends meanwhile.
 ---@param run sim.Run with all faults healed
 function recovery.check(run)
   if not ending.has_majority(run) then
@@ -170,28 +195,19 @@ function recovery.check(run)
   end)
   local stuck = first_stuck(run, probes)
   run.has_recovered = not stuck and are_all_served(samples, probes) or nil
+  local seconds = run.opts.recovery
   if stuck then
-    run.has_hung = has_hung(run, probes) or nil
-    local summary = ("%s is stuck: no %s succeeds there, %g s after the last fault"):format(
-      stuck.node, stuck.f, run.opts.recovery)
-    local warning = run.world:warning(stuck.node)
-    run.problems[#run.problems + 1] = { node = stuck.node, time = run:time_us() * 1000,
-      rule = recovery.STUCK, code = recovery.STUCK, summary = summary, text = format.clean((
-        "is stuck: no %s has succeeded for %g s without faults; the last one got %s%s"):format(
-        stuck.f, run.opts.recovery, stuck.err and tostring(stuck.err) or "no reply",
-        warning and "; " .. warning or "")) }
+    add_problem(run, stuck.node,
+      ("no %s succeeds there, %g s after the last fault"):format(stuck.f, seconds),
+      ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
+        stuck.err and tostring(stuck.err) or "no reply"))
+    return
   end
-end
-
---- Repeats the final reads of real servers that still recover from faults. They get a minute, or
---- as long as --recovery says.
----@param run sim.Run with all faults healed
----@param read fun(): boolean reads once, and returns whether that was enough
-function recovery.read_until_healed(run, read)
-  local is_patient = run.opts.engine.server and run.faults[1] and ending.has_majority(run)
-  local limit_us = run:time_us() + math.max(run.opts.recovery or 0, SECOND_CHANCE) * 1e6
-  while not read() and is_patient and run:time_us() < limit_us do
-    run:wait(READ_PAUSE)
+  local deaf = run.faults[1] and new_work.find_deaf(run, nodes_serving(run, probes))
+  if deaf then
+    local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
+      run.rules.new_work.f, seconds)
+    add_problem(run, deaf, text, text)
   end
 end
 

@@ -16,7 +16,9 @@ local diagnosis = require "sim.diagnosis"
 local disk_errors = require "sim.run.disk_errors"
 local drawn_load = require "sim.run.drawn_load"
 local ending = require "sim.diagnosis.ending"
+local exits = require "sim.run.servers.exits"
 local failure = require "sim.base.failure"
+local final_reads = require "sim.run.final_reads"
 local given_load = require "sim.run.given_load"
 local json = require "hearsay.json"
 local laboratory = require "sim.run.laboratory"
@@ -223,7 +225,7 @@ function Run:phases()
     read_back.finish(self)
   end
   if rules.final then
-    recovery.read_until_healed(self, function()
+    final_reads.repeat_until_healed(self, function()
       local first = #self.history + 1
       self:final_phase()
       return self:has_final_reads(first)
@@ -353,8 +355,14 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if not message and opts.recovery then
     message = select(2, failure.catch(recovery.check, run))
   end
+  if not message and cluster.servers then
+    message = select(2, failure.catch(exits.await_steady, run))
+  end
   run.interrupted = message and select(2, world:ending()) or nil
   diagnosis.conclude(run, message)
+  if cluster.servers then
+    exits.collect(run)
+  end
   run.journal = world:journal()
   run.fingerprint = opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)

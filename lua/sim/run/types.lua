@@ -44,7 +44,8 @@
 ---@field summary string? for the verdict
 ---@field rule string? of a broken fact, as in sim.Problem
 ---@field advice string? a further row
----@field our-limit "nothing"|"node"|"run"|nil it is no mistake, see sim.diagnosis.our_limits
+---@field cause sim.ExitCause? of a restart
+---@field our-limit sim.Excuses? it is no mistake, see sim.diagnosis.our_limits
 
 --- All times count from the beginning of the load. A stored run has no world and no cluster.
 ---@class sim.Run
@@ -78,7 +79,6 @@
 ---@field broken table see world:broken
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.recovery
----@field has_hung true? a node that had served is silent in the end, see sim.run.recovery
 ---@field has_no_read_back true? no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong

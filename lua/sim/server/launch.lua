@@ -140,6 +140,8 @@ function launch.fields(file, node, nodes)
   local fields = encode(file, host)
   if role.restart then
     fields.mode = "restart"
+  elseif role.restart == nil and role.name then -- it may need another role to be up
+    fields.mode = "restart until set up"
   end
   if not steps[1] then
     return fields

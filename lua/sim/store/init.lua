@@ -80,7 +80,7 @@ local KEPT = {
       { to_us = whole, text = text })) })),
   problems = schema.list(object({ node = text, time = integer, text = text })),
   warnings = schema.list(object({ kind = text, count = whole, node = text, text = text },
-    { time = integer, summary = text })),
+    { time = integer, summary = text, cause = text })),
 }
 local KEPT_IF_THERE = {
   story = schema.list(object({ time = integer, kind = text, text = text }, { node = text,

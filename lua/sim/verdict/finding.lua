@@ -32,9 +32,15 @@ local lists = require "sim.base.lists"
 ---| "hung"
 ---| "ignored"
 ---| "mostly fails"
+---| "restarted"
+---| "unread node"
+---| "few answers"
 
---- A limit of ours can excuse a crash or a hang, but never a violation. A gap means that the run
---- shows too little.
+--- What a limit of ours may have caused: the crashes and hangs of its "node", those of the whole
+--- "run", or "all" findings, since it has changed what the nodes read.
+---@alias sim.Excuses "nothing"|"node"|"run"|"all"
+
+--- A gap means that the run shows too little.
 ---@alias sim.Class "limit"|"violation"|"crash"|"hang"|"gap"
 
 --- What a finding rests on. Each code has a few of these fields.
@@ -46,7 +52,7 @@ local lists = require "sim.base.lists"
 ---@field result table? of a checker
 ---@field symptoms string[]? the kinds of errors in that result
 ---@field silences sim.Silence[]?
----@field excuses "nothing"|"node"|"run"|nil of a limit: whose crashes and hangs it may have caused
+---@field excuses sim.Excuses? of a limit
 ---@field first sim.Operation? the first operation that failed
 ---@field failed integer? operations
 ---@field total integer? operations
@@ -82,10 +88,11 @@ end
 
 finding.CODES = {
   entry("interrupted", "limit", "Ctrl-C or a deadline ended the run"),
-  entry("cannot judge", "limit", "a limit of ours; it counts only if it excuses a crash or a hang"),
+  entry("cannot judge", "limit", "a limit of ours; it counts only if it explains a failure"),
   entry("broken fact", "violation", "a node broke a fact that the program states"),
   entry("endless loop", "crash", "a handler or timer never returned"),
-  entry("exited", "crash", "a node ended by itself"),
+  entry("exited", "crash", "a node ended by itself; with `restart`, only without a fault or by a "
+    .. "segmentation fault"),
   entry("long line", "crash", "a node wrote a line that is too long"),
   entry("storm", "crash", "a storm of messages ended the run"),
   entry("standstill", "crash", "time stood still"),
@@ -108,7 +115,13 @@ finding.CODES = {
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),
   entry("hung", "hang", "a node answered at first, and then never again"),
   entry("ignored", "hang", "a node is no longer read, after a line that could not be delivered"),
-  entry("mostly fails", "hang", "most requests failed in a run without faults"),
+  entry("mostly fails", "hang", "most requests, or most of one kind, failed in a run without "
+    .. "faults"),
+  entry("restarted", "crash",
+    "a server's program exited after a fault, and `restart` covered that"),
+  entry("unread node", "gap", "a node accepted changes, and never answered a read"),
+  entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
+    .. "answered"),
 }
 
 ---@type table<string, sim.Class>

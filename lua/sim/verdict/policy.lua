@@ -48,6 +48,9 @@ local MAELSTROM = {
   ["hung"] = "DOUBT",
   ["ignored"] = "DOUBT",
   ["mostly fails"] = "DOUBT",
+  ["restarted"] = "DOUBT",
+  ["unread node"] = "DOUBT",
+  ["few answers"] = "DOUBT",
 }
 
 policy.CHANGES = {
@@ -71,6 +74,7 @@ policy.CHANGES = {
     ["nothing to judge"] = "UNKNOWN",
     ["no final read"] = "UNKNOWN",
     ["mostly fails"] = "VALID",
+    ["few answers"] = "VALID",
   },
   -- The challenges do not ask that nodes agree.
   challenge = { ["diverged"] = "DOUBT" },

@@ -118,6 +118,21 @@ local function defects(result, proof)
   end
 end
 
+-- Whether adds that are still under way could make a wrong final read right.
+local function is_behind(only_grows)
+  return function(history)
+    local result = checker.check(history)
+    local most = result.acceptable[#result.acceptable][2]
+    return lists.find(result.errors, function(wrong)
+      return not only_grows or wrong.value < most
+    end) ~= nil
+  end
+end
+
+-- With adds below 0, a late one could hide a new one.
+local GROWTH = { f = "add", value = 1,
+  shows = function(_, before, after) return after > before end }
+
 --- Makes a workload. If it `only_grows`, nothing below 0 is added.
 function counter.new(only_grows)
   return {
@@ -132,6 +147,8 @@ function counter.new(only_grows)
     generator = generator(only_grows),
     styles = { powers = powers(only_grows) },
     final = workloads.once("read"),
+    is_behind = is_behind(only_grows),
+    new_work = only_grows and GROWTH or nil,
     is_vague = true,
     contents = workloads.one_read("value", function(op) return { { "sum", op.result } } end),
     check = checker.check,

@@ -15,6 +15,10 @@
 --   final(opts, history, random)  like generator, for the end of the run. Each worker does these
 --                  operations one after the other, until it gets nil. A third result is the number
 --                  of seconds to wait before the operation
+--   is_behind(history)  whether the final reads lack something that may only be late. Servers then
+--                  get more time, see sim.run.final_reads
+--   new_work       for --recovery: a change that the operation "read" must show, see
+--                  sim.run.new_work
 --   styles         other generators, by the names that --load-style takes. They should let a lost
 --                  or repeated change reach a client; explore draws them in most seeds
 --   read_back(op)  for --read-back: the name and value of a read that shows what an operation has
@@ -40,7 +44,7 @@
 --                    shown(op) a list of {name, value} that an operation showed
 --   census         looks at all nodes at intervals, see sim.run.census
 --   explore        what a search needs beyond the usual: `faults` that it draws too; needs_outages,
---                  if faults must last for many seconds (see sim.explore.outages)
+--                  if faults must last for many seconds (see sim.explore.styles.outages)
 --   is_fallback    true if it is inferred only for a script that fits no other workload
 --   spreads        the operation whose value must reach every node. The page plays how it spreads.
 --                  The result of every other operation is a list of such values

@@ -6,6 +6,7 @@ local examples = require "sim.base.examples"
 local format = require "sim.base.format"
 local reads = require "sim.base.reads"
 local set_full = require "sim.checkers.set_full"
+local value = require "sim.base.value"
 local workloads = require "sim.workloads"
 
 local set = {}
@@ -121,6 +122,34 @@ local function defects(result, proof)
   end
 end
 
+-- The keys of the elements that a read shows.
+local function keys_of(read)
+  local has, values, count = {}, reads.values(read)
+  for i = 1, count do
+    has[value.key(values[i])] = true
+  end
+  return has
+end
+
+-- Whether a final read lacks an element whose add was acknowledged.
+local function is_behind(history)
+  for _, read in ipairs(history) do
+    if read.final and read.outcome == "ok" then
+      local has = keys_of(read)
+      for _, op in ipairs(history) do
+        if op.f ~= "read" and op.outcome == "ok" and not has[value.key(op.value)] then
+          return true
+        end
+      end
+    end
+  end
+  return false
+end
+
+local function shows(element, _, result)
+  return keys_of({ result = result })[value.key(element)] == true
+end
+
 --- Makes a workload. `add` names the operation that adds, `noun` is the word for an element, and
 -- `operations` defines that operation and `read`.
 function set.new(add, noun, operations)
@@ -129,6 +158,8 @@ function set.new(add, noun, operations)
     spreads = add,
     generator = generator(add),
     final = workloads.once("read"),
+    is_behind = is_behind,
+    new_work = { f = add, shows = shows },
     contents = workloads.one_read(noun),
     check = set_full.check,
     defects = defects,

@@ -22,6 +22,7 @@ local warnings = require "sim.base.warnings"
 ---@field roles sim.RoleNodes[]?
 ---@field client_host string? its id, once it runs the file's client program
 ---@field is_ready table<string, true> by node
+---@field set_up_us integer? when the set-up ended, by the clock of the world
 ---@field named_leader (fun(): string?)? if the file says who leads
 ---@field private client_latency number seconds
 ---@field private images table<string, string> by node, the path of its prepared disk
@@ -146,6 +147,7 @@ function Servers:after_init(cluster)
   for _, id in ipairs(self.ids) do
     self.world:instruct(id, json.encode({ type = "sync" }))
   end
+  self.set_up_us = self.world:now_us()
   self:set_fast(false)
   if self.client_host then
     self.world:client_latency(self.client_host, self.client_latency)
@@ -155,26 +157,11 @@ function Servers:after_init(cluster)
   end
 end
 
----@private
----@param run sim.Run
-function Servers:count_restarts(run)
-  for _, id in ipairs(self.ids) do
-    local notes = self.world:notes(id, "restart")
-    for i = #notes, 1, -1 do
-      local time_us = notes[i].time_us - run.start_us
-      warnings.add(run.warnings, "restarts", id, time_us >= 0 and time_us or nil,
-        ("a program %s%s, and was started again"):format(notes[i].text,
-          time_us < 0 and " before the load" or ""))
-    end
-  end
-end
-
---- Reviews a run that has been judged. Restarts become a warning, and if it has failed, so do the
---- errors that clients have swallowed.
+--- Reviews a run that has been judged. If it has failed, the errors that clients have swallowed
+--- become a warning.
 ---@param run sim.Run
 ---@return string? mistake in the server file; then the run has no verdict
 function Servers:review(run)
-  self:count_restarts(run)
   if run.decision.valid == false then
     for _, one in ipairs(self.swallowed) do
       warnings.add(run.warnings, "swallowed errors", one.node, one.time_us - run.start_us,

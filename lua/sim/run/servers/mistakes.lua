@@ -108,9 +108,8 @@ local function of_programs(self)
       return self.file:about("programs", ("a program of %s left the foreground, as a daemon does; "
         .. "turn that off, and end no command with &"):format(label), role)
     elseif id == culprit and not self.is_ready[id] and not self.world:notes(id, "refusal")[1] then
-      return self.file:about("programs", ("before it was ready, %s %s%s"):format(label,
-        exit_text(ending.reason, self.world:log(id)), self.roles and not role.restart
-          and "\nIf it needs another role to be up, give it restart = true." or ""), role)
+      return self.file:about("programs", ("before it was ready, %s %s"):format(label,
+        exit_text(ending.reason, self.world:log(id))), role)
     end
   end
 end

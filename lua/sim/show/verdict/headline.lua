@@ -70,10 +70,12 @@ local PHRASES = {
     return ("%s stopped answering%s at %s"):format(format.nodes(ids),
       ids[2] and ", the first" or "", format.seconds(found.time))
   end,
-  ["mostly fails"] = function(found)
+  ["mostly fails"] = function(found, run)
     local failed, total = found.evidence.failed, found.evidence.total
-    return ("%d%% of the requests failed without any fault (%s of %s)"):format(
-      100 * failed // total, format.whole(failed), format.whole(total))
+    return ("%d%% of the %srequests failed without any fault (%s of %s)"):format(
+      100 * failed // total,
+      found.location and workloads.message(run.workload, found.location) .. " " or "",
+      format.whole(failed), format.whole(total))
   end,
 }
 
@@ -181,7 +183,7 @@ function headline.reservation(run, decision)
     return nil
   end
   local told = lists.append(stalls_in(decision.findings),
-    finding.all(decision.findings, "diverged", "no final read"))
+    finding.all(decision.findings, "restarted", "diverged", "no final read"))
   return phrases(told[1] and told or { decision.cause }, run, ", and ")
 end
 

@@ -48,6 +48,22 @@ local function lacks_final_read(run, result)
     or is_needed and not lists.find(finals, function(op) return op.outcome == "ok" end)
 end
 
+-- A follower may refuse reads, but then it refuses changes too.
+---@param run sim.Run
+---@param report sim.Report
+local function find_unread(run, report)
+  for _, read in ipairs((ending.unchecked(run))) do
+    local served = lists.filter(run.history, function(op)
+      return op.node == read.node and op.outcome == "ok"
+    end)
+    if served[1] and not lists.find(served, function(op) return op.f == read.f end) then
+      local summary = ("%s never answered a %s, so nothing shows what it has"):format(read.node,
+        workloads.message(run.workload, read.f))
+      report("unread node", { node = read.node, evidence = { summary = summary } })
+    end
+  end
+end
+
 ---@param run sim.Run
 ---@param report sim.Report
 ---@param checked sim.Checked
@@ -70,5 +86,7 @@ return function(run, report, checked)
   end
   if lacks_final_read(run, checked.workload) then
     report("no final read", {})
+  else
+    find_unread(run, report)
   end
 end

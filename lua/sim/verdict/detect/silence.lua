@@ -1,13 +1,16 @@
 --- Finds nodes that do not serve, although no fault keeps them from it.
 
 local extension = require "sim.base.extension"
+local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
 local lists = require "sim.base.lists"
 local silence = require "sim.diagnosis.silence"
+local sorted = require "hearsay.sorted"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
 local MIN_OPERATIONS = 10 -- of which a share is taken
+local MANY_PLANNED = 200 -- operations
 
 -- With these errors a node has done its work: a register or a transaction may say no.
 local ANSWERS = { "key_does_not_exist", "key_already_exists", "precondition_failed", "txn_conflict",
@@ -54,10 +57,10 @@ end
 
 -- Most of the last quarter must fail too: a cluster may need a while to elect its first leader.
 ---@param run sim.Run
----@param report sim.Report
-local function judge_failures(run, report)
-  local ops, failed, late = expected(run), {}, 0
-  local quarter = #ops // 4
+---@param ops sim.Operation[]
+---@return sim.Evidence? evidence if most of them failed
+local function find_failures(run, ops)
+  local failed, late, quarter = {}, 0, #ops // 4
   for at, op in ipairs(ops) do
     if has_failed(run, op) then
       table.insert(failed, op)
@@ -65,7 +68,43 @@ local function judge_failures(run, report)
     end
   end
   if #ops >= MIN_OPERATIONS and 2 * #failed > #ops and 2 * late > quarter then
-    report("mostly fails", { evidence = { first = failed[1], failed = #failed, total = #ops } })
+    return { first = failed[1], failed = #failed, total = #ops }
+  end
+end
+
+---@param run sim.Run
+---@param report sim.Report
+local function judge_failures(run, report)
+  local ops, by_kind = expected(run), {}
+  local evidence = find_failures(run, ops)
+  if evidence then
+    report("mostly fails", { evidence = evidence })
+    return
+  end
+  for _, op in ipairs(ops) do
+    lists.add(by_kind, op.f, op)
+  end
+  for _, f in ipairs(sorted.keys(by_kind)) do
+    evidence = find_failures(run, by_kind[f])
+    if evidence then
+      report("mostly fails", { location = f, evidence = evidence })
+    end
+  end
+end
+
+-- Faults can keep nodes down for so long that the history proves next to nothing.
+---@param run sim.Run
+---@param report sim.Report
+local function count_answers(run, report)
+  local opts = run.opts
+  local planned = math.min((opts.rate or 0) * (opts.time_limit or 0), opts.operations or math.huge)
+  if opts.load or planned < MANY_PLANNED or run.problems[1] then
+    return
+  end
+  local answered = lists.filter(expected(run), function(op) return not has_failed(run, op) end)
+  if #answered < MIN_OPERATIONS then
+    report("few answers", { evidence = { summary = ("the faults let only %d of about %s planned "
+      .. "operations succeed"):format(#answered, format.whole(math.floor(planned))) } })
   end
 end
 
@@ -87,5 +126,7 @@ return function(run, report)
   end
   if is_calm(run) then
     judge_failures(run, report)
+  elseif run.faults[1] then
+    count_answers(run, report)
   end
 end

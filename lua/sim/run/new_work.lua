@@ -1,0 +1,88 @@
+--- The second half of --recovery: a change that a node accepts after the faults must become visible
+--- there. A queue whose worker never reconnects still answers every request.
+
+local asking = require "sim.run.asking"
+local fresh = require "sim.run.fresh"
+local lists = require "sim.base.lists"
+
+--- The field `new_work` of a workload.
+---@class sim.NewWork
+---@field f string the operation that changes something
+---@field value any default: a fresh one from the generator
+---@field shows fun(value: any, before: any, after: any): boolean from the results of two reads
+
+local new_work = {}
+
+local NOT_YET = { name = "not_visible" } -- makes sim.run.asking repeat a read
+
+-- Reads, makes a change, and reads until that shows. `on_read` learns each time whether it does.
+---@param run sim.Run
+---@param id string
+---@param draw fun(): any the value of a change
+---@param on_read fun(is_shown: boolean)
+---@param done fun()
+local function try_node(run, id, draw, on_read, done)
+  local work, client = run.rules.new_work, run.cluster:client()
+  local before, value
+  local function ask(f, argument, finish)
+    asking.perform(run, client, { f = f, value = argument, node = id }, {}, finish)
+  end
+  ---@type sim.Question[]
+  local steps = {
+    function(finish)
+      ask("read", nil, function(result, err)
+        before = result
+        finish("read", err)
+      end)
+    end,
+    function(finish)
+      value = draw()
+      if value == nil then -- the generator has no more
+        return done()
+      end
+      ask(work.f, value, function(_, err) finish(work.f, err) end)
+    end,
+    function(finish)
+      ask("read", nil, function(result, err)
+        local is_shown = not err and work.shows(value, before, result)
+        if not err then
+          on_read(is_shown)
+        end
+        finish("read", err or not is_shown and NOT_YET or nil)
+      end)
+    end,
+  }
+  local function take(at)
+    if steps[at] then
+      asking.until_answered(run, asking.backoff(run), steps[at], function() take(at + 1) end)
+    else
+      done()
+    end
+  end
+  take(1)
+end
+
+--- Returns the first node that has accepted a change and does not show it within --recovery. Raises
+--- a failure if the run ends meanwhile.
+---@param run sim.Run with all faults healed
+---@param ids string[] nodes that serve
+---@return string?
+function new_work.find_deaf(run, ids)
+  local work = run.rules.new_work ---@type sim.NewWork?
+  if not work then
+    return nil
+  end
+  local draw_steps, is_missing = fresh.drawer(run), {}
+  local function draw()
+    local steps = work.value == nil and draw_steps({ f = work.f, value = true }, 1)
+    return steps and steps[1].value or work.value
+  end
+  asking.await(run, run.opts.recovery, function(done)
+    asking.all(ids, function(id, finish)
+      try_node(run, id, draw, function(is_shown) is_missing[id] = not is_shown end, finish)
+    end, done)
+  end)
+  return lists.find(ids, function(id) return is_missing[id] end)
+end
+
+return new_work

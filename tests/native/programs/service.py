@@ -1,0 +1,54 @@
+"""A durable set over HTTP, or its helper. The first argument chooses a mistake, or the role."""
+import json
+import os
+import socket
+import sys
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+mode, address = sys.argv[1:3]
+if mode == "needs-db":  # exits whenever it has no connection
+    socket.create_connection((address, 8000)).recv(1)
+    sys.exit("the connection to db has ended")
+if mode == "gives-up":  # exits after ten seconds without its database
+    while True:
+        began = time.time()
+        while socket.socket().connect_ex((address, 8000)) != 0:
+            if time.time() > began + 10:
+                sys.exit("giving up on db")
+            time.sleep(0.5)
+        time.sleep(0.5)
+
+is_restart = os.path.exists("jobs")
+if mode == "lock" and is_restart:
+    sys.exit("the lock file exists")
+log = os.open(sys.argv[3] if mode == "shared" else "jobs", os.O_CREAT | os.O_RDWR | os.O_APPEND)
+os.sync()
+adds = 0
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_POST(self):
+        global adds
+        adds += 1
+        if mode == "no-writes" and is_restart or mode == "leak" and adds > 3:
+            return self.answer(500, None)
+        if mode in ("segv", "exit") and adds == 5 and not is_restart:
+            os.kill(os.getpid(), 11) if mode == "segv" else os._exit(3)
+        wait = {"late": 30, "deaf": 1e9}.get(mode, 0) if is_restart else 0
+        os.write(log, f"{self.path[1:]} {time.time() + wait if wait else 0}\n".encode())
+        os.fsync(log)
+        self.answer(200, None)
+
+    def do_GET(self):
+        jobs = [line.split() for line in os.pread(log, 1 << 20, 0).splitlines()]
+        self.answer(200, [int(job) for job, due in jobs if float(due) <= time.time()])
+
+    def answer(self, status, value):
+        self.send_response_only(status)
+        self.send_header("Content-Type", "application/json")
+        self.end_headers()
+        self.wfile.write(json.dumps({"value": value}).encode())
+
+
+ThreadingHTTPServer((address, 8000), Handler).serve_forever()
