@@ -148,9 +148,11 @@ local function with_server(opts, located, args)
       engine.server:refuse("faults", ("fault %s: %s"):format(name, hint))
     end
   end
-  -- A command with a seed may have been printed by 0.5.0, whose servers started slowly.
+  -- The servers of 0.5.0 started slowly. Each command that it printed has these three options.
+  local may_be_old = opts.given.seed and opts.given.workload
+    and (opts.given["node-count"] or opts.given.nodes)
   local is_slowed = lists.find(SLOWING, function(name) return opts.given[name] end)
-  if is_slowed and not opts.given.seed and not fields.roles then
+  if is_slowed and not may_be_old and not fields.roles then
     changes["fast-start"] = true
   end
   if not opts.given["node-count"] and not opts.given.nodes then

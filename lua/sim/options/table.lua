@@ -87,8 +87,8 @@ local RUN = {
   { name = "warm-up", takes = "S", parse = kinds.number(0, 1000000), default = 0,
     help = "Seconds before the load begins, in which nodes can find their neighbours" },
   { name = "fast-start",
-    help = "Servers start without latency, loss or slow disks. That is the default, except with "
-      .. "--seed and a file without roles" },
+    help = "Servers start without latency, loss or slow disks. That is the default, except for a "
+      .. "file without roles when --seed, -w and the nodes are all given" },
   { name = "quiet-time", takes = "S", parse = kinds.number(0, 1000000), shown = "10",
     help = "Seconds between the end of the load and its faults, and the final reads" },
   { name = "payload", takes = "BYTES", parse = network.payload, shown = "none",
