@@ -1,16 +1,17 @@
 --- `./sim challenge`: runs a Gossip Glomers challenge, and says whether a program passes it.
 -- @module sim.commands.challenge
 
+local aggregate = require "sim.verdict.aggregate"
 local challenges = require "sim.options.challenges"
 local ci = require "sim.ci"
 local description = require "sim.options.description"
 local entries = require "sim.grade.entries"
-local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local marks = require "sim.verdict.marks"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
 local results = require "sim.run.results"
@@ -20,7 +21,6 @@ local show = require "sim.grade.show"
 local system = require "sim.base.system"
 local verdicts = require "sim.show.verdict"
 
-local NOT_PASSED, CANNOT_JUDGE = 1, 2
 local PASSED = "store/challenges.json" -- by challenge: the last program, and whether it passed
 local FORMAT = 1 -- of that file, and of --json
 
@@ -205,9 +205,13 @@ function challenge.main(opts)
   end
   ci.write(opts, { name = "hearsay challenge",
     cases = lists.append(lists.map(graded, show.case), lists.map(not_run, skipped_case)) })
-  local blamed = lists.filter(failed, function(result) return not result.cannot_judge end)
-  return blamed[1] and NOT_PASSED or is_interrupted and failure.INTERRUPTED
-    or failed[1] and CANNOT_JUDGE or 0
+  local parts = lists.map(graded, function(result)
+    return not result.problem and result.verdict.valid
+  end)
+  if is_interrupted then
+    table.insert(parts, "unknown")
+  end
+  return marks.status(aggregate.all(parts))
 end
 
 return challenge

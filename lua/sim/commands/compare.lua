@@ -2,6 +2,7 @@
 -- and puts their figures side by side, the cheapest first.
 -- @module sim.commands.compare
 
+local aggregate = require "sim.verdict.aggregate"
 local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
 local csv = require "sim.compare.csv"
@@ -12,6 +13,7 @@ local kinds = require "sim.base.kinds"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
 local options = require "sim.options"
 local output = require "sim.compare.output"
 local page = require "sim.compare.page"
@@ -25,7 +27,6 @@ local system = require "sim.base.system"
 local tables = require "sim.compare.tables"
 local terminal = require "cli.terminal"
 
-local INVALID = 1
 local WARNINGS = 12 -- that are printed
 
 local compare = {
@@ -85,8 +86,8 @@ local compare = {
         .. "latency" },
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
-  status = "0 all valid, or with limits one within them, 1 not so, 2 interrupted, 254 bad options, "
-    .. "255 could not run",
+  status = "0 all valid, or with limits one within them, 1 not so, 2 interrupted or cannot judge, "
+    .. "254 bad options, 255 could not run",
 }
 
 --- The tables as text, for rows as --json writes them.
@@ -230,18 +231,16 @@ function compare.main(opts)
   end
   local goal = goal_of(opts)
   local result = opts.merge and merge(opts, goal) or run(opts, goal)
-  local rows, status = result.rows, 0
+  local rows = result.rows
   for _, row in ipairs(rows) do
-    status = row.plain.valid == "valid" and row.faulty.valid == "valid" and status or INVALID
     goal.needs_faults = goal.needs_faults or opts.merge and parts.has_faults(row)
   end
   local unknown = why_unknown(rows, goal)
   limits.sort(rows, goal)
   local has_limits = (opts.challenge or opts.bounds) and not unknown
   local best = has_limits and limits.mark(rows, goal)
-  if has_limits then
-    status = best and 0 or INVALID
-  end
+  local valid = has_limits and limits.validity(rows, goal)
+    or not has_limits and aggregate.all(lists.map(rows, rows_of.validity))
   if opts.json then
     io.stdout:write(results.encode(lists.map(rows, output.encode)), "\n")
   elseif opts.csv then
@@ -259,7 +258,7 @@ function compare.main(opts)
   if unknown then -- after the output, since the runs may have taken long
     return nil, unknown, failure.BAD_OPTIONS
   end
-  return status
+  return marks.status(valid)
 end
 
 return compare

@@ -1,12 +1,14 @@
 --- Marks the rows of compare that stay within limits, and the cheapest of them.
 -- @module sim.compare.limits
 
+local aggregate = require "sim.verdict.aggregate"
 local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local network = require "sim.network"
 local paired = require "sim.compare.paired"
+local rows_of = require "sim.compare.rows"
 local statistics = require "sim.compare.statistics"
 
 local limits = {}
@@ -216,6 +218,17 @@ function limits.mark(rows, goal)
     end
   end
   return best
+end
+
+--- Whether some row is within the limits. One that could not be judged might be.
+---@param rows sim.compare.Row[] that limits.mark has marked
+---@param goal sim.compare.Goal
+---@return sim.Validity
+function limits.validity(rows, goal)
+  return aggregate.any(lists.map(rows, function(row)
+    return row.limits == "best" or rows_of.validity(row) == "unknown"
+      and not limits.missed(row, goal) and "unknown"
+  end))
 end
 
 return limits

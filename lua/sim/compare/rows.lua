@@ -42,7 +42,7 @@ local verdicts = require "sim.show.verdict"
 local rows = {}
 
 local VERDICTS = { [true] = "valid", [false] = "INVALID", unknown = "unknown" }
-local RANKS = { valid = 1, unknown = 2, INVALID = 3 }
+local VALIDITIES = { valid = true, INVALID = false, unknown = "unknown" }
 
 ---@param a string
 ---@param b string
@@ -88,7 +88,7 @@ local function add_sides(a, b)
       worst[figure.name] = x or y
     end
   end
-  return { valid = RANKS[a.valid] > RANKS[b.valid] and a.valid or b.valid,
+  return { valid = VERDICTS[aggregate.all({ VALIDITIES[a.valid], VALIDITIES[b.valid] })],
     defect = a.defect or b.defect, is_empty = a.is_empty or b.is_empty, worst = worst,
     [verdicts.KEY] = worse_of(a[verdicts.KEY], b[verdicts.KEY]),
     tried = add_tried(a.tried, b.tried),
@@ -118,6 +118,13 @@ function rows.add_run(row, side, outcome, cost)
     is_empty = of_run.is_empty, worst = values,
     graph = spread and (spread.graph and spread.graph.name or "none"),
     stats = stats, by_seed = paired.of(outcome.seed, stats, cost) })
+end
+
+--- Whether all runs of a row are valid.
+---@param row sim.compare.Row
+---@return sim.Validity
+function rows.validity(row)
+  return aggregate.all({ VALIDITIES[row.plain.valid], VALIDITIES[row.faulty.valid] })
 end
 
 --- The verdict of a side, with the mark of a defect that Maelstrom overlooks.

@@ -56,7 +56,7 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field tried sim.Tried
 ---@field is_passed boolean in the seeds that ran
 ---@field is_reduced boolean? it has failed at a tenth of the load
----@field cannot_judge boolean? only limits of ours kept it from passing
+---@field cannot_judge boolean? no seed has failed, but some could not be judged
 ---@field problem string? why the program could not run; then there is nothing more
 ---@field opts sim.Description? of the first run
 ---@field attempts sim.Attempt[]
@@ -173,6 +173,10 @@ local function find_doubts(task, attempts, opts)
   for _, text in ipairs(warned and warned.warnings or {}) do
     doubt(warned, text, { converge = warned.has_defects and opts.converge })
   end
+  local doubted = lists.find(attempts, function(one) return one.verdict.mark ~= "VALID" end)
+  if doubted and not doubts[1] then
+    doubt(doubted, doubted.verdict.headline, {})
+  end
   return doubts
 end
 
@@ -205,16 +209,22 @@ local function exceeded(task, attempt)
   end), "; ")
 end
 
+-- A valid run that exceeds a limit of its challenge has failed too.
+---@param task table
+---@param attempt sim.Attempt
+---@return sim.Validity
+local function validity_of(task, attempt)
+  return attempt.verdict.valid == true and challenges.judge(task, attempt.figures)
+    or attempt.verdict.valid == "unknown" and "unknown"
+end
+
 ---@param result sim.Grade
 ---@param sheet sim.Sheet
+---@param tally sim.Tally
 ---@return sim.Verdict
-local function verdict_of(result, sheet)
+local function verdict_of(result, sheet, tally)
   local shown, seeds = assert(result.shown), format.count(#result.attempts, "seed")
-  local others = #result.attempts - result.passed_count
-  local mark, code = aggregate.decide({ passed = result.passed_count,
-    failed = result.cannot_judge and 0 or others, unknown = result.cannot_judge and others or 0,
-    is_interrupted = result.is_passed and sheet.is_interrupted, is_limited = result.cannot_judge,
-    has_doubt = result.doubts[1] ~= nil })
+  local mark, code = aggregate.decide(tally)
   if code == "interrupted" then
     return verdicts.new(mark, code, ("interrupted after %d of %s, which passed")
       :format(#result.attempts, format.count(sheet.seeds, "seed")))
@@ -252,19 +262,24 @@ function grade.of(sheet)
       verdict = verdicts.new("UNKNOWN", "could not run", sheet.problem:match("[^\n]*")) }
   end
   table.sort(attempts, function(a, b) return a.seed < b.seed end)
-  local failed = lists.filter(attempts, function(attempt)
-    return not challenges.judge(task, attempt.figures)
-  end)
-  local blamed = lists.filter(failed, function(attempt) return not attempt.verdict.limit end)
-  local invalid = lists.filter(blamed, function(attempt) return attempt.verdict.valid ~= true end)
+  local function with_validity(valid)
+    return lists.filter(attempts, function(one) return validity_of(task, one) == valid end)
+  end
+  local passed, failed, unknown = with_validity(true), with_validity(false),
+    with_validity("unknown")
+  local is_passed = #passed == #attempts
+  local invalid = lists.find(failed, function(attempt) return attempt.verdict.valid == false end)
   local result = { task = task, bin = bin, opts = sheet.opts, attempts = attempts,
     is_reduced = sheet.is_reduced, ours = sheet.ours, tried = tried_in(attempts),
     skipped = sheet.is_out_of_time and sheet.seeds - #attempts or nil,
-    is_passed = not failed[1], passed_count = #attempts - #failed,
-    cannot_judge = failed[1] and not blamed[1] or nil,
-    shown = invalid[1] or blamed[1] or failed[1] or attempts[1],
-    doubts = failed[1] and json.array() or find_doubts(task, attempts, sheet.opts) }
-  result.verdict = verdict_of(result, sheet)
+    is_passed = is_passed, passed_count = #passed,
+    cannot_judge = not failed[1] and unknown[1] and true or nil,
+    shown = invalid or failed[1] or unknown[1] or attempts[1],
+    doubts = is_passed and find_doubts(task, attempts, sheet.opts) or json.array() }
+  result.verdict = verdict_of(result, sheet, { passed = #passed, failed = #failed,
+    unknown = #unknown, needs_all = true, has_doubt = result.doubts[1] ~= nil,
+    is_interrupted = is_passed and sheet.is_interrupted,
+    is_limited = lists.find(unknown, function(one) return one.verdict.limit end) ~= nil })
   return result
 end
 

@@ -1,8 +1,10 @@
 --- Decides the mark of many seeds, for `explore`, `challenge` and `compare`.
 
+local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 
----@alias sim.SeriesCode "failure"|"interrupted"|"cannot judge"|"too little"|"doubt"|"valid"
+---@alias sim.SeriesCode "failure"|"interrupted"|"checker failed"|"cannot judge"|"too little"
+---|"doubt"|"incomplete"|"valid"
 
 ---@class (exact) sim.Tally
 ---@field passed integer seeds
@@ -12,6 +14,9 @@ local marks = require "sim.verdict.marks"
 ---@field is_limited boolean? a limit of ours kept some seed from being judged
 ---@field is_empty boolean? the seeds had no operations
 ---@field has_doubt boolean?
+---@field has_checker_failed boolean? a checker raised an error
+---@field needs_all boolean? one unknown seed makes the whole unknown, as for a challenge
+---@field is_incomplete boolean? something that had to be tried was not
 
 ---@class sim.AggregateModule
 local aggregate = {}
@@ -24,16 +29,39 @@ function aggregate.decide(tally)
     return "INVALID", "failure"
   elseif tally.is_interrupted then
     return "UNKNOWN", "interrupted"
+  elseif tally.has_checker_failed then
+    return "UNKNOWN", "checker failed"
   elseif tally.is_limited then
     return "UNKNOWN", "cannot judge"
-  elseif tally.passed == 0 or tally.is_empty then
+  elseif tally.passed == 0 or tally.is_empty or tally.needs_all and tally.unknown > 0 then
     return "UNKNOWN", "too little"
   elseif tally.has_doubt then
     return "DOUBT", "doubt"
   elseif tally.unknown > tally.passed then
     return "DOUBT", "too little"
+  elseif tally.is_incomplete then
+    return "DOUBT", "incomplete"
   end
   return "VALID", "valid"
+end
+
+--- The validity of a whole whose parts must all be valid: the seeds of a row, or the rows of a
+--- table.
+---@param parts sim.Validity[]
+---@return sim.Validity
+function aggregate.all(parts)
+  local function count(valid)
+    return #lists.map(parts, function(part) return part == valid or nil end)
+  end
+  return marks.validity((aggregate.decide({ passed = count(true), failed = count(false),
+    unknown = count("unknown"), needs_all = true })))
+end
+
+--- The validity of a whole of which one valid part is enough.
+---@param parts sim.Validity[]
+---@return sim.Validity
+function aggregate.any(parts)
+  return lists.contains(parts, true) or lists.contains(parts, "unknown") and "unknown"
 end
 
 --- The verdict that stands for two seeds: the worse one, or else that of the lower seed.
