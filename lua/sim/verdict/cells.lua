@@ -1,0 +1,132 @@
+--- The results of a search's checklist (sim.explore.checklist). A cell has passed only if its fault
+--- struck, and enough was judged afterwards.
+
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local schema = require "sim.base.schema"
+
+--- unknown: too little was judged after the fault. idle: the fault struck nothing.
+---@alias sim.CellMark "untried"|"unknown"|"idle"|"passed"|"doubt"|"failed"
+
+--- One kind of run of a cell. It has the most telling mark of its seeds.
+---@class sim.CellRun
+---@field fault string
+---@field is-long boolean
+---@field mark sim.CellMark
+---@field seed integer? the first with that mark
+---@field needs-time-limit integer? if the given one is too short for it
+
+---@class sim.Cell
+---@field role string
+---@field column string
+---@field mark sim.CellMark
+---@field runs sim.CellRun[]
+
+--- What followed the faults of a run.
+---@class sim.Aftermath
+---@field has_struck boolean
+---@field successes integer operations that began after the last fault, and succeeded
+
+---@class sim.CellsModule
+---@field schema function
+local cells = {}
+
+local ENOUGH = 3 -- successes
+
+---@type sim.CellMark[]
+local MARKS = { "untried", "unknown", "idle", "passed", "doubt", "failed" } -- the last tell most
+---@type sim.CellMark[]
+local OF_CELL = { "failed", "doubt", "untried", "unknown", "passed", "idle" } -- the first wins
+
+local RANKS = {}
+for rank, mark in ipairs(MARKS) do
+  RANKS[mark] = rank
+end
+
+local function any_mark(v, path)
+  return not RANKS[v] and path .. " is not the mark of a cell" or nil
+end
+
+cells.schema = schema.list(schema.object({ role = schema.text, column = schema.text,
+  mark = any_mark,
+  runs = schema.list(schema.object({ fault = schema.text, mark = any_mark },
+    { seed = schema.integer, ["needs-time-limit"] = schema.integer }, schema.any)) }))
+
+--- What followed the faults of a run.
+---@param run sim.Run
+---@return sim.Aftermath
+function cells.aftermath(run)
+  local has_struck, end_us = false, 0
+  for _, window in ipairs(run.faults) do
+    has_struck = has_struck or window.silenced ~= nil or window.effects ~= 0
+    end_us = math.max(end_us, window.to_us or math.maxinteger)
+  end
+  local later = lists.filter(run.history, function(op)
+    return op.outcome == "ok" and op.invoke_us >= end_us
+  end)
+  return { has_struck = has_struck, successes = #later }
+end
+
+--- The mark that one seed gives.
+---@param verdict sim.Verdict
+---@param aftermath sim.Aftermath? nil if the run was given up
+---@return sim.CellMark
+function cells.mark_of(verdict, aftermath)
+  if verdict.mark == "INVALID" then
+    return "failed"
+  elseif verdict.mark == "DOUBT" or verdict.mark == "DEFECT" then
+    return "doubt"
+  elseif verdict.mark == "UNKNOWN" or not aftermath or aftermath.successes < ENOUGH then
+    return "unknown"
+  end
+  return aftermath.has_struck and "passed" or "idle"
+end
+
+---@param cell sim.Cell
+---@param more sim.CellRun
+local function add_run(cell, more)
+  local run = lists.find(cell.runs, function(own)
+    return own.fault == more.fault and own["is-long"] == more["is-long"]
+  end)
+  if not run then
+    run = { fault = more.fault, ["is-long"] = more["is-long"], mark = "untried",
+      ["needs-time-limit"] = more["needs-time-limit"] }
+    table.insert(cell.runs, run)
+  end
+  local is_earlier = more.mark == run.mark and (more.seed or 0) < (run.seed or 0)
+  if RANKS[more.mark] > RANKS[run.mark] or is_earlier then
+    run.mark, run.seed = more.mark, more.seed
+  end
+  cell.mark = lists.find(OF_CELL, function(mark)
+    return lists.find(cell.runs, function(own) return own.mark == mark end)
+  end) --[[@as sim.CellMark]]
+end
+
+--- Adds the cells of a seed, or of another machine.
+---@param sum sim.Cell[]
+---@param more {role: string, column: string, runs: sim.CellRun[]}[]
+function cells.add(sum, more)
+  for _, other in ipairs(more) do
+    local cell = lists.find(sum, function(own)
+      return own.role == other.role and own.column == other.column
+    end)
+    if not cell then
+      cell = { role = other.role, column = other.column, mark = "untried", runs = json.array() }
+      table.insert(sum, cell)
+    end
+    for _, run in ipairs(other.runs) do
+      add_run(cell, run)
+    end
+  end
+end
+
+--- The cells that have one of some marks.
+---@param list sim.Cell[]
+---@param ... sim.CellMark
+---@return sim.Cell[]
+function cells.with(list, ...)
+  local marks = { ... }
+  return lists.filter(list, function(cell) return lists.contains(marks, cell.mark) end)
+end
+
+return cells
