@@ -24,7 +24,7 @@ local printer = require "sim.options.printer"
 ---@field min_seconds number? seconds that any run gets; nil: a run is never given up
 ---@field first_grace number? seconds beyond the deadline that the first number may take
 ---@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid, unless
---- it has `goes_on`
+--- it has `goes_on`. One with a `checker_error` ends any sweep
 ---@field is_eager boolean? `take` gets outcomes as they come, and also those with a `problem`
 
 local sweep = {}
@@ -35,7 +35,8 @@ local GRACE = 2 -- seconds that a failure waits for lower numbers, if these may 
 ---@param outcome table
 ---@return boolean
 function sweep.ends_at(outcome)
-  return outcome.verdict ~= nil and outcome.verdict.valid == false and not outcome.goes_on
+  return outcome.checker_error ~= nil
+    or outcome.verdict ~= nil and outcome.verdict.valid == false and not outcome.goes_on
 end
 
 --- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start.
@@ -56,7 +57,8 @@ function sweep.run(job, range, take, tick)
       if not problem then
         take(next_number, outcome)
       end
-      is_over = problem ~= nil or range.stops and sweep.ends_at(outcome)
+      is_over = problem ~= nil or outcome.checker_error ~= nil
+        or range.stops and sweep.ends_at(outcome)
       waiting[next_number], next_number = nil, next_number + 1
     end
   end

@@ -1,5 +1,6 @@
 --- The results of `explore` as cases: one for each failure, or else one for the whole search.
 
+local checklist = require "sim.show.checklist"
 local lists = require "sim.base.lists"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
@@ -28,8 +29,14 @@ function search.suite(totals, program, verdict)
   end)
   if not cases[1] then
     local lines = lists.append({ seeds .. " seeds passed" }, tried.lines(totals.tried))
+    lists.append(lines, { totals.doubts[1] and totals.doubts[1].command })
     cases[1] = { name = "explore", program = program, seeds = seeds, verdict = verdict,
       details = table.concat(lines, "\n") }
+  end
+  local table_lines = checklist.lines(totals.checklist, {})
+  if table_lines[1] then
+    local first = cases[1]
+    first.details = table.concat(lists.append(table_lines, { first.details }), "\n")
   end
   return { name = "hearsay explore", cases = cases }
 end

@@ -1,12 +1,14 @@
 --- `./sim explore`: searches many seeds for a run that fails, shrinks it and tells its story. The
--- parts are in lua/sim/explore: plan, survey, clock, style, task, totals and shrinker.
+-- parts are in lua/sim/explore: survey, plan, dealer, styles, task, totals and shrinker.
 -- @module sim.commands.explore
 
 local challenges = require "sim.options.challenges"
+local checklist = require "sim.explore.checklist"
+local checklist_table = require "sim.show.checklist"
 local clock = require "sim.explore.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
-local description = require "sim.options.description"
+local dealer = require "sim.explore.dealer"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
@@ -14,10 +16,10 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
-local omissions = require "sim.explore.omissions"
 local parts = require "sim.store.parts"
 local plans = require "sim.explore.plan"
 local progress = require "sim.base.progress"
+local promises = require "sim.explore.promises"
 local repetition = require "sim.run.repetition"
 local results = require "sim.run.results"
 local shrinker = require "sim.explore.shrinker"
@@ -27,30 +29,31 @@ local survey = require "sim.explore.survey"
 local sweep = require "sim.batch.sweep"
 local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
+local traits_of = require "sim.explore.traits"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
-local MINUTE = 60 -- seconds of a search without --seeds and --for
-local MIN_SEED_TIME = 10 -- seconds that a seed gets at least, unless the whole search is short
 local COLUMNS = 100
 local FIRST_GRACE = 60 -- seconds by which the first seed of a program may exceed the time
 local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
-local SURVEYED = 3 -- nodes
 local REAL_THREADS = 4 -- at least; a run in real time mostly waits
-local SHRINKING = 20 -- seconds that it gets at least, unless --for says otherwise
--- The same two, since their runs take seconds.
-local OF_SERVERS = { seed = 60, search = 180, shrinking = 120 }
+
+-- Seconds, by the cost of a run: of a search without --seeds and --for; that a seed gets at least,
+-- unless the whole search is short; and that shrinking gets at least, unless --for says otherwise.
+local USUAL = { search = 60, seed = 10, shrinking = 20 }
+local SECONDS = { cheap = USUAL, moderate = USUAL,
+  costly = { search = 180, seed = 60, shrinking = 120 } }
 
 local explore = {
   summary = "search many seeds for a bug, and tell its story",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "--merge FILE .." },
   about = {
-    "Runs a test with many seeds, on all processors. Each seed draws nodes, load, network and "
-      .. "faults, except for those that you give. In half of the seeds an adversary decides the "
-      .. "fate of each message; in the others most faults strike right after an unusual one. A run "
-      .. "fails when the history is invalid or proves a defect, or when a node breaks a fact that "
-      .. "the script states, raises an error, or stays stuck after the faults.",
+    "Runs a test with many seeds, on all processors. The first seeds are a checklist: each role is "
+      .. "struck alone by each everyday fault. Later seeds draw nodes, load, network and faults, "
+      .. "except for those that you give. A run fails when the history is invalid or proves a "
+      .. "defect, or when a node breaks a fact that the script states, raises an error, or stays "
+      .. "stuck after the faults.",
     "The first failure is shrunk to the few events that matter, and printed with the command that "
       .. "repeats it.",
     "Nodes are killed only if they use a disk, since a kill clears their memory. Messages to and "
@@ -89,8 +92,8 @@ local explore = {
     ci.junit, ci.markdown,
     { name = "merge", is_neutral = true, help = "Add up the --json files of several machines" },
   },
-  status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged or a limit of ours "
-    .. "ended one, 254 bad options, 255 could not run",
+  status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged, the checker "
+    .. "failed or a limit of ours ended one, 254 bad options, 255 could not run",
 }
 
 --- The options that --challenge stands for. The search draws its load and its faults.
@@ -127,14 +130,33 @@ local function print_failure(failed, opts, has_command)
   end
 end
 
-local function print_tried(totals, verdict, look)
-  if verdict.valid == true then
-    io.stdout:write(terminal.paint(look, verdict.mark, ("%s %s."):format(
-      terminal.signs(look)[verdict.mark], verdict.headline:gsub("^%l", string.upper))), "\n")
+local function print_wrapped(text, look, paint)
+  local wrapped = table.concat(format.wrap(text, math.min(COLUMNS, look.width or COLUMNS) - 2),
+    "\n  ")
+  io.stdout:write(paint and terminal.paint(look, paint, wrapped) or wrapped, "\n")
+end
+
+local function print_checklist(totals, look)
+  local lines = checklist_table.lines(totals.checklist, look)
+  if lines[1] then
+    io.stdout:write("\n", table.concat(lines, "\n"), "\n\n")
   end
-  for _, line in ipairs(tried.lines(totals.tried)) do
-    local wrapped = format.wrap(line, math.min(COLUMNS, look.width or COLUMNS) - 2)
-    io.stdout:write(table.concat(wrapped, "\n  "), "\n")
+end
+
+local function print_tried(totals, verdict, look)
+  if verdict.valid == true or totals["checker-error"] then
+    print_wrapped(("%s %s."):format(terminal.signs(look)[verdict.mark],
+      verdict.headline:gsub("^%l", string.upper)), look, verdict.mark)
+  end
+  for _, of in ipairs(totals.doubts) do
+    local is_in_headline = of == totals.doubts[1] and verdict.kind == "doubt"
+    print_wrapped(is_in_headline and ("That happened in %s. To repeat the first:"):format(
+      format.count(of.seeds, "seed")) or ("In %s, first in seed %d: %s."):format(
+      format.count(of.seeds, "seed"), of.seed, format.clean(of.text)), look)
+    io.stdout:write("  ", format.clean(of.command), "\n")
+  end
+  for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
+    print_wrapped(line, look)
   end
 end
 
@@ -151,6 +173,9 @@ local function print_totals(totals, verdict, opts)
   if totals["slow-seeds"] then
     io.stdout:write("Too slow, and given up: seed ", format.list(totals["slow-seeds"], 8), ".\n")
   end
+  if totals.seeds > 0 and not (failed and failed.style == "survey") then
+    print_checklist(totals, terminal.style(opts))
+  end
   if verdict.mark ~= "INVALID" and totals.seeds > 0 then
     print_tried(totals, verdict, terminal.style(opts))
   end
@@ -163,6 +188,8 @@ local function print_totals(totals, verdict, opts)
       format.clean((failed.command:gsub(" test", " shrink", 1))), "\n")
   elseif totals.interrupted then
     io.stdout:write("Interrupted.\n")
+  elseif totals["checker-error"] then
+    io.stdout:write("Fix the checker, and search again.\n")
   elseif unjudged then
     io.stdout:write("No run could be judged",
       unjudged == totals["cannot-judge"] and "." or ": " .. format.clean(unjudged), "\n")
@@ -182,25 +209,23 @@ end
 
 -- Which seeds to run, and for how long. See sim.batch.sweep.
 local function range_of(opts)
-  local usual = opts.run.engine.server and OF_SERVERS.search or MINUTE
-  local seconds = opts.duration or not opts.seeds and usual or nil
+  local cost = traits_of.cost_of(opts.run.engine)
+  local seconds = opts.duration or not opts.seeds and SECONDS[cost].search or nil
   local count = opts.seeds or opts.duration and ENDLESS or SEEDS
   local real_threads = is_real_time(opts) and math.max(REAL_THREADS, machine.processors()) or nil
   local first = opts.run.seed
-  local seed_time = opts.run.engine.server and OF_SERVERS.seed or MIN_SEED_TIME
   return { first = first, count = math.min(count - 1, math.maxinteger - 1 - first) + 1,
     threads = opts.threads or real_threads, stops = not opts.collect,
     deadline = seconds and machine.now() + seconds,
-    first_grace = seconds and not opts.run.engine.is_script and FIRST_GRACE or nil,
+    first_grace = seconds and cost ~= "cheap" and FIRST_GRACE or nil,
     min_seconds = not opts.seeds and not is_real_time(opts)
-      and math.min(seed_time, math.max(seconds / 3, 1)) or nil }
+      and math.min(SECONDS[cost].seed, math.max(seconds / 3, 1)) or nil }
 end
 
 local function shrink(failing, how, opts, range, plan)
   local deadline = range.deadline
   if deadline and not opts.duration then
-    local least = opts.run.engine.server and OF_SERVERS.shrinking or SHRINKING
-    deadline = math.max(deadline, machine.now() + least)
+    deadline = math.max(deadline, machine.now() + SECONDS[plan.traits.cost].shrinking)
   end
   local shown <close> = progress.eager("run")
   local smaller
@@ -214,29 +239,36 @@ local function shrink(failing, how, opts, range, plan)
   return found, smaller
 end
 
+local function origin_of(plan, seed)
+  local deal = dealer.deal(plan, seed)
+  local name = deal.style.name
+  return { style = name,
+    item = name == checklist.NAME and checklist.item_at(plan, deal.turn) or nil }
+end
+
 local function run(opts)
   local task = challenges.tasks[opts.challenge]
   local range, plan = range_of(opts), plans.new(opts.run, opts, task and challenges.describe(task))
   local shown <close> = progress.eager("seeds", range.count ~= ENDLESS and range.count or nil,
     range.deadline)
-  local small = description.vary(opts.run, { ["node-count"] = plans.node_count(plan, SURVEYED) })
-  plan.survey = survey.run(small, range.first_grace and (machine.now() + range.deadline) / 2
-    or range.deadline, function() shown:step(0) end)
+  plan.traits = survey.run(plans.surveyed(plan, opts.run),
+    range.first_grace and (machine.now() + range.deadline) / 2 or range.deadline,
+    function() shown:step(0) end)
   local began = machine.now()
-  local totals = totals_of.new(plan.survey.sometimes, omissions.of(plan, opts.run, opts))
-  totals.clock, totals.doubt = clock.describe(plan.survey.clock), plan.survey.doubt
+  local totals = totals_of.new(plan.traits.sometimes, promises(plan, opts.run))
+  totals.clock = clock.describe(plan.traits.clock)
   if totals.clock and not opts.json then
     shown:clear()
     io.stdout:write(table.concat(format.wrap(totals.clock, COLUMNS), "\n"), "\n")
   end
-  if plan.survey.unused_topology then
+  if plan.traits.unused_topology then
     shown:clear()
-    io.stderr:write("hearsay: warning: ", plan.survey.unused_topology, "\n")
+    io.stderr:write("hearsay: warning: ", plan.traits.unused_topology, "\n")
   end
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
   local first, alone -- the first failure of a cluster, and of one node alone
   sweep.run(job, range, function(seed, outcome)
-    local failed = totals_of.add(totals, seed, outcome)
+    local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
       print_failure(failed, opts, opts.collect or not opts.shrinks or outcome.goes_on)
@@ -254,7 +286,8 @@ local function run(opts)
       totals["unknown-count"]))
   end)
   shown:clear()
-  if totals.seeds < range.count and not (first and range.stops) then
+  totals.doubt = totals.doubt or plan.traits.doubt
+  if totals.seeds < range.count and not (first and range.stops or totals["checker-error"]) then
     totals[machine.wait(0) and "out-of-time" or "interrupted"] = true
     if totals["out-of-time"] and totals.seeds > 0 and totals.seeds < THOROUGH then
       totals["seconds-needed"] = math.ceil((machine.now() - began) * THOROUGH / totals.seeds)

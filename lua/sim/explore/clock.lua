@@ -14,7 +14,7 @@ local roles = require "sim.server.roles"
 ---@field scale number by which loads and faults are longer than for a quick program
 
 --- Runs the program without faults, but with these options. It closes the world.
----@alias sim.Calm fun(changes: sim.Changes): sim.Run, table<string, integer>
+---@alias sim.Calm fun(changes: sim.Changes): sim.Run
 
 local clock = {}
 
@@ -148,13 +148,18 @@ function clock.add_failover(self, run, sent, calm)
   settle(self)
 end
 
---- Fits the options of a seed to the clock.
+--- The value of --warm-up, if a program needs that.
+---@param self sim.Clock
+---@return number?
+function clock.warm_up(self)
+  return self.warm_up > 0 and self.warm_up or nil
+end
+
+--- Lengthens the load and the faults of a seed that was drawn for a quick program.
 ---@param self sim.Clock
 ---@param drawn sim.Changes
----@param is_scaled boolean? its load and its faults fit already
-function clock.fit(self, drawn, is_scaled)
-  drawn["warm-up"] = self.warm_up > 0 and self.warm_up or nil
-  if self.scale > 1 and not is_scaled then
+function clock.fit(self, drawn)
+  if self.scale > 1 then
     drawn.rate = tonumber(("%.2g"):format(drawn.rate / self.scale))
     drawn["time-limit"] = math.ceil(drawn["time-limit"] * self.scale)
     drawn["nemesis-interval"] = drawn["nemesis-interval"]

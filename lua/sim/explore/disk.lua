@@ -2,6 +2,7 @@
 
 local lists = require "sim.base.lists"
 local schedule = require "sim.nemesis.schedule"
+local written_files = require "sim.program.written_files"
 
 local disk = {}
 
@@ -28,6 +29,15 @@ local function keeps_state(world, id)
   return (found[1] or world:notes(id, "read back")[1]) ~= nil
 end
 
+---@param world table
+---@param id string
+---@return boolean
+local function writes_data(world, id)
+  return lists.find(world:notes(id, "wrote"), function(note)
+    return written_files.is_data(note.text)
+  end) ~= nil
+end
+
 -- What the program says itself, if it does.
 ---@param run sim.Run
 ---@return boolean?
@@ -39,8 +49,8 @@ local function stated(run)
   end
 end
 
---- Whether a run shows that all groups of nodes have a disk. Of servers, one is enough: the others
---- may keep their state there.
+--- Whether a run shows that all groups of nodes have a disk. Of servers, one that writes files is
+--- enough: the others may keep their state there.
 ---@param run sim.Run its world is open
 ---@return boolean
 function disk.is_shown(run)
@@ -50,7 +60,9 @@ function disk.is_shown(run)
   elseif lists.find(run.opts.roles or {}, function(role) return role.spared end) then
     return true -- what it keeps is as safe as on a disk
   elseif run.opts.engine.server then
-    return lists.find(run.opts.nodes, function(id) return keeps_state(run.world, id) end) ~= nil
+    return lists.find(run.opts.nodes, function(id)
+      return writes_data(run.world, id) or keeps_state(run.world, id)
+    end) ~= nil
   end
   for _, id in ipairs(samples_of(run)) do
     local is_script = run.layout:engine_of(id).is_script

@@ -16,18 +16,18 @@ local NO_READS = "writes-only" -- the style that reads during the load would spo
 --- Adds --load-style and --read-back to the options of a seed, if the workload has them.
 ---@param drawn sim.Changes
 ---@param seed integer
----@param survey sim.Survey
+---@param traits sim.Traits
 ---@param preferred? {load_styles: string[], read_back: number[]} what suits the faults of the seed
-function loads.draw(drawn, seed, survey, preferred)
+function loads.draw(drawn, seed, traits, preferred)
   local random = randoms.stream(seed, "load")
   local styles = lists.filter(preferred and preferred.load_styles or {}, function(name)
-    return lists.contains(survey.load_styles, name)
+    return lists.contains(traits.load_styles, name)
   end)
   if not styles[1] and random:unit() < STYLE_SHARE then
-    styles = survey.load_styles
+    styles = traits.load_styles
   end
   drawn["load-style"] = styles[1] and targets.pick(random, styles)
-  if survey.reads_back then
+  if traits.reads_back then
     drawn["read-back"] = targets.pick(random, preferred and preferred.read_back or READ_BACK)
     if drawn["load-style"] == NO_READS then
       drawn["read-back"] = 0

@@ -9,47 +9,42 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
 local options = require "sim.options"
+local sources = require "sim.nemesis.sources"
+
+--- Which styles may draw a fault. mixed: any. adversary, disks: only that style. added: it comes on
+--- top of some seeds, by its `own_share`. given: none, since the user's options put it in each
+--- seed.
+---@alias sim.FaultUse "mixed"|"adversary"|"disks"|"added"|"given"
+
+---@class sim.PlannedFault
+---@field name string
+---@field use sim.FaultUse
+---@field is_asked boolean? the user or the server file has named it
+---@field needs "disk"|"workload"|nil it is drawn only with a disk, or if the workload names it
+---@field why_off string? why it is never drawn, and how to change that
 
 ---@class sim.Plan
 ---@field fixed table<string, true> options that are not drawn
----@field faults string[] the faults that may be drawn
----@field with_disk string[] and those that may if the nodes have a disk
----@field of_adversary string[] those that only the adversary may use
----@field of_disks string[] those that only seeds with planned faults use, see plan.disk_faults
----@field for_workload string[] and those that may if the workload asks for them
----@field also string[] the faults that the user has asked for and the adversary cannot use
----@field added string[] faults that are drawn apart from all others, by their `own_share`
----@field is_maelstrom boolean keeps to the network of Maelstrom
+---@field time_limit number? if it is fixed
+---@field faults sim.PlannedFault[] all that mean something to the program, by rank
+---@field is_challenge boolean it keeps to the network of Maelstrom
+---@field why_no_others string? if a challenge or --nemesis names all faults
 ---@field node_counts integer[] those that the network and the topology allow, in order
 ---@field max_rate number? the rate of the challenge
----@field survey sim.Survey
+---@field traits sim.Traits
 
-local plan = {}
+local plan = { USUAL_NODES = 3 }
 
 -- A challenge fixes these, even where it leaves them at their defaults.
 local CONDITIONS = { "latency", "latency-dist", "topology", "concurrency" }
 
 local MAX_NODES = 7
 
----@param when string see sim.ExploreTraits
----@param engine sim.Engine
----@return string[]
-local function drawn(when, engine)
-  return faults.ranked(function(fault)
-    return fault.explore.drawn == when
-      and lists.contains(fault.explore.engines or fault.engines, engine.name)
-  end)
-end
+---@type table<string, sim.FaultUse>
+local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversary"] = "adversary",
+  ["for programs with a disk"] = "disks" }
 
--- Fixes the options of a challenge, except for its load and the times of its faults.
-local function keep_to(self, challenge)
-  self.is_maelstrom, self.with_disk, self.of_adversary = true, json.array(), json.array()
-  self.of_disks = json.array()
-  self.faults, self.max_rate = lists.append(json.array(), challenge.nemesis), challenge.rate
-  for _, name in ipairs(CONDITIONS) do
-    self.fixed[name] = true
-  end
-end
+local NO_DISK, ONLY_ASKED = "no disk was noticed; add --also kill", "drawn only with --also"
 
 -- A network or a graph may name nodes, or need a number of them.
 ---@param opts sim.Description
@@ -72,7 +67,15 @@ end
 ---@return integer?
 function plan.node_count(self, wish)
   local counts = self.node_counts
-  return lists.filter(counts, function(count) return count >= wish end)[1] or counts[#counts]
+  return lists.find(counts, function(count) return count >= wish end) or counts[#counts]
+end
+
+--- The run of the survey. Faults that are planned for its nodes fit every seed with as many.
+---@param self sim.Plan
+---@param opts sim.Description
+---@return sim.Description
+function plan.surveyed(self, opts)
+  return description.vary(opts, { ["node-count"] = plan.node_count(self, plan.USUAL_NODES) })
 end
 
 -- Whether a list names a fault. A file may have several names.
@@ -94,7 +97,70 @@ local function faults_of_server(opts)
     or {}
 end
 
---- Makes the plan of a search. The caller adds `survey`, see sim.explore.survey. Raises a
+-- Whether a fault would mean anything to a program. A script has no threads and no sockets, and
+-- each kill is a power failure for it.
+---@param fault sim.Fault
+---@param opts sim.Description
+---@return boolean
+local function is_relevant(fault, opts)
+  local only_for = fault.explore.engines or fault.strikes == "threads" and fault.engines
+  return not (only_for and opts.engine.is_script or fault.needs_servers and not opts.engine.server)
+    and not (fault.why_not and not opts.network) -- region
+end
+
+---@class sim.Wishes
+---@field also string[]
+---@field without string[]
+---@field only string[]? the faults of a challenge, or of --nemesis
+---@field why_no_others string?
+
+-- What a search does with one fault; nil if that is not worth a word.
+---@param name string
+---@param opts sim.Description
+---@param wishes sim.Wishes
+---@return sim.PlannedFault?
+local function plan_fault(name, opts, wishes)
+  local fault, is_asked = faults.get(name), has_fault(wishes.also, name)
+  local how = fault.explore
+  local planned = { name = name, use = how.own_share and "added" or "mixed" }
+  if not (is_asked or is_relevant(fault, opts) or has_fault(wishes.only or {}, name)) then
+    return nil
+  elseif has_fault(wishes.without, name)
+    or not is_asked and faults.implies_any(name, wishes.without) then
+    planned.why_off = "--without says so"
+  elseif is_asked then
+    planned.is_asked = true
+  elseif wishes.only and has_fault(wishes.only, name) then
+    planned.use = opts.given.nemesis and not fault.ambush and "given" or planned.use
+  elseif wishes.only and not (how.own_share and not opts.given.nemesis) then
+    planned.why_off = wishes.why_no_others
+  elseif not engines.can(opts.engine, name)
+    or how.engines and not lists.contains(how.engines, opts.engine.name) then
+    planned.why_off = opts.engine.is_virtual and "this engine cannot do that"
+      or "that needs virtual time"
+  elseif how.drawn then
+    planned.use = USES[how.drawn]
+    planned.needs = (fault.erases_memory or fault.strikes == "disks") and "disk" or nil
+  elseif not how.own_share then
+    planned.needs = "workload"
+  end
+  return planned
+end
+
+---@param opts sim.Description
+---@param wishes sim.Wishes
+---@return sim.PlannedFault[]
+local function plan_faults(opts, wishes)
+  local names = faults.ranked(function() return true end)
+  for _, name in ipairs(lists.append(lists.append({}, wishes.also), wishes.only or {})) do
+    if not has_fault(names, name) then
+      table.insert(names, name)
+    end
+  end
+  return lists.map(names, function(name) return plan_fault(name, opts, wishes) end)
+end
+
+--- Makes the plan of a search. The caller adds `traits`, see sim.explore.survey. Raises a
 --- failure if a run cannot have a fault that is asked for.
 ---@param opts sim.Description what the user gave
 ---@param wanted {also: string[], without: string[], asked: table?} faults; and the options
@@ -102,76 +168,80 @@ end
 ---@param challenge? sim.Description the run of the challenge to keep to
 ---@return sim.Plan
 function plan.new(opts, wanted, challenge)
-  wanted = { also = lists.append(faults_of_server(opts), wanted.also), without = wanted.without,
-    asked = wanted.asked }
-  local self = { fixed = {}, faults = drawn("always", opts.engine),
-    with_disk = drawn("with a disk", opts.engine),
-    of_disks = drawn("for programs with a disk", opts.engine),
-    of_adversary = drawn("by the adversary", opts.engine), is_maelstrom = false }
+  local self = { fixed = {}, is_challenge = challenge ~= nil,
+    max_rate = challenge and challenge.rate,
+    time_limit = opts.given["time-limit"] and opts.time_limit or nil }
   for name in pairs(opts.given) do
+    self.fixed[name] = true
+  end
+  for _, name in ipairs(challenge and CONDITIONS or {}) do
     self.fixed[name] = true
   end
   self.fixed["node-count"] = (wanted.asked or opts.given)["node-count"] and true
   local has_own_nodes = self.fixed["node-count"] or opts.given.nodes or opts.given.faults
     or opts.load or opts.live
   self.node_counts = has_own_nodes and json.array() or possible_node_counts(opts)
-  if challenge then
-    keep_to(self, challenge)
-  end
+  local wishes = { also = lists.append(faults_of_server(opts), wanted.also),
+    without = wanted.without }
   if opts.given.nemesis then
-    self.with_disk, self.of_adversary, self.of_disks = json.array(), json.array(), json.array()
-    self.faults = lists.filter(opts.nemesis, function(name) return faults.get(name).ambush end)
+    wishes.only, wishes.why_no_others = opts.nemesis, "--nemesis does not name them"
+  elseif challenge then
+    wishes.only, wishes.why_no_others = challenge.nemesis, "the challenge has none; add --also"
   end
-  for _, name in ipairs(wanted.also) do
-    if not lists.contains(self.faults, name) then
-      table.insert(self.faults, name)
-    end
-  end
-  local function is_allowed(name)
-    local is_unasked = not lists.contains(wanted.also, name)
-    local is_implied = is_unasked and faults.implies_any(name, wanted.without)
-    return not has_fault(wanted.without, name) and not is_implied
-      and (engines.can(opts.engine, name) or not is_unasked) -- then it is refused below
-  end
-  self.added = lists.filter(faults.ranked(function(fault) return fault.explore.own_share end),
-    function(name) return is_allowed(name) and engines.can(opts.engine, name) end)
-  self.faults = lists.filter(self.faults, function(name)
-    return is_allowed(name) and not lists.contains(self.added, name)
+  self.faults, self.why_no_others = plan_faults(opts, wishes), wishes.why_no_others
+  local asked = lists.map(self.faults, function(fault)
+    return fault.is_asked and fault.name or nil
   end)
-  self.with_disk = lists.filter(self.with_disk, function(name)
-    return is_allowed(name) and not lists.contains(self.faults, name)
-  end)
-  self.of_adversary = lists.filter(self.of_adversary, is_allowed)
-  self.of_disks = lists.filter(self.of_disks, is_allowed)
-  self.for_workload = lists.filter((challenge or opts.given.nemesis) and {} or faults.all,
-    function(name) return is_allowed(name) and not lists.contains(self.faults, name) end)
-  local extra = lists.filter(self.faults, function(name) return has_fault(wanted.also, name) end)
-  self.also = lists.filter(extra, function(name) return not faults.get(name).adversary end)
-  if extra[1] then
-    options.check(description.vary(opts, { nemesis = extra }))
+  if asked[1] then
+    options.check(description.vary(opts, { nemesis = asked }))
   end
   return self
 end
 
---- The faults that only some programs get: those with a disk, or with a certain workload.
+-- A program that survives a kill without a disk survives the other faults that take its memory.
 ---@param self sim.Plan
+---@param fault sim.PlannedFault
 ---@param has_disk boolean
----@return string[]
-function plan.special_faults(self, has_disk)
-  local names = lists.append({}, has_disk and self.with_disk or {})
-  return lists.append(names, lists.filter(self.survey.faults, function(name)
-    return lists.contains(self.for_workload, name) and not lists.contains(names, name)
-  end))
+---@return string?
+local function why_left_out(self, fault, has_disk)
+  local traits, strikes = self.traits, faults.get(fault.name).strikes
+  local may_kill = lists.find(self.faults, function(other)
+    return other.name == "kill" and other.is_asked
+  end)
+  if fault.why_off or fault.is_asked or lists.contains(traits.faults, fault.name) then
+    return fault.why_off
+  elseif fault.needs == "workload" then
+    return ONLY_ASKED
+  elseif fault.needs == "disk" and not has_disk and not (may_kill and strikes == "nodes") then
+    return may_kill and "no disk was noticed" or NO_DISK
+  elseif traits.has_sockets and not traits.has_peers
+    and (strikes == "links" or strikes == "messages") then
+    return "the nodes sent each other nothing"
+  end
+  return nil
 end
 
---- The faults of disks that go with some others, as kill-at does with kill.
+--- The faults that may be drawn.
 ---@param self sim.Plan
----@param names string[]
+---@param has_disk boolean? default: as in the survey
+---@return sim.PlannedFault[]
+function plan.faults(self, has_disk)
+  if has_disk == nil then
+    has_disk = self.traits.has_disk
+  end
+  return lists.filter(self.faults, function(fault)
+    return not why_left_out(self, fault, has_disk)
+  end)
+end
+
+--- The names of the faults that have one of some uses.
+---@param list sim.PlannedFault[]
+---@param ... sim.FaultUse
 ---@return string[]
-function plan.disk_faults(self, names)
-  return lists.filter(self.of_disks, function(name)
-    return lists.contains(names, faults.get(name).explore.implies)
-      and not lists.contains(names, name)
+function plan.names(list, ...)
+  local uses = { ... }
+  return lists.map(list, function(fault)
+    return lists.contains(uses, fault.use) and fault.name or nil
   end)
 end
 
@@ -180,8 +250,31 @@ end
 ---@param failing sim.Description the run that it has found
 ---@return string[]
 function plan.allowed(self, failing)
-  local names = lists.append(nemesis.names(failing), self.faults)
-  return lists.append(names, plan.special_faults(self, self.survey.has_disk))
+  return lists.append(nemesis.names(failing), plan.names(plan.faults(self), "mixed"))
+end
+
+--- The faults that the user has named. A search is not complete until each has struck.
+---@param self sim.Plan
+---@param opts sim.Description
+---@return string[]
+function plan.requested(self, opts)
+  return lists.append(sources.names(opts), lists.map(self.faults, function(fault)
+    return fault.is_asked and fault.name or nil
+  end))
+end
+
+--- The faults that are never drawn, and why.
+---@param self sim.Plan
+---@return sim.Omission[]
+function plan.left_out(self)
+  if self.why_no_others then
+    return { { name = plan.faults(self)[1] and "other faults" or "faults",
+      why = self.why_no_others } }
+  end
+  return lists.map(self.faults, function(fault)
+    local why = why_left_out(self, fault, self.traits.has_disk)
+    return why and { name = fault.name, why = why }
+  end)
 end
 
 return plan

@@ -1,7 +1,7 @@
 --- Searches on when a finding shrinks badly. One bug often shows in many ways, and a run that needs
 --- exact timing may stay large where the next one shrinks to three faults.
 
-local style = require "sim.explore.style"
+local draw = require "sim.explore.draw"
 local sweep = require "sim.batch.sweep"
 local verdicts = require "sim.show.verdict"
 
@@ -32,7 +32,8 @@ local function next_failure(job, range, from, count, tick)
   if count > 0 then
     sweep.run(job, { first = from, count = count, threads = range.threads, stops = true,
       deadline = range.deadline, min_seconds = range.min_seconds }, function(seed, outcome)
-      if sweep.ends_at(outcome) and not (outcome.parting or outcome.may_not_repeat) then
+      if sweep.ends_at(outcome)
+        and not (outcome.parting or outcome.may_not_repeat or outcome.checker_error) then
         found, kind = seed, outcome.verdict.kind
       end
     end, tick)
@@ -50,7 +51,7 @@ end
 ---@return sim.Shrunk?
 function smallest.find(failed, job, range, shrink, tick)
   local function shrink_seed(seed)
-    return shrink(style.vary(job.runs[1], seed, job.data), { gives_up = true })
+    return shrink(draw(job.runs[1], seed, job.data), { gives_up = true })
   end
   local seed, best, best_opts = failed.seed, shrink_seed(failed.seed)
   for _ = 1, MAX_FINDINGS do

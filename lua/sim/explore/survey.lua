@@ -1,6 +1,7 @@
---- Learns about a program from short runs without faults, before the search begins.
+--- Learns the traits of a program from short runs without faults, before the search begins.
 
 local clocks = require "sim.explore.clock"
+local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local disk = require "sim.explore.disk"
 local failure = require "sim.base.failure"
@@ -10,70 +11,49 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local own_topology = require "sim.run.own_topology"
+local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
-local verdicts = require "sim.show.verdict"
-
----@class sim.Choice
----@field name string of a parameter
----@field values string[] that the script finds worth trying
----@field changes_disk table<string, boolean> the values with which it differs in having a disk
-
----@class sim.Survey
----@field has_disk boolean the nodes write files
----@field serves boolean a search may expect each kind of operation to succeed after faults
----@field why_not_serving string if it may not
----@field doubt string? says that most requests fail even without faults
----@field needs_converge boolean only --converge would compare the data of its nodes
----@field may_refuse boolean some nodes refuse operations by design, like followers that do not
----  forward
----@field clock sim.Clock
----@field load_styles string[] those of its workload
----@field reads_back boolean its workload takes --read-back
----@field faults string[] those that its workload needs, beyond the usual ones
----@field needs_outages boolean its workload wants long faults, see sim.explore.outages
----@field unused_topology string? the warning if its values do not follow an explicit --topology
----@field choices sim.Choice[]
----@field sometimes string[] the situations that the source code names
+local traffic = require "sim.explore.traffic"
+local traits_of = require "sim.explore.traits"
 
 local survey = {}
 
 local PLAIN = sources.none({ load = false, operations = false, converge = false,
   availability = false, strict = false, latency = false, seed = 1, rate = 40, ["time-limit"] = 2,
   recovery = 10 })
-local OUT_OF_TIME = "the time ended during the first run without faults"
 local TICK = 0.05 -- simulated seconds between two calls of `tick`
+local MIN_FAILOVER = 0.2 -- seconds; a program that needs less has no leader
 
--- Returns a run without faults, with some more options and arguments. The caller closes its
--- world. Also returns how many messages each node has sent to the others.
-local function run_plain(opts, changes, args, tick)
-  local sent = {}
-  local all = { args = lists.append(lists.append({}, opts.args), args) } ---@type sim.Changes
+---@param changes sim.Changes
+---@return sim.Changes
+local function plain_with(changes)
+  local all = {}
   for _, from in ipairs({ PLAIN, changes }) do
     for name, value in pairs(from) do
       all[name] = value
     end
   end
+  return all
+end
+
+-- Returns a run without faults, with some more options and arguments, and its traffic. The caller
+-- closes its world.
+local function run_plain(opts, changes, args, tick)
+  local all, seen = plain_with(changes), nil
+  all.args = lists.append(lists.append({}, opts.args), args)
   local function watch(world)
     local function step()
       tick()
       world:after(TICK, step)
     end
-    local function count()
-      for _, message in ipairs(world:tapped()) do
-        if message.src ~= message.dest and lists.contains(opts.nodes, message.dest) then
-          sent[message.src] = (sent[message.src] or 0) + 1
-        end
-      end
-      world:tap(count)
-    end
     step()
-    count()
+    seen = traffic.watch(world, opts.nodes)
   end
-  return failure.need(runner.run(description.vary(opts, all), watch,
-    not opts.given.topology)), sent
+  local run = failure.need(runner.run(description.vary(opts, all), watch, not opts.given.topology))
+  return run, seen
 end
 
 -- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that
@@ -114,80 +94,98 @@ local function choices_of(opts, run, tick)
   return choices
 end
 
+---@param run sim.Run
+---@return boolean
+local function has_failed(run)
+  return decide(run.findings, policy.of(run, "strict", "search")).valid == false
+end
+
 -- What a run without faults shows; its world is closed afterwards. The last result is that of
 -- disk.probe.
 local function observe(opts, changes, tick)
-  local run, sent = run_plain(opts, changes, {}, tick)
+  local run, seen = run_plain(opts, changes, {}, tick)
   local _ <close> = run.world
-  local paths = opts.engine.is_script
-    and lists.append({ opts.program.words[1] }, run.world:sources()) or {}
-  local wishes, problem = run.rules.explore or {}, finding.fatal(run.findings)
+  local found, wishes = traits_of.blank(opts), run.rules.explore or {}
   local failing = finding.first(run.findings, "mostly fails")
-  return {
-    doubt = failing and headline.phrase(failing, run),
-    faults = lists.append(json.array(), wishes.faults or {}),
-    needs_outages = wishes.needs_outages or false,
-    has_disk = disk.is_shown(run), choices = choices_of(opts, run, tick),
-    unused_topology = own_topology.warning(run),
-    serves = not run.interrupted and (not problem or run.has_hung == true),
-    why_not_serving = problem and "a run without faults fails: " .. verdicts.of(run).headline
-      or OUT_OF_TIME,
-    needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back),
-    sometimes = declared_in(paths), may_refuse = changes["may-refuse"] or false,
-    load_styles = json.array(sorted.keys(run.rules.styles or {})),
-    reads_back = run.rules.read_back ~= nil, clock = clocks.usual(),
-  }, run, sent, disk.probe(run)
+  found.is_known = not run.interrupted
+  found.failing = has_failed(run) and plain_with(changes) or nil
+  found.doubt = failing and headline.phrase(failing, run)
+  found.may_refuse = changes["may-refuse"] or false
+  found.has_disk = disk.is_shown(run)
+  found.faults = lists.append(json.array(), wishes.faults or {})
+  found.needs_outages = wishes.needs_outages or false
+  found.load_styles = json.array(sorted.keys(run.rules.styles or {}))
+  found.reads_back = run.rules.read_back ~= nil
+  found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
+  found.unused_topology = own_topology.warning(run)
+  found.choices = choices_of(opts, run, tick)
+  found.sometimes = declared_in(opts.engine.is_script
+    and lists.append({ opts.program.words[1] }, run.world:sources()) or {})
+  if opts.engine.is_simulated and found.is_known then
+    traffic.describe(seen, run.start_us, found)
+  end
+  return found, run, seen, disk.probe(run)
 end
 
--- Calls `keep` with each better survey, since the time may end at any step.
+-- In a cluster of like servers the busiest one leads, however quickly the others replace it.
+---@param opts sim.Description
+---@param found sim.Traits
+---@return boolean
+local function has_leader(opts, found)
+  local file = opts.engine.server
+  local is_expected = file and (file.fields.leader or not opts.roles or found.clock.failover)
+  return found.has_peers and opts.nodes[3] ~= nil
+    and (is_expected or (found.clock.failover or 0) >= MIN_FAILOVER) and true or false
+end
+
+-- Calls `keep` with each better record, since the time may end at any step.
 local function learn(opts, tick, keep)
   local function calm(changes)
-    local run, sent = run_plain(opts, changes, {}, tick)
+    local run = run_plain(opts, changes, {}, tick)
     local _ <close> = run.world
-    return run, sent
+    return run
   end
-  local found, run, sent, probe = observe(opts, {}, tick)
+  local found, run, seen, probe = observe(opts, {}, tick)
   keep(found)
   local clock, changes = clocks.start(run, calm), {}
   if clock.warm_up > 0 then
     changes = { ["warm-up"] = opts.warm_up + clock.warm_up,
       recovery = PLAIN.recovery * clock.scale }
-    found, run, sent, probe = observe(opts, changes, tick)
+    found, run, seen, probe = observe(opts, changes, tick)
   end
-  if finding.first(run.findings, "stuck") and not run.has_hung then
+  if finding.first(run.findings, "stuck") then -- perhaps only followers refuse
     changes["may-refuse"] = true
-    found, run, sent, probe = observe(opts, changes, tick)
+    local lenient = table.pack(observe(opts, changes, tick))
+    if not finding.first(lenient[2].findings, "stuck") then
+      found, run, seen, probe = table.unpack(lenient, 1, lenient.n)
+    end
   end
   found.clock = clock
   keep(found)
   if probe then
-    probe["warm-up"], probe["may-refuse"] = changes["warm-up"], changes["may-refuse"]
+    probe["warm-up"], probe["may-refuse"] = changes["warm-up"], found.may_refuse
     local restarted = run_plain(opts, probe, {}, tick)
     local _ <close> = restarted.world
     found.has_disk = disk.is_shown(restarted)
+    -- A program without a disk may lose its data in a kill, but it must start again.
+    if has_failed(restarted) and finding.first(restarted.findings, "exited") then
+      found.failing = found.failing or plain_with(probe)
+    end
   end
   if opts.engine.is_simulated and not finding.fatal(run.findings) and not run.interrupted then
-    clocks.add_failover(clock, run, sent, calm)
+    clocks.add_failover(clock, run, seen.sent, calm)
+    found.has_leader = has_leader(opts, found)
   end
-end
-
---- The survey of a program of which nothing is known.
----@return sim.Survey
-function survey.blank()
-  return { has_disk = false, serves = false, why_not_serving = OUT_OF_TIME, may_refuse = false,
-    reads_back = false, needs_converge = false,
-    choices = json.array(), sometimes = json.array(), load_styles = json.array(),
-    faults = json.array(), needs_outages = false, clock = clocks.usual() }
 end
 
 --- Surveys a program. Raises a failure if it cannot run.
 ---@param opts sim.Description
 ---@param deadline number? by machine.now
 ---@param tick fun() called now and then, to show progress
----@return sim.Survey
+---@return sim.Traits
 function survey.run(opts, deadline, tick)
   machine.deadline(deadline)
-  local found = survey.blank()
+  local found = traits_of.blank(opts)
   local _, why, status = failure.catch(learn, opts, tick, function(better) found = better end)
   local is_interrupted = not machine.wait(0)
   machine.deadline()

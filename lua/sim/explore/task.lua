@@ -1,17 +1,21 @@
 --- The task of a search, see sim.batch.worker: it draws the run of a seed, and sums it up.
 
+local cells = require "sim.verdict.cells"
 local decide = require "sim.verdict.decide"
+local draw = require "sim.explore.draw"
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local policy = require "sim.verdict.policy"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
-local style = require "sim.explore.style"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Outcome
 ---@field verdict sim.Verdict under the policy of a search
 ---@field doubt string? why its mark is "!"
+---@field aftermath sim.Aftermath?
+---@field checker_error string? the checker raised it, which ends the search
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
 ---@field provenance sim.Provenance? if it is invalid
@@ -31,7 +35,7 @@ local draws_clusters = false -- the search of this thread draws the number of no
 ---@return sim.Description
 local function vary(opts, seed, plan)
   draws_clusters = plan.node_counts[2] ~= nil
-  return style.vary(opts, seed, plan)
+  return draw(opts, seed, plan)
 end
 
 ---@param run sim.Run
@@ -41,6 +45,9 @@ local function summarize(run)
   local outcome = { verdict = verdicts.plain(verdicts.of(run, decision)),
     doubt = headline.reservation(run, decision), fingerprint = run.fingerprint,
     operations = #run.history, sometimes = {}, messages = run.results.net.all["msg-count"] }
+  local broken = finding.first(decision.findings, "checker failed")
+  outcome.checker_error = broken and headline.phrase(broken, run)
+  outcome.aftermath = cells.aftermath(run)
   outcome.goes_on = #run.opts.nodes == 1 and draws_clusters or nil
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held

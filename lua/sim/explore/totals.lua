@@ -1,6 +1,9 @@
 --- The results of a search: what `explore --json` prints, and `--merge` adds up.
 
 local aggregate = require "sim.verdict.aggregate"
+local cells = require "sim.verdict.cells"
+local checklist = require "sim.show.checklist"
+local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -14,11 +17,25 @@ local verdicts = require "sim.show.verdict"
 ---@field seed integer
 ---@field verdict string
 ---@field command string
+---@field style string? that drew the seed
 ---@field our-limits string[]? that its run met, see sim.diagnosis.our_limits
 ---@field provenance sim.Provenance?
 ---@field parting sim.Parting? where a second run of the seed differed
 ---@field may-not-repeat boolean? it ran in real time, or had no second run
 ---@field shrunk sim.Shrunk? of the first failure
+
+---@class sim.StyleCount
+---@field name string
+---@field seeds integer
+---@field why-off string? if it gets none
+
+--- The seeds that have the mark "!" for one kind of reason.
+---@class sim.Doubts
+---@field kind string see sim.Verdict
+---@field seeds integer
+---@field seed integer the first
+---@field text string of that one
+---@field command string
 
 ---@class sim.Totals
 ---@field seeds integer
@@ -29,6 +46,11 @@ local verdicts = require "sim.show.verdict"
 ---@field sometimes table<string, integer> each situation, and in how many seeds it happened
 ---@field cannot-judge string? the first seed that a limit of ours ended, and why
 ---@field doubt string? the first reason for the mark "!"
+---@field doubts sim.Doubts[]
+---@field checker-error string? with its seed
+---@field checklist sim.Cell[]
+---@field styles sim.StyleCount[]
+---@field requested string[] the faults that the user has named
 ---@field tried sim.Tried
 ---@field [string] any
 
@@ -60,16 +82,22 @@ local PART = schema.object({
     { shrunk = SHRUNK, parting = PARTING, ["our-limits"] = schema.list(text) }, any)),
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
-  doubt = text }, any)
+  doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
+  styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
+  doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
+    command = text })) }, any)
 
 --- Totals of no seeds.
 ---@param situations string[] the names of those that should sometimes happen
----@param planned table? see tried.new
+---@param planned sim.Promises?
 ---@return sim.Totals
 function totals.new(situations, planned)
   ---@type table<string, any>
   local self = { failures = json.array({}), sometimes = {}, fingerprint = ("0"):rep(16),
-    tried = tried.new(planned) }
+    tried = tried.new(planned), doubts = json.array(), checklist = json.array(),
+    styles = lists.append(json.array(), planned and planned.styles or {}),
+    requested = lists.append(json.array(), planned and planned.requested or {}) }
+  cells.add(self.checklist, planned and planned.cells or {})
   for _, name in ipairs(SUMS) do
     self[name] = 0
   end
@@ -77,6 +105,36 @@ function totals.new(situations, planned)
     self.sometimes[name] = 0
   end
   return self
+end
+
+---@param sum sim.StyleCount[]
+---@param more sim.StyleCount[]
+local function add_styles(sum, more)
+  for _, style in ipairs(more) do
+    local same = lists.find(sum, function(other) return other.name == style.name end)
+    if same then
+      same.seeds = same.seeds + style.seeds
+    else
+      table.insert(sum, style)
+    end
+  end
+end
+
+---@param sum sim.Doubts[]
+---@param more sim.Doubts[]
+local function add_doubts(sum, more)
+  for _, of in ipairs(more) do
+    local same = lists.find(sum, function(other) return other.kind == of.kind end)
+    if not same then
+      table.insert(sum, of)
+    else
+      same.seeds = same.seeds + of.seeds
+      if of.seed < same.seed then
+        same.seed, same.text, same.command = of.seed, of.text, of.command
+      end
+    end
+  end
+  table.sort(sum, function(a, b) return a.seed < b.seed end)
 end
 
 -- Adds the totals of a seed, or of another machine.
@@ -95,7 +153,12 @@ local function add(self, more)
   end
   self["unknown-reason"] = self["unknown-reason"] or more["unknown-reason"]
   self["cannot-judge"] = self["cannot-judge"] or more["cannot-judge"]
+  self["checker-error"] = self["checker-error"] or more["checker-error"]
   self.doubt = self.doubt or more.doubt
+  self.requested = more.requested or self.requested
+  add_doubts(self.doubts, more.doubts or {})
+  add_styles(self.styles, more.styles or {})
+  cells.add(self.checklist, more.checklist or {})
   self.interrupted = self.interrupted or more.interrupted
 end
 
@@ -117,8 +180,10 @@ end
 ---@param self sim.Totals
 ---@param seed integer
 ---@param outcome sim.Outcome
+---@param origin {style: string, item: sim.Item?} the style of the seed, and its item of the
+--- checklist
 ---@return sim.Failure? failure if it is one
-function totals.add(self, seed, outcome)
+function totals.add(self, seed, outcome, origin)
   if outcome.is_slow then
     outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was given up"),
       is_slow = true, operations = 0, messages = 0 }
@@ -128,7 +193,8 @@ function totals.add(self, seed, outcome)
   tried.add_run(self.tried, verdict, seed)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
-      command = outcome.command, parting = outcome.parting, provenance = outcome.provenance,
+      style = origin.style, command = outcome.command,
+      parting = outcome.parting, provenance = outcome.provenance,
       ["may-not-repeat"] = outcome.may_not_repeat, ["our-limits"] = limits[1] and limits } or nil
   local reason = verdict.valid == "unknown"
     and ("in seed %d, %s"):format(seed, why_unknown(verdict)) or nil
@@ -136,10 +202,19 @@ function totals.add(self, seed, outcome)
   for name, has_happened in pairs(outcome.sometimes or {}) do
     sometimes[name] = has_happened and 1 or 0
   end
+  local item = origin.item
+  local cell = item and { role = item.role, column = item.column, runs = { { seed = seed,
+    fault = item.window.name, ["is-long"] = item.is_long,
+    mark = cells.mark_of(verdict, outcome.aftermath) } } }
   add(self, { seeds = 1, [COUNTS[verdict.valid]] = 1, operations = outcome.operations,
     messages = outcome.messages, fingerprint = outcome.fingerprint, failures = { failed },
     sometimes = sometimes, ["slow-seeds"] = outcome.is_slow and { seed },
-    ["unknown-reason"] = reason,
+    ["unknown-reason"] = reason, checklist = { cell },
+    styles = { { name = origin.style, seeds = 1 } },
+    ["checker-error"] = outcome.checker_error
+      and ("in seed %d, %s"):format(seed, outcome.checker_error),
+    doubts = { outcome.doubt and { kind = verdict.kind, seeds = 1, seed = seed,
+      text = outcome.doubt, command = outcome.command } },
     doubt = outcome.doubt and ("in seed %d, %s"):format(seed, outcome.doubt),
     ["cannot-judge"] = verdict.kind == "cannot judge" and reason or nil })
   return failed
@@ -174,14 +249,31 @@ function totals.why_unjudged(self)
   return self.operations == 0 and not self.failures[1] and "they had no operations" or nil
 end
 
+-- Says what a search had to try and has not; nil if it is complete.
+---@param self sim.Totals
+---@return string?
+local function why_incomplete(self)
+  local idle = lists.map(self.tried.faults, function(of)
+    return lists.contains(self.requested, of.fault) and not effects.has_struck(of) and of.fault
+      or nil
+  end)
+  local reasons = { checklist.open(self.checklist) }
+  if idle[1] then
+    table.insert(reasons, format.clean(format.join(idle, " and ")) .. " never struck")
+  end
+  return reasons[1] and table.concat(reasons, "; ")
+end
+
 --- The verdict of the whole search.
 ---@param self sim.Totals
 ---@return sim.Verdict
 function totals.verdict(self)
+  local incomplete = why_incomplete(self)
   local mark, code = aggregate.decide({ passed = self["valid-count"],
     failed = math.max(self["invalid-count"], #self.failures), unknown = self["unknown-count"],
     is_interrupted = self.interrupted, is_limited = self["cannot-judge"] ~= nil,
-    is_empty = self.operations == 0, has_doubt = self.doubt ~= nil })
+    is_empty = self.operations == 0, has_doubt = self.doubt ~= nil,
+    has_checker_failed = self["checker-error"] ~= nil, is_incomplete = incomplete ~= nil })
   local seeds, unjudged = format.count(self.seeds, "seed"), totals.why_unjudged(self)
   local headlines = {
     failure = ("%s of %s failed"):format(format.whole(self["invalid-count"]), seeds),
@@ -190,6 +282,8 @@ function totals.verdict(self)
     ["too little"] = unjudged or ("no failure, but %s of %s could not be judged"):format(
       format.whole(self["unknown-count"]), seeds),
     doubt = ("no failure in %s, but %s"):format(seeds, format.clean(self.doubt or "")),
+    incomplete = ("no failure in %s, but %s"):format(seeds, incomplete),
+    ["checker failed"] = format.clean(self["checker-error"] or ""),
     valid = "no failure in " .. seeds,
   }
   return verdicts.new(mark, code, headlines[code])

@@ -1,8 +1,8 @@
 --- The life cycle of a node under faults: it runs, perhaps shuts down, is down, and restarts.
 ---
 --- Every fault that takes a node's memory goes through here. Such a fault is a stop, which says how
---- the node ends, and a trigger (sim.nemesis.triggers), which says when. Several faults may hold one
---- node down; it restarts when the last one lets go.
+--- the node ends, and a trigger (sim.nemesis.triggers), which says when. Several faults may hold
+--- one node down; it restarts when the last one lets go.
 
 local files = require "sim.nemesis.files"
 local format = require "sim.base.format"

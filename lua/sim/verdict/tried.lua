@@ -2,6 +2,7 @@
 --- that were off, and why seeds were unknown. A result without a failure means little without it.
 
 local effects = require "sim.nemesis.effects"
+local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -117,7 +118,12 @@ end
 ---@param list sim.Effects[]
 ---@return string
 local function names_of(list)
-  return table.concat(lists.map(list, function(of) return of.fault end), ", ")
+  return table.concat(lists.map(list, function(of)
+    local fault = faults.traits(of.fault)
+    local has_stopped_nodes = of.windows > 0 and fault.strikes == "nodes" and fault.erases_memory
+    local why = has_stopped_nodes and fault.effect and fault.effect.idle
+    return why and ("%s (%s)"):format(of.fault, why) or of.fault
+  end), ", ")
 end
 
 ---@param self sim.Tried

@@ -18,7 +18,6 @@ return {
       return ("syncs%s hang at %s"):format(names and " of " .. names or "", who)
     end)
   end,
-  explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" },
-    implies = "kill" },
+  explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" } },
   shrink = { simpler = false, nodes_of = disks.nodes_of },
 }

@@ -1,12 +1,12 @@
 -- What ./sim explore learns about a script, and what it draws for a seed.
 
 local bench = dofile("tests/sim/bench.lua")
+local draw = require "sim.explore.draw"
 local lists = require "sim.base.lists"
 local parser = require "sim.options.parser"
 local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local sorted = require "hearsay.sorted"
-local style = require "sim.explore.style"
 local survey = require "sim.explore.survey"
 
 -- The plan of a search, with what the user gave as `opts`.
@@ -14,7 +14,7 @@ local function plan_of(text, challenge)
   local line = require("sim.cli.arguments").read(lists.matches(text, "%S+"), "explore")
   local plan = plans.new(line.run, line,
     challenge and parser.parse_run(lists.matches(challenge, "%S+")))
-  plan.survey, plan.opts = survey.run(line.run, nil, function() end), line.run
+  plan.traits, plan.opts = survey.run(plans.surveyed(plan, line.run), nil, function() end), line.run
   return plan
 end
 
@@ -22,7 +22,7 @@ end
 local function drawn_in(plan, first, last)
   local seen = {}
   for seed = first, last do
-    local run = style.vary(plan.opts, seed, plan)
+    local run = draw(plan.opts, seed, plan)
     assert(parser.parse_run(printer.words(run)))
     local drawn = lists.filter(sorted.keys(run.given), function(name)
       return run.given[name] ~= plan.opts.given[name]
@@ -49,9 +49,9 @@ end
 describe("the style of a seed", function()
   local RAFT, ECHO = "challenges/lin_kv.lua", "challenges/echo_1.lua"
 
-  it("has only Maelstrom's faults at first, and then all but kill and loss", function()
+  it("has only Maelstrom's faults in the small runs, and then all but kill and loss", function()
     local plan = plan_of(RAFT)
-    assert_has(drawn_in(plan, 1, 24), "partition strict recovery",
+    assert_has(drawn_in(plan, 5, 28), "partition strict recovery",
       "pause cut hold duplicate no-head-of-line batch-time")
     assert_has(drawn_in(plan, 25, 300), "partition cut one-way pause hold delay replay peer-loss "
       .. "duplicate reorder spike skew no-head-of-line batch-time key-count snapshot=3 snapshot=20",
@@ -91,7 +91,7 @@ describe("the style of a seed", function()
   describe("in the first thousand seeds", function()
     local plan, runs = plan_of(RAFT .. " durable=true"), {}
     for seed = 1, 1000 do
-      runs[seed] = style.vary(plan.opts, seed, plan)
+      runs[seed] = draw(plan.opts, seed, plan)
     end
 
     local function count(test)
@@ -99,7 +99,7 @@ describe("the style of a seed", function()
     end
 
     it("lets every pair of faults overlap for long, on three nodes and on five", function()
-      local names = lists.append(plans.special_faults(plan, true), plan.faults)
+      local names = plans.names(plans.faults(plan), "mixed")
       assert.is_true(#names > 10)
       for a = 1, #names do
         for b = 1, a - 1 do
@@ -139,7 +139,7 @@ describe("the style of a seed", function()
 
   it("lasts longer than the faults that were given", function()
     local plan = plan_of(ECHO .. " --faults loss@1-2,kill:n1@30-31.5")
-    assert.equal(31.5, style.vary(plan.opts, 1, plan).time_limit)
+    assert.equal(31.5, draw(plan.opts, 1, plan).time_limit)
   end)
 
   it("lets nodes refuse that also do so without faults", function()

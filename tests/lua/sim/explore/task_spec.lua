@@ -3,16 +3,16 @@
 local bench = dofile("tests/sim/bench.lua")
 local options = require "sim.options"
 local plans = require "sim.explore.plan"
-local survey = require "sim.explore.survey"
 local sweep = require "sim.batch.sweep"
+local traits = require "sim.explore.traits"
 
 -- Runs a script with some seeds; returns how many runs were valid, invalid and unknown.
 local function count(script, nemesis, seeds, workload, rate)
   local opts = options.describe({ script, "--time-limit", "10", "--nemesis", nemesis,
     "--nemesis-interval", "3", "--rate", rate or "20", "-w", workload or "echo" })
   local plan = plans.new(opts, { also = {}, without = {} })
-  plan.survey = survey.blank()
-  plan.survey.serves = true
+  plan.traits = traits.blank(opts)
+  plan.traits.is_known = true
   local counts = { [true] = 0, [false] = 0, unknown = 0 }
   sweep.run({ task = "sim.explore.task", runs = { opts }, data = plan },
     { first = 1, count = seeds },

@@ -2,11 +2,12 @@
 
 local lists = require "sim.base.lists"
 local options = require "sim.options"
+local dealer = require "sim.explore.dealer"
+local draw = require "sim.explore.draw"
 local plans = require "sim.explore.plan"
 local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
-local style = require "sim.explore.style"
-local survey = require "sim.explore.survey"
+local traits = require "sim.explore.traits"
 
 local RAFT = "challenges/lin_kv.lua --node-count 3 --latency 5 --concurrency 4n --time-limit 9 "
 
@@ -86,10 +87,13 @@ describe("a fault at the leader", function()
   it("is drawn for a script that needs time to replace its busiest node", function()
     local opts = describe_run("challenges/lin_kv.lua")
     local plan = plans.new(opts, { also = {}, without = {} })
-    plan.survey = survey.blank()
-    assert.is_nil(style.vary(opts, 103, plan).given.faults)
-    plan.survey.clock.failover = 0.5
-    local drawn = style.vary(opts, 103, plan)
+    plan.traits = traits.blank(plans.surveyed(plan, opts))
+    plan.traits.has_leader, plan.traits.clock.failover = true, 0.5
+    local seed = 1
+    while dealer.deal(plan, seed).style.name ~= "stale leader" do
+      seed = seed + 1
+    end
+    local drawn = draw(opts, seed, plan)
     assert.matches("^pause:leader@1.*hold:n%d/leader", drawn.given.faults)
     assert.equal("VALID", run(drawn).decision.mark)
   end)

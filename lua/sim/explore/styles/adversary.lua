@@ -1,4 +1,4 @@
---- Draws the style of a seed with an adversary: a few nodes, a short load that makes damage
+--- The style with an adversary: a few nodes, a short load that makes damage
 --- visible, and a network that adds no chance of its own.
 ---
 --- With an exact latency, the adversary's faults are all that disturbs the order of messages. So
@@ -7,6 +7,8 @@
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
+local mixes = require "sim.explore.mixes"
+local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
@@ -21,8 +23,6 @@ local targets = require "sim.nemesis.targets"
 ---@field load_styles string[] that suit it, if the workload has them
 ---@field batch_time (number|false)[]
 ---@field scales_latency boolean? the network is slow beside the program's own timers
-
-local adversarial = {}
 
 -- Operations follow each other, and each broadcast reaches a bare majority at best.
 ---@type sim.Setting
@@ -78,32 +78,63 @@ local function draw_faults(random, setting, allowed)
   end))
 end
 
---- Draws the options of a seed; nil if the adversary would have no fault.
----@param seed integer
----@param survey sim.Survey
----@param allowed string[] faults
----@return sim.Changes?
-function adversarial.draw(seed, survey, allowed)
-  local random = randoms.stream(seed, "adversarial")
+-- The faults of --also that an adversary cannot use come at random times beside it.
+---@param hand sim.Hand
+---@return string[]?
+local function draw_others(hand)
+  return mixes.some(randoms.stream(hand.seed, "also"), lists.map(hand.plan.faults, function(fault)
+    return fault.is_asked and not faults.get(fault.name).adversary and fault.name or nil
+  end))
+end
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local random, traits = randoms.stream(hand.seed, "adversarial"), hand.traits
   local function pick(list)
     return targets.pick(random, list) or nil
   end
   local setting = targets.pick(random, SETTINGS)
-  local rate, names = pick(setting.rate), draw_faults(random, setting, allowed)
-  if not names[1] then
-    return nil
+  local rate, names = pick(setting.rate), draw_faults(random, setting, hand.faults)
+  if not names[1] and hand.faults[1] then
+    names = { pick(hand.faults) }
   end
   local drawn = {
-    adversary = names, ["node-count"] = pick(setting.nodes), concurrency = CLIENTS,
-    latency = pick(setting.latency) * (setting.scales_latency and survey.clock.scale or 1),
+    adversary = names[1] and names, ["node-count"] = pick(setting.nodes), concurrency = CLIENTS,
+    latency = pick(setting.latency) * (setting.scales_latency and traits.clock.scale or 1),
     rate = rate, ["time-limit"] = math.ceil(pick(setting.operations) / rate),
     contention = pick(setting.contention), ["batch-time"] = pick(setting.batch_time),
     ["latency-dist"] = "exact", ["no-head-of-line"] = true,
     ["key-count"] = pick({ 1, 2, 4, 8, 16 }),
     topology = pick({ "line", "tree", "total" }),
+    nemesis = draw_others(hand), ["nemesis-interval"] = 1,
   }
-  loads.draw(drawn, seed, survey, setting)
-  return drawn
+  loads.draw(drawn, hand.seed, traits, setting)
+  return mixes.finish(drawn, hand)
 end
 
-return adversarial
+---@type sim.Style
+return {
+  name = "adversary",
+  help = "[an adversary](faults.md#the-adversary) decides the fate of each message, on 3 to 5 "
+    .. "nodes",
+  needs = "for servers, traffic between them",
+  weight = { cheap = 24, moderate = 22, costly = 2 },
+  suits_challenge = true,
+  faults = function(allowed)
+    return lists.filter(plans.names(allowed, "mixed", "adversary"), function(name)
+      return faults.get(name).adversary
+    end)
+  end,
+  why_not = function(plan, names)
+    if plan.fixed.adversary then
+      return nil
+    elseif plan.is_challenge then
+      return "Maelstrom cannot do that"
+    elseif plan.traits.has_sockets and not plan.traits.has_peers then
+      return "the nodes sent each other nothing"
+    end
+    return not names[1] and "it has no fault" or nil
+  end,
+  draw = draw,
+}

@@ -1,0 +1,33 @@
+--- The columns of the checklist: the everyday faults.
+
+--- One run of a column.
+---@class sim.ColumnRun
+---@field fault string
+---@field of_several string? the fault in its place for a role with several nodes
+---@field is_long boolean? it outlasts the usual time-outs
+
+---@class sim.Column
+---@field name string its heading
+---@field runs sim.ColumnRun[]
+---@field applies? fun(role: sim.RoleTraits): boolean default: to all that the fault may strike
+
+---@param fault string
+---@return sim.ColumnRun[]
+local function brief_and_long(fault)
+  return { { fault = fault }, { fault = fault, is_long = true } }
+end
+
+---@type sim.Column[]
+return {
+  { name = "restart", runs = { { fault = "kill" } } },
+  { name = "long outage", runs = { { fault = "kill", is_long = true } } },
+  { name = "power", runs = brief_and_long("power") },
+  { name = "cut off", runs = brief_and_long("partition"),
+    applies = function(role) return role.has_traffic end },
+  { name = "pause", runs = brief_and_long("pause") },
+  { name = "reset", runs = brief_and_long("reset"),
+    applies = function(role) return role.has_connections end },
+  { name = "term",
+    runs = { { fault = "term" }, { fault = "term", of_several = "rolling-term",
+      is_long = true } } },
+}

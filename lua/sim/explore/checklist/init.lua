@@ -1,0 +1,126 @@
+--- The checklist: each role is struck alone by each everyday fault that it must survive, briefly
+--- and for long. An item is one such run, and a cell (sim.verdict.cells) has the items of one role
+--- and one column.
+
+local columns = require "sim.explore.checklist.columns"
+local faults = require "sim.nemesis.faults"
+local leader = require "sim.nemesis.leader"
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+
+---@class sim.Item
+---@field role string
+---@field column string
+---@field is_long boolean
+---@field window sim.Scheduled
+---@field any_of string[]? the window strikes one of these nodes, and any other would do
+---@field after number seconds of load after the window
+
+local checklist = { NAME = "checklist" }
+
+local ONLY_ROLE = "nodes" -- the name of a role that has none
+local START, BRIEF, LONG = 2, 1, 12 -- seconds
+local FAILOVERS = 3 -- that a long fault lasts at least
+local AFTER_BRIEF, AFTER_LONG = 4, 6 -- seconds; after a long one, clients and TCP have backed off
+
+--- The shortest --time-limit into which a brief fault fits.
+---@return number
+function checklist.min_seconds()
+  return 2 * BRIEF
+end
+
+-- The words of --faults for a role. If it is the whole cluster, one of its nodes stands for it.
+---@param role sim.RoleTraits
+---@param name string of the fault
+---@param traits sim.Traits
+---@return string[] nodes
+---@return string[]? any_of
+local function target_of(role, name, traits)
+  if traits.roles[2] then
+    return { role.name }
+  elseif name == "rolling-term" then
+    return role.nodes
+  end
+  return { traits.has_leader and leader.WORD or traits.clock.busiest or role.nodes[1] }, role.nodes
+end
+
+---@param plan sim.Plan
+---@param role sim.RoleTraits
+---@param column sim.Column
+---@param run sim.ColumnRun
+---@param allowed string[] faults
+---@return sim.Item?
+local function item_of(plan, role, column, run, allowed)
+  local traits, name = plan.traits, run.fault
+  if role.nodes[2] and lists.contains(allowed, run.of_several) then
+    name = run.of_several --[[@as string]]
+  end
+  if not lists.contains(allowed, name) or column.applies and not column.applies(role)
+    or role.is_spared and faults.get(name).strikes ~= "links" then
+    return nil
+  end
+  local nodes, any_of = target_of(role, name, traits)
+  local from = math.min(START, (plan.time_limit or math.huge) / 4)
+  local length = run.is_long and math.max(LONG, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
+    or BRIEF
+  return { role = role.name or ONLY_ROLE, column = column.name, is_long = run.is_long == true,
+    window = { name = name, nodes = nodes, from = from, to = from + length }, any_of = any_of,
+    after = (run.is_long and AFTER_LONG or AFTER_BRIEF) * math.max(1, traits.clock.scale / 2) }
+end
+
+--- All items that apply to a program, column by column.
+---@param plan sim.Plan
+---@return sim.Item[]
+function checklist.all_items(plan)
+  local items, allowed = {}, plans.names(plans.faults(plan), "mixed")
+  for _, column in ipairs(columns) do
+    for _, role in ipairs(plan.traits.roles) do
+      lists.append(items, lists.map(column.runs, function(run)
+        return item_of(plan, role, column, run, allowed)
+      end))
+    end
+  end
+  return items
+end
+
+--- Those that fit into --time-limit, in the order in which they run: the brief ones first.
+---@param plan sim.Plan
+---@return sim.Item[]
+function checklist.items(plan)
+  local items = lists.filter(checklist.all_items(plan), function(item)
+    return item.window.to < (plan.time_limit or math.huge)
+  end)
+  return lists.append(lists.filter(items, function(item) return not item.is_long end),
+    lists.filter(items, function(item) return item.is_long end))
+end
+
+--- The item of a turn of the style.
+---@param plan sim.Plan
+---@param turn integer from 0
+---@return sim.Item
+---@return integer lap how often all items have come before
+function checklist.item_at(plan, turn)
+  local items = checklist.items(plan)
+  return items[turn % #items + 1], turn // #items
+end
+
+--- The cells of a search that has not begun.
+---@param plan sim.Plan
+---@return sim.Cell[]
+function checklist.cells(plan)
+  local cells = {}
+  for _, item in ipairs(checklist.all_items(plan)) do
+    local cell = cells[#cells]
+    if not (cell and cell.role == item.role and cell.column == item.column) then
+      cell = { role = item.role, column = item.column, mark = "untried", runs = {} }
+      table.insert(cells, cell)
+    end
+    local needed = math.ceil(item.window.to + item.after)
+    table.insert(cell.runs, { fault = item.window.name, ["is-long"] = item.is_long,
+      mark = "untried",
+      ["needs-time-limit"] = item.window.to >= (plan.time_limit or math.huge) and needed or nil })
+  end
+  return cells
+end
+
+return checklist

@@ -1,0 +1,138 @@
+--- Maps seeds to styles. Nothing else does.
+---
+--- First each style gets its opening seeds, in the order of the table. Then the styles take turns
+--- by their weights, evenly spread. The style of a seed depends only on its number and the plan, so
+--- threads and machines can share the seeds.
+
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+local sources = require "sim.nemesis.sources"
+local styles = require "sim.explore.styles"
+
+--- A style in one search.
+---@class sim.Seat
+---@field style sim.Style
+---@field why_off string? why it does not suit the program
+---@field conflict string? which option of the user turns it off
+
+---@class sim.Deal
+---@field style sim.Style
+---@field turn integer from 0
+
+--- The deals of the first seeds, and of the round that repeats after them.
+---@class sim.Deck
+---@field first sim.Deal[]
+---@field round sim.Deal[] of its first pass
+---@field per_round table<sim.Style, integer>
+
+local dealer = {}
+
+local LATE_AFTER = 100 -- seeds
+local SCHEDULING = lists.append({ "load" }, sources.options)
+
+---@param style sim.Style
+---@param plan sim.Plan
+---@return string?
+local function conflict_of(style, plan)
+  local names = lists.append(lists.append({}, style.conflicts or {}),
+    style.is_scheduled and SCHEDULING or {})
+  local given = lists.find(names, function(name) return plan.fixed[name] end)
+  local seconds = style.min_seconds and math.ceil(style.min_seconds(plan.traits)) or 0
+  if given then
+    return ("--%s is given"):format(given)
+  elseif plan.time_limit and plan.time_limit < seconds then
+    return ("that needs --time-limit %d"):format(seconds)
+  end
+  return nil
+end
+
+---@param style sim.Style
+---@param plan sim.Plan
+---@return string?
+local function why_off(style, plan)
+  if plan.is_challenge and not style.suits_challenge then
+    return "Maelstrom cannot do that"
+  end
+  return style.why_not and style.why_not(plan, style.faults(plans.faults(plan), plan))
+end
+
+--- All styles, and why some get no seeds.
+---@param plan sim.Plan
+---@return sim.Seat[]
+function dealer.seats(plan)
+  return lists.map(styles, function(style)
+    return { style = style, why_off = why_off(style, plan), conflict = conflict_of(style, plan) }
+  end)
+end
+
+-- One round of the smooth weighted round-robin that nginx uses.
+---@param players sim.Style[]
+---@param cost sim.Cost
+---@return sim.Style[]
+local function round_of(players, cost)
+  local round, credit, total = {}, {}, 0
+  for i, style in ipairs(players) do
+    credit[i], total = 0, total + (style.weight[cost] or 0)
+  end
+  for place = 1, total do
+    local best = 1
+    for i, style in ipairs(players) do
+      credit[i] = credit[i] + (style.weight[cost] or 0)
+      best = credit[i] > credit[best] and i or best
+    end
+    round[place], credit[best] = players[best], credit[best] - total
+  end
+  return round
+end
+
+---@param plan sim.Plan
+---@return sim.Deck
+local function new_deck(plan)
+  local players = lists.map(dealer.seats(plan), function(seat)
+    return not (seat.why_off or seat.conflict) and seat.style or nil
+  end)
+  local deck, turns = { first = {}, round = {}, per_round = {} }, {}
+  local function deal(to, style)
+    table.insert(to, { style = style, turn = turns[style] or 0 })
+    turns[style] = (turns[style] or 0) + 1
+  end
+  for _, style in ipairs(players) do
+    for _ = 1, style.opening and style.opening(plan) or 0 do
+      deal(deck.first, style)
+    end
+  end
+  local early = round_of(lists.filter(players, function(style) return not style.is_late end),
+    plan.traits.cost)
+  assert(early[1], "no style suits this search")
+  while #deck.first < LATE_AFTER do
+    for _, style in ipairs(early) do
+      deal(deck.first, style)
+    end
+  end
+  for _, style in ipairs(round_of(players, plan.traits.cost)) do
+    deal(deck.round, style)
+    deck.per_round[style] = (deck.per_round[style] or 0) + 1
+  end
+  return deck
+end
+
+---@type table<sim.Plan, sim.Deck>
+local decks = setmetatable({}, { __mode = "k" })
+
+--- The style of a seed.
+---@param plan sim.Plan with its traits, which must not change afterwards
+---@param seed integer
+---@return sim.Deal
+function dealer.deal(plan, seed)
+  decks[plan] = decks[plan] or new_deck(plan)
+  local deck = decks[plan]
+  if deck.first[seed] then
+    return deck.first[seed]
+  end
+  local place = math.max(0, seed - #deck.first - 1) -- seed 0 is dealt as the first of a round
+  local deal = deck.round[place % #deck.round + 1]
+  return { style = deal.style,
+    turn = deal.turn + place // #deck.round * deck.per_round[deal.style] }
+end
+
+return dealer

@@ -1,0 +1,159 @@
+--- What the styles share whose faults come at random times: their nodes, network and load, and the
+--- choice of a few faults.
+
+local clock = require "sim.explore.clock"
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
+local plans = require "sim.explore.plan"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local mixes = {}
+
+local TWO_EACH, FOUR_EACH = { count = 2, per_node = true }, { count = 4, per_node = true }
+
+-- An option and its values; a value that is there twice is twice as likely. False leaves the option
+-- out. Small seeds draw from `small`, if it is there.
+local OPTIONS = {
+  { "node-count", 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, small = { 2, 3, 3, 4, 5 } },
+  { "concurrency", TWO_EACH, TWO_EACH, TWO_EACH, TWO_EACH, FOUR_EACH, false, false },
+  { "key-count", 1, 2, 4, false, 8, 16, 32, small = { 1, 2, 4, false } },
+  { "topology", "line", "grid", "tree", "tree4", "total" },
+  { "latency", 0, 5, 20, 50, 100 },
+  { "latency-dist", false, "uniform", "exponential", "exponential" },
+  { "nemesis-interval", 0.2, 0.5, 0.5, 1, 2, 5 },
+  { "no-head-of-line", true, true, true, true, false, is_beyond_maelstrom = true },
+  { "batch-time", false, false, 1, 10, 50, is_beyond_maelstrom = true },
+  { "sync-time", false, 10, 50, 200, needs_disk = true },
+}
+
+-- Rates and time limits. A busy run is short, so that all cost about the same.
+local LOADS = { { 2, 15 }, { 5, 6 }, { 5, 12 }, { 10, 8 }, { 20, 4 }, { 20, 8 }, { 50, 3 },
+  { 50, 6 }, small = { { 5, 4 }, { 10, 3 }, { 20, 2 }, { 50, 2 } } }
+
+-- Computing takes no virtual time, so without a latency each client of a server would finish its
+-- transaction before the next one begins.
+local CLIENT_LATENCIES = { false, 1, 5, 20 } -- milliseconds
+
+-- How likely a seed is to have a fault, as an ambush or at random times.
+local AMBUSH_SHARE = 0.85 -- of the seeds
+local AIMED = 0.3 -- unless the fault has its own share
+local BESIDE_AMBUSH, ALONE = 0.08, 0.35
+
+--- The `faults` of a style that takes all that can be mixed.
+---@param allowed sim.PlannedFault[]
+---@return string[]
+function mixes.faults(allowed)
+  return plans.names(allowed, "mixed")
+end
+
+--- Those of some faults that a run under Maelstrom can have. What a challenge or --nemesis names
+--- stays, and so does all that the user adds to that.
+---@param names string[]
+---@param plan sim.Plan
+---@return string[]
+function mixes.of_maelstrom(names, plan)
+  return lists.filter(names, function(name)
+    return plan.why_no_others ~= nil or lists.contains(faults.of_maelstrom, name)
+  end)
+end
+
+-- Returns some of the names, each with its own chance; at least one if `is_needed`.
+---@param random hearsay.random.random
+---@param names string[]
+---@param chance_of fun(name: string): number
+---@param is_needed boolean?
+---@return string[]?
+local function some_of(random, names, chance_of, is_needed)
+  local chosen = lists.filter(names, function(name) return random:unit() < chance_of(name) end)
+  if not chosen[1] and is_needed and names[1] then
+    return { targets.pick(random, names) }
+  end
+  return chosen[1] and chosen
+end
+
+--- Draws some faults for --nemesis, or none.
+---@param random hearsay.random.random
+---@param names string[]
+---@return string[]?
+function mixes.some(random, names)
+  return some_of(random, names, function() return ALONE end)
+end
+
+--- Draws --ambush and --nemesis. Each seed leaves many kinds of faults out, since a mix of
+--- everything hides what a few kinds would show (Groce and others: "Swarm Testing", ISSTA 2012).
+---@param drawn sim.Changes
+---@param seed integer
+---@param names string[]
+function mixes.draw_faults(drawn, seed, names)
+  local random = randoms.stream(seed, "faults")
+  local function is_aimed(name)
+    return faults.get(name).ambush ~= nil
+  end
+  local aimed = random:unit() < AMBUSH_SHARE and some_of(random, lists.filter(names, is_aimed),
+    function(name) return faults.get(name).explore.ambush_share or AIMED end, true)
+  if aimed then
+    drawn.ambush = aimed
+    drawn.nemesis = some_of(random, names, function(name)
+      return is_aimed(name) and 0 or BESIDE_AMBUSH
+    end)
+  else
+    drawn.nemesis = some_of(random, names, function() return ALONE end, random:unit() < 0.8)
+  end
+end
+
+--- Draws the nodes, the network and the load.
+---@param hand sim.Hand
+---@param how {is_small: boolean?, is_maelstrom: boolean?} with `is_maelstrom`, its network and load
+---@return sim.Changes
+function mixes.draw_setting(hand, how)
+  local random, max_rate = randoms.stream(hand.seed, "style"), hand.plan.max_rate
+  local drawn = {} ---@type sim.Changes
+  for _, option in ipairs(OPTIONS) do -- draws unused values too, so that they change no others
+    local value = targets.pick(random, how.is_small and option.small or { table.unpack(option, 2) })
+    if not (option.is_beyond_maelstrom and how.is_maelstrom
+      or option.needs_disk and not hand.has_disk) then
+      drawn[option[1]] = value or nil
+    end
+  end
+  drawn.rate, drawn["time-limit"] =
+    table.unpack(targets.pick(random, how.is_small and LOADS.small or LOADS))
+  if max_rate and (random:unit() < 0.2 or drawn.rate > max_rate) then
+    drawn.rate = max_rate
+    drawn["time-limit"] = max_rate > 100 and 2 or drawn["time-limit"]
+  end
+  if not how.is_maelstrom then
+    loads.draw(drawn, hand.seed, hand.traits)
+  end
+  return drawn
+end
+
+--- Completes such a seed, and fits it to the program's clock.
+---@param drawn sim.Changes
+---@param hand sim.Hand
+---@param is_small boolean?
+---@return sim.Changes drawn
+function mixes.finish(drawn, hand, is_small)
+  local plan, seed = hand.plan, hand.seed
+  local has_own_load = lists.find({ "rate", "time-limit", "load", "read-back" }, function(name)
+    return plan.fixed[name]
+  end)
+  if not (is_small or plan.is_challenge or has_own_load) then
+    loads.end_early(drawn, seed)
+  end
+  if hand.traits.has_sockets and not is_small then
+    drawn["client-latency"] =
+      targets.pick(randoms.stream(seed, "client latency"), CLIENT_LATENCIES) or nil
+  end
+  for _, name in ipairs(plans.names(plans.faults(plan), "added")) do
+    if not lists.contains(drawn.nemesis or {}, name)
+      and randoms.stream(seed, name):unit() < faults.get(name).explore.own_share then
+      drawn.nemesis = lists.append(drawn.nemesis or {}, { name })
+    end
+  end
+  clock.fit(hand.traits.clock, drawn)
+  return drawn
+end
+
+return mixes

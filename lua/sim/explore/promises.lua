@@ -1,0 +1,54 @@
+--- What a search promises to try, and what it leaves out, as far as that is known before the first
+--- seed runs.
+
+local checklist = require "sim.explore.checklist"
+local dealer = require "sim.explore.dealer"
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+local sources = require "sim.nemesis.sources"
+
+---@class sim.Promises
+---@field faults string[] those that may be drawn
+---@field requested string[] those that the user has named
+---@field left_out sim.Omission[] faults and styles
+---@field checks_off sim.Omission[]
+---@field cells sim.Cell[] of the checklist
+---@field styles sim.StyleCount[]
+
+---@param traits sim.Traits
+---@param opts sim.Description
+---@return sim.Omission[]
+local function checks_off(traits, opts)
+  local list = {}
+  if not traits.is_known and not opts.recovery then
+    table.insert(list, { name = "whether nodes get stuck",
+      why = "the time ended during the first run without faults; add --recovery 60" })
+  elseif traits.may_refuse and not opts.recovery then
+    table.insert(list, { name = "whether every node serves again",
+      why = "some refuse requests even without faults; one must serve" })
+  end
+  if traits.needs_converge and not opts.converge then
+    table.insert(list, { name = "whether the nodes agree in the end",
+      why = "this workload has no final reads; add --converge" })
+  end
+  return list
+end
+
+---@param plan sim.Plan with its traits
+---@param opts sim.Description what the user gave
+---@return sim.Promises
+return function(plan, opts)
+  local left_out, styles, cells = plans.left_out(plan), {}, {}
+  for i, seat in ipairs(dealer.seats(plan)) do
+    styles[i] = { name = seat.style.name, seeds = 0, ["why-off"] = seat.why_off or seat.conflict }
+    if seat.conflict and not seat.why_off then
+      table.insert(left_out, { name = seat.style.name, why = seat.conflict })
+    elseif seat.style.name == checklist.NAME and not seat.why_off then
+      cells = checklist.cells(plan)
+    end
+  end
+  local drawn = lists.map(plans.faults(plan), function(fault) return fault.name end)
+  return { faults = lists.append(sources.names(opts), drawn), left_out = left_out, cells = cells,
+    requested = plans.requested(plan, opts), checks_off = checks_off(plan.traits, opts),
+    styles = styles }
+end

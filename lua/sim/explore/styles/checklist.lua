@@ -1,0 +1,44 @@
+--- The style of the checklist (sim.explore.checklist). Its items come first. Later seeds go through
+--- them again, at other nodes and times, and with a longer load afterwards.
+
+local checklist = require "sim.explore.checklist"
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local RATE = 10 -- operations a second
+local LATENCY = 30 -- milliseconds, so that the fault meets requests under way
+local CLIENTS = { count = 4, per_node = true } -- some wait for a time-out
+local MAX_DOUBLINGS = 2
+
+---@type sim.Style
+return {
+  name = checklist.NAME,
+  help = "[one fault strikes one role](explore.md#the-checklist), and the load goes on",
+  opening = function(plan) return #checklist.items(plan) end,
+  weight = { cheap = 1, moderate = 1, costly = 1 },
+  is_scheduled = true, suits_challenge = true,
+  min_seconds = checklist.min_seconds,
+  faults = function(_, plan)
+    return lists.map(checklist.all_items(plan), function(item) return item.window.name end)
+  end,
+  why_not = function(_, names) return not names[1] and "no everyday fault applies" or nil end,
+  draw = function(hand)
+    local traits, item, lap = hand.traits, checklist.item_at(hand.plan, hand.turn)
+    local random, window = randoms.stream(hand.seed, "checklist"), item.window
+    local shift = lap > 0 and random:upto(9) / 10 or 0
+    local nodes = lap > 0 and item.any_of and { targets.pick(random, item.any_of) } or window.nodes
+    local after = item.after * 2 ^ math.min(lap, MAX_DOUBLINGS)
+    return { ["node-count"] = plans.USUAL_NODES, concurrency = CLIENTS, latency = LATENCY,
+      faults = { { name = window.name, kind = window.kind, nodes = nodes,
+        from = window.from + shift,
+        to = window.to + shift } },
+      ["time-limit"] = math.ceil(window.to + after),
+      rate = tonumber(("%.2g"):format(math.min(RATE / traits.clock.scale,
+        hand.plan.max_rate or RATE))),
+      ["load-style"] = lists.contains(traits.load_styles, "unique-values") and "unique-values"
+        or nil,
+      ["read-back"] = traits.reads_back and 0 or nil }
+  end,
+}

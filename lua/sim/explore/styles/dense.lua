@@ -1,0 +1,42 @@
+--- The style that lets the operations of servers overlap. It has no faults, which would only keep
+--- operations from meeting.
+
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local CLIENTS = 10 -- at least
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local random, nodes = randoms.stream(hand.seed, "dense"), 0
+  for _, role in ipairs(hand.traits.roles) do
+    nodes = nodes + #role.nodes
+  end
+  local rate, seconds = nodes == 1 and 300 or 200, nodes == 1 and 3 or 1
+  return { rate = rate, ["time-limit"] = seconds,
+    operations = hand.plan.time_limit and rate * seconds,
+    ["node-count"] = nodes, concurrency = { count = math.max(CLIENTS, nodes) },
+    ["client-latency"] = targets.pick(random, { 2, 5 }), latency = 1,
+    ["latency-dist"] = hand.traits.roles[1].name and "exponential",
+    ["key-count"] = targets.pick(random, { 3, 8, 8 }),
+    ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil, -- more keys are new
+    contention = targets.pick(random, { false, 0.3 }) or nil }
+end
+
+---@type sim.Style
+return {
+  name = "dense load",
+  help = "ten clients send 200 to 300 operations a second on a few keys, without faults",
+  needs = "servers",
+  weight = { costly = 4 },
+  is_scheduled = true,
+  faults = function() return {} end,
+  why_not = function(plan)
+    if not plan.traits.has_sockets then
+      return "only the clients of servers have a latency"
+    end
+    return plan.traits.needs_outages and "the workload needs long outages" or nil
+  end,
+  draw = draw,
+}

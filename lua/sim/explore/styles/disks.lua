@@ -1,0 +1,52 @@
+--- The style in which faults of the disks follow each other under a steady load.
+
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local WINDOWS = 6
+local GAP = 0.7 -- seconds between two windows, and before the first
+local LENGTHS = { 0.3, 0.3, 0.6, 1 } -- seconds
+local STUCK_LENGTHS = { 0.02, 0.1, 0.3, 1, 3, 8 }
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local asked = lists.map(hand.plan.faults, function(fault)
+    return fault.is_asked and lists.contains(hand.faults, fault.name) and fault.name or nil
+  end)
+  local names = asked[1] and hand.turn % 2 == 0 and asked or hand.faults
+  local random, scale = randoms.stream(hand.seed, "disks"), math.ceil(hand.traits.clock.scale)
+  local windows, time = {}, GAP
+  for i = 1, WINDOWS do
+    local name = targets.pick(random, names)
+    local length = name == "stuck-disk" and targets.pick(random, STUCK_LENGTHS)
+      or targets.pick(random, LENGTHS) * scale
+    windows[i] = { name = name, turn = i, from = time, to = time + length }
+    time = time + length + GAP * scale
+  end
+  return { faults = windows, ["time-limit"] = math.ceil(time), ["node-count"] = 3,
+    rate = math.ceil(20 / scale), concurrency = { count = 2, per_node = true },
+    latency = targets.pick(random, { 0, 5, 20 }), ["key-count"] = targets.pick(random, { 2, 8 }),
+    ["sync-time"] = targets.pick(random, { 1, 10 }) }
+end
+
+---@type sim.Style
+return {
+  name = "disk faults",
+  help = "six [faults of disks](faults.md#disks-that-fail) in a row; in every other seed only "
+    .. "those of `--also`",
+  needs = "a disk; for scripts, `--also`",
+  weight = { cheap = 12, moderate = 8, costly = 4 },
+  is_scheduled = true,
+  min_seconds = function() return GAP + 1 end,
+  faults = function(allowed)
+    return lists.map(allowed, function(fault)
+      local is_asked = fault.is_asked and faults.get(fault.name).strikes == "disks"
+      return (is_asked or fault.use == "disks") and fault.name or nil
+    end)
+  end,
+  why_not = function(_, names) return not names[1] and "it has no fault" or nil end,
+  draw = draw,
+}

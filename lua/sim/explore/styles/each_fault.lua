@@ -1,0 +1,52 @@
+--- The style that draws every fault early. Chance alone would leave some out of a short search.
+
+local checklist = require "sim.explore.checklist"
+local lists = require "sim.base.lists"
+local mixes = require "sim.explore.mixes"
+local plans = require "sim.explore.plan"
+
+local TOGETHER = 4 -- faults in one seed, unless the user has named them
+
+-- The faults of each seed: those that the user has named come first, and alone.
+---@param plan sim.Plan
+---@return string[][]
+local function groups_of(plan)
+  local groups, rest, is_listed = {}, {}, {}
+  for _, item in ipairs(checklist.items(plan)) do
+    is_listed[item.window.name] = true
+  end
+  for _, fault in ipairs(plans.faults(plan)) do
+    if fault.is_asked then
+      table.insert(groups, { fault.name })
+    elseif not is_listed[fault.name] then
+      table.insert(rest, fault.name)
+    end
+  end
+  for from = 1, #rest, TOGETHER do
+    table.insert(groups, table.move(rest, from, math.min(#rest, from + TOGETHER - 1), 1, {}))
+  end
+  return groups
+end
+
+---@type sim.Style
+return {
+  name = "each fault",
+  help = "each fault of `--also` alone, and then four at a time of those that the checklist lacks",
+  opening = function(plan) return #groups_of(plan) end,
+  weight = {},
+  is_scheduled = true, suits_challenge = true,
+  faults = function(_, plan)
+    local names = {}
+    for _, group in ipairs(groups_of(plan)) do
+      lists.append(names, group)
+    end
+    return names
+  end,
+  why_not = function(_, names) return not names[1] and "the checklist has them all" or nil end,
+  draw = function(hand)
+    return mixes.finish({ nemesis = groups_of(hand.plan)[hand.turn + 1], ["nemesis-interval"] = 0.7,
+      ["node-count"] = 3, rate = math.min(10, hand.plan.max_rate or 10), ["time-limit"] = 6,
+      latency = 20, concurrency = { count = 2, per_node = true },
+      ["read-back"] = hand.traits.reads_back and 0 or nil }, hand, true)
+  end,
+}

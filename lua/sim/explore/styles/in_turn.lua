@@ -1,0 +1,75 @@
+--- The style for an application with roles: under a steady load, one kind of fault strikes one node
+--- after the other.
+---
+--- An application has no elections for an ambush to aim at. Its bugs need a fault that begins while
+--- a request is under way, and often one that outlasts a time-out, a lease or a cache entry.
+
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local KINDS = { "pause", "power", "hold", "kill", "partition", "reset" } -- in turn
+local MIN_WINDOWS, MAX_WINDOWS = 3, 5
+local LENGTHS, RESTARTS = { 1.5, 3, 6, 0.7 }, { 0.1, 1.5 } -- seconds, in turn for each kind
+local GAP = 1 -- second between two windows, and before the first
+
+-- The nodes that a fault may strike.
+---@param traits sim.Traits
+---@param name string
+---@return string[]
+local function exposed(traits, name)
+  local ids = {}
+  for _, role in ipairs(traits.roles) do
+    if not role.is_spared or faults.get(name).strikes == "links" then
+      lists.append(ids, role.nodes)
+    end
+  end
+  return ids
+end
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local turn, random = hand.turn, randoms.stream(hand.seed, "application")
+  local name, lap = hand.faults[turn % #hand.faults + 1], turn // #hand.faults
+  local nodes = random:shuffle(exposed(hand.traits, name))
+  local lengths = faults.get(name).erases_memory and RESTARTS or LENGTHS
+  local windows, time, length = {}, GAP, lengths[lap % #lengths + 1]
+  for i = 1, math.max(MIN_WINDOWS, math.min(#nodes, MAX_WINDOWS)) do
+    windows[i] = { name = name, nodes = { nodes[i % #nodes + 1] }, from = time, to = time + length }
+    time = time + length + GAP
+  end
+  local may_overtake = (turn + lap) % 2 == 1 -- one request another
+  return { faults = windows, ["time-limit"] = math.ceil(time), rate = length > 2 and 10 or 20,
+    latency = targets.pick(random, { 10, 30 }), ["key-count"] = targets.pick(random, { 1, 2 }),
+    ["latency-dist"] = may_overtake and "exponential" or nil,
+    ["load-style"] = lists.contains(hand.traits.load_styles, "unique-values") and "unique-values"
+      or nil,
+    concurrency = { count = targets.pick(random, { 2, 3 }), per_node = true } }
+end
+
+---@type sim.Style
+return {
+  name = "each node in turn",
+  help = "one kind of fault strikes one node after the other, for up to 6 s",
+  needs = "[roles](application.md#roles)",
+  weight = { costly = 12 },
+  is_scheduled = true,
+  min_seconds = function() return GAP + LENGTHS[1] end,
+  faults = function(allowed, plan)
+    local names = plans.names(allowed, "mixed")
+    return lists.filter(KINDS, function(name)
+      return lists.contains(names, name) and exposed(plan.traits, name)[1]
+    end)
+  end,
+  why_not = function(plan, names)
+    local roles = plan.traits.roles
+    if not (roles[1].name and (roles[2] or roles[1].nodes[2])) then
+      return "the program has no roles"
+    end
+    return not names[1] and "it has no fault" or nil
+  end,
+  draw = draw,
+}

@@ -1,0 +1,45 @@
+--- The styles of a search. A style is one way to draw the nodes, the load, the network and the
+--- faults of a seed. Each is a file in this folder; sim.explore.dealer gives them their seeds.
+
+--- What a style gets for one seed.
+---@class sim.Hand
+---@field seed integer for its random streams
+---@field turn integer how many earlier seeds have had this style
+---@field plan sim.Plan
+---@field traits sim.Traits
+---@field has_disk boolean with the parameters of this seed
+---@field faults string[] those of the style's `faults`
+
+---@class sim.Style
+---@field name string
+---@field help string what happens in its seeds, for the manual
+---@field needs string? what it needs of a program, for the manual
+---@field opening? fun(plan: sim.Plan): integer how many seeds it gets before the rotation begins
+---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
+---@field is_late boolean? it joins the rotation only after a hundred seeds
+---@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] those that it may draw
+---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why it does not suit a program
+---@field is_scheduled boolean? it plans its load and its faults together, in the program's own
+--- time. So it gives way to the user's own faults or load
+---@field min_seconds? fun(traits: sim.Traits): number the shortest --time-limit that it fits into
+---@field conflicts string[]? other options with which it is off
+---@field suits_challenge boolean? it keeps to what Maelstrom can do
+---@field draw fun(hand: sim.Hand): sim.Changes
+
+--- In the order of their openings.
+---@type sim.Style[]
+return {
+  (require "sim.explore.styles.survey"),
+  (require "sim.explore.styles.checklist"),
+  (require "sim.explore.styles.small"),
+  (require "sim.explore.styles.each_fault"),
+  (require "sim.explore.styles.stale_leader"),
+  (require "sim.explore.styles.in_turn"),
+  (require "sim.explore.styles.dense"),
+  (require "sim.explore.styles.disks"),
+  (require "sim.explore.styles.outages"),
+  (require "sim.explore.styles.adversary"),
+  (require "sim.explore.styles.swarm"),
+  (require "sim.explore.styles.overlaps"),
+  (require "sim.explore.styles.alone"),
+}

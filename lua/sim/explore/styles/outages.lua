@@ -1,0 +1,55 @@
+--- The style with long outages, for workloads whose nodes act on time-outs of
+--- several seconds. The usual faults end before a failure detector notices them.
+
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local KINDS = { "partition", "partition", "kill", "kill", "crash", "crash", "one-way", "pause" }
+local LENGTHS = { 1, 5, 10, 20 } -- seconds
+local LATEST = 10 -- seconds until the last outage begins
+-- Seconds before the load. A counter that starts again must not catch up within --recovery.
+local UPTIME = 120
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local random = randoms.stream(hand.seed, "outages")
+  local drawn = { faults = {}, rate = 1, ["time-limit"] = 1,
+    ["node-count"] = targets.pick(random, { 3, 5, 7, 7 }),
+    latency = targets.pick(random, { 1, 20, 100 }) }
+  for i = 1, targets.pick(random, { 1, 1, 2 }) do
+    local name, from = targets.pick(random, hand.faults), random:upto(LATEST)
+    local to = from + targets.pick(random, LENGTHS)
+    drawn.faults[i] = { name = name, from = from, to = to }
+    drawn["time-limit"] = math.max(drawn["time-limit"], to)
+    local fault = faults.get(name)
+    if fault.erases_memory and not fault.is_permanent and hand.traits.is_virtual then
+      drawn["warm-up"] = UPTIME * math.ceil(hand.traits.clock.scale / 2)
+    end
+  end
+  return drawn
+end
+
+---@type sim.Style
+return {
+  name = "long outages",
+  help = "one or two faults of up to 20 s, on up to 7 nodes",
+  needs = "a workload that asks for it, such as `membership`",
+  weight = { cheap = 32, moderate = 32, costly = 8 },
+  is_scheduled = true,
+  min_seconds = function() return LATEST + 1 end,
+  faults = function(allowed)
+    local names = plans.names(allowed, "mixed")
+    return lists.filter(KINDS, function(name) return lists.contains(names, name) end)
+  end,
+  why_not = function(plan, names)
+    if not plan.traits.needs_outages then
+      return "the workload needs none"
+    end
+    return not names[1] and "it has no fault" or nil
+  end,
+  draw = draw,
+}

@@ -1,0 +1,70 @@
+--- The style whose faults last and overlap. Chance alone leaves holes: most pairs of faults would
+--- hardly ever be on together. So these seeds go through triples of faults that hold every pair, as
+--- in pairwise testing, and take each triple with five nodes and with three.
+
+local lists = require "sim.base.lists"
+local mixes = require "sim.explore.mixes"
+local randoms = require "hearsay.random"
+
+local PARTITION_SHARE = 0.6 -- of these seeds have partitions too, which most bugs of quorums need
+local LOADS = { { 10, 6 }, { 20, 4 }, { 10, 4 } } -- rates and time limits
+
+-- Returns triples of the numbers from 1 to `count` that hold every pair of them. It is greedy.
+---@param count integer
+---@return integer[][]
+local function cover(count)
+  local is_covered, triples = {}, {}
+  local function key(a, b)
+    return math.min(a, b) * count + math.max(a, b)
+  end
+  local function best_third(a, b)
+    local best, most = nil, -1
+    for c = 1, count do
+      local gain = (is_covered[key(a, c)] and 0 or 1) + (is_covered[key(b, c)] and 0 or 1)
+      if c ~= a and c ~= b and gain > most then
+        best, most = c, gain
+      end
+    end
+    return best
+  end
+  for a = 1, count do
+    for b = a + 1, count do
+      if not is_covered[key(a, b)] then
+        local c = best_third(a, b)
+        triples[#triples + 1] = { a, b, c }
+        is_covered[key(a, b)], is_covered[key(a, c or b)], is_covered[key(b, c or a)] =
+          true, true, true
+      end
+    end
+  end
+  return triples
+end
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local allowed, turn, random = hand.faults, hand.turn, randoms.stream(hand.seed, "overlaps")
+  local triples = cover(#allowed)
+  local names = not triples[1] and allowed -- this seed's parameters have taken the disk away
+    or lists.map(triples[turn // 2 % #triples + 1], function(at) return allowed[at] end)
+  if random:unit() < PARTITION_SHARE and lists.contains(allowed, "partition")
+    and not lists.contains(names, "partition") then
+    table.insert(names, "partition")
+  end
+  local drawn = mixes.draw_setting(hand, {})
+  drawn.nemesis, drawn["node-count"] = names[1] and names, turn % 2 == 0 and 5 or 3
+  drawn.rate, drawn["time-limit"] = table.unpack(LOADS[random:upto(#LOADS)])
+  drawn["nemesis-interval"] = random:upto(2) / 2
+  return mixes.finish(drawn, hand)
+end
+
+---@type sim.Style
+return {
+  name = "overlapping faults",
+  help = "three faults last and overlap, until each pair has met on three nodes and on five",
+  weight = { cheap = 8, moderate = 8, costly = 1 },
+  conflicts = { "nemesis", "adversary" },
+  faults = mixes.faults,
+  why_not = function(_, names) return not names[2] and "it needs two faults" or nil end,
+  draw = draw,
+}

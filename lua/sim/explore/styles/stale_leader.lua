@@ -1,0 +1,74 @@
+--- The style in which the leader is paused, or its disk stuck, until the others have replaced it.
+--- Its links then come back one by one, so it acts on old news before it hears of the new leader.
+--- A run repeats that, since its start is what costs. sim.run.leader_load adds the requests.
+
+local leader = require "sim.nemesis.leader"
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+local randoms = require "hearsay.random"
+local targets = require "sim.nemesis.targets"
+
+local OUTAGES = 4
+-- In multiples of the failover. The longest ones outlast most leases.
+local LENGTHS = { pause = { 2, 2, 2, 3, 6 }, ["stuck-disk"] = { 2, 8, 8 } }
+local USUAL_FAILOVER = 1 -- second
+local FIRST, GAP = 1, 1.5 -- seconds before the first outage, and between two
+local KINDS = { "pause", "stuck-disk", "pause", "pause" } -- in turn
+
+---@param traits sim.Traits
+---@return number seconds
+local function failover_of(traits)
+  return math.max(traits.clock.failover or 0, USUAL_FAILOVER)
+end
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local random, allowed = randoms.stream(hand.seed, "stale leader"), hand.faults
+  local failover, nodes = failover_of(hand.traits), {}
+  for _, role in ipairs(hand.traits.roles) do
+    lists.append(nodes, role.nodes)
+  end
+  local latency, windows, from = targets.pick(random, { 5, 20 }), {}, FIRST
+  local kind = KINDS[hand.turn % #KINDS + 1]
+  local name = lists.contains(allowed, kind) and kind or "pause"
+  for _ = 1, OUTAGES do
+    local to = from + math.ceil(10 * failover * targets.pick(random, LENGTHS[name])) / 10
+    table.insert(windows, { name = name, nodes = { leader.WORD }, from = from, to = to })
+    if name == "pause" and lists.contains(allowed, "hold") then
+      for place, id in ipairs(random:shuffle(lists.append({}, nodes))) do
+        table.insert(windows, { name = "hold", nodes = { id }, others = { leader.WORD },
+          from = from, to = to + place * latency / 2000 })
+      end
+    end
+    from = to + GAP
+  end
+  return { faults = windows, ["time-limit"] = math.ceil(from), ["node-count"] = #nodes,
+    rate = tonumber(("%.2g"):format(6 / failover)), concurrency = { count = 4, per_node = true },
+    latency = latency, ["latency-dist"] = "exact", ["no-head-of-line"] = true, ["key-count"] = 2,
+    ["load-style"] = lists.contains(hand.traits.load_styles, "unique-values") and "unique-values"
+      or nil }
+end
+
+---@type sim.Style
+return {
+  name = "stale leader",
+  help = "four times, [the leader](faults.md#faults-at-the-leader) is paused or its disk is stuck "
+    .. "until the others have replaced it. After a pause its links come back one by one",
+  needs = "a leader",
+  weight = { cheap = 2, moderate = 2, costly = 8 },
+  is_scheduled = true,
+  min_seconds = function(traits) return FIRST + 2 * failover_of(traits) + GAP end,
+  faults = function(allowed)
+    return lists.filter(plans.names(allowed, "mixed", "disks"), function(name)
+      return LENGTHS[name] or name == "hold"
+    end)
+  end,
+  why_not = function(plan, names)
+    if not plan.traits.has_leader or plan.traits.needs_outages then
+      return "no leader was seen"
+    end
+    return not lists.contains(names, "pause") and "it needs pause" or nil
+  end,
+  draw = draw,
+}

@@ -1,0 +1,31 @@
+--- The style that repeats a failed run of the survey, so that it is reported and shrunk like any
+--- other.
+
+local lists = require "sim.base.lists"
+local plans = require "sim.explore.plan"
+
+---@type sim.Style
+return {
+  name = "survey",
+  help = "the first seed repeats a run of the survey",
+  needs = "a failure in it",
+  opening = function() return 1 end,
+  weight = {},
+  suits_challenge = true,
+  faults = function() return {} end,
+  why_not = function(plan)
+    local failing = plan.traits.failing
+    local kill = lists.find(plan.faults, function(fault) return fault.name == "kill" end)
+    if not failing then
+      return "it found no failure"
+    end
+    return failing.faults and kill and kill.why_off or nil
+  end,
+  draw = function(hand)
+    local drawn = { ["node-count"] = plans.USUAL_NODES, args = {} }
+    for name, value in pairs(hand.traits.failing) do
+      drawn[name] = value or nil
+    end
+    return drawn
+  end,
+}

@@ -1,0 +1,55 @@
+--- Sees which nodes talk to which in a run of the survey.
+
+local lists = require "sim.base.lists"
+
+---@class sim.Traffic
+---@field sent table<string, integer> by node, its messages to the others
+---@field talked_us table<string, integer> by node, when it last sent or got such a message
+---@field is_connected table<string, true> the nodes that have had a connection to another
+---@field replied_us table<string, integer> by node, when it last sent data on any connection
+
+local traffic = {}
+
+--- Begins to watch a world.
+---@param world table
+---@param ids string[]
+---@return sim.Traffic seen it fills while the world runs
+function traffic.watch(world, ids)
+  local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {} }
+  local function count()
+    for _, message in ipairs(world:tapped()) do
+      local src, dest, now_us = message.src, message.dest, world:now_us()
+      if src ~= dest and lists.contains(ids, dest) and lists.contains(ids, src) then
+        seen.sent[src] = (seen.sent[src] or 0) + 1
+        seen.talked_us[src], seen.talked_us[dest] = now_us, now_us
+        if message.kind == "tcp_accept" then
+          seen.is_connected[src], seen.is_connected[dest] = true, true
+        end
+      end
+      if message.kind == "tcp_data" then
+        seen.replied_us[src] = now_us
+      end
+    end
+    world:tap(count)
+  end
+  count()
+  return seen
+end
+
+--- Sets the traits that follow from the traffic.
+---@param seen sim.Traffic
+---@param start_us integer when the load began
+---@param traits sim.Traits
+function traffic.describe(seen, start_us, traits)
+  traits.has_peers = next(seen.sent) ~= nil
+  for _, role in ipairs(traits.roles) do
+    role.has_traffic = lists.find(role.nodes, function(id)
+      return (seen.talked_us[id] or -1) >= start_us
+    end) ~= nil
+    role.has_connections = lists.find(role.nodes, function(id)
+      return seen.is_connected[id] or (seen.replied_us[id] or -1) >= start_us
+    end) ~= nil
+  end
+end
+
+return traffic

@@ -1,0 +1,75 @@
+--- What a search knows of a program. sim.explore.survey finds it out, and everything that draws a
+--- run reads it here, never from the kind of the program. Traits are plain data, so that each
+--- thread can get a copy.
+
+local clocks = require "sim.explore.clock"
+local json = require "hearsay.json"
+
+--- What a run costs: milliseconds for a script, more for a program, seconds for real servers.
+---@alias sim.Cost "cheap"|"moderate"|"costly"
+
+--- Nodes that run the same program. A program without roles is one role.
+---@class sim.RoleTraits
+---@field name string? nil: the only one
+---@field nodes string[] in the survey
+---@field is_spared boolean? from faults of nodes
+---@field has_traffic boolean it talks to other nodes during a load
+---@field has_connections boolean of TCP
+
+---@class sim.Choice
+---@field name string of a parameter
+---@field values string[] that the script finds worth trying
+---@field changes_disk table<string, boolean> the values with which it differs in having a disk
+
+---@class sim.Traits
+---@field cost sim.Cost
+---@field is_virtual boolean long waits cost nothing
+---@field has_sockets boolean its clients connect to it, and may have a latency
+---@field is_known boolean the survey's first run has ended in time
+---@field failing sim.Changes? the options of a run of the survey that failed
+---@field doubt string? says that most requests fail even without faults
+---@field roles sim.RoleTraits[]
+---@field has_peers boolean its nodes send each other messages
+---@field has_leader boolean
+---@field has_disk boolean
+---@field may_refuse boolean some nodes refuse operations by design, like followers that do not
+--- forward
+---@field clock sim.Clock
+---@field load_styles string[] those of its workload
+---@field reads_back boolean its workload takes --read-back
+---@field needs_converge boolean only --converge would compare the data of its nodes
+---@field faults string[] those that its workload needs, beyond the usual ones
+---@field needs_outages boolean its workload wants long faults
+---@field unused_topology string? the warning if its values do not follow an explicit --topology
+---@field choices sim.Choice[]
+---@field sometimes string[] the situations that the source code names
+
+local traits = {}
+
+--- What a run on an engine costs.
+---@param engine sim.Engine
+---@return sim.Cost
+function traits.cost_of(engine)
+  if engine.server then
+    return "costly"
+  end
+  return engine.is_script and "cheap" or "moderate"
+end
+
+--- The traits of a program that has not run yet. Its nodes may well talk to each other.
+---@param opts sim.Description
+---@return sim.Traits
+function traits.blank(opts)
+  local has_sockets, has_peers, roles = opts.engine.server ~= nil, opts.nodes[2] ~= nil, {}
+  for i, role in ipairs(opts.roles or { { nodes = opts.nodes } }) do
+    roles[i] = { name = role.name, nodes = role.nodes, is_spared = role.spared,
+      has_traffic = has_peers, has_connections = has_sockets }
+  end
+  return { cost = traits.cost_of(opts.engine), is_virtual = opts.engine.is_virtual,
+    has_sockets = has_sockets, is_known = false, roles = roles, has_peers = has_peers,
+    has_leader = false, has_disk = false, may_refuse = false, clock = clocks.usual(),
+    load_styles = json.array(), reads_back = false, needs_converge = false, faults = json.array(),
+    needs_outages = false, choices = json.array(), sometimes = json.array() }
+end
+
+return traits

@@ -1,0 +1,188 @@
+-- Which styles and faults the seeds of a search get, for each set of traits. Nothing runs here.
+
+local checklist = require "sim.explore.checklist"
+local dealer = require "sim.explore.dealer"
+local description = require "sim.options.description"
+local draw = require "sim.explore.draw"
+local engines = require "sim.engines"
+local faults = require "sim.nemesis.faults"
+local lists = require "sim.base.lists"
+local nemesis = require "sim.nemesis"
+local options = require "sim.options"
+local parser = require "sim.options.parser"
+local plans = require "sim.explore.plan"
+local printer = require "sim.options.printer"
+local promises = require "sim.explore.promises"
+local traits_of = require "sim.explore.traits"
+
+local APP = { { name = "app", count = 2 }, { name = "db", count = 1, clients = false } }
+
+-- An engine for a server file that does not exist.
+local function server(count, roles)
+  return setmetatable({ launcher = function() return {} end, server = {
+    fields = { roles = roles }, roles = roles or { {} },
+    why_not_nodes = function(_, nodes) return nodes ~= count and "another number" or nil end,
+    locate = function(_, name) return name end,
+  } }, { __index = engines.supervised })
+end
+
+local NATIVE = setmetatable({ launcher = function() return {} end },
+  { __index = engines.supervised })
+local RANDOM = "adversary, swarm, overlapping faults"
+
+-- `early`: within so many seeds, each style and each fault has come.
+local PROGRAMS = {
+  { name = "a script", engine = engines.lua, early = 60,
+    styles = "checklist, small runs, each fault, " .. RANDOM },
+  { name = "a durable script with a leader", engine = engines.lua, early = 70,
+    traits = { has_disk = true, has_leader = true },
+    styles = "checklist, small runs, each fault, stale leader, " .. RANDOM },
+  { name = "a membership protocol", engine = engines.lua, early = 70,
+    traits = { needs_outages = true, faults = { "kill", "crash" } },
+    styles = "checklist, small runs, each fault, long outages, " .. RANDOM },
+  { name = "a native program with a disk", engine = NATIVE, early = 40,
+    traits = { has_disk = true },
+    styles = "checklist, small runs, each fault, disk faults, " .. RANDOM },
+  { name = "one server", engine = server(1), nodes = 1, early = 30, traits = { has_disk = true },
+    styles = "checklist, each fault, dense load, disk faults, swarm, overlapping faults" },
+  { name = "a cluster of servers", engine = server(3), nodes = 3, early = 45,
+    traits = { has_disk = true, has_leader = true },
+    styles = "checklist, each fault, stale leader, dense load, disk faults, " .. RANDOM },
+  { name = "an application", engine = server(3, APP), nodes = 3, early = 60,
+    traits = { has_disk = true },
+    styles = "checklist, each fault, each node in turn, dense load, disk faults, " .. RANDOM },
+}
+
+local ECHO = options.describe({ "challenges/echo_1.lua" })
+
+-- Returns the plan of a search, and what the user gave.
+local function plan_of(program, wanted, changes)
+  local opts = description.vary(ECHO, { engine = program.engine, ["node-count"] = program.nodes })
+  opts = description.vary(opts, changes or {})
+  local plan = plans.new(opts, { also = wanted.also or {}, without = wanted.without or {},
+    asked = {} })
+  plan.traits = traits_of.blank(plans.surveyed(plan, opts))
+  for name, value in pairs(program.traits or {}) do
+    plan.traits[name] = value
+  end
+  return plan, opts
+end
+
+-- The styles of the first seeds in the order of the table, and their faults as a set.
+local function dealt(plan, opts, seeds)
+  local is_dealt, drawn = {}, {}
+  for seed = 1, seeds do
+    is_dealt[dealer.deal(plan, seed).style] = true
+    for _, name in ipairs(nemesis.names(draw(opts, seed, plan))) do
+      drawn[name] = true
+    end
+  end
+  return lists.map(dealer.seats(plan), function(seat)
+    return is_dealt[seat.style] and seat.style.name
+  end), drawn
+end
+
+local function assert_keeps_promises(plan, opts, seeds)
+  local styles, drawn = dealt(plan, opts, seeds)
+  local promised = promises(plan, opts)
+  for _, name in ipairs(promised.faults) do
+    assert(drawn[name], name .. " is promised, and not drawn")
+  end
+  for _, seat in ipairs(dealer.seats(plan)) do
+    assert(seat.why_off or seat.conflict or seat.style.is_late
+      or lists.contains(styles, seat.style.name), seat.style.name .. " is promised, and not dealt")
+  end
+  return promised
+end
+
+describe("the dealer", function()
+  for _, program in ipairs(PROGRAMS) do
+    describe("for " .. program.name, function()
+      it("begins with the checklist, and has each style and fault early", function()
+        local plan, opts = plan_of(program, {})
+        assert_keeps_promises(plan, opts, program.early)
+        assert.equal(program.styles, table.concat((dealt(plan, opts, program.early)), ", "))
+        for seed = 1, #checklist.items(plan) do
+          assert.equal(1, #draw(opts, seed, plan).faults)
+          assert.equal("checklist", dealer.deal(plan, seed).style.name)
+        end
+      end)
+
+      it("loses no fault or style when --also adds a fault", function()
+        local usual = promises(plan_of(program, {}))
+        for _, name in ipairs(faults.all) do
+          if not lists.contains(usual.faults, name) and engines.can(program.engine, name)
+            and name ~= "region" then
+            local plan, opts = plan_of(program, { also = { name } })
+            local promised = assert_keeps_promises(plan, opts, program.early + 15)
+            for _, other in ipairs(lists.append({ name }, usual.faults)) do
+              assert(lists.contains(promised.faults, other), other .. " is lost with " .. name)
+            end
+            for i, style in ipairs(usual.styles) do
+              assert(style["why-off"] or not promised.styles[i]["why-off"], style.name)
+            end
+          end
+        end
+      end)
+
+      it("draws commands that can be read again, also for the first and the last seed", function()
+        local plan, opts = plan_of(program, {})
+        for _, seed in ipairs({ 0, 1, 101, 150, 999999, math.maxinteger }) do
+          assert(parser.parse_run(printer.words(draw(opts, seed, plan))))
+        end
+      end)
+    end)
+  end
+
+  local CLUSTER, APPLICATION = PROGRAMS[6], PROGRAMS[7]
+
+  it("shares the later seeds by weight, and counts the turns of each style", function()
+    local plan, turns = plan_of(CLUSTER, {}), {}
+    for seed = 1, 2200 do
+      local deal = dealer.deal(plan, seed)
+      assert.equal(turns[deal.style.name] or 0, deal.turn)
+      turns[deal.style.name] = deal.turn + 1
+    end
+    assert.near(2, turns["stale leader"] / turns["dense load"], 0.05)
+  end)
+
+  it("fits the styles into --time-limit, or says that they are off", function()
+    local plan, opts = plan_of(CLUSTER, {}, { ["time-limit"] = 10 })
+    assert_keeps_promises(plan, opts, CLUSTER.early)
+    assert.equal(CLUSTER.styles, table.concat((dealt(plan, opts, CLUSTER.early)), ", "))
+    for seed = 1, 60 do
+      for _, window in ipairs(draw(opts, seed, plan).faults) do
+        assert.is_true(window.from < 10)
+      end
+    end
+    local left_out = promises(plan_of(CLUSTER, {}, { ["time-limit"] = 3 })).left_out
+    assert.same({ name = "stale leader", why = "that needs --time-limit 5" }, left_out[#left_out])
+  end)
+
+  it("strikes each role alone, briefly and for long", function()
+    local plan, opts = plan_of(APPLICATION, { without = { "power", "reset" } })
+    local windows = {}
+    for seed = 1, #checklist.items(plan) do
+      table.insert(windows, draw(opts, seed, plan).given.faults)
+    end
+    assert.equal("kill:app@2-3 kill:db@2-3 partition:app@2-3 partition:db@2-3 pause:app@2-3 "
+      .. "pause:db@2-3 term:app@2-3 term:db@2-3 kill:app@2-14 kill:db@2-14 partition:app@2-14 "
+      .. "partition:db@2-14 pause:app@2-14 pause:db@2-14 rolling-term:app@2-14 term:db@2-14",
+      table.concat(windows, " "))
+  end)
+
+  it("keeps faults of nodes from a spared role", function()
+    local plan = plan_of(APPLICATION, {})
+    plan.traits.roles[2].is_spared = true
+    assert.same({ "cut off" }, lists.map(checklist.cells(plan), function(cell)
+      return cell.role == "db" and cell.column or nil
+    end))
+  end)
+
+  it("keeps stuck disks without kills", function()
+    local promised = promises(plan_of(CLUSTER, { without = { "kill" } })).faults
+    assert.same({ true, false, false }, lists.map({ "stuck-disk", "power", "term" }, function(name)
+      return lists.contains(promised, name)
+    end))
+  end)
+end)
