@@ -48,7 +48,8 @@ describe("a server", function()
 
     it("is killed when the grace period is over", function()
       write_script("trap '' TERM; while sleep 1; do echo alive; done")
-      assert.matches("got SIGTERM, and had to be killed", screen("--time-limit 30 --faults term@0-30"))
+      assert.matches("got SIGTERM, and had to be killed",
+        screen("--time-limit 30 --faults term@0-30"))
       local seconds = select(2, sh:read("store/latest/node-logs/n0.log"):gsub("alive", ""))
       assert.is_true(seconds >= 10 and seconds <= 14, seconds)
     end)

@@ -1,0 +1,109 @@
+-- A search earns its ✔: the checklist, and what else keeps it or a challenge from that mark.
+
+local desk = dofile("tests/verdicts/desk.lua")
+local json = require "hearsay.json"
+
+local FILES = {
+  ["forgetful.lua"] = [[local node, count = require "hearsay", 0
+    node.on("next", function()
+      count = count + 1
+      return { type = "next_ok", id = node.id .. "-" .. count }
+    end)]],
+  ["typo.lua"] = [[return {
+      operations = { next = { reply = { id = require("sim.base.schema").any } } },
+      generator = function() return function() return "next" end end,
+      check = function(history)
+        local known = {}
+        for _, op in ipairs(history) do
+          if op.result and known[op.result] then error("a mistake") end
+          known[op.result or ""] = true
+        end
+        return { ["valid?"] = true }
+      end }]],
+  ["objects.lua"] = [[local node, count = require "hearsay", 0
+    node.on("generate", function()
+      count = count + 1
+      return { type = "generate_ok", id = { node = node.id, count = count } }
+    end)]],
+  -- Its last node accepts values, and refuses every read.
+  ["unread.lua"] = [[local node, errors = require "hearsay", require "hearsay.errors"
+    local values = require("hearsay.seen").new()
+    node.on("topology", function() return { type = "topology_ok" } end)
+    node.on("tell", function(msg) values:add(msg.body.message) end)
+    node.on("broadcast", function(msg)
+      values:add(msg.body.message)
+      for _, id in ipairs(node.peers) do
+        node.send(id, { type = "tell", message = msg.body.message })
+      end
+      return { type = "broadcast_ok" }
+    end)
+    node.on("read", function()
+      if node.id == node.ids[#node.ids] then return nil, errors.new(11) end
+      return { type = "read_ok", messages = values }
+    end)]],
+}
+
+describe("a search", function()
+  local at = desk.open(teardown)
+  for name, text in pairs(FILES) do
+    at.sh:write(name, text)
+  end
+  local GOSSIP = "./sim explore challenges/broadcast_3c.lua "
+
+  local function verdict_of(command)
+    local ran = at:run(command .. " --json")
+    local verdict = json.decode(ran.out)["verdict-record"]
+    return { ran.status, verdict.mark, verdict.kind }, verdict.headline
+  end
+
+  it("shows its checklist on the screen and in JUnit", function()
+    local ran = at:run(GOSSIP .. "--seeds 4 --junit j.xml")
+    for _, text in ipairs({ ran.out, at.sh:read("j.xml") }) do
+      assert.matches("        cut off  pause\n nodes     ✔       ✔\n", text, 1, true)
+    end
+    assert.matches("✔ No failure in 4 seeds", ran.out)
+  end)
+
+  it("says what it has not tried in place of ✔, and keeps status 0", function()
+    local verdict, headline = verdict_of(GOSSIP .. "--seeds 3")
+    assert.same({ 0, "DOUBT", "incomplete" }, verdict)
+    assert.matches("not tried: long pause$", headline)
+    assert.matches("long faults need %-%-time%-limit 20",
+      (select(2, verdict_of(GOSSIP .. "--seeds 4 --time-limit 8"))))
+  end)
+
+  it("is complete when the parts of several machines are", function()
+    at.sh:write("a.json", at:run(GOSSIP .. "--seeds 2 --json").out)
+    at.sh:write("b.json", at:run(GOSSIP .. "--seed 3 --seeds 2 --json").out)
+    assert.same({ 0, "DOUBT", "incomplete" }, (verdict_of("./sim explore --merge b.json")))
+    assert.same({ 0, "VALID", "valid" }, (verdict_of("./sim explore --merge b.json a.json")))
+  end)
+
+  it("is not ✔ if a fault of --also never struck, and does not ask for it again", function()
+    local ran = at:run("./sim explore challenges/echo_1.lua --also kill,disk-error --seeds 12")
+    assert.matches("! No failure in 12 seeds, but disk%-error never struck", ran.text)
+    assert.not_matches("add %-%-also", ran.text)
+  end)
+
+  it("ends at an error in the checker, with its line", function()
+    local verdict, headline = verdict_of("./sim explore forgetful.lua -w typo.lua --also kill "
+      .. "--seeds 100 --collect")
+    assert.same({ 2, "UNKNOWN", "checker failed" }, verdict)
+    assert.matches("^in seed 1, .*typo.lua:7", headline)
+  end)
+
+  it("doubts a node that accepts changes and never shows them", function()
+    assert.same({ 0, "DOUBT", "doubt" },
+      (verdict_of("./sim explore unread.lua --challenge 3b --seeds 3")))
+  end)
+
+  it("has the status 2 for runs that cannot be judged, as challenge and compare do", function()
+    for _, command in ipairs({ "explore objects.lua --seeds 1", "challenge 2 objects.lua --seeds 1",
+      "compare objects.lua --time-limit 2",
+        "compare objects.lua --time-limit 2 --limits median=9" }) do
+      local ran = at:run("./sim " .. command)
+      assert.equal(2, ran.status, command)
+      assert.not_matches("✘", ran.out)
+    end
+  end)
+end)

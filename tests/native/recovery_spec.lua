@@ -1,0 +1,143 @@
+-- What a server must do after a fault, and how its exits are judged.
+
+local json = require "hearsay.json"
+local lab = dofile("tests/native/lab.lua")
+local lists = require "sim.base.lists"
+
+describe("a service", function()
+  if lab.obstacle() then
+    pending(lab.obstacle())
+    return
+  end
+  local sh = lab.open(teardown)
+
+  local function test(arguments)
+    local results = sh.test("service.lua --no-report " .. arguments)
+    local verdict = results["verdict-record"]
+    return { verdict.mark, verdict.kind }, verdict.headline, results
+  end
+
+  local function explore(arguments)
+    local ran = sh.sim("explore service.lua --json --no-shrink " .. arguments)
+    return assert(json.decode(ran.out), ran.err), ran.status
+  end
+
+  local KILL = " --time-limit 4 --faults kill:db@1-2 "
+
+  it("may show values late after a fault", function()
+    local verdict, _, results = test("mode=late" .. KILL)
+    assert.same({ "VALID", "valid" }, verdict)
+    assert.equal("late values", results.warnings[1].kind)
+    assert.matches("^VALID", sh.sim("check").out)
+    assert.same({ "INVALID", "history" }, (test("mode=deaf" .. KILL)))
+  end)
+
+  it("must show the work that it accepts after the faults", function()
+    local verdict, headline = test("mode=deaf --time-limit 4 --faults kill@3.9-4 --recovery 60")
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("accepts a new add", headline)
+  end)
+
+  it("must do each kind of operation of an own workload again", function()
+    sh:write("own.lua", [[local any = require("sim.base.schema").any
+      return { operations = { add = { reply = {} }, read = { reply = { value = any } } },
+        generator = function()
+          local n = 0
+          return function() n = n + 1 return n % 2 == 0 and "read" or "add", { element = n } end
+        end,
+        check = function() return { ["valid?"] = true } end }]])
+    assert.same({ "INVALID", "stuck" }, (test("mode=no-writes -w own.lua --recovery 60" .. KILL)))
+    assert.same({ "VALID", "valid" }, (test("-w own.lua --recovery 60" .. KILL)))
+  end)
+
+  it("is doubted if most of one kind of operation fail, or faults leave only a few", function()
+    local verdict, headline = test("mode=leak --time-limit 4 --rate 10 --seed 2")
+    assert.same({ "DOUBT", "mostly fails" }, verdict)
+    assert.matches("of the %l* ?requests failed", headline)
+    assert.same({ "DOUBT", "few answers" },
+      (test("--time-limit 3 --rate 100 --faults pause@0.02-3")))
+  end)
+
+  it("fails by an exit without a fault or a segmentation fault, despite restart", function()
+    assert.same({ "INVALID", "exited" }, (test("mode=exit restart=yes --time-limit 3")))
+    assert.same({ "INVALID", "exited" },
+      (test("mode=segv restart=yes --time-limit 3 --faults pause@0-0.1")))
+    assert.matches("^INVALID", sh.sim("check").out)
+  end)
+
+  it("is doubted for an exit after a fault, which it names by the line of its log", function()
+    local verdict, headline = test("worker=needs-db restart=yes --strict" .. KILL)
+    assert.same({ "DOUBT", "restarted" }, verdict)
+    assert.matches("n1 %(worker%) exited with status 1 after a fault: the connection to db",
+      headline)
+  end)
+
+  it("restarts by default only until all roles are ready", function()
+    assert.same({ "VALID", "valid" }, (test("worker=needs-db --time-limit 1")))
+    assert.same({ "INVALID", "exited" }, (test("worker=needs-db" .. KILL)))
+  end)
+
+  it("fails if a role never returns", function()
+    sh:write("idle.lua", [[require "sim.server"
+      return { workload = "echo", operations = { echo = function(_,
+        r) return { echo = r.echo } end },
+        roles = { { name = "app", programs = { "sleep 1000" } }, { name = "worker", restart = true,
+          clients = false, programs = { "set -C; : >lock && exec sleep 1000" } } } }]])
+    local verdict = sh.test("idle.lua --time-limit 2 --faults kill:worker@1-2")["verdict-record"]
+    assert.equal("INVALID", verdict.mark)
+    assert.matches("n1 %(worker%) never returns", verdict.headline)
+  end)
+
+  it("cannot be judged if its nodes meant to share a file", function()
+    local verdict, headline = test("mode=shared count=2 --time-limit 2")
+    assert.same({ "UNKNOWN", "cannot judge" }, verdict)
+    assert.matches("its own copy of data.db", headline)
+  end)
+
+  it("has the same run if the default seed is named", function()
+    sh:write("plain.lua", [[require "sim.server"
+      return { workload = "echo", nodes = { 2 }, programs = { "sleep 1000" },
+        operations = { echo = function(_, r) return { echo = r.echo } end } }]])
+    local line = "test plain.lua --latency 50 --time-limit 1 --no-report"
+    assert.equal(sh.sim(line).out:match("%-%-time%-limit 1 %-%-fast%-start"),
+      assert(sh.sim(line .. " --seed 1").out:match("%-%-time%-limit 1 %-%-fast%-start")))
+  end)
+
+  describe("under explore", function()
+    local function marks(totals, column)
+      return lists.map(totals.checklist, function(cell)
+        return cell.column == column and cell.role .. " " .. cell.mark or nil
+      end)
+    end
+
+    it("gets kills since it writes files, and must start again", function()
+      local totals, status = explore("mode=lock --seeds 3")
+      assert.same({ 1, { "db failed" } }, { status, marks(totals, "restart") })
+    end)
+
+    it("fails by what the survey has seen", function()
+      local totals, status = explore("mode=leak --seeds 3")
+      assert.same({ 1, "survey", "stuck" },
+        { status, totals.failures[1].style, totals.failures[1]["verdict-record"].kind })
+    end)
+
+    it("gets a long outage of one role", function()
+      local totals = explore("worker=gives-up --seeds 12 --without "
+        .. "power,reset,term,pause,partition")
+      assert.same({ { "db passed", "worker passed" }, { "db failed", "worker untried" } },
+        { marks(totals, "restart"), marks(totals, "long outage") })
+    end)
+
+    it("has its exits counted, with status 0", function()
+      local totals, status = explore("worker=needs-db restart=yes --seeds 2")
+      assert.same({ 0, "DOUBT", "restarted", 1 },
+        { status, totals["verdict-record"].mark, totals.doubts[1].kind, totals.doubts[1].seed })
+      assert.same({ "db doubt", "worker passed" }, marks(totals, "restart"))
+    end)
+
+    it("passes once every cell has, if it is right", function()
+      local totals = explore("--seeds 10")
+      assert.same({ "VALID", 6 }, { totals["verdict-record"].mark, #totals.checklist })
+    end)
+  end)
+end)
