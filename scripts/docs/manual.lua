@@ -8,12 +8,14 @@ local linux = require "docs.linux"
 local lists = require "sim.base.lists"
 local messages = require "docs.messages"
 local options = require "docs.options"
+local styles = require "docs.styles"
 local system = require "sim.base.system"
 local verdicts = require "docs.verdicts"
 
 local manual = {}
 
-local PAGES = { "commands", "faults", "linux", "protocol", "services", "verdicts", "workloads" }
+local PAGES = { "commands", "explore", "faults", "linux", "protocol", "services", "verdicts",
+  "workloads" }
 local PART = "(<!%-%- make docs: (%S+) (%S-) ?%-%->\n).-(<!%-%- end)"
 
 ---@param names string[]
@@ -57,7 +59,7 @@ end
 
 PARTS.messages, PARTS.service = messages.of_workload, messages.of_service
 PARTS.start, PARTS.errors = messages.of_start, messages.errors
-PARTS.codes = verdicts
+PARTS.codes, PARTS.styles = verdicts, styles
 PARTS.linux_calls, PARTS.linux_options = linux.calls, linux.options
 PARTS.linux_refusals = linux.refusals
 PARTS.commands, PARTS.options = options.overview, options.reference
