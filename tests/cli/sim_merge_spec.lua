@@ -25,12 +25,16 @@ describe("./sim explore", function()
   end)
 
   it("has status 2 and a reason when no run could be judged", function()
-    local path = sh:write("mute.lua", echo_script(""))
+    local path = sh:write("objects.lua", [[local node, count = require "hearsay", 0
+      node.on("generate", function()
+        count = count + 1
+        return { type = "generate_ok", id = { node = node.id, count = count } }
+      end)]])
     local ran = sh:run("./sim explore --seeds 2 --time-limit 1 " .. path)
     assert.equal(2, ran.status)
-    assert.matches("No run could be judged: in seed 1, no echo succeeded", ran.out)
-    sh:write("mute.json", sh:run("./sim explore --json --seeds 2 --time-limit 1 " .. path).out)
-    assert.equal(2, sh:run("./sim explore --merge " .. sh:path("mute.json")).status)
+    assert.matches("No run could be judged: in seed 1, Jepsen's checker cannot compare", ran.out)
+    sh:write("objects.json", sh:run("./sim explore --json --seeds 2 --time-limit 1 " .. path).out)
+    assert.equal(2, sh:run("./sim explore --merge " .. sh:path("objects.json")).status)
     assert.equal(2, sh:run("./sim explore --seeds 2 --rate 0 " .. ECHO).status)
   end)
 end)

@@ -156,11 +156,16 @@ describe("what was tried", function()
     assert.same({}, totals.tried["checks-off"])
   end)
 
-  it("says when that check is off, and doubts a search of mostly unknown seeds", function()
-    local ran = sim("explore tired.lua serves=0 hangs=false --seeds 3")
-    assert.matches("Not checked: whether nodes get stuck, since .*add %-%-recovery 60", ran.text)
-    assert.matches("Unknown in 3 seeds, first in seed 1: no generate succeeded", ran.text)
-    at.sh:write("unknown.json", sim("explore tired.lua serves=0 hangs=false --seeds 3 --json").out)
+  it("keeps that check on for a program that never serves", function()
+    local ran = sim("explore tired.lua serves=0 hangs=false --seeds 3 --no-shrink")
+    assert.equal(1, ran.status)
+    assert.matches("is stuck: no generate succeeds", ran.text)
+  end)
+
+  it("doubts a search of mostly unknown seeds", function()
+    local line = "explore challenges/broadcast_3c.lua --rate 0 --seeds 3"
+    assert.matches("Unknown in 3 seeds, first in seed 1: ", sim(line).text)
+    at.sh:write("unknown.json", sim(line .. " --json").out)
     local totals = json.decode(at.sh:read("unknown.json"))
     totals["valid-count"], totals["unknown-count"] = 1, 2
     at.sh:write("unknown.json", json.encode(totals))

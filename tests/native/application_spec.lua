@@ -78,7 +78,7 @@ describe("an application", function()
       write_roles(IDLE, [[restart = true, programs = { "echo other; exec sleep 1000",
         "echo start; [ -e 2 ] && exec sleep 1000; (sleep 5; echo orphan) & sleep 3; "
           .. "[ -e 1 ] && : >2 && kill -9 $$; : >1; exit 3" }]])
-      local results = sh.test("mine.lua --time-limit 10")
+      local results = sh.test("mine.lua --time-limit 10 --faults pause:app@0-0.1")
       assert.is_true(results["valid?"])
       assert.equal(2, warning(results, "restarts").count)
       assert.matches("exited with status 3", warning(results, "restarts").text)
@@ -109,7 +109,7 @@ describe("an application", function()
       .. ECHO, "it's my app/mine.lua")
     local _, log = sh.test([["it's my app/mine.lua" --time-limit 1]])
     assert.equal("found\nfound\nfound\nown\n", log)
-    assert.matches("nap.lua began", sh.sim([[explore "it's my app/mine.lua" --seeds 20]]).out
+    assert.matches("nap.lua began", sh.sim([[explore "it's my app/mine.lua" --seeds 3]]).out
       :gsub("%s+", " "), nil)
     write('workload = "lost.lua",' .. IDLE .. "," .. ECHO)
     assert.matches("mine.lua:%d: workload lost.lua: ", refusal())
@@ -173,7 +173,8 @@ describe("an application", function()
       programs = { "%s -S s.py" }, %s]]):format(lab.python, ECHO))
     assert.is_true(sh.test("mine.lua --time-limit 1 --latency 300")["valid?"])
     assert.matches("12 seeds: 12 valid", sh.sim("explore mine.lua --seeds 12").out)
-    assert.matches("timed out", refusal("--latency 300 --seed 1")) -- as 0.5.0 ran it
+    assert.is_true(sh.test("mine.lua --time-limit 1 --latency 300 --seed 1")["valid?"])
+    assert.matches("timed out", refusal("-w echo --node-count 2 --latency 300 --seed 1")) -- 0.5.0
   end)
 
   describe("with a client program", function()

@@ -75,8 +75,8 @@ return function(opts, seed, plan)
     has_disk = has_disk, faults = style.faults(plans.faults(plan, has_disk), plan) })
   drawn["warm-up"] = drawn["warm-up"] or clock.warm_up(traits.clock)
   drawn.args = lists.append(lists.append({}, opts.args), drawn.args or args)
-  drawn.seed = seed
   add_checks(drawn, traits)
   yield_to_user(drawn, opts, plan)
+  drawn.seed = seed
   return description.vary(opts, drawn)
 end

@@ -16,10 +16,11 @@ describe("nodes that use the same path in virtual time", function()
   end
   local SMALL = " -w unique-ids --node-count 2 --time-limit 1 --rate 20"
 
-  it("are told so if they take turns with a lock, and fail", function()
-    for _, command in ipairs({ "test" .. SMALL, "explore --seeds 1" .. SMALL, "challenge 2" }) do
+  it("cannot be judged if they take turns with a lock, and fail", function()
+    for _, command in ipairs({ "test" .. SMALL, "explore --seeds 1" .. SMALL,
+      "challenge 2 --virtual-time" }) do
       local text, status = sim(command, "lock")
-      assert.equal(1, status, text)
+      assert.equal(2, status, text)
       assert.matches("limit of ours.*n0: it locked %S+, as n%d did%. In virtual time each", text)
     end
   end)

@@ -126,9 +126,9 @@ describe("the dealer", function()
       end)
 
       it("draws commands that can be read again, also for the first and the last seed", function()
-        local plan, opts = plan_of(program, {})
+        local plan, opts = plan_of(program, {}, { seed = 7 })
         for _, seed in ipairs({ 0, 1, 101, 150, 999999, math.maxinteger }) do
-          assert(parser.parse_run(printer.words(draw(opts, seed, plan))))
+          assert.equal(seed, assert(parser.parse_run(printer.words(draw(opts, seed, plan)))).seed)
         end
       end)
     end)
