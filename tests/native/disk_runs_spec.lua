@@ -67,6 +67,13 @@ describe("the disk of a server", function()
     assert.equal("a bit flips in numbers.db of n0", damage(45))
   end)
 
+  it("has its syncs failed by the checklist, which finds a retry", function()
+    local ran = lab.open(finally).sim("explore numbers.lua way=retry --also disk-error --seeds 20 "
+      .. "--without pause,reset,term,power --threads 1 --no-shrink")
+    assert.equal(1, ran.status, ran.out)
+    assert.matches("values lost.*disk%-error=sync/numbers%.db:n0@2%-14,kill:n0@", ran.out)
+  end)
+
   it("says that the load has not begun while a node is not ready", function()
     local seen
     runner.run(describe_run("way=never-ready --time-limit 2"), function(world, _, get_run)

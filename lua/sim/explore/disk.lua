@@ -1,5 +1,7 @@
 --- Finds out whether the nodes keep state on disk. Only then does explore kill them.
 
+local files = require "sim.nemesis.files"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schedule = require "sim.nemesis.schedule"
 local written_files = require "sim.program.written_files"
@@ -72,6 +74,32 @@ function disk.is_shown(run)
     end
   end
   return true
+end
+
+--- The kinds of files that some nodes have synced since the load began, the busiest first. Under
+--- the supervisor that leaves out folders.
+---@param run sim.Run in virtual time; its world is open
+---@param ids string[]
+---@return string[] patterns see sim.nemesis.files
+function disk.synced_files(run, ids)
+  local kinds, counts = json.array(), {}
+  for _, id in ipairs(ids) do
+    local written = lists.map(run.world:notes(id, "wrote"), function(note) return note.text end)
+    for _, file in ipairs(run.world:disk_files(id, "sync", "works")) do
+      local is_file = file.path ~= "" and (not written[1] or lists.contains(written, file.path))
+      if is_file and file.last_us >= run.start_us then
+        local kind = files.kind_of(file.path)
+        if not counts[kind] then
+          table.insert(kinds, kind)
+        end
+        counts[kind] = (counts[kind] or 0) + file.count
+      end
+    end
+  end
+  table.sort(kinds, function(a, b)
+    return counts[a] > counts[b] or counts[a] == counts[b] and a < b
+  end)
+  return kinds
 end
 
 --- Returns the options for a run that restarts the programs, if only that can show their disks. A

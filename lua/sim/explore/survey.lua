@@ -112,6 +112,9 @@ local function observe(opts, changes, tick)
   found.doubt = failing and headline.phrase(failing, run)
   found.may_refuse = changes["may-refuse"] or false
   found.has_disk = disk.is_shown(run)
+  for _, role in ipairs(opts.engine.is_virtual and found.roles or {}) do
+    role.synced_files = disk.synced_files(run, role.nodes)
+  end
   found.faults = lists.append(json.array(), wishes.faults or {})
   found.needs_outages = wishes.needs_outages or false
   found.load_styles = json.array(sorted.keys(run.rules.styles or {}))

@@ -204,7 +204,7 @@ function totals.add(self, seed, outcome, origin)
   end
   local item = origin.item
   local cell = item and { role = item.role, column = item.column, runs = { { seed = seed,
-    fault = item.window.name, ["is-long"] = item.is_long,
+    fault = item.window.name, file = item.file, ["is-long"] = item.is_long,
     mark = cells.mark_of(verdict, outcome.aftermath) } } }
   add(self, { seeds = 1, [COUNTS[verdict.valid]] = 1, operations = outcome.operations,
     messages = outcome.messages, fingerprint = outcome.fingerprint, failures = { failed },

@@ -15,6 +15,7 @@ local json = require "hearsay.json"
 ---@field is_spared boolean? from faults of nodes
 ---@field has_traffic boolean it talks to other nodes during a load
 ---@field has_connections boolean of TCP
+---@field synced_files string[]? a pattern for each kind of file that it syncs during a load
 
 ---@class sim.Choice
 ---@field name string of a parameter

@@ -91,8 +91,10 @@ end
 ---@param has_roles boolean
 ---@return string
 local function name_of(cell, has_roles)
-  local is_half = cell.runs[2] and cell.runs[1].mark == "passed"
-  return format.clean((is_half and "long " or "") .. cell.column
+  local open = lists.find(cell.runs, function(run) return run.mark == cell.mark end)
+  local file = open and open.file
+  local is_half = not file and cell.runs[2] and cell.runs[1].mark == "passed"
+  return format.clean((is_half and "long " or "") .. cell.column .. (file and " of " .. file or "")
     .. (has_roles and " of " .. cell.role or ""))
 end
 

@@ -11,6 +11,7 @@ local schema = require "sim.base.schema"
 --- One kind of run of a cell. It has the most telling mark of its seeds.
 ---@class sim.CellRun
 ---@field fault string
+---@field file string? the pattern of the files that it strikes
 ---@field is-long boolean
 ---@field mark sim.CellMark
 ---@field seed integer? the first with that mark
@@ -24,7 +25,7 @@ local schema = require "sim.base.schema"
 
 --- What followed the faults of a run.
 ---@class sim.Aftermath
----@field has_struck boolean
+---@field has_struck boolean the first fault; another only follows it up
 ---@field successes integer operations that began after the last fault, and succeeded
 
 ---@class sim.CellsModule
@@ -50,15 +51,16 @@ end
 cells.schema = schema.list(schema.object({ role = schema.text, column = schema.text,
   mark = any_mark,
   runs = schema.list(schema.object({ fault = schema.text, mark = any_mark },
-    { seed = schema.integer, ["needs-time-limit"] = schema.integer }, schema.any)) }))
+    { seed = schema.integer, file = schema.text, ["needs-time-limit"] = schema.integer },
+    schema.any)) }))
 
 --- What followed the faults of a run.
 ---@param run sim.Run
 ---@return sim.Aftermath
 function cells.aftermath(run)
-  local has_struck, end_us = false, 0
+  local first, end_us = run.faults[1], 0
+  local has_struck = first ~= nil and (first.silenced ~= nil or first.effects ~= 0)
   for _, window in ipairs(run.faults) do
-    has_struck = has_struck or window.silenced ~= nil or window.effects ~= 0
     end_us = math.max(end_us, window.to_us or math.maxinteger)
   end
   local later = lists.filter(run.history, function(op)
@@ -86,10 +88,10 @@ end
 ---@param more sim.CellRun
 local function add_run(cell, more)
   local run = lists.find(cell.runs, function(own)
-    return own.fault == more.fault and own["is-long"] == more["is-long"]
+    return own.fault == more.fault and own.file == more.file and own["is-long"] == more["is-long"]
   end)
   if not run then
-    run = { fault = more.fault, ["is-long"] = more["is-long"], mark = "untried",
+    run = { fault = more.fault, file = more.file, ["is-long"] = more["is-long"], mark = "untried",
       ["needs-time-limit"] = more["needs-time-limit"] }
     table.insert(cell.runs, run)
   end

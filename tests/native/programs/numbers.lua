@@ -2,7 +2,7 @@
 local server = require "sim.server"
 
 local settings = server.parameters({
-  way = { "sync", "lazy", "undo", "refuse", "refuse-and-forget", "exit", "never-ready" },
+  way = { "sync", "lazy", "undo", "retry", "refuse", "refuse-and-forget", "exit", "never-ready" },
 }, ...)
 
 local PROGRAM = [[
@@ -19,7 +19,11 @@ def add(number):
       print(os.fstat(file).st_size, file=undo, flush=True)
       os.fsync(undo)
   os.write(file, number.ljust(4096))
-  if way != "lazy": os.fsync(file)
+  try:
+    if way != "lazy": os.fsync(file)
+  except OSError:
+    if way != "retry": raise
+    os.fsync(file)
   if way == "undo": os.remove("undo")
 
 def answer(request):

@@ -1,14 +1,18 @@
---- The columns of the checklist: the everyday faults.
+--- The columns of the checklist: the everyday faults, and the errors of disks on request.
+
+local lists = require "sim.base.lists"
 
 --- One run of a column.
 ---@class sim.ColumnRun
 ---@field fault string
 ---@field of_several string? the fault in its place for a role with several nodes
 ---@field is_long boolean? it outlasts the usual time-outs
+---@field reads_disks boolean? it strikes all nodes of the role, which are then restarted
+---@field file string? the pattern of the files whose syncs it strikes
 
 ---@class sim.Column
 ---@field name string its heading
----@field runs sim.ColumnRun[]
+---@field runs sim.ColumnRun[]|fun(role: sim.RoleTraits): sim.ColumnRun[]
 ---@field applies? fun(role: sim.RoleTraits): boolean default: to all that the fault may strike
 
 ---@param fault string
@@ -30,4 +34,11 @@ return {
   { name = "term",
     runs = { { fault = "term" }, { fault = "term", of_several = "rolling-term",
       is_long = true } } },
+  { name = "failed sync", runs = function(role)
+    return lists.map(role.synced_files or {}, function(file)
+      return { fault = "disk-error", file = file, is_long = true, reads_disks = true }
+    end)
+  end },
+  { name = "full disk", runs = { { fault = "full-disk", is_long = true, reads_disks = true } },
+    applies = function(role) return (role.synced_files or {})[1] ~= nil end },
 }

@@ -14,7 +14,9 @@ local plans = require "sim.explore.plan"
 ---@field is_long boolean
 ---@field window sim.Scheduled
 ---@field any_of string[]? the window strikes one of these nodes, and any other would do
----@field after number seconds of load after the window
+---@field file string? the kind of file that the window strikes
+---@field restart sim.Scheduled? it follows the window, so that the nodes read from their disks
+---@field after number seconds of load after the last window
 
 local checklist = { NAME = "checklist" }
 
@@ -44,6 +46,23 @@ local function target_of(role, name, traits)
   return { traits.has_leader and leader.WORD or traits.clock.busiest or role.nodes[1] }, role.nodes
 end
 
+-- A replica would hide the loss, so the fault strikes all nodes. Before the restart, a later sync
+-- has time to succeed: a program may trust that one.
+---@param item sim.Item
+---@param role sim.RoleTraits
+---@param file string?
+---@param traits sim.Traits
+---@return sim.Item
+local function aim_at_disks(item, role, file, traits)
+  local window = item.window
+  local from = window.to + item.after / 2
+  window.kind = file and "sync/" .. file
+  window.nodes = traits.roles[2] and { role.name } or role.nodes
+  item.file, item.any_of, item.after = file, nil, item.after / 2
+  item.restart = { name = "kill", nodes = window.nodes, from = from, to = from + BRIEF }
+  return item
+end
+
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param column sim.Column
@@ -63,9 +82,20 @@ local function item_of(plan, role, column, run, allowed)
   local from = math.min(START, (plan.time_limit or math.huge) / 4)
   local length = run.is_long and math.max(LONG, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
     or BRIEF
-  return { role = role.name or ONLY_ROLE, column = column.name, is_long = run.is_long == true,
+  local item = { role = role.name or ONLY_ROLE, column = column.name, is_long = run.is_long == true,
     window = { name = name, nodes = nodes, from = from, to = from + length }, any_of = any_of,
     after = (run.is_long and AFTER_LONG or AFTER_BRIEF) * math.max(1, traits.clock.scale / 2) }
+  if run.reads_disks then
+    return lists.contains(allowed, "kill") and aim_at_disks(item, role, run.file, traits) or nil
+  end
+  return item
+end
+
+--- When the last window of an item ends.
+---@param item sim.Item
+---@return number seconds
+function checklist.end_of(item)
+  return (item.restart or item.window).to
 end
 
 --- All items that apply to a program, column by column.
@@ -75,7 +105,8 @@ function checklist.all_items(plan)
   local items, allowed = {}, plans.names(plans.faults(plan), "mixed")
   for _, column in ipairs(columns) do
     for _, role in ipairs(plan.traits.roles) do
-      lists.append(items, lists.map(column.runs, function(run)
+      local runs = type(column.runs) == "function" and column.runs(role) or column.runs
+      lists.append(items, lists.map(runs --[[@as sim.ColumnRun[] ]], function(run)
         return item_of(plan, role, column, run, allowed)
       end))
     end
@@ -88,7 +119,7 @@ end
 ---@return sim.Item[]
 function checklist.items(plan)
   local items = lists.filter(checklist.all_items(plan), function(item)
-    return item.window.to < (plan.time_limit or math.huge)
+    return checklist.end_of(item) < (plan.time_limit or math.huge)
   end)
   return lists.append(lists.filter(items, function(item) return not item.is_long end),
     lists.filter(items, function(item) return item.is_long end))
@@ -115,10 +146,11 @@ function checklist.cells(plan)
       cell = { role = item.role, column = item.column, mark = "untried", runs = {} }
       table.insert(cells, cell)
     end
-    local needed = math.ceil(item.window.to + item.after)
+    local ends = checklist.end_of(item)
+    local needed = math.ceil(ends + item.after)
     table.insert(cell.runs, { fault = item.window.name, ["is-long"] = item.is_long,
-      mark = "untried",
-      ["needs-time-limit"] = item.window.to >= (plan.time_limit or math.huge) and needed or nil })
+      file = item.file, mark = "untried",
+      ["needs-time-limit"] = ends >= (plan.time_limit or math.huge) and needed or nil })
   end
   return cells
 end

@@ -10,6 +10,10 @@ local targets = require "sim.nemesis.targets"
 local RATE = 10 -- operations a second
 local LATENCY = 30 -- milliseconds, so that the fault meets requests under way
 local CLIENTS = { count = 4, per_node = true } -- some wait for a time-out
+
+-- A page that failed is only lost if the program writes to it no more, and a full disk only strikes
+-- a new block. So the load must fill pages.
+local FILLING_RATE, FILLING_CLIENTS = 100, { count = 12, per_node = true }
 local MAX_DOUBLINGS = 2
 
 ---@type sim.Style
@@ -30,13 +34,17 @@ return {
     local shift = lap > 0 and random:upto(9) / 10 or 0
     local nodes = lap > 0 and item.any_of and { targets.pick(random, item.any_of) } or window.nodes
     local after = item.after * 2 ^ math.min(lap, MAX_DOUBLINGS)
-    return { ["node-count"] = plans.USUAL_NODES, concurrency = CLIENTS, latency = LATENCY,
-      faults = { { name = window.name, kind = window.kind, nodes = nodes,
-        from = window.from + shift,
-        to = window.to + shift } },
-      ["time-limit"] = math.ceil(window.to + after),
-      rate = tonumber(("%.2g"):format(math.min(RATE / traits.clock.scale,
-        hand.plan.max_rate or RATE))),
+    local windows = lists.map({ window, item.restart }, function(one)
+      return { name = one.name, kind = one.kind, nodes = nodes, from = one.from + shift,
+        to = one.to + shift }
+    end)
+    local rate = item.restart and FILLING_RATE or RATE
+    local is_alone = not (traits.roles[2] or traits.roles[1].nodes[2])
+    return { ["node-count"] = plans.USUAL_NODES, latency = not item.restart and LATENCY or nil,
+      concurrency = item.restart and is_alone and FILLING_CLIENTS or CLIENTS, faults = windows,
+      ["time-limit"] = math.ceil(checklist.end_of(item) + after),
+      rate = tonumber(("%.2g"):format(math.min(rate / traits.clock.scale,
+        hand.plan.max_rate or rate))),
       ["load-style"] = lists.contains(traits.load_styles, "unique-values") and "unique-values"
         or nil,
       ["read-back"] = traits.reads_back and 0 or nil }

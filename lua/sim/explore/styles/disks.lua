@@ -8,7 +8,8 @@ local targets = require "sim.nemesis.targets"
 local WINDOWS = 6
 local GAP = 0.7 -- seconds between two windows, and before the first
 local LENGTHS = { 0.3, 0.3, 0.6, 1 } -- seconds
-local STUCK_LENGTHS = { 0.02, 0.1, 0.3, 1, 3, 8 }
+local OWN_LENGTHS = { ["stuck-disk"] = { 0.02, 0.1, 0.3, 1, 3, 8 },
+  ["full-disk"] = { 1, 3, 8 } } -- a file has to fill its last block first
 
 ---@param hand sim.Hand
 ---@return sim.Changes
@@ -21,7 +22,7 @@ local function draw(hand)
   local windows, time = {}, GAP
   for i = 1, WINDOWS do
     local name = targets.pick(random, names)
-    local length = name == "stuck-disk" and targets.pick(random, STUCK_LENGTHS)
+    local length = OWN_LENGTHS[name] and targets.pick(random, OWN_LENGTHS[name])
       or targets.pick(random, LENGTHS) * scale
     windows[i] = { name = name, turn = i, from = time, to = time + length }
     time = time + length + GAP * scale

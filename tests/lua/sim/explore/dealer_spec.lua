@@ -13,6 +13,7 @@ local parser = require "sim.options.parser"
 local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local promises = require "sim.explore.promises"
+local schedule = require "sim.nemesis.schedule"
 local traits_of = require "sim.explore.traits"
 
 local APP = { { name = "app", count = 2 }, { name = "db", count = 1, clients = false } }
@@ -96,6 +97,25 @@ local function assert_keeps_promises(plan, opts, seeds)
 end
 
 describe("the dealer", function()
+  it("fails the sync of each kind of file on request, and then restarts its role", function()
+    local function failed_syncs(wanted, changes)
+      local plan, opts = plan_of(PROGRAMS[#PROGRAMS], wanted, changes)
+      plan.traits.roles[2].synced_files = { "wal/*", "*.db" }
+      local texts = {}
+      for seed, item in ipairs(checklist.items(plan)) do
+        if item.file then
+          table.insert(texts, schedule.format(draw(opts, seed, plan).faults))
+        end
+      end
+      return texts
+    end
+    assert.same({ "disk-error=sync/wal/*:db@2-14,kill:db@17-18",
+      "disk-error=sync/*.db:db@2-14,kill:db@17-18" }, failed_syncs({ also = { "disk-error" } }))
+    assert.same({}, failed_syncs({}))
+    assert.same({}, failed_syncs({ also = { "disk-error" }, without = { "kill" } }))
+    assert.same({}, failed_syncs({ also = { "disk-error" } }, { ["time-limit"] = 16 }))
+  end)
+
   for _, program in ipairs(PROGRAMS) do
     describe("for " .. program.name, function()
       it("begins with the checklist, and has each style and fault early", function()
