@@ -1,12 +1,18 @@
 -- Published bugs of unchanged servers. lua/sim/docs/server-bugs.md has the score.
 --
---   program   must be there. Without `conda` it is Debian 12's, and `version` says which that is
+--   program   must be there. Without `conda` it is Debian 12's, and `version` says which that is.
+--             An application has none; its libraries come from npm
 --   explore   the server file, and what says which promise it tests; no times and no load
 --   shows     a pattern for the verdict line, so that another finding does not count
 --   control   the same with the fix, where one can be had
+--   style     of explore that finds it. CI searches for the bugs that have one
 --   shrunk    options of `test` that show the bug
 local POSTGRES = "challenges/servers/postgres.lua --consistency-models serializable"
 local MARIADB = "tests/published/mariadb.lua --consistency-models snapshot-isolation"
+
+local function application(name, argument)
+  return ("tests/published/applications/app.lua app=%s with=%s"):format(name, argument or "default")
+end
 
 return {
   { name = "etcd stale read", source = "https://github.com/etcd-io/etcd/issues/20418",
@@ -60,4 +66,33 @@ return {
     program = "consul", conda = "consul", version = "1.7.3",
     explore = "tests/servers/consul.lua reads=default", shows = "linearizable",
     control = { explore = "tests/servers/consul.lua" } },
+
+  -- Libraries in small applications. The checklist was made with the first five in mind.
+  { name = "pg without error handlers", source = "https://node-postgres.com/apis/pool#error",
+    version = "8.23.0", explore = application("bank", "pg-without-handlers"), shows = "exited",
+    control = { explore = application("bank", "pg") } },
+  { name = "postgres.js crash", source = "https://github.com/porsager/postgres/pull/1155",
+    version = "3.4.7", explore = application("bank", "postgres.js"), shows = "exited" },
+  { name = "Drizzle leaked client",
+    source = "https://github.com/drizzle-team/drizzle-orm/issues/6114",
+    version = "0.45.2", explore = application("bank", "drizzle"), shows = "stuck" },
+  { name = "ioredis resent command", source = "https://github.com/redis/ioredis#auto-reconnect",
+    version = "5.11.1", explore = application("ioredis"), shows = "read",
+    control = { explore = application("ioredis", "no-resend") } },
+  { name = "write-file-atomic lost rename",
+    source = "https://github.com/npm/write-file-atomic/issues/64",
+    version = "6.0.0", explore = application("atomic"), shows = "lost",
+    control = { explore = application("atomic", "sync-folder") } },
+  { name = "BullMQ deaf worker", source = "https://github.com/taskforcesh/bullmq/issues/4585",
+    version = "6.1.2", explore = application("bullmq", "bullmq-6.1.2"), shows = "does not show",
+    control = { version = "6.2.0", explore = application("bullmq", "bullmq-6.2.0") } },
+  { name = "pg-boss crash", source = "https://github.com/timgit/pg-boss/issues/365",
+    version = "8.3.1", explore = application("pg_boss", "pg-boss-8.3.1"), shows = "exited",
+    control = { version = "8.4.2", explore = application("pg_boss", "pg-boss-8.4.2") } },
+  { name = "Knex leaked connections", source = "https://github.com/knex/knex/issues/1694",
+    version = "0.12.1", explore = application("bank", "knex-0.12.1"), shows = "stuck",
+    control = { version = "3.1.0", explore = application("bank", "knex-3.1.0") } },
+  { name = "node-redis subscriber", source = "https://github.com/redis/node-redis/issues/2032",
+    version = "4.0.3", explore = application("node_redis", "redis-4.0.3"), shows = "exited",
+    control = { version = "4.7.0", explore = application("node_redis", "redis-4.7.0") } },
 }

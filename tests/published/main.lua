@@ -1,11 +1,13 @@
 -- Runs plain explore on the published bugs of bugs.lua, and prints what each has cost:
 --
---     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no]
+--     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
--- Exits with status 1 if a bug is missed, or a control fails.
+-- Exits with status 1 if a bug is missed, or a control fails. QUICK takes only the bugs that name
+-- their style, without shrinking and controls, and also fails if that style gets no seed.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local servers = dofile("tests/published/servers.lua")
 local shell = dofile("tests/cli/shell.lua")
 
@@ -15,6 +17,7 @@ local function setting(name, default)
 end
 
 local MEASURE = arg[1] .. "/tests/bench/measure family - "
+local IS_QUICK = setting("QUICK")
 local counts = { ok = 0, FAIL = 0, skip = 0 }
 
 local function report(outcome, text, ...)
@@ -39,7 +42,9 @@ local function explore(bug, seeds)
   end
   local totals, seconds = run(prefix, ("./sim explore %s --seeds %s --no-shrink --threads 1")
     :format(bug.explore, seeds))
+  local style = lists.find(totals.styles, function(one) return one.name == bug.style end)
   return { prefix = prefix, failure = totals.failures[1],
+    lacks_style = bug.style and not (style and style.seeds > 0),
     text = ("%s, %s: %d seeds, %d unknown, %.0f CPU-s"):format(bug.name, bug.version, totals.seeds,
       totals["unknown-count"], seconds) }
 end
@@ -50,14 +55,16 @@ local function score(bug)
   if search and not failure then
     report("FAIL", "%s: missed", search.text)
   elseif failure then
-    report(failure.verdict:find(bug.shows) and "ok" or "FAIL", "%s\n     %s\n     %s\n     %s",
-      search.text, bug.source, failure.verdict, failure.command)
+    report(failure.verdict:find(bug.shows) and not search.lacks_style and "ok" or "FAIL",
+      "%s, by %s\n     %s\n     %s\n     %s", search.text, failure.style, bug.source,
+      failure.verdict, failure.command)
   end
-  if failure and setting("SHRINK") ~= "no" then
+  if failure and setting("SHRINK") ~= "no" and not IS_QUICK then
     local totals, seconds = run(search.prefix, ("./sim explore %s --seed %d --seeds 1"):format(
       bug.explore, failure.seed))
     local shrunk = totals.failures[1].shrunk
-    print(("     shrunk in %.0f CPU-s to %s and %s\n     %s"):format(seconds,
+    print(("     shrunk in %d runs and %.0f CPU-s to %s and %s\n     %s"):format(shrunk.runs,
+      seconds,
       format.count(shrunk.faults, "fault"), format.count(shrunk.operations, "operation"),
       shrunk.command))
   end
@@ -76,9 +83,9 @@ local function try_control(bug)
 end
 
 for _, bug in ipairs(dofile("tests/published/bugs.lua")) do
-  if bug.name:find(setting("ONLY", ""), 1, true) then
+  if bug.name:find(setting("ONLY", ""), 1, true) and (bug.style or not IS_QUICK) then
     score(bug)
-    if bug.control and setting("CONTROL_SEEDS") ~= "0" then
+    if bug.control and setting("CONTROL_SEEDS") ~= "0" and not IS_QUICK then
       try_control(bug)
     end
   end

@@ -11,9 +11,22 @@ local function can(command)
   return os.execute(("(%s) >/dev/null 2>&1"):format(command))
 end
 
+local PACKAGES, INSTALLED = "tests/published/applications/package.json", "vendor/local/applications"
+
+local function has_libraries()
+  return can(("cmp -s %s %s/installed"):format(PACKAGES, INSTALLED))
+    or can(("mkdir -p %s && cp %s %s && cd %s && npm install --ignore-scripts --legacy-peer-deps "
+      .. "--no-audit --no-fund --no-package-lock && cp package.json installed"):format(INSTALLED,
+      PACKAGES, INSTALLED, INSTALLED))
+end
+
 --- Returns the words that give a command its PATH; or nil, and what is missing. It installs a
---- release from conda-forge if it can.
+--- release from conda-forge, or the libraries of the applications, if it can.
 function servers.prefix(bug)
+  if not bug.program then
+    return has_libraries() and "env -u LD_LIBRARY_PATH PATH=" .. SYSTEM or nil,
+      "no libraries; they need Node.js and npm"
+  end
   local missing = ("no %s %s"):format(bug.program, bug.version)
   if not bug.conda then
     local has_version = can(("PATH=%s:%s LD_LIBRARY_PATH=vendor/local/servers/usr/lib/"

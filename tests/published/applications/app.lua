@@ -1,0 +1,51 @@
+-- The services of this folder, each with its database: app=NAME, and with=ITS-ARGUMENT.
+local server = require "sim.server"
+
+local settings = server.parameters({ with = "default",
+  app = { "bank", "ioredis", "atomic", "bullmq", "pg_boss", "node_redis" } }, ...)
+
+local LIBRARIES = "{dir}/../../../vendor/local/applications/node_modules" -- see ../servers.lua
+
+local REDIS = { name = "db", clients = false,
+  programs = { "redis-server --protected-mode no --appendonly yes --appendfsync always" } }
+
+local POSTGRES = { name = "db", clients = false,
+  env = { PATH = "$PATH:/usr/lib/postgresql/15/bin" },
+  prepare = { "initdb -D data -U postgres -A trust --no-sync --wal-segsize 1",
+    "echo host all all all trust >>data/pg_hba.conf",
+    "postgres --single -j -D data postgres <{dir}/schema.sql" },
+  programs = { "rm -f data/postmaster.pid; exec postgres -D data -h {ip} -k '' -B 4MB" } }
+
+local APPS = {
+  bank = { workload = "total.lua", db = POSTGRES },
+  ioredis = { workload = "g-counter", db = REDIS },
+  atomic = { workload = "g-set" },
+  bullmq = { workload = "g-set", db = REDIS },
+  pg_boss = { workload = "g-set", db = POSTGRES },
+  node_redis = { workload = "g-set", db = REDIS },
+}
+
+local function call(node, path)
+  local body, status = node:http(8000, "POST", path, "")
+  return status == 200 and body or server.fail("crash", "status " .. status)
+end
+
+local app = APPS[settings.app]
+
+return {
+  workload = app.workload,
+  roles = {
+    { name = "app", env = { IP = "{ip}", PGHOST = "db", PGUSER = "postgres",
+      NODE_PATH = LIBRARIES },
+      programs = { ("node {dir}/%s.js %s"):format(settings.app, settings.with) },
+      ready = function(node) return call(node, "/read") end },
+    app.db,
+  },
+  operations = {
+    read = function(node) return call(node, "/read") end,
+    add = function(node, request) call(node, "/add/" .. (request.element or request.delta)) end,
+    transfer = function(node, request)
+      call(node, ("/transfer/%d/%d/%d"):format(request.from, request.to, request.amount))
+    end,
+  },
+}
