@@ -14,7 +14,7 @@ local verdicts = require "docs.verdicts"
 
 local manual = {}
 
-local PAGES = { "commands", "explore", "faults", "linux", "protocol", "services", "verdicts",
+local PAGES = { "commands", "faults", "linux", "protocol", "search", "services", "verdicts",
   "workloads" }
 local PART = "(<!%-%- make docs: (%S+) (%S-) ?%-%->\n).-(<!%-%- end)"
 
