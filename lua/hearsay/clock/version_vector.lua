@@ -31,6 +31,7 @@ Vector.__index = Vector
 local version_vector = {}
 
 --- Makes a vector with all counts at 0.
+---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.clock.version_vector.Vector
 function version_vector.new(...)
   expect.nothing("version_vector.new", version_vector, ...)

@@ -23,6 +23,7 @@ Register.__index = Register
 local lww_register = {}
 
 --- Makes a register without a value.
+---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.crdt.lww_register.Register
 function lww_register.new(...)
   expect.nothing("lww_register.new", lww_register, ...)

@@ -37,6 +37,7 @@ local or_set = {}
 local NO_DOTS = {}
 
 --- Makes an empty set.
+---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.crdt.or_set.ORSet
 function or_set.new(...)
   expect.nothing("or_set.new", or_set, ...)

@@ -128,7 +128,7 @@ local function settle(opts, candidate)
     return attempts and has_worked(attempts[reading.workload])
   end)
   local handled = lists.find(working, function(reading) -- some answer what they do not understand
-    return attempts[reading.workload].verdict.mark == "VALID"
+    return attempts and attempts[reading.workload].verdict.mark == "VALID"
   end) or working[1]
   if handled then
     candidate.workload, candidate.challenge = handled.workload, handled.challenge

@@ -131,8 +131,10 @@ function own_topology.notes(run)
     return lists.contains(kinds, warning.kind)
       and ("warning: %s: %s"):format(warning.node, warning.text) or nil
   end), own_topology.policy(run)
-  for _, option in ipairs(policy and policy.unused or {}) do
-    table.insert(notes, ("note: the policy %s does not use %s"):format(policy.name, option))
+  if policy and policy.unused then
+    for _, option in ipairs(policy.unused) do
+      table.insert(notes, ("note: the policy %s does not use %s"):format(policy.name, option))
+    end
   end
   return notes
 end

@@ -23,8 +23,9 @@
 local version_vector = {}
 
 ---Makes a vector with all counts at 0.
+---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.clock.version_vector.Vector
-function version_vector.new() end
+function version_vector.new(...) end
 
 ---Checks that something is the state of a vector.
 ---@param state any

@@ -14,8 +14,9 @@
 local lww_register = {}
 
 ---Makes a register without a value.
+---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.crdt.lww_register.Register
-function lww_register.new() end
+function lww_register.new(...) end
 
 ---@class hearsay.crdt.lww_register.Register
 local a_register = {}

@@ -23,8 +23,9 @@
 local or_set = {}
 
 ---Makes an empty set.
+---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.crdt.or_set.ORSet
-function or_set.new() end
+function or_set.new(...) end
 
 ---@class hearsay.crdt.or_set.ORSet
 local a_or_set = {}
