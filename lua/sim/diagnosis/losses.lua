@@ -35,16 +35,17 @@ local function seconds(time_us)
 end
 
 -- Whether a list of numbers is no list of values, such as a digest: it has numbers that no client
--- sent, or the same one throughout. A short list may be a tuple of a value and a counter.
+-- sent, or mostly the same one. A short list may be a tuple of a value and a counter.
 local function is_other_numbers(list, is_sent)
-  local is_uniform, has_foreign = true, false
+  local counts, is_other = {}, false
   for _, item in ipairs(list) do
     if type(item) ~= "number" then
       return false
     end
-    is_uniform, has_foreign = is_uniform and item == list[1], has_foreign or not is_sent[item]
+    counts[item] = (counts[item] or 0) + 1
+    is_other = is_other or not is_sent[item] or 2 * counts[item] > #list
   end
-  return #list > TUPLE and (is_uniform or has_foreign)
+  return #list > TUPLE and is_other
 end
 
 -- How surely a part of a body has the value: 0 not at all, 1 as some number, 2 in a list, as a key

@@ -81,8 +81,9 @@ describe("a value is lost because", function()
   end)
 
   it("it was never sent, although a digest has its number", function()
-    for _, digest in ipairs({ "[7,7,7,7]", "[7,912837465,7,5]" }) do
-      assert.is_nil(cause({}, delivered(5000000, 2, "n0", "n1", '{"digest":' .. digest .. "}")))
+    for _, digest in ipairs({ "[7,7,7,7]", "[8,7,7,7]", "[7,912837465,7,5]" }) do
+      assert.is_nil(cause({}, delivered(5000000, 2, "n0", "n1", '{"digest":' .. digest .. "}"), nil,
+        { { f = "broadcast", value = 8 } }))
     end
   end)
 
