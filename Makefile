@@ -56,7 +56,7 @@ NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
 NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
 SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/disk/% core/supervisor/%,$(SOURCES)) \
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
-  $(addprefix core/wire/,disk_rules.c json_read.c json_write.c number.c utf8.c))
+  $(addprefix core/wire/,disk_rules.c disk_trace.c json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
 # The unit tests replace functions when they are linked, which Apple's linker cannot do.
 TESTS := $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard tests/c/test_*.c)))

@@ -110,6 +110,7 @@ static int file(lua_State *L)
   struct disk *d = check_disk(L);
   struct slice name = bind_check_slice(L, 3);
   struct slice content = disk_content(d, name);
+  lua_settop(L, 4); /* so that the result is not taken for new bytes */
   if (content.data == NULL)
     lua_pushnil(L);
   else
@@ -358,6 +359,10 @@ static const char *name_of_note(enum turn_note kind)
     return "shut down";
   case TURN_NOTE_RESET:
     return "reset";
+  case TURN_NOTE_CORE:
+    return "core";
+  case TURN_NOTE_DUMP_FAILED:
+    return "dump failed";
   case TURN_NOTE_LISTENS:
     return "listens";
   case TURN_NOTE_LISTENS_LOCALLY:
@@ -386,7 +391,7 @@ static const char *name_of_note(enum turn_note kind)
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "restart", how a
- *   program ended; "memory fault"; "daemon"; "shut down"; "reset";
+ *   program ended; "memory fault"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
  *   "listens" or "listens locally", a port; or
  *   for the paths of files "program", "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"

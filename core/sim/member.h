@@ -78,7 +78,8 @@ struct log_mark {
 struct disk_faults {
   struct bytes rules; /* see wire/disk_rules.h */
   struct disk_calls calls;
-  int leaves_zeros; /* in its next kill */
+  struct bytes trace; /* of a run that is inspected: see world_take_disk_step */
+  int leaves_zeros;   /* in its next kill */
   uint64_t zero_tails;
   int has_failed;           /* a call, since the node started */
   int was_damaged;          /* ever */
@@ -111,6 +112,7 @@ struct member {
   uint64_t sync_count, stall_count; /* of a program in virtual time */
   uint64_t lost_writes;             /* of its disk, in power failures */
   struct disk_faults disk;
+  struct bytes failed_task; /* of a script that is inspected: the stack of its latest error */
 
   /* Evidence for why a reply did not come. The lines are cut to QUOTED_BYTES. */
   int64_t wrote_us;        /* when it last wrote a whole line; 0: never */
@@ -130,6 +132,9 @@ void member_end_turns(void);
 
 /* Ends the engines that run programs in virtual time for this thread. */
 void member_stop_engine(void);
+
+/* Sends TURN_DUMP to a member of turns, and keeps its notes. Returns 0, or -1 with `e` filled. */
+int member_dump(struct member *m, const char *folder, struct error *e);
 
 /* The in-process node behind a member; NULL when it does not run, or is a program. */
 struct node *member_node(const struct member *m);

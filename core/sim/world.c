@@ -31,6 +31,8 @@ static void free_member(struct member *m)
   bytes_free(&m->disk.rules);
   disk_calls_free(&m->disk.calls);
   bytes_free(&m->disk.log_borders);
+  bytes_free(&m->disk.trace);
+  bytes_free(&m->failed_task);
   for (int i = 0; i < m->word_count; i++)
     free(m->words[i]);
   free(m->words);
@@ -108,6 +110,13 @@ void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outco
   m->disk.has_failed |= outcome == DISK_FAILS || outcome == DISK_FULL;
   if (outcome == DISK_WATCHED)
     raise_disk_alarm(m);
+}
+
+void world_take_disk_step(struct member *m, const char *text)
+{
+  if (bytes_format(&m->disk.trace, "%" PRId64 " %s", m->world->schedule.now_us, text) != 0 ||
+      bytes_append_byte(&m->disk.trace, '\0') != 0)
+    world_fail(m->world, ENDING_NO_MEMORY, "out of memory");
 }
 
 static int has_excuse(const struct member *m)

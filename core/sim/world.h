@@ -44,7 +44,8 @@ struct world {
   struct arena_space space; /* the memory of its nodes' Lua states */
   struct facts facts;
   struct measures measures;
-  int is_strict; /* a statement that breaks a rule ends the run */
+  int is_strict;    /* a statement that breaks a rule ends the run */
+  int is_inspected; /* members keep the calls to their disks, and their latest crash */
   struct holds holds;
   struct lookout lookout;
   struct samples samples;
@@ -125,6 +126,9 @@ int world_send(struct member *m, struct slice dest, struct slice line);
 /* Counts a call to a member's disk. */
 void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,
                           const char *path);
+
+/* Keeps the text of such a call: see wire/disk_trace.h. */
+void world_take_disk_step(struct member *m, const char *text);
 
 /* A program has exited, or a script has raised an error. Returns whether an error or damage of its
  * disk excuses that. Then the member has given up, and the run goes on. */

@@ -30,7 +30,8 @@ enum turn_todo {
   TURN_POWER_OFF, /* kill it, and lose some of what it has not synced */
   TURN_KERNEL,    /* a server is paused or was killed, so only its sockets go on */
   TURN_ZERO_TAIL, /* as TURN_POWER_OFF, but files keep their sizes, so lost appends read as zeros */
-  TURN_DAMAGE     /* change a file; the program does not run */
+  TURN_DAMAGE,    /* change a file; the program does not run */
+  TURN_DUMP       /* copy the node into a real folder; the answer has only notes */
 };
 
 struct turn_head {
@@ -42,10 +43,11 @@ struct turn_head {
     uint64_t stalls; /* in TURN_RUN: about one in so many writes stalls its thread; 0: none */
     struct disk_damage damage; /* in TURN_DAMAGE */
   };
-  int64_t processor; /* on which the simulator waits for the answer, or -1 */
-  int64_t sync_ns;   /* how long the node's disk takes for a sync */
-  int64_t
-    rule_bytes; /* see disk_rules.h. TURN_DAMAGE has a pattern and a zero byte in their place */
+  int64_t processor;    /* on which the simulator waits for the answer, or -1 */
+  int64_t sync_ns;      /* how long the node's disk takes for a sync */
+  int64_t is_inspected; /* report all calls to the disk, and keep the core of a crash */
+  int64_t rule_bytes; /* see disk_rules.h. In their place TURN_DAMAGE has a pattern, and TURN_DUMP a
+                       * folder, each with a zero byte */
 };
 
 enum turn_status {
@@ -74,8 +76,13 @@ enum turn_note {
   TURN_NOTE_STALL = 'T',
   TURN_NOTE_ZERO_TAIL = 'Z',
 
-  TURN_NOTE_DISK = 'd',   /* a report, see disk_rules.h */
-  TURN_NOTE_DAMAGE = 'g', /* the path of the file that TURN_DAMAGE has changed */
+  TURN_NOTE_DISK = 'd',      /* a report, see disk_rules.h */
+  TURN_NOTE_DAMAGE = 'g',    /* the path of the file that TURN_DAMAGE has changed */
+  TURN_NOTE_DISK_STEP = 'c', /* see disk_trace.h */
+
+  /* These answer TURN_DUMP. */
+  TURN_NOTE_CORE = 'k', /* the name of a core file, a space, and the path of its executable */
+  TURN_NOTE_DUMP_FAILED = 'e', /* a sentence */
 
   /* These have a path, and come once in a run. */
   TURN_NOTE_PROGRAM = 'x', /* a real program or library that it has run */

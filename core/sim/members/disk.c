@@ -107,6 +107,14 @@ static enum disk_outcome report(const struct disk_file *f, enum disk_call call,
   return outcome;
 }
 
+static void trace(const struct disk_file *f, struct disk_step step)
+{
+  if (step.path == NULL)
+    step.path = f->name;
+  if (f->disk->trace != NULL)
+    f->disk->trace(f->disk->ctx, &step);
+}
+
 static enum disk_outcome begin_call(const struct disk_file *f, enum disk_call call)
 {
   return report(f, call, outcome_of(f, call));
@@ -168,11 +176,15 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   if (name.length > DISK_NAME_BYTES)
     return error_set(e, "a name of %zu bytes is too long", name.length);
   struct disk_file *other = find(f->disk, name);
+  char before[sizeof f->name];
+  memcpy(before, f->name, sizeof before);
   if (other != NULL)
     set_name(other, SLICE(""), 0);
   set_name(f, name, other != NULL);
-  if (f->is_open) /* or else it gets its first name */
+  if (f->is_open) { /* or else it gets its first name */
     (void)begin_call(f, DISK_RENAME);
+    trace(f, (struct disk_step){.call = "rename", .path = before, .new_path = f->name});
+  }
   return 0;
 }
 
@@ -185,6 +197,7 @@ static enum disk_outcome start_sync(struct disk_file *f, struct volume_sync *s,
   struct volume *v = &f->disk->volume;
   *s = (struct volume_sync){.scope = VOLUME_FILE, .file = &f->state, .end = INT64_MAX};
   volume_begin_sync(v, s);
+  trace(f, (struct disk_step){.call = "sync"});
   if (outcome == DISK_FAILS && !volume_must_write(v, s, &f->state))
     return DISK_WORKS;
   if (outcome == DISK_FAILS)
@@ -198,7 +211,9 @@ static int finish_sync(struct disk_file *f, const struct volume_sync *s, struct 
   struct volume *v = &f->disk->volume;
   const int has_new_name = volume_has_new_name(v, &f->state);
   unsigned errors = 0; /* nobody else has the file open */
-  if (volume_end_sync(v, s, &errors) != 0)
+  const enum disk_outcome outcome = volume_end_sync(v, s, &errors) == 0 ? DISK_WORKS : DISK_FAILS;
+  trace(f, (struct disk_step){.call = "synced", .outcome = outcome});
+  if (outcome != DISK_WORKS)
     return fail(f, "sync", DISK_FAILS, e);
   if (has_new_name)
     volume_commit(v);
@@ -280,10 +295,14 @@ static int append(struct file *file, struct slice data, struct error *e)
   struct disk_file *f = disk_file(file);
   const int64_t count = (int64_t)data.length;
   update_space(f->disk);
+  struct disk_step step = {.call = "write", .at = size_of(&f->state), .bytes = count};
   if (begin_call(f, DISK_APPEND) == DISK_FAILS)
-    return fail(f, "write", DISK_FAILS, e);
-  if (volume_room(&f->disk->volume, &f->state, size_of(&f->state), count) < count)
-    return fail(f, "write", report(f, DISK_APPEND, DISK_FULL), e);
+    step.outcome = DISK_FAILS;
+  else if (volume_room(&f->disk->volume, &f->state, step.at, count) < count)
+    step.outcome = report(f, DISK_APPEND, DISK_FULL);
+  trace(f, step);
+  if (step.outcome != DISK_WORKS)
+    return fail(f, "write", step.outcome, e);
   return add_bytes(f, data) == 0 ? 0 : error_set(e, "out of memory");
 }
 
@@ -303,6 +322,7 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
   if (length >= f->content.length)
     return 0;
   (void)begin_call(f, DISK_TRUNCATE);
+  trace(f, (struct disk_step){.call = "resize", .bytes = (int64_t)length});
   return cut(f, (size_t)length) == 0 ? sync_now(f, e) : error_set(e, "out of memory");
 }
 
@@ -428,8 +448,10 @@ int disk_list(const struct disk *d, struct bytes *names, struct error *e)
 void disk_remove(struct disk *d, struct slice name)
 {
   struct disk_file *f = find(d, name);
-  if (f != NULL)
-    set_name(f, SLICE(""), 0);
+  if (f == NULL)
+    return;
+  trace(f, (struct disk_step){.call = "remove"});
+  set_name(f, SLICE(""), 0);
 }
 
 struct crash_losses disk_crash(struct disk *d, int leaves_zeros)

@@ -7,7 +7,7 @@
 #include "disk/crash.h"
 #include "node/platform.h"
 #include "sim/schedule.h"
-#include "wire/disk_rules.h"
+#include "wire/disk_trace.h"
 
 enum { DISK_NAME_BYTES = 255 };
 
@@ -27,8 +27,8 @@ struct disk_file {
   int is_open;
 };
 
-/* Callers may read `files` and `syncs`, and set `rules` with `report`; the rest is private. All
- * zeroes is a valid unused disk. */
+/* Callers may read `files` and `syncs`, and set `rules`, `report` and `trace`; the rest is private.
+ * All zeroes is a valid unused disk. */
 struct disk {
   struct volume volume; /* must be first */
   struct schedule *schedule;
@@ -40,6 +40,7 @@ struct disk {
   uint64_t syncs;            /* that have begun */
   const struct bytes *rules; /* NULL: all calls work */
   void (*report)(void *ctx, enum disk_call call, enum disk_outcome outcome, const char *name);
+  void (*trace)(void *ctx, const struct disk_step *step); /* NULL, or hears of each call */
 };
 
 /* Each sync takes `sync_us`. Then the disk calls the request's callback, and then `synced`. */

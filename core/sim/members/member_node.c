@@ -2,6 +2,7 @@
  * and a monotonic clock with a random offset, as if each machine had booted at another time. */
 #include "base/hash.h"
 #include "node/node.h"
+#include "node/stacks.h"
 #include "sim/members/disk.h"
 #include "sim/world.h"
 
@@ -68,13 +69,28 @@ static void state(void *ctx, const struct statement *s)
 
 static void uncaught(void *ctx)
 {
-  (void)world_excuse(ctx);
+  struct virtual_node *v = ctx;
+  struct member *m = &v->member;
+  if (m->world->is_inspected && v->node != NULL) {
+    m->failed_task.length = 0;
+    (void)stacks_of_current(v->node, &m->failed_task); /* out of memory only costs the evidence */
+  }
+  (void)world_excuse(m);
 }
 
 static void report_disk_call(void *ctx, enum disk_call call, enum disk_outcome outcome,
                              const char *name)
 {
   world_take_disk_call(ctx, call, outcome, name);
+}
+
+static void trace_disk_call(void *ctx, const struct disk_step *step)
+{
+  struct member *m = ctx;
+  struct bytes text = {0};
+  if (m->world->is_inspected && disk_trace_format(&text, step) == 0)
+    world_take_disk_step(m, text.data);
+  bytes_free(&text);
 }
 
 /* Each node has a disk of its own. */
@@ -203,6 +219,7 @@ static int start(struct member *m, struct error *e)
     disk_init(&v->disk, &w->schedule, seed, w->options.sync_us, synced, v);
     v->disk.rules = &m->disk.rules;
     v->disk.report = report_disk_call;
+    v->disk.trace = trace_disk_call;
     v->clock_offset_us = (int64_t)rng_below(&v->random, CLOCK_SPREAD_US);
     v->has_random = 1;
   }

@@ -352,6 +352,8 @@ static void take_notes(struct program *v, struct slice rest)
       v->member.stall_count++;
     else if (rest.data[0] == TURN_NOTE_ZERO_TAIL)
       v->member.disk.zero_tails++;
+    else if (rest.data[0] == TURN_NOTE_DISK_STEP)
+      world_take_disk_step(&v->member, rest.data + 1);
     else if (end > rest.data && rest.data[0] != TURN_NOTE_DISK)
       keep_note(&v->member, (enum turn_note)rest.data[0], rest.data + 1);
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};
@@ -428,6 +430,7 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
                            .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
                            .processor = choose_processor(v->worker->engine, todo),
                            .sync_ns = v->member.sync_us * 1000,
+                           .is_inspected = v->member.world->is_inspected,
                            .rule_bytes = (int64_t)rules.length};
   if (todo == TURN_DAMAGE)
     head.damage = v->damage;
@@ -515,6 +518,31 @@ static const char *apply_damage(struct member *m, struct disk_damage damage, con
     m->is_server ? m->world->schedule.now_us : wake_us; /* its sockets may have to close */
   follow(m);
   return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : NULL;
+}
+
+/* Unlike other turns, this leaves the schedule and the processor alone. */
+int member_dump(struct member *m, const char *folder, struct error *e)
+{
+  struct program *v = (struct program *)m;
+  const struct turn_head head = {.todo = TURN_DUMP, .rule_bytes = (int64_t)strlen(folder) + 1};
+  struct turn_answer answer;
+  struct slice bytes;
+  if (v->worker == NULL || m->endpoint->is_waiting)
+    return 0;
+  end_open_turn(v);
+  v->turn.length = 0;
+  if (bytes_append(&v->turn, &head, sizeof head) != 0 ||
+      bytes_append(&v->turn, folder, (size_t)head.rule_bytes) != 0 ||
+      process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0)
+    return error_set(e, "out of memory");
+  (void)process_flush(&v->worker->pipes);
+  if (read_answer(v->worker, sizeof answer, &bytes, e) != 0)
+    return -1;
+  memcpy(&answer, bytes.data, sizeof answer);
+  if (read_answer(v->worker, (size_t)answer.out_bytes + (size_t)answer.err_bytes, &bytes, e) != 0)
+    return -1;
+  take_notes(v, (struct slice){bytes.data + answer.out_bytes, (size_t)answer.err_bytes});
+  return 0;
 }
 
 static void free_program(struct member *m)

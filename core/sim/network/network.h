@@ -134,6 +134,7 @@ struct network {
   uint64_t fingerprint;    /* a hash of all messages and their times */
   size_t under_way;        /* messages that were sent and not yet delivered */
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
+  int has_whole_journal;   /* the journal does not cut long segments */
   int64_t journal_full_us; /* when the journal reached its limit; 0 before that */
 
   /* NULL, or sees each message when it is sent. */

@@ -86,6 +86,7 @@ long call_unlink(struct thread *t)
     error = check_removal(t, &p, (t->args[2] & AT_REMOVEDIR) != 0);
   if (error != 0)
     return error;
+  rules_trace(NULL, (struct disk_step){.call = "remove", .path = p.path});
   tree_put(p.path, NULL);
   watches_note_removal(p.path, p.mode);
   return 0;
@@ -138,6 +139,11 @@ static void move(const char *from, const char *to)
     }
 }
 
+static void trace_move(const char *from, const char *to)
+{
+  rules_trace(NULL, (struct disk_step){.call = "rename", .path = from, .new_path = to});
+}
+
 static int exchange(const struct thread *t, struct place *one, struct place *other)
 {
   static const char aside[] = "aside"; /* no path of the program is relative */
@@ -146,6 +152,8 @@ static int exchange(const struct thread *t, struct place *one, struct place *oth
     error = prepare_move(t, other, one->path);
   if (error != 0)
     return error;
+  trace_move(one->path, other->path);
+  trace_move(other->path, one->path);
   move(one->path, aside);
   move(other->path, one->path);
   move(aside, other->path);
@@ -175,6 +183,7 @@ long call_rename(struct thread *t)
   if (error != 0)
     return error;
   (void)rules_begin_call_at(to.path, DISK_RENAME);
+  trace_move(from.path, to.path);
   move(from.path, to.path);
   watches_note_move(from.path, to.path, from.mode, 0);
   if (S_ISREG(from.mode))

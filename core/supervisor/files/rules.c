@@ -54,3 +54,15 @@ enum disk_outcome rules_begin_call(const struct content *c, enum disk_call call)
 {
   return rules_exist() ? rules_begin_call_at(rules_path_of(c), call) : DISK_WORKS;
 }
+
+void rules_trace(const struct content *c, struct disk_step step)
+{
+  static struct bytes text;
+  if (!node.is_inspected)
+    return;
+  if (step.path == NULL)
+    step.path = rules_path_of(c);
+  text.length = 0;
+  tree_need(disk_trace_format(&text, &step));
+  notes_add(TURN_NOTE_DISK_STEP, text.data);
+}

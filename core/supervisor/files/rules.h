@@ -3,7 +3,7 @@
 #define HEARSAY_SUPERVISOR_FILES_RULES_H
 
 #include "supervisor/files/tree.h"
-#include "wire/disk_rules.h"
+#include "wire/disk_trace.h"
 
 void rules_begin_turn(struct slice rules);
 
@@ -19,5 +19,8 @@ void rules_report(const char *path, enum disk_call call, enum disk_outcome outco
 /* These look up the outcome of a call, and report it unless the call just works. */
 enum disk_outcome rules_begin_call(const struct content *c, enum disk_call call);
 enum disk_outcome rules_begin_call_at(const char *path, enum disk_call call);
+
+/* Reports a call if the run is inspected. Without a path, it is a call to that content. */
+void rules_trace(const struct content *c, struct disk_step step);
 
 #endif

@@ -106,6 +106,12 @@ long call_fadvise(struct thread *t)
 
 /* --- writes ------------------------------------------------------------- */
 
+static void trace_write(const struct content *own, off_t at, off_t count, enum disk_outcome outcome)
+{
+  rules_trace(own,
+              (struct disk_step){.call = "write", .outcome = outcome, .at = at, .bytes = count});
+}
+
 /* Returns how many of the bytes there is room for, or -errno. */
 static long prepare_write(struct content *own, const struct stat *file, off_t at, size_t count)
 {
@@ -115,15 +121,20 @@ static long prepare_write(struct content *own, const struct stat *file, off_t at
   if (at < 0 || at > MAX_OFFSET)
     return at < 0 ? -EINVAL : -EFBIG;
   const int grows = at + (off_t)count > file->st_size;
-  if (rules_begin_call(own, grows ? DISK_APPEND : DISK_OVERWRITE) == DISK_FAILS)
+  if (rules_begin_call(own, grows ? DISK_APPEND : DISK_OVERWRITE) == DISK_FAILS) {
+    trace_write(own, at, (off_t)count, DISK_FAILS);
     return -EIO;
+  }
   off_t room = find_room(own, at, (off_t)count);
   if (room < (off_t)count)
     room = volume_retry_write(&tree_volume, &own->file, file->st_size, at, (off_t)count);
   if (room < (off_t)count)
     report_full(own);
-  if (room == 0)
+  if (room == 0) {
+    trace_write(own, at, (off_t)count, DISK_FULL);
     return -ENOSPC;
+  }
+  trace_write(own, at, room, DISK_WORKS);
   usage_note_write(own);
   mapped_prepare_write(own, at, at + room);
   tree_need(volume_write(&tree_volume, &own->file, file->st_size, at, room));
@@ -198,6 +209,8 @@ int storage_resize(struct content *own, off_t size)
   const off_t old_size = lseek(own->fd, 0, SEEK_END);
   if (size < old_size)
     (void)rules_begin_call(own, DISK_TRUNCATE);
+  if (size != old_size)
+    rules_trace(own, (struct disk_step){.call = "resize", .bytes = size});
   mapped_prepare_resize(own, old_size, size);
   tree_need(volume_resize(&tree_volume, &own->file, old_size, size));
   note_change(own);

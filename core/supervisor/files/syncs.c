@@ -59,6 +59,9 @@ static long end(struct thread *t, int has_failed)
   if (copy >= 0)
     open_files_set_errors(copy, errors);
   t->sync.is_waiting = 0;
+  rules_trace(
+    t->sync.content,
+    (struct disk_step){.call = "synced", .outcome = result == 0 ? DISK_WORKS : DISK_FAILS});
   if (result != 0 && !has_failed) /* it tells of an earlier failure */
     rules_report(rules_path_of(t->sync.content), DISK_SYNC, DISK_FAILS);
   return result == 0 ? (long)t->moved : -EIO;
@@ -95,6 +98,7 @@ static long begin(struct thread *t, int fd, struct content *own, struct volume_s
   t->sync = (struct disk_wait){.is_waiting = 1, .fd = fd, .content = own, .request = request};
   const enum disk_outcome outcome = look_up(t, &path);
   rules_report(path, DISK_SYNC, outcome);
+  rules_trace(own, (struct disk_step){.call = "sync"});
   if (outcome == DISK_FAILS)
     return fail(t);
   t->deadline = outcome == DISK_HANGS ? NEVER : node.clock->now + sync_ns;

@@ -7,6 +7,7 @@
 #include "supervisor/files/rules.h"
 #include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
+#include "supervisor/main/dump.h"
 #include "supervisor/main/launch.h"
 #include "supervisor/main/placement.h"
 #include "supervisor/main/rerun.h"
@@ -16,6 +17,7 @@
 #include "supervisor/scheduler/schedule.h"
 #include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/scheduler/threads.h"
+#include "supervisor/tracee/core_file.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/shared_pages.h"
 #include "wire/turn.h"
@@ -136,6 +138,7 @@ static void start(const struct turn_head *head, char **words)
     net_reset(1);
     shared_memory_reset();
     server_reset();
+    core_file_forget_crash();
   }
   node.has_read_input = 0;
   node.input.length = node.segments.length = node.output[0].length = node.output[1].length = 0;
@@ -187,6 +190,7 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   const struct slice rules = {turn.data + sizeof head, (size_t)head.rule_bytes};
   const size_t length = turn.length - sizeof head - rules.length;
   const struct slice line = {rules.data + rules.length, length > 1 ? length : 0};
+  node.is_inspected = head.is_inspected != 0;
   if (node.is_server && head.todo != TURN_START)
     volume_write_back(&tree_volume, head.now_ns);
   if (head.todo == TURN_DAMAGE) {
@@ -228,6 +232,26 @@ static void take_turn(struct slice turn, int to, char **words, const char *profi
   answer(to, wake, status_of_node());
 }
 
+/* This turn is no part of the run, so a rerun does not hear of it. Returns whether it is one. */
+static int take_dump(struct slice turn, int to)
+{
+  struct turn_head head;
+  struct bytes notes = {0};
+  size_t written;
+  memcpy(&head, turn.data, sizeof head);
+  if (head.todo != TURN_DUMP)
+    return 0;
+  dump_node(turn.data + sizeof head);
+  if (notes_move(&notes) != 0)
+    abort();
+  const struct turn_answer reply = {.status = TURN_RUNS, .err_bytes = (int64_t)notes.length};
+  if (system_write(to, (struct slice){(const char *)&reply, sizeof reply}, &written) != 0 ||
+      system_write(to, bytes_slice(&notes), &written) != 0)
+    _exit(0); /* the simulator has ended */
+  bytes_free(&notes);
+  return 1;
+}
+
 void turns_serve(int from, int to, char **words, const char *profile)
 {
   static struct bytes turn;
@@ -245,6 +269,8 @@ void turns_serve(int from, int to, char **words, const char *profile)
   for (struct slice again; rerun_next_turn(&again);)
     take_turn(again, to, words, profile);
   while (read_turn(from, &turn) == 0) {
+    if (take_dump(bytes_slice(&turn), to))
+      continue;
     rerun_record(bytes_slice(&turn));
     take_turn(bytes_slice(&turn), to, words, profile);
   }

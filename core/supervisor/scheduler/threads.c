@@ -4,6 +4,7 @@
 #include "supervisor/scheduler/futex_queue.h"
 #include "supervisor/scheduler/signals.h"
 #include "supervisor/scheduler/spinning.h"
+#include "supervisor/tracee/core_file.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
@@ -259,6 +260,8 @@ static int take_signal(struct thread *t, int signal_number)
     return 0;
   signals_translate(t->process, &info);
   (void)ptrace(PTRACE_SETSIGINFO, t->tid, NULL, &info);
+  if (node.is_inspected && core_file_is_due(signal_number) && signals_is_fatal(t, signal_number))
+    core_file_keep_crash(t, &info);
   if (node.processes->next != NULL && signals_is_fatal(t, signal_number))
     abandon_mutexes(t->process);
   return signal_number;

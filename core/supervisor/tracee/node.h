@@ -166,6 +166,7 @@ struct node {
   uint64_t resumes;   /* how often we have let a thread run */
   int must_poll;      /* a descriptor may have become ready */
   uint64_t stalls;    /* see struct turn_head */
+  int is_inspected;   /* the same */
   int must_end_turn;  /* after a watched call to its disk */
   struct rng choices; /* of the scheduler */
   struct rng entropy; /* the program's random bits */

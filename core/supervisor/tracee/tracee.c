@@ -78,6 +78,7 @@ static struct mapping parse_mapping(char *line)
   line[strcspn(line, "\n")] = '\0';
   m.start = (long)strtoul(line, &line, 16);
   m.end = (long)strtoul(line + 1, &line, 16);
+  m.is_readable = line[1] == 'r';
   m.is_writable = line[2] == 'w';
   m.is_executable = line[3] == 'x';
   m.is_shared = line[4] == 's';

@@ -25,7 +25,7 @@ uint64_t tracee_number(const char *text, const char *label, int base);
 /* A line of /proc/PID/maps. */
 struct mapping {
   long start, end;
-  int is_writable, is_executable, is_shared;
+  int is_readable, is_writable, is_executable, is_shared;
   uint64_t offset, inode;
   dev_t device;
   const char *path; /* valid only during `visit` */

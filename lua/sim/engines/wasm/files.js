@@ -35,8 +35,8 @@ function encodeEntries(listing, first, most) {
 
 // Returns `open`, which maps numbers to descriptors, and the calls. `streams`: see descriptors.js.
 // Text that is written to a file called *.log also goes to stderr. `awaitSync` lets the time
-// of a sync pass, and returns whether it succeeds. `beginCall`: see wasi.js.
-function files(memory, disk, streams, awaitSync, beginCall) {
+// of a sync pass, and returns whether it succeeds. `beginCall`, `trace`: see wasi.js.
+function files(memory, disk, streams, awaitSync, { beginCall, trace }) {
   const open = new Map();
   for (const fd of [0, 1, 2])
     open.set(fd, Object.assign(new Descriptor(streams, fd === 0, fd > 0), { stream: fd }));
@@ -74,9 +74,10 @@ function files(memory, disk, streams, awaitSync, beginCall) {
     });
   }
 
-  function beginWrite(file, end) {
+  function beginWrite(file, at, end) {
     const call = end > file.size ? "DISK_APPEND" : "DISK_OVERWRITE";
     const error = beginCall(call, file, Math.ceil(end / PAGE) > Math.ceil(file.size / PAGE));
+    trace("write", file, { error, at, bytes: end - at });
     if (error) refuse(error);
   }
 
@@ -86,7 +87,7 @@ function files(memory, disk, streams, awaitSync, beginCall) {
       let length = 0;
       for (let i = 0; i < count; i++) length += memory.view.getUint32(list + 8 * i + 4, true);
       const at = entry.flags & APPEND ? entry.inode.size : whole(place ?? entry.at);
-      if (length > 0) beginWrite(entry.inode, at + length);
+      if (length > 0) beginWrite(entry.inode, at, at + length);
     }
     let done = 0;
     memory.each(list, count, total, (part) => {
@@ -104,6 +105,7 @@ function files(memory, disk, streams, awaitSync, beginCall) {
 
   function resize(file, size) {
     if (size < file.size) beginCall("DISK_TRUNCATE", file);
+    if (size !== file.size) trace("resize", file, { bytes: size });
     file.resize(size);
     if (size === 0) file.writer = undefined;
     file.modified = disk.now();
@@ -152,7 +154,10 @@ function files(memory, disk, streams, awaitSync, beginCall) {
 
   function sync(fd) {
     const inode = get(fd).inode ?? refuse("INVAL");
-    if (!awaitSync(inode)) {
+    trace("sync", inode);
+    const isDone = awaitSync(inode);
+    trace("synced", inode, { error: isDone ? undefined : "IO" });
+    if (!isDone) {
       if (inode instanceof File) inode.discardUnsynced();
       refuse("IO");
     }
@@ -224,7 +229,7 @@ function files(memory, disk, streams, awaitSync, beginCall) {
       if (length <= 0n) refuse("INVAL");
       if (!entry.canWrite) refuse("BADF");
       const end = whole(offset) + Number(length);
-      if (end > entry.file().size) beginWrite(entry.file(), end);
+      if (end > entry.file().size) beginWrite(entry.file(), entry.file().size, end);
       resize(entry.file(), Math.max(entry.file().size, end));
     },
     fd_advise: (fd) => void (get(fd).inode ?? refuse("SPIPE")),
@@ -235,10 +240,15 @@ function files(memory, disk, streams, awaitSync, beginCall) {
     fd_datasync: sync,
     path_create_directory: (fd, name, length) => disk.makeFolder(find(fd, name, length, true)),
     path_remove_directory: (fd, name, length) => disk.remove(find(fd, name, length), true),
-    path_unlink_file: (fd, name, length) => disk.remove(find(fd, name, length), false),
+    path_unlink_file(fd, name, length) {
+      const place = find(fd, name, length), from = place.inode && disk.pathOf(place.inode);
+      disk.remove(place, false);
+      trace("remove", undefined, { from });
+    },
     path_rename(fd, name, length, ...to) {
-      const moved = find(fd, name, length);
+      const moved = find(fd, name, length), from = moved.inode && disk.pathOf(moved.inode);
       disk.rename(moved, find(...to));
+      trace("rename", moved.inode, { from });
       beginCall("DISK_RENAME", moved.inode);
       noteWrite(memory.text(to[1], to[2]).split("/").pop());
     },

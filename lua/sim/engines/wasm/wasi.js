@@ -12,6 +12,8 @@
 //   beginSync()     returns the ns that the disk takes for this sync
 //   beginCall(name, inode, needsBlock)
 //                   reports an enum disk_call; returns the name of its error, if it fails
+//   trace(call, inode, {error, at, bytes, from})
+//                   reports a call in a run that is inspected: see core/wire/disk_trace.h
 //   endCall()       ends the turn if that call was watched
 //   syncHangs(inode)
 //   disk            see disk.js
@@ -87,7 +89,7 @@ function run(program, node) {
   const random = randomNumbers(node.seed);
   const memory = new Memory();
   const { open, calls: disk } =
-    files(memory, node.disk, { read: readInput, write: node.write }, awaitSync, node.beginCall);
+    files(memory, node.disk, { read: readInput, write: node.write }, awaitSync, node);
   open.get(0).flags = node.isPolled ? NONBLOCK : 0;
   const words = strings(memory, node.words), environment = strings(memory, ["HOME=/"]);
   let looks = 0, yields = 0; // since the last wait

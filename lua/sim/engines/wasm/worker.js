@@ -7,6 +7,7 @@ const fs = require("node:fs");
 const { parentPort, workerData } = require("node:worker_threads");
 const { Damage } = require("./damage.js");
 const { Disk } = require("./disk.js");
+const { dump } = require("./dump.js");
 const { matches, parseRules } = require("./rules.js");
 const wasi = require("./wasi.js");
 
@@ -25,10 +26,12 @@ let todo = 0, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
 let notes = "", lostWrites = 0; // for its answer
 let ruleText = "", rules = []; // of its disk
 let isWatched = false; // the call under way
+let isInspected = false;
 let damage;
 
 const losesPower = () => todo === codes.TURN_POWER_OFF || todo === codes.TURN_ZERO_TAIL;
 const isEnd = () => todo === codes.TURN_KILL || losesPower();
+const concernsProgram = () => todo !== codes.TURN_DAMAGE && todo !== codes.TURN_DUMP;
 const halves = (bits) => [Number(bits & 0xffffffffn), Number(bits >> 32n)];
 
 function lookUp(call, path) {
@@ -58,6 +61,13 @@ const node = { // see wasi.js
     if (!needsBlock || !rules.some((rule) => rule.outcome === codes.DISK_FULL)) return undefined;
     report(codes.DISK_FULL);
     return "NOSPC";
+  },
+  trace(call, inode, { error, at = 0, bytes = 0, from } = {}) {
+    if (!isInspected) return;
+    const outcome = { IO: codes.DISK_FAILS, NOSPC: codes.DISK_FULL }[error] ?? codes.DISK_WORKS;
+    const path = inode ? node.disk.pathOf(inode) : "";
+    const paths = from === undefined ? `${path}\x1f` : `${from}\x1f${path}`;
+    node.note(codes.TURN_NOTE_DISK_STEP, `${call} ${outcome} ${at} ${bytes} ${paths}`);
   },
   endCall() {
     if (isWatched) node.wait(now);
@@ -90,6 +100,7 @@ function readTurn() {
   wall = frame.readBigInt64LE(head.wall_ns);
   seed = frame.readBigUInt64LE(head.seed);
   syncTime = frame.readBigInt64LE(head.sync_ns);
+  isInspected = frame[head.is_inspected] !== 0;
   const end = head.bytes + Number(frame.readBigInt64LE(head.rule_bytes));
   const pieces = [Buffer.from(frame.subarray(0, length))];
   for (let total = length; total <= end || frame[length - 1] !== 10; total += length) {
@@ -98,7 +109,7 @@ function readTurn() {
   }
   const turn = pieces.length > 1 ? Buffer.concat(pieces) : pieces[0];
   ruleText = turn.toString("utf8", head.bytes, end);
-  if (todo !== codes.TURN_DAMAGE) rules = parseRules(ruleText);
+  if (concernsProgram()) rules = parseRules(ruleText);
   isWatched = false;
   if (turn.length > end + 1) node.input = Buffer.concat([node.input, turn.subarray(end)]);
   Atomics.add(turns, 0, 1);
@@ -114,10 +125,19 @@ function applyDamage() {
   if (path) node.note(codes.TURN_NOTE_DAMAGE, path);
 }
 
+function dumpFiles() {
+  try {
+    dump(node.disk.root, `${ruleText.slice(0, -1)}/files`);
+  } catch (error) {
+    node.note(codes.TURN_NOTE_DUMP_FAILED, `cannot write a file: ${error}`);
+  }
+}
+
 // Waits for the next turn that concerns the program.
 function begin() {
-  for (readTurn(); todo === codes.TURN_DAMAGE; readTurn()) {
-    applyDamage();
+  for (readTurn(); !concernsProgram(); readTurn()) {
+    if (todo === codes.TURN_DUMP) dumpFiles();
+    else applyDamage();
     end(wasi.NEVER, codes.TURN_RUNS);
   }
 }

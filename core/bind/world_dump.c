@@ -1,0 +1,69 @@
+/*** The methods of hearsay.world that look inside the nodes. None of them changes the run.
+ * @module hearsay.world */
+#include "bind/bind.h"
+#include "bind/world_box.h"
+#include "node/stacks.h"
+
+static void push_bytes(lua_State *L, const struct bytes *b)
+{
+  lua_pushlstring(L, b->length > 0 ? b->data : "", b->length);
+}
+
+/*** Makes the world keep more from now on: the calls to disks, the latest crash of each node, and
+ * whole segments in the journal. */
+static int inspect(lua_State *L)
+{
+  struct world *w = world_check(L)->world;
+  w->is_inspected = w->network.has_whole_journal = 1;
+  return 0;
+}
+
+/*** The calls to a node's disk since `inspect`.
+ * @tparam string id
+ * @treturn string for each its time, a space, the text of core/wire/disk_trace.h and a zero byte */
+static int disk_trace(lua_State *L)
+{
+  push_bytes(L, &world_check_node(L)->disk.trace);
+  return 1;
+}
+
+/*** The stacks and variables of a script's tasks.
+ * @tparam string id
+ * @treturn[1] string of the tasks that wait; empty if the node does not run
+ * @treturn[1] string of the latest task that has raised an error since `inspect`, or empty
+ * @treturn[2] nil if the node is no script */
+static int stacks(lua_State *L)
+{
+  const struct member *m = world_check_node(L);
+  struct bytes *text = &world_check(L)->body;
+  if (m->vtable != &member_of_node)
+    return 0;
+  text->length = 0;
+  if (member_node(m) != NULL && stacks_of_waiting(member_node(m), text) != 0)
+    return luaL_error(L, "out of memory");
+  push_bytes(L, text);
+  push_bytes(L, &m->failed_task);
+  return 2;
+}
+
+/*** Writes the files of a program in virtual time into a folder, and the core files of a native
+ * one: see core/supervisor/main/dump.h. Call it before any other event of an instant, or after
+ * the run. It adds the notes "core" and "dump failed".
+ * @tparam string id
+ * @tparam string folder it must exist
+ * @treturn[1] boolean true
+ * @treturn[2] nil
+ * @treturn[2] string why its engine does not answer */
+static int dump(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  struct error e;
+  luaL_argcheck(L, m->vtable == &member_of_turns, 2, "expected a program in virtual time");
+  return bind_push_result(L, member_dump(m, luaL_checkstring(L, 3), &e), &e);
+}
+
+const luaL_Reg world_dump_methods[] = {{"disk_trace", disk_trace},
+                                       {"dump", dump},
+                                       {"inspect", inspect},
+                                       {"stacks", stacks},
+                                       {NULL, NULL}};

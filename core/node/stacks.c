@@ -1,0 +1,174 @@
+#include "node/stacks.h"
+
+#include "node/task.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { MAX_FRAMES = 40, MAX_DEPTH = 3, MAX_FIELDS = 20, MAX_STRING_BYTES = 200 };
+
+/* A key and a value for each level of tables, a function and a variable. A task that waits is in
+ * a C function, which has LUA_MINSTACK slots, so its stack need not grow. */
+enum { SLOTS = 2 * MAX_DEPTH + 3 };
+
+struct printer {
+  lua_State *L;
+  struct bytes *to;
+  int result;
+};
+
+static void put(struct printer *p, const char *text)
+{
+  p->result |= bytes_append_slice(p->to, slice_of(text));
+}
+
+/* --- values. These print the one at the top of the stack ---------------- */
+
+static void put_string(struct printer *p)
+{
+  size_t length;
+  const char *text = lua_tolstring(p->L, -1, &length);
+  put(p, "\"");
+  for (size_t i = 0; i < length && i < MAX_STRING_BYTES; i++) {
+    const unsigned char c = (unsigned char)text[i];
+    if (c < ' ' || c > '~')
+      p->result |= bytes_format(p->to, "\\x%02X", c);
+    else
+      p->result |= bytes_format(p->to, "%s%c", c == '"' || c == '\\' ? "\\" : "", c);
+  }
+  put(p, length > MAX_STRING_BYTES ? "\".." : "\"");
+}
+
+static void put_scalar(struct printer *p)
+{
+  const int type = lua_type(p->L, -1);
+  if (type == LUA_TSTRING)
+    put_string(p);
+  else if (type == LUA_TBOOLEAN)
+    put(p, lua_toboolean(p->L, -1) ? "true" : "false");
+  else if (lua_isinteger(p->L, -1))
+    p->result |= bytes_format(p->to, "%lld", (long long)lua_tointeger(p->L, -1));
+  else if (type == LUA_TNUMBER)
+    p->result |= bytes_format(p->to, "%.14g", (double)lua_tonumber(p->L, -1));
+  else
+    put(p, lua_typename(p->L, type));
+}
+
+/* The key is below the top. It is left out if it is the next index of a list. */
+static void put_key(struct printer *p, lua_Integer place)
+{
+  if (lua_isinteger(p->L, -2) && lua_tointeger(p->L, -2) == place)
+    return;
+  size_t length = 0;
+  const char *name = lua_type(p->L, -2) == LUA_TSTRING ? lua_tolstring(p->L, -2, &length) : "";
+  if (length > 0 && strspn(name, "abcdefghijklmnopqrstuvwxyz_") == length) {
+    put(p, name);
+  } else {
+    lua_pushvalue(p->L, -2);
+    put(p, "[");
+    put_scalar(p);
+    put(p, "]");
+    lua_pop(p->L, 1);
+  }
+  put(p, " = ");
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): MAX_DEPTH ends it
+static void put_value(struct printer *p, int depth)
+{
+  if (!lua_istable(p->L, -1) || depth == MAX_DEPTH) {
+    put_scalar(p);
+    return;
+  }
+  lua_Integer count = 0;
+  put(p, "{");
+  for (lua_pushnil(p->L); lua_next(p->L, -2) != 0; lua_pop(p->L, 1)) // table key value
+    if (++count <= MAX_FIELDS) {
+      put(p, count > 1 ? ", " : "");
+      put_key(p, count);
+      put_value(p, depth + 1);
+    }
+  if (count > MAX_FIELDS)
+    p->result |= bytes_format(p->to, ", and %lld more", (long long)count - MAX_FIELDS);
+  put(p, "}");
+}
+
+/* --- frames ------------------------------------------------------------- */
+
+/* Whether the value at the top is a function, or a table with one, as a module is. */
+static int is_code(lua_State *L)
+{
+  if (!lua_istable(L, -1))
+    return lua_isfunction(L, -1);
+  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1))
+    if (lua_isfunction(L, -1)) {
+      lua_pop(L, 2);
+      return 1;
+    }
+  return 0;
+}
+
+static void put_variable(struct printer *p, const char *kind, const char *name)
+{
+  p->result |= bytes_format(p->to, "    %s %s = ", kind, name);
+  put_value(p, 0);
+  put(p, "\n");
+}
+
+static void put_frame(struct printer *p, lua_Debug *frame)
+{
+  const char *name;
+  (void)lua_getinfo(p->L, "Slnf", frame); // function
+  const int is_lua = frame->currentline >= 0;
+  if (is_lua)
+    p->result |= bytes_format(p->to, "  %s:%d: in %s\n", frame->short_src, frame->currentline,
+                              frame->name != NULL ? frame->name : "a function");
+  for (int i = 1; is_lua && (name = lua_getlocal(p->L, frame, i)) != NULL; i++) {
+    if (name[0] != '(') /* Lua's own, such as the state of a loop */
+      put_variable(p, "local", name);
+    lua_pop(p->L, 1);
+  }
+  for (int i = 1; is_lua && (name = lua_getupvalue(p->L, -1, i)) != NULL; i++) {
+    if (!is_code(p->L))
+      put_variable(p, "upvalue", name);
+    lua_pop(p->L, 1);
+  }
+  lua_pop(p->L, 1);
+}
+
+static int put_stack(lua_State *co, struct bytes *to)
+{
+  struct printer p = {co, to, 0};
+  lua_Debug frame;
+  if (!lua_checkstack(co, SLOTS))
+    return -1;
+  for (int level = 0; lua_getstack(co, level, &frame); level++) {
+    if (level == MAX_FRAMES) {
+      put(&p, "  ..\n");
+      break;
+    }
+    put_frame(&p, &frame);
+  }
+  return p.result;
+}
+
+int stacks_of_waiting(struct node *n, struct bytes *to)
+{
+  int result = 0, count = 0;
+  lua_rawgeti(n->L, LUA_REGISTRYINDEX, n->tasks);                      // tasks
+  for (lua_pushnil(n->L); lua_next(n->L, -2) != 0; lua_pop(n->L, 1)) { // tasks coroutine task
+    const struct task *t = lua_touserdata(n->L, -1);
+    if (lua_status(t->co) != LUA_YIELD)
+      continue;
+    result |= bytes_format(to, "task %d%s\n", ++count,
+                           t->kind == TASK_MESSAGE ? ", which handles a message" : "");
+    result |= put_stack(t->co, to);
+  }
+  lua_pop(n->L, 1);
+  return result;
+}
+
+int stacks_of_current(struct node *n, struct bytes *to)
+{
+  return n->current != NULL ? put_stack(n->current->co, to) : 0;
+}

@@ -1,0 +1,17 @@
+/* stacks.h - describes the tasks of a node for a person: their calls, and the variables of each.
+ *
+ * This runs no Lua code and makes no Lua object, so the node goes on as if nobody had looked. */
+#ifndef HEARSAY_NODE_STACKS_H
+#define HEARSAY_NODE_STACKS_H
+
+#include "node/node_data.h"
+
+/* These append lines. They return 0, or -1 on out of memory. */
+
+/* All tasks that wait. No task may be running. */
+int stacks_of_waiting(struct node *n, struct bytes *to);
+
+/* The running task, from within its error handler. */
+int stacks_of_current(struct node *n, struct bytes *to);
+
+#endif
