@@ -14,6 +14,7 @@ local lists = require "sim.base.lists"
 ---@field sent_at integer the place of its sending among all events
 ---@field words string? that a story has for it, in place of its fields
 ---@field quoted string|false|nil of a server's bytes: those words, unless they only count the bytes
+---@field is_handshake boolean? of a server's bytes: they only set up a connection
 ---@field is_clients boolean it is from or to a client
 ---@field request sim.Message? that it answers by `in_reply_to`
 ---@field reply sim.Message? the first one that answers it so

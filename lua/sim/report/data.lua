@@ -15,6 +15,7 @@ local marks = require "sim.verdict.marks"
 local measures = require "sim.run.measures"
 local printer = require "sim.options.printer"
 local reads = require "sim.base.reads"
+local roles = require "sim.server.roles"
 local screen = require "sim.show.screen"
 local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.show.verdict"
@@ -167,6 +168,9 @@ function data.build(run)
     challenge = not (opts.network or opts.loss) and challenges.find(run.workload, opts) or nil,
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run), story = run.story,
+    roleNames = opts.roles and lists.map(opts.nodes, function(id)
+      return roles.name(opts.roles, id)
+    end),
     nodes = json.array(opts.nodes), faults = faults(run),
     neighbours = neighbours(run), spread = results.spread, picture = picture(run),
     measures = results.measures, measurePictures = measure_pictures(run), groups = results.groups,

@@ -98,4 +98,22 @@ function roles.label(list, id)
   return role and ("%s (%s)"):format(id, role.name) or id
 end
 
+--- A node in a story: "db", or "n0 (app)" if its role has several nodes.
+---@param list sim.RoleNodes[]?
+---@param id string
+---@return string
+function roles.name(list, id)
+  local role = roles.find(list, id)
+  return role and not role.nodes[2] and role.name or roles.label(list, id)
+end
+
+--- A port in a story: "db:5432", or "n0:8000 (app)".
+---@param list sim.RoleNodes[]?
+---@param id string
+---@param port integer
+---@return string
+function roles.address(list, id, port)
+  return (roles.name(list, id):gsub("^%S+", "%0:" .. port))
+end
+
 return roles

@@ -88,6 +88,26 @@ local function of_others(bytes)
   return #table.concat(runs) >= MIN_SHARE * #bytes and table.concat(runs, " ") or nil
 end
 
+local HANDSHAKES = {
+  "^\0\0..\0\3\0\0", "^\0\0\0\8\4\210\22", "^p\0\0", -- PostgreSQL: start, encryption, password
+  "^\22\3[\0-\4]", "^PRI %* HTTP/2", -- TLS, HTTP/2
+  "^CONNECT {", "^INFO {", -- NATS
+  "mysql_native_password\0", "caching_sha2_password\0",
+}
+local REDIS_SET_UP = { AUTH = true, CLIENT = true, COMMAND = true, HELLO = true, INFO = true,
+  SELECT = true }
+
+--- Whether some bytes only set up a connection.
+---@param bytes string
+---@return boolean
+function wording.is_handshake(bytes)
+  local commands = lists.matches(bytes, "%*%d+\r\n%$%d+\r\n(%a+)\r\n")
+  if commands[1] then
+    return not lists.find(commands, function(name) return not REDIS_SET_UP[name:upper()] end)
+  end
+  return lists.find(HANDSHAKES, function(pattern) return bytes:find(pattern) end) ~= nil
+end
+
 --- Quotes the readable part of some bytes in one line; nil if they have none.
 ---@param bytes string
 ---@param columns integer at most

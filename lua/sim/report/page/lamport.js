@@ -18,7 +18,8 @@ hearsay.panel({
     const COLORS = 7, DASHES = ["", "7 3", "2 3", "9 3 2 3", "4 2", "12 4", "1 2"];
     const begin = Math.min(0, messages[0].sent), end = Math.max(data.end_us, begin + 1000);
 
-    const names = [...data.nodes.slice(0, data.drawn), "clients"]; // of the lanes
+    const nameOf = (node) => data.roleNames?.[node] ?? data.nodes[node];
+    const names = [...data.nodes.slice(0, data.drawn).map((_, i) => nameOf(i)), "clients"]; // lanes
     const lanes = data.nodes.map((_, i) => Math.min(i, data.drawn));
 
     const types = new Map([...Map.groupBy(messages, (m) => m.type)].map(([name, list]) =>
@@ -129,7 +130,8 @@ hearsay.panel({
       f = frame({ width, height: TOP + (count - 1) * step + BOTTOM, label: status.textContent,
         margin: [TOP, RIGHT, BOTTOM, LEFT], x: { domain: [t0, t1], format: shared.onAxis },
         y: { domain: [count - 1, 0], values: [...Array(count).keys()],
-          format: (lane) => lane % every ? "" : names[lane] } });
+          format: (lane) => lane % every ? "" : data.roleNames ? shared.cut(names[lane], 9)
+            : names[lane] } });
       shade(f, data.faults);
       shown = isBusy ? [] : list;
       if (isBusy) drawBusy(list, step * 0.8);
@@ -189,7 +191,7 @@ hearsay.panel({
     }
 
     function lines(m) {
-      const [from, to] = [data.nodes[m.from], data.nodes[m.to]];
+      const [from, to] = [nameOf(m.from), nameOf(m.to)];
       const at = m.received, took = milliseconds((at - m.sent) / 1000);
       const fate = at < Infinity ? `received ${seconds(at, 6)}, after ${took} ms`
         : m.isLost ? "never arrived" : "under way when the run ended";
@@ -355,8 +357,8 @@ hearsay.panel({
         busiest.length > 0 && [h("h3", {}, busiest.length > PAIRS
           ? `The ${PAIRS} busiest of ${whole(busiest.length)} pairs` : "Pairs of nodes"),
         shared.table(["From", "To", "Messages"],
-          busiest.slice(0, PAIRS).map(([, list]) => [data.nodes[list[0].from],
-            data.nodes[list[0].to], whole(list.length)]), "Messages by pair of nodes", [0, 1])]);
+          busiest.slice(0, PAIRS).map(([, list]) => [nameOf(list[0].from),
+            nameOf(list[0].to), whole(list.length)]), "Messages by pair of nodes", [0, 1])]);
     }
 
     const lost = order.reduce((sum, type) => sum + type.lost, 0);

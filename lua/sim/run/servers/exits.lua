@@ -76,6 +76,8 @@ local function describe(run, exit)
   return exit.how, line and ": " .. format.cut(format.clean(line), COLUMNS) or ""
 end
 
+exits.of, exits.describe = exits_of, describe
+
 --- Waits until no program has exited for a while, and adds a problem to the run if one keeps
 --- exiting. Raises a failure if the run ends meanwhile.
 ---@param run sim.Run with all faults healed

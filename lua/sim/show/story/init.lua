@@ -12,6 +12,7 @@ local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
 local recovery = require "sim.run.recovery"
+local roles = require "sim.server.roles"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
 local value = require "sim.base.value"
@@ -230,8 +231,8 @@ local function tell_operations(run, proof, add)
       .. ", not shown")
   end
   for _, op in ipairs(shown) do
-    add(op.invoke_us, "operation", ("%s gets %s%s: %s"):format(op.node, op.f, quote(op.value),
-      outcome_of(op)), op.node)
+    add(op.invoke_us, "operation", ("%s gets %s%s: %s"):format(roles.name(run.opts.roles, op.node),
+      op.f, quote(op.value), outcome_of(op)), op.node)
   end
   return about
 end
@@ -272,8 +273,9 @@ local function tell_claims(run, claims, add)
   end)
   local broken = run.broken.first
   for _, claim in ipairs(broken and most_alike(rare, broken) or last_of(rare, 2 * MAX_CLAIMS)) do
-    add(claim.time_us - run.start_us, "claim", ("%s: %s is %s"):format(claim.node, claim.subject,
-      format.cut(claim.value, QUOTED)), claim.node)
+    add(claim.time_us - run.start_us, "claim", ("%s: %s is %s"):format(
+      roles.name(run.opts.roles, claim.node), claim.subject, format.cut(claim.value, QUOTED)),
+      claim.node)
   end
 end
 
@@ -282,13 +284,13 @@ local function tell_end(run, rows, end_us, add)
   if problem and problem.code == "broken fact" and broken.first then
     for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do
       add(statement.time_us - run.start_us, "broken",
-        statement.node .. " " .. facts.describe(statement,
+        roles.name(run.opts.roles, statement.node) .. " " .. facts.describe(statement,
           statement == broken.first and broken.earlier or broken.earlier and broken.first),
         statement.node)
     end
   elseif problem then
-    add(problem.time // 1000, "broken", problem.node .. (problem.rule == "stuck" and " " or ": ")
-      .. problem.text, problem.node)
+    add(problem.time // 1000, "broken", roles.name(run.opts.roles, problem.node)
+      .. (problem.rule == "stuck" and " " or ": ") .. problem.text, problem.node)
   else
     add(end_us, "broken", rows[1] and rows[1].label .. ": " .. rows[1].text
       or verdicts.line(verdicts.of(run)))
@@ -355,6 +357,26 @@ local function tell_messages(run, teller, anchors, proof, passing)
   fates.tell_late(teller, run, end_us)
 end
 
+-- Faults describe themselves with the ids of nodes. A file's name keeps its id.
+local function with_role_names(text, list)
+  return (text:gsub("[%w_/.-]+", function(word)
+    return word:find("^n%d+$") and roles.name(list, word)
+  end))
+end
+
+--- When a run has shown its failure.
+---@param run sim.Run
+---@return integer? time_us since the load began; nil if it passes, or only its end shows that
+function story.failure_us(run)
+  local problem, cause = problem_of(run), run.decision.cause
+  if problem then
+    return problem.time // 1000
+  elseif cause and cause.evidence.warning then
+    return cause.time and cause.time // 1000
+  end
+  return cause and witness_of(run, evidence_of(run)).end_us
+end
+
 --- Tells the story of a run that fails.
 ---@param run sim.Run with a journal and an open world; or else the story has no messages
 ---@param is_open boolean whether its world is open
@@ -365,6 +387,7 @@ function story.tell(run, is_open, passing)
   local proof, events, order, is_told = witness_of(run, evidence), {}, {}, {}
   local end_us = proof.end_us or math.huge
   local function add(time_us, kind, text, node, arrows)
+    text = kind == "fault" and with_role_names(text, run.opts.roles) or text
     local line = time_us .. " " .. text -- two clients may well do the same at once
     if time_us <= end_us and (kind == "operation" or not is_told[line]) then
       events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
@@ -397,6 +420,10 @@ function story.tell(run, is_open, passing)
   if segments then
     servers.tell({ run = run, is_open = is_open, segments = segments, condensed = read,
       operations = operations, passing = passing,
+      witness = lists.filter(run.history, function(op)
+        return proof.has[op] or not next(proof.has) and #operations <= MAX_ANCHORS
+          and lists.contains(operations, op)
+      end),
       end_us = problem and problem.time // 1000 or proof.end_us or run.duration_us }, add)
   else
     logs.tell(is_open and logs.read(run) or {}, events, add)

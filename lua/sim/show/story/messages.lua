@@ -175,7 +175,7 @@ function Teller:exchange(found, run)
   local request = found.request
   local message = request and not self.is_told[request] and request.reply == found and request
     or found
-  if self.is_told[found] then
+  if self.is_told[found] or found.quoted == false or found.is_handshake then -- of servers
     return false
   elseif self:broadcast(message, run) then
     return true

@@ -1,58 +1,56 @@
 --- Tells the requests that clients and roles have sent, each with its answer.
 
+local carriers = require "sim.show.story.carriers"
+local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local messages = require "sim.show.story.messages"
 local roles = require "sim.server.roles"
-
---- Bytes to a port that listens, and the first ones that came back on that connection.
----@class sim.Exchange
----@field sent sim.Message
----@field answer sim.Message?
 
 local requests = {}
 
-local MAX_OF_OPERATION, MAX_BETWEEN_ROLES = 5, 12
+local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_STRUCK, MAX_CARRIERS = 5, 4, 12, 10
+local MAX_BETWEEN_ROLES, MIN_OTHERS = 12, 4
 local MAX_EQUAL = 3 -- requests of one node with the same words
 local LATE_US = 100000 -- a story gives the time of what took longer
 
---- Pairs requests and answers.
----@param journal sim.Journal condensed, see sim.show.story.sockets
----@return sim.Exchange[]
-function requests.read(journal)
-  local list, latest = {}, {}
-  for _, message in ipairs(journal.messages) do
-    local body = message.body
-    if not body.is_reply then
-      table.insert(list, { sent = message })
-      latest[("%s %s"):format(message.src, body.src_id)] = list[#list]
-    else
-      local exchange = latest[("%s %s"):format(message.dest, body.dest_id)]
-      if exchange and not (exchange.answer and exchange.answer.quoted) then
-        exchange.answer = message
-      end
-    end
-  end
-  return list
+---@param time_us integer
+---@return string
+local function at(time_us)
+  return " at " .. format.seconds(time_us * 1000)
+end
+
+-- When the connection ended on which a request still waited.
+---@param exchange sim.Exchange
+---@return integer?
+local function cut_us(exchange)
+  local is_open = not (exchange.answer or exchange.next or exchange.sent.body.is_reply)
+  return is_open and exchange.connection.ended_us or nil
 end
 
 -- What became of a request, to follow the name of its receiver.
 ---@param exchange sim.Exchange
 ---@return string
 local function outcome_of(exchange)
-  local sent, answer = exchange.sent, exchange.answer
+  local sent, answer, cut = exchange.sent, exchange.answer, cut_us(exchange)
   if not sent.received_us then
     return ", which never gets it"
-  elseif not answer then
-    return ""
   end
-  local text = ", which answers " .. answer.words
-  if answer.sent_us - sent.sent_us > LATE_US then
-    text = text .. " at " .. format.seconds(answer.sent_us * 1000)
+  local deeds = {}
+  if sent.received_us - sent.sent_us > LATE_US then
+    deeds[1] = "gets it" .. at(sent.received_us)
   end
-  if not answer.received_us then
+  if answer then
+    table.insert(deeds, "answers " .. answer.words
+      .. (answer.sent_us - sent.received_us > LATE_US and at(answer.sent_us) or ""))
+  end
+  local text = deeds[1] and ", which " .. table.concat(deeds, " and ") or ""
+  if cut then
+    return ("%s; the connection ends%s, without an answer"):format(text, at(cut))
+  elseif answer and not answer.received_us then
     return text .. "; that is lost"
-  elseif answer.received_us - answer.sent_us > LATE_US then
-    return text .. "; that arrives at " .. format.seconds(answer.received_us * 1000)
+  elseif answer and answer.received_us - answer.sent_us > LATE_US then
+    return text .. "; that arrives" .. at(answer.received_us)
   end
   return text
 end
@@ -68,7 +66,8 @@ end
 --- Tells the last requests that a client has sent for an operation.
 ---@param exchanges sim.Exchange[]
 ---@param op sim.Operation
----@param sender {id: string, name: string} the client, and what the story calls it
+---@param sender {id: string, name: string, roles: sim.RoleNodes[]?} the client, and what the story
+--- calls it
 ---@param add sim.Add
 function requests.tell_of_client(exchanges, op, sender, add)
   local own = lists.filter(exchanges, function(exchange)
@@ -76,46 +75,140 @@ function requests.tell_of_client(exchanges, op, sender, add)
   end)
   for i = math.max(1, #own - MAX_OF_OPERATION + 1), #own do
     local sent = own[i].sent
-    add(sent.sent_us, "message", ("%s sends %s to %s:%d%s"):format(sender.name, sent.words,
-      sent.dest, sent.body.port, outcome_of(own[i])), sent.dest)
+    add(sent.sent_us, "message", ("%s sends %s to %s%s"):format(sender.name, sent.words,
+      roles.address(sender.roles, sent.dest, sent.body.port), outcome_of(own[i])), sent.dest)
   end
 end
 
--- The readable requests from one role to another, without most rounds of a poll or a retry.
----@param exchanges sim.Exchange[]
----@param list sim.RoleNodes[]
----@param end_us number
+-- Whether a fault has held a request or its answer, or has cut it off.
+---@param exchange sim.Exchange
+---@param window sim.Window
+---@param run sim.Run
+---@return boolean
+local function is_struck(exchange, window, run)
+  local sent, answer = exchange.sent, exchange.answer
+  local function overlaps(from_us, to_us)
+    return from_us <= faults.end_us(window) and (to_us or math.huge) >= window.from_us
+  end
+  local function is_held(message)
+    local arrival_us = message.received_us
+    return overlaps(message.sent_us, arrival_us) and (not arrival_us or arrival_us == window.to_us
+      or messages.is_late(arrival_us - message.sent_us, run))
+  end
+  if is_held(sent) or answer and is_held(answer) then
+    return true
+  end
+  local nodes = window.silenced or window.struck or {}
+  if answer then -- a request may wait for other reasons, as a long poll does
+    return lists.contains(nodes, sent.dest) and overlaps(sent.sent_us, answer.sent_us)
+      and answer.sent_us >= window.to_us and messages.is_late(answer.sent_us - sent.sent_us, run)
+  end
+  return cut_us(exchange) ~= nil and overlaps(sent.sent_us, cut_us(exchange))
+    and (lists.contains(nodes, sent.dest) or lists.contains(nodes, sent.src))
+end
+
+-- The first requests that each fault has struck.
+---@param list sim.Exchange[]
+---@param run sim.Run
 ---@return sim.Exchange[]
-local function between_roles(exchanges, list, end_us)
+local function struck(list, run)
+  local all = {}
+  for _, window in ipairs(run.faults) do
+    local own = lists.filter(list, function(exchange) return is_struck(exchange, window, run) end)
+    table.move(own, 1, math.min(#own, MAX_OF_FAULT), #all + 1, all)
+  end
+  return table.move(all, math.max(1, #all - MAX_STRUCK + 1), #all, 1, {})
+end
+
+-- Leaves out most rounds of a poll or a retry.
+---@param list sim.Exchange[]
+---@return sim.Exchange[]
+local function without_rounds(list)
   local counts = {}
-  return lists.filter(exchanges, function(exchange)
+  return lists.filter(list, function(exchange)
     local sent = exchange.sent
-    if sent.is_clients or sent.sent_us < 0 or sent.sent_us > end_us or not sent.quoted
-      or roles.find(list, sent.src) == roles.find(list, sent.dest) then
-      return false
-    end
-    local key = sent.src .. sent.quoted .. (exchange.answer and exchange.answer.words or "")
+    local key = sent.src .. sent.words .. (exchange.answer and exchange.answer.words or "")
     counts[key] = (counts[key] or 0) + 1
     return counts[key] <= MAX_EQUAL
   end)
 end
 
---- Tells what the roles have asked of each other. If that is much, it tells the last requests that
---- nodes sent while they worked on some operations.
----@param exchanges sim.Exchange[]
----@param about {roles: sim.RoleNodes[], operations: sim.Operation[], end_us: number}
----@param add sim.Add
-function requests.tell_between_roles(exchanges, about, add)
-  local all = between_roles(exchanges, about.roles, about.end_us)
-  local chosen = lists.filter(all, function(exchange)
-    return #all <= MAX_BETWEEN_ROLES or lists.find(about.operations, function(op)
-      return op.node == exchange.sent.src and is_during(op, exchange.sent)
-    end)
+-- Returns the set of exchanges to tell: those that a fault has struck, and those that carry the
+-- witness's value. Of many others it keeps the last ones that nodes sent during operations.
+---@param all sim.Exchange[] also those before the load
+---@param story sim.ServerStory
+---@return table<sim.Exchange, true>
+local function choose(all, story)
+  local is_chosen, count = {}, 0
+  local function take(exchange)
+    count, is_chosen[exchange] = count + (is_chosen[exchange] and 0 or 1), true
+  end
+  local list = lists.filter(all, function(exchange) return exchange.sent.sent_us >= 0 end)
+  lists.map(struck(list, story.run), take)
+  local carrying = without_rounds(carriers.find(all, story.witness, story.run.history))
+  for i, exchange in ipairs(carrying) do
+    if i <= MAX_CARRIERS // 2 or i > #carrying - MAX_CARRIERS // 2 then
+      take(exchange)
+    end
+  end
+  local readable = without_rounds(lists.filter(list, function(exchange)
+    return exchange.sent.quoted
+  end))
+  local others = lists.filter(readable, function(exchange)
+    return not is_chosen[exchange] and (#readable <= MAX_BETWEEN_ROLES
+      or lists.find(story.operations, function(op)
+        return op.node == exchange.sent.src and is_during(op, exchange.sent)
+      end))
   end)
-  for i = math.max(1, #chosen - MAX_BETWEEN_ROLES + 1), #chosen do
-    local sent = chosen[i].sent
-    add(sent.sent_us, "message", ("%s sends %s to %s%s"):format(sent.src, sent.words,
-      roles.label(about.roles, sent.dest), outcome_of(chosen[i])), sent.src)
+  local room = math.max(MIN_OTHERS, MAX_BETWEEN_ROLES - count)
+  lists.map(table.move(others, math.max(1, #others - room + 1), #others, 1, {}), take)
+  return is_chosen
+end
+
+-- Numbers the connections of each pool: several between two nodes, each for many requests.
+---@param list sim.Exchange[]
+---@return table<sim.Connection, integer>
+local function number_pools(list)
+  local pools, numbers = {}, {}
+  for _, exchange in ipairs(list) do
+    local sent, connection = exchange.sent, exchange.connection
+    local key = ("%s %s %s"):format(sent.src, sent.dest, sent.body.port)
+    if connection.requests > 1 and not sent.body.is_reply
+      and not lists.contains(pools[key] or {}, connection) then
+      lists.add(pools, key, connection)
+    end
+  end
+  for _, pool in pairs(pools) do
+    for number, connection in ipairs(pool[2] and pool or {}) do
+      numbers[connection] = number
+    end
+  end
+  return numbers
+end
+
+--- Tells what the roles have asked of each other.
+---@param exchanges sim.Exchange[]
+---@param story sim.ServerStory
+---@param add sim.Add
+function requests.tell_between_roles(exchanges, story, add)
+  local list = story.run.opts.roles
+  local all = lists.filter(exchanges, function(exchange)
+    local sent = exchange.sent
+    return not sent.is_clients and sent.sent_us <= story.end_us
+      and roles.find(list, sent.src) ~= roles.find(list, sent.dest)
+  end)
+  local is_chosen = choose(all, story)
+  local chosen = lists.filter(all, function(exchange) return is_chosen[exchange] end)
+  local numbers, is_told = number_pools(chosen), {}
+  for _, exchange in ipairs(chosen) do
+    local sent, number = exchange.sent, numbers[exchange.connection]
+    local link = sent.src .. " " .. sent.dest
+    if sent.quoted or not is_told[link] then -- one line says enough about unreadable bytes
+      add(sent.sent_us, "message", ("%s sends %s to %s%s%s"):format(roles.name(list, sent.src),
+        sent.words, roles.name(list, sent.dest), number and " on connection " .. number or "",
+        outcome_of(exchange)), sent.src)
+    end
+    is_told[link] = not sent.quoted
   end
 end
 

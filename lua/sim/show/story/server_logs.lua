@@ -3,12 +3,14 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
 
 local server_logs = {}
 
 local MAX_LINES, COLUMNS = 8, 140
 local NEW_WEIGHT = 2 -- of a line that the passing run lacks
 local BURST_US, MAX_OF_BURST = 20000, 2 -- lines of one node at nearly one time
+local STARTING_US, MIN_WEIGHT_AT_START = 1000000, 2
 
 -- Patterns, each with its weight.
 local TELLING = {
@@ -53,6 +55,23 @@ local function patterns_of(passing)
   return patterns
 end
 
+-- Leaves out what a node logs as it starts again, unless that reports a problem. A start begins
+-- with the first line that the node has ever logged.
+---@param lines sim.LogLine[]
+---@return sim.LogLine[]
+local function without_starts(lines)
+  local first_of, started_us = {}, {}
+  return lists.filter(lines, function(line)
+    local node = line.node
+    first_of[node] = first_of[node] or line.time_us < 0 and pattern_of(line) or ""
+    if line.time_us >= 0 and first_of[node] == pattern_of(line) then
+      started_us[node] = line.time_us
+    end
+    return line.time_us > (started_us[node] or -math.huge) + STARTING_US
+      or weight_of(line.text) >= MIN_WEIGHT_AT_START
+  end)
+end
+
 -- Of lines that differ only in their numbers, the first; the most telling ones come first.
 ---@param lines sim.LogLine[]
 ---@param to_us number
@@ -84,9 +103,10 @@ end
 ---@param to_us number
 ---@param add sim.Add
 ---@param passing sim.LogLine[]? those of nearly the same run, which passes
-function server_logs.tell(lines, to_us, add, passing)
+---@param list sim.RoleNodes[]?
+function server_logs.tell(lines, to_us, add, passing, list)
   local chosen = {}
-  for _, line in ipairs(ranked(lines, to_us, patterns_of(passing or {}))) do
+  for _, line in ipairs(ranked(without_starts(lines), to_us, patterns_of(passing or {}))) do
     local burst = lists.filter(chosen, function(other)
       return other.node == line.node and math.abs(other.time_us - line.time_us) < BURST_US
     end)
@@ -96,8 +116,8 @@ function server_logs.tell(lines, to_us, add, passing)
   end
   table.sort(chosen, function(a, b) return a.place < b.place end)
   for _, line in ipairs(chosen) do
-    add(line.time_us, "log", ("%s logs: %s"):format(line.node, format.cut(line.text, COLUMNS)),
-      line.node)
+    add(line.time_us, "log", ("%s logs: %s"):format(roles.name(list, line.node),
+      format.cut(line.text, COLUMNS)), line.node)
   end
 end
 

@@ -1,6 +1,9 @@
 --- What real servers add to a story: roles, connections, requests, restarts, the errors that
 --- clients have swallowed, and lines of the logs.
 
+local exchanges_of = require "sim.show.story.exchanges"
+local exits = require "sim.run.servers.exits"
+local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local requests = require "sim.show.story.requests"
@@ -14,6 +17,7 @@ local sockets = require "sim.show.story.sockets"
 ---@field segments sim.Journal all of them
 ---@field condensed sim.Journal
 ---@field operations sim.Operation[] that have to do with the evidence
+---@field witness sim.Operation[] that prove the failure
 ---@field end_us number when that was complete
 ---@field passing sim.Passing?
 
@@ -31,6 +35,7 @@ local function tell_clients(story, exchanges, add)
     local op = operations[i]
     local sender = host and { id = host, name = "the client program" }
       or { id = story.run.client_of[op], name = "the client of that " .. op.f }
+    sender.roles = story.run.opts.roles
     requests.tell_of_client(exchanges, op, sender, add)
   end
 end
@@ -55,12 +60,15 @@ end
 ---@param add sim.Add
 local function tell_restarts(run, add)
   for _, id in ipairs(run.opts.nodes) do
-    local notes = lists.filter(run.world:notes(id, "restart"), function(note)
-      return note.time_us >= run.start_us
+    local all = lists.filter(exits.of(run, id), function(exit)
+      return exit.time_us >= run.start_us
     end)
-    for i = #notes, math.max(1, #notes - MAX_RESTARTS + 1), -1 do
-      add(notes[i].time_us - run.start_us, "message", ("a program of %s %s, and starts again")
-        :format(roles.label(run.opts.roles, id), notes[i].text), id)
+    for i = 1, math.min(#all, MAX_RESTARTS) do
+      local how, words = exits.describe(run, all[i])
+      local more = i == MAX_RESTARTS and all[i + 1]
+        and (" (%s)"):format(format.count(#all - i, "more exit")) or ""
+      add(all[i].time_us - run.start_us, "message", ("a program of %s %s, and starts again%s%s")
+        :format(roles.name(run.opts.roles, id), how, more, words), id)
     end
   end
 end
@@ -68,18 +76,18 @@ end
 ---@param story sim.ServerStory
 ---@param add sim.Add
 function servers.tell(story, add)
-  local run, exchanges = story.run, requests.read(story.condensed)
-  sockets.tell_connections(story.segments, story.end_us, add, run.opts.roles ~= nil)
+  local run, exchanges = story.run, exchanges_of.read(story.condensed, story.segments)
+  sockets.tell_connections(story.segments, story.end_us, add, run.opts.roles)
   tell_clients(story, exchanges, add)
   if run.opts.roles then
     add(0, "mix", table.concat(roles.describe(run.opts.roles), "; "))
-    requests.tell_between_roles(exchanges,
-      { roles = run.opts.roles, operations = story.operations, end_us = story.end_us }, add)
+    requests.tell_between_roles(exchanges, story, add)
   end
   tell_swallowed(story, add)
   if story.is_open then
     tell_restarts(run, add)
-    server_logs.tell(logs.read(run), story.end_us, add, story.passing and story.passing.log)
+    server_logs.tell(logs.read(run), story.end_us, add, story.passing and story.passing.log,
+      run.opts.roles)
   end
 end
 

@@ -3,18 +3,22 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
 local segments = require "sim.server.segments"
 local wording = require "sim.server.wording"
 
 local sockets = {}
 
 local COLUMNS = 100 -- of a quotation
+local JOINED_BYTES = 4000
 local MAX_CONNECTIONS = 6 -- lines
 local TOGETHER_US = 500000 -- nodes that meet the same within this time share a line
 
--- Finds `quoted` and `words` of a message only when a story needs them.
+-- Finds `quoted`, `words` and `is_handshake` of a message only when a story needs them.
 local LAZY_WORDS = { __index = function(message, name)
-  if name ~= "words" and name ~= "quoted" then
+  if name == "is_handshake" then
+    return wording.is_handshake(segments.unescape(message.body.data))
+  elseif name ~= "words" and name ~= "quoted" then
     return nil
   end
   local body, bytes = message.body, segments.unescape(message.body.data)
@@ -22,6 +26,21 @@ local LAZY_WORDS = { __index = function(message, name)
   message.words = message.quoted or (body.is_cut and "over " or "") .. format.count(#bytes, "byte")
   return message[name]
 end }
+
+--- Returns one message for two whose bytes follow each other.
+---@param first sim.Message
+---@param second sim.Message
+---@return sim.Message
+function sockets.join(first, second)
+  local old = first.body
+  local is_full = old.is_cut or #old.data >= JOINED_BYTES
+  local body = { type = old.type, kind = old.kind, port = old.port, is_reply = old.is_reply,
+    data = is_full and old.data or old.data .. second.body.data,
+    is_cut = is_full or second.body.is_cut }
+  return setmetatable({ src = first.src, dest = first.dest, body = body, sent_us = first.sent_us,
+    received_us = first.received_us and second.received_us, is_clients = first.is_clients },
+    LAZY_WORDS)
+end
 
 --- The journal of a run with only the messages that carry new bytes. Each has `words`.
 ---@param journal sim.Journal
@@ -72,12 +91,12 @@ end
 ---@param journal sim.Journal with all segments
 ---@param end_us number
 ---@param add sim.Add
----@param only_failures boolean leaves out those that are made, or closed in order
-function sockets.tell_connections(journal, end_us, add, only_failures)
+---@param list sim.RoleNodes[]? with roles it leaves out those that are made, or closed in order
+function sockets.tell_connections(journal, end_us, add, list)
   local groups, by_key, is_ending = {}, {}, {}
   for _, message in ipairs(journal.messages) do
     local body, news = message.body, news_of(message)
-    if only_failures and (body.type == "tcp_accept" or body.type == "tcp_fin") then
+    if list and (body.type == "tcp_accept" or body.type == "tcp_fin") then
       news = nil
     end
     local caller, callee = message.src, message.dest
@@ -87,7 +106,7 @@ function sockets.tell_connections(journal, end_us, add, only_failures)
     local connection = caller .. " " .. tostring(body.is_reply and body.dest_id or body.src_id)
     if news and not message.is_clients and not is_ending[connection] and message.sent_us >= 0
       and message.sent_us <= end_us then
-      local address = callee .. ":" .. body.port
+      local address = roles.address(list, callee, body.port)
       local key = news .. address
       if not by_key[key] then
         by_key[key] = { news = news, address = address, first = message, callers = {} }
@@ -102,8 +121,8 @@ function sockets.tell_connections(journal, end_us, add, only_failures)
   end
   for i = 1, math.min(#groups, MAX_CONNECTIONS) do
     local group, callers = groups[i], groups[i].callers
-    local others = { table.unpack(callers, 2) }
-    add(group.first.sent_us, "message", group.news:format(callers[1], group.address)
+    local others = lists.map(callers, function(id) return roles.name(list, id) end)
+    add(group.first.sent_us, "message", group.news:format(table.remove(others, 1), group.address)
       .. (others[1] and "; likewise " .. format.list(others, 4, tostring) or ""), callers[1])
   end
 end

@@ -30,6 +30,19 @@ describe("the quotation of some bytes", function()
   end)
 end)
 
+describe("a handshake", function()
+  it("is what only sets up a connection", function()
+    local HELLO, SET = "*2\r\n$5\r\nhello\r\n$1\r\n3\r\n", "*2\r\n$3\r\nGET\r\n$4\r\nINFO\r\n"
+    for bytes, expected in pairs({
+      ["\0\0\0\23\0\3\0\0user\0postgres\0\0"] = true, ["\22\3\1\2\0"] = true, [HELLO] = true,
+      ['CONNECT {"verbose":false}\r\n'] = true, [HELLO .. SET] = false, [SET] = false,
+      ["Q\0\0\0\13SELECT 1\0"] = false, ["GET / HTTP/1.1\r\n\r\n"] = false,
+    }) do
+      assert.equal(expected, wording.is_handshake(bytes), bytes)
+    end
+  end)
+end)
+
 describe("the log lines of a story", function()
   local function lines_of(texts)
     local time_us = 0

@@ -1,0 +1,86 @@
+--- Pairs the requests of servers and their clients with the answers.
+
+local sockets = require "sim.show.story.sockets"
+
+---@class sim.Connection
+---@field latest sim.Exchange?
+---@field requests integer without handshakes
+---@field ended_us integer? when the side that listens has closed it, or either side has reset it
+
+--- Bytes to a port that listens, and those that came back on that connection. Bytes that come later
+--- still, as a subscriber gets them, are `sent` in an exchange of their own.
+---@class sim.Exchange
+---@field sent sim.Message
+---@field answer sim.Message?
+---@field connection sim.Connection
+---@field next sim.Exchange? on that connection
+
+local exchanges = {}
+
+-- Bytes that a program writes within these times are one request, or one answer.
+local REQUEST_US, ANSWER_US = 1000, 10000
+
+---@param message sim.Message
+---@return string
+local function key_of(message)
+  local body = message.body
+  return body.is_reply and ("%s %s %s"):format(message.dest, body.dest_id, message.src)
+    or ("%s %s %s"):format(message.src, body.src_id, message.dest)
+end
+
+-- Adds a message to the latest exchange of its connection. Returns whether it belongs there.
+---@param latest sim.Exchange
+---@param message sim.Message
+---@return boolean
+local function continues(latest, message)
+  local sent, answer, is_reply = latest.sent, latest.answer, message.body.is_reply
+  if message.body.type == "udp" then
+    return false
+  elseif is_reply == sent.body.is_reply and not answer
+    and message.sent_us - sent.sent_us <= REQUEST_US and not sent.is_handshake then
+    latest.sent = sockets.join(sent, message)
+  elseif is_reply and not sent.body.is_reply and not answer then
+    latest.answer = message
+  elseif is_reply and answer and message.sent_us - answer.sent_us <= ANSWER_US then
+    latest.answer = sockets.join(answer, message)
+  else
+    return false
+  end
+  return true
+end
+
+--- Returns the exchanges in the order of their beginnings, without handshakes.
+---@param condensed sim.Journal see sim.show.story.sockets
+---@param segments sim.Journal the same with all segments
+---@return sim.Exchange[]
+function exchanges.read(condensed, segments)
+  local list, connections = {}, {}
+  for _, message in ipairs(condensed.messages) do
+    local key = key_of(message)
+    local connection = connections[key] or { requests = 0 }
+    local latest = connection.latest
+    connections[key] = connection
+    if not (latest and continues(latest, message)) then
+      local exchange = { sent = message, connection = connection }
+      if not message.is_handshake then
+        table.insert(list, exchange)
+        connection.requests = connection.requests + (message.body.is_reply and 0 or 1)
+      end
+      connection.latest = exchange
+      if latest then
+        latest.next = exchange
+      end
+    end
+  end
+  for _, message in ipairs(segments.messages) do
+    local body = message.body
+    local connection = (body.type == "tcp_reset" or body.type == "tcp_fin" and body.is_reply)
+      and connections[key_of(message)]
+    if connection then
+      connection.ended_us = connection.ended_us or message.sent_us
+    end
+  end
+  return list
+end
+
+return exchanges

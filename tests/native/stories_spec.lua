@@ -1,0 +1,50 @@
+-- The stories of applications: roles, the witness's value, and the requests that faults strike.
+
+local json = require "hearsay.json"
+local lab = dofile("tests/native/lab.lua")
+local lists = require "sim.base.lists"
+
+describe("the story of an application", function()
+  if lab.obstacle() then
+    pending(lab.obstacle())
+    return
+  end
+  local sh = lab.open(teardown)
+
+  local function story(arguments)
+    sh.sim([[test jobs.lua --time-limit 4 --load '[ [0.1,0,"add",7] ]' ]] .. arguments)
+    return table.concat(lists.map(json.decode(sh:read("store/latest/run.json")).story,
+      function(event) return event.text end), "\n")
+  end
+
+  it("follows the lost value to the worker, and not a counter with the same number", function()
+    local text = story("")
+    assert.matches('\napi gets add 7: ok', text)
+    assert.matches('\nworker sends "GET /take%?poll=%d+" to api, which answers "200 OK job 7"',
+      text)
+    assert.not_matches("poll=7", text)
+    assert.matches('"roleNames":%["api","worker"%]', sh:read("store/latest/report.html"))
+  end)
+
+  it("shows the requests that a fault held", function()
+    local text = story("--faults hold:worker@1-2,pause:api@2.6-3.8")
+    assert.matches('hold: messages from worker to api wait\nworker sends "GET /take[^\n]*, which '
+      .. 'gets it at 2.000 s and answers "200 OK none"', text)
+    assert.matches('pause: api paused\nworker sends [^\n]*answers "200 OK none" at 3.80%d s', text)
+  end)
+
+  it("shows the request that a reset cut, and the exit that restart covered", function()
+    local text = story("worker=fragile --faults reset:api@1-1.6")
+    assert.matches('reset: connections of api are reset\n.*worker sends "GET /take[^\n]* to api; '
+      .. "the connection ends at 1.%d+ s, without an answer", text)
+    assert.matches("a program of worker exited with status 1, and starts again: Error: the api is "
+      .. "gone", text)
+  end)
+
+  it("shows a term, without the lines of the next start", function()
+    local text = story("--faults term:api@1-2")
+    assert.matches("\nterm: api .*\napi back after the term", text)
+    assert.not_matches("logs:", text)
+    assert.matches("open\nthe api starts\n", sh:read("store/latest/node-logs/n0.log"))
+  end)
+end)
