@@ -1,15 +1,20 @@
 --- `./sim replay`: runs a test and prints its operations, faults and messages in the order in which
--- they happened.
+-- they happened; or dumps its nodes, see sim.dump.
 -- @module sim.commands.replay
 
+local dump = require "sim.dump"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local json = require "hearsay.json"
+local kinds = require "sim.base.kinds"
+local lists = require "sim.base.lists"
 local provenance = require "sim.run.provenance"
 local runner = require "sim.run.runner"
 local stale = require "sim.services.stale"
+local story = require "sim.show.story"
+local summary = require "sim.dump.summary"
 local terminal = require "cli.terminal"
 local trace = require "cli.trace"
 local value = require "sim.base.value"
@@ -19,7 +24,7 @@ local MINIMUM = 40
 local TIME = 13 -- columns of the time
 
 local replay = {
-  summary = "print a run step by step",
+  summary = "print a run step by step, or look inside its nodes",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "STORED-RUN", "FINDING.json" },
   about = {
     "Runs a test and prints what happened, in order: operations, faults and messages, a line "
@@ -29,15 +34,26 @@ local replay = {
     "It also takes the folder of a stored run, or what explore --json or shrink --json found in a "
       .. "native program or a server. If the run then differs, it names the programs and the "
       .. "search paths that have changed.",
+    "With --dump it writes the nodes as they are at the failure: their files, their calls to the "
+      .. "disk, core files or Lua stacks, and the packets of servers. That does not change the "
+      .. "run.",
   },
   examples = {
     { "how a value spreads", "replay challenges/broadcast_3d.lua --node-count 3 --time-limit 1" },
     { "the messages of a shrunk run", "replay challenges/broadcast_3b.lua --node-count 2 "
       .. "--operations 3 --nemesis loss | less" },
+    { "the files and tasks of the nodes after 2 s",
+      "replay challenges/kafka_5b.lua --time-limit 3 --until 2 --dump dump" },
   },
   takes_run = true, takes_recorded = true, prefers_virtual_time = true,
-  options = { { name = "full", help = "Print whole messages, however wide the terminal is" } },
-  status = "0 it ran, 2 interrupted, 254 bad options, 255 could not run",
+  options = {
+    { name = "full", help = "Print whole messages, however wide the terminal is" },
+    { name = "until", key = "until_s", takes = "SECONDS", parse = kinds.number(0, 1000000),
+      help = "Stop at this time since the load began" },
+    { name = "dump", takes = "DIR",
+      help = "Write the nodes into this new folder, at the failure or at --until" },
+  },
+  status = "0 it ran, 2 interrupted, 254 bad options, 255 could not run or write",
 }
 
 local function text_of(v)
@@ -130,22 +146,18 @@ local function compare(recorded, run)
   return lines
 end
 
-function replay.main(opts)
-  local run = failure.need(runner.run(opts.run, function(world)
-    world:journal() -- turns it on
-  end))
-  local style, steps = terminal.style(opts), {}
-  style.columns = not opts.full and math.max(MINIMUM, style.width or COLUMNS) or nil
+-- The lines of a run up to a time. `style.columns` cuts them.
+local function steps_of(run, style, until_us)
+  local steps, lines = {}, groups.sentences(run.layout.groups)
   local function add(time_us, text) -- `order` is for steps of one instant
-    steps[#steps + 1] = { time_us = time_us, order = #steps, text = text }
+    if time_us <= (until_us or math.huge) then
+      steps[#steps + 1] = { time_us = time_us, order = #steps, text = text }
+    end
   end
   local function say(time_us, color, text)
     text = format.clean(text)
     text = style.columns and format.cut(text, style.columns - TIME) or text
     add(time_us, terminal.paint(style, color, text))
-  end
-  for _, sentence in ipairs(groups.sentences(run.layout.groups)) do
-    io.stdout:write(sentence, "\n")
   end
   each_event(run, say)
   each_message(run, style, function(time_us, text)
@@ -160,14 +172,55 @@ function replay.main(opts)
     return a.time_us < b.time_us or a.time_us == b.time_us and a.order < b.order
   end)
   for _, step in ipairs(steps) do
-    io.stdout:write(("%11.6f  %s\n"):format(step.time_us / 1e6, step.text))
+    lines[#lines + 1] = ("%11.6f  %s"):format(step.time_us / 1e6, step.text)
   end
-  if opts.recorded and not run.interrupted then
-    for _, line in ipairs(compare(opts.recorded, run)) do
-      io.stdout:write(format.clean(line), "\n")
-    end
+  return lines
+end
+
+local function print_lines(lines)
+  for _, line in ipairs(lines) do
+    io.stdout:write(line, "\n")
   end
-  return run.interrupted and failure.INTERRUPTED or 0
+end
+
+-- Returns whether it was interrupted. Raises a failure if a part of the dump is missing.
+local function write_dump(run, folder, until_us)
+  local time_us = until_us or story.failure_us(run)
+  local _ <close> = run.world
+  local made = dump.make(run, folder, time_us)
+  if made.is_interrupted then
+    return true
+  end
+  local moment = "its end"
+  if made.time_us == time_us then
+    moment = until_us and "as --until asks" or "when it fails"
+  end
+  made:write(nil, "steps.txt", table.concat(steps_of(run, {}, made.time_us), "\n") .. "\n")
+  print_lines(summary.lines(made, run.opts, moment))
+  failure.need(not made.errors[1], format.clean(format.list(made.errors, 3, tostring, "; ")))
+  return false
+end
+
+function replay.main(opts)
+  local until_us = opts.until_s and math.floor(opts.until_s * 1e6 + 0.5)
+  if opts.dump then
+    dump.check(opts.run, opts.dump)
+  end
+  local run = failure.need(runner.run(opts.run, function(world)
+    world:journal() -- turns it on
+  end))
+  local is_interrupted = run.interrupted
+  if not opts.dump then
+    local style = terminal.style(opts)
+    style.columns = not opts.full and math.max(MINIMUM, style.width or COLUMNS) or nil
+    print_lines(steps_of(run, style, until_us))
+  elseif not is_interrupted then
+    is_interrupted = write_dump(run, opts.dump, until_us)
+  end
+  if opts.recorded and not is_interrupted then
+    print_lines(lists.map(compare(opts.recorded, run), format.clean))
+  end
+  return is_interrupted and failure.INTERRUPTED or 0
 end
 
 return replay

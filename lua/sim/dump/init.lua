@@ -1,0 +1,150 @@
+--- Repeats a run, and writes what is inside its nodes at one time into a folder. Only the world and
+--- the engines look, so the nodes do what they did before.
+
+local disk_calls = require "sim.dump.disk_calls"
+local escape = require "sim.base.escape"
+local failure = require "sim.base.failure"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local pcap = require "sim.dump.pcap"
+local runner = require "sim.run.runner"
+local system = require "sim.base.system"
+
+---@class sim.Dump
+---@field folder string
+---@field time_us integer that it shows, since the load began
+---@field start_us integer when the load began, by the clock of the world
+---@field has table<string, true> the names of its files, without the folder of their node
+---@field cores sim.Core[]
+---@field errors string[] what could not be written
+---@field is_same boolean the run had the same fingerprint again
+---@field is_interrupted boolean
+---@field journal_full_us integer? the packets end then, before `time_us`
+local Dump = {}
+Dump.__index = Dump
+
+local dump = {}
+
+local AT_ONCE = 200 -- folders for one mkdir
+
+--- Raises a failure unless a run can be dumped into a folder. A dump never replaces a file.
+---@param opts sim.Description
+---@param folder string
+function dump.check(opts, folder)
+  failure.need(opts.engine.is_virtual,
+    "--dump needs a run in virtual time, since only that repeats", failure.BAD_OPTIONS)
+  failure.need(folder ~= "", "--dump: expected the name of a folder", failure.BAD_OPTIONS)
+  failure.need(not system.exists(folder) or system.run("ls -A " .. escape.path(folder)) == "",
+    format.clean(("--dump: %s exists; remove it, or name another folder"):format(folder)),
+    failure.BAD_OPTIONS)
+end
+
+---@param id string
+---@return string
+function Dump:folder_of(id)
+  return self.folder .. "/" .. escape.file_name(id)
+end
+
+--- Writes a file, unless it would be empty.
+---@param id string? of its node
+---@param name string
+---@param text string
+function Dump:write(id, name, text)
+  if text ~= "" then
+    local ok, why = system.write((id and self:folder_of(id) or self.folder) .. "/" .. name, text)
+    self.has[name] = ok
+    self.errors[#self.errors + 1] = why
+  end
+end
+
+---@package
+---@param ids string[]
+function Dump:make_folders(ids)
+  for first = 1, #ids, AT_ONCE do
+    local paths = lists.map({ table.unpack(ids, first, math.min(#ids, first + AT_ONCE - 1)) },
+      function(id) return escape.path(self:folder_of(id) .. "/files") end)
+    local ok, why = system.run("mkdir -p " .. table.concat(paths, " "))
+    failure.need(ok, format.clean(("--dump: %s"):format(why)))
+  end
+end
+
+---@private
+---@param world table
+---@param id string
+function Dump:take_program(world, id)
+  local _, why = world:dump(id, self:folder_of(id))
+  if why then
+    table.insert(self.errors, ("cannot dump %s: %s"):format(id, why))
+  end
+  for _, note in ipairs(world:notes(id, "dump failed")) do
+    table.insert(self.errors, note.text)
+  end
+  local notes = world:notes(id, "core")
+  for i = #notes, 1, -1 do
+    local name, program = notes[i].text:match("^(%S+) (.*)$")
+    table.insert(self.cores, { node = id, path = self:folder_of(id) .. "/" .. name,
+      program = program, is_crash = name == "crash.core" })
+  end
+end
+
+-- Writes what only the present moment has.
+---@package
+---@param world table
+---@param id string
+function Dump:take_node(world, id)
+  local waiting, failed = world:stacks(id)
+  self:write(id, "log.txt", world:log(id))
+  if not waiting then
+    return self:take_program(world, id)
+  end
+  self:write(id, "tasks.txt", waiting .. (failed ~= "" and "the latest error\n" .. failed or ""))
+  for _, name in ipairs(world:files(id)) do
+    local path = self:folder_of(id) .. "/files/" .. escape.file_name(name)
+    self.errors[#self.errors + 1] = select(2, system.write(path, world:file(id, name)))
+  end
+end
+
+--- Makes a dump. Raises a failure if the run cannot be repeated.
+---@param first sim.Run that has ended
+---@param folder string see dump.check
+---@param until_us integer? since the load began; nil is the end of the run
+---@return sim.Dump
+function dump.make(first, folder, until_us)
+  local self = setmetatable({ folder = folder, start_us = first.start_us, has = {}, cores = {},
+    errors = {} }, Dump)
+  local servers = first.cluster.servers
+  local ids = lists.append(lists.append({}, first.opts.nodes), { servers and servers.client_host })
+  local function take(world, time_us)
+    self.time_us = time_us
+    for _, id in ipairs(ids) do
+      self:take_node(world, id)
+    end
+  end
+  self:make_folders(ids)
+  local run = failure.need(runner.run(first.opts, function(world)
+    world:journal() -- turns it on
+    world:inspect()
+    if until_us then -- as the first event of the next microsecond, when no program is at work
+      world:after((first.start_us + until_us + 1.25 - world:now_us()) / 1e6,
+        function() take(world, until_us) end)
+    end
+  end))
+  local world <close> = run.world
+  self.is_same, self.is_interrupted = run.fingerprint == first.fingerprint, run.interrupted == true
+  if self.is_interrupted then
+    return self
+  elseif not self.time_us then
+    take(world, run:time_us())
+  end
+  for _, id in ipairs(ids) do
+    self:write(id, "disk.txt", disk_calls.render(world:disk_trace(id), run, self.time_us))
+  end
+  if servers then
+    local full_us = (world:counts().journal_full_us or math.huge) - run.start_us
+    self.journal_full_us = full_us <= self.time_us and full_us or nil
+    self:write(nil, "traffic.pcapng", pcap.encode(run, self.time_us))
+  end
+  return self
+end
+
+return dump
