@@ -32,7 +32,8 @@ describe("./sim shrink", function()
         .. "(%d+) nodes?, (%d+) faults?, (%d+) operations?%.$"))))
     end
     assert.matches("^ +%d+%.%d%d%d s  %S", lines[3])
-    found.verdict, found.command = lines[#lines - 1], lines[#lines]:match("^  (%./sim test .*)$")
+    found.verdict = lines[#lines - 3]
+    found.command = lines[#lines - 2]:match("^  (%./sim test .*)$")
     local results, operations = test(found.command)
     assert.same({ false, found.operations }, { results["valid?"], operations })
     return found, results

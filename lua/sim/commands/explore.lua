@@ -14,6 +14,7 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
 local parts = require "sim.store.parts"
@@ -186,6 +187,8 @@ local function print_totals(totals, verdict, opts)
   elseif failed then
     io.stdout:write("To find the smallest run that still fails:\n  ",
       format.clean((failed.command:gsub(" test", " shrink", 1))), "\n")
+    io.stdout:write(look_inside.HEADING, ":\n  ",
+      format.clean(look_inside.in_place_of(failed.command)), "\n")
   elseif totals.interrupted then
     io.stdout:write("Interrupted.\n")
   elseif totals["checker-error"] then

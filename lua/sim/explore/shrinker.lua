@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
+local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
@@ -21,6 +22,7 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.Shrunk
 ---@field command string
+---@field look-inside string? the command that dumps its nodes
 ---@field provenance sim.Provenance?
 ---@field verdict string
 ---@field nodes integer
@@ -41,6 +43,7 @@ local verdicts = require "sim.show.verdict"
 ---@field from-seed integer? it is not from the first failure, see sim.explore.smallest
 ---@field go-on string? the command that shrinks it further, if the time or the budget has ended
 ---@field unfinished boolean? an interrupt or the clock ended the shrinking
+---@field out-of-time boolean? it was the clock
 
 ---@class sim.Limits
 ---@field given table<string, string|boolean> options that stay as they are
@@ -186,6 +189,8 @@ function shrinker.run(opts, limits, shown)
     maelstrom = run.policy == "maelstrom" and #found.beyond == 0,
     swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
+    ["out-of-time"] = why and machine.wait(0) or nil,
+    ["look-inside"] = look_inside.command(run.opts),
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,
   }, run.opts

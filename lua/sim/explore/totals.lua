@@ -72,7 +72,7 @@ local SHRUNK = schema.object({
   runs = integer, causes = schema.list(text), ["cause-seeds"] = integer, needs = schema.list(text),
   story = schema.list(schema.object({ time = integer, kind = text, text = text }, nil, any)),
 }, { ["failing-seeds"] = integer, ["two-bugs"] = text, ["our-limits"] = schema.list(text),
-  parting = PARTING, ["go-on"] = text, ["from-seed"] = integer }, any)
+  parting = PARTING, ["go-on"] = text, ["from-seed"] = integer, ["look-inside"] = text }, any)
 
 -- The figures in a file for --merge.
 local PART = schema.object({

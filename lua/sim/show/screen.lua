@@ -8,6 +8,7 @@ local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local kinds = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local look_inside = require "sim.show.look_inside"
 local marks = require "sim.verdict.marks"
 local measures = require "sim.show.measures"
 local program = require "cli.program"
@@ -42,6 +43,13 @@ function Page:row(label, text, color, label_color)
   for i, part in ipairs(format.wrap(text, self.width - INDENT - 2)) do
     local left = self:paint(label_color or "dim", format.pad(i == 1 and label or "", INDENT))
     self:line(left .. self:paint(color == "yellow" and "UNKNOWN" or color, part))
+  end
+end
+
+function Page:command(heading, command)
+  self:line(self:paint("dim", heading))
+  for _, part in ipairs(format.shell_lines(command, self.width - 3)) do
+    self:line("  " .. part)
   end
 end
 
@@ -265,9 +273,12 @@ local function footer(page, results, run)
     page:row("Report", run.has_report and run.store .. "/report.html"
       or program.sim .. " report " .. run.store)
   end
-  page:line(page:paint("dim", "Run it again"))
-  for _, part in ipairs(format.shell_lines(run.command, page.width - 3)) do
-    page:line("  " .. part)
+  page:command("Run it again", run.command)
+  local mark = verdicts.of(run).mark
+  local inside = (mark == "INVALID" or mark == "DEFECT") and not run.interrupted
+    and look_inside.command(run.opts, run.store)
+  if inside then
+    page:command(look_inside.HEADING, inside)
   end
 end
 

@@ -2,6 +2,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local look_inside = require "sim.show.look_inside"
 local repetition = require "sim.run.repetition"
 local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
@@ -55,7 +56,8 @@ function shrunk.render(found, style)
       found["from-seed"]))
   end
   if found.unfinished then
-    table.insert(lines, 1, "Interrupted; a smaller run may fail, too.")
+    local why = found["out-of-time"] and "The time for shrinking is up" or "Interrupted"
+    table.insert(lines, 1, why .. "; a smaller run may fail, too.")
   end
   for i, notice in ipairs(found["our-limits"] or {}) do
     table.insert(lines, i, "A limit of ours may be the cause. " .. format.clean(notice))
@@ -80,6 +82,9 @@ function shrunk.render(found, style)
       .. "too."):format(format.clean(found["two-bugs"])), width))
   end
   lists.append(lines, found.parting and repetition.lines(found.parting) or {})
+  if found["look-inside"] and not found.parting then
+    lists.append(lines, { look_inside.HEADING .. ":", "  " .. format.clean(found["look-inside"]) })
+  end
   return table.concat(lines, "\n") .. "\n"
 end
 
