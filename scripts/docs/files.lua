@@ -48,7 +48,7 @@ local function files_of(name)
   elseif name == "world" then
     return { "core/bind/world.c", "core/bind/world_control.c", "core/bind/world_measures.c",
       "core/bind/world_network.c", "core/bind/world_search.c", "core/bind/world_servers.c",
-      "core/bind/world_disks.c" }
+      "core/bind/world_disks.c", "core/bind/world_dump.c" }
   end
   local path = name:gsub("%.", "/")
   for _, candidate in ipairs({ "lua/hearsay/" .. path .. ".lua",

@@ -456,4 +456,28 @@ function a_world:damage_disk(id, kind, file, bit, pattern) end
 ---@return string
 function a_world:unexcused_log(id) end
 
+---Makes the world keep more from now on: the calls to disks, the latest crash of each node, and
+---whole segments in the journal.
+function a_world:inspect() end
+
+---The calls to a node's disk since `inspect`.
+---@param id string
+---@return string # for each its time, a space, the text of core/wire/disk_trace.h and a zero byte
+function a_world:disk_trace(id) end
+
+---The stacks and variables of a script's tasks.
+---@param id string
+---@return string|nil # of the tasks that wait; empty if the node does not run; or if the node is no script
+---@return string|nil # of the latest task that has raised an error since `inspect`, or empty
+function a_world:stacks(id) end
+
+---Writes the files of a program in virtual time into a folder, and the core files of a native
+---one: see core/supervisor/main/dump.h. Call it before any other event of an instant, or after
+---the run. It adds the notes "core" and "dump failed".
+---@param id string
+---@param folder string it must exist
+---@return boolean|nil # true
+---@return string|nil # why its engine does not answer
+function a_world:dump(id, folder) end
+
 return world
