@@ -169,7 +169,9 @@ static void play(char *steps)
 {
   for (char *step = strtok(steps, " "); step != NULL; step = strtok(NULL, " ")) {
     long a[4] = {0};
-    (void)sscanf(step + 1, "%ld,%ld,%ld,%ld", a, a + 1, a + 2, a + 3);
+    char *rest = step;
+    for (int i = 0; i < 4 && (i == 0 || *rest == ','); i++)
+      a[i] = strtol(rest + 1, &rest, 10);
     if (*step >= 'a') {
       const long result = perform(*step, a);
       printf("/%ld ", result < 0 ? -errno : result);
@@ -195,7 +197,8 @@ int main(int argc, char **argv)
     if (sscanf(strstr(line, "\"src\":"), "\"src\":\"%31[^\"]", src) != 1 ||
         sscanf(strstr(line, "\"type\":"), "\"type\":\"%31[^\"]", type) != 1)
       return 2;
-    printf("{\"src\":\"n0\",\"dest\":\"%s\",\"body\":{\"type\":\"%s_ok\",\"results\":\"", src, type);
+    printf("{\"src\":\"n0\",\"dest\":\"%s\",\"body\":{\"type\":\"%s_ok\",\"results\":\"", src,
+           type);
     if (found != NULL && sscanf(found, "\"steps\":\"%9999[^\"]", steps) == 1)
       play(steps);
     printf("\",\"in_reply_to\":%ld}}\n", strtol(strstr(line, "\"msg_id\":") + 9, NULL, 10));

@@ -2,6 +2,7 @@
 
 local disks = require "sim.nemesis.disks"
 local files = require "sim.nemesis.files"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
 local damage = {
@@ -37,7 +38,7 @@ end
 ---@return sim.Begin
 function damage.of_file(kind, text)
   return function(cluster, random, nodes, _, pattern)
-    local world, ids, names = cluster.world, {}, {}
+    local world, ids, names = cluster.world, json.array(), {}
     local file, bit = random:upto(FILES) - 1, random:upto(BITS) - 1
     for _, id in ipairs(nodes or draw_node(cluster, random)) do
       local path = world:is_running(id) and world:damage_disk(id, kind, file, bit, pattern)

@@ -1,6 +1,7 @@
 -- Faults of disks in whole runs. tests/native/disks_spec.lua has their rules.
 
 local files = require "sim.nemesis.files"
+local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local schedule = require "sim.nemesis.schedule"
 local sorted = require "hearsay.sorted"
@@ -34,6 +35,11 @@ describe("faults of disks", function()
       table.concat(drawn.faults[1].struck, "+")))
     assert.is_true(drawn.faults[1].effects > 0)
     assert.equal(drawn.fingerprint, named.fingerprint)
+  end)
+
+  it("store an empty list of nodes when no file matches", function()
+    local window = run("--faults cut-file=none:n0@1-2").faults[1]
+    assert.same({ "no file to damage (idle)", "[]" }, { window.text, json.encode(window.struck) })
   end)
 
   it("take a file, and print it again", function()
