@@ -35,6 +35,7 @@ local options = {}
 --   - format: the reverse of parse; needed unless the value is a number, a word or a list of words
 --   - is_neutral: it decides nothing in a run. So it is no part of the run's description, and the
 --     parts of a merge may differ in it
+--   - is_for_search: `explore` writes it into commands, and users seldom do. Help lists these apart
 --   - hide: returns the text without its secrets, for all that is printed or stored
 --   - default; shown: the default as the help shows it
 --   - repeats: whether it may be given several times, which makes its value a list
@@ -86,7 +87,7 @@ local RUN = {
     help = "Seconds that the load lasts" },
   { name = "warm-up", takes = "S", parse = kinds.number(0, 1000000), default = 0,
     help = "Seconds before the load begins, in which nodes can find their neighbours" },
-  { name = "fast-start",
+  { name = "fast-start", is_for_search = true,
     help = "Servers start without latency, loss or slow disks. That is the default, except for a "
       .. "file without roles when --seed, -w and the nodes are all given" },
   { name = "quiet-time", takes = "S", parse = kinds.number(0, 1000000), shown = "10",
@@ -148,14 +149,15 @@ local RUN = {
     default = {}, shown = "none",
     help = "Faults at given times (seconds) and nodes: kill:n3@4-9,partition:n1+n2@12-15" },
   { name = "ambush", takes = "FAULTS", values = ambush.names, many = true, load = ambush.load,
-    default = {}, shown = "none",
+    default = {}, shown = "none", is_for_search = true,
     help = "Short faults that strike right after unusual messages: "
       .. table.concat(ambush.names, ", ") },
   { name = "adversary", takes = "FAULTS", values = adversary.names, many = true,
-    load = adversary.load, default = {}, shown = "none",
+    load = adversary.load, default = {}, shown = "none", is_for_search = true,
     help = "Decide the fate of each message, with these faults: "
       .. table.concat(adversary.names, ", ") },
   { name = "fault-scale", takes = "X", parse = kinds.number(0.001, 1000), default = 1,
+    is_for_search = true,
     help = "Let the faults of --ambush and --adversary last X times as long" },
 
   { title = "Verdict" },
@@ -164,7 +166,7 @@ local RUN = {
       .. "run invalid" },
   { name = "recovery", takes = "S", parse = kinds.seconds, shown = "not checked",
     help = "After the faults, live nodes must answer each kind of operation within this time" },
-  { name = "may-refuse",
+  { name = "may-refuse", is_for_search = true,
     help = "With --recovery: a node may refuse an operation that another node answers" },
   { name = "availability", takes = "PART", parse = kinds.availability, shown = "any",
     help = "Share of operations that must succeed: a number from 0 to 1, or total" },
@@ -179,7 +181,7 @@ local RUN = {
   { name = "seed", takes = "N", parse = kinds.integer(0, math.maxinteger), default = 1,
     help = "The same seed gives the same run, to the last message" },
   { name = "fault-windows", takes = "LIST", parse = kinds.number_set,
-    format = kinds.number_set_text, shown = "all",
+    format = kinds.number_set_text, shown = "all", is_for_search = true,
     help = "Keep only the faults with these numbers" },
   { name = "operations", takes = "N", parse = kinds.integer(1, 1000000000), shown = "no limit",
     help = "End the load after this many operations" },
@@ -197,7 +199,12 @@ end)
 
 --- The options of a command in the order of the help, with section titles.
 function options.of(command)
-  local list = command.takes_run and lists.append({}, RUN) or {}
+  local list = {}
+  if command.takes_run then
+    list = lists.filter(RUN, function(option) return not option.is_for_search end)
+    table.insert(list, { title = "Options that explore writes into its commands" })
+    lists.append(list, lists.filter(RUN, function(option) return option.is_for_search end))
+  end
   list[#list + 1] = { title = "Options of " .. command.name }
   lists.append(list, command.options or {})
   list[#list + 1] = HELP
