@@ -15,18 +15,20 @@ local terminal = require "cli.terminal"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
 
--- `./sim help`, on a command, the files of a run or a topic of the manual.
-local function show_help(topic)
+-- `./sim help`, on a command, the files of a run or a topic of the manual; or on any words in it.
+local function show_help(topic, ...)
   local topics = require "sim.cli.topics"
   local text = topic == nil and help.overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help.format()
     or (topic == "node" or commands.find(topic)) and help.brief(topic)
     or topics.show(topic)
+    or topics.look_up(table.concat({ topic, ... }, " "))
   if not text then
     local meant = command_line.nearest(topic,
       lists.append({ "format", "node", table.unpack(commands.names) }, topics.names()))
-    failure.raise(("there is no help on %q; %s"):format(topic, meant and ("did you mean %s?")
-      :format(meant) or program.sim .. " help lists the topics"), BAD_OPTIONS)
+    failure.raise(("there is no help on %q; %s"):format(table.concat({ topic, ... }, " "),
+      meant and ("did you mean %s?"):format(meant) or program.sim .. " help lists the topics"),
+      BAD_OPTIONS)
   end
   io.stdout:write(text)
   return 0
@@ -54,7 +56,7 @@ local function run(guard, parsed, name, ...)
     io.stdout:write(help.overview())
     return 0
   elseif name == "help" or name == "--help" or name == "-h" then
-    return show_help((...))
+    return show_help(...)
   elseif name == "--version" then
     io.stdout:write("hearsay ", command_line.node().version, "\n")
     return 0

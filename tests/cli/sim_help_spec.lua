@@ -101,10 +101,67 @@ describe("help", function()
   end)
 
   it("names a command's page, and the nearest topic", function()
-    assert.matches("--seeds N.*\nThe manual: hearsay help bugs\n$", hearsay("help explore").out)
+    assert.matches("--seeds N.*\nThe manual: hearsay help exploring\n$", hearsay("help explore").out)
     local wrong = hearsay("help protokol")
     assert.equal(254, wrong.status)
     assert.matches("did you mean protocol?", wrong.err, 1, true)
+  end)
+
+  it("opens the topics of earlier releases at their text", function()
+    for topic, words in pairs({ bugs = "Find bugs with explore", ["go-bug"] = "new go-bug",
+      large = "100,000 nodes", ["old-names"] = "gossip.POSITIVE", ["own-checker"] = "invoke_index",
+      serf = "compare serf.lua swim.lua", ["under-maelstrom"] = "node challenges" }) do
+      assert.matches(words, topics.show(topic), 1, true)
+    end
+    assert.matches("^A bug in a Go node\n", hearsay("help go-bug").out)
+  end)
+
+  it("prints a section with its subsections, and without the next one", function()
+    local text = topics.show("faults#disks-that-fail")
+    assert.matches("^Disks that fail\n.*\nAfter a failed sync\n", text)
+    assert.not_matches("Faults that messages set off", text)
+    assert.is_nil(topics.show("faults#no-such"))
+    assert.is_nil(topics.show("no-such#disks"))
+  end)
+
+  it("looks up other words in the glossary and the headings", function()
+    for word, expected in pairs({ roles = "^role: .*\nRoles\n.*page: %S+ help server%-files\n",
+      leader = "^leader: .*\nFaults at the leader\n", fsync = "^sync, fsync: ",
+      Witness = "^witness: .*\nWitnesses\n", stories = "^story: .*\nThe story\n",
+      policy = "^verdict policy: .*\ngossip policy: ", ["node.claim"] = "^node%.claim%(" }) do
+      assert.matches(expected, topics.look_up(word))
+    end
+    local ran = hearsay("help exit status")
+    assert.equal(0, ran.status)
+    assert.matches("^Exit status\n.*254 +bad options", ran.out)
+  end)
+
+  it("lists only sections that it can open", function()
+    local addresses = lists.matches(topics.look_up("run"), "\n  %S+ help (%S+)")
+    assert.equal(12, #addresses)
+    for _, address in ipairs(addresses) do
+      assert(topics.show(address), address)
+    end
+  end)
+
+  it("finds nothing for a part of a word, a pattern, or a table's own header", function()
+    for _, words in ipairs({ "", " ", "#", "%", ".*", "[", "eader", "meaning", "---", "\255" }) do
+      assert.is_nil(topics.look_up(words), words)
+    end
+    local wrong = hearsay("help no such words")
+    assert.equal(254, wrong.status)
+    assert.matches('no help on "no such words"', wrong.err, 1, true)
+  end)
+
+  it("lists apart the options that the search writes", function()
+    local usual, apart = hearsay("test --help").out
+      :match("^(.*)\nOptions that explore writes into its commands:(.-)\nOptions of test")
+    local names = lists.matches(apart, "\n      %-%-([%l-]+)")
+    assert.same({ "fast-start", "ambush", "adversary", "fault-scale", "may-refuse",
+      "fault-windows" }, names)
+    for _, name in ipairs(names) do
+      assert.not_matches("\n      --" .. name, usual, 1, true)
+    end
   end)
 
   it("lays out a table in columns, or as a list if it is too wide", function()
@@ -122,6 +179,7 @@ describe("help", function()
     assert.same({}, lists.filter(lines, function(line)
       return not line:find("^lua/sim/cli/") and not line:find("^[^:]*:%d+:%s*[-/]?[-*]")
         and not line:find("summary%.md")
+        and not line:find("^lua/sim/explore/styles/.*%(%l[%l-]*%.md#") -- links for `make docs`
     end))
   end)
 end)

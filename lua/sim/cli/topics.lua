@@ -7,11 +7,24 @@ local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
 local markdown = require "sim.cli.markdown"
 local program = require "cli.program"
+local sections = require "sim.cli.sections"
 local terminal = require "cli.terminal"
 
 local topics = {}
 
 local WIDTH, WIDEST, NARROWEST = 80, 110, 40 -- columns
+local LISTED = 12 -- sections for a word, at most
+
+--- The topics of earlier releases, and where their text is now.
+topics.MOVED = {
+  bugs = "exploring",
+  ["go-bug"] = "exploring#a-bug-in-a-go-node",
+  large = "limits#large-clusters",
+  ["old-names"] = "releases#old-and-new-names",
+  ["own-checker"] = "own-workload#the-checker",
+  serf = "papers#real-serf-beside-our-swim",
+  ["under-maelstrom"] = "switching#run-a-script-under-maelstrom",
+}
 
 --- The names of all topics.
 ---@return string[]
@@ -47,6 +60,7 @@ function topics.list()
   end
   table.insert(out, ("%s help index says what each is about; help api lists the Lua modules.")
     :format(program.sim))
+  table.insert(out, "Any other word is looked up in the headings and the glossary.")
   return table.concat(out, "\n") .. "\n"
 end
 
@@ -58,8 +72,29 @@ local function source_of(path)
   return is_source and assets.read(path) or nil
 end
 
---- The text of a topic, of the workload of a challenge, or of a source file; nil if there is none
---- of this name.
+-- Markdown from a page as text, with its links as topics.
+---@param text string
+---@param page sim.Page
+---@return string
+local function render(text, page)
+  local by_path, style = {}, terminal.style({})
+  for _, other in ipairs(manual.all()) do
+    by_path[other.path] = other.topic
+  end
+  local is_part = not text:find("^# ")
+  local function link(words, target)
+    local path = manual.resolve(page.path, target)
+    local topic = (path ~= page.path or is_part) and page.topic ~= "index" and by_path[path]
+      or path and source_of(path) and path
+    return not path and ("%s (%s)"):format(words, target)
+      or topic and topic ~= words and ("%s (help %s)"):format(words, topic) or words
+  end
+  return markdown.render(text, { link = link, color = style.color,
+    width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
+end
+
+--- The text of a topic, of the workload of a challenge, of a section as in `faults#disks`, or of a
+--- source file; nil if there is none of this name.
 ---@param name string
 ---@return string?
 function topics.show(name)
@@ -68,26 +103,44 @@ function topics.show(name)
   if not text and type(task) == "table" then
     text, page = manual.find(task.options:match("%-w (%S+)"))
   end
-  if not text or not page then
-    return source_of(name)
+  if text and page then
+    if text:find("^## ") then
+      text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](protocol.md).\n"
+    end
+    return render(text, page)
   end
-  local by_path, style = {}, terminal.style({})
-  for _, other in ipairs(manual.all()) do
-    by_path[other.path] = other.topic
+  local section = sections.at(topics.MOVED[name] or name)
+  return section and render(section.text, section.page) or source_of(name)
+end
+
+--- Looks up words that are no topic. The text has their entries in the glossary, the section that
+--- fits best, and a list of the other sections. Returns nil if no term or heading has these words.
+---@param words string
+---@return string?
+function topics.look_up(words)
+  local _, glossary = manual.find("glossary")
+  local parts = lists.map(sections.define(words), function(entry)
+    return render(("%s: %s"):format(entry.term, entry.meaning), assert(glossary))
+  end)
+  local found, best = sections.search(words)
+  if best then
+    table.insert(parts, render(best.text, best.page))
   end
-  local is_section = text:find("^## ") ~= nil
-  local function link(words, target)
-    local path = manual.resolve(page.path, target)
-    local topic = (path ~= page.path or is_section) and page.topic ~= "index" and by_path[path]
-      or path and source_of(path) and path
-    return not path and ("%s (%s)"):format(words, target)
-      or topic and topic ~= words and ("%s (help %s)"):format(words, topic) or words
+  if best and best.level > 1 then
+    table.insert(parts, ("The whole page: %s help %s\n"):format(program.sim, best.page.topic))
   end
-  if is_section then
-    text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](protocol.md).\n"
+  local others = lists.filter(found, function(section) return section ~= best end)
+  if others[1] then
+    local lines = { best and "See also:" or "Sections:" }
+    for i = 1, math.min(#others, LISTED) do
+      table.insert(lines, ("  %s help %s"):format(program.sim, others[i].address))
+    end
+    if #others > LISTED then
+      table.insert(lines, ("  and %d more"):format(#others - LISTED))
+    end
+    table.insert(parts, table.concat(lines, "\n") .. "\n")
   end
-  return markdown.render(text, { link = link, color = style.color,
-    width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
+  return parts[1] and table.concat(parts, "\n")
 end
 
 return topics
