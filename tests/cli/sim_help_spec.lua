@@ -101,7 +101,8 @@ describe("help", function()
   end)
 
   it("names a command's page, and the nearest topic", function()
-    assert.matches("--seeds N.*\nThe manual: hearsay help exploring\n$", hearsay("help explore").out)
+    assert.matches("--seeds N.*\nThe manual: hearsay help exploring\n$",
+      hearsay("help explore").out)
     local wrong = hearsay("help protokol")
     assert.equal(254, wrong.status)
     assert.matches("did you mean protocol?", wrong.err, 1, true)

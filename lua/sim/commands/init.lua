@@ -54,8 +54,9 @@ commands.names = {
 --- The topic of the manual that explains each command.
 commands.topics = {
   test = "results", new = "install", challenge = "challenges", watch = "policies",
-  explore = "bugs", shrink = "bugs", replay = "go-bug", compare = "sweeps", topology = "graphs",
-  check = "results", report = "results", serve = "results", completion = "install",
+  explore = "exploring", shrink = "exploring", replay = "exploring", compare = "sweeps",
+  topology = "graphs", check = "results", report = "results", serve = "results",
+  completion = "install",
 }
 
 --- The options that `help COMMAND` shows, for the commands that have many.

@@ -54,7 +54,7 @@ end
 return {
   name = "each node in turn",
   help = "one kind of fault strikes one node after the other, for up to 6 s",
-  needs = "[roles](application.md#roles)",
+  needs = "[roles](server-files.md#roles)",
   weight = { costly = 12 },
   is_scheduled = true,
   min_seconds = function() return GAP + LENGTHS[1] end,
