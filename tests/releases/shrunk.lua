@@ -37,7 +37,7 @@ local function shrunk_command(release, arguments)
   local ran = release:run("old", "./sim explore --seeds 200 --threads 1 " .. arguments)
   local command
   for found in ran.out:gsub(" *\\\n *", " "):gmatch("%./sim %l+ ([^\n]*%-%-seed [^\n]*)") do
-    command = "./sim test " .. found
+    command = found:find("^%-%-dump ") and command or "./sim test " .. found
   end
   assert(ran.status == 1 and command, "the release finds nothing in " .. arguments .. ran.err)
   return command

@@ -16,7 +16,8 @@ static void *doze(void *unused)
 
 static void store(int *place, int value)
 {
-  *place = value;
+  // cppcheck-suppress ctunullpointer
+  *place = value; // NOLINT(clang-analyzer-core.NullDereference): that is the crash
 }
 
 int main(void)
