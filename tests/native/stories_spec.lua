@@ -41,6 +41,18 @@ describe("the story of an application", function()
       .. "gone", text)
   end)
 
+  it("is told for such an exit alone, and the dump stops there", function()
+    sh:write("any.lua", [[return { operations = { add = { reply = {} } },
+      generator = function() return function() return "add" end end,
+      check = function() return { ["valid?"] = true } end }]])
+    sh:write("exits.lua", (sh:read("jobs.lua"):gsub("request.element", "7")))
+    local out = sh.sim([=[test exits.lua worker=fragile -w any.lua --time-limit 2 ]=]
+      .. [=[--load '[[0.1,0,"add"]]' --faults reset:api@1-1.6]=]).out
+    assert.matches("! VALID", out)
+    assert.matches("a program of worker exited", sh:read("store/latest/run.json"))
+    assert.matches("until 1.%d+ s, when it fails", sh.sim(out:match("sim (replay .*)\n$")).out)
+  end)
+
   it("shows a term, without the lines of the next start", function()
     local text = story("--faults term:api@1-2")
     assert.matches("\nterm: api .*\napi back after the term", text)

@@ -8,6 +8,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
+local look_inside = require "sim.show.look_inside"
 local marks = require "sim.verdict.marks"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
@@ -107,7 +108,7 @@ local function run_once(opts, seed)
   local run = run_with_progress(description.vary(opts.run, { seed = seed }))
   run.has_report = opts.report or opts.open
   local is_shrunk = run.opts.strict or run.opts.load -- or it may be
-  if is_shrunk and (run.decision.mark == "INVALID" or run.decision.mark == "DEFECT") then
+  if is_shrunk and look_inside.is_worth(run) then
     run.story = require("sim.show.story").tell(run, true)
   end
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)

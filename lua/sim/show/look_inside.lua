@@ -1,14 +1,25 @@
 --- The command with which a finding ends. It dumps the nodes at the failure: see sim.dump.
 
 local escape = require "sim.base.escape"
+local finding = require "sim.verdict.finding"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
+local verdicts = require "sim.show.verdict"
 
 local look_inside = {}
 
 local REPLAY = "replay --dump dump"
 
 look_inside.HEADING = "To look inside the nodes"
+
+--- Whether a run has a failure, a defect, or an exit that `restart` has covered.
+---@param run sim.Run
+---@return boolean
+function look_inside.is_worth(run)
+  local mark = verdicts.of(run).mark
+  return mark == "INVALID" or mark == "DEFECT"
+    or mark == "DOUBT" and finding.first(run.findings or {}, "restarted") ~= nil
+end
 
 --- Returns the command; nil for a run that does not repeat.
 ---@param opts sim.Description

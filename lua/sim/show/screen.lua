@@ -274,8 +274,7 @@ local function footer(page, results, run)
       or program.sim .. " report " .. run.store)
   end
   page:command("Run it again", run.command)
-  local mark = verdicts.of(run).mark
-  local inside = (mark == "INVALID" or mark == "DEFECT") and not run.interrupted
+  local inside = look_inside.is_worth(run) and not run.interrupted
     and look_inside.command(run.opts, run.store)
   if inside then
     page:command(look_inside.HEADING, inside)

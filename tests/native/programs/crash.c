@@ -16,7 +16,7 @@ static void *doze(void *unused)
 
 static void store(int *place, int value)
 {
-  // cppcheck-suppress ctunullpointer
+  // cppcheck-suppress [nullPointer, ctunullpointer]
   *place = value; // NOLINT(clang-analyzer-core.NullDereference): that is the crash
 }
 
