@@ -55,8 +55,8 @@ static void copy(int to, int from, off_t count)
 {
   while (count > 0) {
     const ssize_t n = sendfile(to, from, NULL, (size_t)count);
-    need(n > 0);
-    count -= n;
+    need(n > 0 || (n < 0 && errno == EINTR)); /* the watchdog's timer may interrupt it */
+    count -= n > 0 ? n : 0;
   }
 }
 
