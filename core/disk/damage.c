@@ -4,11 +4,13 @@
 
 enum { PAGE = VOLUME_PAGE };
 
-/* The length of a file without the zeros at its end. */
+/* The length of a file without the preallocated zeros at its end. */
 static int64_t used_length(struct volume *v, struct volume_file *f)
 {
   char page[PAGE];
   const int64_t size = v->host->size(f);
+  if (v->host->never_preallocates)
+    return size;
   (void)volume_blocks(v, f);
   for (int64_t block = changes_pages(size); (block = blocks_last_below(&f->written, block)) >= 0;) {
     int64_t count = size - block * PAGE < PAGE ? size - block * PAGE : PAGE;

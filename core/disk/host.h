@@ -38,6 +38,8 @@ enum { VOLUME_FILE_ERROR = 1, VOLUME_DISK_ERROR = 2 };
 struct volume;
 
 struct volume_host {
+  int never_preallocates; /* so zeros at the end of a file are data */
+
   /* Iterates in a fixed order. NULL comes before the first file, and after the last. */
   struct volume_file *(*next)(struct volume *v, struct volume_file *f);
 

@@ -77,7 +77,8 @@ static void end_name(struct volume_name *n, int is_durable)
   free(r);
 }
 
-static const struct volume_host host = {.next = next_file,
+static const struct volume_host host = {.never_preallocates = 1,
+                                        .next = next_file,
                                         .path = path_of,
                                         .size = size_of,
                                         .resize = resize,
