@@ -47,7 +47,7 @@ describe("a real server", function()
       .. "--faults power@0.6-0.7,power@1.4-1.5,power@2.2-2.3")
     assert.matches("1 node, 1 fault, [23] operations", story)
     assert.matches('the client of that %l+ sends "%u+ .-" to n0:6379, which answers', story)
-    assert.matches("n0 logs: %* ", story)
+    assert.not_matches("n0 logs: %* ", story) -- it only logs that it starts
   end)
 
   it("but not in a kill, and not with fsync=always", function()
