@@ -4,7 +4,8 @@
 --   - ```sh             commands: where the next block shows output, they are run, in a folder
 --                       that has only the files of the page so far; see reader.lua
 --   - ```               what one sees: each line is a line of what the commands printed, in that
---                       order; `...` stands for lines that are left out
+--                       order; `...` stands for lines that are left out, and within a line
+--                       for words
 --
 -- A line <!-- files: other.md --> gives a page the files of another one in its folder.
 --
@@ -45,6 +46,11 @@ local function lines_of(text)
   return lines
 end
 
+local function is_shown_by(printed, line)
+  local pattern = line:gsub("%p", "%%%0"):gsub("(%S +)%%%.%%%.%%%.%f[ \0]", "%1.+")
+  return printed:find("^" .. pattern .. "$") ~= nil
+end
+
 -- The first line that is not there, and the text with the lines as they should be.
 local function compare(block, output)
   local printed, at, wrong, fixed = lines_of(output), 0, nil, {}
@@ -55,7 +61,7 @@ local function compare(block, output)
       found = at
     else
       for i = at + 1, #printed do
-        if printed[i] == line then
+        if is_shown_by(printed[i], line) then
           found = i
           break
         end

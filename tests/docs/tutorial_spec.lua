@@ -30,6 +30,15 @@ describe("a page", function()
     end
   end)
 
+  it("may leave words out of a line", function()
+    local start = "```txt a.txt\nsize 17 KB\n```\n```sh\ncat a.txt\n```\n"
+    assert.equal(1, (run(start .. "```\nsize ...\n```\n")))
+    assert.equal(1, (run(start .. "```\nsize ... KB\n```\n")))
+    for _, shown in ipairs({ "siz ...", "size...", "size ... MB", "17 ...", " ..." }) do
+      assert.is_false(pcall(run, start .. "```\n" .. shown .. "\n```\n"), shown)
+    end
+  end)
+
   it("is brought up to date on demand, and only where it is wrong", function()
     local start = "```txt a.txt\nsize 17 KB\nage 3\n```\n```sh\ncat a.txt\n```\nWords.\n"
     local _, after = run(start .. "```\nsize 16 KB\n...\nage 3\n```\nEnd.\n", true)
