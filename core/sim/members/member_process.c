@@ -169,7 +169,7 @@ static void write_input(struct member *m)
     world_warn(m, WARNING_UNREAD, "it does not read its input: %zu bytes wait", backlog);
 }
 
-/* Skips any time for which the bench itself was stalled, so that no reply counts as late. */
+/* Skips any time for which the simulator itself was stalled, so that no reply counts as late. */
 static void read_clock(struct world *w)
 {
   int64_t most_us = w->schedule.now_us + 2 * LONGEST_WAIT_US;
@@ -178,7 +178,7 @@ static void read_clock(struct world *w)
   w->real_start_us += now_us - w->schedule.now_us;
 }
 
-/* Returns how long to wait. The bench wakes regularly to check for interrupts and stuck
+/* Returns how long to wait. The simulator wakes regularly to check for interrupts and stuck
  * processes. */
 static int64_t find_timeout_us(struct world *w, int64_t until_us)
 {

@@ -24,7 +24,7 @@ static void close_fd(int *fd)
 }
 
 /* Executes the program in the child, or writes errno to `fault`. The child gets its own process
- * group, so ^C reaches only the bench. */
+ * group, so ^C reaches only the simulator. */
 static void become(char *const *words, const int in[2], const int out[2], const int err[2],
                    const int fault[2], pid_t parent)
 {

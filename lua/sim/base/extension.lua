@@ -3,8 +3,8 @@
 --
 --     ./sim test -w leader.lua --nemesis one_link.lua,kill --bin "./node mine.lua"
 --
--- sim.workloads and sim.nemesis.faults describe these tables. The file runs as a part of the bench,
--- outside of the sandbox.
+-- sim.workloads and sim.nemesis.faults describe these tables. The file runs as a part of the
+-- simulator, outside of the sandbox.
 -- @module sim.base.extension
 
 local sources = require "sim.base.sources"

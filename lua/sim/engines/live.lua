@@ -1,7 +1,7 @@
---- The bench on a cluster of real machines, which `./live node` runs.
+--- The simulator on a cluster of real machines, which `./live node` runs.
 --
--- In the bench each node is a process, `./live bridge`, which passes on messages from and to the
--- real one. Faults are requests to the real nodes; see live.host.
+-- In the simulator each node is a process, `./live bridge`, which passes on messages from and to
+-- the real one. Faults are requests to the real nodes; see live.host.
 -- @module sim.engines.live
 
 local failure = require "sim.base.failure"

@@ -57,7 +57,7 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
   endlessLoop = String.fromCharCode(codes.TURN_CODE_FOLLOWS, codes.ENDING_ENDLESS_LOOP);
   next.postMessage({ pipes: [from, to], described });
   next = startWorker();
-}).on("close", () => process.exit()); // the bench has ended
+}).on("close", () => process.exit()); // the simulator has ended
 
 setInterval(() => {
   const now = process.cpuUsage().user / 1e6;

@@ -88,7 +88,7 @@ const node = { // see wasi.js
 // Reads the available bytes and returns their number.
 function read() {
   const length = fs.readSync(from, frame, 0, frame.length, null);
-  if (length === 0) process.exit(); // the bench has ended
+  if (length === 0) process.exit(); // the simulator has ended
   return length;
 }
 
