@@ -86,6 +86,8 @@ local IF = {
   many_faults = function(state) return #state.trials.run.faults > FEW_FAULTS end,
   leader = function(state) return leader.is_named(state.first, state.first.faults) end,
   servers = function(state) return state.first.engine.server end,
+  -- Other seeds hardly ever let a part of a server's run go, and each trial takes seconds.
+  retries_pay = function(state) return not state.first.engine.server end,
   adversary = function(state) return state.first.adversary[1] end,
   written_without_adversary = function(state)
     return state.drawn and not state.first.adversary[1]
@@ -244,15 +246,16 @@ local PARTS = all {
   step(reduce.load, 1, 0.5),
   step(reduce.span),
   SETTING,
-  step(reduce.faults, 4, 0.7),
-  step(reduce.load, 2, 0.8),
-  when(IF.many_faults, { step(reduce.faults, 16, 1) }),
+  when(IF.retries_pay, {
+    step(reduce.faults, 4, 0.7),
+    step(reduce.load, 2, 0.8),
+    when(IF.many_faults, { step(reduce.faults, 16, 1) }),
+  }),
   while_gaining(0.4, { -- small runs are cheap, and each gain may allow another
     simpler_faults,
     step(reduce.widen),
     SETTING,
-    step(reduce.faults, 6, 0.4),
-    step(reduce.load, 6, 0.4),
+    when(IF.retries_pay, { step(reduce.faults, 6, 0.4), step(reduce.load, 6, 0.4) }),
   }),
 }
 
