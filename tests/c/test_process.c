@@ -280,7 +280,8 @@ TEST(a_start_that_is_refused_leaves_nothing)
     int error, calls;
     const char *text;
   } cases[] = {
-    {CALL_PIPE, EMFILE, 4, "cat could not be started: Too many open files"},
+    {CALL_PIPE, EMFILE, 4,
+     "cat could not be started: Too many open files; raise the limit with ulimit -n"},
     {CALL_FCNTL, EINVAL, 16, "cat could not be started: Invalid argument"},
     {CALL_FORK, EAGAIN, 1, "cat could not be started: Resource temporarily unavailable"},
   };
