@@ -4,9 +4,10 @@
 --     make planted-libraries [the same]
 --
 -- The budget is in seeds, so the result is the same on every machine. OPTIONS go to explore. Exits
--- with status 1 if the facts miss a bug that is not known to be hard, if a program without a bug
--- fails, if a shrunk command fails without its bug, or if a verdict names a false cause. QUICK
--- leaves out the first two kinds and the runs without facts, and does not shrink.
+-- with status 1 if a bug is missed that is not known to be hard, if a program without a bug fails,
+-- if a shrunk command fails without its bug, or if a verdict names a false cause. QUICK takes only
+-- the bugs that are not hard, without facts and without shrinking. It also fails if one of the
+-- styles that this score rests on gets no seed.
 --
 -- `story` says whether the story has a message that the bug has mishandled, for the bugs that mark
 -- those (protocols/marks.lua). `seen` takes the first few seeds in which a fact breaks, and counts
@@ -27,9 +28,13 @@ local FIRST, SEEDS = tonumber(setting("SEED", 1)), tonumber(setting("SEEDS", 100
 local OPTIONS = "--json " .. setting("OPTIONS", "")
 local REACTION_US = 100000
 local BROKEN_FACTS = 5 -- seeds for `seen`
-local FACTS = setting("FACTS", IS_QUICK and "with")
+local FACTS = setting("FACTS", IS_QUICK and "without")
 local COLUMNS = FACTS and { FACTS } or { "without", "with" }
 assert(not FACTS or FACTS == "with" or FACTS == "without", "FACTS must be with or without")
+
+local STYLES = { "checklist", "small runs", "each fault", "stale leader", "adversary", "swarm",
+  "overlapping faults" }
+local seeds_by_style = {}
 
 local NAME, CELLS = "%-40s", " | %-7s %5s %6s %6s %4s %5s"
 
@@ -43,6 +48,9 @@ local function explore(sh, bug, how)
   end, how.facts == "without")
   local text, times = out:match("^(.*})(.*)$")
   local found = json.decode(text or "") or error(bug.name .. ": " .. sh:read("err"), 0)
+  for _, style in ipairs(found.styles) do
+    seeds_by_style[style.name] = (seeds_by_style[style.name] or 0) + style.seeds
+  end
   found.seconds = 0
   for minutes, seconds in times:gmatch("(%d+)m([%d.]+)s") do
     found.seconds = found.seconds + 60 * minutes + seconds
@@ -155,7 +163,7 @@ local function try(sh, bug)
       is_fine = not failure or bug.may_fail
     else
       score(bug, column, found)
-      is_fine = column == "without" or bug.is_hard or found.failures[1] ~= nil
+      is_fine = is_fine and (bug.is_hard or found.failures[1] ~= nil)
     end
   end
   row = row .. (" | %4s"):format(seen_cell(sh, bug, found.failures[1]))
@@ -218,4 +226,10 @@ for _, bug in ipairs(bugs) do
 end
 sh:close()
 print_scores()
+for _, name in ipairs(IS_QUICK and not setting("ONLY") and STYLES or {}) do
+  if (seeds_by_style[name] or 0) == 0 then
+    print("No seed had the style " .. name)
+    has_failed = true
+  end
+end
 os.exit(not has_failed and count > 0)

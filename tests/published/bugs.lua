@@ -17,7 +17,7 @@ end
 return {
   { name = "etcd stale read", source = "https://github.com/etcd-io/etcd/issues/20418",
     program = "etcd", version = "3.4.23", explore = "challenges/servers/etcd.lua",
-    shows = "linearizable",
+    shows = "linearizable", style = "stale leader",
     shrunk = [=[challenges/servers/etcd.lua -w lin-kv --node-count 3 --time-limit 4 --load
       '[[0,1,"write",{"key":0,"value":1}], [0.989,0,"read",{"key":0}],
       [2.347,0,"write",{"key":0,"value":5}], [3.407,2,"read",{"key":0}]]' --latency 5 --faults
@@ -37,6 +37,7 @@ return {
   { name = "Redis zeros in the AOF", source = "https://github.com/redis/redis/issues/5177",
     program = "redis-server", version = "7.0.15",
     explore = "challenges/servers/redis.lua --also zero-tail", shows = "exited",
+    style = "each fault",
     control = { conda = "redis-server", version = "8.8.0", explore = "challenges/servers/redis.lua "
       .. "'flags=--aof-load-corrupt-tail-max-size 4096' --also zero-tail" },
     shrunk = [=[challenges/servers/redis.lua --time-limit 2 --faults zero-tail=write:n0@0.6-1.9
@@ -55,6 +56,8 @@ return {
   -- Two writers of one row both commit, which shows as G-single or G-nonadjacent.
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-[sn]",
+      style = "dense load",
+
     control = { explore = MARIADB .. " snapshot=ON" },
     shrunk = [=[tests/published/mariadb.lua -w txn-list-append --node-count 1 --time-limit 3
       --concurrency 10 --max-writes-per-key 3 --load '[[2.35512,6,"txn",[["r",237,null],
@@ -77,7 +80,7 @@ return {
     source = "https://github.com/drizzle-team/drizzle-orm/issues/6114",
     version = "0.45.2", explore = application("bank", "drizzle"), shows = "stuck" },
   { name = "ioredis resent command", source = "https://github.com/redis/ioredis#auto-reconnect",
-    version = "5.11.1", explore = application("ioredis"), shows = "read",
+    version = "5.11.1", explore = application("ioredis"), shows = "read", style = "checklist",
     control = { explore = application("ioredis", "no-resend") } },
   { name = "write-file-atomic lost rename",
     source = "https://github.com/npm/write-file-atomic/issues/64",
@@ -85,7 +88,7 @@ return {
     control = { explore = application("atomic", "sync-folder") } },
   { name = "BullMQ deaf worker", source = "https://github.com/taskforcesh/bullmq/issues/4585",
     version = "6.1.2", explore = application("bullmq", "bullmq-6.1.2"), shows = "does not show",
-    control = { version = "6.2.0", explore = application("bullmq", "bullmq-6.2.0") } },
+    control = { version = "6.3.13", explore = application("bullmq", "bullmq-6.3.13") } },
   { name = "pg-boss crash", source = "https://github.com/timgit/pg-boss/issues/365",
     version = "8.3.1", explore = application("pg_boss", "pg-boss-8.3.1"), shows = "exited",
     control = { version = "8.4.2", explore = application("pg_boss", "pg-boss-8.4.2") } },
