@@ -95,7 +95,8 @@ function Dump:take_node(world, id)
   local waiting, failed = world:stacks(id)
   self:write(id, "log.txt", world:log(id))
   if not waiting then
-    return self:take_program(world, id)
+    self:take_program(world, id)
+    return
   end
   self:write(id, "tasks.txt", waiting .. (failed ~= "" and "the latest error\n" .. failed or ""))
   for _, name in ipairs(world:files(id)) do

@@ -62,7 +62,7 @@ local function each_number(exchange, visit)
     local text = text_of(message)
     for at, number in text:gmatch("%f[%w]()(%d+)%f[%W]") do
       visit(number, verb .. text:sub(math.max(1, at - 2 * CONTEXT), at - 1):gsub("%d+", "0")
-        :sub(-CONTEXT), message, at)
+        :sub(-CONTEXT), message, at --[[@as integer]])
     end
     verb = text:match("%a+") or "" -- an answer may be a bare number
   end
@@ -74,7 +74,7 @@ end
 local function reveal(message, at)
   if at > VISIBLE and not message.body.kind then
     local text = text_of(message):sub(1, -2)
-    local from = text:find("[^\x80-\xBF]", at - AROUND)
+    local from = text:find("[^\x80-\xBF]", at - AROUND) or at
     message.words = ('%s %s"'):format(format.cut(text, HEAD),
       format.cut(text:sub(from), 2 * AROUND))
   end
