@@ -53,6 +53,22 @@ describe("the story of an application", function()
     assert.matches("until 1.%d+ s, when it fails", sh.sim(out:match("sim (replay .*)\n$")).out)
   end)
 
+  it("has no run of unreadable messages between equal servers", function()
+    sh:write("beats.lua", [[local server = require "sim.server"
+      return { workload = "g-set", nodes = { 2 }, env = { PATH = "/usr/bin:$PATH" },
+        files = { ["beat.py"] = "import _socket, time\ns = _socket.socket(2, 2)\n"
+          .. "s.bind(('', 9))\nwhile not time.sleep(0.004):\n  for n in 'n0', 'n1':\n"
+          .. "    s.sendto(bytes(60), (n, 9))\n" },
+        programs = { "exec python3 -S -I beat.py" },
+        operations = { add = function() end,
+          read = function() return { value = server.array() } end } }]])
+    sh.sim([[test beats.lua --time-limit 1 --quiet-time 0.1 --load '[ [0.5,0,"add",7] ]' ]])
+    assert.matches('"type":"udp"', sh:read("store/latest/messages.jsonl"))
+    local stored = sh:read("store/latest/run.json")
+    assert.matches("n0 gets add 7", stored)
+    assert.not_matches("60 bytes", stored)
+  end)
+
   it("shows a term, without the lines of the next start", function()
     local text = story("--faults term:api@1-2")
     assert.matches("\nterm: api .*\napi back after the term", text)
