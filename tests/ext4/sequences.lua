@@ -29,6 +29,9 @@ local function steps_of(random)
   local function sync(of) return step("s", of or fd(), random:upto(2) - 1) end
   return {
     write = write, sync = sync,
+    short = function() -- a kernel with large folios refuses several pages together
+      return step("w", fd(), pick(PLACES), pick({ 100, 200, PAGE }), fresh())
+    end,
     start = function()
       return table.concat({ step("o", 0, 0, PLAIN, fresh()), step("o", 1, 1, PLAIN, fresh()),
         step("o", 2, 0, PLAIN, 0), write(0), write(0), write(1), "y0" }, " ")
@@ -66,7 +69,7 @@ local PHASES = {
   power = { { 7, "write write write write sync open truncate reserve punch rename rename link "
     .. "remove remove folder background background background" }, { 3, "background" } },
   full = { { 3, "write truncate reserve" }, "F1",
-    { 10, "write write write write reserve truncate punch remove open folder space space" },
+    { 10, "short short short short reserve truncate punch remove open folder space space" },
     "r0 r1 F0", { 2, "write" } },
   failing = { { 1, "fail" }, { 8, "write fail ask ask ask reopen read" } },
 
