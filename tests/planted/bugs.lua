@@ -12,12 +12,15 @@ local LINK, OUTBOX = "lua/hearsay/gossip/link.lua", "lua/hearsay/outbox.lua"
 
 -- A thousand seeds do not always find these, so a miss does not fail `make planted`.
 local HARD = { r01 = true, r05 = true, r20 = true }
+-- These hardly ever reach a client, so only the facts must show them.
+local NEEDS_FACTS = { r02 = true, r14 = true, r23 = true }
 
 local bugs = {}
 
 local function plant(name, arguments, ...)
   bugs[#bugs + 1] = { name = name, arguments = arguments, edits = { ... },
-    group = name:find("^r") and "our Raft" or "our other code", is_hard = HARD[name:match("^%w+")] }
+    group = name:find("^r") and "our Raft" or "our other code", is_hard = HARD[name:match("^%w+")],
+    needs_facts = NEEDS_FACTS[name:match("^%w+")] }
 end
 
 -- Raft ---------------------------------------------------------------------------------------

@@ -6,8 +6,8 @@
 -- The budget is in seeds, so the result is the same on every machine. OPTIONS go to explore. Exits
 -- with status 1 if a bug is missed that is not known to be hard, if a program without a bug fails,
 -- if a shrunk command fails without its bug, or if a verdict names a false cause. QUICK takes only
--- the bugs that are not hard, without facts and without shrinking. It also fails if one of the
--- styles that this score rests on gets no seed.
+-- the bugs that are not hard, does not shrink, and has facts only for a bug that needs them. It
+-- also fails if one of the styles that this score rests on gets no seed.
 --
 -- `story` says whether the story has a message that the bug has mishandled, for the bugs that mark
 -- those (protocols/marks.lua). `seen` takes the first few seeds in which a fact breaks, and counts
@@ -149,7 +149,7 @@ end
 -- Prints the row of a bug. Returns false if it fails the test.
 local function try(sh, bug)
   local row, is_fine, found, failure, unfair = NAME:format(bug.name), true, nil, nil, nil
-  for _, column in ipairs(COLUMNS) do
+  for _, column in ipairs(IS_QUICK and bug.needs_facts and { "with" } or COLUMNS) do
     if not (bug.has_no_facts and found) then
       found = explore(sh, bug,
         { facts = column, first = FIRST, count = SEEDS, shrinks = not IS_QUICK })
@@ -163,7 +163,8 @@ local function try(sh, bug)
       is_fine = not failure or bug.may_fail
     else
       score(bug, column, found)
-      is_fine = is_fine and (bug.is_hard or found.failures[1] ~= nil)
+      is_fine = is_fine and (bug.is_hard or column == "without" and bug.needs_facts
+        or found.failures[1] ~= nil)
     end
   end
   row = row .. (" | %4s"):format(seen_cell(sh, bug, found.failures[1]))
