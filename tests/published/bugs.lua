@@ -56,8 +56,7 @@ return {
   -- Two writers of one row both commit, which shows as G-single or G-nonadjacent.
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-[sn]",
-      style = "dense load",
-
+    style = "dense load",
     control = { explore = MARIADB .. " snapshot=ON" },
     shrunk = [=[tests/published/mariadb.lua -w txn-list-append --node-count 1 --time-limit 3
       --concurrency 10 --max-writes-per-key 3 --load '[[2.35512,6,"txn",[["r",237,null],

@@ -53,7 +53,7 @@ local function run_plain(opts, changes, args, tick)
     seen = traffic.watch(world, opts.nodes)
   end
   local run = failure.need(runner.run(description.vary(opts, all), watch, not opts.given.topology))
-  return run, seen
+  return run, assert(seen)
 end
 
 -- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that

@@ -65,6 +65,7 @@
 ---@field timeout number seconds that they wait for a reply
 ---@field client_of table<sim.Operation, string> only with servers: the client of each operation
 ---@field history sim.Operation[]
+---@field events integer how many operations have begun or ended
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> see sim.nemesis
 ---@field has_unknown_faults true? it is a history alone, which does not tell them

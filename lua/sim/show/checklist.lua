@@ -24,7 +24,8 @@ local OPEN = {
 ---@return string
 local function sign_of(mark, look)
   local signs = terminal.signs(look)
-  return PAINTS[mark] and signs[PAINTS[mark]] or mark == "idle" and "0" or signs.calm
+  local sign = PAINTS[mark] and signs[PAINTS[mark]] or mark == "idle" and "0" or signs.calm
+  return sign --[[@as string]]
 end
 
 -- The different values of a field, in order.

@@ -3,8 +3,15 @@
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 
----@alias sim.SeriesCode "failure"|"interrupted"|"checker failed"|"cannot judge"|"too little"
----|"doubt"|"incomplete"|"valid"
+---@alias sim.SeriesCode
+---| "failure"
+---| "interrupted"
+---| "checker failed"
+---| "cannot judge"
+---| "too little"
+---| "doubt"
+---| "incomplete"
+---| "valid"
 
 ---@class (exact) sim.Tally
 ---@field passed integer seeds

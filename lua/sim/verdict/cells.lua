@@ -113,11 +113,11 @@ function cells.add(sum, more)
       return own.role == other.role and own.column == other.column
     end)
     if not cell then
-      cell = { role = other.role, column = other.column, mark = "untried", runs = json.array() }
-      table.insert(sum, cell)
+      table.insert(sum,
+        { role = other.role, column = other.column, mark = "untried", runs = json.array() })
     end
     for _, run in ipairs(other.runs) do
-      add_run(cell, run)
+      add_run(cell or sum[#sum], run)
     end
   end
 end

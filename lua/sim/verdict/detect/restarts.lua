@@ -2,7 +2,10 @@
 
 local warnings = require "sim.base.warnings"
 
----@type table<sim.ExitCause, sim.Code>
+--- The causes that are not expected, see sim.ExitCause.
+---@alias sim.JudgedCause "fault"|"none"|"memory"
+
+---@type table<sim.JudgedCause, sim.Code>
 local CODES = { fault = "restarted", none = "exited", memory = "exited" }
 
 ---@param run sim.Run
