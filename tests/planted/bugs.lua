@@ -13,7 +13,7 @@ local LINK, OUTBOX = "lua/hearsay/gossip/link.lua", "lua/hearsay/outbox.lua"
 -- A thousand seeds do not always find these, so a miss does not fail `make planted`.
 local HARD = { r01 = true, r05 = true, r20 = true }
 -- These hardly ever reach a client, so only the facts must show them.
-local NEEDS_FACTS = { r02 = true, r14 = true, r23 = true }
+local NEEDS_FACTS = { r02 = true, r04 = true, r14 = true, r23 = true }
 
 local bugs = {}
 
