@@ -35,35 +35,30 @@ describe("once", function()
       .. "kill,pause,one-way,loss,duplicate,reorder,spike,skew --nemesis-interval 4 --seed 91")
   end)
 
-  it("a send was refused whose cas had timed out, as a block could not be read after that",
-    function()
-      bench.valid("challenges/kafka_5b.lua", "--node-count 4 --topology total --rate 100 "
-        .. "--time-limit 20 --latency 100 --latency-dist uniform --nemesis partition,kill,pause,"
-        .. "one-way,loss,duplicate,reorder,spike,skew --nemesis-interval 2 --seed 280")
-    end)
+  local SEND = [=[--node-count 1 --latency 5 --load '[[1,0,"send",{"key":"k","msg":7}]]' ]=]
 
-  it("a send was refused whose cas came twice: done, which was not heard of, and then refused",
-    function()
-      -- Nothing could be read after that.
-      bench.valid("challenges/kafka_5b.lua", "--node-count 7 --topology tree4 --rate 100 "
-        .. "--time-limit 20 --latency 20 --latency-dist constant --nemesis partition,kill,pause,"
-        .. "one-way,loss,duplicate,reorder,spike,skew --nemesis-interval 8 --seed 163")
-    end)
+  it("a send was refused whose cas had timed out, as nothing could be read after that", function()
+    local run = bench.valid("challenges/kafka_5b.lua", SEND .. "--time-limit 12 "
+      .. "--faults drop=cas_ok:lin-kv/n0@1-2,hold:n0/lin-kv@1.1-12")
+    assert.same({ 1, "info" }, { run.faults[1].effects, run.history[1].outcome })
+  end)
 
-  it("a commit was refused before its client gave up, which then skipped what it had polled",
+  it("an append was refused before its client gave up, which then skipped what it had polled",
     function()
-      bench.valid("challenges/kafka_5b.lua", "--node-count 5 --topology tree4 --rate 20 "
-        .. "--time-limit 20 --latency 5 --latency-dist exponential --nemesis partition,kill,pause,"
-        .. "one-way,loss,duplicate,reorder,spike,skew --nemesis-interval 5 --seed 290")
+      local run = bench.valid("challenges/kafka_5b.lua", SEND .. "--time-limit 7 "
+        .. "--faults hold:n0/lin-kv@0.9-5.7")
+      assert.equal("ok", run.history[1].outcome)
     end)
 
   it("a late answer to a request of before a kill was taken for one to a request of after it",
     function()
       -- Requests were numbered from 1 at each start.
-      bench.valid("tests/sim/right/lin_kv_proxy.lua", "-w lin-kv --node-count 3 --topology grid "
-        .. "--rate 20 --time-limit 20 --concurrency 2n --latency 100 --latency-dist exponential "
-        .. "--nemesis partition,kill,pause,one-way,loss,reorder,spike,skew --nemesis-interval 1 "
-        .. "--seed 216")
+      local run = bench.valid("tests/sim/right/lin_kv_proxy.lua", "-w lin-kv --node-count 2 "
+        .. "--concurrency 2n --latency 5 --time-limit 3 --faults hold:lin-kv/n0@0.9-2.2,"
+        .. [=[kill:n0@1.2-1.4 --load '[[0,1,"write",{"key":0,"value":1}],]=]
+        .. [=[[0.3,1,"write",{"key":1,"value":2}],[1,0,"read",{"key":0}],]=]
+        .. [=[[2,2,"read",{"key":1}]]']=])
+      assert.equal(2, run.history[4].result)
     end)
 
   it("followers woke up to old heartbeats, and refused to elect their sender again", function()
