@@ -50,6 +50,11 @@ describe("a real server", function()
     assert.not_matches("n0 logs: %* ", story) -- it only logs that it starts
   end)
 
+  it("and the checklist does not pass its power failures", function()
+    local ran = sim("explore redis.lua fsync=everysec --seeds 10 --no-shrink --json")
+    assert.equal("checklist", assert(json.decode(ran.out).failures[1], ran.out).style)
+  end)
+
   it("but not in a kill, and not with fsync=always", function()
     local faults = " --rate 50 --time-limit 6 --concurrency 4 --nemesis-interval 0.5 --nemesis "
     assert_valid_twice("redis.lua fsync=everysec" .. faults .. "kill")

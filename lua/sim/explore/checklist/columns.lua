@@ -7,6 +7,7 @@ local lists = require "sim.base.lists"
 ---@field fault string
 ---@field of_several string? the fault in its place for a role with several nodes
 ---@field is_long boolean? it outlasts the usual time-outs
+---@field start number? seconds, if not the usual time
 ---@field reads_disks boolean? it strikes all nodes of the role, which are then restarted
 ---@field file string? the pattern of the files whose syncs it strikes
 
@@ -25,7 +26,9 @@ end
 return {
   { name = "restart", runs = { { fault = "kill" } } },
   { name = "long outage", runs = { { fault = "kill", is_long = true } } },
-  { name = "power", runs = brief_and_long("power") },
+  -- Many programs sync once a second, so the two failures come at different points of that cycle.
+  { name = "power",
+    runs = { { fault = "power", start = 2.5 }, { fault = "power", is_long = true } } },
   { name = "cut off", runs = brief_and_long("partition"),
     applies = function(role) return role.has_traffic end },
   { name = "pause", runs = brief_and_long("pause") },

@@ -79,7 +79,7 @@ local function item_of(plan, role, column, run, allowed)
     return nil
   end
   local nodes, any_of = target_of(role, name, traits)
-  local from = math.min(START, (plan.time_limit or math.huge) / 4)
+  local from = math.min(run.start or START, (plan.time_limit or math.huge) / 4)
   local length = run.is_long and math.max(LONG, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
     or BRIEF
   local item = { role = role.name or ONLY_ROLE, column = column.name, is_long = run.is_long == true,

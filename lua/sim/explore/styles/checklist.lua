@@ -2,6 +2,7 @@
 --- them again, at other nodes and times, and with a longer load afterwards.
 
 local checklist = require "sim.explore.checklist"
+local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
@@ -15,6 +16,15 @@ local CLIENTS = { count = 4, per_node = true } -- some wait for a time-out
 -- a new block. So the load must fill pages.
 local FILLING_RATE, FILLING_CLIENTS = 100, { count = 12, per_node = true }
 local MAX_DOUBLINGS = 2
+
+-- A later write of the same key would hide one that a restart has lost.
+---@param traits sim.Traits
+---@param name string of the fault
+---@return string?
+local function load_style(traits, name)
+  local wanted = faults.get(name).erases_memory and "write-once" or "unique-values"
+  return lists.contains(traits.load_styles, wanted) and wanted or nil
+end
 
 ---@type sim.Style
 return {
@@ -45,8 +55,7 @@ return {
       ["time-limit"] = math.ceil(checklist.end_of(item) + after),
       rate = tonumber(("%.2g"):format(math.min(rate / traits.clock.scale,
         hand.plan.max_rate or rate))),
-      ["load-style"] = lists.contains(traits.load_styles, "unique-values") and "unique-values"
-        or nil,
+      ["load-style"] = load_style(traits, window.name),
       ["read-back"] = traits.reads_back and 0 or nil }
   end,
 }
