@@ -53,11 +53,11 @@ end
 --- The text of `./sim --help`, which fits on a terminal of 24 lines.
 function help.overview()
   local first = {}
-  local out = { "Usage: " .. commands.program .. " COMMAND [OPTIONS]", commands.purpose, "" }
+  local out = { "Usage: " .. commands.program .. " COMMAND [OPTIONS]", commands.purpose }
   for _, way in ipairs(commands.ways or {}) do
     usage.row(out, way[1], way[2], WAY)
   end
-  out[#out + 1] = (commands.ways and "\n" or "") .. "Commands:"
+  out[#out + 1] = "\nCommands:"
   for _, name in ipairs(commands.names) do
     usage.row(out, "  " .. name, commands.find(name).summary, 14)
   end
