@@ -94,7 +94,8 @@ describe("a stored run", function()
   it("of format 1 opens", function()
     sh:run("mkdir " .. sh:path("old"))
     sh:write("old/run.json", '{"arguments":["echo.lua","--node-count","1","--nemesis","pause",'
-      .. '"--no-report","--seed=4"],"duration-us":60000000,"faults":[{"fault":"pause",'
+      .. '"--no-report","--seed=4","--rate=0.02"],'
+      .. '"duration-us":60000000,"faults":[{"fault":"pause",'
       .. '"from-us":5000,"number":1,"silenced":["n0"],"text":"n0","to-us":7000}],"format":1,'
       .. '"script":"echo.lua","workload":"echo"}\n')
     sh:write("old/history.jsonl", '{"complete_index":2,"complete_us":0,"f":"echo","invoke_index":1,'
