@@ -11,6 +11,7 @@ local verdicts = require "sim.show.verdict"
 local reduce = {}
 
 local EARLY_US = 500000 -- soon after the start, yet late enough for a cluster to have settled
+local MANY_SEEDS = 40
 
 local function without(list, at, count)
   local rest = table.move(list, 1, at - 1, 1, {})
@@ -240,14 +241,25 @@ function reduce.clients(trials)
   end
 end
 
+-- Whether one node gets all operations, and talks to no other. The others then only change its
+-- random numbers, so some seed fails without them.
+---@param run sim.Run
+---@return boolean
+local function has_one_busy_node(run)
+  local load = lists.filter(run.history, function(op) return not op.final end)
+  return load[1] ~= nil and run.counts.servers.sent == 0 and not run.opts.engine.server
+    and not lists.find(load, function(op) return op.node ~= load[1].node end)
+end
+
 --- Removes nodes.
 ---@param trials sim.Trials
 function reduce.nodes(trials)
   local function remove_one()
     local nodes, best = trials.run.opts.nodes, trials.best
+    local seeds = has_one_busy_node(trials.run) and MANY_SEEDS or 2
     for place = #nodes, best.faults and math.max(1, #nodes - 4) or #nodes, -1 do
       local swapped = place < #nodes and scenario.swap(best, nodes, place, #nodes, 0) or best
-      if trials:try_seeds(scenario.without_last(swapped, nodes), 2) then
+      if trials:try_seeds(scenario.without_last(swapped, nodes), seeds) then
         return true
       end
     end
