@@ -168,12 +168,19 @@ local function without_handler(msg)
   end
 end
 
-serve(function(src, dest, body)
+local function handle(src, dest, body)
+  return (active[body.type] or without_handler)({ src = src, dest = dest, body = body })
+end
+
+-- Only the simulator pays for this.
+local function watch_and_handle(src, dest, body)
   local msg = { src = src, dest = dest, body = body }
   if watched then
     dispatch.watch_message(body, msg)
   end
   return (active[body.type] or without_handler)(msg)
-end, dispatch.types)
+end
+
+serve(node.is_checked and watch_and_handle or handle, dispatch.types)
 
 return dispatch

@@ -23,6 +23,7 @@ local node = require "hearsay.core"
 local parameters = require "hearsay.parameters"
 
 local core_rpc, core_log, suggest = node.rpc, node.log, node.suggest
+local is_checked = node.is_checked
 dispatch.declare, node.declare, node.suggest = node.declare, nil, nil
 
 rawset(_G, "print", core_log) -- standard output is the network
@@ -157,8 +158,9 @@ function node.rpc(dest, body, timeout)
     return nil, codes.make("timeout", has_ended and "the input has ended: no reply can come")
   elseif reply.type == "error" then
     return nil, codes.from_body(reply)
+  elseif is_checked then
+    dispatch.watch_message(reply)
   end
-  dispatch.watch_message(reply)
   return reply
 end
 
