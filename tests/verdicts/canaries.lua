@@ -80,7 +80,7 @@ local function programs_for(name, is_quick)
   end
   if symptoms.server and has_supervisor then
     table.insert(found, { engine = engines.supervised, options = "tests/verdicts/canary_server.lua",
-      symptom = symptoms.server })
+      symptom = "symptom=" .. symptoms.server })
   end
   if symptoms.c and has_supervisor then
     add(engines.supervised, "--native tests/verdicts/canary.c", symptoms.c)

@@ -1,5 +1,5 @@
--- The canary of the faults that only servers can have. Its argument is the symptom that kills it.
-require "sim.server"
+-- The canary of the faults that only servers can have. Its parameter is the symptom that kills it.
+local server = require "sim.server"
 
 local CANARY = [[
 import os, socket, sys, time
@@ -24,7 +24,7 @@ except ConnectionResetError:
 time.sleep(1e6)
 ]]
 
-local symptom = ...
+local symptom = server.parameters({ symptom = { "restarted", "reset" } }, ...).symptom
 
 return {
   workload = "echo", nodes = { 3 }, files = { ["canary.py"] = CANARY },
