@@ -42,7 +42,8 @@ end
 --- Returns a function that draws the operations which show whether a node does a kind again. It
 --- returns nil if the generator makes no more of that kind.
 ---@param run sim.Run whose load has ended
----@return fun(sample: sim.Operation, place: integer): sim.Step[]? `place` is that of the node
+---@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? `place` is that of the
+--- node
 function fresh.drawer(run)
   local repeats, count = repeats_load(run), 0
   return function(sample, place)

@@ -75,7 +75,7 @@ function new_work.find_deaf(run, ids)
   local draw_steps, is_missing = fresh.drawer(run), {}
   local function draw()
     local steps = work.value == nil
-      and draw_steps({ f = work.f, value = true } --[[@as sim.Operation]], 1)
+      and draw_steps({ f = work.f, value = true }, 1)
     return steps and steps[1].value or work.value
   end
   asking.await(run, run.opts.recovery, function(done)
