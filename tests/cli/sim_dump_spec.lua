@@ -90,7 +90,11 @@ describe("./sim replay --dump", function()
   end)
 
   it("does not change the run, not even the memory of a node", function()
-    unchanged(sh, { sh:path("mine.lua"), "--node-count", "2", "--time-limit", "4", "--rate", "20",
+    -- With these sanitizers addresses differ between any two runs: see core/base/arena.h.
+    local build = os.getenv("HEARSAY_BUILD") or ""
+    local has_malloc = build:find("address") or build:find("thread")
+    local path = sh:write("same.lua", has_malloc and SCRIPT:gsub(", tostring%({}%)", "") or SCRIPT)
+    unchanged(sh, { path, "--node-count", "2", "--time-limit", "4", "--rate", "20",
       "--concurrency", "8", "--faults", "kill:n0@1-2" }, 0.45)
   end)
 end)
