@@ -34,4 +34,10 @@ describe("on the simulated disk", function()
       assert.equal(status == 1, ran.text:find("1 value lost") ~= nil)
     end
   end)
+
+  it("a program that has yet to start is not attached to PostgreSQL's shared memory", function()
+    local ran = at:run("./sim test tests/servers/checkpoints.lua retry=off --rate 10 "
+      .. "--time-limit 4 --faults kill:n0@2-3 --seed 6")
+    assert.equal(0, ran.status, ran.out)
+  end)
 end)

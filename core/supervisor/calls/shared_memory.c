@@ -9,6 +9,7 @@
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
+#include <sys/mman.h>
 #include <sys/shm.h>
 #include <sys/syscall.h>
 
@@ -56,6 +57,7 @@ static long make(const struct thread *t, key_t key, size_t size, int flags)
   (void)shmctl(real_id, IPC_RMID, NULL);
   if ((intptr_t)ours == -1)
     return -ENOMEM;
+  (void)madvise(ours, size, MADV_DONTFORK); /* or a program that we start counts as attached */
   *s =
     (struct segment){++last_id, real_id, t->process->id, key, size, (unsigned)flags & 0777, ours};
   return s->id;
