@@ -1,4 +1,4 @@
--- Runs plain explore on the published bugs of bugs.lua, and prints what each has cost:
+-- Runs plain explore on the published bugs of bugs.lua, and prints the cost and the story of each:
 --
 --     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
@@ -67,6 +67,9 @@ local function score(bug)
       seconds,
       format.count(shrunk.faults, "fault"), format.count(shrunk.operations, "operation"),
       shrunk.command))
+    for _, event in ipairs(shrunk.story) do
+      print(("     %10s  %s"):format(format.seconds(event.time), event.text))
+    end
   end
 end
 
