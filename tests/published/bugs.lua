@@ -33,7 +33,7 @@ return {
     shows = "%f[%a]ids?%f[%A]" },
   { name = "PostgreSQL G2-item", source = "https://jepsen.io/analyses/postgresql-12.3",
     program = "postgres", conda = "postgresql", version = "12.3", explore = POSTGRES,
-    shows = "G2%-item", control = { version = "18.6" } },
+    shows = "G2%-item", style = "dense load", control = { version = "18.6" } },
   { name = "Redis zeros in the AOF", source = "https://github.com/redis/redis/issues/5177",
     program = "redis-server", version = "7.0.15",
     explore = "challenges/servers/redis.lua --also zero-tail", shows = "exited",

@@ -8,6 +8,9 @@ local targets = require "sim.nemesis.targets"
 
 local loads = {}
 
+--- The style for dense loads only. Its transactions write one key, so a fault cannot split them.
+loads.WRITE_SKEW = "write-skew"
+
 local STYLE_SHARE = 0.7 -- of the seeds that prefer none of the workload's styles
 local READ_BACK = { 0, 0, 0, 0.3 } -- with 0, the changes are read only in the end
 local EARLY_SHARE = 0.25
@@ -24,7 +27,7 @@ function loads.draw(drawn, seed, traits, preferred)
     return lists.contains(traits.load_styles, name)
   end)
   if not styles[1] and random:unit() < STYLE_SHARE then
-    styles = traits.load_styles
+    styles = lists.filter(traits.load_styles, function(name) return name ~= loads.WRITE_SKEW end)
   end
   drawn["load-style"] = styles[1] and targets.pick(random, styles)
   if traits.reads_back then

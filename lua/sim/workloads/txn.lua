@@ -14,6 +14,7 @@ local lists = require "sim.base.lists"
 local models = require "sim.checkers.txn.models"
 local schema = require "sim.base.schema"
 local value = require "sim.base.value"
+local write_skew = require "sim.workloads.write_skew"
 
 local txn = {}
 
@@ -299,7 +300,8 @@ function txn.workload(write)
     is_patient = true,
     contents = { noun = "key", operations = read_all, shown = shown },
     generator = generator,
-    styles = not is_list and { ["short-keys"] = short_keys } or nil,
+    styles = { ["short-keys"] = not is_list and short_keys or nil,
+      ["write-skew"] = write_skew(write) },
     smaller = without_each_step,
     read_back = read_back,
     is_about = function(op, key)

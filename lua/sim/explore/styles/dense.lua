@@ -1,10 +1,22 @@
 --- The style that lets the operations of servers overlap. It has no faults, which would only keep
 --- operations from meeting.
 
+local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
 local CLIENTS = 10 -- at least
+local SKEWED_KEYS, SKEWED_WRITES = 5, 5 -- live keys, and the writes of each
+
+-- Every other seed of transactions looks for write skew. That needs several keys and steps.
+---@param hand sim.Hand
+---@return boolean
+local function is_skewed(hand)
+  local fixed = hand.plan.fixed
+  return hand.turn % 2 == 1 and lists.contains(hand.traits.load_styles, loads.WRITE_SKEW)
+    and not (fixed["key-count"] or fixed["max-txn-length"])
+end
 
 ---@param hand sim.Hand
 ---@return sim.Changes
@@ -14,7 +26,7 @@ local function draw(hand)
     nodes = nodes + #role.nodes
   end
   local rate, seconds = nodes == 1 and 300 or 200, nodes == 1 and 3 or 1
-  return { rate = rate, ["time-limit"] = seconds,
+  local drawn = { rate = rate, ["time-limit"] = seconds,
     operations = hand.plan.time_limit and rate * seconds,
     ["node-count"] = nodes, concurrency = { count = math.max(CLIENTS, nodes) },
     ["client-latency"] = targets.pick(random, { 2, 5 }), latency = 1,
@@ -22,12 +34,18 @@ local function draw(hand)
     ["key-count"] = targets.pick(random, { 3, 8, 8 }),
     ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil, -- more keys are new
     contention = targets.pick(random, { false, 0.3 }) or nil }
+  if is_skewed(hand) then
+    drawn["load-style"], drawn["client-latency"] = loads.WRITE_SKEW, 5
+    drawn["key-count"], drawn["max-writes-per-key"] = SKEWED_KEYS, SKEWED_WRITES
+  end
+  return drawn
 end
 
 ---@type sim.Style
 return {
   name = "dense load",
-  help = "ten clients send 200 to 300 operations a second on a few keys, without faults",
+  help = "ten clients send 200 to 300 operations a second on a few keys, without faults. For "
+    .. "transactions, every other seed has the load `write-skew`",
   needs = "servers",
   weight = { costly = 4 },
   is_scheduled = true,

@@ -166,6 +166,24 @@ describe("the dealer", function()
     assert.near(2, turns["stale leader"] / turns["dense load"], 0.05)
   end)
 
+  it("gives write-skew to every other dense load of transactions, and to no other seed", function()
+    local function skewed(changes)
+      local plan, opts = plan_of(PROGRAMS[5], {}, changes)
+      plan.traits.load_styles = { "write-skew" }
+      local turns = {}
+      for seed = 1, 30 do
+        if draw(opts, seed, plan).load_style then
+          local deal = dealer.deal(plan, seed)
+          table.insert(turns, deal.style.name .. " " .. deal.turn)
+        end
+      end
+      return turns
+    end
+    assert.same({ "dense load 1", "dense load 3", "dense load 5" },
+      skewed({ workload = "txn-list-append" }))
+    assert.same({}, skewed({ workload = "txn-list-append", ["max-txn-length"] = 1 }))
+  end)
+
   it("fits the styles into --time-limit, or says that they are off", function()
     local plan, opts = plan_of(CLUSTER, {}, { ["time-limit"] = 10 })
     assert_keeps_promises(plan, opts, CLUSTER.early)
