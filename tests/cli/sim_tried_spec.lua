@@ -97,6 +97,8 @@ describe("what was tried", function()
     assert.equal(2, search.status)
     assert.matches("Unknown in 3 seeds, first in seed 1: no final read", search.text)
     assert.not_matches("stopped answering", search.text) -- it answers again under --recovery
+    local again = sim(search.out:match("To repeat seed 1:\n  %S+ ([^\n]+)") .. " --no-report")
+    assert.matches("no final read succeeded", again.text)
   end)
 
   it("waits with --converge for a node that catches up", function()

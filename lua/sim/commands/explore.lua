@@ -159,6 +159,11 @@ local function print_tried(totals, verdict, look)
   for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
     print_wrapped(line, look)
   end
+  for _, of in ipairs(totals.tried.unknown) do
+    if of.command then
+      io.stdout:write(("To repeat seed %d:\n  %s\n"):format(of.seed, format.clean(of.command)))
+    end
+  end
 end
 
 local function print_totals(totals, verdict, opts)

@@ -190,7 +190,7 @@ function totals.add(self, seed, outcome, origin)
   end
   local verdict = outcome.verdict
   local limits = verdicts.limits(verdict)
-  tried.add_run(self.tried, verdict, seed)
+  tried.add_run(self.tried, verdict, seed, outcome.command)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
       style = origin.style, command = outcome.command,

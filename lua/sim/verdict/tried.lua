@@ -20,6 +20,7 @@ local schema = require "sim.base.schema"
 ---@field seeds integer
 ---@field seed integer the first
 ---@field headline string of that one
+---@field command string? that repeats it
 
 ---@class sim.Tried
 ---@field faults sim.Effects[]
@@ -42,7 +43,7 @@ tried.schema = schema.object({
     { effects = integer })),
   ["left-out"] = OMISSIONS, ["checks-off"] = OMISSIONS,
   unknown = schema.list(schema.object({ kind = text, seeds = integer, seed = integer,
-    headline = text })),
+    headline = text }, { command = text })),
 }, nil, schema.any)
 
 --- The record of no runs.
@@ -79,10 +80,11 @@ local function add_unknowns(sum, more)
   for _, of in ipairs(more) do
     local same = lists.filter(sum, function(other) return other.kind == of.kind end)[1]
     if not same then
-      same = { kind = of.kind, seeds = 0, seed = of.seed, headline = of.headline }
+      same = { kind = of.kind, seeds = 0, seed = of.seed, headline = of.headline,
+        command = of.command }
       table.insert(sum, same)
     elseif of.seed < same.seed then
-      same.seed, same.headline = of.seed, of.headline
+      same.seed, same.headline, same.command = of.seed, of.headline, of.command
     end
     same.seeds = same.seeds + of.seeds
   end
@@ -104,14 +106,15 @@ end
 ---@param self sim.Tried
 ---@param verdict sim.Verdict
 ---@param seed integer
-function tried.add_run(self, verdict, seed)
+---@param command string? that repeats the run, if its options were drawn
+function tried.add_run(self, verdict, seed, command)
   effects.add(self.faults, verdict.faults)
   add_omissions(self["checks-off"], lists.map(verdict["checks-off"], function(off)
     return { name = off.name, why = off.why, seeds = 1 }
   end))
   if verdict.valid == "unknown" then
     add_unknowns(self.unknown, { { kind = verdict.kind, seeds = 1, seed = seed,
-      headline = verdict.limit or verdict.headline } })
+      headline = verdict.limit or verdict.headline, command = command } })
   end
 end
 
