@@ -8,6 +8,7 @@ local PAGES = "README.md challenges/*.md lua/sim/README.md lua/sim/docs/*.md"
 local SEEDS = 6 -- that are tried when two verdicts differ
 local FEW, SHORT = 3, 2 -- seeds of a sweep, and seconds of a load, at first
 local NODES = 400 -- at most, at first; enough to count as a large cluster
+local RATE = 4 -- at least, at first; or else a short load has nothing to judge
 
 local HAS_LOAD = { test = true, explore = true, shrink = true, replay = true, compare = true }
 
@@ -32,18 +33,25 @@ local function commands_of(text)
 end
 
 local function with_option(command, option, value)
-  return (command:gsub(" " .. option:gsub("%-", "%%-") .. " %d+", "")
+  return (command:gsub(" " .. option:gsub("%-", "%%-") .. " [%d.]+", "")
     :gsub("^%S+ %S+", ("%%0 %s %d"):format(option, value), 1))
 end
 
 -- The command with fewer seeds and nodes, and a shorter load.
 local function shortened(command)
   local name = command:match("^%./sim (%l+)")
-  if name == "explore" or command:find("%-%-seeds") then
-    command = with_option(command, "--seeds", FEW)
-  end
-  if tonumber(command:match("%-%-node%-count (%d+)") or 0) > NODES then
+  local seeds = tonumber(command:match("%-%-seeds (%d+)"))
+  local is_large = tonumber(command:match("%-%-node%-count (%d+)") or 0) > NODES
+  if is_large then
     command = with_option(command, "--node-count", NODES)
+  end
+  if is_large and name == "compare" then
+    command = with_option(command, "--seeds", 1)
+  elseif name == "explore" or seeds then
+    command = with_option(command, "--seeds", math.min(seeds or FEW, FEW))
+  end
+  if tonumber(command:match("%-%-rate ([%d.]+)") or RATE) < RATE then
+    command = with_option(command, "--rate", RATE)
   end
   return HAS_LOAD[name] and with_option(command, "--time-limit", SHORT) or command
 end
