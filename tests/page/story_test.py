@@ -1,4 +1,7 @@
 """The story of a small run, and its messages as a sequence diagram."""
+import os
+import unittest
+
 import runs
 from page_case import PageCase
 
@@ -10,6 +13,14 @@ class Story(PageCase):
         self.assertEqual(["prepare", "accept", "prepare"],
                          self.all(".sequence .flight.is-fault.is-lost text"))
         self.assertIn("promise", self.all(".sequence .flight text"))
+        self.assertEqual([], browser.complaints())
+
+    @unittest.skipUnless(os.path.exists(runs.ROOT + "/build/native/supervisor"), "no supervisor")
+    def test_calls_nodes_by_their_roles(self):
+        browser = self.open(runs.page("roles"))
+        self.assertEqual(["api", "worker"], self.all(".stage text.id"))
+        self.assertIn("api", self.all('[aria-label="Log of node"] button'))
+        self.assertNotRegex(" ".join(self.all("svg text")), r"\bn[01]\b")
         self.assertEqual([], browser.complaints())
 
     def test_fits_a_phone(self):

@@ -12,7 +12,7 @@ hearsay.panel({
 
     const of = ({ op: place, given, answered, role, wrong }) => {
       const op = data.operations[place], [word, kind] = OUTCOMES[op.outcome] || [];
-      return { role, wrong, kind, node: op.node, process: op.process,
+      return { role, wrong, kind, node: data.nameOf(op.node), process: op.process,
         from: op.invoke_us, to: op.complete_us ?? data.run.duration_us,
         what: op.f + (given ? " " + given : ""),
         came: [word, answered].filter(Boolean).join(", ") };

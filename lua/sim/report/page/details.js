@@ -28,6 +28,7 @@ hearsay.panel({
     };
     show(logs[0]);
     root.append(h("p", { class: "again" }, "The last lines of ", link, ", beside this page"),
-      choice("Log of node", logs.map((log) => log.node), 0, (i) => show(logs[i])), text);
+      choice("Log of node", logs.map((log) => data.nameOf(log.node)), 0, (i) => show(logs[i])),
+      text);
   },
 });

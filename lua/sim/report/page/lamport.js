@@ -18,7 +18,7 @@ hearsay.panel({
     const COLORS = 7, DASHES = ["", "7 3", "2 3", "9 3 2 3", "4 2", "12 4", "1 2"];
     const begin = Math.min(0, messages[0].sent), end = Math.max(data.end_us, begin + 1000);
 
-    const nameOf = (node) => data.roleNames?.[node] ?? data.nodes[node];
+    const nameOf = data.nameAt;
     const names = [...data.nodes.slice(0, data.drawn).map((_, i) => nameOf(i)), "clients"]; // lanes
     const lanes = data.nodes.map((_, i) => Math.min(i, data.drawn));
 

@@ -22,7 +22,7 @@ hearsay.panel({
     function draw(width) {
       const ranked = busiestFirst(), median = total(ranked[(ranked.length - 1) >> 1]);
       const order = [...ranked].sort((a, b) => (regionOf[a] ?? 0) - (regionOf[b] ?? 0));
-      const summary = `${data.nodes[ranked[0]]} is the busiest node, with `
+      const summary = `${data.nameAt(ranked[0])} is the busiest node, with `
         + `${kind.text(total(ranked[0]))}; the median node has ${kind.text(median)}`;
       const f = frame({ width, height: 190, margin: [10, 8, regions.length ? 24 : 8, 64],
         x: { domain: [0, order.length] }, label: `Load per node in ${kind.name}. ${summary}.`,
@@ -48,7 +48,7 @@ hearsay.panel({
       cursor({ step: together, range: [0.5, order.length - 0.5],
         describe: (/** @type {number} */ at) => {
           const node = order[Math.floor(at)], [out, into] = loads[node].slice(kind.column);
-          return [data.nodes[node], `sent ${kind.text(out)}`, `received ${kind.text(into)}`];
+          return [data.nameAt(node), `sent ${kind.text(out)}`, `received ${kind.text(into)}`];
         } })(f);
       box.replaceChildren(shared.figure([h("b", {}, summary),
         h("i", { class: "key" }), "sent", h("i", { class: "key third" }), "received",
@@ -56,7 +56,7 @@ hearsay.panel({
       tableBox.replaceChildren(table(
         ["node", "messages sent", "received", "bytes sent", "received"],
         ranked.slice(0, LISTED).map((node) => [
-          data.nodes[node] + (regions.length ? `, ${regions[regionOf[node] - 1]}` : ""),
+          data.nameAt(node) + (regions.length ? `, ${regions[regionOf[node] - 1]}` : ""),
           ...loads[node].map((n, i) => i < 2 ? whole(n) : sizeText(n))]), "The busiest nodes"));
     }
 

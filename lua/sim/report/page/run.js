@@ -41,6 +41,9 @@
     list.forEach(([, , dest]) => SERVICES.includes(dest) && place(dest));
     data.servers = servers.length;
     data.drawn = data.nodes.length;
+    // What the panels call a node, by its place or its id.
+    data.nameAt = (node) => data.roleNames?.[node] ?? data.nodes[node];
+    data.nameOf = (id) => data.nameAt(places.get(id)) ?? id;
     const lists = (byId) => byId && servers.map((id) => (byId[id] || []).map(place));
     data.topology = lists(data.neighbours);
     for (const fault of data.faults) {

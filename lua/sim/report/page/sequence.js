@@ -66,7 +66,7 @@ function sequenceFigure(events, title, data, shared) {
     const heads = lanes.map((name) => [
       s("line", { class: "lane", x1: x(name), x2: x(name), y1: TOP - 20, y2: height - 8 }),
       s("text", { class: "name", x: x(name), y: 16, "text-anchor": "middle" },
-        cut(data.roleNames?.[data.nodes.indexOf(name)] ?? name, 10))]);
+        cut(data.nameOf(name), 10))]);
     const times = instants.map((time) => seconds(time / 1000)).map((text, i, all) =>
       text !== all[i - 1] && s("text", { x: 0, y: y(rowAt(instants[i])) + 4 }, text));
     const flights = events.map((event, i) => (event.arrows ?? []).map((arrow) => drawArrow(arrow,

@@ -22,7 +22,7 @@ hearsay.panel({
     let render = () => {}, renderTime = () => {};
 
     const took = (us) => us < 1e6 ? `${milliseconds(us / 1000)} ms` : seconds(us, 2);
-    const name = (node) => data.nodes[node];
+    const name = data.nameAt;
 
     // The story of a value, or of all messages between nodes while the load ran: `flights`, its
     // messages; `steps`, the times of all events; `origin`, the node to which a client gave the
@@ -75,7 +75,7 @@ hearsay.panel({
         .sort((x, y) => x.at - y.at || x.node - y.node)
         .map(({ at, by, from, node }) => at === Infinity ? [name(node), "never", "", "", ""]
           : [name(node), seconds(at), took(at - start), !by ? "a read shows it"
-            : from === null ? "a client" : data.nodes[from], by?.type]);
+            : from === null ? "a client" : name(from), by?.type]);
       return h("details", {}, h("summary", {}, "When each node learned it"),
         shared.table(["Node", "Learned at", "After", "From", "In"], rows,
           `When each node learned value ${value}`, [0, 3, 4]));
@@ -103,7 +103,7 @@ hearsay.panel({
         spots.slice(0, i).map((q) => Math.hypot(p.x - q.x, p.y - q.y))));
       const radius = Math.max(3, Math.min(16, nearest * 0.36));
       const room = (id) => 3.6 * id.length; // the radius of a circle that has room for a name
-      const areInside = data.nodes.slice(0, servers).every((id) => radius >= room(id));
+      const areInside = data.nodes.slice(0, servers).every((_, i) => radius >= room(name(i)));
       // The place of a node's texts: below it, or outside of the circle.
       function beside(i) {
         const dx = places[i].x - 0.5, dy = places[i].y - 0.5, far = Math.hypot(dx, dy);
