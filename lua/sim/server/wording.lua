@@ -108,14 +108,28 @@ function wording.is_handshake(bytes)
   return lists.find(HANDSHAKES, function(pattern) return bytes:find(pattern) end) ~= nil
 end
 
+-- A body of JSON often begins with metadata, so a long text keeps its end too.
+---@param text string
+---@param columns integer at most
+---@return string
+local function cut_middle(text, columns)
+  if format.cut(text, columns) == text then
+    return text
+  end
+  local tail = text:sub(-(columns // 2)):gsub("^[\x80-\xBF]+", "")
+  return format.cut(text, columns - #tail) .. tail
+end
+
 --- Quotes the readable part of some bytes in one line; nil if they have none.
 ---@param bytes string
 ---@param columns integer at most
 ---@return string?
 function wording.quote(bytes, columns)
-  local text = of_http(bytes) or of_postgres(bytes) or of_others(bytes) or ""
+  local http = of_http(bytes)
+  local cut = http and http:find("[]}]%s*$") and cut_middle or format.cut
+  local text = http or of_postgres(bytes) or of_others(bytes) or ""
   text = text:gsub("%s+", " "):match("^ ?(.-) ?$")
-  return text ~= "" and '"' .. format.cut(format.clean(text), columns) .. '"' or nil
+  return text ~= "" and '"' .. cut(format.clean(text), columns) .. '"' or nil
 end
 
 return wording

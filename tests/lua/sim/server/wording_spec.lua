@@ -23,6 +23,11 @@ describe("the quotation of some bytes", function()
     end
   end)
 
+  it("keeps the end of a long body of JSON", function()
+    local answer = 'HTTP/1.1 200 OK\r\n\r\n{"header":"' .. ("x"):rep(90) .. '","TTL":"5"}'
+    assert.equal('"200 OK {"head..xxx","TTL":"5"}"', wording.quote(answer, 30))
+  end)
+
   it("is nil for binary or broken data, and never has control characters", function()
     assert.is_nil(wording.quote("\23\3\3\0\9\200abcd\1\2\3\4", 80))
     assert.is_nil(wording.quote(postgres("B", "\0\0\255"), 80))
