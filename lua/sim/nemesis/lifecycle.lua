@@ -15,6 +15,7 @@ local overlap = require "sim.nemesis.overlap"
 ---@field verb string for descriptions, such as "killed"
 ---@field halt fun(world: table, id: string): integer? ends a running node at once. It may return
 --- the effects of that; by default the node is the one effect
+---@field damage string? what an effect leaves on the disk, for descriptions
 ---@field is_graceful boolean? SIGTERM and a grace period come before `halt`
 ---@field is_final boolean? the node never restarts
 
@@ -56,11 +57,12 @@ lifecycle.STOPS = {
   crash = { verb = "gone for good", halt = kill, is_final = true },
   term = { verb = "got SIGTERM", halt = kill, is_graceful = true },
   power = { verb = "lost power", halt = function(world, id) world:kill(id, true) end },
-  zeros = { verb = "lost power", halt = function(world, id)
-    local before = world:disk_status(id).zero_tails
-    world:kill(id, true, true)
-    return world:disk_status(id).zero_tails - before
-  end },
+  zeros = { verb = "lost power", damage = "the lost appends read as zeros",
+    halt = function(world, id)
+      local before = world:disk_status(id).zero_tails
+      world:kill(id, true, true)
+      return world:disk_status(id).zero_tails - before
+    end },
 }
 
 --- The writes that a node's disk has lost so far. Real machines do not tell.

@@ -71,9 +71,10 @@ function triggers.at_disk_call(stop)
       local stopped = lifecycle.stop(cluster, id, stop)
       table.insert(all, stopped)
       local name = #paths == 1 and files.describe(paths) -- of several, any may have been the last
-      table.insert(restarts, (window:take_away(id, ("%s %s a %s%s%s"):format(stop.verb,
+      local damage = stopped.effects > 0 and stop.damage
+      table.insert(restarts, (window:take_away(id, ("%s %s a %s%s%s%s"):format(stop.verb,
         call == "sync" and "during" or "after", call, name and " of " .. name or "",
-        lifecycle.losses(world, { stopped })))))
+        lifecycle.losses(world, { stopped }), damage and "; " .. damage or ""))))
     end
     window = disks.open(cluster, group,
       { calls = WATCHED[call], file = file, outcome = "watched", on_call = on_call })
