@@ -23,6 +23,7 @@ describe("the story of an application", function()
     assert.matches('\nworker sends "GET /take%?poll=%d+" to api, which answers "200 OK job 7"',
       text)
     assert.not_matches("poll=7", text)
+    assert.matches("\nLost: value 7: api acknowledged it", text)
     assert.matches('"roleNames":%["api","worker"%]', sh:read("store/latest/report.html"))
   end)
 
@@ -39,6 +40,34 @@ describe("the story of an application", function()
       .. "the connection ends at 1.%d+ s, without an answer", text)
     assert.matches("a program of worker exited with status 1, and starts again: Error: the api is "
       .. "gone", text)
+  end)
+
+  it("names a role that exits once", function()
+    sh:write("ends.lua", (sh:read("jobs.lua"):gsub("restart = [^,}]+", "restart = false")))
+    sh.sim("test ends.lua worker=fragile --time-limit 2 --load [] --faults reset:api@1-1.6")
+    local events = json.decode(sh:read("store/latest/run.json")).story
+    assert.matches("^worker exited with status 1; its log ends", events[#events].text)
+  end)
+
+  it("names roles in a checker's words, and leaves quoted values alone", function()
+    sh:write("says.lua", [[return { operations = { add = { reply = {} } },
+      generator = function() return function() return "add" end end,
+      check = function()
+        return { ["valid?"] = false, errors = { 'n0 wrote "to n1 " into n0.db for n1.' } }
+      end }]])
+    sh:write("fixed.lua", (sh:read("jobs.lua"):gsub("request.element", "7")))
+    sh.sim([=[test fixed.lua -w says.lua --time-limit 1 --load '[[0.1,0,"add"]]']=])
+    local events = json.decode(sh:read("store/latest/run.json")).story
+    assert.matches('api wrote "to n1 " into n0.db for worker.', events[#events].text, 1, true)
+  end)
+
+  it("tells the requests of operations that overlap apart", function()
+    sh.sim([[test jobs.lua --time-limit 2 --concurrency 3 --faults pause:api@0.05-1 ]]
+      .. [[--load '[ [0.1,0,"add",7], [0.2,1,"add",8], [0.3,2,"add",9] ]' ]])
+    local stored = sh:read("store/latest/run.json")
+    for time, value in pairs({ ["0.100"] = 7, ["0.200"] = 8, ["0.300"] = 9 }) do
+      assert.matches(('the add of %s s sends \\"GET /add/%d'):format(time, value), stored)
+    end
   end)
 
   it("is told for such an exit alone, and the dump stops there", function()

@@ -7,6 +7,7 @@
 --   control   the same with the fix, where one can be had
 --   style     of explore that finds it. CI searches for the bugs that have one
 --   shrunk    options of `test` that show the bug
+--   cause     words that the story of that run must have
 local POSTGRES = "challenges/servers/postgres.lua --consistency-models serializable"
 local MARIADB = "tests/published/mariadb.lua --consistency-models snapshot-isolation"
 
@@ -17,14 +18,14 @@ end
 return {
   { name = "etcd stale read", source = "https://github.com/etcd-io/etcd/issues/20418",
     program = "etcd", version = "3.4.23", explore = "challenges/servers/etcd.lua",
-    shows = "linearizable", style = "stale leader",
+    shows = "linearizable", style = "stale leader", cause = "n2 gets the late",
     shrunk = [=[challenges/servers/etcd.lua -w lin-kv --node-count 3 --time-limit 4 --load
       '[[0,1,"write",{"key":0,"value":1}], [0.989,0,"read",{"key":0}],
       [2.347,0,"write",{"key":0,"value":5}], [3.407,2,"read",{"key":0}]]' --latency 5 --faults
       pause:n2@1-3.7,hold:n0/n2@1-3.703,hold:n1/n2@1-3.708 --strict --seed 19]=] },
   { name = "etcd revoked lease", source = "https://github.com/etcd-io/etcd/issues/15247",
     program = "etcd", version = "3.4.23", explore = "tests/published/etcd_lease.lua",
-    shows = "renewed the lease",
+    shows = "renewed the lease", cause = "wal hang at n2",
     shrunk = [=[tests/published/etcd_lease.lua -w tests/published/lease_workload.lua
       --node-count 3 --time-limit 9 --load '[[0.98,1,"put"], [7.85,0,"renew"],
       [8.92,1,"renew"]]' --faults stuck-disk:n2@0.5-8.5 --strict --seed 2]=] },
@@ -37,7 +38,7 @@ return {
   { name = "Redis zeros in the AOF", source = "https://github.com/redis/redis/issues/5177",
     program = "redis-server", version = "7.0.15",
     explore = "challenges/servers/redis.lua --also zero-tail", shows = "exited",
-    style = "each fault",
+    style = "each fault", cause = "the lost appends read as zeros",
     control = { conda = "redis-server", version = "8.8.0", explore = "challenges/servers/redis.lua "
       .. "'flags=--aof-load-corrupt-tail-max-size 4096' --also zero-tail" },
     shrunk = [=[challenges/servers/redis.lua --time-limit 2 --faults zero-tail=write:n0@0.6-1.9
@@ -46,7 +47,7 @@ return {
   -- The search was not tuned on these.
   { name = "NATS lost write", source = "https://github.com/nats-io/nats-server/issues/7564",
     program = "nats-server", version = "2.9.10", explore = "tests/published/nats.lua",
-    shows = "%f[%a]ids?%f[%A]",
+    shows = "%f[%a]ids?%f[%A]", cause = "and with it unsynced writes",
     shrunk = [=[tests/published/nats.lua -w unique-ids --node-count 3 --time-limit 20
       --concurrency 2n --load '[[4.3,1,"generate"], [4.7,2,"generate"], [4.8,3,"generate"],
       [4.8,4,"generate"], [5,5,"generate"], [5.3,0,"generate"], [5.4,0,"generate"],
@@ -56,7 +57,7 @@ return {
   -- Two writers of one row both commit, which shows as G-single or G-nonadjacent.
   { name = "MariaDB repeatable read", source = "https://jepsen.io/analyses/mysql-8.0.34",
     program = "mariadbd", version = "10.11", explore = MARIADB, shows = "G%-[sn]",
-    style = "dense load",
+    style = "dense load", cause = "the txn of 2.355 s sends",
     control = { explore = MARIADB .. " snapshot=ON" },
     shrunk = [=[tests/published/mariadb.lua -w txn-list-append --node-count 1 --time-limit 3
       --concurrency 10 --max-writes-per-key 3 --load '[[2.35512,6,"txn",[["r",237,null],

@@ -1,4 +1,5 @@
--- The shrunk commands for the published bugs of Debian's servers still show them.
+-- The shrunk commands for the published bugs of Debian's servers still show them, and their
+-- stories show the causes.
 
 local json = require "hearsay.json"
 local servers = dofile("tests/published/servers.lua")
@@ -21,7 +22,7 @@ describe("the shrunk command for", function()
         for seed = 0, OTHER_SEEDS do
           local options = bug.shrunk:gsub("\n%s*", " ")
           options = seed == 0 and options or options:gsub("%-%-seed %d+", "--seed " .. seed)
-          local ran = sh:run(("%s ./sim test %s --json --no-report --store %s"):format(prefix,
+          local ran = sh:run(("%s ./sim test %s --json --store %s"):format(prefix,
             options, sh:path("store")))
           verdict = assert(json.decode(ran.out), ran.err)["verdict-record"]
           if verdict.mark == "INVALID" then
@@ -30,6 +31,8 @@ describe("the shrunk command for", function()
         end
         assert.equal("INVALID", verdict.mark)
         assert.matches(bug.shows, verdict.headline)
+        local story = json.decode(sh:read("store/latest/run.json")).story
+        assert.matches(bug.cause, json.encode(story), 1, true)
       end)
     end
   end

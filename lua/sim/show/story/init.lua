@@ -279,6 +279,25 @@ local function tell_claims(run, claims, add)
   end
 end
 
+-- Faults and checkers name nodes by their ids. A file's name and a quoted value keep theirs.
+local function with_role_names(text, list)
+  local is_quoted = false
+  return (text:gsub('("?)([%w_/.-]*)', function(mark, word)
+    is_quoted = is_quoted ~= (mark == '"')
+    local id, stop = word:match("^(n%d+)(%.?)$")
+    return id and not is_quoted and mark .. roles.name(list, id) .. stop
+  end))
+end
+
+-- Names the node once. The rest may quote its log, which stays as it is.
+local function describe_problem(problem, list)
+  local name, start = roles.name(list, problem.node), problem.node .. " "
+  if problem.text:sub(1, #start) == start then
+    return name .. problem.text:sub(#start)
+  end
+  return name .. (problem.rule == "stuck" and " " or ": ") .. problem.text
+end
+
 local function tell_end(run, rows, end_us, add)
   local broken, problem = run.broken, problem_of(run)
   if problem and problem.code == "broken fact" and broken.first then
@@ -289,16 +308,15 @@ local function tell_end(run, rows, end_us, add)
         statement.node)
     end
   elseif problem then
-    add(problem.time // 1000, "broken", roles.name(run.opts.roles, problem.node)
-      .. (problem.rule == "stuck" and " " or ": ") .. problem.text, problem.node)
+    add(problem.time // 1000, "broken", describe_problem(problem, run.opts.roles), problem.node)
   else
-    add(end_us, "broken", rows[1] and rows[1].label .. ": " .. rows[1].text
-      or verdicts.line(verdicts.of(run)))
+    add(end_us, "broken", with_role_names(rows[1] and rows[1].label .. ": " .. rows[1].text
+      or verdicts.line(verdicts.of(run)), run.opts.roles))
     for i = 2, #rows do -- those that continue the first
       if rows[i].label ~= "" or i > 2 and (not rows[i].case or rows[i].case ~= rows[1].case) then
         break
       end
-      add(end_us, "broken", rows[i].text)
+      add(end_us, "broken", with_role_names(rows[i].text, run.opts.roles))
     end
   end
 end
@@ -355,13 +373,6 @@ local function tell_messages(run, teller, anchors, proof, passing)
   end
   fates.tell_lost(teller, run, end_us)
   fates.tell_late(teller, run, end_us)
-end
-
--- Faults describe themselves with the ids of nodes. A file's name keeps its id.
-local function with_role_names(text, list)
-  return (text:gsub("[%w_/.-]+", function(word)
-    return word:find("^n%d+$") and roles.name(list, word)
-  end))
 end
 
 --- When a run has shown its failure.

@@ -9,7 +9,7 @@ local roles = require "sim.server.roles"
 
 local requests = {}
 
-local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_STRUCK, MAX_CARRIERS = 5, 4, 12, 10
+local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_STRUCK, MAX_CARRIERS = 6, 4, 12, 10
 local MAX_BETWEEN_ROLES, MIN_OTHERS = 12, 4
 local MAX_EQUAL = 3 -- requests of one node with the same words
 local LATE_US = 100000 -- a story gives the time of what took longer

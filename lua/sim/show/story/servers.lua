@@ -23,18 +23,51 @@ local sockets = require "sim.show.story.sockets"
 
 local servers = {}
 
-local DETAILED = 2 -- operations whose requests are told
+local LAST, MAX_DETAILED = 2, 5 -- operations whose requests are told
 local MAX_RESTARTS, MAX_SWALLOWED = 3, 4
+
+---@param a sim.Operation
+---@param b sim.Operation
+---@return boolean
+local function overlap(a, b)
+  return a ~= b and a.invoke_us < (b.complete_us or math.huge)
+    and b.invoke_us < (a.complete_us or math.huge)
+end
+
+-- The last operations, and those of the witness whose requests interleave with theirs.
+---@param story sim.ServerStory
+---@return sim.Operation[]
+local function detailed_operations(story)
+  local all = story.operations
+  local chosen = table.move(all, math.max(1, #all - LAST + 1), #all, 1, {})
+  for i = #all - LAST, 1, -1 do
+    local op = all[i]
+    if #chosen < MAX_DETAILED and lists.contains(story.witness, op)
+      and lists.find(chosen, function(later) return overlap(op, later) end) then
+      table.insert(chosen, 1, op)
+    end
+  end
+  return chosen
+end
+
+---@param op sim.Operation
+---@param all sim.Operation[]
+---@return string
+local function client_name(op, all)
+  if lists.find(all, function(other) return other.f == op.f and overlap(op, other) end) then
+    return ("the %s of %s"):format(op.f, format.seconds(op.invoke_us * 1000))
+  end
+  return "the client of that " .. op.f
+end
 
 ---@param story sim.ServerStory
 ---@param exchanges sim.Exchange[]
 ---@param add sim.Add
 local function tell_clients(story, exchanges, add)
-  local host, operations = story.run.cluster.servers.client_host, story.operations
-  for i = math.max(1, #operations - DETAILED + 1), #operations do
-    local op = operations[i]
+  local host = story.run.cluster.servers.client_host
+  for _, op in ipairs(detailed_operations(story)) do
     local sender = host and { id = host, name = "the client program" }
-      or { id = story.run.client_of[op], name = "the client of that " .. op.f }
+      or { id = story.run.client_of[op], name = client_name(op, story.operations) }
     sender.roles = story.run.opts.roles
     requests.tell_of_client(exchanges, op, sender, add)
   end
