@@ -42,6 +42,23 @@ describe("the story of an application", function()
       .. "gone", text)
   end)
 
+  it("says which answer a reset has replaced, and not that of earlier ones", function()
+    local text = story("--faults reset:worker@1-1.6")
+    assert.matches('are reset\nworker sends [^\n]*"200 OK none"; that is lost in a reset', text)
+    assert.matches('"200 OK job 7"\n', text)
+    assert.matches('"200 OK job 7"\n', story("--faults power:worker@1-1.6,kill:api@3-3.1"))
+  end)
+
+  it("shows a wait from before the load, and the connection that a stuck node leaks", function()
+    sh.sim("test pool.lua --time-limit 3 --recovery 5 --faults kill:db@0.2-0.3,pause:db@1-2.5 "
+      .. [[--load '[ [0.8,0,"echo","a"], [1.1,0,"echo","b"] ]' ]])
+    local text = table.concat(lists.map(json.decode(sh:read("store/latest/run.json")).story,
+      function(event) return event.text end), "\n")
+    assert.matches('app has sent "wait" to db; the connection ends at 0.200 s', text)
+    assert.matches('app sends "begin" to db, which answers "begun"\n', text)
+    assert.matches('"begun" at 2.50%d s; that connection is neither used again nor closed', text)
+  end)
+
   it("names a role that exits once", function()
     sh:write("ends.lua", (sh:read("jobs.lua"):gsub("restart = [^,}]+", "restart = false")))
     sh.sim("test ends.lua worker=fragile --time-limit 2 --load [] --faults reset:api@1-1.6")

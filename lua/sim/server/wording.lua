@@ -81,7 +81,9 @@ end
 ---@param bytes string
 ---@return string?
 local function of_others(bytes)
-  if not bytes:find("[\0-\8\14-\31]") and utf8.len(bytes) then
+  if bytes == "*0\r\n" then
+    return "(empty list)"
+  elseif not bytes:find("[\0-\8\14-\31]") and utf8.len(bytes) then
     return (("\r\n" .. bytes):gsub("\r\n[*$]%d+%f[\r]", ""):gsub("\r\n[*$]%-1%f[\r]", " (nil)"))
   end
   local runs = lists.matches(bytes, ("[ -~]"):rep(MIN_RUN) .. "+")

@@ -6,12 +6,15 @@ local sockets = require "sim.show.story.sockets"
 ---@field latest sim.Exchange?
 ---@field requests integer without handshakes
 ---@field ended_us integer? when the side that listens has closed it, or either side has reset it
+---@field is_closed boolean? by either side
+---@field reset sim.Message? the first with which the caller's side has reset it
 
 --- Bytes to a port that listens, and those that came back on that connection. Bytes that come later
 --- still, as a subscriber gets them, are `sent` in an exchange of their own.
 ---@class sim.Exchange
 ---@field sent sim.Message
 ---@field answer sim.Message?
+---@field answer_at integer? the bytes of earlier answers on that connection
 ---@field connection sim.Connection
 ---@field next sim.Exchange? on that connection
 
@@ -40,13 +43,26 @@ local function continues(latest, message)
     and message.sent_us - sent.sent_us <= REQUEST_US and not sent.is_handshake then
     latest.sent = sockets.join(sent, message)
   elseif is_reply and not sent.body.is_reply and not answer then
-    latest.answer = message
+    latest.answer, latest.answer_at = message, message.body.seq or 0
   elseif is_reply and answer and message.sent_us - answer.sent_us <= ANSWER_US then
     latest.answer = sockets.join(answer, message)
   else
     return false
   end
   return true
+end
+
+---@param connection sim.Connection
+---@param message sim.Message that closes or resets it
+local function note_end(connection, message)
+  local body = message.body
+  connection.is_closed = true
+  if body.type == "tcp_reset" or body.is_reply then
+    connection.ended_us = connection.ended_us or message.sent_us
+  end
+  if body.type == "tcp_reset" and not body.is_reply then
+    connection.reset = connection.reset or message
+  end
 end
 
 --- Returns the exchanges in the order of their beginnings, without handshakes.
@@ -74,10 +90,10 @@ function exchanges.read(condensed, segments)
   end
   for _, message in ipairs(segments.messages) do
     local body = message.body
-    local connection = (body.type == "tcp_reset" or body.type == "tcp_fin" and body.is_reply)
+    local connection = (body.type == "tcp_reset" or body.type == "tcp_fin")
       and connections[key_of(message)]
     if connection then
-      connection.ended_us = connection.ended_us or message.sent_us
+      note_end(connection, message)
     end
   end
   return list

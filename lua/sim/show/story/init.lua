@@ -431,6 +431,7 @@ function story.tell(run, is_open, passing)
   if segments then
     servers.tell({ run = run, is_open = is_open, segments = segments, condensed = read,
       operations = operations, passing = passing,
+      stuck = problem and problem.rule == recovery.STUCK and problem.node or nil,
       witness = lists.filter(run.history, function(op)
         return proof.has[op] or not next(proof.has) and #operations <= MAX_ANCHORS
           and lists.contains(operations, op)

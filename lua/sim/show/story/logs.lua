@@ -26,7 +26,7 @@ local function without_stamp(text)
   for _, stamp in ipairs(STAMPS) do
     local rest, count = text:gsub(stamp, "")
     if count > 0 then
-      return rest
+      return (rest:gsub("^UTC ", ""))
     end
   end
   return text

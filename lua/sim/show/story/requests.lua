@@ -11,6 +11,7 @@ local requests = {}
 
 local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_STRUCK, MAX_CARRIERS = 6, 4, 12, 10
 local MAX_BETWEEN_ROLES, MIN_OTHERS = 12, 4
+local MAX_ABANDONED = 4 -- connections
 local MAX_EQUAL = 3 -- requests of one node with the same words
 local LATE_US = 100000 -- a story gives the time of what took longer
 
@@ -26,6 +27,17 @@ end
 local function cut_us(exchange)
   local is_open = not (exchange.answer or exchange.next or exchange.sent.body.is_reply)
   return is_open and exchange.connection.ended_us or nil
+end
+
+-- Whether the caller's connection was reset before it took the answer.
+---@param exchange sim.Exchange
+---@return boolean
+local function is_reset(exchange)
+  local reset, answer = exchange.connection.reset, exchange.answer
+  if not (reset and answer and answer.received_us) then
+    return false
+  end
+  return reset.sent_us <= answer.received_us and (reset.body.ack or 0) <= exchange.answer_at
 end
 
 -- What became of a request, to follow the name of its receiver.
@@ -47,6 +59,8 @@ local function outcome_of(exchange)
   local text = deeds[1] and ", which " .. table.concat(deeds, " and ") or ""
   if cut then
     return ("%s; the connection ends%s, without an answer"):format(text, at(cut))
+  elseif is_reset(exchange) then
+    return text .. "; that is lost in a reset"
   elseif answer and not answer.received_us then
     return text .. "; that is lost"
   elseif answer and answer.received_us - answer.sent_us > LATE_US then
@@ -99,11 +113,12 @@ local function is_struck(exchange, window, run)
     return true
   end
   local nodes = window.silenced or window.struck or {}
-  if answer then -- a request may wait for other reasons, as a long poll does
+  if answer and not is_reset(exchange) then -- a request may wait for other reasons, as a long poll does
     return lists.contains(nodes, sent.dest) and overlaps(sent.sent_us, answer.sent_us)
       and answer.sent_us >= window.to_us and messages.is_late(answer.sent_us - sent.sent_us, run)
   end
-  return cut_us(exchange) ~= nil and overlaps(sent.sent_us, cut_us(exchange))
+  local ended_us = answer and exchange.connection.ended_us or cut_us(exchange)
+  return ended_us ~= nil and overlaps(sent.sent_us, ended_us)
     and (lists.contains(nodes, sent.dest) or lists.contains(nodes, sent.src))
 end
 
@@ -118,6 +133,21 @@ local function struck(list, run)
     table.move(own, 1, math.min(#own, MAX_OF_FAULT), #all + 1, all)
   end
   return table.move(all, math.max(1, #all - MAX_STRUCK + 1), #all, 1, {})
+end
+
+-- The last request on each connection that a stuck node neither uses nor closes. That is how a
+-- connection looks which its pool has leaked.
+---@param list sim.Exchange[]
+---@param story sim.ServerStory
+---@return sim.Exchange[]
+local function abandoned(list, story)
+  local all = lists.filter(list, function(exchange)
+    local sent = exchange.sent
+    return sent.src == story.stuck and sent.body.type == "tcp_data" and not sent.body.is_reply
+      and not (exchange.next or exchange.connection.is_closed)
+      and sent.sent_us >= 0 and sent.sent_us < story.run.duration_us
+  end)
+  return table.move(all, math.max(1, #all - MAX_ABANDONED + 1), #all, 1, {})
 end
 
 -- Leaves out most rounds of a poll or a retry.
@@ -144,7 +174,9 @@ local function choose(all, story)
     count, is_chosen[exchange] = count + (is_chosen[exchange] and 0 or 1), true
   end
   local list = lists.filter(all, function(exchange) return exchange.sent.sent_us >= 0 end)
-  lists.map(struck(list, story.run), take)
+  lists.map(struck(lists.filter(all, function(exchange) -- a worker waits since before the load
+    return exchange.sent.sent_us >= 0 or cut_us(exchange)
+  end), story.run), take)
   local carrying = without_rounds(carriers.find(all, story.witness, story.run.history))
   for i, exchange in ipairs(carrying) do
     if i <= MAX_CARRIERS // 2 or i > #carrying - MAX_CARRIERS // 2 then
@@ -197,16 +229,22 @@ function requests.tell_between_roles(exchanges, story, add)
     return not sent.is_clients and sent.sent_us <= story.end_us
       and roles.find(list, sent.src) ~= roles.find(list, sent.dest)
   end)
-  local is_chosen = choose(all, story)
-  local chosen = lists.filter(all, function(exchange) return is_chosen[exchange] end)
+  local is_chosen, last_ones = choose(all, story), abandoned(all, story)
+  local chosen = lists.filter(all, function(exchange)
+    return is_chosen[exchange] or lists.contains(last_ones, exchange)
+  end)
   local numbers, is_told = number_pools(chosen), {}
   for _, exchange in ipairs(chosen) do
     local sent, number = exchange.sent, numbers[exchange.connection]
     local link = sent.src .. " " .. sent.dest
     if sent.quoted or not is_told[link] then -- one line says enough about unreadable bytes
-      add(sent.sent_us, "message", ("%s sends %s to %s%s%s"):format(roles.name(list, sent.src),
-        sent.words, roles.name(list, sent.dest), number and " on connection " .. number or "",
-        outcome_of(exchange)), sent.src)
+      local text = ("%s %s %s to %s%s%s"):format(roles.name(list, sent.src),
+        sent.sent_us < 0 and "has sent" or "sends", sent.words, roles.name(list, sent.dest),
+        number and " on connection " .. number or "", outcome_of(exchange))
+      if lists.contains(last_ones, exchange) then
+        text = text .. "; that connection is neither used again nor closed"
+      end
+      add(math.max(0, sent.sent_us), "message", text, sent.src)
     end
     is_told[link] = not sent.quoted
   end

@@ -19,6 +19,7 @@ local sockets = require "sim.show.story.sockets"
 ---@field operations sim.Operation[] that have to do with the evidence
 ---@field witness sim.Operation[] that prove the failure
 ---@field end_us number when that was complete
+---@field stuck string? the node that never recovers, if that is the failure
 ---@field passing sim.Passing?
 
 local servers = {}

@@ -12,6 +12,7 @@ describe("the quotation of some bytes", function()
   it("leaves out their framing", function()
     for bytes, expected in pairs({
       ["*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"] = "GET k",
+      ["*0\r\n"] = "(empty list)",
       ["HTTP/1.1 503 Busy\r\nA: b\r\n\r\nlater"] = "503 Busy later",
       [postgres("Q", "COMMIT\0")] = "COMMIT",
       [postgres("P", "\0SELECT $1\0\0\0") .. postgres("B", "\0\0\0\0\0\1\0\0\0\00242\0\0")
