@@ -46,43 +46,64 @@ local function sentence(line)
   return (line:gsub("^ *%d+%.%d%d%d %S+ ", ""))
 end
 
---- Finds the errors in the log of a program.
----@param log string
----@return integer count
----@return string? first its reason in one line; "file:line: message" if the log says where
-function crashes.find(log)
-  local count, first, awaited, awaited_at = 0, nil, nil, 0
-  local lines = lines_of(log)
-  local function take(line, report, at)
-    count = count + 1
-    if not first then
-      first = report[3] and traces.describe(report[3], lines, at, line) or sentence(line)
-      local caller = report.caller and report.caller(lines, at)
-      if caller and not first:find(caller .. ":", 1, true) then
-        first = ("%s (from %s)"):format(first, caller)
-      end
-    end
-  end
+---@class sim.CrashReport
+---@field form table one of REPORTS
+---@field at integer the line that matches it
+---@field reason_at integer the line with the reason
+
+---@param lines string[]
+---@return sim.CrashReport[]
+local function reports_in(lines)
+  local found, awaited = {}, nil
   for at, line in ipairs(lines) do
     local before = lines[at - 1] or ""
     if awaited and not line:find("^%s") then
-      take(line, awaited, awaited_at)
+      table.insert(found, { form = awaited.form, at = awaited.at, reason_at = at })
       awaited = nil
     end
-    for _, report in ipairs(awaited and {} or REPORTS) do
-      if line:find(report[1]) then
-        if report[2] == "here" then
-          take(line, report, at)
-        elseif report[2] == "after" then
-          awaited, awaited_at = report, at
-        elseif report[2] == "before" or before:find("^%a*Error") then
-          take(before, report, at)
+    for _, form in ipairs(awaited and {} or REPORTS) do
+      if line:find(form[1]) then
+        if form[2] == "here" then
+          table.insert(found, { form = form, at = at, reason_at = at })
+        elseif form[2] == "after" then
+          awaited = { form = form, at = at }
+        elseif form[2] == "before" or before:find("^%a*Error") or before:find("^error: ") then
+          table.insert(found, { form = form, at = at, reason_at = at - 1 })
         end
         break
       end
     end
   end
-  return count, first
+  return found
+end
+
+---@param report sim.CrashReport
+---@param lines string[]
+---@return string
+local function describe(report, lines)
+  local form, reason = report.form, lines[report.reason_at] or ""
+  local text = form[3] and traces.describe(form[3], lines, report.at, reason) or sentence(reason)
+  local caller = form.caller and form.caller(lines, report.at)
+  if caller and not text:find(caller .. ":", 1, true) then
+    return ("%s (from %s)"):format(text, caller)
+  end
+  return text
+end
+
+---@param line string
+---@return boolean
+local function names_error(line)
+  return lists.find(ERRORS, function(pattern) return line:find(pattern) end) ~= nil
+end
+
+--- Finds the errors in the log of a program.
+---@param log string
+---@return integer count
+---@return string? first its reason in one line; "file:line: message" if the log says where
+function crashes.find(log)
+  local lines = lines_of(log)
+  local reports = reports_in(lines)
+  return #reports, reports[1] and describe(reports[1], lines)
 end
 
 --- The first error in the log of a program, or else its last line; nil if the log is empty.
@@ -92,13 +113,26 @@ function crashes.last_words(log)
   local _, why = crashes.find(log)
   local lines = why and {} or lines_of(log)
   for at = math.max(1, #lines - NEAR_THE_END), #lines do
-    for _, pattern in ipairs(ERRORS) do
-      if lines[at]:find(pattern) then
-        return lines[at]
-      end
+    if names_error(lines[at]) then
+      return lines[at]
     end
   end
   return why or lines[#lines]
+end
+
+--- The last error in the log of a server, or else its last line; nil if the log is empty. A server
+--- also logs the errors that it survives, so an earlier one does not explain its end.
+---@param log string
+---@return string?
+function crashes.last_error(log)
+  local lines = lines_of(log)
+  local report = table.remove(reports_in(lines))
+  for at = #lines, math.max(report and report.reason_at + 1 or 1, #lines - NEAR_THE_END), -1 do
+    if names_error(lines[at]) then
+      return lines[at]
+    end
+  end
+  return report and describe(report, lines) or lines[#lines]
 end
 
 --- The last few lines of a server's log in one, after the error that a stack trace may have pushed
@@ -108,7 +142,7 @@ end
 function crashes.tail(log)
   local lines = lists.matches(without_colours(log:sub(-TAIL_BYTES)), "%S[^\r\n]*")
   local shown = table.move(lines, math.max(1, #lines - TAIL_LINES + 1), #lines, 1, {})
-  local why = crashes.last_words(log:sub(-TAIL_BYTES))
+  local why = crashes.last_error(log:sub(-TAIL_BYTES))
   if why and not table.concat(shown, "\n"):find(why, 1, true) then
     shown = { why, "..", shown[#shown] }
   end

@@ -6,6 +6,6 @@ local traces = require "sim.program.traces"
 return {
   name = "JavaScript",
   interpreters = { js = { "node" }, mjs = { "node" }, cjs = { "node" } },
-  crashes = { { "^%s+at .*[:(].*:%d+:%d+%)?$", "error", traces.javascript },
+  crashes = { { "^%s+at .*:%d+:%d+%)? ?{?$", "error", traces.javascript },
     { "^%s+at .*%(<anonymous>%)$", "error", traces.javascript } },
 }

@@ -72,7 +72,7 @@ end
 ---@return string words empty, or that line after a colon
 local function describe(run, exit)
   local from = math.max(exit.log_from, exit.log_to - LOG_BYTES) + 1
-  local line = crashes.last_words(run.world:log(exit.node):sub(from, exit.log_to))
+  local line = crashes.last_error(run.world:log(exit.node):sub(from, exit.log_to))
   return exit.how, line and ": " .. format.cut(format.clean(line), COLUMNS) or ""
 end
 

@@ -99,6 +99,16 @@ Node.js v20.1.0
     end)
   end
 
+  it("a server that has survived earlier errors", function()
+    local survived = "error: connection lost\nTypeError: bad input\n    at f (/x/app.js:3:1)\n"
+    local fatal = "error: db is starting up\n    at g (/x/app.js:9:1) {\n a\n b\n}\nNode.js v20\n"
+    assert.equal("app.js:9: error: db is starting up | .. | Node.js v20",
+      crashes.tail(survived .. fatal))
+    assert.equal("Error: giving up", crashes.last_error(survived .. "Error: giving up\nbye\n"))
+    assert.equal("bye", crashes.last_error("hello\nbye\n"))
+    assert.is_nil(crashes.last_error(""))
+  end)
+
   it("colours, above a stack trace", function()
     assert.equal("error: Module not found", crashes.last_words(
       "\27[0m\27[1m\27[31merror\27[0m: Module not found\n   8: main\n   9: <unknown>\n"))
