@@ -29,3 +29,8 @@ class SiteTest(PageCase):
         self.assertGreater(self.count(".highlight-lua .kd"), 0)
         self.browser.ask("POST", "/url", {"url": "file://%s/api.html" % SITE})
         self.assertLess(self.browser.run("return document.scrollingElement.scrollHeight"), 8000)
+
+    def test_the_address_of_a_merged_page_leads_to_its_section(self):
+        self.browser.ask("POST", "/url", {"url": "file://%s/go-bug.html" % SITE})
+        self.browser.wait("document.querySelector(':target h2')")
+        self.assertIn("A bug in a Go node", self.text(":target h2"))
