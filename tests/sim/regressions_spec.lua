@@ -30,9 +30,11 @@ describe("once", function()
 
   it("a node with an empty disk told a leap of its clock, which its next restart forgot", function()
     -- It then gave offsets below what it had told, and polls had shown what is after them.
-    bench.valid("challenges/variants/kafka_5c_durable.lua", "--node-count 2 --topology total "
-      .. "--rate 100 --time-limit 40 --latency 50 --latency-dist exponential --nemesis partition,"
-      .. "kill,pause,one-way,loss,duplicate,reorder,spike,skew --nemesis-interval 4 --seed 91")
+    local run = bench.valid("challenges/variants/kafka_5c_durable.lua", "--node-count 2 "
+      .. "--time-limit 3 --faults kill:n1@1-1.2,partition:n1@1-2.5 "
+      .. [=[--load '[[0.1,0,"send",{"key":"k","msg":1}],[0.2,0,"send",{"key":"k","msg":2}],]=]
+      .. [=[[2,1,"send",{"key":"k","msg":3}]]']=])
+    assert.is_true(run.history[3].result > run.history[2].result)
   end)
 
   local SEND = [=[--node-count 1 --latency 5 --load '[[1,0,"send",{"key":"k","msg":7}]]' ]=]
