@@ -65,6 +65,11 @@ describe("a service", function()
     assert.matches("^INVALID", sh.sim("check").out)
   end)
 
+  it("has a story of such an exit", function()
+    assert.same({ "INVALID", "exited" }, (test("mode=segv restart=yes --time-limit 3 --strict")))
+    assert.matches("a program of [^\n]*, and starts again", sh:read("store/latest/run.json"))
+  end)
+
   it("is doubted for an exit after a fault, which it names by the line of its log", function()
     local verdict, headline = test("worker=needs-db restart=yes --strict" .. KILL)
     assert.same({ "DOUBT", "restarted" }, verdict)

@@ -38,9 +38,9 @@ end
 ---@param time_us integer since the load began
 ---@return boolean
 local function is_at_crash(run, id, time_us)
-  local exited = finding.first(run.findings, "exited")
-  return exited ~= nil and exited.evidence.problem.crash ~= nil and exited.node == id
-    and exited.time // 1000 - time_us <= NEAR_US
+  local fatal = finding.fatal(run.findings)
+  return fatal ~= nil and fatal.evidence.problem.crash ~= nil and fatal.node == id
+    and fatal.time // 1000 - time_us <= NEAR_US
 end
 
 --- Reads the lines that have a time, while the world of a run is open.
