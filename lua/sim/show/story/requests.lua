@@ -62,7 +62,7 @@ local function outcome_of(exchange)
   elseif is_reset(exchange) then
     return text .. "; that is lost in a reset"
   elseif answer and not answer.received_us then
-    return text .. "; that is lost"
+    return text .. "; that never arrives"
   elseif answer and answer.received_us - answer.sent_us > LATE_US then
     return text .. "; that arrives" .. at(answer.received_us)
   end
