@@ -14,6 +14,7 @@ local scenario = require "sim.explore.scenario"
 ---@field limits sim.Limits
 ---@field first sim.Description of the run that it began with
 ---@field drawn sim.Scenario? the best one before its load was written out, if that worked
+---@field minimal_size integer? of the run at which no single fault or operation could go
 ---@field is_redrawn boolean? the last redraw has found a smaller run
 
 ---@alias sim.Pass fun(state: sim.Shrinking)
@@ -88,6 +89,10 @@ local IF = {
   servers = function(state) return state.first.engine.server end,
   -- Other seeds hardly ever let a part of a server's run go, and each trial takes seconds.
   retries_pay = function(state) return not state.first.engine.server end,
+  -- For the same reason, a server's run that was minimal is only checked again in the end.
+  parts_may_go = function(state)
+    return not state.first.engine.server or state.minimal_size ~= size_of(state.trials)
+  end,
   adversary = function(state) return state.first.adversary[1] end,
   written_without_adversary = function(state)
     return state.drawn and not state.first.adversary[1]
@@ -177,6 +182,11 @@ local function write_load(state)
 end
 
 ---@type sim.Pass
+local function first_singles(state)
+  state.minimal_size = reduce.singles(state.trials, 0.25) and size_of(state.trials) or nil
+end
+
+---@type sim.Pass
 local function back_to_drawn_load(state)
   state.trials.work = state.trials.work // 2
   state.trials:try(state.drawn)
@@ -234,16 +244,16 @@ local CHEAP = all {
   when(IF.read_back, { step(reduce.reads) }),
   step(reduce.faults, 1, 0.1),
   step(reduce.load, 1, 0.2),
-  step(reduce.singles, 0.25),
+  first_singles,
   when(IF.adversary, { when(IF.faults, { STRETCHES, resample(FEW_OPERATIONS) }) }),
 }
 
 local SETTING = all { without_options, when(IF.nodes_may_go, { step(reduce.nodes) }) }
 
 local PARTS = all {
-  step(reduce.faults, 1, 0.3),
+  when(IF.parts_may_go, { step(reduce.faults, 1, 0.3) }),
   step(reduce.span),
-  step(reduce.load, 1, 0.5),
+  when(IF.parts_may_go, { step(reduce.load, 1, 0.5) }),
   step(reduce.span),
   SETTING,
   when(IF.retries_pay, {
@@ -261,7 +271,7 @@ local PARTS = all {
 
 local THOROUGH = all {
   PARTS,
-  step(reduce.singles, 0.5),
+  when(IF.parts_may_go, { step(reduce.singles, 0.5) }),
   when(IF.written_without_adversary, {
     when(IF.faults, { resample(LARGE), when(IF.redrawn, { PARTS }) }),
   }),
