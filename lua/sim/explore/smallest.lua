@@ -8,7 +8,7 @@ local verdicts = require "sim.show.verdict"
 local smallest = {}
 
 local LARGE = 8 -- more faults or operations than this
-local MAX_FINDINGS = 3 -- beside the first
+local MAX_FINDINGS = { cheap = 3, moderate = 3, costly = 1 } -- beside the first
 local MIN_SEEDS = 200 -- that it tries for each; or twice as many as the first one took
 
 ---@param shrunk sim.Shrunk
@@ -54,7 +54,7 @@ function smallest.find(failed, job, range, shrink, tick)
     return shrink(draw(job.runs[1], seed, job.data), { gives_up = true })
   end
   local seed, best, best_opts = failed.seed, shrink_seed(failed.seed)
-  for _ = 1, MAX_FINDINGS do
+  for _ = 1, MAX_FINDINGS[job.data.traits.cost] do
     if not (best and is_large(best)) then
       break
     end
