@@ -144,7 +144,8 @@ function crashes.tail(log)
   local shown = table.move(lines, math.max(1, #lines - TAIL_LINES + 1), #lines, 1, {})
   local why = crashes.last_error(log:sub(-TAIL_BYTES))
   if why and not table.concat(shown, "\n"):find(why, 1, true) then
-    shown = { why, "..", shown[#shown] }
+    local last = shown[#shown]
+    shown = why:sub(-#last) == last and { why } or { why, "..", last }
   end
   return shown[1] and table.concat(lists.map(shown, function(line)
     return format.cut(line, TAIL_COLUMNS)

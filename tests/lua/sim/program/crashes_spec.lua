@@ -105,6 +105,8 @@ Node.js v20.1.0
     assert.equal("app.js:9: error: db is starting up | .. | Node.js v20",
       crashes.tail(survived .. fatal))
     assert.equal("Error: giving up", crashes.last_error(survived .. "Error: giving up\nbye\n"))
+    assert.equal("a.py:7: KeyError: 1", crashes.tail(survived
+      .. 'Traceback (most recent call last):\n  File "a.py", line 7, in f\nKeyError: 1\n'))
     assert.equal("bye", crashes.last_error("hello\nbye\n"))
     assert.is_nil(crashes.last_error(""))
   end)
