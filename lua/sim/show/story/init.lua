@@ -240,8 +240,8 @@ end
 local function tell_recovery(run, add)
   local problem = problem_of(run)
   if run.opts.recovery and problem and problem.time // 1000 > run.duration_us then
-    add(run.duration_us, "operation", "the faults are over; each node that is up gets new "
-      .. "operations of each kind, until it answers")
+    add(run.duration_us, "operation", (run.faults[1] and "the faults are" or "the load is")
+      .. " over; each node that is up gets new operations of each kind, until it answers")
   end
 end
 
