@@ -113,7 +113,7 @@ local function is_struck(exchange, window, run)
     return true
   end
   local nodes = window.silenced or window.struck or {}
-  if answer and not is_reset(exchange) then -- a request may wait for other reasons, as a long poll does
+  if answer and not is_reset(exchange) then -- a long poll waits without any fault
     return lists.contains(nodes, sent.dest) and overlaps(sent.sent_us, answer.sent_us)
       and answer.sent_us >= window.to_us and messages.is_late(answer.sent_us - sent.sent_us, run)
   end
