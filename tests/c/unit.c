@@ -30,7 +30,15 @@ __attribute__((weak)) int main(void)
   return unit_run();
 }
 
-#ifdef __SANITIZE_THREAD__
+#if defined(__SANITIZE_THREAD__)
+#define HAS_THREAD_SANITIZER
+#elif defined(__has_feature)
+#if __has_feature(thread_sanitizer)
+#define HAS_THREAD_SANITIZER
+#endif
+#endif
+
+#ifdef HAS_THREAD_SANITIZER
 /* Debian's Lua raises errors with this variant of longjmp, which ThreadSanitizer does not know. Its
  * copy of the call stack would grow with each error, until it overflows. */
 void __longjmp_chk(jmp_buf target, int value);
