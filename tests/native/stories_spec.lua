@@ -49,6 +49,12 @@ describe("the story of an application", function()
     assert.matches('"200 OK job 7"\n', story("--faults power:worker@1-1.6,kill:api@3-3.1"))
   end)
 
+  it("blames no reset for an answer to a caller that has closed its connection", function()
+    local text = story("--faults pause:api@1-2,kill:worker@1.7-1.8")
+    assert.matches("at 2.00%d s; the caller has closed the connection by then", text)
+    assert.not_matches("reset", text)
+  end)
+
   it("shows a wait from before the load, and the connection that a stuck node leaks", function()
     sh.sim("test pool.lua --time-limit 3 --recovery 5 --faults kill:db@0.2-0.3,pause:db@1-2.5 "
       .. [[--load '[ [0.8,0,"echo","a"], [1.1,0,"echo","b"] ]' ]])

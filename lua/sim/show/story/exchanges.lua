@@ -7,6 +7,7 @@ local sockets = require "sim.show.story.sockets"
 ---@field requests integer without handshakes
 ---@field ended_us integer? when the side that listens has closed it, or either side has reset it
 ---@field is_closed boolean? by either side
+---@field is_given_up boolean? the caller has closed it in order
 ---@field reset sim.Message? the first with which the caller's side has reset it
 
 --- Bytes to a port that listens, and those that came back on that connection. Bytes that come later
@@ -62,6 +63,8 @@ local function note_end(connection, message)
   end
   if body.type == "tcp_reset" and not body.is_reply then
     connection.reset = connection.reset or message
+  elseif not body.is_reply then
+    connection.is_given_up = true
   end
 end
 

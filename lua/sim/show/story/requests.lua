@@ -59,6 +59,8 @@ local function outcome_of(exchange)
   local text = deeds[1] and ", which " .. table.concat(deeds, " and ") or ""
   if cut then
     return ("%s; the connection ends%s, without an answer"):format(text, at(cut))
+  elseif is_reset(exchange) and exchange.connection.is_given_up then
+    return text .. "; the caller has closed the connection by then"
   elseif is_reset(exchange) then
     return text .. "; that is lost in a reset"
   elseif answer and not answer.received_us then
