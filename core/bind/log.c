@@ -178,7 +178,7 @@ static int retain(lua_State *L)
   struct logs *l = check(L);
   struct slice key = bind_check_slice(L, 2);
   int64_t offset = check_offset(L, 3);
-  if (find(L, key, (struct log_query){0, offset, 1}).count == 0)
+  if (find(L, key, (struct log_query){0, offset, 1, 0}).count == 0)
     charge(L, l); /* a call that drops entries must work at the limit too */
   lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
   if (bytes_of(l) < l->charged)
@@ -188,11 +188,17 @@ static int retain(lua_State *L)
 
 /* --- reading ----------------------------------------------------------------- */
 
+static size_t to_size(int64_t limit)
+{
+  return (uint64_t)limit < SIZE_MAX ? (size_t)limit : SIZE_MAX;
+}
+
 /* Finds the entries that the arguments of read ask for. */
 static struct entries_range find_entries(lua_State *L)
 {
   static const char *const from_text = "expected the offset to read from, an integer from 0";
   static const char *const max_text = "expected how many entries at most, an integer from 0";
+  static const char *const bytes_text = "expected how many bytes at most, an integer from 0";
   (void)check(L);
   struct slice key = bind_check_slice(L, 2);
   int64_t from = check_limit(L, 3, 0, from_text);
@@ -200,7 +206,9 @@ static struct entries_range find_entries(lua_State *L)
   int64_t max = check_limit(L, 4, INT64_MAX, max_text);
   luaL_argcheck(L, max >= 0, 4, max_text);
   int64_t below = check_limit(L, 5, INT64_MAX, "expected the offset to read up to, an integer");
-  return find(L, key, (struct log_query){from, below, (size_t)max});
+  int64_t bytes = check_limit(L, 6, INT64_MAX, bytes_text);
+  luaL_argcheck(L, bytes >= 0, 6, bytes_text);
+  return find(L, key, (struct log_query){from, below, to_size(max), to_size(bytes)});
 }
 
 /*** Reads entries of a key in the order of their offsets. Copies their text, and decodes it only
@@ -209,16 +217,20 @@ static struct entries_range find_entries(lua_State *L)
  * @tparam[opt=0] integer from the lowest offset
  * @tparam[opt] integer max how many entries at most
  * @tparam[opt] integer below only entries with lower offsets than this
+ * @tparam[opt] integer max_bytes how many bytes of JSON at most. The first entry is returned even
+ *   if it is larger
  * @treturn table array: {{offset, value}, ..}
  * @treturn integer the number of entries in it
- * @treturn integer the offset to read from next: one above the last entry, or `from` */
+ * @treturn integer the offset to read from next: one above the last entry, or `from`
+ * @treturn integer the bytes of the entries as JSON, without the brackets of the array */
 static int read(lua_State *L)
 {
   struct entries_range range = find_entries(L);
   lazy_push(L, range.text, (lua_Integer)range.count);
   lua_pushinteger(L, (lua_Integer)range.count);
   lua_pushinteger(L, range.next);
-  return 3;
+  lua_pushinteger(L, (lua_Integer)range.text.length);
+  return 4;
 }
 
 /*** Reads entries as Lua tables, one for each entry.
@@ -226,6 +238,8 @@ static int read(lua_State *L)
  * @tparam[opt=0] integer from the lowest offset
  * @tparam[opt] integer max how many entries at most
  * @tparam[opt] integer below only entries with lower offsets than this
+ * @tparam[opt] integer max_bytes how many bytes of JSON at most. The first entry is returned even
+ *   if it is larger
  * @treturn {table,...} {offset, value}, .. */
 static int entries(lua_State *L)
 {

@@ -266,6 +266,18 @@ struct entries_range entries_find(const struct entries *e, int64_t from, int64_t
   return r;
 }
 
+struct entries_range entries_fit(const struct entries *e, int64_t from, struct entries_range all,
+                                 size_t max_bytes)
+{
+  if (all.text.length <= max_bytes)
+    return all;
+  const struct entries_block *b = &e->blocks[seek_block(e, from)];
+  size_t begin = seek(b, from), count = 0;
+  while (begin_of(b, begin + count + 1) - begin_of(b, begin) - 1 <= max_bytes)
+    count++;
+  return entries_find(e, from, all.next, count);
+}
+
 struct slice entries_value(struct entries_range one)
 {
   char digits[NUMBER_INT_MAX];

@@ -42,6 +42,10 @@ struct entries_range {
  * text is valid until the entries change. O(log n). */
 struct entries_range entries_find(const struct entries *e, int64_t from, int64_t below, size_t max);
 
+/* The first entries of a range that entries_find returned for `from`, as many as fit `max_bytes`. */
+struct entries_range entries_fit(const struct entries *e, int64_t from, struct entries_range all,
+                                 size_t max_bytes);
+
 /* The value in a range of one entry. */
 struct slice entries_value(struct entries_range one);
 

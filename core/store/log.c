@@ -268,8 +268,13 @@ int log_read(const struct log *l, struct slice key, struct log_query query, stru
   const struct key *k = find(l, key);
   *out = (struct entries_range){.next = query.from};
   while (k != NULL) {
-    const struct entries_range part =
+    const size_t used = out->text.length + (out->count > 0);
+    const struct entries_range all =
       entries_find(&k->entries, out->next, query.below, query.max - out->count);
+    struct entries_range part =
+      entries_fit(&k->entries, out->next, all, used < query.max_bytes ? query.max_bytes - used : 0);
+    if (out->count == 0 && part.count == 0 && all.count > 0)
+      part = entries_find(&k->entries, out->next, query.below, 1);
     if (part.count == 0)
       break;
     if (out->count == 0) {

@@ -82,10 +82,11 @@ struct log_key log_key(const struct log *l, struct slice name);
 /* The number of entries of all keys. */
 size_t log_total(const struct log *l);
 
-/* The first entries with from <= offset < below, at most `max`. */
+/* The first entries with from <= offset < below, at most `max`. Their text has at most `max_bytes`,
+ * unless it is that of one entry. */
 struct log_query {
   int64_t from, below;
-  size_t max;
+  size_t max, max_bytes;
 };
 
 /* Finds entries of a key. Those of several blocks are joined in `text`, which must be empty. `out`

@@ -96,7 +96,7 @@ int recovery_has(const struct recovery_fixture *r, int count)
   for (int i = 0; i < 2; i++) {
     struct slice key = recovery_change(i + 1).key;
     struct log_key a = log_key(model, key), b = log_key(r->log, key);
-    const struct log_query all = {0, INT64_MAX, SIZE_MAX};
+    const struct log_query all = {0, INT64_MAX, SIZE_MAX, SIZE_MAX};
     struct bytes texts[2] = {{0}};
     struct entries_range wanted, found;
     assert_int_equal(log_read(model, key, all, &texts[0], &wanted), 0);

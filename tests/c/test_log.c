@@ -25,7 +25,7 @@ static void assert_read(const struct log *l, const char *key, int64_t from, int6
   struct bytes joined = {0};
   struct entries_range range;
   assert_int_equal(
-    log_read(l, slice_of(key), (struct log_query){from, below, max}, &joined, &range), 0);
+    log_read(l, slice_of(key), (struct log_query){from, below, max, SIZE_MAX}, &joined, &range), 0);
   assert_slice(range.text, text);
   bytes_free(&joined);
   assert_int_equal(range.count, count);
@@ -179,7 +179,7 @@ TEST(takes_many_blocks_in_any_order_while_allocations_fail)
 TEST(an_insert_does_not_move_distant_entries)
 {
   enum { COUNT = 8 * ENTRIES_A_BLOCK };
-  const struct log_query last = {COUNT - 2, INT64_MAX, 1};
+  const struct log_query last = {COUNT - 2, INT64_MAX, 1, SIZE_MAX};
   struct entries_range before, after;
   struct bytes unused = {0};
   struct log *l = log_new();
@@ -223,7 +223,8 @@ static void compare(const struct log *l, const struct model *m, struct rng *r)
   }
   struct bytes joined = {0};
   struct entries_range range;
-  assert_int_equal(log_read(l, m->key, (struct log_query){from, below, max}, &joined, &range), 0);
+  assert_int_equal(
+    log_read(l, m->key, (struct log_query){from, below, max, SIZE_MAX}, &joined, &range), 0);
   assert_slice_equal(range.text, bytes_slice(&text));
   bytes_free(&joined);
   assert_int_equal(range.count, found);

@@ -75,18 +75,21 @@ function a_log:retain(key, offset) end
 ---@param from? integer (default 0) the lowest offset
 ---@param max? integer how many entries at most
 ---@param below? integer only entries with lower offsets than this
+---@param max_bytes? integer how many bytes of JSON at most. The first entry is returned even if it is larger
 ---@return table # array: {{offset, value}, ..}
 ---@return integer # the number of entries in it
 ---@return integer # the offset to read from next: one above the last entry, or `from`
-function a_log:read(key, from, max, below) end
+---@return integer # the bytes of the entries as JSON, without the brackets of the array
+function a_log:read(key, from, max, below, max_bytes) end
 
 ---Reads entries as Lua tables, one for each entry.
 ---@param key string
 ---@param from? integer (default 0) the lowest offset
 ---@param max? integer how many entries at most
 ---@param below? integer only entries with lower offsets than this
+---@param max_bytes? integer how many bytes of JSON at most. The first entry is returned even if it is larger
 ---@return table[] # {offset, value}, ..
-function a_log:entries(key, from, max, below) end
+function a_log:entries(key, from, max, below, max_bytes) end
 
 ---The highest offset of a key. If all entries were dropped, the offset below its start.
 ---@param key string

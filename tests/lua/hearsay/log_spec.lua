@@ -71,6 +71,22 @@ describe("log", function()
     assert.is_true(json.is_array(log:entries("k", 99)))
   end)
 
+  it("reads as many entries as fit a number of bytes, and at least one", function()
+    local log = logs.new()
+    for offset = 1000, 2999 do
+      log:insert("k", offset, 10) -- [1000,10] and a comma
+    end
+    for limit, expected in pairs({ [0] = 1, [18] = 1, [19] = 2, [5119] = 512, [5128] = 512,
+      [5129] = 513, [15000] = 1500, [1 << 40] = 2000 }) do
+      local array, count, next_offset, bytes = log:read("k", 0, nil, nil, limit)
+      assert.same({ expected, 1000 + expected, #json.encode(array) - 2 },
+        { count, next_offset, bytes })
+      assert.equal(expected, #log:entries("k", 0, nil, nil, limit))
+    end
+    assert.same({ 0, 3000, 0 }, { select(2, log:read("k", 3000, nil, nil, 0)) })
+    assert.error_matches(function() log:read("k", 0, 1, nil, -1) end, "how many bytes at most")
+  end)
+
   it("reads what stands in a body as it was when it was read", function()
     local log = filled("k", { [1] = "a" })
     local array = log:read("k")
