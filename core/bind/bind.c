@@ -53,6 +53,18 @@ struct slice bind_check_slice(lua_State *L, int argument)
   return s;
 }
 
+void bind_warn(lua_State *L, const char *where, int argument, const char *expected)
+{
+  state_require(L, "hearsay.expect"); // expect
+  lua_getfield(L, -1, "that");
+  lua_pushstring(L, where);
+  lua_pushboolean(L, 0);
+  lua_pushstring(L, expected);
+  lua_pushvalue(L, argument);
+  lua_call(L, 4, 0);
+  lua_pop(L, 1);
+}
+
 int64_t bind_check_duration_us(lua_State *L, int argument)
 {
   lua_Number seconds = luaL_checknumber(L, argument);

@@ -37,6 +37,9 @@ int bind_push_result(lua_State *L, int result, const struct error *e);
 
 struct slice bind_check_slice(lua_State *L, int argument);
 
+/* Warns of an argument that the function `where` may ignore: see lua/hearsay/expect.lua. */
+void bind_warn(lua_State *L, const char *where, int argument, const char *expected);
+
 /* Seconds, 0 .. 10^9, as microseconds. */
 int64_t bind_check_duration_us(lua_State *L, int argument);
 

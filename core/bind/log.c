@@ -438,7 +438,8 @@ static struct logs *push_logs(lua_State *L)
  * @treturn log */
 static int new_logs(lua_State *L)
 {
-  luaL_argcheck(L, lua_type(L, 1) != LUA_TSTRING, 1, "logs in memory have no name; see log.open");
+  if (lua_type(L, 1) == LUA_TSTRING)
+    bind_warn(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
   (void)push_logs(L);
   return 1;
 }

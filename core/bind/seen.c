@@ -75,7 +75,7 @@ static int add(lua_State *L)
   return 1;
 }
 
-/* Raises unless an argument is a list or a set. */
+/* Raises unless an argument is a table or a set. Warns of a table that is no list. */
 static void check_list(lua_State *L, int argument)
 {
   if (value_is_array(L, argument))
@@ -83,14 +83,14 @@ static void check_list(lua_State *L, int argument)
   luaL_checktype(L, argument, LUA_TTABLE);
   lua_len(L, argument);
   luaL_argcheck(L, !lua_isnil(L, -1), argument, "expected a list, got the text of json.raw");
+  const lua_Unsigned length = (lua_Unsigned)lua_tointeger(L, -1);
   lua_pop(L, 1);
   lazy_fill(L, argument);
-  const lua_Unsigned length = lua_rawlen(L, argument);
-  lua_Unsigned count = 0;
-  for (lua_pushnil(L); lua_next(L, argument) != 0; lua_pop(L, 1), count++)
-    luaL_argcheck(L, lua_isinteger(L, -2) && (lua_Unsigned)lua_tointeger(L, -2) - 1 < length,
-                  argument, "expected a list, got a table with other keys than 1, 2, ..");
-  luaL_argcheck(L, count == length, argument, "expected a list, got a table with a gap");
+  lua_Unsigned keys = 0, items = 0;
+  for (lua_pushnil(L); lua_next(L, argument) != 0; lua_pop(L, 1), keys++)
+    items += lua_isinteger(L, -2) && (lua_Unsigned)lua_tointeger(L, -2) - 1 < length;
+  if (keys != length || items != length)
+    bind_warn(L, "seen", argument, "a list with only the keys 1, 2, ..");
 }
 
 /* Adds the values of the list at an absolute index. Returns how many were new. */
@@ -115,8 +115,7 @@ static lua_Integer add_all(lua_State *L, struct set *s, int list)
 
 /*** Adds the elements of an array, or of another set. O(length).
  * @tparam table|seen array
- * @treturn integer the number of new values
- * @raise on a table that is no list, such as `{ [7] = true }` */
+ * @treturn integer the number of new values */
 static int merge(lua_State *L)
 {
   lua_pushinteger(L, add_all(L, check(L), 2));

@@ -71,9 +71,10 @@ static int claim(lua_State *L)
 }
 
 /* A function in place of its result would always hold. */
-static void check_condition(lua_State *L)
+static void check_condition(lua_State *L, const char *where)
 {
-  luaL_argcheck(L, !lua_isfunction(L, 1), 1, "expected a condition, got a function; call it");
+  if (lua_isfunction(L, 1))
+    bind_warn(L, where, 1, "a condition, such as the result of a call");
   luaL_checktype(L, 2, LUA_TSTRING);
 }
 
@@ -86,7 +87,7 @@ static void check_condition(lua_State *L)
  * @param ... details to show if it is broken */
 static int always(lua_State *L)
 {
-  check_condition(L);
+  check_condition(L, "node.always");
   if (lua_toboolean(L, 1) || !is_checked(L))
     return 0;
   lua_pushliteral(L, "false");
@@ -102,7 +103,7 @@ static int always(lua_State *L)
  * @tparam string situation */
 static int sometimes(lua_State *L)
 {
-  check_condition(L);
+  check_condition(L, "node.sometimes");
   if (!is_checked(L))
     return 0;
   return state(L, STATEMENT_SOMETIMES, bind_check_slice(L, 2),

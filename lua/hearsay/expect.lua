@@ -1,16 +1,43 @@
---- Checks of arguments that a function would otherwise ignore. Each raises at the line that called
---- that function.
+--- Checks of arguments that a function may ignore or misread. Earlier releases took such calls, and
+--- some gave the right result. So a check only warns, once for each line of the script.
 
 local json = require "hearsay.json"
 
 local expect = {}
 
+local has_warned = {}
+
+---@return string? # the innermost line outside the library
+local function caller()
+  for level = 3, math.huge do
+    local at = debug.getinfo(level, "Sl")
+    if not at then
+      return nil
+    elseif at.currentline > 0
+      and (not at.source:find("lua/hearsay/") or at.source:find("_spec%.lua$")) then
+      return ("%s:%d: "):format(at.short_src, at.currentline)
+    end
+  end
+end
+
 ---@param where string the function
 ---@param what string
 ---@param got any
-local function fail(where, what, got)
+local function warn(where, what, got)
+  local place = caller()
+  if has_warned[place or where] then
+    return
+  end
+  has_warned[place or where] = true
   local shown = type(got) == "string" and ("%q"):format(got) or type(got)
-  error(("%s: expected %s, got %s"):format(where, what, shown), 4)
+  local text = ("hearsay: warning %s%s: expected %s, got %s")
+    :format(place or "", where, what, shown)
+  local node = package.loaded["hearsay.core"]
+  if node then
+    node.log(text)
+  else
+    io.stderr:write(text, "\n")
+  end
 end
 
 ---@param where string
@@ -19,7 +46,7 @@ end
 ---@param got any
 function expect.that(where, is_right, what, got)
   if not is_right then
-    fail(where, what, got)
+    warn(where, what, got)
   end
 end
 
@@ -36,7 +63,7 @@ end
 ---@param got any
 function expect.nothing(where, module, got)
   if got ~= nil and got ~= module then
-    fail(where, "no argument, since it starts empty", got)
+    warn(where, "no argument, since it starts empty", got)
   end
 end
 

@@ -58,14 +58,15 @@ local function words_of(args)
   if type(args) ~= "table" then
     expect.that("testing.start", not args or type(args) == "string", "a list or a map as args",
       args)
-    return { args or nil }
+    return type(args) == "string" and { args } or {}
   end
   local words, named = lists.append({}, args), {}
   for name, value in pairs(args) do
     if not words[name] then
-      expect.that("testing.start", type(name) == "string" and parameters.is_plain(value),
+      local is_named = type(name) == "string" and parameters.is_plain(value)
+      expect.that("testing.start", is_named,
         "a string, a number or a boolean for the argument " .. tostring(name), value)
-      named[name] = tostring(value)
+      named[name] = is_named and tostring(value) or nil
     end
   end
   return lists.append(words, lists.map(sorted.keys(named), function(name)
@@ -82,11 +83,17 @@ local function ids_of(where, ids)
   return ids
 end
 
--- The ids of several such arguments.
-local function all_ids(where, ...)
-  local all = {}
-  for i = 1, select("#", ...) do
-    lists.append(all, ids_of(where, (select(i, ...))))
+-- The ids of several such arguments. Up to 0.6.0 most functions ignored all but the first.
+local function all_ids(self, where, first, ...)
+  local all = lists.append({}, ids_of(where, first))
+  for _, more in ipairs({ ... }) do
+    for _, id in ipairs(expect.is_list(more) and more or { more }) do
+      local is_node = lists.contains(self.ids, id)
+      expect.that(where, is_node, "a node's id", id)
+      if is_node then
+        table.insert(all, id)
+      end
+    end
   end
   return all
 end
@@ -217,8 +224,7 @@ end
 -- @treturn nodes `ids`, and the methods below
 function testing.start(script, options)
   options = options or {}
-  expect.that("testing.start", type(options) == "table" and not options[1], "options with names",
-    options)
+  expect.that("testing.start", type(options) == "table", "options with names", options)
   warn_of_unused(script, options)
   local nodes = options.nodes or 1
   expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),
@@ -325,7 +331,7 @@ end
 --- Cuts each of these nodes off from all others.
 -- @tparam string ... node ids
 function Nodes:isolate(...)
-  for _, alone in ipairs(all_ids("nodes:isolate", ...)) do
+  for _, alone in ipairs(all_ids(self, "nodes:isolate", ... or {}, select(2, ...))) do
     for _, id in ipairs(self.ids) do
       if id ~= alone then
         self:cut({ alone }, { id })
@@ -399,7 +405,7 @@ end
 -- writes.
 -- @tparam string|{string,...} id or several
 function Nodes:kill(id, ...)
-  for _, one in ipairs(all_ids("nodes:kill", id, ...)) do
+  for _, one in ipairs(all_ids(self, "nodes:kill", id, ...)) do
     self.world:kill(one)
   end
 end
@@ -407,7 +413,7 @@ end
 --- Starts a node that was killed. It has only its disk.
 -- @tparam string|{string,...} id or several
 function Nodes:start(id, ...)
-  for _, one in ipairs(all_ids("nodes:start", id, ...)) do
+  for _, one in ipairs(all_ids(self, "nodes:start", id, ...)) do
     self.cluster:restart(one)
   end
   self:run(0)
@@ -416,7 +422,7 @@ end
 --- Pauses a node. Messages to it wait.
 -- @tparam string|{string,...} id or several
 function Nodes:pause(id, ...)
-  for _, one in ipairs(all_ids("nodes:pause", id, ...)) do
+  for _, one in ipairs(all_ids(self, "nodes:pause", id, ...)) do
     self.world:pause(one)
   end
 end
@@ -424,7 +430,7 @@ end
 --- Resumes a paused node.
 -- @tparam string|{string,...} id or several
 function Nodes:resume(id, ...)
-  for _, one in ipairs(all_ids("nodes:resume", id, ...)) do
+  for _, one in ipairs(all_ids(self, "nodes:resume", id, ...)) do
     self.world:resume(one)
   end
 end

@@ -34,8 +34,6 @@ local a_seen = {}
 function a_seen:add(value) end
 
 ---Adds the elements of an array, or of another set. O(length).
----
----Raises on a table that is no list, such as `{ [7] = true }`
 ---@param array table|hearsay.seen.seen
 ---@return integer # the number of new values
 function a_seen:merge(array) end

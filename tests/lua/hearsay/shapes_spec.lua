@@ -1,4 +1,4 @@
--- A function of the library works with an argument of another shape, or raises. None ignores it.
+-- A function of the library works with an argument of another shape, or warns. None ignores it.
 
 local seen = require "hearsay.seen"
 local testing = require "hearsay.testing"
@@ -13,7 +13,34 @@ local RELAY = [[
   node.on("got", function() return { type = "got_ok", got = got } end)
 ]]
 
-describe("in a node, this raises:", function()
+local PRELUDE = 'local function m(name) return require("hearsay." .. name) end\n'
+
+local function stderr_of(fn)
+  local stderr, said = io.stderr, ""
+  rawset(io, "stderr", { write = function(_, ...) said = said .. table.concat({ ... }) end })
+  local ok, err = pcall(fn)
+  rawset(io, "stderr", stderr)
+  assert(ok, err)
+  return said
+end
+
+describe("as in 0.6.0,", function()
+  for _, claim in ipairs({
+    'm("crdt.g_counter").new("n0"):value() == 0',
+    'm("seen").new():merge(table.pack(1, 2, 3)) == 3',
+    'm("log").new("name"):append("key", 1)',
+    'm("scope").on_exit(setmetatable({}, { __call = print }))',
+    'm("clock.version_vector").new():get(1) == 0',
+    'pcall(m("errors").define, 1000, "mine", { definite = 1 })',
+    'pcall(require("hearsay").always, print, "a callback waits")',
+  }) do
+    it(claim, function()
+      testing.start(("%sassert(%s)"):format(PRELUDE, claim), { strict = false })
+    end)
+  end
+end)
+
+describe("in a node, this warns once:", function()
   for call, why in pairs({
     ['m("seen").new():merge({ [7] = true })'] = "expected a list",
     ['m("seen").new({ 1, x = 2 })'] = "expected a list",
@@ -50,13 +77,13 @@ describe("in a node, this raises:", function()
     ['m("topology").degree({ n0 = "n1" })'] = "expected lists of ids",
     ['m("topology").edges({ n0 = { n1 = true } })'] = "expected lists of ids",
     ['m("topology").diameter({ n0 = { n1 = true } })'] = "expected lists of ids",
-    ['m("gossip").start("hub")'] = "expected a table of options",
-    ['require("hearsay").always(function() end, "rule")'] = "got a function",
-    ['require("hearsay").sometimes(function() end, "case")'] = "got a function",
+    ['require("hearsay").always(function() end, "rule")'] = "got function",
+    ['require("hearsay").sometimes(function() end, "case")'] = "got function",
   }) do
     it(call, function()
-      local _, said = pcall(testing.start,
-        'local function m(name) return require("hearsay." .. name) end ' .. call)
+      local said = testing.start(("%sfor _ = 1, 2 do pcall(function() %s end) end")
+        :format(PRELUDE, call), { strict = false }):log("n0")
+      assert.matches("^[^\n]*hearsay: warning %S+:2: [^\n]*\n$", said)
       assert.matches(why, said, 1, true)
     end)
   end
@@ -68,11 +95,11 @@ describe("another shape", function()
     assert.same({}, require("hearsay.crdt.g_set"):new():value())
   end)
 
-  it("is shuffled if it is a list from a set, and refused if it is a map", function()
+  it("is shuffled if it is a list from a set, and warned of if it is a map", function()
     local random = require("hearsay.random").stream(1, "test")
     assert.are_not.same({ 1, 2, 3, 4, 5, 6 },
       { table.unpack(random:shuffle((seen.new({ 1, 2, 3, 4, 5, 6 }):since()))) })
-    assert.error_matches(function() random:shuffle({ a = 1 }) end, "expected a list")
+    assert.matches("expected a list", stderr_of(function() random:shuffle({ a = 1 }) end))
   end)
 
   it("of a log line keeps the values that its format lacks", function()
@@ -103,16 +130,29 @@ describe("hearsay.testing", function()
     assert.equal(0, start():ask_now("n1", function() return { type = "got" } end).n1.got)
   end)
 
-  it("raises for what it would ignore", function()
-    for _, call in ipairs({ { "cut", "n0" }, { "cut", { n0 = true }, { "n1" } },
-      { "cut", "n0", "n1", "n2" }, { "cut", "n0", "n9" }, { "heal", "n0" }, { "sent", "value" },
-      { "journal", "n0" }, { "kill" }, { "drop", { "n0" }, "n1" }, { "drop", "n0", "n9" },
+  it("raises for a node that is missing or unknown", function()
+    for _, call in ipairs({ { "cut", "n0" }, { "cut", "n0", "n9" }, { "kill" },
+      { "drop", { "n0" }, "n1" }, { "drop", "n0", "n9" },
       { "tell", "n9", { type = "go" } }, { "ask", "n9", { type = "go" } } }) do
       local nodes = start()
-      assert.is_false(pcall(nodes[call[1]], nodes, table.unpack(call, 2)), call[1])
+      stderr_of(function()
+        assert.is_false(pcall(nodes[call[1]], nodes, table.unpack(call, 2)), call[1])
+      end)
     end
-    for _, options in ipairs({ { 3 }, { nodes = { n0 = true } }, { args = { window = {} } } }) do
-      assert.error_matches(function() testing.start(RELAY, options) end, "testing.start: expected")
+  end)
+
+  it("warns of what it ignores", function()
+    for _, call in ipairs({
+      function() start():cut({ n0 = true }, { "n1" }) end,
+      function() start():cut("n0", "n1", "n2") end,
+      function() start():heal("n0") end,
+      function() start():sent("value") end,
+      function() start():journal("n0") end,
+      function() start():pause("n0", 2) end,
+      function() start():kill("n0", "hard") end,
+      function() testing.start(RELAY, { args = { window = {} } }) end,
+    }) do
+      assert.matches("^hearsay: warning [^\n]*shapes_spec.lua:%d+: [^\n]*\n$", stderr_of(call))
     end
   end)
 
