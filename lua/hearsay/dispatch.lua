@@ -17,6 +17,7 @@ local dispatch = {
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
+  max_line = nil, -- from init: bytes of the longest message that the transport carries
   load_file = node.load_file,
 }
 node.load_file = nil
@@ -136,6 +137,9 @@ local function init(msg)
   node.id, node.ids, node.peers = id, ids, peers
   set_id(id, place - 1, #ids)
   active, dispatch.graphs = dispatch.handlers, msg.body.graphs
+  if math.type(msg.body.max_line) == "integer" and msg.body.max_line > 0 then
+    dispatch.max_line = msg.body.max_line
+  end
   watched = node.is_checked and place <= WATCHED_NODES and {} or nil
   warn_of_arguments()
   start(msg)

@@ -123,6 +123,7 @@ function testing.load(script, options)
     head_of_line = options.head_of_line or false,
     sync_time = options.sync_time,
     batch_time = options.batch_time,
+    max_line = options.max_line,
     lenient = true, -- a node may answer after its caller has timed out
   })
   if path ~= script then
@@ -188,7 +189,7 @@ end
 
 local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
   head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
-  topology = true }
+  topology = true, max_line = true }
 
 local function warn_of_unused(script, options)
   for name in pairs(options) do
@@ -217,6 +218,7 @@ end
 -- @tparam[opt=1] number options.sync_time how long a disk sync takes, in milliseconds
 -- @tparam[opt=0] number options.batch_time milliseconds for which a node may go on taking messages
 --   before it runs its tasks and timers, as on a busy machine
+-- @tparam[opt] integer options.max_line bytes of the longest message between nodes, as --max-line
 -- @tparam[opt=true] boolean options.init false leaves it to the test
 -- @tparam[opt] boolean options.strict true: a broken fact (node.claim, node.always), an error in a
 --   handler or timer, or a message without a handler or a declared field fails the test, unless

@@ -40,6 +40,17 @@ function Host:say(text)
   io.stderr:write(os.date("%H:%M:%S "), self.opts.id, " ", text, "\n")
 end
 
+--- The longest message, for hearsay.flow. Only a script is told: another program may refuse an
+-- unknown field of init.
+function Host:max_line()
+  for _, word in ipairs(self.opts.command) do
+    if word:find("%.lua$") then
+      return self.cluster.connection:max_payload()
+    end
+  end
+  return nil
+end
+
 --- Starts the program and sends it init.
 -- @treturn[1] boolean true
 -- @treturn[2] nil
@@ -51,7 +62,7 @@ function Host:start()
   end
   self.program, self.is_ready, self.started, self.start_at = program, false, os.time(), nil
   program:feed(json.encode({ src = INIT, dest = self.opts.id, body = { type = "init", msg_id = 1,
-    node_id = self.opts.id, node_ids = self.opts.ids } }))
+    node_id = self.opts.id, node_ids = self.opts.ids, max_line = self:max_line() } }))
   return true
 end
 

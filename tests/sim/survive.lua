@@ -2,12 +2,14 @@
 -- explore has no false findings: make survive [SEEDS=n] [ONLY=text] [TOGETHER=1]. ONLY selects
 -- files by their names; with TOGETHER each run has all faults that its node survives. Prints a
 -- table, and for each finding the command that repeats it; the exit status is 1 then.
+-- MAX_LINE=1024 makes the nodes split their messages at 64 bytes, and fails any longer line.
 
 local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 local solutions = dofile("tests/sim/solutions.lua")
 
 local IS_TOGETHER = (os.getenv("TOGETHER") or "") ~= ""
+local MAX_LINE = (os.getenv("MAX_LINE") or ""):gsub(".+", "--max-line %0 ")
 local DISK_FAULTS = "stuck-disk,power-at,zero-tail,disk-error,full-disk,flip-bit,cut-file"
 
 -- Explores a node, and returns the results.
@@ -17,7 +19,7 @@ local function explore(node, seeds)
     survived = survived .. "," .. DISK_FAULTS
   end
   local command = ("./sim explore %s %s--seeds %d --json --no-shrink %s %s -- %s"):format(node.path,
-    case.options or "", seeds,
+    MAX_LINE .. (case.options or ""), seeds,
     IS_TOGETHER and "--time-limit 20 --nemesis " .. survived or "--also " .. survived,
     case.but ~= "" and "--without " .. case.but:gsub(" ", ",") or "", case.arguments or "")
   return json.decode(shell.output(command)) or error("no results from " .. command, 0)

@@ -79,7 +79,7 @@ function cluster.new(options)
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
   self.stale_answers = stale_answers -- see sim.services.stale
-  self.is_large = options.is_large
+  self.is_large, self.max_line = options.is_large, options.max_line
   self.client_nodes = options.client_nodes or self.nodes
   local words = lists.append({ table.unpack(engine.launcher()) }, options.command)
   if engine.server then
@@ -222,6 +222,9 @@ function Cluster:init_one(id, done)
   local body = { type = "init", node_id = id, node_ids = self.ids_for(id) }
   if self.graph_files[1] and self.is_script(id) then
     body.graphs = declared.parts(self.graph_files, id)
+  end
+  if self.is_script(id) then
+    body.max_line = self.max_line -- see hearsay.flow
   end
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value

@@ -47,6 +47,7 @@ function testing.load(script, options) end
 ---@field head_of_line? boolean (default false) whether a request waits behind the messages that are under way, as under Maelstrom
 ---@field sync_time? number (default 1) how long a disk sync takes, in milliseconds
 ---@field batch_time? number (default 0) milliseconds for which a node may go on taking messages before it runs its tasks and timers, as on a busy machine
+---@field max_line? integer bytes of the longest message between nodes, as --max-line
 ---@field init? boolean (default true) false leaves it to the test
 ---@field strict? boolean true: a broken fact (node.claim, node.always), an error in a handler or timer, or a message without a handler or a declared field fails the test, unless the test gets that error as a reply. By default they print a warning; false ignores them
 

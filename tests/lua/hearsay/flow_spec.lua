@@ -1,0 +1,106 @@
+-- hearsay.flow by itself, with a clock that the tests set.
+
+local now, logged, host, flow
+
+before_each(function()
+  now, logged, host = 100, {}, {}
+  local modules = {
+    hearsay = { now = function() return now end, log = function(t) table.insert(logged, t) end },
+    ["hearsay.dispatch"] = host,
+  }
+  local globals = setmetatable({ require = function(name) return modules[name] end },
+    { __index = _G })
+  flow = assert(loadfile("lua/hearsay/flow.lua", "t", globals))()
+end)
+
+-- Fills the window with items of one byte. A link of that speed delivers and answers each message.
+local function round(peer, bytes_a_second)
+  local messages, before = {}, peer.sent
+  while peer:room() > 0 do
+    local bytes = peer:room()
+    assert(bytes <= flow.limit())
+    table.insert(messages, { last = peer.sent + bytes, bytes = bytes,
+      stamp = peer:record(peer.sent + bytes, bytes) })
+  end
+  now = now + 0.1
+  for _, message in ipairs(messages) do
+    now = now + message.bytes / bytes_a_second
+    peer:confirm(message.last, message.stamp)
+  end
+  return peer.sent - before
+end
+
+local function settled(bytes_a_second)
+  local peer = flow.new()
+  local probe = peer:stamp()
+  now = now + 0.1
+  peer:confirm(0, probe)
+  for _ = 1, 30 do
+    round(peer, bytes_a_second)
+  end
+  return peer
+end
+
+describe("a flow", function()
+  it("opens its window up to 32 messages on a fast link", function()
+    assert.equal(32 * 65536, round(settled(1e9), 1e9))
+  end)
+
+  it("queues about half a second on a slow link", function()
+    for _, speed in ipairs({ 2e3, 2e4, 1e6 }) do
+      assert.near(0.7, round(settled(speed), speed) / speed, 0.45)
+    end
+  end)
+
+  it("repeats nothing after a time-out, until an answer shows the loss", function()
+    local peer = settled(1e9)
+    local before = peer.sent
+    peer:record(before + 5000, 5000)
+    assert.is_false(peer:is_silent())
+    now = now + 60
+    assert.same({ true, 0, before + 5000 }, { peer:is_silent(), peer:room(), peer.sent })
+    peer:confirm(before, peer:stamp())
+    assert.same({ false, 512, before }, { peer:is_silent(), peer:room(), peer.sent })
+  end)
+
+  it("takes messages that overtake each other for no loss", function()
+    local peer = flow.new()
+    peer:record(1, 10)
+    local second = peer:record(2, 10)
+    now = now + 0.1
+    peer:confirm(0, second)
+    assert.equal(2, peer.sent)
+  end)
+
+  it("goes back for a peer that has lost its count, but not for a late answer", function()
+    local peer = flow.new()
+    local early = peer:stamp()
+    peer:confirm(5, peer:record(5, 10))
+    peer:confirm(0, early)
+    assert.equal(5, peer.confirmed)
+    peer:confirm(0, peer:stamp())
+    assert.same({ 0, 0 }, { peer.confirmed, peer.sent })
+  end)
+
+  it("waits longer than the round trips that it has measured", function()
+    local peer = flow.new()
+    local probe = peer:stamp()
+    assert.equal(0.5, peer:timeout(0.5))
+    now = now + 1.5
+    peer:confirm(0, probe)
+    assert(peer:timeout(0.5) > 1.5)
+  end)
+
+  it("follows the transport's limit, and names a larger item once", function()
+    host.max_line = 2048
+    assert.same({ 128, true }, { flow.limit(), flow.can_carry(("x"):rep(1500)) })
+    for _ = 1, 2 do
+      assert.is_false(flow.can_carry(("é"):rep(1000)))
+    end
+    assert.equal(1, #logged)
+    assert.matches("a value of 2000 bytes .*: ééé", logged[1])
+    flow.set_limit(100)
+    assert.equal(100, flow.limit())
+    assert.has_error(function() flow.set_limit(0) end)
+  end)
+end)
