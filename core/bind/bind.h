@@ -9,6 +9,7 @@
 #include <lauxlib.h>
 
 /* Module openers, as require calls them. */
+int bind_backlog(lua_State *L);      /* hearsay.backlog: the values that a peer lacks */
 int bind_bundle(lua_State *L);       /* hearsay.bundle: the program's own files */
 int bind_command_line(lua_State *L); /* hearsay.command_line: the options of ./node */
 int bind_core(lua_State *L);         /* hearsay.core: the C half of lua/hearsay/init.lua */
@@ -39,6 +40,9 @@ struct slice bind_check_slice(lua_State *L, int argument);
 
 /* Warns of an argument that the function `where` may ignore: see lua/hearsay/expect.lua. */
 void bind_warn(lua_State *L, const char *where, int argument, const char *expected);
+
+/* The set behind a hearsay.seen. */
+struct seen *bind_check_seen(lua_State *L, int argument);
 
 /* Seconds, 0 .. 10^9, as microseconds. */
 int64_t bind_check_duration_us(lua_State *L, int argument);

@@ -33,6 +33,13 @@ static struct set *check(lua_State *L)
   return s;
 }
 
+struct seen *bind_check_seen(lua_State *L, int argument)
+{
+  const struct set *s = luaL_checkudata(L, argument, SEEN_TYPE);
+  luaL_argcheck(L, s->seen != NULL, argument, "the set was collected");
+  return s->seen;
+}
+
 static struct slice items(const struct value_splice *self)
 {
   const struct set *s = (const struct set *)self;
@@ -151,15 +158,19 @@ static size_t check_version(lua_State *L, int argument)
 /*** The values that came after a version. Copies their text, and decodes it only if the script
  * looks at the values.
  * @tparam[opt=0] integer version 0 for all
+ * @tparam[opt] integer max_bytes only the first values whose JSON text fits, and at least one
  * @treturn table array
  * @treturn integer the number of values in it */
 static int since(lua_State *L)
 {
   struct set *s = check(L);
-  size_t from = check_version(L, 2), newest = seen_count(s->seen);
-  lua_Integer count = from < newest ? (lua_Integer)(newest - from) : 0;
-  lazy_push(L, seen_since(s->seen, from), count);
-  lua_pushinteger(L, count);
+  size_t max_bytes = SIZE_MAX;
+  if (lua_type(L, 3) == LUA_TNUMBER && lua_tonumber(L, 3) < (lua_Number)SIZE_MAX)
+    max_bytes = lua_tonumber(L, 3) > 0 ? (size_t)lua_tonumber(L, 3) : 0;
+  size_t count = 0;
+  const struct slice text = seen_since_within(s->seen, check_version(L, 2), max_bytes, &count);
+  lazy_push(L, text, (lua_Integer)count);
+  lua_pushinteger(L, (lua_Integer)count);
   return 2;
 }
 

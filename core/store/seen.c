@@ -34,6 +34,8 @@ struct seen {
   struct entry *entries; /* room for limit(bits) */
   struct bytes text;
   uint64_t *sums; /* SEEN_BUCKETS of them; NULL in a small set, which adds them up on demand */
+  struct seen_summary *summaries; /* of the buckets; NULL until a large set is summarized */
+  size_t summarized;              /* the version of `summaries` */
 };
 
 /* A value that is looked up or added. */
@@ -125,6 +127,7 @@ void seen_free(struct seen *s)
   free(s->slots);
   free(s->entries);
   free(s->sums);
+  free(s->summaries);
   bytes_free(&s->text);
   free(s);
 }
@@ -132,7 +135,8 @@ void seen_free(struct seen *s)
 size_t seen_bytes(const struct seen *s)
 {
   return sizeof *s + slots_bytes(s->bits) + entries_bytes(s->bits) + s->text.capacity +
-         (s->sums != NULL ? SEEN_BUCKETS * sizeof *s->sums : 0);
+         (s->sums != NULL ? SEEN_BUCKETS * sizeof *s->sums : 0) +
+         (s->summaries != NULL ? SEEN_BUCKETS * sizeof *s->summaries : 0);
 }
 
 /* -- Values */
@@ -247,6 +251,24 @@ struct slice seen_since(const struct seen *s, size_t version)
   return text_between(s, version, s->count);
 }
 
+struct slice seen_since_within(const struct seen *s, size_t version, size_t max_bytes,
+                               size_t *count)
+{
+  *count = 0;
+  if (version >= s->count)
+    return SLICE("");
+  size_t low = version + 1, high = s->count; /* the end lies in [low, high] */
+  while (low < high) {
+    const size_t middle = high - (high - low) / 2;
+    if (text_between(s, version, middle).length <= max_bytes)
+      low = middle;
+    else
+      high = middle - 1;
+  }
+  *count = low - version;
+  return text_between(s, version, low);
+}
+
 struct slice seen_value(const struct seen *s, size_t index)
 {
   return text_between(s, index, index + 1);
@@ -290,4 +312,85 @@ int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *t
     ++*count;
   }
   return 0;
+}
+
+/* -- Ranges */
+
+enum { RANGE_BITS = 48 };
+
+#define CHECK_MASK (((uint64_t)1 << 48) - 1)
+
+_Static_assert((uint64_t)2 << RANGE_BITS == SEEN_RANGES, "a range is a 1 and a hash's upper bits");
+
+struct bounds {
+  uint64_t low, high; /* the first and the last hash */
+};
+
+static struct bounds bounds_of(uint64_t range)
+{
+  struct bounds b = {0, UINT64_MAX};
+  for (; range > 1; range >>= 1) {
+    b.low = b.low >> 1 | range << 63;
+    b.high = b.high >> 1 | range << 63;
+  }
+  return b;
+}
+
+uint64_t seen_range_of(uint64_t hash)
+{
+  return (uint64_t)1 << RANGE_BITS | hash >> (64 - RANGE_BITS);
+}
+
+/* The values lie from the home of the first hash to the first empty slot behind that of the last. */
+void seen_visit(const struct seen *s, uint64_t range,
+                void (*visit)(void *context, size_t index, uint64_t hash), void *context)
+{
+  const struct bounds b = bounds_of(range);
+  const size_t mask = ((size_t)1 << s->bits) - 1;
+  const size_t first = home(b.low, s->bits), last = home(b.high, s->bits);
+  for (size_t i = first; i - first <= mask && (i < last || s->slots[i & mask] != 0); i++) {
+    if (s->slots[i & mask] == 0)
+      continue;
+    const size_t index = (size_t)(s->slots[i & mask] & NUMBER_MASK) - 1;
+    const uint64_t hash = s->entries[index].hash;
+    if (hash >= b.low && hash <= b.high)
+      visit(context, index, hash);
+  }
+}
+
+static void join(struct seen_summary *summary, struct seen_summary other)
+{
+  summary->count += other.count;
+  summary->sum += other.sum;
+  summary->check = (summary->check + other.check) & CHECK_MASK;
+}
+
+void seen_summary_add(struct seen_summary *summary, uint64_t hash)
+{
+  join(summary, (struct seen_summary){1, hash, hash_u64(~hash)});
+}
+
+static void add_visited(void *summary, size_t index, uint64_t hash)
+{
+  (void)index;
+  seen_summary_add(summary, hash);
+}
+
+struct seen_summary seen_summarize(struct seen *s, uint64_t range)
+{
+  struct seen_summary summary = {0};
+  if (s->summaries == NULL && s->count > SEEN_BUCKETS)
+    s->summaries = calloc(SEEN_BUCKETS, sizeof *s->summaries);
+  if (s->summaries == NULL || range / 2 >= SEEN_BUCKETS) {
+    seen_visit(s, range, add_visited, &summary);
+    return summary;
+  }
+  for (; s->summarized < s->count; s->summarized++) {
+    const uint64_t hash = s->entries[s->summarized].hash;
+    seen_summary_add(&s->summaries[home(hash, BUCKET_BITS)], hash);
+  }
+  const struct bounds b = bounds_of(range);
+  for (size_t bucket = home(b.low, BUCKET_BITS); bucket <= home(b.high, BUCKET_BITS); bucket++)
+    join(&summary, s->summaries[bucket]);
+  return summary;
 }

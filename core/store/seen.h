@@ -40,6 +40,11 @@ size_t seen_count(const struct seen *s);
  * values. Valid until the next add. O(1). */
 struct slice seen_since(const struct seen *s, size_t version);
 
+/* As seen_since, but only the first values that fit `max_bytes`, and at least one if there is any.
+ * Writes their number. O(log(number of values)). */
+struct slice seen_since_within(const struct seen *s, size_t version, size_t max_bytes,
+                               size_t *count);
+
 /* The text of value number `index`, from 0 and below the count. Valid until the next add. O(1). */
 struct slice seen_value(const struct seen *s, size_t index);
 
@@ -61,5 +66,32 @@ void seen_digest(const struct seen *s, size_t bucket_count, uint64_t *out);
  * was. O(1) when the digests are equal, or else O(number of values). */
 int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *theirs,
                     struct bytes *out, size_t *count);
+
+/* -- Ranges of hashes, by which backlog.h compares two sets.
+ *
+ * Range 1 has all values. The halves of range r are 2r and 2r + 1. */
+
+/* All ranges are below this number. */
+#define SEEN_RANGES ((uint64_t)1 << 49)
+
+/* Equal for equal sets of values, on every machine. */
+struct seen_summary {
+  uint64_t count;
+  uint64_t sum;   /* of the hashes */
+  uint64_t check; /* 48 bits of the sum of the hashes' own hashes */
+};
+
+void seen_summary_add(struct seen_summary *summary, uint64_t hash);
+
+/* The narrowest range that has a hash. */
+uint64_t seen_range_of(uint64_t hash);
+
+/* Calls `visit` for each value in a range. O(number of those values). */
+void seen_visit(const struct seen *s, uint64_t range,
+                void (*visit)(void *context, size_t index, uint64_t hash), void *context);
+
+/* O(values in the range). A large set caches the summaries of its buckets, so a range of whole
+ * buckets costs only the values that were added since the last call. */
+struct seen_summary seen_summarize(struct seen *s, uint64_t range);
 
 #endif

@@ -50,9 +50,10 @@ function a_seen:version() end
 ---The values that came after a version. Copies their text, and decodes it only if the script
 ---looks at the values.
 ---@param version? integer (default 0) 0 for all
+---@param max_bytes? integer only the first values whose JSON text fits, and at least one
 ---@return table # array
 ---@return integer # the number of values in it
-function a_seen:since(version) end
+function a_seen:since(version, max_bytes) end
 
 ---The values as a Lua table, in the order in which they came.
 ---@param version? integer (default 0) only those that came after it

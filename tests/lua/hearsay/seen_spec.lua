@@ -54,6 +54,11 @@ describe("seen", function()
     assert.same({ '[5,"a",{"x":1}]', 3 }, { json.encode(array), count })
     array, count = set:since(3)
     assert.same({ "[]", 0 }, { json.encode(array), count })
+    local numbers = seen.new({ 10, 11, 12, 13 })
+    for bytes, fit in pairs({ [0] = 1, [4] = 1, [5] = 2, [8] = 3, [math.huge] = 3 }) do
+      array, count = numbers:since(1, bytes)
+      assert.same({ fit, 10 + fit }, { count, array[#array] })
+    end
     array, count = set:since(99)
     assert.same({ "[]", 0 }, { json.encode(array), count })
     assert.same({ "a", { x = 1 } }, set:values(1))
