@@ -2,13 +2,13 @@
 --- Challenge 3d, efficient broadcast, for low latency: through a hub in rounds of 0.3 seconds.
 --
 -- The first node is the hub. Just before a round, each other node sends it its new values. The hub
--- then sends each node all values that it has not confirmed:
+-- then sends each node the values that it lacks:
 --
 --     n1 --[7]-->  hub  --[9]----> n1
 --     n2 --[9]-->   n0  --[7]----> n2      and again 0.3 seconds later
 --     n3                --[7,9]--> n3
 --
--- Each message also confirms what has arrived, so a later round repeats what a partition has lost.
+-- Each message also confirms what has arrived, so a later round repairs what a partition has lost.
 -- A value reaches everybody within the window and two hops.
 --
 -- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1

@@ -2,13 +2,13 @@
 --- Challenge 3e, efficient broadcast, for few messages: the hub rounds of 3d with a longer window.
 --
 -- The first node is the hub. Just before a round, each other node sends it its new values. The hub
--- then sends each node all values that it has not confirmed:
+-- then sends each node the values that it lacks:
 --
 --     n1 --[7]-->  hub  --[9]----> n1
 --     n2 --[9]-->   n0  --[7]----> n2      and again 1.5 seconds later
 --     n3                --[7,9]--> n3
 --
--- Each message also confirms what has arrived, so a later round repeats what a partition has lost.
+-- Each message also confirms what has arrived, so a later round repairs what a partition has lost.
 -- A round costs 48 messages among 25 nodes however many values it carries, so a window five times
 -- as long needs a fifth of the messages.
 --

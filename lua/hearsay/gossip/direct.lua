@@ -1,14 +1,14 @@
 --- Direct: the node that gets a value from a client sends it to all others at once.
 --
--- A message to a node carries all values of the sender that this node has not confirmed, and
--- confirms the receiver's values (hearsay.gossip.link). As long as both nodes have new values,
--- confirmations cost no message of their own.
+-- A message to a node carries the sender's new values, and confirms the receiver's values
+-- (hearsay.gossip.link). As long as both nodes have new values, confirmations cost no message of
+-- their own.
 --
 -- Cost: n-1 messages a value, the minimum if a value does not wait for others. It
 -- arrives after one hop. With a window, the values that a node takes in it share their messages.
 -- When nodes fall silent, the first node collects their last confirmations (*receipts*) and hands
--- them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the values
--- come again, and are confirmed directly.
+-- them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the sender
+-- asks, and gets its confirmation directly.
 --
 -- Survives loss and partitions: a value arrives within `retry` and a hop after they end. Nodes do
 -- not pass on the values of others. So two nodes that cannot reach each other share nothing even if
@@ -24,8 +24,6 @@ local node = require "hearsay"
 local old_names = require "hearsay.old_names"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
-
-local MANY = 50 -- values that a message may repeat
 
 local Direct = {}
 Direct.__index = Direct
@@ -79,15 +77,14 @@ function Direct:route(receipt)
   table.insert(self.receipts[hop], receipt)
 end
 
--- Repeats overdue values, and confirms those of silent nodes.
+-- Asks about overdue values, and confirms those of silent nodes.
 function Direct:look()
   local retry, now, owed = self.options.retry, node.now(), {}
   for _, id in ipairs(node.peers) do
     local peer = self.links[id]
-    -- The other node repeats nothing while it has new values, so a confirmation can wait for ours.
-    -- But its messages grow until then.
+    -- The other node does not ask while it has new values, so a confirmation can wait for ours.
     local is_silent = now - peer.heard_at >= 0.65 * retry
-    if peer:is_overdue(retry) or peer.got - peer.told >= MANY or is_silent and peer.is_asked then
+    if peer:is_overdue(retry) or is_silent and peer.is_asked then
       peer:send("direct")
     elseif is_silent and peer:owes() then
       owed[#owed + 1] = peer
@@ -130,7 +127,9 @@ end
 function Direct:send()
   self.timer = nil
   for _, id in ipairs(node.peers) do
-    self.links[id]:send("direct")
+    if self.links[id]:can_send() then
+      self.links[id]:send("direct")
+    end
   end
 end
 

@@ -7,8 +7,8 @@
 --            |<-- down: values, confirms --|
 --            |                             |           the next up arrives one window later
 --
--- Each message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link),
--- so the next round repeats what was lost. A leaf without new values confirms every third round.
+-- Each message carries the new values and confirms what has arrived (hearsay.gossip.link), so the
+-- next round shows what was lost. A leaf without new values confirms every third round.
 -- Each down says when the next tick is. The leaf estimates the delay from the round trip, as TCP
 -- does (RFC 6298, section 2), and sends that much earlier. Nodes need no shared clock.
 --
@@ -65,6 +65,7 @@ local function new(options, values)
   local self = setmetatable({ options = options, values = values, delay = 0, deviation = 0,
     window = options.window, aim = nil, hurry_until = -math.huge, last_tick = -math.huge }, Hub)
   self.links = link.all(self.values)
+  self.fields = function(peer) return self:fields_for(peer) end
   for _, kind in ipairs({ "hub_up", "hub_down" }) do
     link.on(self.links, kind, function(peer, body, count)
       if self.join then
@@ -162,13 +163,17 @@ function Hub:next_hub()
 end
 
 -- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
-function Hub:send(peer)
+function Hub:fields_for(peer)
   local now = node.now()
-  peer:send(peer.place < self.here.place and "hub_up" or "hub_down", {
+  return {
     next = self.next_tick - now, time = now, echo = peer.time and peer.time + (now - peer.heard_at),
     window = self.window < self.options.window and self.window or nil,
     aim = peer == self.hub and self.aim or nil, centre = self.centre,
-  })
+  }
+end
+
+function Hub:send(peer)
+  peer:send(peer.place < self.here.place and "hub_up" or "hub_down", self.fields)
 end
 
 -- Whether a node has not confirmed anything for so long that it must be unreachable.
