@@ -2,8 +2,8 @@
 --- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them,
 -- so a partition only delays values.
 --
--- The set keeps its values in order, and its version is their number. So one number for each
--- neighbour says what it has confirmed, and one request carries all that it lacks.
+-- The set keeps its values in order, so one number for each neighbour says what it has confirmed. A
+-- link (lua/hearsay/gossip/link.lua) keeps that number, and puts the next values into each request.
 
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
@@ -21,21 +21,17 @@ local parameters = node.parameters({
 assert(parameters.timeout > 0 and parameters.cap >= 0, "timeout must be above 0, and cap from 0")
 
 local graph, values = gossip.graph(parameters.topology), seen.new()
-local peers = {} -- by id: `confirmed`, a version; `is_busy`; and its `session`, new at each restart
-local before -- the version before the newest values came
+local links = link.all(values)
+local is_busy = {} -- by id: whether the loop below runs
 
 -- Sends, waits for the confirmation, and retries, until a neighbour has everything.
-local function serve(id, peer)
-  local _ <close> = scope.on_exit(function() peer.is_busy = false end)
+local function serve(peer)
+  local _ <close> = scope.on_exit(function() is_busy[peer.id] = false end)
   local pauses = retry.backoff {
     first = parameters.timeout / 4, cap = parameters.cap, random = node.random,
   }
-  while peer.confirmed < values:version() do
-    local version, missing = values:version(), values:since(peer.confirmed)
-    local reply = node.rpc(id, { type = "push", values = missing }, parameters.timeout)
-    if reply then
-      local has_forgotten = peer.session and peer.session ~= reply.session
-      peer.confirmed, peer.session = has_forgotten and 0 or version, reply.session
+  while peer:is_behind() do
+    if peer:request("push", parameters.timeout) then
       pauses:reset()
     else
       node.sleep(pauses:next()) -- longer after each failure
@@ -44,20 +40,24 @@ local function serve(id, peer)
 end
 
 -- Starts that loop for each neighbour that lacks something.
-local function pass_on(from)
+local function pass_on()
   for _, id in ipairs(graph.neighbours) do
-    local peer = peers[id] or { confirmed = 0 }
-    peers[id] = peer
-    if id == from and peer.confirmed == before then
-      peer.confirmed = values:version() -- it had the old values, and has sent the new ones
-    end
-    if not peer.is_busy and peer.confirmed < values:version() then
-      node.spawn(serve, id, peer)
-      peer.is_busy = true
+    if links[id] and links[id]:is_behind() and not is_busy[id] then
+      node.spawn(serve, links[id])
+      is_busy[id] = true
     end
   end
-  before = values:version()
 end
+
+node.on_init(function()
+  node.sleep(2) -- the others may start later
+  for _, id in ipairs(graph.neighbours) do
+    if links[id] then
+      links[id]:greet() -- after a restart, this brings the values back
+    end
+  end
+  pass_on()
+end)
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client
   nesting.check(msg.body.message) -- a value that fits no request would be retried for ever
@@ -67,12 +67,7 @@ node.on("broadcast", { message = "any" }, function(msg) -- from a client
   return { type = "broadcast_ok" }
 end)
 
-node.on("push", { values = "array" }, function(msg) -- from a neighbour; the reply confirms it
-  if values:merge(msg.body.values) > 0 then
-    pass_on(msg.src)
-  end
-  return { type = "push_ok", session = link.session() }
-end)
+link.on(links, "push", pass_on) -- from a neighbour: adds its values, and confirms them
 
 node.on("topology", function()
   return { type = "topology_ok" } -- for "given", `graph` has taken the neighbours already

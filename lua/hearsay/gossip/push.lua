@@ -1,7 +1,7 @@
 --- Push: a node resends values to each neighbour until the neighbour confirms them.
 --
--- A node has one request at a time under way to each neighbour, with all values that the neighbour
--- lacks. Values that come meanwhile share the next request, which also repeats those of a lost one.
+-- A node has one request at a time under way to each neighbour, with the values that the neighbour
+-- lacks (hearsay.gossip.link). Values that come meanwhile share the next request.
 -- After a failure the node waits longer each time, up to `cap`. Without a cap it could be asleep
 -- for a long time when the network heals. The pauses are random, so neighbours do not retry in
 -- step.
@@ -35,39 +35,34 @@ local OPTIONS = {
 
 --- Starts pushing.
 -- @tparam table options
--- @tparam[opt=0.5] number options.timeout seconds until a request counts as lost; must exceed a
---   round trip
+-- @tparam[opt=0.5] number options.timeout seconds until a request counts as lost; more if round
+--   trips take longer
 -- @tparam[opt=2] number options.cap longest pause after a failure, in seconds
 -- @treturn spread
 function push.start(options)
   options = take_options("gossip.start", OPTIONS, options)
   local self = setmetatable({
     options = options, values = seen.new(),
-    peers = {}, -- neighbour to {confirmed: version, is_busy, session: the run that confirmed}
+    loops = {}, -- by neighbour: a token of the loop that sends to it
   }, Push)
-  node.on("push", { values = "array" }, function(msg)
-    if self.values:merge(msg.body.values) > 0 then
-      self:spread(msg.src)
-    end
-    return { type = "push_ok", session = link.session() }
-  end)
+  self.links = link.all(self.values)
+  link.on(self.links, "push", function() self:spread() end)
   return self
 end
 
 -- Sends to a neighbour until it has everything.
-function Push:serve(neighbour, peer)
-  local _ <close> = scope.on_exit(function() peer.is_busy = false end)
+function Push:serve(peer, loop)
+  local _ <close> = scope.on_exit(function()
+    if self.loops[peer.id] == loop then
+      self.loops[peer.id] = nil
+    end
+  end)
   local timeout = self.options.timeout
   local backoff = retry.backoff {
     first = timeout / 4, cap = self.options.cap, random = node.random,
   }
-  while peer.confirmed < self.values:version() and self.peers[neighbour] == peer do
-    local version = self.values:version()
-    local body = { type = "push", values = (self.values:since(peer.confirmed)) }
-    local reply = node.rpc(neighbour, body, timeout)
-    if reply then
-      local is_restarted = peer.session and peer.session ~= reply.session
-      peer.confirmed, peer.session = is_restarted and 0 or version, reply.session
+  while peer:is_behind() and self.loops[peer.id] == loop do
+    if peer:request("push", timeout) then
       backoff:reset()
     else
       node.sleep(backoff:next())
@@ -75,28 +70,23 @@ function Push:serve(neighbour, peer)
   end
 end
 
--- Begins to send to each neighbour that lacks something. `from` just sent us all that is new; if it
--- had everything before, it has everything now.
-function Push:spread(from)
-  local version = self.values:version()
+-- Begins to send to each neighbour that lacks something.
+function Push:spread()
   for _, neighbour in ipairs(self.neighbours or node.peers) do
-    local peer = self.peers[neighbour] or { confirmed = 0 }
-    self.peers[neighbour] = peer
-    if neighbour == from and peer.confirmed == self.before then
-      peer.confirmed = version
-    end
-    if not peer.is_busy and peer.confirmed < version then
-      node.spawn(self.serve, self, neighbour, peer)
-      peer.is_busy = true
+    local peer = self.links[neighbour]
+    if peer and not self.loops[neighbour] and peer:is_behind() then
+      local loop = {}
+      node.spawn(self.serve, self, peer, loop)
+      self.loops[neighbour] = loop
     end
   end
-  self.before = version
 end
 
 -- hearsay.membership calls this when a node has become a neighbour, or is one no longer.
 function Push:change(id, is_up)
-  self.peers[id] = nil
-  if is_up then
+  self.loops[id] = nil
+  if is_up and self.links[id] then
+    self.links[id].is_greeting = #self.values > 0 -- it may have been restarted
     self:spread()
   end
 end
