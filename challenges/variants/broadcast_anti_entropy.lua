@@ -2,12 +2,10 @@
 --- Broadcast by anti-entropy alone: random pairs of nodes compare what they have.
 --
 -- Idea: once a window each node sends a random other one a digest of its values, and the two
--- exchange the values that either lacks. There is no topology, no leader and no confirmation. Nodes
--- remember nothing of each other, so there is nothing that a fault could break.
--- Cost: n to 3n messages a window, however many values there are, also when nothing is new. A value
--- is everywhere after about log2(n) + log2(log(n)) windows.
--- Weakness: latency is a matter of chance, and an idle cluster keeps talking. A digest only tells
--- in which of 64 buckets two nodes differ, so many values travel to nodes that have them.
+-- exchange the values that either lacks. There is no topology and no leader.
+-- Cost: n to 3n messages a window, also when nothing is new; more for large sets. A value is
+-- everywhere after about log2(n) + log2(log(n)) windows.
+-- Weakness: latency is a matter of chance, and an idle cluster keeps talking.
 --
 -- How it works: lua/hearsay/gossip/anti_entropy.lua.
 

@@ -6,33 +6,37 @@
 --     |<-- what a may lack, and b's digest ------|    no answer if the digests are equal
 --     |--- what b may lack --------------------->|
 --
--- A digest is one number for each of 64 buckets of values (hearsay.seen). The nodes send the
--- buckets that differ, so one missing value costs a 64th of all values.
+-- A digest has a summary for each of 64 ranges of hashes. Where large sets differ in more than one
+-- value of a range, the nodes split that range in further messages. So a repair costs the missing
+-- values, and about 100 bytes for each. Values travel on links (hearsay.gossip.link).
 --
--- Cost: n to 3n messages a window, however many values there are, and n when nothing is new. A
--- value reaches everybody after about log2(n) + log2(log(n)) windows; that is an expectation, not a
--- bound.
+-- Cost: n to 3n messages a window for up to a few thousand small values, and n when nothing is new.
+-- A value reaches everybody after about log2(n) + log2(log(n)) windows; that is an expectation, not
+-- a bound.
 --
--- Survives loss, partitions, restarts, and nodes that reach each other only through others. Nodes
--- keep no state about each other. Only values that no living node has are lost. So it is a good
--- backup for another policy:
+-- Survives loss, partitions, restarts, and nodes that reach each other only through others. Only
+-- values that no living node has are lost. So it is a good backup for another policy:
 --
 --     local spread = gossip.start { policy = "direct" }
 --     gossip.start { policy = "anti_entropy", window = 3, values = spread.values }
 --
 -- Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance, 1987, section
--- 1.3. One checksum of all values would differ all the time under load, hence the buckets.
+-- 1.3. One checksum of all values would differ all the time under load, hence the ranges.
 -- @module hearsay.gossip.anti_entropy
 
+local backlog = require "hearsay.backlog"
 local errors = require "hearsay.errors"
 local gossip = require "hearsay.gossip"
+local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local reconcile = require "hearsay.gossip.reconcile"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
-local BUCKETS = 64
+local RANGES, FEW_RANGES = reconcile.ranges(64), reconcile.ranges(16)
+local VALUES = "anti_entropy_values"
 local JITTER = 0.25 -- part of the window
 
 local AntiEntropy = {}
@@ -46,17 +50,31 @@ local OPTIONS = {
   values = { "userdata" },
 }
 
--- Whether the digest of another node equals ours.
-local function is_equal(digest, ours)
-  local is_same = true
-  for i = 1, math.max(#digest, BUCKETS) do
-    if math.type(digest[i]) ~= "integer" or i > BUCKETS then
-      error(errors.new("malformed_request",
-        ("expected a digest of %d integers"):format(BUCKETS)), 0)
-    end
-    is_same = is_same and digest[i] == ours[i]
+-- The ranges of a digest: fewer if messages must be small.
+local function ranges()
+  return #RANGES <= reconcile.max_ranges() and RANGES or FEW_RANGES
+end
+
+-- Finds the values that a node lacks by its digest.
+local function compare(peer, digest)
+  if not peer:compare(RANGES, digest) and not peer:compare(FEW_RANGES, digest) then
+    error(errors.new("malformed_request", "expected a digest of 16 or 64 summaries"), 0)
   end
-  return is_same
+end
+
+-- Takes the first message of an exchange.
+local function answer(peer, body)
+  peer:meet(body.session)
+  peer:confirm(body.session, body.of, body.got)
+  local digest = backlog.summarize(peer.set, ranges())
+  if digest ~= body.digest then
+    compare(peer, body.digest)
+    peer:send(VALUES, function()
+      local fields = { digest = digest }
+      digest = nil -- if the values take several messages, only the first has it
+      return fields
+    end)
+  end
 end
 
 --- Starts comparing.
@@ -69,30 +87,31 @@ function anti_entropy.start(options)
   options = take_options("gossip.start", OPTIONS, options)
   local values = options.values or seen.new()
   local self = setmetatable({ values = values }, AntiEntropy)
+  local links = link.all(values)
   node.on_init(function()
     gossip.every(options.window, JITTER, function()
       local list = self.neighbours or node.peers
-      if list[1] then
-        node.send(list[node.random(#list)], {
-          type = "anti_entropy", digest = values:digest(BUCKETS),
-        })
+      local peer = list[1] and links[list[node.random(#list)]]
+      if peer then
+        node.send(peer.id, { type = "anti_entropy", digest = backlog.summarize(values, ranges()),
+          session = link.session(), of = peer.theirs, got = peer.got })
       end
     end)
   end)
-  node.on("anti_entropy", { digest = "array?", values = "array?" }, function(msg)
-    local digest, list = msg.body.digest, msg.body.values
-    if list then
-      values:merge(list)
-    end
-    local ours = values:digest(BUCKETS)
-    if digest and not is_equal(digest, ours) then
-      node.send(msg.src, {
-        type = "anti_entropy",
-        values = (values:difference(digest)),
-        digest = not list and ours or nil, -- a message with values was already the answer to ours
-      })
+  node.on("anti_entropy", { digest = "string", session = "integer", of = "integer?",
+    got = "natural" }, function(msg)
+    if links[msg.src] then
+      answer(links[msg.src], msg.body)
     end
   end)
+  link.on(links, VALUES, function(peer, body)
+    if body.digest then
+      compare(peer, body.digest)
+      if peer:is_behind() then
+        peer:send(VALUES)
+      end
+    end
+  end, { digest = "string?" })
   return self
 end
 
