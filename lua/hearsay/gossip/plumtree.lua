@@ -21,6 +21,7 @@
 -- its own. There is no optimization by hop counts: the first copy to arrive chooses the tree.
 -- @module hearsay.gossip.plumtree
 
+local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
@@ -31,8 +32,11 @@ local node = require "hearsay"
 local old_names = require "hearsay.old_names"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
+local transfer = require "hearsay.transfer"
 
 local JITTER = 0.25 -- part of the window
+local FIRST_GRAFT = 1024 -- bytes of ids in a graft; each answer raises that for the next one
+local GROWTH = 8
 
 local OPTIONS = {
   policy = { "string" },
@@ -60,6 +64,10 @@ local OPTIONS = {
 ---@field missing hearsay.gossip.plumtree.Missing[] the oldest first
 ---@field missed table<string, hearsay.gossip.plumtree.Missing?> the same, by id
 ---@field links table
+---@field repairs hearsay.transfer.Transfers the answers to grafts
+---@field repaired_at number when a part of such an answer last came
+---@field has_more table<string, true?> the neighbours whose last graft could not name all values
+---@field graft_bytes integer of ids in the next graft
 ---@field is_waiting boolean whether a timer will look at the missing values
 local Plumtree = {}
 Plumtree.__index = Plumtree
@@ -74,14 +82,22 @@ function plumtree.start(options)
   local self = setmetatable({
     options = take_options("gossip.start", OPTIONS, options), values = seen.new(),
     ids = seen.new(), entries = {}, senders = {}, trees = {}, missing = {}, missed = {},
-    is_waiting = false,
+    is_waiting = false, repaired_at = -math.huge, graft_bytes = FIRST_GRAFT, has_more = {},
   }, Plumtree)
   self.links = link.all(self.ids, seen.new())
   node.on_init(function()
     gossip.every(self.options.window, JITTER, function() self:announce() end)
   end)
-  node.on("plum_values", { list = "array", is_graft = "boolean?" }, function(msg)
-    return self:receive(msg.src, msg.body.list, msg.body.is_graft)
+  node.on("plum_values", { list = "array" }, function(msg)
+    return self:receive(msg.src, msg.body.list)
+  end)
+  self.repairs = transfer.start("plum_repair", function(src, list, _, is_last)
+    self:receive(src, list, true)
+    self.repaired_at = node.now()
+    if is_last and self.has_more[src] then
+      self.graft_bytes = math.min(GROWTH * self.graft_bytes, flow.limit())
+      self:graft()
+    end
   end)
   node.on("plum_prune", { root = "string" }, function(msg)
     self:tree(msg.body.root).is_pruned[msg.src] = true
@@ -186,7 +202,14 @@ end
 function Plumtree:wait_for_missing()
   if self.missing[1] and not self.is_waiting then
     self.is_waiting = true
-    node.after(self.options.timeout, function() self:graft() end)
+    node.after(self.options.timeout, function()
+      self.is_waiting = false
+      if node.now() - self.repaired_at >= self.options.timeout then
+        self.graft_bytes = FIRST_GRAFT
+        self:graft()
+      end
+      self:wait_for_missing()
+    end)
   end
 end
 
@@ -206,6 +229,8 @@ end
 -- Asks for the values that are late.
 function Plumtree:graft()
   local holders, wanted, still = {}, {}, {}
+  local bytes, max_bytes = {}, math.min(self.graft_bytes, flow.limit()) -- by holder
+  self.has_more = {}
   for _, missing in ipairs(self.missing) do
     local is_here = self.entries[missing.id] ~= nil
     local is_late = not is_here and node.now() - missing.since >= self.options.timeout
@@ -215,34 +240,39 @@ function Plumtree:graft()
     else
       still[#still + 1] = missing
     end
-    if holder then
+    if holder and (bytes[holder] or 0) >= max_bytes then
+      self.has_more[holder] = true
+    elseif holder then
       if not wanted[holder] then
         wanted[holder], holders[#holders + 1] = {}, holder
       end
       table.insert(wanted[holder], missing.id)
+      bytes[holder] = (bytes[holder] or 0) + #missing.id + #'"",'
     end
   end
   for _, holder in ipairs(holders) do
     node.send(holder, { type = "plum_graft", ids = wanted[holder] })
   end
-  self.missing, self.is_waiting = still, false
-  self:wait_for_missing()
+  self.missing = still
 end
 
 -- Answers a graft: the neighbour gets these values, and all later ones from the same roots.
 ---@param to string
 ---@param list any[] ids
 function Plumtree:give(to, list)
+  if self.repairs:is_busy(to) then
+    return -- it asks again
+  end
   local entries = {}
   for _, id in ipairs(list) do
     local entry = self.entries[id]
     if entry then
-      entries[#entries + 1] = entry
+      entries[#entries + 1] = json.encode(entry)
       self:tree(entry[3]).is_pruned[to] = nil
     end
   end
   if entries[1] then
-    node.send(to, { type = "plum_values", list = entries, is_graft = true })
+    self.repairs:send(to, entries)
   end
 end
 
@@ -260,6 +290,9 @@ end
 ---@return boolean # whether it is new
 function Plumtree:add(value)
   nesting.check(value)
+  if not flow.can_carry(json.encode(value)) then
+    return self.values:add(value)
+  end
   return not self.values:has(value) and self:keep({ ids.counter(), value, node.id })
 end
 
