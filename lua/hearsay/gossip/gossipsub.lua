@@ -16,6 +16,7 @@
 -- one topic, to which all nodes subscribe, and ids are remembered for good. There are no scores.
 -- @module hearsay.gossip.gossipsub
 
+local flow = require "hearsay.flow"
 local gossip = require "hearsay.gossip"
 local json = require "hearsay.json"
 local link = require "hearsay.gossip.link"
@@ -91,12 +92,43 @@ local function outsiders(self, count)
 end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
+---@return string[] ids of the values that are still announced
+local function recent_ids(self)
+  local ids, history = {}, self.history
+  for age = 1, math.min(#history, self.options.windows) do
+    table.move(history[age], 1, #history[age], #ids + 1, ids)
+  end
+  return ids
+end
+
+---@param to string
+---@param ids string[] in as many messages as they need
+local function send_ihave(to, ids)
+  local part, bytes = {}, 0
+  for i, id in ipairs(ids) do
+    part[#part + 1], bytes = id, bytes + #id + #'"",'
+    if i == #ids or bytes + #ids[i + 1] > flow.limit() then
+      node.send(to, { type = "mesh_ihave", ids = part })
+      part, bytes = {}, 0
+    end
+  end
+end
+
+-- A new member has missed the recent values, and members get no announcement at a heartbeat.
+---@param self hearsay.gossip.gossipsub.Mesh
+---@param id string
+local function admit(self, id)
+  table.insert(self.mesh, id)
+  send_ihave(id, recent_ids(self))
+end
+
+---@param self hearsay.gossip.gossipsub.Mesh
 local function mend_mesh(self)
   local mesh, options = self.mesh, self.options
   if #mesh < options.low then
     for _, id in ipairs(outsiders(self, options.degree - #mesh)) do
-      mesh[#mesh + 1] = id
       node.send(id, { type = "mesh_graft" })
+      admit(self, id)
     end
   elseif #mesh > options.high then
     while #mesh > options.degree do
@@ -107,12 +139,9 @@ end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
 local function announce(self)
-  local ids, history = json.array(), self.history
-  for age = 1, math.min(#history, self.options.windows) do
-    table.move(history[age], 1, #history[age], #ids + 1, ids)
-  end
+  local ids, history = recent_ids(self), self.history
   for _, id in ipairs(ids[1] and outsiders(self, self.options.lazy) or {}) do
-    node.send(id, { type = "mesh_ihave", ids = ids })
+    send_ihave(id, ids)
   end
   table.insert(history, 1, {})
   if #history > self.options.windows + KEPT then
@@ -151,7 +180,7 @@ local function handle(self)
   end)
   node.on("mesh_graft", function(msg)
     if not place_in(self.mesh, msg.src) then
-      table.insert(self.mesh, msg.src)
+      admit(self, msg.src)
     end
   end)
   node.on("mesh_prune", function(msg) self:change(msg.src, false) end)
