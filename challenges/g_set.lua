@@ -2,12 +2,8 @@
 --- A set to which clients add elements at any node. In the end all nodes have all elements.
 --
 -- Elements are never removed, so two nodes merge their sets by taking the union, in any order
--- (lua/hearsay/crdt). Once a window each node sends its set to one other node: n messages a window,
--- however many elements are added, and none when all sets are equal. Adds are answered at once,
--- even in a partition.
---
--- Each message has the whole set. For tens of thousands of elements use a policy of
--- broadcast_3d.lua instead, which sends only new ones.
+-- (lua/hearsay/crdt). Once a window each node sends its new elements to one other node: n messages
+-- a window, and none when all sets are equal. Adds are answered at once, even in a partition.
 --
 -- A killed node loses the elements that it had not sent yet, and gets the others back.
 

@@ -106,13 +106,14 @@ plant("r23 a deposed leader appends", RAFT,
 -- Gossip and counters ------------------------------------------------------------------------
 
 plant("g01 sends each value once", GOSSIP,
-  { LINK, "self.set:since(self:has())", "self.set:since(math.max(self:has(), self.sent))" })
+  { LINK, "self.backlog:drop(0, self.flow.confirmed)", "self.backlog:drop(0, self.flow.sent)" })
 
 plant("g02 skips unconfirmed values", GOSSIP,
-  { LINK, "if self:has() == before then", "if math.max(self:has(), self.sent) == before then" })
+  { LINK, "self.backlog:drop(before, self.set:version())",
+    "self.backlog:drop(self.sent == before and 0 or before, self.set:version())" })
 
 plant("g03 takes a send for a confirmation", "challenges/g_counter_4.lua -w g-counter",
-  { "lua/hearsay/crdt/gossip.lua", "peer.is_owed, peer.sent, peer.sent_in = false,",
+  { "lua/hearsay/crdt/states.lua", "peer.is_owed, peer.sent, peer.sent_in = false,",
     "peer.known = text peer.is_owed, peer.sent, peer.sent_in = false," })
 
 plant("c01 retries a cas after a timeout", "challenges/variants/counter_cas_key.lua -w g-counter",

@@ -107,7 +107,7 @@ describe("crdt.gossip", function()
   end)
 
   it("refuses what is not a state, or not from this cluster", function()
-    local nodes = start(2)
+    local nodes = testing.start("challenges/g_counter_4.lua", { nodes = 2, latency = 10 })
     local _, err = nodes:ask("n0", { type = "state", state = {}, settled = true })
     assert.equal("state: only nodes of this cluster send it", err.text)
     nodes:sent()
