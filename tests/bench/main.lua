@@ -71,7 +71,7 @@ end
 assert(os.execute("mkdir -p " .. bench.folder))
 print((LINE:format("", "ours", "baseline", "times", "unit", "aim", "")))
 for _, group in ipairs({ "processes", "codec", "stores", "simulation", "scale", "flood",
-  "growth", "native", "servers", "live" }) do
+  "growth", "repair", "native", "servers", "live" }) do
   require(group).run(bench)
 end
 

@@ -6,17 +6,17 @@
 ---    local total = pn_counter.new()
 ---    gossip.start(total, { window = 1 })
 ---
----A message has the whole state, so it also passes on what others said, and the next one makes up
----for a lost one. The nodes form a ring. In turn each sends to the nodes 1, 2, 4, .. places ahead,
----so a change reaches everybody within about log2(n) windows (the dissemination algorithm of
+---A message brings all changes that the sender knows, so it also passes on what others said. The
+---nodes form a ring. In turn each sends to the nodes 1, 2, 4, .. places ahead, so a change reaches
+---everybody within about log2(n) windows (the dissemination algorithm of
 ---D. Hensgen, R. Finkel, U. Manber, Two Algorithms for Barrier Synchronization, 1988).
 ---
----Nodes stop sending when nothing is new. A node remembers the last state that it got from another.
----If that equals its own, the other node needs nothing. `settled` in a message says that the sender
----knows this of the receiver; otherwise the receiver owes it an answer.
+---A g_set sends only its new elements (hearsay.gossip.link). Any other replica sends its state, and
+---above 4 KiB only the difference from the state that the peer got before. hearsay.flow bounds the
+---messages of both.
 ---
----Cost: n messages a window while things change, however many changes there are. Suited to counters
----and small sets; for large sets hearsay.gossip sends only what is new.
+---Cost: n messages a window while things change, more if the changes do not fit one, and none when
+---nothing is new. A replica other than a g_set encodes its whole state once a window.
 ---
 ---Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
 ---the others have heard from it. Changes that it had sent to nobody are lost.

@@ -9,22 +9,22 @@
 ---    |<-- what a may lack, and b's digest ------|    no answer if the digests are equal
 ---    |--- what b may lack --------------------->|
 ---
----A digest is one number for each of 64 buckets of values (hearsay.seen). The nodes send the
----buckets that differ, so one missing value costs a 64th of all values.
+---A digest has a summary for each of 64 ranges of hashes. Where large sets differ in more than one
+---value of a range, the nodes split that range in further messages. So a repair costs the missing
+---values, and about 100 bytes for each. Values travel on links (hearsay.gossip.link).
 ---
----Cost: n to 3n messages a window, however many values there are, and n when nothing is new. A
----value reaches everybody after about log2(n) + log2(log(n)) windows; that is an expectation, not a
----bound.
+---Cost: n to 3n messages a window for up to a few thousand small values, and n when nothing is new.
+---A value reaches everybody after about log2(n) + log2(log(n)) windows; that is an expectation, not
+---a bound.
 ---
----Survives loss, partitions, restarts, and nodes that reach each other only through others. Nodes
----keep no state about each other. Only values that no living node has are lost. So it is a good
----backup for another policy:
+---Survives loss, partitions, restarts, and nodes that reach each other only through others. Only
+---values that no living node has are lost. So it is a good backup for another policy:
 ---
 ---    local spread = gossip.start { policy = "direct" }
 ---    gossip.start { policy = "anti_entropy", window = 3, values = spread.values }
 ---
 ---Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance, 1987, section
----1.3. One checksum of all values would differ all the time under load, hence the buckets.
+---1.3. One checksum of all values would differ all the time under load, hence the ranges.
 ---@class hearsay.gossip.anti_entropy
 local anti_entropy = {}
 

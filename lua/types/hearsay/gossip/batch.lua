@@ -3,7 +3,7 @@
 
 ---Batch: once a window a node sends each neighbour all new values in one message.
 ---
----A message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link).
+---A message carries the new values and confirms what has arrived (hearsay.gossip.link).
 ---Each node has its own timer, with jitter, so nodes that start together do not send together.
 ---
 ---Cost: at most two messages a link and window, however many values there are, and none when

@@ -3,15 +3,15 @@
 
 ---Direct: the node that gets a value from a client sends it to all others at once.
 ---
----A message to a node carries all values of the sender that this node has not confirmed, and
----confirms the receiver's values (hearsay.gossip.link). As long as both nodes have new values,
----confirmations cost no message of their own.
+---A message to a node carries the sender's new values, and confirms the receiver's values
+---(hearsay.gossip.link). As long as both nodes have new values, confirmations cost no message of
+---their own.
 ---
 ---Cost: n-1 messages a value, the minimum if a value does not wait for others. It
 ---arrives after one hop. With a window, the values that a node takes in it share their messages.
 ---When nodes fall silent, the first node collects their last confirmations (*receipts*) and hands
----them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the values
----come again, and are confirmed directly.
+---them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the sender
+---asks, and gets its confirmation directly.
 ---
 ---Survives loss and partitions: a value arrives within `retry` and a hop after they end. Nodes do
 ---not pass on the values of others. So two nodes that cannot reach each other share nothing even if

@@ -10,8 +10,8 @@
 ---           |<-- down: values, confirms --|
 ---           |                             |           the next up arrives one window later
 ---
----Each message carries all unconfirmed values and confirms what has arrived (hearsay.gossip.link),
----so the next round repeats what was lost. A leaf without new values confirms every third round.
+---Each message carries the new values and confirms what has arrived (hearsay.gossip.link), so the
+---next round shows what was lost. A leaf without new values confirms every third round.
 ---Each down says when the next tick is. The leaf estimates the delay from the round trip, as TCP
 ---does (RFC 6298, section 2), and sends that much earlier. Nodes need no shared clock.
 ---

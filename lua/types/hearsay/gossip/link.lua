@@ -23,10 +23,17 @@
 ---      session = s,                             the sender's run; a restart begins another one
 ---      got = 7, of = t }                        the sender has 7 values of the receiver's run t
 ---
----Each message carries all unconfirmed values, so the next message replaces a lost one, and
----messages may arrive late, twice or out of order. After a restart both sides begin again.
+---A link decides what to send, and the policy when. Each value is sent once, unless it is lost, and
+---never back to where it came from. Messages may arrive late, twice or out of order.
 ---
----A link decides what to send, and the policy when. All calls are O(1), apart from copying values.
+---hearsay.flow bounds each message, and what is in flight. If the values do not fit one message, or
+---some were lost, the link goes on by itself at the speed of the network. Its further messages have
+---the type and the fields of the policy's last one, and the receiver answers each with `link_ack`.
+---A node that does not answer gets messages without values.
+---
+---After a restart both sides begin again. If a node is far behind, but has many values from its
+---disk or from others, the link compares the two sets (`link_compare`) and sends the difference.
+---Fields and message types that begin with `link_` are the link's own.
 ---@class hearsay.gossip.link
 local link = {}
 
@@ -38,8 +45,8 @@ function link.session() end
 ---in the script's main part.
 ---
 ---Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
----session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, how many of its
----values are here; and versions of our set: `sent`, and `confirmed`.
+---session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, the version of
+---its set that is here; and versions of our set: `sent`, and `confirmed`.
 ---@param set hearsay.seen.seen the values to send
 ---@param into? hearsay.seen.seen (default set) takes the values that arrive
 ---@return table # node id to link
@@ -55,26 +62,40 @@ function link.on(links, kind, after, more) end
 ---@class hearsay.gossip.link.Link
 local a_link = {}
 
----Sends everything that is not confirmed, and confirms what has arrived.
+---Sends the values that the other node was not sent yet, and confirms what has arrived.
 ---@param kind string type of the message
----@param more? table further fields of the message
+---@param more? table|function further fields of the message; or a function that gets the link and returns them, if they must be fresh in each message
 function a_link:send(kind, more) end
+
+---As `send`, but waits for the reply, which `link.on` sends. Call it in a loop while `is_behind`.
+---@param kind string type of the message
+---@param timeout number seconds; it waits longer if the measured round trips need that
+---@return boolean # whether the other node has answered
+function a_link:request(kind, timeout) end
+
+---Makes messages due until the other node has sent one, also if there are no values. So the other
+---node notices that this one was restarted.
+function a_link:greet() end
 
 ---Whether there is a value that the other node was not sent yet.
 ---@return boolean
 function a_link:has_news() end
+
+---Whether the other node may lack a value, or has not answered a greeting.
+---@return boolean
+function a_link:is_behind() end
 
 ---Whether the other node waits for a confirmation.
 ---@return boolean
 function a_link:owes() end
 
 ---Whether the last message was sent long ago and is still unconfirmed.
----@param retry number seconds
+---@param retry number seconds; more if the measured round trips need that
 ---@return boolean
 function a_link:is_overdue(retry) end
 
 ---Whether there is any reason to send a message now.
----@param retry number seconds after which unconfirmed values are sent again
+---@param retry number seconds after which a node that has not confirmed its values is asked again
 ---@return boolean
 function a_link:is_due(retry) end
 
@@ -89,8 +110,7 @@ function a_link:silence() end
 ---@overload fun(theirs: integer, got: integer)
 function a_link:confirm(theirs, of, got) end
 
----Notes that the values after a version came from the other node. If it has all earlier values,
----it will not get its own back.
+---Notes that the values after a version came from the other node, so it will not get them back.
 ---@param before integer a version of our set
 function a_link:skip(before) end
 

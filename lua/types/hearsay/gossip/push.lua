@@ -3,8 +3,8 @@
 
 ---Push: a node resends values to each neighbour until the neighbour confirms them.
 ---
----A node has one request at a time under way to each neighbour, with all values that the neighbour
----lacks. Values that come meanwhile share the next request, which also repeats those of a lost one.
+---A node has one request at a time under way to each neighbour, with the values that the neighbour
+---lacks (hearsay.gossip.link). Values that come meanwhile share the next request.
 ---After a failure the node waits longer each time, up to `cap`. Without a cap it could be asleep
 ---for a long time when the network heals. The pauses are random, so neighbours do not retry in
 ---step.
@@ -19,7 +19,7 @@
 local push = {}
 
 ---@class hearsay.gossip.push.start.options
----@field timeout? number (default 0.5) seconds until a request counts as lost; must exceed a round trip
+---@field timeout? number (default 0.5) seconds until a request counts as lost; more if round trips take longer
 ---@field cap? number (default 2) longest pause after a failure, in seconds
 
 ---Starts pushing.

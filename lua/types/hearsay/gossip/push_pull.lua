@@ -4,8 +4,8 @@
 ---Push-pull: once a window each node sends a random other node all values that it has not
 ---confirmed. The reply brings the values of that node.
 ---
----Each pair of nodes has a link (hearsay.gossip.link), so they compare nothing. But a pair does not
----know what others told it, and each value travels between all pairs that meet.
+---Each pair of nodes has a link (hearsay.gossip.link). A pair does not know what others told it, so
+---each value travels between all pairs that meet. Only a pair that is far apart compares its sets.
 ---
 ---Cost: 2n messages a window, however many values there are, also when nothing is new. A value
 ---reaches everybody after about log2(n) + log2(log(n)) windows. At first each push doubles the
