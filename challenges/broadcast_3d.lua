@@ -26,6 +26,9 @@ local policies = {
   hub = { topology = "star", policy = "hub", window = 0.3 }, -- seconds: longer is cheaper, slower
   direct = { policy = "direct", window = 0, retry = 2 }, -- seconds until values are sent again
 }
+for _, options in pairs(policies) do
+  options.durable = false -- true stores each value before the reply; ./node then needs --data
+end
 
 local policy = node.parameters(policies.hub, ...) -- or policies.direct
 

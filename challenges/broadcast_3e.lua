@@ -24,6 +24,7 @@ local policy = node.parameters({
   topology = "star", -- the graph: see above
   policy = "hub", -- lua/hearsay/gossip/hub.lua; or your own: hearsay new policy
   window = 1.5, -- seconds from round to round: longer is cheaper and slower
+  durable = false, -- stores each value before the reply; for ./node in the folder that --data gives
 }, ...)
 
 local spread = gossip.start(policy)

@@ -8,9 +8,10 @@
 -- No request waits, even in a partition: there is no key-value store, and adds and reads are
 -- answered at once. A read lags by a window or two.
 --
--- A killed node loses the adds of its last window, which it had not sent yet. The others still have
--- its old count. So it continues under a new name.
+-- Without `durable`, a killed node loses the adds of its last window, which it had not sent yet.
+-- The others still have its old count. So it continues under a new name.
 
+local durable = require "hearsay.durable"
 local g_counter = require "hearsay.crdt.g_counter"
 local gossip = require "hearsay.crdt.gossip"
 local ids = require "hearsay.ids"
@@ -20,9 +21,11 @@ local pn_counter = require "hearsay.crdt.pn_counter"
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
   negative = false, -- whether deltas may be below 0, as in pn_counter.lua
+  durable = false, -- stores each add before the reply; for ./node in the folder that --data gives
 }, ...)
 
 local total = (parameters.negative and pn_counter or g_counter).new()
+local store = parameters.durable and durable.replica("counter.log", total)
 local replica -- name under which this run of the node counts
 
 gossip.start(total, { window = parameters.window })
@@ -33,6 +36,9 @@ end)
 
 node.on("add", { delta = "integer" }, function(msg)
   local ok, err = total:add(replica, msg.body.delta)
+  if ok and store then
+    store:save()
+  end
   return ok and { type = "add_ok" }, err
 end)
 

@@ -5,22 +5,26 @@
 -- (lua/hearsay/crdt). Once a window each node sends its new elements to one other node: n messages
 -- a window, and none when all sets are equal. Adds are answered at once, even in a partition.
 --
--- A killed node loses the elements that it had not sent yet, and gets the others back.
+-- Without `durable`, a killed node loses the elements that it had not sent yet. It gets the others
+-- back.
 
+local durable = require "hearsay.durable"
 local g_set = require "hearsay.crdt.g_set"
 local gossip = require "hearsay.crdt.gossip"
 local node = require "hearsay"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
+  durable = false, -- stores each add before the reply; for ./node in the folder that --data gives
 }, ...)
 
 local set = g_set.new()
+local store = parameters.durable and durable.set("set.log", set.elements) or set
 
-gossip.start(set, parameters)
+gossip.start(set, { window = parameters.window })
 
 node.on("add", { element = "any" }, function(msg)
-  set:add(msg.body.element)
+  store:add(msg.body.element)
   return { type = "add_ok" }
 end)
 

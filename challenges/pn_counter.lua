@@ -4,6 +4,7 @@
 -- Each node has two counts, one of what it added and one of what it took away. Both only grow, so
 -- everything that g_counter_4.lua says about its counts also holds here.
 
+local durable = require "hearsay.durable"
 local gossip = require "hearsay.crdt.gossip"
 local ids = require "hearsay.ids"
 local node = require "hearsay"
@@ -11,12 +12,14 @@ local pn_counter = require "hearsay.crdt.pn_counter"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
+  durable = false, -- stores each add before the reply; for ./node in the folder that --data gives
 }, ...)
 
 local total = pn_counter.new()
+local store = parameters.durable and durable.replica("counter.log", total)
 local replica -- name under which this run of the node counts
 
-gossip.start(total, parameters)
+gossip.start(total, { window = parameters.window })
 
 node.on_init(function()
   replica = ids.counter()
@@ -24,6 +27,9 @@ end)
 
 node.on("add", { delta = "integer" }, function(msg)
   local ok, err = total:add(replica, msg.body.delta)
+  if ok and store then
+    store:save()
+  end
   return ok and { type = "add_ok" }, err
 end)
 

@@ -27,6 +27,13 @@ local ALONE = { but = "kill", options = "--node-count 1 " }
 local NEEDS_ALL = { broadcast = true, ["g-set"] = true, ["g-counter"] = true,
   ["pn-counter"] = true, kafka = true }
 
+local function also_durable(options)
+  return {
+    { but = "kill", options = options },
+    { but = "", options = options, arguments = "durable=true" },
+  }
+end
+
 -- By file: a list of cases, or one. Each has `but`, the faults that the node does not survive,
 -- `options`, and `arguments` of the script.
 local CLAIMS = {
@@ -39,7 +46,9 @@ local CLAIMS = {
   },
   ["broadcast_3a.lua"] = ALONE,
   ["broadcast_3b.lua"] = { but = LOSSY },
-  ["g_counter_4.lua"] = { but = "kill", options = "-w g-counter " },
+  ["broadcast_3d.lua"] = also_durable(),
+  ["broadcast_3e.lua"] = also_durable(),
+  ["g_counter_4.lua"] = also_durable("-w g-counter "),
   ["kafka_5a.lua"] = {
     ALONE,
     { but = "", options = "--node-count 1 ", arguments = "durable=true" },
@@ -64,8 +73,8 @@ local CLAIMS = {
     { but = "kill", options = "-w txn-list-append " },
     { but = "", options = "-w txn-list-append ", arguments = "durable=true" },
   },
-  ["g_set.lua"] = { but = "kill", options = "-w g-set " },
-  ["pn_counter.lua"] = { but = "kill", options = "-w pn-counter " },
+  ["g_set.lua"] = also_durable("-w g-set "),
+  ["pn_counter.lua"] = also_durable("-w pn-counter "),
   ["counter_push.lua"] = {
     { but = "kill", options = "-w g-counter " },
     { but = "kill", options = "-w pn-counter " },

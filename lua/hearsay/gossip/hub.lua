@@ -254,6 +254,7 @@ function Hub:follow(peer)
   self.hub, self.is_in_step = peer, peer == self.here
   self.window, self.aim = self.options.window, nil
   peer.waits_since, peer.is_asked = nil, true
+  peer:greet()
 end
 
 function Hub:receive(peer, body, count)
@@ -281,7 +282,7 @@ end
 -- Sends to the hub in the next round; at once if its timing is not known yet.
 function Hub:wake()
   self.hub.is_asked = true
-  if not self.is_in_step then
+  if not self.is_in_step and self.next_tick > node.now() then
     self:plan(0)
   end
 end

@@ -62,10 +62,20 @@ local gossip = {}
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
 --   the option `topology` is "given". A message of the type topology gets there without this call
 
+-- Returns a spread whose `add` stores the value first.
+local function make_durable(spread)
+  require("hearsay.gossip.link").always_greet = true
+  local store = require("hearsay.durable").set("gossip.log", spread.values,
+    function(value) return spread:add(value) end)
+  return setmetatable({ add = function(_, value) return store:add(value) end },
+    { __index = spread, __newindex = spread })
+end
+
 --- Starts a policy. Call once, in the script's main part.
 -- @tparam table options `policy`: a built-in name, a module, a Lua file or a table; perhaps
 --   `topology`; and the options of that policy. A built-in policy leaves out the options of the
---   other built-in ones, with a note
+--   other built-in ones, with a note. With `durable = true`, `add` waits until the value is on disk
+--   (hearsay.durable), unless your own policy reads an option of that name
 -- @treturn spread
 -- @raise on an unknown policy or option, or an option out of its range
 function gossip.start(options)
@@ -86,7 +96,17 @@ function gossip.start(options)
   for name, value in pairs(options) do
     own[name] = value
   end
-  own.policy, own.topology = nil, nil
+  local durable = own.durable
+  local is_durable = durable
+  own.policy, own.topology, own.durable = nil, nil, nil
+  if durable ~= nil then -- a policy that reads this option implements it itself
+    setmetatable(own, { __index = function(_, option)
+      if option == "durable" then
+        is_durable = false
+        return durable
+      end
+    end })
+  end
   local name = policies.name_of(options.policy)
   for _, option in ipairs(policies.foreign_options(name, own)) do
     own[option] = nil
@@ -109,7 +129,7 @@ function gossip.start(options)
     dispatch.declare("policy without a star", spread.policy_without_star)
   end
   graph.follow(spread, wanted)
-  return spread
+  return is_durable and make_durable(spread) or spread
 end
 
 --- Finds this node's neighbours, for a script that sends its messages itself. Call it in the

@@ -48,7 +48,9 @@ local NO_VALUES = json.array()
 local Link = {}
 Link.__index = Link
 
-local link = {}
+local link = {
+  always_greet = nil, -- true in a durable node: each new link greets
+}
 
 local session
 local senders, receivers = {}, {} -- tables of links, by the type of their messages
@@ -94,7 +96,7 @@ function link.all(set, into)
       if place then
         -- `goal` is the version that the policy last wanted to send.
         links[id] = setmetatable({ id = id, place = place, set = set, into = into or set,
-          links = links, goal = 0, heard_at = -math.huge }, Link)
+          links = links, goal = 0, heard_at = -math.huge, is_greeting = link.always_greet }, Link)
         links[id]:reset()
       end
       return rawget(links, id)

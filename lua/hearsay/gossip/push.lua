@@ -22,6 +22,8 @@ local scope = require "hearsay.scope"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
+local QUIET = 1 -- seconds until a durable node greets its neighbours, which may start later
+
 local Push = {}
 Push.__index = Push
 
@@ -47,6 +49,11 @@ function push.start(options)
   }, Push)
   self.links = link.all(self.values)
   link.on(self.links, "push", function() self:spread() end)
+  node.on_init(function()
+    if link.always_greet then
+      node.after(QUIET, function() self:spread() end)
+    end
+  end)
   return self
 end
 

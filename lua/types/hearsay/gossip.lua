@@ -57,7 +57,7 @@ local gossip = {}
 ---Starts a policy. Call once, in the script's main part.
 ---
 ---Raises on an unknown policy or option, or an option out of its range
----@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note
+---@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note. With `durable = true`, `add` waits until the value is on disk (hearsay.durable), unless your own policy reads an option of that name
 ---@return hearsay.gossip.spread
 function gossip.start(options) end
 

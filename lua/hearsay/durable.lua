@@ -1,0 +1,156 @@
+--- Keeps a set or a replicated data type in a log on disk, so that it survives a kill or a power
+--- failure of all nodes. `durable=true` in the challenges uses it.
+--
+--     local store = durable.set("values.log", values)
+--
+--     node.on("add", function(msg)
+--       store:add(msg.body.element)     -- returns once the value is on disk
+--       return { type = "add_ok" }
+--     end)
+--
+-- A node stores a client's change before it answers. It stores the changes of other nodes in the
+-- background: those are safe where they came from, and after a restart it fetches what it lacks.
+-- For `hearsay node`, --data names the folder.
+-- @module hearsay.durable
+
+local json = require "hearsay.json"
+local log = require "hearsay.log"
+local nesting = require "hearsay.nesting"
+local node = require "hearsay"
+
+local KEY = "data"
+local PERIOD = 0.25 -- seconds from one write in the background to the next
+local ENTRY_BYTES = 64 << 10 -- of the values in one entry of a set's log
+local VALUES_AT_ONCE = 100000 -- that are loaded before other tasks get a turn
+
+local durable = {}
+
+---@class hearsay.durable.Set
+---@field values hearsay.seen.seen
+---@field insert fun(value: any): boolean adds a value in memory
+---@field saved integer the version of `values` up to which the log has them
+---@field logs hearsay.log.log each entry is a list of values
+local Set = {}
+Set.__index = Set
+
+-- Appends the values that came from other nodes.
+---@param self hearsay.durable.Set
+local function append_news(self)
+  while self.saved < self.values:version() do
+    local list, count = self.values:since(self.saved, ENTRY_BYTES)
+    self.logs:append(KEY, list)
+    self.saved = self.saved + count
+  end
+end
+
+-- Adds a value that the log has already.
+---@param self hearsay.durable.Set
+---@param value any
+---@return boolean # whether it is new
+local function insert_stored(self, value)
+  append_news(self)
+  local is_new = self.insert(value)
+  self.saved = self.values:version()
+  return is_new
+end
+
+---@param self hearsay.durable.Set
+local function load_values(self)
+  local count = 0
+  for offset = 0, self.logs:last(KEY) or -1 do
+    for _, value in ipairs(self.logs:entries(KEY, offset, 1)[1][2]) do
+      insert_stored(self, value)
+      count = count + 1
+      if count % VALUES_AT_ONCE == 0 then
+        node.sleep(0)
+      end
+    end
+  end
+end
+
+--- Stores a set, and fills it from the disk at init. Call it in the script's main part.
+---@param file string the name of its log
+---@param values hearsay.seen.seen
+---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`
+---@return hearsay.durable.Set
+function durable.set(file, values, insert)
+  local self = setmetatable({ values = values, saved = 0,
+    insert = insert or function(value) return values:add(value) end }, Set)
+  node.on_init(function()
+    self.logs = assert(log.open(file))
+    load_values(self)
+    node.every(PERIOD, function()
+      if self.saved < values:version() then
+        append_news(self)
+        self.logs:sync() -- after a failure, the next client's change reports it
+      end
+    end)
+  end)
+  return self
+end
+
+--- Waits until a value is on disk, and then adds it. So no reader sees a value that a power failure
+--- could take back. Raises the disk's error.
+---@param value any any JSON value
+---@return boolean # whether it is new
+function Set:add(value)
+  nesting.check(value)
+  if self.values:has(value) then
+    append_news(self)
+  else
+    self.logs:append(KEY, { value })
+  end
+  assert(self.logs:sync())
+  return insert_stored(self, value)
+end
+
+---@class hearsay.durable.Replica
+---@field replica table
+---@field text? string the last state in the log
+---@field logs hearsay.log.log its one entry is the state
+local Replica = {}
+Replica.__index = Replica
+
+---@param self hearsay.durable.Replica
+---@return boolean # whether the state has changed
+local function append_state(self)
+  local text = json.encode(self.replica:state(), true)
+  if text == self.text then
+    return false
+  end
+  self.logs:retain(KEY, assert(self.logs:append(KEY, json.raw(text))))
+  self.text = text
+  return true
+end
+
+--- Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
+--- whole state, which suits counters and registers. Call it in the script's main part.
+---@param file string the name of its log
+---@param replica table
+---@return hearsay.durable.Replica
+function durable.replica(file, replica)
+  local self = setmetatable({ replica = replica }, Replica)
+  node.on_init(function()
+    self.logs = assert(log.open(file))
+    for _, entry in ipairs(self.logs:entries(KEY)) do
+      local is_changed, err = replica:merge(entry[2])
+      if is_changed == nil then
+        error(("%s has the state of another type: %s"):format(file, err), 0)
+      end
+    end
+    node.every(PERIOD, function()
+      if append_state(self) then
+        self.logs:sync() -- after a failure, the next client's change reports it
+      end
+    end)
+  end)
+  return self
+end
+
+--- Waits until the present state is on disk. Raises the disk's error.
+function Replica:save()
+  append_state(self)
+  assert(self.logs:sync())
+end
+
+return durable

@@ -1,0 +1,65 @@
+-- durable=true in the challenges that gossip.
+
+local outage_lab = dofile("tests/lua/hearsay/gossip/outage_lab.lua")
+local testing = require "hearsay.testing"
+
+local function restart_all(nodes)
+  for _, id in ipairs(nodes.ids) do
+    nodes:kill(id)
+  end
+  for _, id in ipairs(nodes.ids) do
+    nodes:start(id)
+  end
+end
+
+for i = 2, #outage_lab.NODES do -- 3c has no such parameter
+  local command = outage_lab.NODES[i] .. " durable=true"
+
+  it(command .. " keeps a value that no other node had when all were killed", function()
+    local nodes = outage_lab.start(command)
+    nodes:isolate("n1")
+    nodes:add("n1")
+    restart_all(nodes)
+    nodes:heal()
+    nodes:pass(10)
+    assert.same({ 1, 1, 1 }, { nodes:size("n0"), nodes:size("n1"), nodes:size("n2") })
+  end)
+
+  if not command:find("policy") then
+    it(command .. " fetches only what it lacks after a restart", function()
+      local nodes = outage_lab.start(command)
+      nodes:outage(3, 50, 4000)
+      nodes:kill("n2")
+      nodes:add("n0", 4000)
+      nodes:pass(5)
+      nodes:start("n2")
+      local bytes = nodes:pass(15)
+      assert(bytes < 60000, bytes)
+      assert.equal(151, nodes:size("n2"))
+    end)
+  end
+end
+
+for _, script in ipairs({ "challenges/g_counter_4.lua", "challenges/pn_counter.lua" }) do
+  it(script .. " counts each add once, through kills of all nodes", function()
+    local nodes = testing.start(script, { nodes = 3, args = { durable = true }, strict = true })
+    for round = 1, 3 do
+      assert(nodes:ask("n1", { type = "add", delta = 5 }))
+      restart_all(nodes)
+      nodes:run(5)
+      assert.equal(5 * round, nodes:ask("n2", { type = "read" }).value)
+    end
+  end)
+end
+
+it("an own policy keeps an option durable that it reads", function()
+  local nodes = testing.start([[
+    local own = { values = {}, add = print }
+    local policy = { start = function(options) own.got = options.durable; return own end }
+    local spread = require("hearsay.gossip").start({ policy = policy, durable = true })
+    require("hearsay").on("ask", function()
+      return { type = "ok", is = spread == own and own.got }
+    end)
+  ]])
+  assert.is_true(nodes:ask("n0", { type = "ask" }).is)
+end)
