@@ -205,8 +205,10 @@ local function detect_loss(self, stamp)
   local lead = self.flights[1] and stamp - self.flights[1].stamp or 0
   local reordering = math.min(math.max(self.round_trip / 4, 2 * self.deviation), FIRST_TIMEOUT)
   if lead > reordering then
-    local was_away = lead > 2 * self:timeout()
-    self.window = was_away and MIN_WINDOW or math.max(MIN_WINDOW, self.window / 2)
+    if lead > 2 * self:timeout() then -- after an outage, the link's speed is unknown again
+      self.window = math.min(self.window, FIRST_WINDOW)
+    end
+    self.window = math.max(MIN_WINDOW, self.window / 2)
     self:rewind(self.confirmed)
   end
 end

@@ -46,8 +46,9 @@ local function send_part(self, id, room)
     end
     items[#items + 1], bytes = json.raw(text), bytes + #text + 1
   end
+  local stamp = room > 0 and peer:record(from + #items, bytes) or peer:stamp()
   node.send(id, { type = self.name, transfer = sending.transfer, from = from, items = items,
-    total = #sending.texts, stamp = room > 0 and peer:record(from + #items, bytes) or peer:stamp() })
+    total = #sending.texts, stamp = stamp })
 end
 
 -- Fills the window, or ends the transfer.

@@ -105,6 +105,36 @@ describe("./live", function()
     assert.equal(20, cluster:ask("lin-kv", { type = "read", key = ("k"):rep(300) .. "a" }).code)
   end)
 
+  it("gives a restarted node of 3e more values than one message carries", function()
+    local cluster = setmetatable({ name = "rejoin" }, Cluster)
+    cluster:serve(configured("max_payload: 8000"))
+    cluster.url = cluster.server.url
+    local filled = sh:write("filled.lua", shell.read("challenges/broadcast_3e.lua") .. [[
+      node.on("fill", function()
+        spread:add(("x"):rep(9000))
+        for i = 1, 1000 do spread:add(("%099d"):format(i)) end
+        return { type = "fill_ok" }
+      end)
+      node.on("count", function() return { type = "count_ok", count = #spread.values } end)
+      node.on("exit", function() os.exit(1) end)]])
+    local function await(id, count)
+      lab.await(count .. " values on " .. id, function()
+        return (cluster:ask(id, { type = "count" }) or {}).count == count
+      end)
+    end
+    for _, id in ipairs({ "n0", "n1" }) do
+      lab.spawn(("./live node --nats %s --cluster rejoin --nodes 2 --id %s --restart -- ./node %s")
+        :format(cluster.url, id, filled), id == "n0" and "rejoin.out" or "rejoin.n1")
+    end
+    await("n0", 0)
+    cluster:ask("n0", { type = "fill" })
+    await("n1", 1000)
+    cluster:said("a value of 9002 bytes is not sent")
+    cluster:live([[ask --timeout 1 n1 '{"type":"exit"}']])
+    lab.await("the exit", function() return sh:read("rejoin.n1"):find("status 1") end)
+    await("n1", 1000)
+  end)
+
   it("answers with an error, or drops, what the server does not take", function()
     local cluster = start("sizes", configured("max_payload: 8000"))
     local reply = cluster:ask("n0", { type = "big", size = 9000 })

@@ -25,7 +25,7 @@
 --
 -- hearsay.flow bounds each message, and what is in flight. If the values do not fit one message, or
 -- some were lost, the link goes on by itself at the speed of the network. Its further messages have
--- the type and the fields of the policy's last one, and the receiver answers each with `link_ack`.
+-- the type and the fields of the policy's last one, and the receiver paces it with `link_ack`.
 -- A node that does not answer gets messages without values.
 --
 -- After a restart both sides begin again. If a node is far behind, but has many values from its
@@ -181,7 +181,7 @@ function Link:take_values()
 end
 
 -- Makes the next message. It asks for an answer at once if more must follow, or if it is a probe.
-function Link:next_body(must_ask)
+function Link:next_body()
   local body = type(self.more) == "function" and self.more(self) or self.more or {}
   body.type, body.from = self.kind, self.flow.sent
   body.values, body.link_stamp = self:take_values()
@@ -189,28 +189,24 @@ function Link:next_body(must_ask)
   body.got, body.of = self.got, self.theirs
   local is_probe = body.values == NO_VALUES and (self.flow:is_silent(self.retry)
     or self.waits_since and self:silence() >= self.flow:timeout(self.retry))
-  body.link_ask = must_ask or is_probe or self.sent < self.goal or nil
+  body.link_ask = is_probe or self.sent < self.goal or nil
   self.sent_at, self.told, self.is_asked = node.now(), self.got, false
   return body
 end
 
--- Sends what the policy wanted to send, as far as the window allows. The last message or its answer
--- may get lost, so one probe follows unless all is confirmed by then.
+-- Sends what the policy wanted to send, as far as the window allows. If it must then wait, and
+-- no answer makes room, one probe follows; later ones are up to the policy.
 function Link:catch_up()
-  local has_sent = false
+  local before = self.sent
   while self.sent < self.goal and self:room() > 0 do
-    node.send(self.id, self:next_body(true))
-    has_sent = true
+    node.send(self.id, self:next_body())
   end
-  if has_sent then
-    if self.timer then
-      self.timer:cancel()
-    end
-    local sent = self.flow.sent
+  if self.sent > before and self.timer then
+    self.timer:cancel()
+  end
+  if self.sent > before and self.sent < self.goal then
     self.timer = node.after(self.flow:timeout(MIN_PROBE), function()
-      if self.flow.confirmed < sent then
-        node.send(self.id, self:next_body(true))
-      end
+      node.send(self.id, self:next_body())
     end)
   end
 end
@@ -241,11 +237,8 @@ function Link:request(kind, timeout)
   if not reply or math.type(reply.got) ~= "integer" then
     return false
   end
-  self:meet(reply.session)
+  self:take_ack(reply, not body.link_ask and body.link_stamp or nil) -- link_ack has that stamp too
   self:confirm(reply.session, session, reply.got)
-  if not body.link_ask then
-    self:take_ack(reply, body.link_stamp)
-  end
   if self.confirmed < self.goal then
     node.sleep(MIN_PROBE) -- the link is catching up by itself
   end

@@ -28,7 +28,7 @@
 ---
 ---hearsay.flow bounds each message, and what is in flight. If the values do not fit one message, or
 ---some were lost, the link goes on by itself at the speed of the network. Its further messages have
----the type and the fields of the policy's last one, and the receiver answers each with `link_ack`.
+---the type and the fields of the policy's last one, and the receiver paces it with `link_ack`.
 ---A node that does not answer gets messages without values.
 ---
 ---After a restart both sides begin again. If a node is far behind, but has many values from its
