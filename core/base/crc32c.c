@@ -1,21 +1,103 @@
-/* One table of the remainders of half a byte, two look-ups a byte (Sarwate, "Computation of cyclic
- * redundancy checks via table look-up", CACM 1988). Bits are reflected: the polynomial
- * 0x1edc6f41 is 0x82f63b78 here. */
+/* The portable version takes eight bytes a step, with a table for each ("slicing by 8"). Bits are
+ * reflected: the polynomial 0x1edc6f41 is 0x82f63b78 here. */
 #include "base/crc32c.h"
 
-static const uint32_t remainders[16] = {
-  0x00000000, 0x105ec76f, 0x20bd8ede, 0x30e349b1, 0x417b1dbc, 0x5125dad3, 0x61c69362, 0x7198540d,
-  0x82f63b78, 0x92a8fc17, 0xa24bb5a6, 0xb21572c9, 0xc38d26c4, 0xd3d3e1ab, 0xe330a81a, 0xf36e6f75,
-};
+#include <stdatomic.h>
+#include <string.h>
+
+#if defined(__x86_64__)
+#include <cpuid.h>
+#define ADD_WORD(crc, word) __asm__("crc32q %1, %0" : "+r"(crc) : "r"(word))
+#define ADD_BYTE(crc, byte) __asm__("crc32b %b1, %k0" : "+r"(crc) : "r"(byte))
+
+static int has_instruction(void)
+{
+  unsigned a, b, c, d;
+  return __get_cpuid(1, &a, &b, &c, &d) && (c & bit_SSE4_2) != 0;
+}
+#elif defined(__AARCH64EL__) && (defined(__linux__) || defined(__APPLE__))
+#define WITH_CRC ".arch_extension crc\n"
+#define ADD_WORD(crc, word) __asm__(WITH_CRC "crc32cx %w0, %w0, %x1" : "+r"(crc) : "r"(word))
+#define ADD_BYTE(crc, byte) __asm__(WITH_CRC "crc32cb %w0, %w0, %w1" : "+r"(crc) : "r"(byte))
+#ifdef __linux__
+#include <sys/auxv.h>
+#endif
+
+static int has_instruction(void)
+{
+#ifdef __linux__
+  enum { CRC32_BIT = 1 << 7 };
+  return (getauxval(AT_HWCAP) & CRC32_BIT) != 0;
+#else
+  return 1; /* all of Apple's processors */
+#endif
+}
+#endif
+
+static uint32_t tables[8][256]; /* [n][b]: the remainder of byte b and n zero bytes */
+static uint32_t (*fastest)(uint32_t crc, const unsigned char *p, size_t length);
+
+#ifdef ADD_WORD
+static uint32_t by_instruction(uint32_t crc, const unsigned char *p, size_t length)
+{
+  uint64_t sum = crc, word;
+  for (; length >= 8; p += 8, length -= 8) {
+    memcpy(&word, p, 8);
+    ADD_WORD(sum, word);
+  }
+  for (size_t i = 0; i < length; i++)
+    ADD_BYTE(sum, (uint32_t)p[i]);
+  return (uint32_t)sum;
+}
+#endif
+
+static uint32_t by_tables(uint32_t crc, const unsigned char *p, size_t length)
+{
+  for (; length >= 8; p += 8, length -= 8)
+    crc = tables[7][p[0] ^ (crc & 255)] ^ tables[6][p[1] ^ (crc >> 8 & 255)] ^
+          tables[5][p[2] ^ (crc >> 16 & 255)] ^ tables[4][p[3] ^ crc >> 24] ^ tables[3][p[4]] ^
+          tables[2][p[5]] ^ tables[1][p[6]] ^ tables[0][p[7]];
+  for (size_t i = 0; i < length; i++)
+    crc = tables[0][p[i] ^ (crc & 255)] ^ crc >> 8;
+  return crc;
+}
+
+static void prepare(void)
+{
+  for (uint32_t byte = 0; byte < 256; byte++) {
+    uint32_t crc = byte;
+    for (int n = 0; n < 8; n++) {
+      for (int bit = 0; bit < 8; bit++)
+        crc = crc >> 1 ^ (crc & 1 ? 0x82f63b78 : 0);
+      tables[n][byte] = crc;
+    }
+  }
+  fastest = by_tables;
+#ifdef ADD_WORD
+  if (has_instruction())
+    fastest = by_instruction;
+#endif
+}
+
+/* Another thread may have to spin for the microseconds that this takes. */
+static void prepare_once(void)
+{
+  static atomic_int has_begun, is_ready;
+  while (!atomic_load(&is_ready))
+    if (!atomic_exchange(&has_begun, 1)) {
+      prepare();
+      atomic_store(&is_ready, 1);
+    }
+}
 
 uint32_t crc32c(uint32_t crc, const void *data, size_t length)
 {
-  const unsigned char *p = data;
-  crc = ~crc;
-  for (size_t i = 0; i < length; i++) {
-    crc ^= p[i];
-    crc = remainders[crc & 15] ^ crc >> 4;
-    crc = remainders[crc & 15] ^ crc >> 4;
-  }
-  return ~crc;
+  prepare_once();
+  return ~fastest(~crc, data, length);
+}
+
+uint32_t crc32c_portable(uint32_t crc, const void *data, size_t length)
+{
+  prepare_once();
+  return ~by_tables(~crc, data, length);
 }

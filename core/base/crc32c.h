@@ -11,4 +11,7 @@
 /* Extends the checksum `crc` by `length` bytes. Start with 0. O(length). */
 uint32_t crc32c(uint32_t crc, const void *data, size_t length);
 
+/* The same without the processor's instruction, which crc32c uses where there is one. */
+uint32_t crc32c_portable(uint32_t crc, const void *data, size_t length);
+
 #endif

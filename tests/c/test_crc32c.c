@@ -58,5 +58,7 @@ TEST(random_bytes_in_pieces)
     assert_int_equal(whole, by_definition(data, length));
     size_t cut = (size_t)rng_below(&rng, length + 1);
     assert_int_equal(crc32c(crc32c(0, data, cut), data + cut, length - cut), whole);
+    assert_int_equal(crc32c_portable(crc32c_portable(0, data, cut), data + cut, length - cut),
+                     whole);
   }
 }
