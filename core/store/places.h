@@ -1,0 +1,55 @@
+/* places.h - the index of one log on disk: where each entry is in the file, in the order of the
+ * offsets. An entry takes 24 bytes. An insert in the middle moves one block of them. */
+#ifndef HEARSAY_STORE_PLACES_H
+#define HEARSAY_STORE_PLACES_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+/* A place has two positions of 48 bits, on sides 0 and 1. A compaction fills in the side that is not
+ * in use, so that it can switch to the new file at once, or give up. */
+struct place {
+  int64_t offset;
+  uint32_t value_bytes;
+  uint32_t low[2];
+  uint16_t high[2];
+};
+
+static inline uint64_t place_position(const struct place *p, int side)
+{
+  return (uint64_t)p->high[side] << 32 | p->low[side];
+}
+
+static inline void place_set_position(struct place *p, int side, uint64_t position)
+{
+  p->low[side] = (uint32_t)position;
+  p->high[side] = (uint16_t)(position >> 32);
+}
+
+/* All zeroes is empty. Pointers to places are valid until the next change. */
+struct places {
+  size_t count;
+  size_t size_bytes; /* the memory in use */
+  int64_t last;      /* the highest offset, if there is one */
+
+  /* private */
+  struct places_block **blocks; /* none is empty */
+  size_t block_count, block_capacity;
+};
+
+void places_free(struct places *p);
+
+/* Adds a place for an offset that has none. Returns NULL on out of memory. */
+struct place *places_add(struct places *p, int64_t offset);
+
+/* Removes the places below an offset. */
+void places_trim(struct places *p, int64_t start);
+
+/* Finds the first place with this offset or a higher one, or returns NULL. It begins an array of
+ * `count` places; more may follow in other blocks. O(log n). */
+struct place *places_from(const struct places *p, int64_t offset, size_t *count);
+
+/* The place of an offset, or NULL. */
+struct place *places_get(const struct places *p, int64_t offset);
+
+#endif
