@@ -1,5 +1,5 @@
 /*** Append-only logs, one for each key, with committed offsets. Offsets may have gaps. Logs are in
- * memory, or also in a file of the node.
+ * memory, or in a file of the node.
  *
  *     local log = require "hearsay.log"
  *
@@ -8,8 +8,8 @@
  *     return { type = "poll_ok", msgs = { k1 = logs:read("k1", 0, 100) } }
  *
  * Entries are stored as JSON text, so reading them into a message only copies bytes. `#logs` is the
- * number of entries of all keys. Cost: append is O(1). An entry takes its text and 17 bytes. See
- * core/store/log.h.
+ * number of entries of all keys. Cost: append is O(1). In memory an entry takes its text and 17
+ * bytes. In a file it takes 24 bytes of memory, and reads go to the file without yielding.
  * @module hearsay.log */
 #include "store/log.h"
 
@@ -26,7 +26,12 @@
 struct logs {
   struct log *log; /* NULL: it is closed */
   size_t charged;
-  struct durable disk; /* .node is NULL where the logs are in memory only */
+  struct durable *disk; /* NULL where the logs are in memory only */
+};
+
+struct logs_on_disk {
+  struct logs logs; /* must be first */
+  struct durable disk;
 };
 
 /* --- arguments ------------------------------------------------------------- */
@@ -67,8 +72,7 @@ static int64_t check_limit(lua_State *L, int argument, int64_t otherwise, const 
 /* The memory of the logs, including records that wait for a full disk. */
 static size_t bytes_of(const struct logs *l)
 {
-  const struct wal *w = &l->disk.wal;
-  return log_bytes(l->log) + w->current.pending.capacity + w->next.pending.capacity;
+  return log_bytes(l->log) + (l->disk != NULL ? wal_bytes(&l->disk->wal) : 0);
 }
 
 /* Raises past the limit of memory. Finalizers may run, and may close the log: check it again. */
@@ -92,9 +96,21 @@ static struct slice check_value(lua_State *L, int argument, char digits[NUMBER_I
 
 /* --- changes ----------------------------------------------------------------- */
 
-/* Returns the result of a change, or raises if the change ran out of memory. */
+/* Returns the result of a method's call of the logs. Raises if memory or the file has failed. */
 static int64_t changed(lua_State *L, int64_t result)
 {
+  if (USUALLY(result >= 0))
+    return result;
+  const struct logs *l = lua_touserdata(L, 1);
+  if (result == LOG_TOO_LARGE)
+    return luaL_error(L, "these entries take %s; read fewer at a time",
+                      state_data(L)->memory_error);
+  if (result == LOG_UNREADABLE) {
+    const struct wal *w = &l->disk->wal;
+    struct error e;
+    error_set(&e, "%.*s: %s", (int)w->name.length, w->name.data, w->unreadable.text);
+    return luaL_error(L, "%s", e.text);
+  }
   return result == LOG_NO_MEMORY ? luaL_error(L, "out of memory") : result;
 }
 
@@ -135,7 +151,7 @@ static int append(lua_State *L)
  * @treturn[1] boolean true if it is new, false if the same value was there
  * @treturn[2] nil
  * @treturn[2] string the reason: the offset has another value
- * @raise if the value cannot be encoded as JSON */
+ * @raise if the value cannot be encoded as JSON, and as read */
 static int insert(lua_State *L)
 {
   char digits[NUMBER_INT_MAX];
@@ -178,7 +194,7 @@ static int retain(lua_State *L)
   struct logs *l = check(L);
   struct slice key = bind_check_slice(L, 2);
   int64_t offset = check_offset(L, 3);
-  if (find(L, key, (struct log_query){0, offset, 1, 0}).count == 0)
+  if (!log_has_below(check_open(L), key, offset))
     charge(L, l); /* a call that drops entries must work at the limit too */
   lua_pushinteger(L, changed(L, log_trim(check_open(L), key, offset)));
   if (bytes_of(l) < l->charged)
@@ -222,7 +238,8 @@ static struct entries_range find_entries(lua_State *L)
  * @treturn table array: {{offset, value}, ..}
  * @treturn integer the number of entries in it
  * @treturn integer the offset to read from next: one above the last entry, or `from`
- * @treturn integer the bytes of the entries as JSON, without the brackets of the array */
+ * @treturn integer the bytes of the entries as JSON, without the brackets of the array
+ * @raise if the file was damaged after opening */
 static int read(lua_State *L)
 {
   struct entries_range range = find_entries(L);
@@ -240,7 +257,8 @@ static int read(lua_State *L)
  * @tparam[opt] integer below only entries with lower offsets than this
  * @tparam[opt] integer max_bytes how many bytes of JSON at most. The first entry is returned even
  *   if it is larger
- * @treturn {table,...} {offset, value}, .. */
+ * @treturn {table,...} {offset, value}, ..
+ * @raise as read */
 static int entries(lua_State *L)
 {
   return bind_push_decoded(L, find_entries(L).text);
@@ -332,7 +350,7 @@ static int to_string(lua_State *L)
 static int wait_for_disk(lua_State *L, struct logs *l, const char *what, lua_KContext ctx,
                          lua_KFunction next)
 {
-  task_wait_in(task_that_may_wait(L, what), &l->disk.waiting);
+  task_wait_in(task_that_may_wait(L, what), &l->disk->waiting);
   return lua_yieldk(L, 0, ctx, next);
 }
 
@@ -342,9 +360,9 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
   struct logs *l = lua_touserdata(L, 1);
   struct error e;
   (void)status;
-  if (l->disk.wal.durable >= (uint64_t)records)
+  if (l->disk->wal.durable >= (uint64_t)records)
     return bind_push_result(L, 1, NULL);
-  if (wal_sync(&l->disk.wal, &e) != 0)
+  if (durable_sync(l->disk, &e) != 0)
     return bind_push_result(L, -1, &e);
   return wait_for_disk(L, l, "log:sync", records, wait_for_sync);
 }
@@ -360,30 +378,32 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
 static int sync_log(lua_State *L)
 {
   const struct logs *l = check(L);
-  if (l->disk.node != NULL)
-    (void)task_that_may_wait(L, "log:sync");
-  return wait_for_sync(L, LUA_OK, (lua_KContext)l->disk.wal.last);
+  if (l->disk == NULL)
+    return bind_push_result(L, 1, NULL);
+  (void)task_that_may_wait(L, "log:sync");
+  return wait_for_sync(L, LUA_OK, (lua_KContext)l->disk->wal.last);
 }
 
 static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
 {
   struct logs *l = lua_touserdata(L, 1);
   (void)status;
-  if (l->disk.wal.failure.text[0] != '\0')
-    return bind_push_result(L, -1, &l->disk.wal.failure);
-  if (l->disk.wal.state == WAL_IDLE) {
+  if (l->disk->wal.failure.text[0] != '\0')
+    return bind_push_result(L, -1, &l->disk->wal.failure);
+  if (l->disk->wal.state == WAL_IDLE) {
     if (has_begun)
-      return bind_push_result(L, l->disk.wal.given_up.text[0] == '\0' ? 1 : -1,
-                              &l->disk.wal.given_up);
+      return bind_push_result(L, l->disk->wal.given_up.text[0] == '\0' ? 1 : -1,
+                              &l->disk->wal.given_up);
     has_begun = 1;
-    if (durable_rewrite(&l->disk) != 0)
-      return bind_push_result(L, -1, &l->disk.wal.given_up);
+    if (durable_rewrite(l->disk) != 0)
+      return bind_push_result(L, -1, &l->disk->wal.given_up);
   }
   return wait_for_disk(L, l, "log:compact", has_begun, wait_for_compaction);
 }
 
-/*** Writes a new file without dropped entries and old offsets, and waits until it is done. Syncs
- * wait for it too. The node also does this itself when it needs less than half of the file.
+/*** Writes a new file without dropped entries and old offsets, and waits until it is done. Other
+ * handlers, timers and syncs go on meanwhile. The node also does this itself when it needs less than
+ * half of the file.
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string what went wrong. The log stays as it was, and can be used unless the disk has
@@ -391,7 +411,7 @@ static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
  * @raise as node.sleep */
 static int compact(lua_State *L)
 {
-  if (check(L)->disk.node == NULL)
+  if (check(L)->disk == NULL)
     return bind_push_result(L, 1, NULL);
   (void)task_that_may_wait(L, "log:compact");
   return wait_for_compaction(L, LUA_OK, 0);
@@ -402,9 +422,9 @@ static int compact(lua_State *L)
  * @treturn integer the number of its files: 1, or 0 for logs in memory */
 static int size(lua_State *L)
 {
-  const struct durable *disk = &check(L)->disk;
-  lua_pushinteger(L, (lua_Integer)disk->wal.current.bytes);
-  lua_pushinteger(L, disk->node != NULL);
+  const struct durable *disk = check(L)->disk;
+  lua_pushinteger(L, disk != NULL ? (lua_Integer)disk->wal.current.bytes : 0);
+  lua_pushinteger(L, disk != NULL);
   return 2;
 }
 
@@ -413,7 +433,10 @@ static int size(lua_State *L)
  *   a torn write that it cut off */
 static int recovered(lua_State *L)
 {
-  struct recovered found = check(L)->disk.found;
+  const struct durable *disk = check(L)->disk;
+  struct recovered found = {0};
+  if (disk != NULL)
+    found = disk->found;
   lua_createtable(L, 0, 2);
   lua_pushinteger(L, (lua_Integer)found.records);
   lua_setfield(L, -2, "records");
@@ -424,14 +447,24 @@ static int recovered(lua_State *L)
 
 /* --- making and closing --------------------------------------------------------- */
 
-static struct logs *push_logs(lua_State *L)
+static struct logs *push_logs(lua_State *L, size_t bytes)
 {
-  struct logs *l = lua_newuserdatauv(L, sizeof *l, 0);
+  struct logs *l = lua_newuserdatauv(L, bytes, 0);
   *l = (struct logs){0};
   luaL_setmetatable(L, LOG_TYPE);
   l->log = log_new();
-  (void)changed(L, l->log == NULL ? LOG_NO_MEMORY : 0);
+  if (l->log == NULL)
+    (void)luaL_error(L, "out of memory");
   return l;
+}
+
+static void release(lua_State *L, struct logs *l)
+{
+  if (l->disk != NULL)
+    durable_close(l->disk);
+  log_free(l->log);
+  l->log = NULL;
+  state_charge(L, &l->charged, 0);
 }
 
 /*** Makes empty logs in memory.
@@ -440,7 +473,7 @@ static int new_logs(lua_State *L)
 {
   if (lua_type(L, 1) == LUA_TSTRING)
     bind_warn(L, "log.new", 1, "no name, since these logs are in memory (see log.open)");
-  (void)push_logs(L);
+  (void)push_logs(L, sizeof(struct logs));
   return 1;
 }
 
@@ -464,11 +497,12 @@ static struct slice check_name(lua_State *L)
  *
  * A log of an earlier release is converted. If a crash has torn the last write, its bytes move to
  * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
+ * If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
  * @tparam string name up to 200 letters, digits, '_', '.' and '-'
  * @treturn[1] log
  * @treturn[2] nil
  * @treturn[2] string the reason: there is no folder, it cannot be written, it is in use, it is
- *   damaged, or it has a newer version. The file is then unchanged
+ *   damaged, cut or empty, or it has a newer version. The file is then unchanged
  * @raise before init, and outside of a node */
 static int open_logs(lua_State *L)
 {
@@ -480,9 +514,12 @@ static int open_logs(lua_State *L)
   if (n->id.length == 0)
     return luaL_error(L, "log.open: before init a node has no files; open logs in node.on_init or "
                          "in a handler");
-  struct logs *l = push_logs(L);
-  if (durable_open(&l->disk, n, l->log, name, &e) != 0)
+  struct logs *l = push_logs(L, sizeof(struct logs_on_disk));
+  l->disk = &((struct logs_on_disk *)l)->disk;
+  if (durable_open(l->disk, n, l->log, name, &e) != 0) {
+    release(L, l); /* the collector does not know how large the index has become */
     return bind_push_result(L, -1, &e);
+  }
   charge(L, l);
   return 1;
 }
@@ -492,12 +529,8 @@ static int open_logs(lua_State *L)
 static int close_logs(lua_State *L)
 {
   struct logs *l = bind_check_self(L, LOG_TYPE);
-  if (l->log == NULL)
-    return 0;
-  durable_close(&l->disk);
-  log_free(l->log);
-  l->log = NULL;
-  state_charge(L, &l->charged, 0);
+  if (l->log != NULL)
+    release(L, l);
   return 0;
 }
 

@@ -15,6 +15,9 @@ struct durable {
   struct wal wal;
   struct recovered found;
   struct heap waiting; /* tasks that wait for a sync */
+  int64_t resume_us;   /* no conversion is tried again before this time */
+  int was_refused;     /* the last write has failed */
+  int compacts_itself; /* no handler waits for the result of the compaction under way */
 };
 
 /* Replays the named file into an empty log, or creates the file (node/recovery.h). Then it records
@@ -25,6 +28,9 @@ int durable_open(struct durable *d, struct node *n, struct log *log, struct slic
 
 /* Closes the file, if it is open. Waiting tasks resume with an error. */
 void durable_close(struct durable *d);
+
+/* As wal_sync. A log that was opened on a full disk becomes writable here once there is room. */
+int durable_sync(struct durable *d, struct error *e);
 
 /* Starts a compaction: copies the log into a new file that will replace the old one. One also
  * starts when more than half of the records are obsolete. Returns 0, or -1 with wal.given_up

@@ -1,7 +1,9 @@
 #include "node/recovery.h"
 
+#include "store/rewrite.h"
 #include "store/segments.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,16 +13,14 @@ enum { NAME_BYTES = 256, END_BYTES = 32 };
 struct recovery {
   struct node *node;
   struct slice name;
-  struct log *log;
   struct wal *wal;
-  struct recovered found;
-  struct file *file;   /* NAME, until the write-ahead log owns it */
+  struct recovered *found;
+  struct wal_found loaded;
   char end[END_BYTES]; /* of the name of the file that an error is about */
-  int has_lost_synced; /* NAME has a synced length, and does not read back that far */
 
   /* The files that were there. */
-  int has_main, has_new, has_retire;
-  uint64_t last_cut;
+  int has_main, has_new, has_retire, has_salvage;
+  uint64_t last_cut, last_damaged;
   uint64_t *segments; /* their numbers, ascending */
   size_t segment_count;
 };
@@ -57,17 +57,23 @@ static int remove_file(struct recovery *r, const char *end)
   return result;
 }
 
-/* Writes a file, durably. Returns 0, or -1 with `e` filled. */
-static int write_file(struct recovery *r, const char *end, struct slice content, struct error *e)
+/* Syncs and closes a new file, or removes it if writing it has failed. Returns the result. */
+static int end_file(struct recovery *r, const char *end, struct file *f, int result,
+                    struct error *e)
 {
-  struct file *f = recovery_file(r->node, r->name, end, e);
-  if (f == NULL)
-    return -1;
-  int result = f->vtable->append(f, content, e) == 0 ? f->vtable->flush(f, e) : -1;
+  if (result == 0)
+    result = f->vtable->flush(f, e);
   f->vtable->close(f);
   if (result != 0)
     (void)remove_file(r, end);
   return result;
+}
+
+/* Writes a file, durably. Returns 0, or -1 with `e` filled. */
+static int write_file(struct recovery *r, const char *end, struct slice content, struct error *e)
+{
+  struct file *f = recovery_file(r->node, r->name, end, e);
+  return f == NULL ? -1 : end_file(r, end, f, f->vtable->append(f, content, e), e);
 }
 
 /* The number behind `word` in the end of a name, or 0 if the end has another form. */
@@ -95,6 +101,9 @@ static void note_file(struct recovery *r, const char *end)
   r->has_retire |= strcmp(end, "+retire") == 0;
   if (number_in(end, "+cut") > r->last_cut)
     r->last_cut = number_in(end, "+cut");
+  r->has_salvage |= strcmp(end, "+salvage") == 0;
+  if (number_in(end, "+damaged") > r->last_damaged)
+    r->last_damaged = number_in(end, "+damaged");
   if (number_in(end, "+") > 0)
     r->segments[r->segment_count++] = number_in(end, "+");
 }
@@ -122,102 +131,203 @@ static int find_files(struct recovery *r, struct error *e)
   return result;
 }
 
-/* --- reading ---------------------------------------------------------------------- */
+/* --- torn tails. They may have been synced after all, so we save them. ------------------ */
 
-static int take(void *ctx, const struct log_record *record, struct error *e)
+static void report_tail(struct recovery *r, uint64_t bytes, const char *end)
 {
-  struct recovery *r = ctx;
-  unsigned long long number = ++r->found.records;
-  if (record->offset < 0 || record->offset > LOG_OFFSET_MAX)
-    return error_set(e, "record %llu has an offset that no log has", number);
-  int64_t result = log_apply(r->log, record);
-  if (result == LOG_CONFLICT)
-    return error_set(e, "record %llu gives offset %lld a second value", number,
-                     (long long)record->offset);
-  return result < 0 ? error_set(e, "out of memory") : 0;
+  r->found->cut_bytes = bytes;
+  node_logf(r->node,
+            "%.*s: cut off %" PRIu64 " bytes that look like a torn write; they are kept in %.*s%s",
+            (int)r->name.length, r->name.data, bytes, (int)r->name.length, r->name.data, end);
 }
 
-static int read_segment(void *ctx, uint64_t number, struct bytes *into, struct error *e)
+static int copy_range(struct file *file, uint64_t at, uint64_t end, struct file *to,
+                      struct error *e)
 {
-  struct recovery *r = ctx;
-  char end[END_BYTES];
-  struct file *f = recovery_file(r->node, r->name, numbered(end, "", number), e);
-  if (f == NULL)
-    return -1;
-  int result = f->vtable->read(f, into, e);
-  f->vtable->close(f);
+  struct reader from = reader_of(file);
+  int result = 0;
+  while (result == 0 && at < end) {
+    const struct slice piece = reader_piece(&from, at, end);
+    result =
+      piece.length > 0 ? to->vtable->append(to, piece, e) : error_set(e, "%s", from.error.text);
+    at += piece.length;
+  }
+  reader_reset(&from);
   return result;
 }
 
-/* Saves a torn tail before it is cut off. It may have been synced after all. */
-static int keep_tail(struct recovery *r, struct slice tail, struct error *e)
+static int keep_tail(struct recovery *r, struct error *e)
 {
   char end[END_BYTES];
-  if (tail.length == 0)
+  const struct wal_file *log = &r->wal->current;
+  const uint64_t bytes = r->found->unsaved_bytes;
+  if (bytes == 0)
     return 0;
-  if (write_file(r, numbered(end, "cut", r->last_cut + 1), tail, e) != 0)
+  struct file *f = recovery_file(r->node, r->name, numbered(end, "cut", r->last_cut + 1), e);
+  if (f == NULL ||
+      end_file(r, end, f, copy_range(log->file, log->bytes, log->bytes + bytes, f, e), e) != 0)
     return -1;
-  r->found.cut_bytes = tail.length;
-  node_logf(r->node, "%.*s: cut off %zu bytes that look like a torn write; they are kept in %.*s%s",
-            (int)r->name.length, r->name.data, tail.length, (int)r->name.length, r->name.data, end);
+  r->found->unsaved_bytes = 0;
+  report_tail(r, bytes, end);
   return 0;
 }
 
-/* --- older formats ------------------------------------------------------------------ */
+/* --- new files ------------------------------------------------------------------------ */
 
-/* Puts a file of today's format in place of NAME. */
-static int convert(struct recovery *r, int version, struct error *e)
+static void report_conversion(struct recovery *r, int version)
+{
+  node_logf(r->node, "%.*s: converted from format %d to format %d", (int)r->name.length,
+            r->name.data, version, WAL_VERSION);
+}
+
+/* Writes the loaded records to NAME, in today's format. */
+static int rewrite(struct recovery *r, struct error *e)
 {
   struct file *f = recovery_file(r->node, r->name, "+new", e);
   if (f == NULL)
     return -1;
-  if (wal_create(r->wal, f, r->log, e) != 0 || f->vtable->rename(f, r->name, e) != 0) {
-    wal_close(r->wal);
-    (void)remove_file(r, "+new");
-    return -1;
-  }
   r->has_new = 0;
-  if (f->vtable->flush(f, e) != 0)
-    return -1;
-  node_logf(r->node, "%.*s: converted from format %d to format %d", (int)r->name.length,
-            r->name.data, version, WAL_VERSION);
-  return 0;
+  if (rewrite_now(r->wal, f) == 0)
+    return 0;
+  (void)remove_file(r, "+new");
+  return error_set(e, "%s", r->wal->given_up.text);
 }
 
-static int convert_segments(struct recovery *r, struct slice mark, struct error *e)
+static struct file *open_segment(void *ctx, uint64_t number, struct error *e)
 {
+  struct recovery *r = ctx;
+  char end[END_BYTES];
+  return recovery_file(r->node, r->name, numbered(end, "", number), e);
+}
+
+static int take(void *ctx, const struct log_record *record, struct error *e)
+{
+  struct recovery *r = ctx;
+  r->found->records++;
+  return wal_import(r->wal, record, e);
+}
+
+static int import_segments(struct recovery *r, struct file *mark, struct error *e)
+{
+  char end[END_BYTES];
   struct segments s = {.numbers = r->segments,
                        .count = r->segment_count,
-                       .read = read_segment,
+                       .open = open_segment,
                        .take = take,
                        .ctx = r};
   int result = segments_read(&s, mark, e);
   if (result != 0 && s.number > 0)
     (void)numbered(r->end, "", s.number);
-  if (result == 0)
-    result = keep_tail(r, bytes_slice(&s.cut), e);
+  if (result == 0 && s.cut.length > 0) {
+    result = write_file(r, numbered(end, "cut", r->last_cut + 1), bytes_slice(&s.cut), e);
+    if (result == 0)
+      report_tail(r, s.cut.length, end);
+  }
   bytes_free(&s.cut);
   if (result != 0 || write_file(r, "+retire", SLICE(""), e) != 0)
     return -1;
   r->has_retire = 1;
-  return convert(r, WAL_SEGMENTED, e);
+  return 0;
 }
 
-/* NAME is empty. Segments beside it must be empty too: those of a log that was about to be made. */
+/* NAME has no header. Segments beside it must be empty: those of a log that was about to be made. */
 static int check_no_segments(struct recovery *r, struct error *e)
 {
-  struct bytes content = {0};
-  int result = 0;
-  for (size_t i = 0; i < r->segment_count && result == 0; i++) {
-    content.length = 0;
-    result = read_segment(r, r->segments[i], &content, e);
-    if (result == 0 && content.length > SEGMENTS_HEADER_BYTES)
-      result = error_set(e, "it is missing or damaged at byte 0, and segment %llu has records",
-                         (unsigned long long)r->segments[i]);
+  for (size_t i = 0; i < r->segment_count; i++) {
+    struct file *f = open_segment(r, r->segments[i], e);
+    if (f == NULL)
+      return -1;
+    const uint64_t length = f->vtable->length(f);
+    f->vtable->close(f);
+    if (length > SEGMENTS_HEADER_BYTES)
+      return error_set(e, "it is missing or damaged at byte 0, and segment %" PRIu64 " has records",
+                       r->segments[i]);
   }
-  bytes_free(&content);
+  return 0;
+}
+
+/* Turns `f`, which is NAME+new, into the log: an empty one, or that of format 2 with this mark. */
+static int create(struct recovery *r, struct file *f, struct file *mark, struct error *e)
+{
+  r->has_new = 0;
+  if (wal_file_create(&r->wal->current, f, e) == 0 &&
+      (mark != NULL ? import_segments(r, mark, e) : check_no_segments(r, e)) == 0 &&
+      wal_publish(r->wal, e) == 0)
+    return 0;
+  (void)remove_file(r, "+new");
+  return -1;
+}
+
+static int convert_segments(struct recovery *r, struct error *e)
+{
+  struct file *mark = r->wal->current.file, *f = recovery_file(r->node, r->name, "+new", e);
+  r->loaded.is_damaged = 0; /* segments cannot be salvaged */
+  if (f == NULL)
+    return -1;
+  const int result = create(r, f, r->loaded.version == WAL_SEGMENTED ? mark : NULL, e);
+  mark->vtable->close(mark);
+  if (result == 0)
+    report_conversion(r, WAL_SEGMENTED);
   return result;
 }
+
+/* --- damaged files --------------------------------------------------------------------- */
+
+/* Adds the remedy to an error. */
+static void advise(const struct recovery *r, const char *path, struct error *e)
+{
+  const char *name = strrchr(path, '/') + 1;
+  struct error advice;
+  struct bytes text = {0};
+  error_set(&advice,
+            "%s. Restore a backup. Or, to keep the first %" PRIu64 " changes, lose all later ones, "
+            "and set the damaged file aside",
+            e->text, r->loaded.records);
+  int failed = bytes_append_slice(&text, slice_of(advice.text));
+  failed |= bytes_format(&text, ", run: (cd -- '");
+  for (const char *c = path; c < name; c++)
+    failed |= *c == '\'' ? bytes_append_slice(&text, SLICE("'\\''")) : bytes_append(&text, c, 1);
+  failed |= bytes_format(&text, "' && mv %s %s+salvage)", name, name);
+  if (failed == 0 && text.length < sizeof e->text)
+    error_set(e, "%.*s", (int)text.length, text.data);
+  else
+    error_set(e, "%s, add +salvage to its name", advice.text);
+  bytes_free(&text);
+}
+
+static int salvage(struct recovery *r, struct file *f, struct error *e)
+{
+  struct wal_found found;
+  (void)snprintf(r->end, sizeof r->end, "+salvage");
+  if (wal_load(r->wal, f, &found, e) != 0 && !found.is_damaged)
+    return -1;
+  if (found.version == WAL_SEGMENTED)
+    return error_set(e, "a log of format %d cannot be salvaged", WAL_SEGMENTED);
+  if (rewrite(r, e) != 0)
+    return -1;
+  r->found->records = found.records;
+  node_logf(r->node,
+            "%.*s: salvaged the first %" PRIu64 " changes; all from byte %" PRIu64 " on is lost",
+            (int)r->name.length, r->name.data, found.records, found.end);
+  return 0;
+}
+
+static void set_damaged_aside(struct recovery *r)
+{
+  char room[NAME_BYTES], end[END_BYTES];
+  struct error e;
+  const struct slice name = join(room, r->name, numbered(end, "damaged", r->last_damaged + 1));
+  struct file *f = recovery_file(r->node, r->name, "+salvage", &e);
+  if (f != NULL && f->vtable->rename(f, name, &e) == 0 && f->vtable->flush(f, &e) == 0)
+    node_logf(r->node, "%.*s: the damaged file is kept as %s", (int)r->name.length, r->name.data,
+              room);
+  else
+    node_logf(r->node, "%s", e.text);
+  if (f != NULL)
+    f->vtable->close(f);
+}
+
+/* --- opening ------------------------------------------------------------------------- */
 
 /* Removes what does not count any more. NAME is durable by now. */
 static void clean_up(struct recovery *r)
@@ -226,6 +336,8 @@ static void clean_up(struct recovery *r)
   int result = 0;
   if (r->has_new)
     (void)remove_file(r, "+new");
+  if (r->has_salvage)
+    set_damaged_aside(r);
   if (!r->has_retire)
     return;
   for (size_t i = 0; i < r->segment_count; i++)
@@ -234,102 +346,93 @@ static void clean_up(struct recovery *r)
     (void)remove_file(r, "+retire");
 }
 
-/* --- opening ------------------------------------------------------------------------- */
-
-/* Reads NAME. A torn tail can only begin after the bytes that were synced. */
-static int read_synced(struct recovery *r, struct slice content, struct wal_found *found,
-                       struct error *e)
+/* Prepares the loaded file for appends. Returns 0, or -1 with its obstacle filled. */
+static int make_writable(struct recovery *r)
 {
-  const unsigned long long synced = r->file->vtable->noted_synced(r->file);
-  const int result = wal_read(content, take, r, found, e);
-  if (result == 0 && found->end >= synced)
+  struct wal_file *f = &r->wal->current;
+  const int version = f->version;
+  struct error e;
+  if (keep_tail(r, &e) != 0 || (version == WAL_VERSION && wal_cut_tail(r->wal, &e) != 0))
+    return error_set(&f->obstacle, "%.*s is read-only until its torn tail is cut off: %s",
+                     (int)r->name.length, r->name.data, e.text);
+  if (version == WAL_VERSION)
     return 0;
-  r->has_lost_synced = synced > 0;
-  if (result != 0)
-    return -1;
-  if (content.length < synced)
-    return error_set(e, "it ends at byte %zu, although %llu bytes were on the disk", content.length,
-                     synced);
-  return error_set(e, "it is damaged from byte %zu on, although %llu bytes were on the disk",
-                   found->end, synced);
+  if (rewrite(r, &e) != 0)
+    return error_set(&f->obstacle, "%.*s is read-only until it is converted to format %d: %s",
+                     (int)r->name.length, r->name.data, WAL_VERSION, e.text);
+  report_conversion(r, version);
+  return 0;
 }
 
-/* Appends the command that drops a file's synced length: a copy has no attributes. */
-static void advise(const char *path, struct error *e)
+static int recover(struct recovery *r, struct file *f, struct error *e)
 {
-  static const char advice[] = "To accept a restored backup and the loss of later entries";
-  const struct error why = *e;
-  const char *name = strrchr(path, '/') + 1;
-  struct bytes text = {0};
-  int failed = bytes_format(&text, "%s. %s, run: (cd '", why.text, advice);
-  for (const char *c = path; c < name; c++)
-    failed |= *c == '\'' ? bytes_append_slice(&text, SLICE("'\\''")) : bytes_append(&text, c, 1);
-  failed |= bytes_format(&text, "' && cp %s %s+new && mv %s+new %s)", name, name, name, name);
-  if (failed == 0 && text.length < sizeof e->text)
-    error_set(e, "%.*s", (int)text.length, text.data);
-  else
-    error_set(e, "%s. %s, copy the file with cp, and move the copy over it", why.text, advice);
-  bytes_free(&text);
+  const struct wal_found *loaded = &r->loaded;
+  const int result = wal_load(r->wal, f, &r->loaded, e);
+  if (loaded->version == WAL_SEGMENTED ||
+      (loaded->version == 0 && loaded->is_damaged && r->segment_count > 0))
+    return convert_segments(r, e);
+  if (result != 0 || wal_flush(r->wal, e) != 0)
+    return -1;
+  r->found->records = loaded->records;
+  r->found->unsaved_bytes = loaded->tail_end - loaded->end;
+  if (make_writable(r) == 0)
+    return 0;
+  if (r->wal->failure.text[0] != '\0')
+    return error_set(e, "%s", r->wal->failure.text);
+  node_logf(r->node, "%s", r->wal->current.obstacle.text);
+  return 0;
 }
 
-static int recover(struct recovery *r, struct slice content, struct error *e)
+/* The end of the name of the file to begin with. Its lock keeps other processes out. */
+static const char *first_file(const struct recovery *r)
 {
-  struct wal_found found;
-  if (read_synced(r, content, &found, e) != 0)
-    return -1;
-  if (found.version == WAL_SEGMENTED)
-    return convert_segments(r, content, e);
-  if (found.version == 0 && check_no_segments(r, e) != 0)
-    return -1;
-  if (found.version > 0 &&
-      keep_tail(r, (struct slice){content.data + found.end, content.length - found.end}, e) != 0)
-    return -1;
-  if (found.version == WAL_UNMARKED)
-    return convert(r, found.version, e);
-  struct file *f = r->file;
-  r->file = NULL;
-  return wal_open(r->wal, f, &found, e);
+  if (r->has_main)
+    return "";
+  return r->has_salvage ? "+salvage" : "+new";
 }
 
 static int open_files(struct recovery *r, struct error *e)
 {
-  struct bytes content = {0};
   struct error why;
-  if (find_files(r, e) != 0) /* before NAME is made */
+  if (find_files(r, e) != 0)
     return -1;
-  int had_main = r->has_main;
-  r->file = recovery_file(r->node, r->name, "", e);
-  if (r->file == NULL)
+  const char *first = first_file(r);
+  struct file *f = recovery_file(r->node, r->name, first, e);
+  if (f == NULL)
     return -1;
   int result = find_files(r, &why); /* again, since only now no other process can change them */
-  if (result == 0)
-    result = r->file->vtable->read(r->file, &content, &why);
-  int is_ours = result == 0 && !had_main && content.length == 0;
-  if (result == 0)
-    result = recover(r, bytes_slice(&content), &why);
-  bytes_free(&content);
+  if (result == 0 && strcmp(first, first_file(r)) != 0)
+    result = error_set(&why, "another process has just made it");
+  if (result != 0)
+    f->vtable->close(f);
+  else if (r->has_main)
+    result = recover(r, f, &why);
+  else
+    result = r->has_salvage ? salvage(r, f, &why) : create(r, f, NULL, &why);
   if (result == 0)
     return 0;
-  if (is_ours && r->file != NULL)
-    (void)remove_file(r, "");
   error_set(e, "cannot use %.*s%s: %s", (int)r->name.length, r->name.data, r->end, why.text);
-  if (e != NULL && r->has_lost_synced && r->file != NULL && r->file->path != NULL)
-    advise(r->file->path, e);
+  if (e != NULL && r->loaded.is_damaged && f->path != NULL)
+    advise(r, f->path, e);
   return -1;
 }
 
-int recovery_open(struct node *n, struct slice name, struct log *log, struct wal *w,
-                  struct recovered *found, struct error *e)
+int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct error *e)
 {
-  struct recovery r = {.node = n, .name = name, .log = log, .wal = w};
+  struct recovery r = {.node = n, .name = w->name, .wal = w, .found = found};
   int result = open_files(&r, e);
   if (result == 0)
     clean_up(&r);
   else
     wal_close(w);
-  if (r.file != NULL)
-    r.file->vtable->close(r.file);
   free(r.segments);
-  *found = r.found;
   return result;
+}
+
+void recovery_resume(struct node *n, struct wal *w, struct recovered *found)
+{
+  struct recovery r = {.node = n, .name = w->name, .wal = w, .found = found};
+  if (find_files(&r, NULL) == 0)
+    (void)make_writable(&r);
+  free(r.segments);
 }

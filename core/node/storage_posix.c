@@ -18,12 +18,16 @@
 #include <sys/xattr.h>
 #endif
 
+/* Enough for consumers that keep up. The operating system caches the rest. */
+enum { CACHE_BYTES = 96 << 10 };
+
 struct posix_file {
   struct file file; /* must be first */
   struct storage *storage;
   int fd;
-  int folder_fd; /* the folder that contains the file */
-  uint64_t length;
+  int folder_fd;   /* the folder that contains the file */
+  uint64_t length; /* and the position of `fd` */
+  uint64_t padded; /* the length that `pad` has given it, or 0 */
   int name_is_durable;
   struct error broken; /* why the file refuses all writes, or empty */
   char path[PATH_MAX];
@@ -45,26 +49,22 @@ static void give_up(struct posix_file *f, const char *what, int error)
             strerror(error));
 }
 
-static int read_all(struct file *file, struct bytes *into, struct error *e)
+static uint64_t length_of(struct file *file)
 {
-  enum { PIECE_BYTES = 1 << 20 };
-  struct posix_file *f = posix_file(file);
-  size_t before = into->length;
-  for (uint64_t at = 0;;) {
-    ssize_t n = -1;
-    errno = ENOMEM;
-    if (bytes_reserve(into, PIECE_BYTES) == 0)
-      n = pread(f->fd, into->data + into->length, PIECE_BYTES, (off_t)at);
-    if (n == 0)
-      return 0;
-    if (n > 0) {
-      into->length += (size_t)n;
-      at += (size_t)n;
-    } else if (errno != EINTR) {
-      into->length = before;
-      return error_set(e, "cannot read %s: %s", f->path, strerror(errno));
-    }
+  return posix_file(file)->length;
+}
+
+static int read_at(struct file *file, uint64_t at, char *into, size_t count, struct error *e)
+{
+  const struct posix_file *f = posix_file(file);
+  for (size_t done = 0; done < count;) {
+    const ssize_t n = pread(f->fd, into + done, count - done, (off_t)(at + done));
+    if (n > 0)
+      done += (size_t)n;
+    else if (n == 0 || errno != EINTR)
+      return error_set(e, "cannot read %s: %s", f->path, n == 0 ? "it was cut" : strerror(errno));
   }
+  return 0;
 }
 
 static int check(const struct posix_file *f, struct error *e)
@@ -78,7 +78,30 @@ static int cut(struct posix_file *f, uint64_t length)
   do
     result = ftruncate(f->fd, (off_t)length);
   while (result != 0 && errno == EINTR);
-  return result;
+  f->padded = 0;
+  return result != 0 || lseek(f->fd, (off_t)length, SEEK_SET) < 0 ? -1 : 0;
+}
+
+static void pad(struct file *file, uint64_t length)
+{
+  struct posix_file *f = posix_file(file);
+  if (ftruncate(f->fd, (off_t)length) == 0)
+    f->padded = length;
+}
+
+static int overwrite(struct file *file, uint64_t at, struct slice data, struct error *e)
+{
+  const struct posix_file *f = posix_file(file);
+  if (check(f, e) != 0)
+    return -1;
+  for (size_t done = 0; done < data.length;) {
+    const ssize_t n = pwrite(f->fd, data.data + done, data.length - done, (off_t)(at + done));
+    if (n >= 0)
+      done += (size_t)n;
+    else if (errno != EINTR)
+      return error_set(e, "cannot write to %s: %s", f->path, strerror(errno));
+  }
+  return 0;
 }
 
 static int append(struct file *file, struct slice data, struct error *e)
@@ -184,38 +207,38 @@ static int rename_file(struct file *file, struct slice name, struct error *e)
   return 0;
 }
 
+static uint64_t noted_synced(struct file *file)
+{
+  char decimal[24] = "";
 #ifdef __linux__
-#define SYNCED_ATTRIBUTE "user.hearsay.synced" /* a decimal number */
-
-static uint64_t noted_synced(struct file *file)
-{
-  struct posix_file *f = posix_file(file);
-  char text[24] = "";
-  if (fgetxattr(f->fd, SYNCED_ATTRIBUTE, text, sizeof text - 1) < 0 && errno != ENODATA)
-    f->storage->lacks_attributes = 1;
-  return strtoull(text, NULL, 10);
-}
-
-static void note_synced(struct file *file, uint64_t length)
-{
-  const struct posix_file *f = posix_file(file);
-  char text[24];
-  const int count = snprintf(text, sizeof text, "%llu", (unsigned long long)length);
-  if (!f->storage->lacks_attributes)
-    (void)fsetxattr(f->fd, SYNCED_ATTRIBUTE, text, (size_t)count, 0);
-}
+  (void)fgetxattr(posix_file(file)->fd, "user.hearsay.synced", decimal, sizeof decimal - 1);
 #else
-static uint64_t noted_synced(struct file *file)
-{
   (void)file;
-  return 0;
+#endif
+  return strtoull(decimal, NULL, 10);
 }
 
-static void note_synced(struct file *file, uint64_t length)
+static void *close_in_thread(void *fd)
 {
-  (void)file, (void)length;
+  (void)close((int)(intptr_t)fd);
+  return NULL;
 }
-#endif
+
+/* Closing a file that was replaced frees all its blocks, which takes long for a large one. */
+static void close_descriptor(struct posix_file *f)
+{
+  enum { LARGE_BYTES = 1 << 20 };
+  struct stat s;
+  pthread_t thread;
+  const int is_known = fstat(f->fd, &s) == 0;
+  if (is_known && s.st_nlink > 0 && f->padded > f->length && (uint64_t)s.st_size == f->padded)
+    (void)cut(f, f->length);
+  if (is_known && s.st_nlink == 0 && s.st_size > LARGE_BYTES &&
+      pthread_create(&thread, NULL, close_in_thread, (void *)(intptr_t)f->fd) == 0)
+    (void)pthread_detach(thread);
+  else
+    (void)close(f->fd);
+}
 
 static void close_file(struct file *file)
 {
@@ -223,7 +246,7 @@ static void close_file(struct file *file)
   if (f->request != NULL)
     (void)pthread_join(f->thread, NULL);
   if (f->fd >= 0)
-    (void)close(f->fd);
+    close_descriptor(f);
   if (f->folder_fd >= 0)
     (void)close(f->folder_fd);
   if (f->request == NULL)
@@ -232,10 +255,13 @@ static void close_file(struct file *file)
     f->request = NULL; /* its address is in the pipe, so storage_complete frees it */
 }
 
-void storage_complete(struct storage *s)
+/* One read only: a callback may start a sync that ends at once, and the node needs its turn. */
+static int complete_some(struct storage *s)
 {
-  struct posix_file *f;
-  while (read(s->ready_fd, &f, sizeof f) == (ssize_t)sizeof f) {
+  void *ready[64];
+  const ssize_t bytes = read(s->ready_fd, ready, sizeof ready);
+  for (ssize_t i = 0; i < bytes / (ssize_t)sizeof *ready; i++) {
+    struct posix_file *f = ready[i];
     struct file_sync *request = f->request;
     if (request == NULL) {
       free(f);
@@ -246,16 +272,24 @@ void storage_complete(struct storage *s)
     int result = end_sync(f, f->sync_error, "cannot sync", NULL);
     request->done(request, result != 0 ? f->broken.text : NULL);
   }
+  return bytes > 0;
+}
+
+void storage_complete(struct storage *s)
+{
+  (void)complete_some(s);
 }
 
 static const struct file_vtable vtable = {
-  .read = read_all,
+  .length = length_of,
+  .read = read_at,
+  .overwrite = overwrite,
   .append = append,
   .truncate = truncate_file,
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
-  .note_synced = note_synced,
+  .pad = pad,
   .noted_synced = noted_synced,
   .close = close_file,
 };
@@ -313,7 +347,7 @@ static int open_node_folder(struct posix_file *f, struct slice node, struct slic
 static int open_path(struct posix_file *f, struct error *e)
 {
   struct stat s, named;
-  f->fd = open(f->path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
+  f->fd = open(f->path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
   if (f->fd < 0)
     return error_set(e, "cannot open %s: %s", f->path, strerror(errno));
   if (flock(f->fd, LOCK_EX | LOCK_NB) != 0)
@@ -324,6 +358,8 @@ static int open_path(struct posix_file *f, struct error *e)
     return error_set(e, "%s is not a file", f->path);
   if (stat(f->path, &named) != 0 || named.st_dev != s.st_dev || named.st_ino != s.st_ino)
     return error_set(e, "cannot lock %s: another process has just replaced it", f->path);
+  if (lseek(f->fd, s.st_size, SEEK_SET) < 0)
+    return error_set(e, "cannot open %s: %s", f->path, strerror(errno));
   f->length = (uint64_t)s.st_size;
 #ifdef POSIX_FADV_DONTNEED
   /* A failed sync leaves pages in the cache that no later sync writes. Recovery must not trust them. */
@@ -339,7 +375,7 @@ struct file *storage_open(struct storage *s, struct slice node, struct slice nam
     error_set(e, "out of memory");
     return NULL;
   }
-  f->file = (struct file){.vtable = &vtable, .path = f->path};
+  f->file = (struct file){.vtable = &vtable, .path = f->path, .cache_bytes = CACHE_BYTES};
   f->storage = s;
   f->fd = f->folder_fd = -1;
   if (open_node_folder(f, node, name, e) == 0 && open_path(f, e) == 0)
@@ -385,7 +421,8 @@ void storage_init(struct storage *s, const char *folder)
 void storage_free(struct storage *s)
 {
   if (s->ready_fd >= 0) {
-    storage_complete(s);
+    while (complete_some(s)) {
+    }
     (void)close(s->ready_fd);
     (void)close(s->signal_fd);
   }

@@ -12,10 +12,9 @@
 #include "node/platform.h"
 
 struct storage {
-  const char *folder;   /* the caller's; NULL: none */
-  int ready_fd;         /* a pipe with the addresses of synced files; -1 before the first sync */
-  int signal_fd;        /* its other end */
-  int lacks_attributes; /* the file system has no extended ones */
+  const char *folder; /* the caller's; NULL: none */
+  int ready_fd;       /* a pipe with the addresses of synced files; -1 before the first sync */
+  int signal_fd;      /* its other end */
 };
 
 /* The folder is created later, with the first file. */

@@ -1,4 +1,4 @@
-/* file.h - an append-only file, which a platform provides (node/platform.h). Errors name the
+/* file.h - the file of a log, which a platform provides (node/platform.h). Errors name the
  * file. */
 #ifndef HEARSAY_STORE_FILE_H
 #define HEARSAY_STORE_FILE_H
@@ -18,8 +18,15 @@ struct file_sync {
 };
 
 struct file_vtable {
-  /* Appends the whole content to `into`. Returns 0, or -1 with `e` filled. */
-  int (*read)(struct file *f, struct bytes *into, struct error *e);
+  /* The position of the next append. */
+  uint64_t (*length)(struct file *f);
+
+  /* Reads exactly `count` bytes. Returns 0, or -1 with `e` filled. */
+  int (*read)(struct file *f, uint64_t at, char *into, size_t count, struct error *e);
+
+  /* Replaces a few bytes of the header. Until a later sync is done, a crash may undo that. Returns
+   * 0, or -1 with `e` filled. */
+  int (*overwrite)(struct file *f, uint64_t at, struct slice data, struct error *e);
 
   /* Appends to the file. Until a later sync is done, a crash may keep any part of the bytes.
    * Returns 0; or -1 with `e` filled, and then the file is unchanged. */
@@ -39,9 +46,11 @@ struct file_vtable {
    * the next sync. Returns 0, or -1 with `e` filled. */
   int (*rename)(struct file *f, struct slice name, struct error *e);
 
-  /* Keep and return the length that is known to be durable, apart from the content, so that the loss
-   * of the file's end shows. A platform may forget it: then it is an earlier one, or 0. */
-  void (*note_synced)(struct file *f, uint64_t length);
+  /* Tries to extend the file by zeros that take no space. Appends overwrite them. Closing removes the
+   * rest; after a crash they count as content. NULL where no other program sees the file. */
+  void (*pad)(struct file *f, uint64_t length);
+
+  /* The synced length that a log of format 4 has in an extended attribute, or 0. May be NULL. */
   uint64_t (*noted_synced)(struct file *f);
 
   /* Closes and frees the file. A running sync never calls `done`. */
@@ -51,7 +60,8 @@ struct file_vtable {
 /* The first member of a platform's file. After a failed sync, only `read` and `close` work. */
 struct file {
   const struct file_vtable *vtable;
-  const char *path; /* for a command that a person can run; NULL on a simulated disk */
+  const char *path;   /* for a command that a person can run; NULL on a simulated disk */
+  size_t cache_bytes; /* how many of its newest bytes are worth a copy in memory */
 };
 
 #endif

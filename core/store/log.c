@@ -3,15 +3,17 @@
 
 #include "base/hash.h"
 #include "base/map.h"
+#include "wire/number.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 struct key {
   struct key *same_hash;
-  struct key *previous; /* the one that came before it */
-  struct entries entries;
-  int64_t committed; /* -1: none */
+  struct key *previous;   /* the one that came before it */
+  struct entries entries; /* without a store */
+  struct places places;   /* with one */
+  int64_t committed;      /* -1: none */
   int64_t start;
   size_t length;
   char name[];
@@ -21,10 +23,11 @@ struct log {
   struct map keys; /* hash -> the newest key that has it */
   struct key *newest;
   size_t key_count;
-  size_t total;                                           /* entries */
-  size_t bytes;                                           /* of all keys */
-  void (*changed)(void *ctx, const struct log_record *r); /* or NULL */
+  size_t total;               /* entries */
+  size_t bytes;               /* of all keys */
+  void (*changed)(void *ctx); /* or NULL */
   void *ctx;
+  struct log_store *store; /* or NULL */
 };
 
 struct log *log_new(void)
@@ -39,6 +42,7 @@ void log_free(struct log *l)
   for (struct key *k = l->newest, *previous; k != NULL; k = previous) {
     previous = k->previous;
     entries_free(&k->entries);
+    places_free(&k->places);
     free(k);
   }
   map_free(&l->keys);
@@ -50,6 +54,11 @@ void log_free(struct log *l)
 static struct slice name_of(const struct key *k)
 {
   return (struct slice){k->name, k->length};
+}
+
+static size_t count_of(const struct key *k)
+{
+  return k->entries.count + k->places.count;
 }
 
 static uint64_t hash_of(struct slice name)
@@ -94,7 +103,7 @@ static struct key *need(struct log *l, struct slice name)
 /* Undoes `need` after a change that did not happen. Only the newest key can be blank. */
 static void forget_if_blank(struct log *l, struct key *k)
 {
-  if (k->entries.count > 0 || k->committed >= 0 || k->start > 0)
+  if (count_of(k) > 0 || k->committed >= 0 || k->start > 0)
     return;
   uint64_t hash = hash_of(name_of(k));
   (void)map_remove(&l->keys, hash);
@@ -123,39 +132,97 @@ void log_keys(const struct log *l, struct slice *out)
 
 static int64_t last_of(const struct key *k)
 {
+  if (k->places.count > 0)
+    return k->places.last;
   return k->entries.count > 0 ? entries_last(&k->entries) : k->start - 1;
 }
 
-static void tell(struct log *l, enum log_kind kind, const struct key *k, int64_t offset,
-                 struct slice value)
-{
-  if (l->changed != NULL)
-    l->changed(l->ctx, &(struct log_record){kind, offset, name_of(k), value});
-}
-
-static int insert(struct log *l, struct key *k, int64_t offset, struct slice value)
+/* These two return as log_insert. */
+static int add_entry(struct log *l, struct key *k, int64_t offset, struct slice value)
 {
   struct slice old;
-  if (offset < k->start)
-    return 0;
   const size_t before = k->entries.size_bytes;
   const int result = entries_insert(&k->entries, offset, value, &old);
   l->bytes += k->entries.size_bytes - before;
   if (result == 0)
     return slice_equal(old, value) ? 0 : LOG_CONFLICT;
-  if (result < 0) {
+  return result < 0 ? LOG_NO_MEMORY : 1;
+}
+
+static int add_place(struct log *l, struct key *k, int64_t offset, struct slice value,
+                     struct place **place)
+{
+  struct slice old;
+  const struct place *same = places_get(&k->places, offset);
+  if (same != NULL) {
+    if (l->store->read(l->store, name_of(k), same, 1, &old) != 0)
+      return LOG_UNREADABLE;
+    return slice_equal(old, value) ? 0 : LOG_CONFLICT;
+  }
+  const size_t before = k->places.size_bytes;
+  *place = places_add(&k->places, offset);
+  l->bytes += k->places.size_bytes - before;
+  if (*place == NULL)
+    return LOG_NO_MEMORY;
+  (*place)->value_bytes = (uint32_t)value.length;
+  return 1;
+}
+
+static void trim(struct log *l, struct key *k, int64_t start)
+{
+  l->bytes -= k->entries.size_bytes + k->places.size_bytes;
+  l->total -= count_of(k);
+  entries_trim(&k->entries, start);
+  places_trim(&k->places, start);
+  l->bytes += k->entries.size_bytes + k->places.size_bytes;
+  l->total += count_of(k);
+  k->start = start;
+}
+
+/* Changes a key in memory. Returns 1; or 0 if nothing has changed, or a log_failure, and then a new
+ * key is gone. */
+ALWAYS_INLINE int apply(struct log *l, struct key *k, const struct log_record *r,
+                        struct place **place)
+{
+  int result = 1;
+  if (r->kind == LOG_ENTRY && r->offset >= k->start) {
+    result = l->store == NULL ? add_entry(l, k, r->offset, r->value)
+                              : add_place(l, k, r->offset, r->value, place);
+    l->total += result == 1;
+  } else if (r->kind == LOG_COMMIT && r->offset > k->committed) {
+    k->committed = r->offset;
+  } else if (r->kind == LOG_START && r->offset > k->start) {
+    trim(l, k, r->offset);
+  } else {
+    result = 0;
+  }
+  if (result != 1)
+    forget_if_blank(l, k);
+  return result;
+}
+
+/* The same, and in the store too. */
+ALWAYS_INLINE int change(struct log *l, struct key *k, enum log_kind kind, int64_t offset,
+                         struct slice value)
+{
+  struct place *place = NULL;
+  if (l->store != NULL && l->store->reserve(l->store, k->length + value.length) != 0) {
     forget_if_blank(l, k);
     return LOG_NO_MEMORY;
   }
-  l->total++;
-  tell(l, LOG_ENTRY, k, offset, value);
-  return 1;
+  const struct log_record r = {kind, offset, name_of(k), value};
+  const int result = apply(l, k, &r, &place);
+  if (result == 1 && l->store != NULL)
+    l->store->write(l->store, &r, place);
+  if (result == 1 && l->changed != NULL)
+    l->changed(l->ctx);
+  return result;
 }
 
 int log_insert(struct log *l, struct slice key, int64_t offset, struct slice value)
 {
   struct key *k = need(l, key);
-  return k == NULL ? LOG_NO_MEMORY : insert(l, k, offset, value);
+  return k == NULL ? LOG_NO_MEMORY : change(l, k, LOG_ENTRY, offset, value);
 }
 
 int64_t log_append(struct log *l, struct slice key, struct slice value)
@@ -166,80 +233,115 @@ int64_t log_append(struct log *l, struct slice key, struct slice value)
   int64_t last = last_of(k);
   if (last == LOG_OFFSET_MAX)
     return LOG_FULL;
-  return insert(l, k, last + 1, value) == 1 ? last + 1 : LOG_NO_MEMORY;
+  return change(l, k, LOG_ENTRY, last + 1, value) == 1 ? last + 1 : LOG_NO_MEMORY;
+}
+
+static int64_t raise_offset(struct log *l, struct slice key, enum log_kind kind, int64_t offset)
+{
+  struct key *k = need(l, key);
+  if (k == NULL)
+    return LOG_NO_MEMORY;
+  const int64_t before = kind == LOG_COMMIT ? k->committed : k->start;
+  if (change(l, k, kind, offset, SLICE("")) < 0)
+    return LOG_NO_MEMORY;
+  return offset > before ? offset : before;
 }
 
 int64_t log_commit(struct log *l, struct slice key, int64_t offset)
 {
-  struct key *k = need(l, key);
-  if (k == NULL)
-    return LOG_NO_MEMORY;
-  if (offset > k->committed) {
-    k->committed = offset;
-    tell(l, LOG_COMMIT, k, offset, SLICE(""));
-  }
-  return k->committed;
+  return raise_offset(l, key, LOG_COMMIT, offset);
 }
 
 int64_t log_trim(struct log *l, struct slice key, int64_t start)
 {
-  struct key *k = need(l, key);
-  if (k == NULL)
-    return LOG_NO_MEMORY;
-  if (start <= k->start) {
-    start = k->start;
-    forget_if_blank(l, k);
-    return start;
-  }
-  const struct entries before = k->entries;
-  entries_trim(&k->entries, start);
-  l->bytes -= before.size_bytes - k->entries.size_bytes;
-  l->total -= before.count - k->entries.count;
-  k->start = start;
-  tell(l, LOG_START, k, start, SLICE(""));
-  return start;
+  return raise_offset(l, key, LOG_START, start);
 }
 
-int64_t log_apply(struct log *l, const struct log_record *r)
-{
-  switch (r->kind) {
-  case LOG_ENTRY:
-    return log_insert(l, r->key, r->offset, r->value);
-  case LOG_COMMIT:
-    return log_commit(l, r->key, r->offset);
-  case LOG_START:
-    return log_trim(l, r->key, r->offset);
-  }
-  return LOG_CONFLICT;
-}
-
-void log_watch(struct log *l, void (*changed)(void *ctx, const struct log_record *r), void *ctx)
+void log_watch(struct log *l, void (*changed)(void *ctx), void *ctx)
 {
   l->changed = changed;
   l->ctx = ctx;
 }
 
-int log_each(const struct log *l, int (*take)(void *ctx, const struct log_record *r), void *ctx)
+/* --- values outside of memory --------------------------------------------------------- */
+
+void log_use_store(struct log *l, struct log_store *store)
 {
-  int result = 0;
-  for (const struct key *k = l->newest; k != NULL && result == 0; k = k->previous) {
-    struct log_record r = {LOG_START, k->start, name_of(k), SLICE("")};
-    if (k->start > 0)
-      result = take(ctx, &r);
-    r.kind = LOG_COMMIT;
-    r.offset = k->committed;
-    if (result == 0 && k->committed >= 0)
-      result = take(ctx, &r);
-    r.kind = LOG_ENTRY;
-    struct entries_range one = {0};
-    for (size_t i = 0; i < k->entries.count && result == 0; i++) {
-      one = entries_find(&k->entries, one.next, INT64_MAX, 1);
-      r.offset = one.next - 1;
-      r.value = entries_value(one);
-      result = take(ctx, &r);
+  l->store = store;
+}
+
+int64_t log_restore(struct log *l, const struct log_record *r, struct place **place)
+{
+  struct key *k = need(l, r->key);
+  *place = NULL;
+  return k == NULL ? LOG_NO_MEMORY : apply(l, k, r, place);
+}
+
+int log_needs(const struct log *l, const struct log_record *r, struct place **place)
+{
+  const struct key *k = find(l, r->key);
+  *place = NULL;
+  if (k == NULL)
+    return 0;
+  if (r->kind != LOG_ENTRY)
+    return r->offset == (r->kind == LOG_COMMIT ? k->committed : k->start);
+  *place = places_get(&k->places, r->offset);
+  return *place != NULL;
+}
+
+/* Finds from the index alone how many entries a query returns, and the length of their text. */
+static size_t count_stored(const struct key *k, struct log_query query, uint64_t *bytes)
+{
+  char digits[NUMBER_INT_MAX];
+  size_t count = 0, left;
+  *bytes = 0;
+  for (const struct place *p; (p = places_from(&k->places, query.from, &left)) != NULL;)
+    for (; left > 0; left--, p++, count++) {
+      const uint64_t more = (count > 0) + number_write_int(digits, p->offset) + p->value_bytes + 3;
+      if (count == query.max || p->offset >= query.below ||
+          (count > 0 && *bytes + more > query.max_bytes))
+        return count;
+      *bytes += more;
+      query.from = p->offset + 1;
+    }
+  return count;
+}
+
+/* There must be room in `text`. */
+static void append_pair(struct bytes *text, int64_t offset, struct slice value)
+{
+  char digits[NUMBER_INT_MAX];
+  if (text->length > 0)
+    (void)bytes_append_byte(text, ',');
+  (void)bytes_append_byte(text, '[');
+  (void)bytes_append(text, digits, number_write_int(digits, offset));
+  (void)bytes_append_byte(text, ',');
+  (void)bytes_append_slice(text, value);
+  (void)bytes_append_byte(text, ']');
+}
+
+static int read_stored(struct log_store *store, const struct key *k, struct log_query query,
+                       struct bytes *text, struct entries_range *out)
+{
+  uint64_t bytes;
+  const size_t count = count_stored(k, query, &bytes);
+  if (bytes > store->max_bytes)
+    return LOG_TOO_LARGE;
+  if (bytes_reserve(text, (size_t)bytes) != 0)
+    return LOG_NO_MEMORY;
+  while (out->count < count) {
+    size_t left;
+    const struct place *p = places_from(&k->places, out->next, &left);
+    if (left > count - out->count)
+      left = count - out->count;
+    for (struct slice value; left > 0; left--, p++) {
+      if (store->read(store, name_of(k), p, left, &value) != 0)
+        return LOG_UNREADABLE;
+      append_pair(text, p->offset, value);
+      *out = (struct entries_range){bytes_slice(text), out->count + 1, p->offset + 1};
     }
   }
-  return result;
+  return 0;
 }
 
 /* --- reading ------------------------------------------------------------------------- */
@@ -253,8 +355,18 @@ struct log_key log_key(const struct log *l, struct slice name)
     .last = last_of(k),
     .committed = k->committed,
     .start = k->start,
-    .count = k->entries.count,
+    .count = count_of(k),
   };
+}
+
+int log_has_below(const struct log *l, struct slice key, int64_t offset)
+{
+  const struct key *k = find(l, key);
+  if (k == NULL)
+    return 0;
+  size_t count;
+  const struct place *first = places_from(&k->places, 0, &count);
+  return first != NULL ? first->offset < offset : entries_find(&k->entries, 0, offset, 1).count > 0;
 }
 
 size_t log_total(const struct log *l)
@@ -267,6 +379,8 @@ int log_read(const struct log *l, struct slice key, struct log_query query, stru
 {
   const struct key *k = find(l, key);
   *out = (struct entries_range){.next = query.from};
+  if (k != NULL && l->store != NULL)
+    return read_stored(l->store, k, query, text, out);
   while (k != NULL) {
     const size_t used = out->text.length + (out->count > 0);
     const struct entries_range all =

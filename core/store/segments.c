@@ -26,6 +26,7 @@
 
 #include "base/crc32c.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 enum { RECORD_BYTES = 32, SEAL = 4, SEAL_BYTES = 8, MANY_UNSYNCED = 0xffffff };
@@ -38,33 +39,67 @@ struct record {
   uint64_t synced; /* the sequence of the last record that was synced for sure, or 0 */
 };
 
-/* Returns the kind of a file, or -1 with `e` filled. */
-static int read_header(struct slice data, uint64_t number, struct error *e)
+struct segment {
+  struct reader from;
+  uint32_t salt; /* its checksum */
+};
+
+static int open_segment(struct segments *s, struct segment *data, struct error *e)
 {
-  if (data.length < SEGMENTS_HEADER_BYTES)
-    return error_set(e, "its header is damaged: it ends at byte %zu", data.length);
-  if (memcmp(data.data, "HEARSAY\n\2\0\0\0", 12) != 0 ||
-      wal_integer(data.data + 36, 4) != crc32c(0, data.data, 36))
+  struct file *file = s->open(s->ctx, s->number, e);
+  if (file == NULL)
+    return -1;
+  *data = (struct segment){.from = reader_of(file)};
+  return 0;
+}
+
+/* These return `result`; or -1 with `e` filled if a read has failed. */
+static int end_reading(struct segment *data, int result, struct error *e)
+{
+  if (reader_has_failed(&data->from))
+    result = error_set(e, "%s", data->from.error.text);
+  reader_reset(&data->from);
+  return result;
+}
+
+static int close_segment(struct segment *data, int result, struct error *e)
+{
+  data->from.file->vtable->close(data->from.file);
+  return end_reading(data, result, e);
+}
+
+/* Returns the kind of a file, or -1 with `e` filled. */
+static int read_header(struct segment *data, uint64_t number, struct error *e)
+{
+  const struct slice start = reader_piece(&data->from, 0, data->from.end);
+  if (start.length < SEGMENTS_HEADER_BYTES)
+    return error_set(e, "its header is damaged: it ends at byte %zu", start.length);
+  if (memcmp(start.data, "HEARSAY\n\2\0\0\0", 12) != 0 ||
+      wal_integer(start.data + 36, 4) != crc32c(0, start.data, 36))
     return error_set(e, "its header is damaged between byte 0 and byte 39");
-  uint64_t kind = wal_integer(data.data + 24, 4);
+  uint64_t kind = wal_integer(start.data + 24, 4);
   if (kind > COMPACTED || (kind == MARK) != (number == 0) ||
-      wal_integer(data.data + 28, 8) != number)
+      wal_integer(start.data + 28, 8) != number)
     return error_set(e, "its header is that of another file");
+  data->salt = crc32c(0, start.data + 12, 8);
   return (int)kind;
 }
 
 /* Reads the record at a position. Returns its length, or 0 when it is not valid. */
-static size_t parse(struct slice data, size_t position, struct record *r)
+static size_t parse(struct segment *data, uint64_t position, struct record *r)
 {
-  const char *at = data.data + position;
-  size_t left = data.length - position;
-  if (left < RECORD_BYTES)
+  const char *at = reader_get(&data->from, position, RECORD_BYTES);
+  if (at == NULL)
     return 0;
+  const uint64_t left = data->from.end - position, checksum = wal_integer(at, 4);
   size_t length = (size_t)wal_integer(at + 4, 4), key = (size_t)wal_integer(at + 8, 4);
   uint64_t type = wal_integer(at + 12, 1), unsynced = wal_integer(at + 13, 3);
   if (length > left || length < RECORD_BYTES || key > length - RECORD_BYTES || type < LOG_ENTRY ||
       type > SEAL || (type == SEAL && length - key != RECORD_BYTES + SEAL_BYTES) ||
-      wal_integer(at, 4) != crc32c(crc32c(0, data.data + 12, 8), at + 4, length - 4))
+      checksum != reader_checksum(&data->from, data->salt, position + 4, position + length))
+    return 0;
+  at = reader_get(&data->from, position, length);
+  if (at == NULL)
     return 0;
   r->change = (struct log_record){.kind = (enum log_kind)type,
                                   .offset = (int64_t)wal_integer(at + 24, 8),
@@ -85,11 +120,11 @@ struct later {
 };
 
 /* Looks for them from a position on. Returns the position of the first, or the length. */
-static size_t find_later(struct later *l, struct slice data, size_t from)
+static uint64_t find_later(struct later *l, struct segment *data, uint64_t from)
 {
   struct record r;
-  size_t first = data.length;
-  for (size_t at = from; at + RECORD_BYTES <= data.length; at++) {
+  uint64_t first = data->from.end;
+  for (uint64_t at = from; at + RECORD_BYTES <= data->from.end; at++) {
     if (parse(data, at, &r) == 0 || r.sequence <= l->sequence)
       continue;
     if (at < first)
@@ -99,35 +134,49 @@ static size_t find_later(struct later *l, struct slice data, size_t from)
   return first;
 }
 
-/* Whether these bytes are only the beginning of a record. */
-static int ends_early(struct slice tail)
+/* Whether so many bytes are only the beginning of a record. */
+static int ends_early(uint64_t count)
 {
-  return tail.length < RECORD_BYTES + SEAL_BYTES;
+  return count < RECORD_BYTES + SEAL_BYTES;
+}
+
+/* Adds the rest of a segment to the torn tail, unless that is known to be damaged. */
+static int cut(struct segments *s, const struct later *l, struct segment *data, uint64_t at,
+               struct error *e)
+{
+  struct slice piece;
+  for (; !l->has_witness && (piece = reader_piece(&data->from, at, data->from.end)).length > 0;
+       at += piece.length)
+    if (bytes_append_slice(&s->cut, piece) != 0)
+      return error_set(e, "out of memory");
+  return 0;
+}
+
+static int cut_segment(struct segments *s, struct later *l, struct segment *data, struct error *e)
+{
+  if (read_header(data, s->number, e) < 0)
+    return -1;
+  (void)find_later(l, data, SEGMENTS_HEADER_BYTES);
+  return cut(s, l, data, 0, e);
 }
 
 /* Adds the records of later segments to the torn tail. Returns 1 if there are any, 0 if not, or -1
  * with `e` filled. */
 static int cut_later_segments(struct segments *s, struct later *l, struct error *e)
 {
-  struct bytes content = {0};
+  struct segment data;
   uint64_t last = s->number;
   int result = 0;
   for (size_t i = 0; i < s->count && result >= 0; i++) {
     if (s->numbers[i] <= last)
       continue;
     s->number = s->numbers[i];
-    content.length = 0;
-    if (s->read(s->ctx, s->number, &content, e) != 0)
-      result = -1;
-    else if (content.length > SEGMENTS_HEADER_BYTES) /* else it was only made ready */
-      result = read_header(bytes_slice(&content), s->number, e) < 0 ? -1 : 1;
-    if (result < 0 || content.length <= SEGMENTS_HEADER_BYTES)
-      continue;
-    (void)find_later(l, bytes_slice(&content), SEGMENTS_HEADER_BYTES);
-    if (bytes_append_slice(&s->cut, bytes_slice(&content)) != 0)
-      result = error_set(e, "out of memory");
+    if (open_segment(s, &data, e) != 0)
+      return -1;
+    if (data.from.end > SEGMENTS_HEADER_BYTES) /* else it was only made ready */
+      result = cut_segment(s, l, &data, e) == 0 ? 1 : -1;
+    result = close_segment(&data, result, e);
   }
-  bytes_free(&content);
   if (result >= 0)
     s->number = last;
   return result;
@@ -135,23 +184,20 @@ static int cut_later_segments(struct segments *s, struct later *l, struct error 
 
 /* The segment has no seal, and its valid records end at `end`. Keeps the torn tail. Returns 0, or
  * -1 with `e` filled if the rest is damaged. */
-static int take_tail(struct segments *s, struct slice data, size_t end, uint64_t sequence,
+static int take_tail(struct segments *s, struct segment *data, uint64_t end, uint64_t sequence,
                      struct error *e)
 {
   struct later l = {.sequence = sequence};
-  size_t next = find_later(&l, data, end);
-  struct slice gap = {data.data + end, next - end};
-  if (bytes_append(&s->cut, data.data + end, data.length - end) != 0)
-    return error_set(e, "out of memory");
-  int has_later_segment = cut_later_segments(s, &l, e);
+  uint64_t next = find_later(&l, data, end);
+  int has_later_segment = cut(s, &l, data, end, e) == 0 ? cut_later_segments(s, &l, e) : -1;
   if (has_later_segment < 0)
     return -1;
   if (l.has_witness)
-    return error_set(e, "the record at byte %zu is damaged or missing, although it was on the disk",
-                     end);
-  int is_followed = next < data.length || (has_later_segment && !ends_early(gap));
-  if (is_followed && !wal_is_hole(gap))
-    return error_set(e, "the record at byte %zu is damaged, and whole records follow", end);
+    return error_set(
+      e, "the record at byte %" PRIu64 " is damaged or missing, although it was on the disk", end);
+  int is_followed = next < data->from.end || (has_later_segment && !ends_early(next - end));
+  if (is_followed && !wal_is_hole(&data->from, end, next))
+    return error_set(e, "the record at byte %" PRIu64 " is damaged, and whole records follow", end);
   return 0;
 }
 
@@ -171,25 +217,27 @@ static int follow(struct segments *s, const struct record *seal, uint64_t *seque
 
 /* Takes the records of segment s->number. `sequence` is that of the last record so far. Returns 1
  * if another segment follows, 0 if not, or -1 with `e` filled. */
-static int take_segment(struct segments *s, struct slice data, uint64_t *sequence, struct error *e)
+static int take_segment(struct segments *s, struct segment *data, uint64_t *sequence,
+                        struct error *e)
 {
   struct record r;
-  size_t at = SEGMENTS_HEADER_BYTES, length;
+  uint64_t at = SEGMENTS_HEADER_BYTES, length;
   int kind = read_header(data, s->number, e);
   if (kind < 0)
     return -1;
   for (; (length = parse(data, at, &r)) > 0 && r.sequence == *sequence + 1; at += length) {
     *sequence = r.sequence;
-    if (r.is_seal && at + length < data.length)
-      return error_set(e, "it is damaged: it goes on behind its seal, at byte %zu", at + length);
+    if (r.is_seal && at + length < data->from.end)
+      return error_set(e, "it is damaged: it goes on behind its seal, at byte %" PRIu64,
+                       at + length);
     if (r.is_seal)
       return follow(s, &r, sequence, e);
     if (s->take(s->ctx, &r.change, e) != 0)
       return -1;
   }
   if (kind == COMPACTED)
-    return error_set(e, "the record at byte %zu is damaged or missing, although it was on the disk",
-                     at);
+    return error_set(
+      e, "the record at byte %" PRIu64 " is damaged or missing, although it was on the disk", at);
   return take_tail(s, data, at, *sequence, e);
 }
 
@@ -201,25 +249,22 @@ static int has_file(const struct segments *s)
   return 0;
 }
 
-int segments_read(struct segments *s, struct slice mark, struct error *e)
+int segments_read(struct segments *s, struct file *mark, struct error *e)
 {
-  struct bytes content = {0};
+  struct segment data = {.from = reader_of(mark)};
   uint64_t sequence = 0;
   int result = 1;
   s->number = 0;
-  if (read_header(mark, 0, e) < 0)
+  if (end_reading(&data, read_header(&data, 0, e), e) < 0)
     return -1;
-  if (mark.length > SEGMENTS_HEADER_BYTES)
+  if (data.from.end > SEGMENTS_HEADER_BYTES)
     return error_set(e, "it is damaged: it goes on behind its header, at byte 40");
   for (s->number = 1; result == 1;) {
-    content.length = 0;
     if (!has_file(s))
-      result = error_set(e, "this segment is missing");
-    else if (s->read(s->ctx, s->number, &content, e) != 0)
-      result = -1;
-    else
-      result = take_segment(s, bytes_slice(&content), &sequence, e);
+      return error_set(e, "this segment is missing");
+    if (open_segment(s, &data, e) != 0)
+      return -1;
+    result = close_segment(&data, take_segment(s, &data, &sequence, e), e);
   }
-  bytes_free(&content);
   return result;
 }

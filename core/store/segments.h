@@ -16,8 +16,8 @@ struct segments {
   const uint64_t *numbers; /* of the segments that have a file, ascending */
   size_t count;
 
-  /* Appends the content of a segment to `into`. Returns 0, or -1 with `e` filled. */
-  int (*read)(void *ctx, uint64_t number, struct bytes *into, struct error *e);
+  /* Opens a segment. Returns NULL with `e` filled on failure. */
+  struct file *(*open)(void *ctx, uint64_t number, struct error *e);
   wal_take *take;
   void *ctx;
 
@@ -25,8 +25,8 @@ struct segments {
   struct bytes cut; /* the torn tail; the caller frees it */
 };
 
-/* Passes all records to `take`. `mark` is the content of NAME. Returns 0; or -1 with `e` filled if
+/* Passes all records to `take`. `mark` is the file NAME. Returns 0; or -1 with `e` filled if
  * a file is damaged or missing. Changes no file. O(their length). */
-int segments_read(struct segments *s, struct slice mark, struct error *e);
+int segments_read(struct segments *s, struct file *mark, struct error *e);
 
 #endif

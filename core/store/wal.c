@@ -1,232 +1,214 @@
 #include "store/wal.h"
 
+#include <inttypes.h>
 #include <stddef.h>
 
-enum { KEPT_BYTES = 64 << 10 };
+/* --- the store of the log ------------------------------------------------------------ */
 
-/* --- writing ---------------------------------------------------------------------- */
-
-/* Resets the file to a header. The caller must sync it. */
-static int write_header(struct wal_file *f, struct error *e)
+static int reserve(struct log_store *self, size_t bytes)
 {
-  if (f->file->vtable->truncate(f->file, 0, e) != 0 ||
-      f->file->vtable->append(f->file, wal_header(), e) != 0)
+  struct wal *w = (struct wal *)self;
+  if (bytes > UINT32_MAX - WAL_RECORD_BYTES)
     return -1;
-  f->bytes = WAL_HEADER_BYTES;
-  return 0;
+  return bytes_reserve(&w->current.tail, WAL_RECORD_BYTES + bytes);
 }
 
-static void close_file(struct wal_file *f)
+static void write_change(struct log_store *self, const struct log_record *r, struct place *place)
 {
-  if (f->file != NULL)
-    f->file->vtable->close(f->file);
-  bytes_free(&f->pending);
-  *f = (struct wal_file){0};
-}
-
-/* Abandons the rewrite, and frees its disk space. Returns -1. */
-static int drop_next(struct wal *w, const char *why)
-{
-  error_set(&w->given_up, "%s", why);
-  if (w->next.file != NULL)
-    (void)w->next.file->vtable->truncate(w->next.file, 0, NULL);
-  close_file(&w->next);
-  return -1;
-}
-
-void wal_close(struct wal *w)
-{
-  close_file(&w->next);
-  close_file(&w->current);
-}
-
-/* Adds a record, or a sync mark if `r` is NULL. It says that so many bytes are durable. */
-static int add_record(struct wal_file *f, const struct log_record *r, uint64_t synced)
-{
-  if (wal_encode(&f->pending, r, f->bytes + f->pending.length, synced) != 0)
-    return -1;
-  f->records += r != NULL;
-  return 0;
-}
-
-/* Hands pending records to the file. */
-static int write_pending(struct wal_file *f, struct error *e)
-{
-  if (f->pending.length == 0)
-    return 0;
-  if (f->file->vtable->append(f->file, bytes_slice(&f->pending), e) != 0)
-    return -1;
-  f->bytes += f->pending.length;
-  f->pending.length = 0;
-  bytes_trim(&f->pending, KEPT_BYTES);
-  return 0;
-}
-
-/* Writes a sync mark. On a full disk it waits in memory. Without memory, the next record has to do
- * as a witness. */
-static void mark(struct wal_file *f)
-{
-  (void)add_record(f, NULL, f->synced);
-  (void)write_pending(f, NULL);
-}
-
-void wal_write(struct wal *w, const struct log_record *r)
-{
-  int is_kept = add_record(&w->current, r, w->current.synced) == 0;
-  w->refusal.text[0] = '\0';
+  struct wal *w = (struct wal *)self;
+  if (place != NULL)
+    place_set_position(place, w->side, wal_file_end(&w->current));
+  (void)wal_file_add(&w->current, r, NULL); /* there is room */
   w->last++;
-  (void)write_pending(&w->current, &w->refusal);
-  if (w->next.file != NULL) {
-    is_kept &= add_record(&w->next, r, w->next.synced) == 0;
-    (void)write_pending(&w->next, NULL); /* the next write retries */
+  w->refusal.text[0] = '\0';
+  (void)wal_file_write(&w->current, &w->refusal);
+}
+
+/* The bytes to read at once: those of the first place, and of the next ones while they are near. */
+static size_t span_of(const struct wal *w, size_t head, const struct place *places, size_t count)
+{
+  enum { NEAR_BYTES = 2048 }; /* copying them costs about as much as a system call */
+  const uint64_t begin = place_position(places, w->side);
+  uint64_t end = begin + head + places->value_bytes;
+  for (size_t i = 1; i < count; i++) {
+    const uint64_t at = place_position(&places[i], w->side);
+    const uint64_t further = at + head + places[i].value_bytes;
+    if (at < end || at > end + NEAR_BYTES || further - begin > READER_WINDOW_BYTES)
+      break;
+    end = further;
   }
-  if (!is_kept)
-    error_set(&w->failure, "out of memory: a record of the log is lost");
+  return (size_t)(end - begin);
+}
+
+static int read_value(struct log_store *self, struct slice key, const struct place *places,
+                      size_t count, struct slice *value)
+{
+  struct wal *w = (struct wal *)self;
+  struct wal_record r;
+  const uint64_t position = place_position(places, w->side);
+  const size_t head = wal_record_bytes(w->current.version) + key.length;
+  if (position < w->current.tail_at &&
+      !reader_has(&w->reader, position, head + places->value_bytes))
+    w->reader.ahead_bytes = span_of(w, head, places, count);
+  if (wal_file_get(&w->current, &w->reader, position, &r, &w->unreadable) != 0)
+    return -1;
+  *value = r.change.value;
+  if (r.change.offset == places->offset && value->length == places->value_bytes &&
+      slice_equal(r.change.key, key))
+    return 0;
+  reader_reset(&w->reader);
+  return error_set(&w->unreadable, "the record at byte %" PRIu64 " was replaced", position);
 }
 
 /* --- syncs -------------------------------------------------------------------------- */
 
-static void set_synced(struct wal_file *f, uint64_t bytes)
+int wal_sync(struct wal *w, struct error *e)
 {
-  f->synced = bytes;
-  f->file->vtable->note_synced(f->file, bytes);
-}
-
-static int begin(struct wal *w, struct wal_file *f, enum wal_state state, struct error *e)
-{
-  if (write_pending(f, e) != 0)
+  struct wal_file *f = &w->current;
+  if (w->failure.text[0] != '\0')
+    return error_set(e, "%s", w->failure.text);
+  if (w->is_syncing || w->state == WAL_SWITCHES ||
+      (w->durable == w->last && w->state != WAL_RENAMES))
+    return 0;
+  if (wal_file_write(f, e) != 0 || wal_file_note(f, w->synced_bytes, e) != 0 ||
+      f->file->vtable->sync(f->file, &w->request, e) != 0)
     return -1;
   w->target = w->last;
   w->target_bytes = f->bytes;
-  if (f->file->vtable->sync(f->file, &w->request, e) != 0)
-    return -1;
-  w->state = state;
+  w->is_syncing = 1;
   return 0;
 }
 
-int wal_sync(struct wal *w, struct error *e)
-{
-  if (w->failure.text[0] != '\0')
-    return error_set(e, "%s", w->failure.text);
-  if (w->state != WAL_IDLE || w->durable == w->last)
-    return 0;
-  return begin(w, &w->current, WAL_SYNCS, e);
-}
-
-/* Renames the new file once it is synced, and starts to sync the rename. */
-static void give_name(struct wal *w, const char *why)
-{
-  struct error e;
-  if (why == NULL)
-    set_synced(&w->next, w->target_bytes); /* before the file has the log's name */
-  if (why != NULL || write_pending(&w->next, &e) != 0 ||
-      w->next.file->vtable->rename(w->next.file, w->name, &e) != 0) {
-    (void)drop_next(w, why != NULL ? why : e.text);
-    return;
-  }
-  if (begin(w, &w->next, WAL_RENAMES, &e) != 0)
-    w->failure = e; /* either file may have the name after a crash */
-}
-
+/* Changes count as durable only once the header says so. If that write fails, the next wal_sync
+ * repeats it and reports the error. */
 static void sync_done(struct file_sync *self, const char *why)
 {
   struct wal *w = (struct wal *)((char *)self - offsetof(struct wal, request));
-  enum wal_state was = w->state;
-  w->state = WAL_IDLE;
-  if (was == WAL_REWRITES) {
-    give_name(w, why);
-  } else if (why != NULL) {
+  w->is_syncing = 0;
+  if (w->state == WAL_RENAMES)
+    w->state = WAL_IDLE;
+  if (why != NULL) {
     error_set(&w->failure, "%s", why);
   } else {
-    if (was == WAL_RENAMES) {
-      close_file(&w->current);
-      w->current = w->next;
-      w->next = (struct wal_file){0};
-    }
-    w->durable = w->target;
-    set_synced(&w->current, w->target_bytes);
-    mark(&w->current);
+    w->synced_bytes = w->target_bytes;
+    if (wal_file_note(&w->current, w->synced_bytes, NULL) == 0)
+      w->durable = w->target;
   }
-  if (w->state == WAL_IDLE)
-    w->changed(w->ctx);
+  w->changed(w->ctx);
 }
 
-/* --- rewriting ------------------------------------------------------------------------ */
+/* --- opening and closing ---------------------------------------------------------------- */
 
-int wal_begin_rewrite(struct wal *w, struct file *file)
+void wal_init(struct wal *w, struct log *log, struct slice name, size_t max_bytes,
+              void (*changed)(void *ctx), void *ctx)
 {
-  struct error e;
-  w->next = (struct wal_file){.file = file};
-  return write_header(&w->next, &e) == 0 ? 0 : drop_next(w, e.text);
+  *w = (struct wal){.store = {reserve, write_change, read_value, max_bytes},
+                    .log = log,
+                    .name = name,
+                    .rewrite.max_step_bytes = 1 << 20,
+                    .request.done = sync_done,
+                    .changed = changed,
+                    .ctx = ctx};
+  log_use_store(log, &w->store);
 }
 
-/* The file only counts once it is synced. So a copy says that the record behind it is durable, and
- * a mark ends the copies. */
-int wal_copy(void *wal, const struct log_record *r)
+void wal_close(struct wal *w)
 {
-  enum { PIECE_BYTES = 1 << 20 };
+  wal_file_close(&w->rewrite.next);
+  wal_file_close(&w->current);
+  reader_reset(&w->reader);
+}
+
+size_t wal_bytes(const struct wal *w)
+{
+  return w->current.tail.capacity + w->rewrite.next.tail.capacity + w->reader.window.capacity;
+}
+
+/* Applies a record that is at `position` of the current file. */
+static int restore(struct wal *w, const struct log_record *r, uint64_t position, struct error *e)
+{
+  const uint64_t number = w->current.records + 1;
+  struct place *place;
+  if (r->offset < 0 || r->offset > LOG_OFFSET_MAX)
+    return error_set(e, "record %" PRIu64 " has an offset that no log has", number);
+  const int64_t result = log_restore(w->log, r, &place);
+  if (result == LOG_CONFLICT)
+    return error_set(e, "record %" PRIu64 " gives offset %" PRId64 " a second value", number,
+                     r->offset);
+  if (result < 0)
+    return error_set(e, "%s", result == LOG_UNREADABLE ? w->unreadable.text : "out of memory");
+  if (place != NULL)
+    place_set_position(place, w->side, position);
+  if (log_bytes(w->log) > w->store.max_bytes)
+    return error_set(e,
+                     "its index takes over %zu bytes of memory (the limit is set by --max-memory)",
+                     w->store.max_bytes);
+  return 0;
+}
+
+struct loading {
+  struct wal *wal;
+  const struct wal_found *found;
+};
+
+static void follow(struct wal_file *f, const struct wal_found *found)
+{
+  f->version = found->version;
+  f->bytes = f->tail_at = found->end;
+  f->records = found->records;
+  f->noted = found->synced;
+  f->spare_slot = found->spare_slot;
+}
+
+static int take(void *ctx, const struct log_record *r, struct error *e)
+{
+  const struct loading *l = ctx;
+  follow(&l->wal->current, l->found); /* the log may read an earlier record, to compare it */
+  return restore(l->wal, r, l->found->end, e);
+}
+
+int wal_load(struct wal *w, struct file *file, struct wal_found *found, struct error *e)
+{
+  w->current = (struct wal_file){.file = file};
+  const int result = wal_read(file, take, &(struct loading){w, found}, found, e);
+  follow(&w->current, found);
+  return result;
+}
+
+int wal_flush(struct wal *w, struct error *e)
+{
+  struct wal_file *f = &w->current;
+  if (f->file->vtable->flush(f->file, &w->failure) != 0)
+    return error_set(e, "%s", w->failure.text);
+  if (f->version == WAL_VERSION)
+    (void)wal_file_note(f, f->bytes, NULL); /* on a full disk, the next sync does it */
+  return 0;
+}
+
+int wal_cut_tail(struct wal *w, struct error *e)
+{
+  struct wal_file *f = &w->current;
+  if (f->file->vtable->truncate(f->file, f->bytes, e) != 0)
+    return -1;
+  f->obstacle.text[0] = '\0';
+  (void)wal_file_write(f, NULL); /* the next write retries */
+  return 0;
+}
+
+int wal_import(void *wal, const struct log_record *r, struct error *e)
+{
   struct wal *w = wal;
-  struct error e;
-  uint64_t end =
-    w->next.bytes + w->next.pending.length + WAL_RECORD_BYTES + r->key.length + r->value.length;
-  if (add_record(&w->next, r, end + 1) != 0)
-    return drop_next(w, "out of memory");
-  int is_due = w->next.pending.length >= PIECE_BYTES;
-  return is_due && write_pending(&w->next, &e) != 0 ? drop_next(w, e.text) : 0;
-}
-
-static int end_copies(struct wal *w)
-{
-  struct error e;
-  if (add_record(&w->next, NULL, w->next.bytes + w->next.pending.length) != 0)
-    return drop_next(w, "out of memory");
-  return write_pending(&w->next, &e) == 0 ? 0 : drop_next(w, e.text);
-}
-
-int wal_end_rewrite(struct wal *w, struct slice name)
-{
-  struct error e;
-  w->name = name;
-  w->given_up.text[0] = '\0';
-  if (end_copies(w) != 0)
+  struct wal_file *f = &w->current;
+  if (restore(w, r, wal_file_end(f), e) != 0 || wal_file_add(f, r, e) != 0)
     return -1;
-  return begin(w, &w->next, WAL_REWRITES, &e) == 0 ? 0 : drop_next(w, e.text);
+  return wal_file_end(f) - f->bytes < READER_WINDOW_BYTES ? 0 : wal_file_write(f, e);
 }
 
-/* --- opening ---------------------------------------------------------------------------- */
-
-void wal_init(struct wal *w, void (*changed)(void *ctx), void *ctx)
+int wal_publish(struct wal *w, struct error *e)
 {
-  *w = (struct wal){.request.done = sync_done, .changed = changed, .ctx = ctx};
-}
-
-/* Syncs and waits. Records that were read back may only be in the page cache. */
-static int flush(struct wal *w, struct error *e)
-{
-  if (w->current.file->vtable->flush(w->current.file, e) != 0)
+  struct wal_file *f = &w->current;
+  if (wal_file_write(f, e) != 0 || wal_file_note(f, f->bytes, e) != 0 || wal_flush(w, e) != 0 ||
+      f->file->vtable->rename(f->file, w->name, e) != 0)
     return -1;
-  set_synced(&w->current, w->current.bytes);
-  w->last = w->durable = w->current.records;
-  return 0;
-}
-
-int wal_open(struct wal *w, struct file *file, const struct wal_found *found, struct error *e)
-{
-  w->current = (struct wal_file){.file = file, .bytes = found->end, .records = found->records};
-  int result = found->version == 0 ? write_header(&w->current, e)
-                                   : file->vtable->truncate(file, found->end, e);
-  if (result != 0 || flush(w, e) != 0)
-    return -1;
-  if (found->records > 0 && !found->is_marked)
-    mark(&w->current);
-  return 0;
-}
-
-int wal_create(struct wal *w, struct file *file, const struct log *log, struct error *e)
-{
-  if (wal_begin_rewrite(w, file) != 0 || log_each(log, wal_copy, w) != 0 || end_copies(w) != 0)
-    return error_set(e, "%s", w->given_up.text);
-  w->current = w->next;
-  w->next = (struct wal_file){0};
-  return flush(w, e);
+  return wal_flush(w, e);
 }

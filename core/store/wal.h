@@ -1,73 +1,87 @@
-/* wal.h - a write-ahead log: the changes of some logs (store/log.h) in one file.
+/* wal.h - a write-ahead log: one file that holds the changes and the values of some logs
+ * (store/log.h).
  *
  * Each change is written at once, and is durable after the next sync. If the disk is full, changes
- * wait in memory. Compaction writes a new file, syncs it, and renames it over the old one. */
+ * wait in memory. store/rewrite.h compacts the file.
+ *
+ * Functions that return an int return 0, or -1 with `e` filled. */
 #ifndef HEARSAY_STORE_WAL_H
 #define HEARSAY_STORE_WAL_H
 
-#include "base/bytes.h"
-#include "base/error.h"
-#include "store/file.h"
 #include "store/log.h"
-#include "store/wal_format.h"
+#include "store/wal_file.h"
 
-#include <stdint.h>
-
-/* A file of the log. */
-struct wal_file {
-  struct file *file;    /* NULL: there is none */
-  uint64_t bytes;       /* its length */
-  uint64_t synced;      /* the length of its durable prefix */
-  struct bytes pending; /* records that are not written yet */
-  uint64_t records;     /* including the pending ones, without sync marks */
+enum wal_state {
+  WAL_IDLE,     /* no rewrite is under way */
+  WAL_COPIES,   /* the new file lacks records */
+  WAL_SWITCHES, /* it has all, and its last sync runs. Other syncs wait for that one */
+  WAL_RENAMES   /* it is the current file, and its name is being synced */
 };
 
-enum wal_state { WAL_IDLE, WAL_SYNCS, WAL_REWRITES, WAL_RENAMES };
+/* The state of store/rewrite.c. */
+struct rewrite {
+  struct wal_file next;
+  struct file_sync request;
+  uint64_t copied;   /* the position in the current file */
+  uint64_t seen_end; /* of the current file, at the last step */
+  size_t step_bytes, max_step_bytes;
+};
 
 struct wal {
-  struct wal_file current;
-  struct wal_file next;  /* the one that will replace it */
-  uint64_t last;         /* number of the last record, from 1 */
-  uint64_t durable;      /* number of the last durable record */
-  struct error failure;  /* why all syncs fail from now on, or empty */
-  struct error refusal;  /* why the last write failed, or empty */
-  struct error given_up; /* why the last rewrite failed, or empty */
-
-  /* private */
-  enum wal_state state;
-  struct file_sync request;
-  uint64_t target;       /* `durable` after the sync that is under way */
-  uint64_t target_bytes; /* and `synced` of its file */
+  struct log_store store; /* must be first */
+  struct log *log;
   struct slice name;
+  struct wal_file current;
+  enum wal_state state;
+  uint64_t last;           /* number of the last change since opening, from 1 */
+  uint64_t durable;        /* number of the last durable change */
+  struct error failure;    /* why all syncs fail from now on, or empty */
+  struct error refusal;    /* why the last write failed, or empty */
+  struct error given_up;   /* why the last rewrite failed, or empty */
+  struct error unreadable; /* the reason for the last LOG_UNREADABLE */
+
+  /* private to core/store */
+  struct rewrite rewrite;
+  struct reader reader; /* of values */
+  int side;             /* of the places: the one for the current file */
+  struct file_sync request;
+  int is_syncing;
+  uint64_t synced_bytes;
+  uint64_t target, target_bytes; /* `durable` and `synced_bytes` after the sync under way */
   void (*changed)(void *ctx);
   void *ctx;
 };
 
-/* Makes a log without a file. It calls `changed` whenever a sync ends. */
-void wal_init(struct wal *w, void (*changed)(void *ctx), void *ctx);
-
-/* These give the log its file, sync it, and wait. wal_open takes a file that wal_read found to be
- * new or of today's version, and cuts off a torn tail. wal_create replaces the file's content with
- * the records of `log`. The log owns the file in any case. Return 0, or -1 with `e` filled. */
-int wal_open(struct wal *w, struct file *file, const struct wal_found *found, struct error *e);
-int wal_create(struct wal *w, struct file *file, const struct log *log, struct error *e);
+/* Makes `w` the store of an empty log. It has no file yet. The name must stay valid. The log's
+ * index, and the text of one read, may each take `max_bytes`. It calls `changed` whenever a sync or
+ * a rewrite ends. */
+void wal_init(struct wal *w, struct log *log, struct slice name, size_t max_bytes,
+              void (*changed)(void *ctx), void *ctx);
 
 /* Closes the files. */
 void wal_close(struct wal *w);
 
-/* Appends a record. If it runs out of memory, all later syncs fail. */
-void wal_write(struct wal *w, const struct log_record *r);
+/* The memory in use, without the index. */
+size_t wal_bytes(const struct wal *w);
 
-/* Starts to sync all records so far. Does nothing during another sync or a rewrite: call it again
- * after `changed`. Returns 0, or -1 with `e` filled. */
+/* Starts to sync all changes so far. It may have to wait for another sync, so call it again after
+ * `changed` until `durable` is high enough. */
 int wal_sync(struct wal *w, struct error *e);
 
-/* A rewrite has three steps: begin with a new file while the state is WAL_IDLE, copy the records
- * with log_each, and end with the log's name, which must stay valid. New records go to both files
- * until the rename is durable. Each step returns 0; or -1 with `given_up` filled, and then the log
- * keeps its old file. */
-int wal_begin_rewrite(struct wal *w, struct file *file);
-int wal_copy(void *wal, const struct log_record *r);
-int wal_end_rewrite(struct wal *w, struct slice name);
+/* --- opening. These block. */
+
+/* Takes a file over, in any case, and builds the log's index as far as wal_read gets. */
+int wal_load(struct wal *w, struct file *file, struct wal_found *found, struct error *e);
+
+/* Makes the loaded records durable: they may only be in the page cache. */
+int wal_flush(struct wal *w, struct error *e);
+
+/* Cuts off the torn tail of a loaded file of today's format, so that it can be appended to. */
+int wal_cut_tail(struct wal *w, struct error *e);
+
+/* For a `current` from wal_file_create: adds a change from elsewhere; and gives the file the log's
+ * name, durably. */
+int wal_import(void *wal, const struct log_record *r, struct error *e);
+int wal_publish(struct wal *w, struct error *e);
 
 #endif

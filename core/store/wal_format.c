@@ -1,217 +1,280 @@
-/* Integers are little-endian. The file is a header and then records without gaps.
+/* Integers are little-endian. The file is a header, records without gaps, and perhaps zeros.
  *
- *   header, 16 bytes
+ *   header, 40 bytes
  *     0  8  "HEARSAY" and byte 0x0a
- *     8  4  version of the format: 4
+ *     8  4  version of the format: 5
  *    12  4  CRC32C of bytes 0 to 11
+ *    16 12  slot 0: how many bytes of the file are durable for sure (8), and a CRC32C of that (4)
+ *    28 12  slot 1: the same
  *
- *   record of k bytes of key and v bytes of value, 32 + k + v bytes
+ *   record of k bytes of key and v bytes of value, 24 + k + v bytes
  *     0  4  CRC32C of the record's position in the file (8 bytes) and of its bytes from 4 on
  *     4  4  its length
- *     8  8  how many bytes of the file are durable for sure
- *    16  8  offset
- *    24  4  k
- *    28  4  type: 1 an entry, 2 a committed offset, 3 a start offset, 4 a sync mark
- *    32  k  key, and then the value
+ *     8  8  offset
+ *    16  4  k
+ *    20  4  type: 1 an entry, 2 a committed offset, 3 a start offset
+ *    24  k  key, and then the value
  *
  * A record is valid if and only if it lies in the file as a whole, its type is known and its
- * checksum is right.
+ * checksum is right. The synced length is the highest one in a valid slot. An invalid record
+ * before that length is damaged, and a later one begins a torn tail.
  *
- * A crash keeps the synced bytes and any part of later writes. So an invalid record is either part
- * of a torn tail, or damaged. It is damaged if any valid record says that it is durable:
+ *   - After each sync, and before anybody hears of it, the log overwrites the older slot. The other
+ *     one stays valid, also for a program that copies the file just then.
+ *   - A file is synced before it gets the log's name. So no crash leaves a log without a header.
  *
- *   - After each sync, and before anybody hears of it, the log writes a sync mark: a record that
- *     only says how many bytes are durable. So the last acknowledged record has a witness too.
- *   - A rewritten file is synced before it gets the log's name. So each copied record can say that
- *     the next one is durable, and even the loss of the file's end shows.
+ * Only the next sync makes a slot durable. If a power loss takes it, damage to the records of the
+ * last sync looks like a torn tail. That is why the node keeps the bytes that it cuts off.
  *
- * The newest mark is not synced itself. If a power loss takes it, damage to the records of that
- * sync looks like a torn tail. That is why the node keeps the bytes that it cuts off.
- *
- * Version 3 has no marks, and its rewritten files say that nothing is durable. There an invalid
- * record counts as damaged whenever a valid one follows, unless it looks like a lost write. */
+ * Versions 3 and 4 have no slots. Instead each record has the synced length in 8 more bytes after
+ * its own length. In version 4 a sync mark, a record of type 4, follows each sync. In version 3 an
+ * invalid record counts as damaged whenever a valid one follows, unless it looks like a lost write. */
 #include "store/wal_format.h"
 
 #include "base/crc32c.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 enum { MAGIC_BYTES = 8, SYNC_MARK = 4 };
 
-/* Each ends with its checksum. */
-static const char header[] = "HEARSAY\n\4\0\0\0\xa2\x69\xbb\x14";
-static const char unmarked_header[] = "HEARSAY\n\3\0\0\0\x68\xd1\xbb\x0d";
-
 static void put(char *at, uint64_t value, int bytes)
 {
-  for (int i = 0; i < bytes; i++)
-    at[i] = (char)(value >> 8 * i);
+  const char all[] = {(char)value,         (char)(value >> 8),  (char)(value >> 16),
+                      (char)(value >> 24), (char)(value >> 32), (char)(value >> 40),
+                      (char)(value >> 48), (char)(value >> 56)};
+  memcpy(at, all, (size_t)bytes);
 }
 
-uint64_t wal_integer(const char *at, int bytes)
-{
-  uint64_t value = 0;
-  for (int i = 0; i < bytes; i++)
-    value |= (uint64_t)(unsigned char)at[i] << 8 * i;
-  return value;
-}
-
-static uint32_t checksum(const char *record, size_t length, uint64_t position)
+static uint32_t checksum_of(uint64_t number)
 {
   char text[8];
-  put(text, position, 8);
-  return crc32c(crc32c(0, text, sizeof text), record + 4, length - 4);
+  put(text, number, 8);
+  return crc32c(0, text, sizeof text);
 }
 
 /* --- writing ---------------------------------------------------------------------- */
 
-struct slice wal_header(void)
+static void encode_version(char to[WAL_SLOTS_AT], uint64_t version)
 {
-  return SLICE(header);
+  memcpy(to, "HEARSAY\n", MAGIC_BYTES + 1);
+  put(to + MAGIC_BYTES, version, 4);
+  put(to + 12, crc32c(0, to, 12), 4);
 }
 
-int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position, uint64_t synced)
+void wal_encode_slot(char to[WAL_SLOT_BYTES], uint64_t synced)
 {
-  static const struct log_record mark = {.kind = (enum log_kind)SYNC_MARK};
-  if (r == NULL)
-    r = &mark;
+  put(to, synced, 8);
+  put(to + 8, checksum_of(synced), 4);
+}
+
+void wal_encode_header(char to[WAL_HEADER_BYTES])
+{
+  encode_version(to, WAL_VERSION);
+  wal_encode_slot(to + WAL_SLOTS_AT, WAL_HEADER_BYTES);
+  wal_encode_slot(to + WAL_SLOTS_AT + WAL_SLOT_BYTES, WAL_HEADER_BYTES);
+}
+
+int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position)
+{
   size_t length = WAL_RECORD_BYTES + r->key.length + r->value.length;
-  if (length > UINT32_MAX || bytes_reserve(to, length) != 0)
+  if (bytes_reserve(to, length) != 0)
     return -1;
   char *at = to->data + to->length;
   put(at + 4, length, 4);
-  put(at + 8, synced, 8);
-  put(at + 16, (uint64_t)r->offset, 8);
-  put(at + 24, r->key.length, 4);
-  put(at + 28, (uint64_t)r->kind, 4);
+  put(at + 8, (uint64_t)r->offset, 8);
+  put(at + 16, r->key.length, 4);
+  put(at + 20, (uint64_t)r->kind, 4);
   to->length += WAL_RECORD_BYTES;
   (void)bytes_append_slice(to, r->key); /* there is room */
   (void)bytes_append_slice(to, r->value);
-  put(at, checksum(at, length, position), 4);
+  put(at, crc32c(checksum_of(position), at + 4, length - 4), 4);
   return 0;
 }
 
 /* --- the header --------------------------------------------------------------------- */
 
-/* Whether the file is empty, or has only a torn header, with bytes missing or zero. */
-static int is_torn_header(struct slice data, const char *whole)
-{
-  if (data.length > WAL_HEADER_BYTES)
-    return 0;
-  for (size_t i = 0; i < data.length; i++)
-    if (data.data[i] != whole[i] && data.data[i] != '\0')
-      return 0;
-  return data.length < WAL_HEADER_BYTES || memcmp(data.data, whole, WAL_HEADER_BYTES) != 0;
-}
-
-/* Finds the first byte that differs from what the file's version begins with. */
-static size_t first_difference(struct slice data, const char *whole)
-{
-  size_t at = 0;
-  while (at < WAL_HEADER_BYTES && at < data.length && data.data[at] == whole[at])
-    at++;
-  return at;
-}
-
-/* Returns the version, 0 for a new file, or -1 with `e` filled. */
+/* Returns the version, 0 if the file ends within its header, or -1 with `e` filled. */
 static int read_version(struct slice data, struct error *e)
 {
-  if (is_torn_header(data, header) || is_torn_header(data, unmarked_header))
+  static const char zeros[WAL_SLOTS_AT] = {0};
+  char whole[WAL_SLOTS_AT];
+  if (data.length == 0 ||
+      (data.length <= sizeof zeros && memcmp(data.data, zeros, data.length) == 0))
     return 0;
-  uint64_t version = data.length < MAGIC_BYTES + 4 ? 0 : wal_integer(data.data + MAGIC_BYTES, 4);
-  int is_known = version >= WAL_SEGMENTED && version <= WAL_VERSION;
-  size_t at = first_difference(data, version == WAL_UNMARKED ? unmarked_header : header);
-  if (at == WAL_HEADER_BYTES || (at == MAGIC_BYTES && version == WAL_SEGMENTED))
-    return (int)version;
-  if (is_known || (at >= MAGIC_BYTES && data.length < WAL_HEADER_BYTES))
+  uint64_t version = 0;
+  if (data.length > MAGIC_BYTES)
+    version = wal_integer(data.data + MAGIC_BYTES, data.length < MAGIC_BYTES + 4 ? 1 : 4);
+  encode_version(whole, version);
+  size_t at = 0;
+  while (at < sizeof whole && at < data.length && data.data[at] == whole[at])
+    at++;
+  const int is_known = version >= WAL_SEGMENTED && version <= WAL_VERSION;
+  if (at > MAGIC_BYTES && version == WAL_SEGMENTED)
+    return WAL_SEGMENTED;
+  if (at == sizeof whole && is_known)
+    return data.length < wal_header_bytes((int)version) ? 0 : (int)version;
+  if (at == data.length && at < sizeof whole)
+    return 0;
+  if (is_known)
     return error_set(e, "its header is damaged at byte %zu", at);
   if (at < MAGIC_BYTES)
     return error_set(e, "it is not a log");
-  int is_whole =
-    data.length >= WAL_HEADER_BYTES && wal_integer(data.data + 12, 4) == crc32c(0, data.data, 12);
-  return error_set(e, "its format is version %llu, and this program knows versions %d to %d%s",
-                   (unsigned long long)version, WAL_SEGMENTED, WAL_VERSION,
-                   is_whole ? "" : "; or its header is damaged at byte 8");
+  return error_set(
+    e, "its format is version %" PRIu64 ", and this program knows versions %d to %d%s", version,
+    WAL_SEGMENTED, WAL_VERSION, at == sizeof whole ? "" : "; or its header is damaged at byte 8");
+}
+
+static void read_slots(const char *at, struct wal_found *found)
+{
+  for (int slot = 0; slot < 2; slot++, at += WAL_SLOT_BYTES) {
+    const uint64_t synced = wal_integer(at, 8);
+    if (wal_integer(at + 8, 4) == checksum_of(synced) && synced > found->synced) {
+      found->synced = synced;
+      found->spare_slot = !slot;
+    }
+  }
 }
 
 /* --- records ------------------------------------------------------------------------- */
 
-/* Reads the record at a position. Returns its length, or 0 when it is not valid. */
-static size_t parse(struct slice data, size_t position, struct log_record *r, uint64_t *synced)
+void wal_decode(const char *record, int version, struct wal_record *r)
 {
-  const char *at = data.data + position;
-  size_t left = data.length - position;
-  if (left < WAL_RECORD_BYTES)
-    return 0;
-  size_t length = (size_t)wal_integer(at + 4, 4), key = (size_t)wal_integer(at + 24, 4);
-  uint64_t type = wal_integer(at + 28, 4);
-  if (length > left || length < WAL_RECORD_BYTES || key > length - WAL_RECORD_BYTES ||
-      type < LOG_ENTRY || type > SYNC_MARK || checksum(at, length, position) != wal_integer(at, 4))
-    return 0;
-  *synced = wal_integer(at + 8, 8);
-  *r = (struct log_record){.kind = (enum log_kind)type,
-                           .offset = (int64_t)wal_integer(at + 16, 8),
-                           .key = {at + WAL_RECORD_BYTES, key},
-                           .value = {at + WAL_RECORD_BYTES + key, length - WAL_RECORD_BYTES - key}};
-  return length;
+  const size_t head = wal_record_bytes(version);
+  const char *text = record + head;
+  const size_t key = (size_t)wal_integer(text - 8, 4);
+  const uint64_t type = wal_integer(text - 4, 4);
+  r->length = (size_t)wal_integer(record + 4, 4);
+  r->is_mark = type == SYNC_MARK;
+  r->synced = version == WAL_VERSION ? 0 : wal_integer(record + 8, 8);
+  r->change = (struct log_record){.kind = (enum log_kind)type,
+                                  .offset = (int64_t)wal_integer(text - 16, 8),
+                                  .key = {text, key},
+                                  .value = {text + key, r->length - head - key}};
 }
 
-int wal_is_hole(struct slice gap)
+int wal_parse(struct reader *from, int version, uint64_t position, struct wal_record *r)
 {
-  size_t zeroes = 0; /* the fields of a record never have so many in a row */
-  for (size_t i = 0; i < gap.length && zeroes < WAL_RECORD_BYTES; i++)
-    zeroes = gap.data[i] == '\0' ? zeroes + 1 : 0;
-  return zeroes == WAL_RECORD_BYTES;
+  const size_t head = wal_record_bytes(version);
+  const char *at = reader_get(from, position, head);
+  if (at == NULL)
+    return 0;
+  const uint64_t checksum = wal_integer(at, 4), type = wal_integer(at + head - 4, 4);
+  const size_t length = (size_t)wal_integer(at + 4, 4);
+  if (length > from->end - position || length < head + wal_integer(at + head - 8, 4) ||
+      type < LOG_ENTRY || type > SYNC_MARK)
+    return 0;
+  const uint32_t seed = checksum_of(position);
+  if (length > READER_WINDOW_BYTES && !reader_has(from, position, length) &&
+      reader_checksum(from, seed, position + 4, position + length) != checksum)
+    return 0;
+  at = reader_get(from, position, length);
+  if (at == NULL || crc32c(seed, at + 4, length - 4) != checksum)
+    return 0;
+  wal_decode(at, version, r);
+  return 1;
 }
 
-/* Returns 0 if the bytes behind the last valid record may be a torn tail, or -1 with `e` filled. */
-static int check_tail(struct slice data, const struct wal_found *found, struct error *e)
+/* --- the end of the log --------------------------------------------------------------- */
+
+int wal_is_hole(struct reader *from, uint64_t at, uint64_t end)
 {
-  struct log_record r;
-  uint64_t synced;
-  size_t end = found->end, next = 0;
-  int is_appended = 0; /* so these records are not the copies of a rewrite */
-  for (size_t at = end + 1; at + WAL_RECORD_BYTES <= data.length; at++) {
-    if (parse(data, at, &r, &synced) == 0)
+  enum { HOLE_BYTES = 32 }; /* the fields of a record never have so many zeroes in a row */
+  size_t zeroes = 0;
+  for (const char *c; at < end && zeroes < HOLE_BYTES && (c = reader_get(from, at, 1)) != NULL;
+       at++)
+    zeroes = *c == '\0' ? zeroes + 1 : 0;
+  return zeroes == HOLE_BYTES;
+}
+
+/* The end of the file without its padding, but at least `at`. */
+static uint64_t end_of_data(struct reader *from, uint64_t at)
+{
+  uint64_t end = at;
+  for (struct slice s; (s = reader_piece(from, at, from->end)).length > 0; at += s.length) {
+    if (s.data[0] == '\0' && memcmp(s.data, s.data + 1, s.length - 1) == 0)
       continue;
-    if (synced > end)
+    for (end = at + s.length; s.data[end - at - 1] == '\0';)
+      end--;
+  }
+  return end;
+}
+
+/* Before version 5, later records tell whether the tail was synced. Returns as check_end. */
+static int check_old_tail(struct reader *from, const struct wal_found *found, struct error *e)
+{
+  struct wal_record r;
+  uint64_t end = found->end, next = 0;
+  int is_appended = 0; /* so these records are not the copies of a rewrite */
+  for (uint64_t at = end + 1; at < from->end; at++) {
+    if (!wal_parse(from, found->version, at, &r))
+      continue;
+    if (r.synced > end)
       return error_set(e,
-                       "the record at byte %zu is damaged; the one at byte %zu was written when it "
-                       "was on the disk",
+                       "the record at byte %" PRIu64 " is damaged; the one at byte %" PRIu64
+                       " was written when it was on the disk",
                        end, at);
     if (next == 0)
       next = at;
-    is_appended |= synced > 0;
+    is_appended |= r.synced > 0;
   }
-  if (found->version == WAL_VERSION || next == 0 ||
-      (is_appended && wal_is_hole((struct slice){data.data + end, next - end})))
+  if (found->version == WAL_MARKED || next == 0 || (is_appended && wal_is_hole(from, end, next)))
     return 0;
-  return error_set(e, "the record at byte %zu is damaged; whole records follow at byte %zu", end,
-                   next);
+  return error_set(
+    e, "the record at byte %" PRIu64 " is damaged; whole records follow at byte %" PRIu64, end,
+    next);
 }
 
-int wal_read(struct slice data, wal_take *take, void *ctx, struct wal_found *found, struct error *e)
+/* Returns 0 if the bytes behind the last valid record may be a torn tail, or -1 with `e` filled. */
+static int check_end(struct reader *from, const struct wal_found *found, struct error *e)
 {
-  struct log_record r;
-  uint64_t synced, most_synced = 0;
-  size_t length, records_end = 0;
-  *found = (struct wal_found){.version = read_version(data, e)};
-  if (found->version < WAL_UNMARKED)
-    return found->version < 0 ? -1 : 0;
-  for (found->end = WAL_HEADER_BYTES; (length = parse(data, found->end, &r, &synced)) > 0;
-       found->end += length) {
-    if (synced > most_synced)
-      most_synced = synced;
-    if ((int)r.kind == SYNC_MARK)
-      continue;
-    if (take(ctx, &r, e) != 0)
+  if (found->version == 0)
+    return error_set(e, "it ends at byte %" PRIu64 ", without a whole header", from->end);
+  if (found->synced > from->end)
+    return error_set(e, "it ends at byte %" PRIu64 ", although %" PRIu64 " bytes were on the disk",
+                     from->end, found->synced);
+  if (found->synced > found->end)
+    return error_set(e, "the record at byte %" PRIu64 " is damaged, although it was on the disk",
+                     found->end);
+  if (found->version != WAL_VERSION)
+    return check_old_tail(from, found, e);
+  return found->synced > 0 ? 0 : error_set(e, "its header is damaged at byte %d", WAL_SLOTS_AT);
+}
+
+static int read_records(struct reader *from, wal_take *take, void *ctx, struct wal_found *found,
+                        struct error *e)
+{
+  struct wal_record r;
+  found->end = wal_header_bytes(found->version);
+  for (; wal_parse(from, found->version, found->end, &r); found->end += r.length) {
+    if (r.synced > found->synced)
+      found->synced = r.synced;
+    if (!r.is_mark && take(ctx, &r.change, e) != 0)
       return -1;
-    found->records++;
-    records_end = found->end + length;
+    found->records += !r.is_mark;
   }
-  found->is_marked = most_synced >= records_end;
-  if (most_synced > found->end)
-    return error_set(e, "the record at byte %zu is %s, although it was on the disk", found->end,
-                     found->end < data.length ? "damaged" : "missing");
-  return check_tail(data, found, e);
+  found->tail_end = found->version == WAL_VERSION ? end_of_data(from, found->end) : from->end;
+  return 0;
+}
+
+int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *found, struct error *e)
+{
+  struct reader from = reader_of(file);
+  const struct slice start = reader_piece(&from, 0, from.end);
+  *found = (struct wal_found){.version = read_version(start, e)};
+  int result = found->version < 0 ? -1 : 0;
+  if (found->version == WAL_VERSION)
+    read_slots(start.data + WAL_SLOTS_AT, found);
+  if (found->version == WAL_MARKED && file->vtable->noted_synced != NULL)
+    found->synced = file->vtable->noted_synced(file);
+  if (found->version >= WAL_UNMARKED)
+    result = read_records(&from, take, ctx, found, e);
+  if (result == 0 && found->version != WAL_SEGMENTED) {
+    result = check_end(&from, found, e);
+    found->is_damaged = result != 0 && !reader_has_failed(&from);
+  }
+  if (reader_has_failed(&from))
+    result = error_set(e, "%s", from.error.text);
+  reader_reset(&from);
+  return result;
 }

@@ -1,48 +1,89 @@
-/* wal_format.h - the bytes of a write-ahead log (store/wal.h). Pure functions; the format is at the
- * top of the source. */
+/* wal_format.h - the bytes of a write-ahead log (store/wal.h). The format is at the top of the
+ * source. Nothing here changes a file. */
 #ifndef HEARSAY_STORE_WAL_FORMAT_H
 #define HEARSAY_STORE_WAL_FORMAT_H
 
 #include "base/bytes.h"
 #include "base/error.h"
 #include "store/log.h"
+#include "store/reader.h"
 
 #include <stdint.h>
 
 enum {
   WAL_SEGMENTED = 2, /* the version that store/segments.h reads */
-  WAL_UNMARKED = 3,  /* the version without sync marks */
-  WAL_VERSION = 4,   /* the one that we write */
-  WAL_HEADER_BYTES = 16,
-  WAL_RECORD_BYTES = 32 /* without key and value */
+  WAL_UNMARKED = 3,
+  WAL_MARKED = 4,  /* the version with sync marks */
+  WAL_VERSION = 5, /* the one that we write */
+  WAL_SLOTS_AT = 16,
+  WAL_SLOT_BYTES = 12,
+  WAL_HEADER_BYTES = 40,
+  WAL_RECORD_BYTES = 24 /* without key and value */
 };
+
+/* The position of the first record, and the length of a record without key and value. */
+static inline size_t wal_header_bytes(int version)
+{
+  return version == WAL_VERSION ? WAL_HEADER_BYTES : WAL_SLOTS_AT;
+}
+
+static inline size_t wal_record_bytes(int version)
+{
+  return version == WAL_VERSION ? WAL_RECORD_BYTES : WAL_RECORD_BYTES + 8;
+}
+
+/* --- writing */
+
+void wal_encode_header(char to[WAL_HEADER_BYTES]);
+void wal_encode_slot(char to[WAL_SLOT_BYTES], uint64_t synced);
+
+/* Appends a record that will be at `position` in the file. Returns 0, or -1 on out of memory. */
+int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position);
+
+/* --- reading */
+
+struct wal_record {
+  struct log_record change;
+  size_t length;
+  int is_mark;     /* in version 4: it is no change */
+  uint64_t synced; /* before version 5 */
+};
+
+/* Decodes a record that is known to be valid. */
+void wal_decode(const char *record, int version, struct wal_record *r);
+
+/* Reads the record at a position. Returns whether it is valid. */
+int wal_parse(struct reader *from, int version, uint64_t position, struct wal_record *r);
 
 /* Takes a record that was read back. Returns 0, or -1 with `e` filled. */
 typedef int wal_take(void *ctx, const struct log_record *r, struct error *e);
 
 /* What a file holds. */
 struct wal_found {
-  int version;      /* 0: the file is new, and has no whole header */
-  size_t end;       /* of the last valid record; any later bytes are a torn tail */
-  uint64_t records; /* without sync marks */
-  int is_marked;    /* a sync mark covers all of them */
+  int version;       /* 0: the file has no whole header */
+  uint64_t synced;   /* the length that was durable for sure */
+  int spare_slot;    /* the one that does not hold that length */
+  uint64_t end;      /* of the last valid record; during `take`, the position of its record */
+  uint64_t tail_end; /* of the torn tail, which begins at `end` */
+  uint64_t records;  /* without sync marks */
+  int is_damaged;    /* synced bytes are wrong or missing, from `end` on */
 };
 
 /* Passes the records of a file to `take`. For WAL_SEGMENTED it only sets the version. Returns 0; or
  * -1 with `e` filled if the file is damaged, not a log, or of an unknown version. O(its length). */
-int wal_read(struct slice data, wal_take *take, void *ctx, struct wal_found *found,
+int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *found,
              struct error *e);
 
-struct slice wal_header(void);
-
-/* Appends a record to `to`, or a sync mark if `r` is NULL. It will be at `position` in the file,
- * and says that the first `synced` bytes are durable. Returns 0, or -1 on out of memory. */
-int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position, uint64_t synced);
-
 /* Whether invalid bytes look like a write that did not reach the disk, while a later one did. */
-int wal_is_hole(struct slice gap);
+int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 
 /* Reads a little-endian integer of up to 8 bytes. */
-uint64_t wal_integer(const char *at, int bytes);
+static inline uint64_t wal_integer(const char *at, int bytes)
+{
+  unsigned char b[8] = {0};
+  memcpy(b, at, (size_t)bytes);
+  return b[0] | (uint64_t)b[1] << 8 | (uint64_t)b[2] << 16 | (uint64_t)b[3] << 24 |
+         (uint64_t)b[4] << 32 | (uint64_t)b[5] << 40 | (uint64_t)b[6] << 48 | (uint64_t)b[7] << 56;
+}
 
 #endif

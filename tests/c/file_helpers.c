@@ -24,10 +24,12 @@ void assert_content(struct file *f, const char *text)
 {
   struct error e;
   struct bytes b = {0};
-  assert_int_equal(bytes_append(&b, "+", 1), 0);
-  assert_int_equal(f->vtable->read(f, &b, &e), 0);
-  assert_int_equal(b.data[0], '+');
-  assert_true(slice_equal((struct slice){b.data + 1, b.length - 1}, slice_of(text)));
+  const size_t length = strlen(text);
+  assert_int_equal(f->vtable->length(f), length);
+  assert_int_equal(bytes_reserve(&b, length + 1), 0);
+  assert_int_equal(f->vtable->read(f, 0, b.data, length + 1, &e), -1);
+  assert_int_equal(f->vtable->read(f, 0, b.data, length, &e), 0);
+  assert_slice(((struct slice){b.data, length}), text);
   bytes_free(&b);
 }
 

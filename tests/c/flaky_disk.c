@@ -47,10 +47,22 @@ static int call_of(struct flaky_file *f, const char *kind, struct error *e)
   return f->is_broken ? error_set(e, "a sync has failed before") : 0;
 }
 
-static int read_all(struct file *file, struct bytes *into, struct error *e)
+static uint64_t length_of(struct file *file)
 {
   struct flaky_file *f = flaky_file(file);
-  return call(f->disk, "read", e) != 0 ? -1 : f->inner->vtable->read(f->inner, into, e);
+  return f->inner->vtable->length(f->inner);
+}
+
+static int read_at(struct file *file, uint64_t at, char *into, size_t count, struct error *e)
+{
+  struct flaky_file *f = flaky_file(file);
+  return call(f->disk, "read", e) != 0 ? -1 : f->inner->vtable->read(f->inner, at, into, count, e);
+}
+
+static int overwrite(struct file *file, uint64_t at, struct slice data, struct error *e)
+{
+  struct flaky_file *f = flaky_file(file);
+  return call_of(f, "overwrite", e) != 0 ? -1 : f->inner->vtable->overwrite(f->inner, at, data, e);
 }
 
 static int append(struct file *file, struct slice data, struct error *e)
@@ -104,19 +116,6 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
   return f->inner->vtable->sync(f->inner, &f->sync, e);
 }
 
-static void note_synced(struct file *file, uint64_t length)
-{
-  struct flaky_file *f = flaky_file(file);
-  if (!flaky_is_dead(f->disk))
-    f->inner->vtable->note_synced(f->inner, length);
-}
-
-static uint64_t noted_synced(struct file *file)
-{
-  struct flaky_file *f = flaky_file(file);
-  return f->inner->vtable->noted_synced(f->inner);
-}
-
 static void close_file(struct file *file)
 {
   struct flaky_file *f = flaky_file(file);
@@ -126,14 +125,14 @@ static void close_file(struct file *file)
 }
 
 static const struct file_vtable vtable = {
-  .read = read_all,
+  .length = length_of,
+  .read = read_at,
+  .overwrite = overwrite,
   .append = append,
   .truncate = truncate_file,
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
-  .note_synced = note_synced,
-  .noted_synced = noted_synced,
   .close = close_file,
 };
 

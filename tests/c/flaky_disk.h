@@ -1,5 +1,5 @@
 /* flaky_disk.h - a simulated disk (sim/members/disk.h) that fails, or loses power, at the n-th call. Opens,
- * listings, reads, appends, truncations, syncs, ends of syncs, flushes, renames and removals count.
+ * listings, reads, writes, truncations, syncs, ends of syncs, flushes, renames and removals count.
  */
 #ifndef HEARSAY_TESTS_FLAKY_DISK_H
 #define HEARSAY_TESTS_FLAKY_DISK_H

@@ -80,11 +80,18 @@ struct log_record recovery_change(int number)
   return change;
 }
 
+int64_t recovery_make(struct log *l, const struct log_record *change)
+{
+  if (change->kind == LOG_ENTRY)
+    return log_insert(l, change->key, change->offset, change->value);
+  return (change->kind == LOG_COMMIT ? log_commit : log_trim)(l, change->key, change->offset);
+}
+
 void recovery_apply(struct log *l, int from, int to)
 {
   for (int number = from; number <= to; number++) {
     struct log_record change = recovery_change(number);
-    assert_true(log_apply(l, &change) > 0);
+    assert_true(recovery_make(l, &change) > 0);
   }
 }
 
@@ -155,18 +162,19 @@ void assert_survives_each_step(struct recovery_fixture *r, const struct files *f
         recovery_put(r, f, seed);
         r->disk.flaw = (enum flaw)flaw;
         r->disk.at = at;
-        if (recovery_try(r) == 0)
-          assert_true(recovery_has(r, count));
+        const int is_open = recovery_try(r) == 0;
         is_hit = r->disk.calls >= at;
-        recovery_close(r);
         r->disk.flaw = FLAW_NONE;
+        assert_true(!is_open || recovery_has(r, count));
+        recovery_close(r);
         if (seed > 0) /* else only the process has ended */
           flaky_crash(&r->disk);
         for (int life = 0; life < 2; life++) {
           if (recovery_try(r) != 0)
             fail_msg("flaw %d, call %ld, seed %d: %s", flaw, at, (int)seed, r->e.text);
           assert_true(recovery_has(r, count));
-          assert_int_equal(count_files(r, "log+cut"), 1);
+          const int has_damaged = disk_content(&r->disk.disk, SLICE("log+damaged1")).data != NULL;
+          assert_int_equal(count_files(r, "log+cut"), 1 + has_damaged);
           recovery_close(r);
           flaky_crash(&r->disk);
         }

@@ -37,6 +37,9 @@ void recovery_put(struct recovery_fixture *r, const struct files *f, uint64_t se
 int recovery_try(struct recovery_fixture *r);
 void recovery_close(struct recovery_fixture *r);
 
+/* Makes a change as a script does, and returns its result. */
+int64_t recovery_make(struct log *l, const struct log_record *change);
+
 /* Makes the changes with these numbers: entries, commits and start offsets of two keys. */
 struct log_record recovery_change(int number);
 void recovery_apply(struct log *l, int from, int to);
@@ -54,7 +57,7 @@ void assert_refused(struct recovery_fixture *r, const struct files *f, const cha
 void assert_kept(struct recovery_fixture *r, struct slice tail);
 
 /* Lets the disk die, or fail, at each call of opening these files. The next opening must find
- * changes 1 to `count`, and must leave only "log" and cut tails. */
+ * changes 1 to `count`, and must leave only "log", cut tails and damaged files. */
 void assert_survives_each_step(struct recovery_fixture *r, const struct files *f, int count);
 
 #endif

@@ -72,7 +72,10 @@ static void assert_records(struct fixture *b, int expected)
   struct error e;
   int records = 0;
   struct slice content = disk_content(&b->disk.disk, SLICE("log"));
-  assert_int_equal(wal_read(content, count, &records, &found, &e), 0);
+  struct disk_file *file = b->disk.disk.files;
+  while (strcmp(file->name, "log") != 0)
+    file = file->next;
+  assert_int_equal(wal_read(&file->file, count, &records, &found, &e), 0);
   assert_int_equal(found.end, content.length);
   assert_int_equal(records, expected);
 }
@@ -162,7 +165,20 @@ TEST_WITH(a_sync_that_cannot_begin, struct fixture *b)
   assert_reply(&b->f, SYNCED ",\"in_reply_to\":2");
 }
 
-/* The records are durable, so the sync succeeds. Its mark goes out with the next record. */
+TEST_WITH(a_header_that_cannot_be_written, struct fixture *b)
+{
+  ask(b, APPEND, "\"type\":\"append_ok\",\"offset\":0");
+  fixture_ask(&b->f, 2, SYNC);
+  b->disk.refused = "overwrite";
+  end_sync(b);
+  assert_reply(&b->f, "\"type\":\"sync_ok\",\"why\":\"cannot overwrite\",\"in_reply_to\":2");
+  b->disk.refused = NULL;
+  fixture_ask(&b->f, 3, SYNC);
+  end_sync(b);
+  assert_reply(&b->f, SYNCED ",\"in_reply_to\":3");
+}
+
+/* The records are durable, so the sync succeeds. */
 TEST_WITH(a_disk_that_is_full_at_the_end_of_a_sync, struct fixture *b)
 {
   ask(b, APPEND, "\"type\":\"append_ok\",\"offset\":0");
@@ -310,6 +326,7 @@ TEST(a_new_name_that_cannot_be_synced)
   end_sync(&b);
   fail_sync(&b);
   fill(&b, count, count + 3000);
+  assert_logged(&b.f, "a sync has failed before");
   ask(&b, SYNC, "\"type\":\"sync_ok\",\"why\":\"cannot end a sync\"");
   end(&b);
 }
@@ -336,7 +353,7 @@ TEST_WITH(files_that_cannot_be_opened, struct fixture *b)
   ask(b, OPEN, OPENED ",\"why\":\"cannot use log: cannot read\"");
   assert_true(slice_equal(disk_content(&b->disk.disk, SLICE("log")), other));
   b->f.world.open = NULL;
-  ask(b, OPEN, OPENED ",\"why\":\"n1 has no file log\"");
+  ask(b, OPEN, OPENED ",\"why\":\"n1 has no file log+new\"");
 }
 
 TEST(out_of_memory)

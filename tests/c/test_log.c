@@ -274,13 +274,7 @@ static int64_t change(struct log *l, struct model *m, uint64_t kind, int64_t off
   return result;
 }
 
-static int apply(void *copy, const struct log_record *r)
-{
-  return log_apply(copy, r) >= 0 ? 0 : -1;
-}
-
-/* Tries each change with the first, second, .. allocation failing. In the end a copy of the log is
- * the same. */
+/* Tries each change with the first, second, .. allocation failing. */
 TEST(behaves_like_an_array)
 {
   static const char *const values[] = {"1", "2", "{\"a\":[1,2]}",
@@ -309,14 +303,11 @@ TEST(behaves_like_an_array)
       }
     }
     size_t total = 0;
-    struct log *copy = log_new();
-    assert_int_equal(log_each(l, apply, copy), 0);
     for (size_t i = 0; i < KEYS; i++) {
-      compare(copy, &models[i], &r);
+      compare(l, &models[i], &r);
       total += log_key(l, models[i].key).count;
     }
     assert_int_equal(log_total(l), total);
-    log_free(copy);
     log_free(l);
   }
   assert_true(failures > 1000);

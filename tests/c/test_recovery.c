@@ -1,12 +1,13 @@
-/* Opening a log of today's format, or of format 3, in which any byte is wrong. */
+/* Opening a log of today's format, or of format 3 or 4, in which any byte is wrong. */
 #include "unit.h"
 
+#include "base/crc32c.h"
 #include "disk/changes.h"
 #include "recovery_fixture.h"
 
 #include <stdio.h>
 
-enum { COUNT = 12, MARK_BYTES = WAL_RECORD_BYTES };
+enum { COUNT = 12, OLD_RECORD_BYTES = 32 };
 
 struct fixture {
   struct recovery_fixture r;
@@ -31,6 +32,13 @@ static void open_log(struct fixture *x)
 {
   if (recovery_try(&x->r) != 0)
     fail_msg("%s", x->r.e.text);
+}
+
+static void assert_opens(struct fixture *x, int count)
+{
+  recovery_put(&x->r, &x->files, 1);
+  open_log(x);
+  assert_true(recovery_has(&x->r, count));
 }
 
 /* Makes changes, and syncs after each `batch` of them. */
@@ -65,7 +73,7 @@ static struct slice from(const struct bytes *file, size_t at)
 /* The position of the record that has this byte. */
 static size_t record_of(const struct bytes *file, size_t at)
 {
-  size_t position = WAL_HEADER_BYTES;
+  size_t position = wal_header_bytes(file->data[8]);
   while (position + wal_integer(file->data + position + 4, 4) <= at)
     position += wal_integer(file->data + position + 4, 4);
   return position;
@@ -78,17 +86,18 @@ static void try_every_byte(struct fixture *x, size_t tail, int count)
   for (size_t at = 0; at < x->file->length; at++) {
     char was = x->file->data[at], place[64] = "byte";
     const char wrong[] = {(char)(was ^ 1), (char)(was ^ 0x80), (char)~was, '\0'};
-    if (at >= WAL_HEADER_BYTES)
+    const int is_in_record = at >= wal_header_bytes(x->file->data[8]);
+    if (is_in_record)
       (void)snprintf(place, sizeof place, "cannot use log: the record at byte %zu is damaged",
                      record_of(x->file, at));
     for (size_t i = 0; i < COUNT_OF(wrong) && wrong[i] != was; i++) {
       x->file->data[at] = wrong[i];
-      if (at < tail) {
+      if (at >= WAL_SLOTS_AT && !is_in_record) { /* the other slot is enough */
+        assert_opens(x, COUNT);
+      } else if (at < tail) {
         assert_refused(&x->r, &x->files, place);
       } else {
-        recovery_put(&x->r, &x->files, 1);
-        open_log(x);
-        assert_true(recovery_has(&x->r, count));
+        assert_opens(x, count);
         assert_kept(&x->r, from(x->file, tail));
       }
     }
@@ -96,22 +105,24 @@ static void try_every_byte(struct fixture *x, size_t tail, int count)
   }
 }
 
-/* No byte of the log as it is now can cost a change. Only its last mark may be cut off. */
+/* No byte of the log as it is now can cost a change. */
 static void assert_is_safe(struct fixture *x)
 {
   copy_file(x);
-  try_every_byte(x, x->file->length - MARK_BYTES, COUNT);
+  try_every_byte(x, x->file->length, COUNT);
 }
 
 TEST_WITH(every_byte_of_a_new_log, struct fixture *x)
 {
   open_log(x);
   copy_file(x);
-  for (size_t at = 0; at < x->file->length; at++) {
+  for (size_t at = 0; at < WAL_SLOTS_AT; at++) {
     x->file->data[at] ^= 0x40;
     assert_refused(&x->r, &x->files, "damaged at byte");
     x->file->data[at] ^= 0x40;
   }
+  x->file->data[WAL_SLOTS_AT] = x->file->data[WAL_SLOTS_AT + WAL_SLOT_BYTES] = 0;
+  assert_refused(&x->r, &x->files, "its header is damaged at byte 16");
 }
 
 TEST_WITH(every_byte_after_one_sync, struct fixture *x)
@@ -172,9 +183,7 @@ TEST_WITH(every_byte_after_reopening_what_was_not_synced, struct fixture *x)
   open_log(x);
   recovery_apply(x->r.log, 1, COUNT);
   open_log(x);
-  const struct change *oldest = changes_of(&x->r.disk.disk.files->state)[0];
-  assert_int_equal(oldest->at,
-                   x->r.durable.wal.current.bytes - MARK_BYTES); /* the rest is synced */
+  assert_int_equal(changes_count(&x->r.disk.disk.files->state), 0);
   assert_is_safe(x);
 }
 
@@ -187,15 +196,76 @@ TEST_WITH(reopening_changes_nothing, struct fixture *x)
   assert_files(&x->r, &x->files);
 }
 
-TEST_WITH(a_compacted_log_that_has_lost_its_end, struct fixture *x)
+/* A crash, or a copy of a running node's file: the header is older than the records. */
+TEST_WITH(a_torn_tail_is_cut_off, struct fixture *x)
+{
+  struct bytes whole = {0};
+  open_log(x);
+  change(x, 1, 4, 4);
+  copy_file(x);
+  size_t end = x->file->length;
+  change(x, 5, COUNT, 2);
+  assert_int_equal(bytes_append_slice(&whole, disk_content(&x->r.disk.disk, SLICE("log"))), 0);
+  memcpy(whole.data, x->file->data, WAL_HEADER_BYTES);
+  for (size_t at = end, count = 4; at < whole.length; at++) {
+    count += record_of(&whole, at) > end;
+    end = record_of(&whole, at);
+    x->file->length = 0;
+    assert_int_equal(bytes_append(x->file, whole.data, at), 0);
+    assert_opens(x, (int)count);
+    assert_int_equal(bytes_append_slice(x->file, from(&whole, at)), 0);
+    x->file->data[at] ^= 1; /* whole records follow */
+    assert_opens(x, (int)count);
+    assert_kept(&x->r, from(x->file, end));
+    assert_int_equal(disk_content(&x->r.disk.disk, SLICE("log")).length, end);
+  }
+  bytes_free(&whole);
+}
+
+TEST_WITH(padding_is_no_torn_tail, struct fixture *x)
 {
   open_log(x);
   change(x, 1, COUNT, 4);
-  compact(x);
   copy_file(x);
-  size_t first_end = WAL_HEADER_BYTES + wal_integer(x->file->data + WAL_HEADER_BYTES + 4, 4);
-  for (x->file->length -= MARK_BYTES + 1; x->file->length >= first_end; x->file->length--)
-    assert_refused(&x->r, &x->files, "although it was on the disk");
+  const size_t length = x->file->length;
+  while (x->file->length < 300000)
+    assert_int_equal(bytes_append_byte(x->file, 0), 0);
+  assert_opens(x, COUNT);
+  x->file->length = length;
+  assert_files(&x->r, &x->files);
+}
+
+TEST_WITH(other_files_are_left_alone, struct fixture *x)
+{
+  const struct {
+    struct slice content;
+    const char *why;
+  } cases[] = {
+    {SLICE("my notes"), "it is not a log"},
+    {SLICE("my notes, which are longer than a header"), "it is not a log"},
+    {SLICE("HEARSAY\n\6\0\0\0\x23\x4a\xdc\xab"),
+     "its format is version 6, and this program knows versions 2 to 5"},
+    {SLICE("HEARSAY\n\1\0\0\0\1\2\3\4"), "2 to 5; or its header is damaged at byte 8"},
+    {SLICE("HEARSAY\n\3\0\0\0\1\2\3\4\5\6\7\x08"), "its header is damaged at byte 12"},
+  };
+  for (size_t i = 0; i < COUNT_OF(cases); i++) {
+    x->file->length = 0;
+    assert_int_equal(bytes_append_slice(x->file, cases[i].content), 0);
+    assert_refused(&x->r, &x->files, cases[i].why);
+  }
+}
+
+TEST_WITH(the_start_of_a_damaged_log_is_salvaged, struct fixture *x)
+{
+  open_log(x);
+  change(x, 1, 8, 4);
+  const size_t good = (size_t)x->r.durable.wal.current.bytes;
+  change(x, 9, COUNT, 4);
+  copy_file(x);
+  x->file->data[good] ^= 1;
+  (void)snprintf(x->files.names[0], sizeof x->files.names[0], "log+salvage");
+  assert_survives_each_step(&x->r, &x->files, 8);
+  assert_slice_equal(disk_content(&x->r.disk.disk, SLICE("log+damaged1")), bytes_slice(x->file));
 }
 
 TEST_WITH(each_torn_tail_gets_its_own_file, struct fixture *x)
@@ -208,7 +278,7 @@ TEST_WITH(each_torn_tail_gets_its_own_file, struct fixture *x)
   assert_int_equal(bytes_append_slice(files_get(&x->files, "log+cut9"), SLICE("earlier")), 0);
   recovery_put(&x->r, &x->files, 1);
   x->r.disk.refused = "append"; /* a tail that cannot be kept is not cut */
-  assert_int_equal(recovery_try(&x->r), -1);
+  open_log(x);
   assert_files(&x->r, &x->files);
   x->r.disk.refused = NULL;
   open_log(x);
@@ -243,14 +313,82 @@ TEST_WITH(records_that_no_log_writes, struct fixture *x)
   struct log_record first = recovery_change(1);
   for (size_t i = 0; i < COUNT_OF(cases); i++) {
     x->file->length = 0;
-    assert_int_equal(bytes_append_slice(x->file, wal_header()), 0);
-    assert_int_equal(wal_encode(x->file, &first, x->file->length, 0), 0);
-    assert_int_equal(wal_encode(x->file, &cases[i].record, x->file->length, 0), 0);
+    char header[WAL_HEADER_BYTES];
+    wal_encode_header(header);
+    assert_int_equal(bytes_append(x->file, header, sizeof header), 0);
+    assert_int_equal(wal_encode(x->file, &first, x->file->length), 0);
+    assert_int_equal(wal_encode(x->file, &cases[i].record, x->file->length), 0);
     assert_refused(&x->r, &x->files, cases[i].why);
   }
 }
 
-/* --- format 3 ------------------------------------------------------------------- */
+/* --- formats 3 and 4 ------------------------------------------------------------ */
+
+static void add_old_record(struct bytes *file, const struct log_record *r, uint64_t synced)
+{
+  const uint64_t length = OLD_RECORD_BYTES + r->key.length + r->value.length, at = file->length;
+  const uint64_t words[] = {at, length << 32, synced, (uint64_t)r->offset,
+                            (uint64_t)r->kind << 32 | r->key.length};
+  char text[sizeof words];
+  for (size_t i = 0; i < sizeof text; i++)
+    text[i] = (char)(words[i / 8] >> i % 8 * 8);
+  assert_int_equal(bytes_append(file, text + 8, OLD_RECORD_BYTES), 0);
+  assert_int_equal(bytes_append_slice(file, r->key), 0);
+  assert_int_equal(bytes_append_slice(file, r->value), 0);
+  const uint32_t crc = crc32c(crc32c(0, text, 8), file->data + at + 4, length - 4);
+  for (size_t i = 0; i < 4; i++)
+    file->data[at + i] = (char)(crc >> 8 * i);
+}
+
+/* It was synced after every fourth change. */
+static void write_format_4(struct fixture *x)
+{
+  static const struct log_record mark = {.kind = (enum log_kind)4};
+  x->file->length = 0;
+  assert_int_equal(bytes_append_slice(x->file, SLICE("HEARSAY\n\4\0\0\0\xa2\x69\xbb\x14")), 0);
+  for (size_t number = 1, synced = 0; number <= COUNT; number++) {
+    const struct log_record record = recovery_change((int)number);
+    add_old_record(x->file, &record, synced);
+    if (number % 4 == 0) {
+      synced = x->file->length;
+      add_old_record(x->file, &mark, synced);
+    }
+  }
+}
+
+TEST_WITH(format_4_is_converted, struct fixture *x)
+{
+  write_format_4(x);
+  assert_survives_each_step(&x->r, &x->files, COUNT);
+  assert_int_equal(x->r.disk.disk.files->content.data[8], WAL_VERSION);
+  try_every_byte(x, x->file->length - OLD_RECORD_BYTES, COUNT);
+}
+
+/* First a conversion finds no room, and then a torn tail. */
+TEST_WITH(a_log_opens_on_a_full_disk_and_is_written_later, struct fixture *x)
+{
+  write_format_4(x);
+  for (int count = COUNT; count < COUNT + 2; count++) {
+    recovery_put(&x->r, &x->files, 1);
+    x->r.disk.refused = "append";
+    open_log(x);
+    recovery_apply(x->r.log, count + 1, count + 1);
+    assert_true(recovery_has(&x->r, count + 1));
+    assert_int_equal(durable_sync(&x->r.durable, &x->r.e), -1);
+    assert_non_null(strstr(x->r.e.text, "log is read-only until"));
+    assert_int_equal(durable_rewrite(&x->r.durable), -1);
+    assert_files(&x->r, &x->files);
+    x->r.disk.refused = NULL;
+    assert_int_equal(durable_sync(&x->r.durable, &x->r.e), 0);
+    flaky_pass(&x->r.disk, FLAKY_SYNC_US);
+    assert_int_equal(x->r.durable.wal.durable, 1);
+    open_log(x);
+    assert_true(recovery_has(&x->r, count + 1));
+    copy_file(x);
+    assert_int_equal(bytes_append_slice(x->file, SLICE("torn")), 0);
+  }
+  assert_kept(&x->r, SLICE("torn"));
+}
 
 /* Writes a file that was synced after so many changes; 0 is also what a compaction wrote. Returns
  * the position of its last record. */
@@ -262,7 +400,7 @@ static size_t write_format_3(struct fixture *x, int synced_count)
   for (int number = 1; number <= COUNT; number++) {
     struct log_record record = recovery_change(number);
     last = x->file->length;
-    assert_int_equal(wal_encode(x->file, &record, last, synced), 0);
+    add_old_record(x->file, &record, synced);
     if (number == synced_count)
       synced = x->file->length;
   }
@@ -275,7 +413,7 @@ TEST_WITH(format_3_is_converted, struct fixture *x)
   assert_survives_each_step(&x->r, &x->files, COUNT);
   recovery_put(&x->r, &x->files, 1);
   open_log(x);
-  assert_logged(&x->r.node, "log: converted from format 3 to format 4");
+  assert_logged(&x->r.node, "log: converted from format 3 to format 5");
   change(x, COUNT + 1, COUNT + 1, 1);
   open_log(x);
   assert_true(recovery_has(&x->r, COUNT + 1));
@@ -291,7 +429,7 @@ TEST_WITH(format_3_with_a_lost_write, struct fixture *x)
 {
   for (int synced_count = 0; synced_count <= 4; synced_count += 4) {
     size_t lost = record_of(x->file, write_format_3(x, synced_count) - 1);
-    memset(x->file->data + lost, 0, WAL_RECORD_BYTES);
+    memset(x->file->data + lost, 0, OLD_RECORD_BYTES);
     if (synced_count == 0) {
       assert_refused(&x->r, &x->files, "whole records follow"); /* it may be a compacted file */
       continue;
@@ -307,23 +445,8 @@ TEST_WITH(format_3_with_a_lost_write, struct fixture *x)
 
 enum loss { LOSS_CUT, LOSS_ZEROED, LOSS_OVERWRITTEN, LOSSES };
 
-static struct file *open_plainly(struct fixture *x)
-{
-  struct file *f = recovery_file(x->r.node.node, SLICE("log"), "", &x->r.e);
-  assert_non_null(f);
-  return f;
-}
-
-static uint64_t noted_length(struct fixture *x)
-{
-  struct file *f = open_plainly(x);
-  const uint64_t length = f->vtable->noted_synced(f);
-  f->vtable->close(f);
-  return length;
-}
-
-/* Opens a copy of the log that has lost its bytes from `at` on, and has kept its synced length. */
-static void try_loss(struct fixture *x, enum loss loss, size_t at, uint64_t noted)
+/* Opens a copy of the log that has lost its bytes from `at` on. */
+static void try_loss(struct fixture *x, enum loss loss, size_t at)
 {
   struct files lost = {0};
   struct bytes *file = files_get(&lost, "log");
@@ -331,30 +454,18 @@ static void try_loss(struct fixture *x, enum loss loss, size_t at, uint64_t note
   for (size_t i = at; i < x->file->length && loss != LOSS_CUT; i++)
     assert_int_equal(bytes_append_byte(file, (char)(loss == LOSS_ZEROED ? 0 : ~x->file->data[i])),
                      0);
-  recovery_put(&x->r, &lost, 1);
-  struct file *f = open_plainly(x);
-  f->vtable->note_synced(f, noted);
-  f->vtable->close(f);
-  if (recovery_try(&x->r) == 0) {
-    if (!recovery_has(&x->r, COUNT))
-      fail_msg("loss %d from byte %zu on was taken for a torn write", (int)loss, at);
-  } else {
-    assert_true(at < noted);
-    assert_files(&x->r, &lost);
-    assert_int_equal(noted_length(x), noted);
-  }
+  assert_refused(&x->r, &lost, "cannot use log: ");
   files_free(&lost);
 }
 
-/* Whatever end the log loses, it opens with every change, or it refuses and changes nothing. */
+/* Whatever end the log loses, the node refuses it and changes nothing. */
 static void try_every_loss(struct fixture *x)
 {
   recovery_close(&x->r);
   copy_file(x);
-  const uint64_t noted = noted_length(x);
   for (int loss = 0; loss < LOSSES; loss++)
     for (size_t at = 0; at < x->file->length; at++)
-      try_loss(x, (enum loss)loss, at, noted);
+      try_loss(x, (enum loss)loss, at);
 }
 
 TEST_WITH(every_loss_after_many_syncs, struct fixture *x)

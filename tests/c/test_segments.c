@@ -105,7 +105,7 @@ static void assert_opens(struct fixture *x, int count)
 TEST_WITH(it_is_converted, struct fixture *x)
 {
   assert_opens(x, COUNT);
-  assert_logged(&x->r.node, "log: converted from format 2 to format 4");
+  assert_logged(&x->r.node, "log: converted from format 2 to format 5");
   recovery_apply(x->r.log, COUNT + 1, COUNT + 1);
   assert_int_equal(recovery_try(&x->r), 0);
   assert_true(recovery_has(&x->r, COUNT + 1));

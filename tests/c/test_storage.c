@@ -200,19 +200,26 @@ TEST_WITH(files_that_cannot_be_opened, struct fixture *p)
 TEST_WITH(out_of_memory, struct fixture *p)
 {
   struct error e;
-  struct bytes b = {0};
   failing_alloc_after(0);
   struct file *none = storage_open(&p->storage, SLICE("n1"), SLICE("log"), &e);
   failing_alloc_off();
   assert_null(none);
   assert_string_equal(e.text, "out of memory");
+}
+
+TEST_WITH(appends_overwrite_the_padding_and_closing_removes_it, struct fixture *p)
+{
+  struct stat s;
   struct file *f = open_file(p, "log");
-  append_text(f, "x");
-  failing_alloc_after(0);
-  int result = f->vtable->read(f, &b, &e);
-  failing_alloc_off();
-  assert_int_equal(result, -1);
-  assert_non_null(strstr(e.text, "Cannot allocate memory"));
+  append_text(f, "abc");
+  f->vtable->pad(f, 1000);
+  assert_int_equal(f->vtable->overwrite(f, 1, SLICE("B"), NULL), 0);
+  append_text(f, "d");
+  assert_int_equal(stat(f->path, &s), 0);
+  assert_int_equal(s.st_size, 1000);
+  f->vtable->close(f);
+  f = open_file(p, "log");
+  assert_content(f, "aBcd");
   f->vtable->close(f);
 }
 
@@ -266,6 +273,8 @@ TEST_WITH(a_partial_write_that_cannot_be_removed, struct fixture *p)
   assert_int_equal(f->vtable->truncate(f, 0, &e), -1);
   struct sync_wish w = {.sync.done = note_sync};
   assert_int_equal(f->vtable->sync(f, &w.sync, &e), -1);
+  f->vtable->close(f);
+  f = open_file(p, "log");
   assert_content(f, "sec");
   f->vtable->close(f);
   assert_int_equal(w.count, 0);

@@ -1,384 +1,253 @@
+/* A log on a flaky disk, beside one in memory. The disk has no cache, so reads reach the file. */
 #include "unit.h"
 
 #include "failing_alloc.h"
-#include "flaky_disk.h"
-#include "store/wal.h"
+#include "recovery_fixture.h"
+#include "store/reader.h"
+#include "store/rewrite.h"
+#include "store/wal_file.h"
 
 #include <stdio.h>
-#include <string.h>
 
-enum { MOST = 64, HEADER_BYTES = 16 };
-
-/* A log on a flaky disk. Each record has its number as its offset. */
 struct fixture {
-  struct flaky_disk disk;
-  struct fake_platform world;
-  struct wal wal;
-  int64_t read[MOST]; /* the records found when the file was opened */
-  size_t count;
-  uint64_t cut_bytes;
-  int changes;
-  struct error e;
+  struct recovery_fixture r;
+  struct wal *wal;
 };
 
-static struct log_record make_record(int64_t number)
+static void open_log(struct fixture *x)
 {
-  static const char value[] = "{\"a\":\"some text of a value\"}";
-  return (struct log_record){.kind = (enum log_kind)(1 + number % 3),
-                             .offset = number,
-                             .key = {"key of it", (size_t)(number * 7 % 9)},
-                             .value = {value, (size_t)(number * 5 % 27)}};
+  if (recovery_try(&x->r) != 0)
+    fail_msg("%s", x->r.e.text);
 }
 
-static int take(void *ctx, const struct log_record *r, struct error *e)
+static void begin(struct fixture *x)
 {
-  struct fixture *f = ctx;
-  struct log_record written = make_record(r->offset);
-  (void)e;
-  assert_int_equal(r->kind, written.kind);
-  assert_true(slice_equal(r->key, written.key));
-  assert_true(slice_equal(r->value, written.value));
-  assert_true(f->count < MOST);
-  f->read[f->count++] = r->offset;
-  return 0;
+  recovery_begin(&x->r);
+  x->wal = &x->r.durable.wal;
+  open_log(x);
 }
 
-static void note_change(void *ctx)
+static void end(struct fixture *x)
 {
-  ((struct fixture *)ctx)->changes++;
+  recovery_end(&x->r);
 }
 
-static struct file *open_file(struct fixture *f, const char *name)
+static void sync_all(struct fixture *x)
 {
-  return f->world.open(f->world.disk, slice_of(name), &f->e);
+  assert_int_equal(wal_sync(x->wal, &x->r.e), 0);
+  flaky_pass(&x->r.disk, FLAKY_SYNC_US);
+  assert_int_equal(x->wal->durable, x->wal->last);
 }
 
-static int open_log(struct fixture *f)
+static int read_key(const struct log *l, struct slice key)
 {
-  f->count = 0;
-  struct wal_found found;
-  struct slice data = disk_content(&f->disk.disk, SLICE("log"));
-  wal_init(&f->wal, note_change, f);
-  if (wal_read(data, take, f, &found, &f->e) != 0)
-    return -1;
-  f->cut_bytes = found.version == 0 ? 0 : data.length - found.end;
-  struct file *file = open_file(f, "log");
-  if (file != NULL && wal_open(&f->wal, file, &found, &f->e) == 0)
+  struct bytes text = {0};
+  struct entries_range range;
+  const int result =
+    log_read(l, key, (struct log_query){0, INT64_MAX, SIZE_MAX, SIZE_MAX}, &text, &range);
+  bytes_free(&text);
+  return result;
+}
+
+/* --- the model ---------------------------------------------------------------------- */
+
+static void compare(struct fixture *x, const struct log *model, struct slice key,
+                    struct log_query query)
+{
+  struct bytes texts[2] = {{0}};
+  struct entries_range wanted, found;
+  assert_int_equal(log_read(model, key, query, &texts[0], &wanted), 0);
+  assert_int_equal(log_read(x->r.log, key, query, &texts[1], &found), 0);
+  assert_slice_equal(found.text, wanted.text);
+  assert_int_equal(found.count, wanted.count);
+  assert_int_equal(found.next, wanted.next);
+  const struct log_key a = log_key(model, key), b = log_key(x->r.log, key);
+  assert_true(a.last == b.last && a.start == b.start && a.committed == b.committed);
+  assert_int_equal(log_has_below(x->r.log, key, query.from), log_has_below(model, key, query.from));
+  assert_int_equal(log_total(x->r.log), log_total(model));
+  bytes_free(&texts[0]);
+  bytes_free(&texts[1]);
+}
+
+static struct log_record draw_change(struct rng *r, uint64_t step)
+{
+  static char text[READER_WINDOW_BYTES + 100] = "each value is another piece of this text";
+  const struct slice key = {"abc", (size_t)rng_below(r, 3)};
+  const uint64_t kind = rng_below(r, 20), offset = step + rng_below(r, 40);
+  if (kind < 2)
+    return (struct log_record){kind == 0 ? LOG_START : LOG_COMMIT, (int64_t)step / 4, key,
+                               SLICE("")};
+  const size_t length = rng_below(r, 2000) == 0 ? READER_WINDOW_BYTES : 9 + (size_t)rng_below(r, 2);
+  return (struct log_record){LOG_ENTRY, (int64_t)offset, key, {text + offset % 30, length}};
+}
+
+/* Now and then it syncs, compacts, fills the disk, or cuts the power. */
+static void disturb(struct fixture *x, struct rng *r)
+{
+  const uint64_t kind = rng_below(r, 400);
+  if (kind < 40) {
+    (void)wal_sync(x->wal, &x->r.e);
+  } else if (kind < 44 && x->wal->state == WAL_IDLE) {
+    x->wal->rewrite.max_step_bytes = 4000;
+    (void)durable_rewrite(&x->r.durable);
+  } else if (kind < 70) {
+    x->r.disk.refused = kind == 69 ? "append" : NULL;
+  } else if (kind == 70 && x->r.disk.refused == NULL) {
+    while (x->wal->durable < x->wal->last) {
+      assert_int_equal(wal_sync(x->wal, &x->r.e), 0);
+      flaky_pass(&x->r.disk, FLAKY_SYNC_US);
+    }
+    recovery_close(&x->r);
+    flaky_crash(&x->r.disk);
+    open_log(x);
+  }
+  flaky_pass(&x->r.disk, FLAKY_SYNC_US / 3);
+}
+
+TEST_WITH(behaves_like_a_log_in_memory, struct fixture *x)
+{
+  for (uint64_t seed = 1; seed <= 6; seed++) {
+    struct log *model = log_new();
+    struct rng r;
+    rng_init(&r, seed, "wal");
+    recovery_put(&x->r, &(struct files){0}, seed);
+    open_log(x);
+    for (uint64_t step = 0; step < 3000; step++) {
+      const struct log_record change = draw_change(&r, step);
+      x->wal->current.file->cache_bytes = seed % 2 * 500;
+      assert_int_equal(recovery_make(x->r.log, &change), recovery_make(model, &change));
+      disturb(x, &r);
+      struct log_query query = {.from = (int64_t)rng_below(&r, step + 50)};
+      query.below = query.from - 2 + (int64_t)rng_below(&r, 100);
+      query.max = (size_t)rng_below(&r, 30);
+      query.max_bytes = (size_t)rng_below(&r, 500);
+      if (step % 100 == 99)
+        query = (struct log_query){0, INT64_MAX, SIZE_MAX, SIZE_MAX};
+      compare(x, model, change.key, query);
+    }
+    log_free(model);
+  }
+}
+
+/* --- failures ----------------------------------------------------------------------- */
+
+enum { OLD = 16, LAST = 36 };
+
+/* Makes a log, and writes, syncs and compacts it, in spite of errors. Returns how many changes are
+ * durable. */
+static int work(struct fixture *x)
+{
+  if (recovery_try(&x->r) != 0)
     return 0;
-  wal_close(&f->wal);
-  return -1;
-}
-
-static void begin(struct fixture *f, uint64_t seed)
-{
-  *f = (struct fixture){0};
-  flaky_open(&f->disk, seed);
-  flaky_attach(&f->disk, &f->world);
-}
-
-static void end(struct fixture *f)
-{
-  wal_close(&f->wal);
-  assert_int_equal(f->disk.open_files, 0);
-  flaky_close(&f->disk);
-}
-
-static void write_records(struct fixture *f, int64_t from, int64_t to)
-{
-  for (int64_t number = from; number <= to; number++) {
-    struct log_record r = make_record(number);
-    wal_write(&f->wal, &r);
+  x->wal->rewrite.max_step_bytes = 100;
+  for (int number = 1; number <= LAST; number++) {
+    recovery_apply(x->r.log, number, number);
+    if (number == OLD)
+      (void)durable_rewrite(&x->r.durable);
+    if (number % 3 == 0)
+      (void)wal_sync(x->wal, &x->r.e);
+    flaky_pass(&x->r.disk, FLAKY_SYNC_US * 2 / 5);
   }
+  recovery_close(&x->r);
+  return (int)x->wal->durable;
 }
 
-/* Syncs until all is durable or a sync fails. */
-static void sync_all(struct fixture *f)
-{
-  for (int i = 0; i < 4 && wal_sync(&f->wal, &f->e) == 0; i++)
-    flaky_pass(&f->disk, FLAKY_SYNC_US);
-}
-
-static struct slice content(struct fixture *f)
-{
-  return disk_content(&f->disk.disk, SLICE("log"));
-}
-
-static void assert_read(const struct fixture *f, size_t count)
-{
-  assert_int_equal(f->count, count);
-  for (size_t i = 0; i < count; i++)
-    assert_int_equal(f->read[i], i + 1);
-}
-
-TEST(records_are_read_back)
-{
-  struct fixture f;
-  begin(&f, 1);
-  for (size_t count = 0; count < 50; count += 10) {
-    assert_int_equal(open_log(&f), 0);
-    assert_read(&f, count);
-    assert_true(f.cut_bytes <= WAL_RECORD_BYTES); /* the last sync mark is not synced */
-    assert_int_equal(f.wal.last, count);
-    write_records(&f, (int64_t)count + 1, (int64_t)count + 10);
-    int changes = f.changes;
-    assert_int_equal(wal_sync(&f.wal, &f.e), 0);
-    assert_true(f.wal.durable < f.wal.last);
-    flaky_pass(&f.disk, FLAKY_SYNC_US);
-    assert_int_equal(f.wal.durable, count + 10);
-    assert_int_equal(f.changes, changes + 1);
-    wal_close(&f.wal);
-    flaky_crash(&f.disk);
-  }
-  end(&f);
-}
-
-/* Writes ten records, and syncs after the fifth. Returns a copy of the file. `ends` are the ends of
- * the header, of five records, of the sync mark, and of five more records. */
-static struct bytes make_file(struct fixture *f, size_t *ends)
-{
-  struct bytes copy = {0};
-  begin(f, 1);
-  assert_int_equal(open_log(f), 0);
-  ends[0] = content(f).length;
-  for (int64_t number = 1; number <= 10; number++) {
-    write_records(f, number, number);
-    ends[number + (number > 5)] = content(f).length;
-    if (number == 5) {
-      sync_all(f);
-      ends[6] = content(f).length;
-    }
-  }
-  assert_int_equal(ends[0], HEADER_BYTES);
-  assert_int_equal(bytes_append_slice(&copy, content(f)), 0);
-  wal_close(&f->wal);
-  return copy;
-}
-
-/* Opens a log with this content. */
-static int open_with(struct fixture *f, struct slice data)
-{
-  assert_int_equal(disk_replace(&f->disk.disk, SLICE("log"), data), 0);
-  return open_log(f);
-}
-
-TEST(a_torn_tail_is_cut_off)
-{
-  struct fixture f;
-  size_t ends[12], whole = 0;
-  struct bytes file = make_file(&f, ends), torn = {0};
-  for (size_t length = 0; length <= file.length; length++) {
-    if (whole < 11 && length == ends[whole + 1])
-      whole++;
-    for (int has_zeroes = length < HEADER_BYTES ? 0 : 1; has_zeroes >= 0; has_zeroes--) {
-      torn.length = 0;
-      assert_int_equal(bytes_append(&torn, file.data, length), 0);
-      while (has_zeroes && torn.length < file.length)
-        assert_int_equal(bytes_append_byte(&torn, '\0'), 0);
-      assert_int_equal(open_with(&f, bytes_slice(&torn)), 0);
-      size_t kept = whole;
-      while (kept < 11 && torn.data != NULL && torn.length >= ends[kept + 1] &&
-             slice_equal((struct slice){torn.data, ends[kept + 1]},
-                         (struct slice){file.data, ends[kept + 1]}))
-        kept++; /* the lost bytes were zeroes */
-      assert_read(&f, kept - (kept > 5));
-      assert_int_equal(f.cut_bytes, length < HEADER_BYTES ? 0 : torn.length - ends[kept]);
-      int gets_mark = kept != 0 && kept != 6;
-      assert_int_equal(content(&f).length, ends[kept] + (gets_mark ? WAL_RECORD_BYTES : 0));
-      wal_close(&f.wal);
-    }
-  }
-  assert_int_equal(whole, 11);
-  bytes_free(&file);
-  bytes_free(&torn);
-  end(&f);
-}
-
-/* The mark and records 6 to 10 tell that the first five were durable. */
-TEST(damage_is_distinguished_from_a_torn_tail)
-{
-  struct fixture f;
-  size_t ends[12], before = 0;
-  struct bytes file = make_file(&f, ends);
-  for (size_t at = 0; at < file.length; at++) {
-    if (at == ends[before + 1])
-      before++;
-    file.data[at] ^= 0x10;
-    int is_damaged = at < HEADER_BYTES || before < 5;
-    assert_int_equal(open_with(&f, bytes_slice(&file)), is_damaged ? -1 : 0);
-    if (is_damaged) {
-      char place[64] = "it";
-      if (at >= HEADER_BYTES)
-        (void)snprintf(place, sizeof place, "the record at byte %zu is damaged", ends[before]);
-      assert_memory_equal(f.e.text, place, strlen(place));
-      assert_true(slice_equal(content(&f), bytes_slice(&file)));
-    } else {
-      assert_read(&f, before - (before > 5));
-      wal_close(&f.wal);
-    }
-    file.data[at] ^= 0x10;
-  }
-  bytes_free(&file);
-  end(&f);
-}
-
-TEST(other_files_are_left_alone)
-{
-  const struct {
-    struct slice content;
-    const char *why;
-  } cases[] = {
-    {SLICE("my notes"), "it is not a log"},
-    {SLICE("my notes, which are longer than a header"), "it is not a log"},
-    {SLICE("HEARSAY\n\5\0\0\0\x1a\xc3\xfe\xc9"),
-     "its format is version 5, and this program knows versions 2 to 4"},
-    {SLICE("HEARSAY\n\1\0\0\0\1\2\3\4"), "its format is version 1, and this program knows versions "
-                                         "2 to 4; or its header is damaged at byte 8"},
-    {SLICE("HEARSAY\n\3\0\0\0\1\2\3\4\5\6\7\x08"), "its header is damaged at byte 12"},
-  };
-  struct fixture f;
-  begin(&f, 1);
-  for (size_t i = 0; i < COUNT_OF(cases); i++) {
-    assert_int_equal(open_with(&f, cases[i].content), -1);
-    assert_string_equal(f.e.text, cases[i].why);
-    assert_true(slice_equal(content(&f), cases[i].content));
-  }
-  end(&f);
-}
-
-TEST(a_full_disk_gets_the_records_later)
-{
-  struct fixture f;
-  begin(&f, 1);
-  assert_int_equal(open_log(&f), 0);
-  write_records(&f, 1, 3);
-  f.disk.flaw = FLAW_FOR_GOOD;
-  f.disk.at = f.disk.calls + 1;
-  write_records(&f, 4, 6);
-  assert_non_null(strstr(f.wal.refusal.text, "cannot append"));
-  assert_int_equal(wal_sync(&f.wal, &f.e), -1);
-  assert_non_null(strstr(f.e.text, "cannot append"));
-  assert_int_equal(f.wal.failure.text[0], '\0');
-  f.disk.flaw = FLAW_NONE;
-  f.disk.failing = NULL;
-  write_records(&f, 7, 8);
-  assert_int_equal(f.wal.refusal.text[0], '\0');
-  sync_all(&f);
-  assert_int_equal(f.wal.durable, 8);
-  wal_close(&f.wal);
-  assert_int_equal(open_log(&f), 0);
-  assert_read(&f, 8);
-  end(&f);
-}
-
-TEST(after_a_loss_all_syncs_fail)
-{
-  for (int is_memory = 0; is_memory < 2; is_memory++) {
-    struct fixture f;
-    begin(&f, 1);
-    assert_int_equal(open_log(&f), 0);
-    write_records(&f, 1, 1);
-    if (is_memory) {
-      bytes_free(&f.wal.current.pending);
-      failing_alloc_after(0);
-      write_records(&f, 2, 2);
-      failing_alloc_off();
-    } else {
-      f.disk.flaw = FLAW_ONCE;
-      f.disk.at = f.disk.calls + 2; /* the end of the sync */
-    }
-    assert_int_equal(wal_sync(&f.wal, &f.e), is_memory ? -1 : 0);
-    flaky_pass(&f.disk, FLAKY_SYNC_US);
-    assert_int_equal(f.changes, !is_memory);
-    const char *why = is_memory ? "out of memory" : "cannot end a sync";
-    for (int64_t number = 3; number < 6; number++) {
-      write_records(&f, number, number);
-      assert_int_equal(wal_sync(&f.wal, &f.e), -1);
-      assert_non_null(strstr(f.e.text, why));
-      assert_int_equal(f.wal.durable, 0);
-    }
-    end(&f);
-  }
-}
-
-enum { OLD = 12, LAST = 20 };
-
-/* A rewrite keeps every third of the old records. */
-static int is_needed(int64_t number)
-{
-  return number > OLD || number % 3 == 0;
-}
-
-/* Writes, syncs and rewrites, in spite of errors. */
-static void work(struct fixture *f)
-{
-  if (open_log(f) != 0)
-    return;
-  for (int64_t number = 1; number <= OLD; number += 4) {
-    write_records(f, number, number + 3);
-    sync_all(f);
-  }
-  struct file *file = f->wal.state == WAL_IDLE ? open_file(f, "log+new") : NULL;
-  int result = file == NULL ? -1 : wal_begin_rewrite(&f->wal, file);
-  for (int64_t number = 1; number <= OLD && result == 0; number++) {
-    struct log_record r = make_record(number);
-    if (is_needed(number))
-      result = wal_copy(&f->wal, &r);
-  }
-  write_records(f, OLD + 1, OLD + 2);
-  if (result == 0)
-    (void)wal_end_rewrite(&f->wal, SLICE("log"));
-  for (int64_t number = OLD + 3; number <= LAST; number++) {
-    write_records(f, number, number);
-    flaky_pass(&f->disk, FLAKY_SYNC_US / 2);
-    (void)wal_sync(&f->wal, &f->e);
-  }
-  sync_all(f);
-  wal_close(&f->wal);
-}
-
-TEST(a_rewritten_log_has_what_is_needed)
-{
-  struct fixture f;
-  begin(&f, 1);
-  work(&f);
-  assert_int_equal(f.wal.durable, LAST);
-  assert_int_equal(f.wal.failure.text[0] + f.wal.refusal.text[0], 0);
-  flaky_crash(&f.disk);
-  assert_int_equal(open_log(&f), 0);
-  size_t i = 0;
-  for (int64_t number = 1; number <= LAST; number++)
-    if (is_needed(number))
-      assert_int_equal(f.read[i++], number);
-  assert_int_equal(f.count, i);
-  end(&f);
-}
-
-/* The disk dies or fails at each call. All durable records must survive. */
-TEST(synced_records_survive)
+/* The disk dies or fails at each call. The first changes survive, and among them all durable ones. */
+TEST_WITH(synced_changes_survive, struct fixture *x)
 {
   for (int flaw = FLAW_KILL; flaw <= FLAW_FOR_GOOD; flaw++)
-    for (uint64_t seed = 1; seed <= 50; seed++) {
-      int is_hit = 1;
-      for (long at = 1; is_hit; at++) {
-        struct fixture f;
-        begin(&f, seed);
-        f.disk.flaw = (enum flaw)flaw;
-        f.disk.at = at;
-        work(&f);
-        is_hit = f.disk.calls >= at;
-        int64_t durable = (int64_t)f.wal.durable;
-        flaky_crash(&f.disk);
-        if (open_log(&f) != 0)
-          fail_msg("flaw %d, call %ld, seed %d: %s", flaw, at, (int)seed, f.e.text);
-        size_t i = 0;
-        for (int64_t number = 1; number <= LAST; number++) {
-          if (i < f.count && f.read[i] == number)
-            i++;
-          else if (number <= durable && is_needed(number))
-            fail_msg("flaw %d, call %ld, seed %d: %d is lost", flaw, at, (int)seed, (int)number);
-        }
-        assert_int_equal(i, f.count); /* there are no others */
-        end(&f);
+    for (uint64_t seed = 1; seed <= 20; seed++)
+      for (long at = 1, is_hit = 1; is_hit; at++) {
+        recovery_put(&x->r, &(struct files){0}, seed);
+        x->r.disk.flaw = (enum flaw)flaw;
+        x->r.disk.at = at;
+        int count = work(x);
+        is_hit = x->r.disk.calls >= at;
+        assert_true(is_hit || (x->wal->side == 1 && x->wal->state == WAL_IDLE));
+        flaky_crash(&x->r.disk);
+        open_log(x);
+        while (!recovery_has(&x->r, count))
+          if (++count > LAST)
+            fail_msg("flaw %d, call %ld, seed %d: a change is lost", flaw, at, (int)seed);
       }
+}
+
+TEST_WITH(a_change_without_memory_does_not_happen, struct fixture *x)
+{
+  for (int number = 1; number <= LAST; number++) {
+    const struct log_record change = recovery_change(number);
+    bytes_free(&x->wal->current.tail);
+    for (long n = 0, is_done = 0; !is_done; n++) {
+      failing_alloc_after(n);
+      is_done = recovery_make(x->r.log, &change) != LOG_NO_MEMORY;
+      failing_alloc_off();
+      assert_true(recovery_has(&x->r, number - !is_done));
     }
+    sync_all(x);
+  }
+  open_log(x);
+  assert_true(recovery_has(&x->r, LAST));
+}
+
+TEST_WITH(damage_after_opening_is_an_error, struct fixture *x)
+{
+  assert_int_equal(log_append(x->r.log, SLICE("k"), SLICE("123")), 0);
+  struct bytes *file = &x->r.disk.disk.files->content;
+  for (size_t at = WAL_HEADER_BYTES; at < file->length; at++) {
+    file->data[at] ^= 1;
+    assert_int_equal(read_key(x->r.log, SLICE("k")), LOG_UNREADABLE);
+    assert_int_equal(log_insert(x->r.log, SLICE("k"), 0, SLICE("123")), LOG_UNREADABLE);
+    assert_string_equal(x->wal->unreadable.text, "the record at byte 40 is damaged");
+    assert_int_equal(durable_rewrite(&x->r.durable), -1);
+    assert_string_equal(x->wal->given_up.text, "log: the record at byte 40 is damaged");
+    file->data[at] ^= 1;
+  }
+  file->length--;
+  assert_int_equal(read_key(x->r.log, SLICE("k")), LOG_UNREADABLE);
+  assert_non_null(strstr(x->wal->unreadable.text, "byte 40 is unreadable"));
+  file->length++;
+  assert_int_equal(read_key(x->r.log, SLICE("k")), 0);
+}
+
+/* --- costs -------------------------------------------------------------------------- */
+
+TEST_WITH(a_synced_append_costs_one_sync, struct fixture *x)
+{
+  const long calls = x->r.disk.calls;
+  recovery_apply(x->r.log, 1, 1);
+  sync_all(x);
+  assert_int_equal(x->r.disk.calls - calls, 4); /* append, sync, its end, the header */
+}
+
+TEST_WITH(a_compaction_takes_short_steps_while_syncs_go_on, struct fixture *x)
+{
+  int number = 2000;
+  recovery_apply(x->r.log, 1, number);
+  flaky_pass(&x->r.disk, 10 * (int64_t)FLAKY_SYNC_US);
+  x->wal->rewrite.max_step_bytes = 1000;
+  assert_int_equal(durable_rewrite(&x->r.durable), 0);
+  for (; x->wal->state == WAL_COPIES; number += 50) { /* the log grows by more than a step */
+    const uint64_t before = x->wal->rewrite.copied;
+    recovery_apply(x->r.log, number + 1, number + 50);
+    sync_all(x);
+    assert_true(x->wal->rewrite.copied - before < 3000 && number < 6000);
+  }
+  assert_true(number > 3000);
+  flaky_pass(&x->r.disk, 2 * (int64_t)FLAKY_SYNC_US);
+  assert_int_equal(x->wal->state, WAL_IDLE);
+  assert_string_equal(x->wal->given_up.text, "");
+  assert_true(recovery_has(&x->r, number));
+}
+
+TEST_WITH(the_index_and_a_read_keep_to_the_limit_of_memory, struct fixture *x)
+{
+  static const char value[1000] = "";
+  for (int i = 0; i < 1000; i++)
+    assert_int_equal(log_append(x->r.log, SLICE("k"), (struct slice){value, sizeof value}), i);
+  x->r.node.node->limits.memory_bytes = 30000;
+  open_log(x);
+  assert_int_equal(read_key(x->r.log, SLICE("k")), LOG_TOO_LARGE);
+  x->r.node.node->limits.memory_bytes = 20000;
+  assert_int_equal(recovery_try(&x->r), -1);
+  assert_non_null(strstr(x->r.e.text, "its index takes over 20000 bytes"));
 }

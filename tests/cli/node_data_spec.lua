@@ -146,33 +146,84 @@ describe("./node --data", function()
     local bytes = simulated:file("n0", "test.log")
     sh:write(name, bytes:sub(1, 48) .. "X" .. bytes:sub(50))
     local message = ask(node(folder), { type = "open" })[2].error
-    assert.equal("cannot use test.log: the record at byte 16 is damaged; the one at byte 50 was "
-      .. "written when it was on the disk", (message:gsub("%. To accept a restored backup.*", "")))
+    assert.matches("^cannot use test.log: the record at byte 40 is damaged, although", message)
     assert.equal(bytes:sub(1, 48) .. "X" .. bytes:sub(50), sh:read(name))
     sh:write("file", "")
     assert.truthy(ask(node(sh:path("file")), { type = "open" })[2].error:find("Not a directory"))
   end)
 
-  it("refuses a log that has lost its end, and prints the command that accepts it", function()
-    if (os.getenv("HEARSAY_BUILD") or ""):find("%-posix") then
-      return pending("skipped: a build with POSIX=1 has no extended attributes")
-    end
-    local folder = new_folder() .. " it's"
-    ask(node(folder), append(1))
+  local function log_in(folder)
+    return folder:match("[^/]+$") .. "/n1/test.log"
+  end
+
+  it("refuses a copy that is cut, empty or damaged, and prints a remedy that works", function()
+    local original, folder = new_folder(), new_folder() .. " it's"
+    ask(node(original), append(1), append(2), append(3))
     ask(node(folder), { type = "open" })
-    if sh:run("python3 -c 'import os, sys; os.setxattr(sys.argv[1], \"user.x\", b\"\")' "
-      .. quote(folder)).status ~= 0 then
-      return pending("skipped: needs Python, and extended attributes")
+    local whole = sh:read(log_in(original))
+    for i, case in ipairs({
+      { whole:sub(1, 92), "it ends at byte 92, although 118 bytes were on the disk", 2 },
+      { "", "it ends at byte 0", 0 },
+      { whole:sub(1, 80) .. "X" .. whole:sub(82), "the record at byte 66 is damaged", 1 },
+    }) do
+      local bytes, why, kept = table.unpack(case)
+      sh:write(log_in(folder), bytes)
+      local refusal = ask(node(folder), { type = "open" })[2].error
+      assert.matches(why .. ".* keep the first " .. kept .. " changes, lose all later", refusal)
+      assert.equal(0, sh:run(refusal:match(", run: (.*)")).status)
+      assert.equal(kept, entries(folder))
+      assert.equal(bytes, sh:read(log_in(folder) .. "+damaged" .. i))
     end
-    local name = folder:match("[^/]+$") .. "/n1/test.log"
-    local header = sh:read(name):sub(1, 16)
-    sh:write(name, header)
-    local refusal = ask(node(folder), { type = "open" })[2].error
-    assert.matches("it ends at byte 16, although %d+ bytes were on the disk", refusal)
-    assert.equal(refusal, ask(node(folder), { type = "open" })[2].error)
-    assert.equal(0, sh:run(refusal:match("restored backup.*, run: (.*)")).status)
-    assert.equal(header, sh:read(name))
-    assert.is_nil(ask(node(folder), { type = "open" })[2].error)
+  end)
+
+  it("opens a shorter log that was copied over its own", function()
+    local long, short = new_folder(), new_folder()
+    ask(node(long), append(1), append(2))
+    ask(node(short), append(3))
+    sh:write(log_in(long), sh:read(log_in(short)))
+    assert.equal(1, entries(long))
+  end)
+
+  -- Runs code in a handler, with the open `logs` and their `path`. Returns its result.
+  local function run(folder, code)
+    sh:write("script.lua", ([[
+      require("hearsay").on("go", function()
+        local logs, path = assert(require("hearsay.log").open("test.log")), %q
+        return { type = "go_ok", result = (function() %s end)() }
+      end)
+    ]]):format(folder .. "/n1/test.log", code))
+    local reply = ask(("./node --max-memory 2000000 --data %s %s"):format(quote(folder),
+      sh:path("script.lua")), { type = "go" })[2]
+    return reply.result or reply.text
+  end
+
+  it("opens a copy whose length was taken before the last syncs, as by tar", function()
+    local folder = new_folder()
+    assert.is_true(run(folder, [[
+      local file, copy <close> = io.open(path), io.open(path .. ".copy", "w")
+      local length = file:seek("end")
+      for i = 1, 5 do logs:append("k", i) assert(logs:sync()) end
+      return copy:write(io.open(path):read(length)) ~= nil
+    ]]))
+    sh:write(log_in(folder), sh:read(log_in(folder) .. ".copy"))
+    assert.equal(5, entries(folder))
+  end)
+
+  it("keeps a log that exceeds its memory, and names bytes that are damaged later", function()
+    local folder = new_folder()
+    assert.is_true(run(folder, [[
+      for i = 0, 7999 do logs:append("k", ("%04d"):format(i):rep(250)) end
+      local early = logs:read("k", 0, 1)
+      logs:retain("k", 2000)
+      return logs:compact() and early[1][2] == ("0000"):rep(250)
+    ]]))
+    assert.same({ { 4321, ("4321"):rep(250) } }, run(folder, 'return logs:read("k", 4321, 1)'))
+    assert.matches("over 2000000 bytes of memory.*read fewer", run(folder, 'logs:read("k")'))
+    assert.matches("test.log: the record at byte 40 is damaged", run(folder, [[
+      local file = io.open(path, "r+")
+      file:seek("set", 500) file:write("X") file:close()
+      return logs:read("k", 0, 1)
+    ]]))
   end)
 
   it("counts commits and start offsets towards --max-memory", function()

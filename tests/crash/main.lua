@@ -204,14 +204,21 @@ local function round(script, know, is_killed)
   os.remove(out)
 end
 
--- Whether a node has compacted its log: then the first record is the start offset of a key.
-local function is_rewritten()
-  local file = io.open(data .. "/n1/kafka.log", "rb")
-  local text = file and file:read(48) or ""
-  if file then
-    file:close()
+-- Whether a node has compacted its log: then a key that dropped entries lacks their records.
+local function is_rewritten(know)
+  local file <close> = io.open(data .. "/n1/kafka.log", "rb")
+  local text, at, has_first = file and file:read("a") or "", 41, {}
+  while at + 24 <= #text do
+    local _, length, offset, key_bytes, kind = ("<I4I4i8I4I4"):unpack(text, at)
+    local key = text:sub(at + 24, at + 23 + key_bytes)
+    if kind == 1 and offset == 0 then
+      has_first[key] = true
+    elseif kind == 3 and know.place[key .. "/0"] and not has_first[key] then
+      return true
+    end
+    at = at + math.max(length, 24)
   end
-  return text:byte(45) == 3
+  return false
 end
 
 shell("mkdir " .. folder)
@@ -232,7 +239,7 @@ for i = 1, rounds do
     if next(know.unchecked) then
       fail("a poll of %s was not answered", next(know.unchecked))
     end
-    totals.rewritten = totals.rewritten + (is_rewritten() and 1 or 0)
+    totals.rewritten = totals.rewritten + (is_rewritten(know) and 1 or 0)
   end
 end
 for _, line in ipairs(lines_of(folder .. "/err")) do

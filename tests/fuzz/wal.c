@@ -1,9 +1,12 @@
 /* Files of a write-ahead log. Any bytes are opened without harm. A log that was written, synced here
  * and there, and then damaged in up to four places gives the first of its records, or is refused. A
- * log that was opened once opens again with the same records. */
+ * log that was opened once opens again with the same records, and has the same entries after a
+ * rewrite. All reads reach the file. */
 #include "store/wal.h"
+#include "base/hash.h"
 #include "fuzz.h"
 #include "sim/members/disk.h"
+#include "store/rewrite.h"
 #include "store/segments.h"
 
 enum { MOST = 40 };
@@ -56,37 +59,62 @@ static int take(void *ctx, const struct log_record *r, struct error *e)
   return 0;
 }
 
+static struct file *open_file(const char *name)
+{
+  struct error e;
+  struct file *file = disk_open(&disk, slice_of(name), &e);
+  must(file != NULL, e.text, rest);
+  return file;
+}
+
+static void begin_log(struct wal *w)
+{
+  wal_init(w, log_new(), SLICE("log"), SIZE_MAX, ignore, NULL);
+}
+
+static void close_log(struct wal *w)
+{
+  wal_close(w);
+  log_free(w->log);
+}
+
 static int open_log(struct wal *w, uint64_t *cut_bytes)
 {
   struct error e;
   struct wal_found found;
-  struct slice content = disk_content(&disk, SLICE("log"));
+  struct file *file = open_file("log");
   read_count = 0;
-  if (wal_read(content, take, NULL, &found, &e) != 0 ||
-      (found.version != 0 && found.version != WAL_VERSION))
+  (void)wal_read(file, take, NULL, &found, &e);
+  begin_log(w);
+  if (wal_load(w, file, &found, &e) != 0 || found.version == WAL_SEGMENTED) {
+    close_log(w);
     return -1;
-  *cut_bytes = found.version == 0 ? 0 : content.length - found.end;
-  struct file *file = disk_open(&disk, SLICE("log"), &e);
-  must(file != NULL, e.text, rest);
-  wal_init(w, ignore, NULL);
-  must(wal_open(w, file, &found, &e) == 0, "a log that was read does not open", rest);
+  }
+  *cut_bytes = found.version == WAL_VERSION ? found.tail_end - found.end : 0;
+  must(wal_flush(w, &e) == 0 && wal_cut_tail(w, &e) == 0, "a log that was read does not open",
+       rest);
   return 0;
 }
 
-/* The input is the mark of a log of format 2, and then its only segment. */
-static int read_segment(void *ctx, uint64_t number, struct bytes *into, struct error *e)
+static struct file *open_segment(void *ctx, uint64_t number, struct error *e)
 {
   (void)ctx, (void)number, (void)e;
-  return bytes_append(into, rest.data + SEGMENTS_HEADER_BYTES, rest.length - SEGMENTS_HEADER_BYTES);
+  return open_file("log+1");
 }
 
+/* The input is the mark of a log of format 2, and then its only segment. */
 static void read_as_segments(void)
 {
+  enum { MARK = SEGMENTS_HEADER_BYTES };
   static const uint64_t numbers[] = {1};
-  struct segments s = {.numbers = numbers, .count = 1, .read = read_segment, .take = take};
-  struct error e;
-  if (rest.length > SEGMENTS_HEADER_BYTES)
-    (void)segments_read(&s, (struct slice){rest.data, SEGMENTS_HEADER_BYTES}, &e);
+  struct segments s = {.numbers = numbers, .count = 1, .open = open_segment, .take = take};
+  if (rest.length <= MARK)
+    return;
+  (void)disk_replace(&disk, SLICE("log"), (struct slice){rest.data, MARK});
+  (void)disk_replace(&disk, SLICE("log+1"), (struct slice){rest.data + MARK, rest.length - MARK});
+  struct file *mark = open_file("log");
+  (void)segments_read(&s, mark, NULL);
+  mark->vtable->close(mark);
   bytes_free(&s.cut);
 }
 
@@ -94,21 +122,62 @@ static void write_log(void)
 {
   struct wal w;
   struct error e;
-  uint64_t cut_bytes;
-  must(open_log(&w, &cut_bytes) == 0, "a new log does not open", rest);
-  for (written_count = next_byte() % MOST; read_count < written_count; read_count++) {
+  begin_log(&w);
+  must(wal_file_create(&w.current, open_file("log"), &e) == 0, "a new log does not open", rest);
+  for (unsigned left = next_byte() % MOST; left > 0; left--) {
     unsigned choice = next_byte();
-    struct log_record *r = &written[read_count];
+    struct log_record *r = &written[w.last];
     *r = (struct log_record){.kind = (enum log_kind)(1 + choice % 3), .offset = next_byte()};
     r->key = next_text();
-    r->value = next_text();
-    wal_write(&w, r);
+    if (r->kind == LOG_ENTRY) {
+      r->value = next_text();
+      (void)log_insert(w.log, r->key, r->offset, r->value);
+    } else {
+      (void)(r->kind == LOG_COMMIT ? log_commit : log_trim)(w.log, r->key, r->offset);
+    }
     if (choice % 4 == 0)
       must(wal_sync(&w, &e) == 0, "a sync fails", rest);
     while (choice % 8 == 0 && schedule_step(&schedule, INT64_MAX) == SCHEDULE_MORE) {
     }
   }
-  wal_close(&w);
+  written_count = (size_t)w.last;
+  close_log(&w);
+}
+
+static uint64_t hash_entries(const struct log *l)
+{
+  const struct log_query all = {0, INT64_MAX, SIZE_MAX, SIZE_MAX};
+  struct slice *keys = calloc(log_key_count(l) + 1, sizeof *keys);
+  uint64_t hash = 0;
+  log_keys(l, keys);
+  for (size_t i = 0; i < log_key_count(l); i++) {
+    struct bytes text = {0};
+    struct entries_range range;
+    must(log_read(l, keys[i], all, &text, &range) == 0, "an entry cannot be read", keys[i]);
+    if (range.count > 0)
+      hash = hash_bytes(range.text.data, range.text.length, hash);
+    bytes_free(&text);
+  }
+  free(keys);
+  return hash;
+}
+
+/* Compacts or converts the log in small steps, and cuts the power after some of them. Closes it. */
+static void rewrite(struct wal *w, size_t steps)
+{
+  const uint64_t hash = hash_entries(w->log);
+  uint64_t cut_bytes;
+  w->rewrite.max_step_bytes = 100;
+  must(rewrite_begin(w, open_file("log+new")) == 0, w->given_up.text, rest);
+  for (; steps > 0 && w->state != WAL_IDLE; steps--)
+    (void)schedule_step(&schedule, INT64_MAX);
+  must(hash_entries(w->log) == hash, "a rewrite has changed an entry", rest);
+  close_log(w);
+  (void)disk_crash(&disk, 0);
+  is_known = 0;
+  must(open_log(w, &cut_bytes) == 0 && hash_entries(w->log) == hash, "a rewrite has lost an entry",
+       rest);
+  close_log(w);
 }
 
 /* Returns whether the file is other than it was. */
@@ -155,10 +224,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
        "a whole log is not read as a whole", rest);
   if (result == 0) {
     size_t count = read_count;
-    wal_close(&w);
+    close_log(&w);
     must(open_log(&w, &cut_bytes) == 0 && cut_bytes == 0 && read_count == count,
          "it does not open again as it was", rest);
-    wal_close(&w);
+    rewrite(&w, size % 8);
   } else {
     must(slice_equal(disk_content(&disk, SLICE("log")), bytes_slice(&file)),
          "a file that was refused has changed", rest);

@@ -275,11 +275,34 @@ void disk_release_syncs(struct disk *d)
 
 /* -- Files */
 
-static int read_all(struct file *file, struct bytes *into, struct error *e)
+static uint64_t length_of(struct file *file)
+{
+  return disk_file(file)->content.length;
+}
+
+static int read_at(struct file *file, uint64_t at, char *into, size_t count, struct error *e)
 {
   struct disk_file *f = disk_file(file);
-  return bytes_append_slice(into, bytes_slice(&f->content)) == 0 ? 0
-                                                                 : error_set(e, "out of memory");
+  if (at + count > f->content.length)
+    return error_set(e, "cannot read %s: it was cut", f->name);
+  if (count > 0)
+    read_bytes(&f->state, (int64_t)at, into, count);
+  return 0;
+}
+
+/* No crash undoes this write. Its loss only matters if the last sync is damaged too, and no script
+ * could survive both. */
+static int overwrite(struct file *file, uint64_t at, struct slice data, struct error *e)
+{
+  struct disk_file *f = disk_file(file);
+  struct disk_step step = {.call = "write", .at = (int64_t)at, .bytes = (int64_t)data.length};
+  if (begin_call(f, DISK_OVERWRITE) == DISK_FAILS || at + data.length > f->content.length)
+    step.outcome = DISK_FAILS;
+  trace(f, step);
+  if (step.outcome != DISK_WORKS)
+    return fail(f, "write", step.outcome, e);
+  write_bytes(&f->state, step.at, data.data, data.length);
+  return 0;
 }
 
 static int add_bytes(struct disk_file *f, struct slice data)
@@ -327,16 +350,6 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
   return cut(f, (size_t)length) == 0 ? sync_now(f, e) : error_set(e, "out of memory");
 }
 
-static void note_synced(struct file *file, uint64_t length)
-{
-  disk_file(file)->noted = length;
-}
-
-static uint64_t noted_synced(struct file *file)
-{
-  return disk_file(file)->noted;
-}
-
 static void close_file(struct file *file)
 {
   struct disk_file *f = disk_file(file);
@@ -347,14 +360,14 @@ static void close_file(struct file *file)
 }
 
 static const struct file_vtable vtable = {
-  .read = read_all,
+  .length = length_of,
+  .read = read_at,
+  .overwrite = overwrite,
   .append = append,
   .truncate = truncate_file,
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
-  .note_synced = note_synced,
-  .noted_synced = noted_synced,
   .close = close_file,
 };
 
@@ -485,7 +498,6 @@ int disk_replace(struct disk *d, struct slice name, struct slice content)
   const int result = add_bytes(f, content);
   if (d->volume.repair.file == &f->state)
     d->volume.repair.file = NULL;
-  f->noted = 0;
   (void)sync_now(f, NULL);
   return result;
 }

@@ -23,7 +23,6 @@ struct disk_file {
   struct file_sync *request; /* of the sync under way, or NULL */
   struct volume_sync sync;
   int is_hanging;
-  uint64_t noted; /* see note_synced in store/file.h */
   int is_open;
 };
 

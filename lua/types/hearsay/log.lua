@@ -2,7 +2,7 @@
 -- Written by `make docs`.
 
 ---Append-only logs, one for each key, with committed offsets. Offsets may have gaps. Logs are in
----memory, or also in a file of the node.
+---memory, or in a file of the node.
 ---
 ---    local log = require "hearsay.log"
 ---
@@ -11,8 +11,8 @@
 ---    return { type = "poll_ok", msgs = { k1 = logs:read("k1", 0, 100) } }
 ---
 ---Entries are stored as JSON text, so reading them into a message only copies bytes. `#logs` is the
----number of entries of all keys. Cost: append is O(1). An entry takes its text and 17 bytes. See
----core/store/log.h.
+---number of entries of all keys. Cost: append is O(1). In memory an entry takes its text and 17
+---bytes. In a file it takes 24 bytes of memory, and reads go to the file without yielding.
 ---@class hearsay.log
 local log = {}
 
@@ -26,11 +26,12 @@ function log.new() end
 ---
 ---A log of an earlier release is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
+---If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
 ---
 ---Raises before init, and outside of a node
 ---@param name string up to 200 letters, digits, '_', '.' and '-'
 ---@return hearsay.log.log|nil
----@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged, or it has a newer version. The file is then unchanged
+---@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged, cut or empty, or it has a newer version. The file is then unchanged
 function log.open(name) end
 
 ---@class hearsay.log.log
@@ -47,7 +48,7 @@ function a_log:append(key, value) end
 
 ---Puts a value at a given offset. Offsets may come in any order.
 ---
----Raises if the value cannot be encoded as JSON
+---Raises if the value cannot be encoded as JSON, and as read
 ---@param key string
 ---@param offset integer from 0
 ---@param value any any JSON value
@@ -71,6 +72,8 @@ function a_log:retain(key, offset) end
 
 ---Reads entries of a key in the order of their offsets. Copies their text, and decodes it only
 ---if the script looks at the entries.
+---
+---Raises if the file was damaged after opening
 ---@param key string
 ---@param from? integer (default 0) the lowest offset
 ---@param max? integer how many entries at most
@@ -83,6 +86,8 @@ function a_log:retain(key, offset) end
 function a_log:read(key, from, max, below, max_bytes) end
 
 ---Reads entries as Lua tables, one for each entry.
+---
+---Raises as read
 ---@param key string
 ---@param from? integer (default 0) the lowest offset
 ---@param max? integer how many entries at most
@@ -124,8 +129,9 @@ function a_log:keys() end
 ---@return string|nil # the fault of the disk. After a failed sync, all later ones fail too. After a failed write, such as on a full disk, the next sync tries again
 function a_log:sync() end
 
----Writes a new file without dropped entries and old offsets, and waits until it is done. Syncs
----wait for it too. The node also does this itself when it needs less than half of the file.
+---Writes a new file without dropped entries and old offsets, and waits until it is done. Other
+---handlers, timers and syncs go on meanwhile. The node also does this itself when it needs less than
+---half of the file.
 ---
 ---Raises as node.sleep
 ---@return boolean|nil # true

@@ -28,7 +28,7 @@ describe("a log on disk", function()
   end)
 
   it("is written again by itself, and takes no more space than twice what it needs", function()
-    local nodes, most, record = start({ sync_time = 1 }), 0, 32 + 1 + 52
+    local nodes, most, record = start({ sync_time = 1 }), 0, 24 + 1 + 52
     for i = 0, 9999 do
       ask(nodes, "append", { key = "k", value = ("v"):rep(50) })
       ask(nodes, "retain", { key = "k", offset = i - 20 < 0 and 0 or i - 20 })
@@ -39,8 +39,8 @@ describe("a log on disk", function()
     end
     assert.is_true(most > 500 * record and most < 1000 * record, most)
     assert.is_true(ask(nodes, "compact").ok)
-    -- The header, the start offset, the entries, two sync marks.
-    assert.equal(16 + 33 + 21 * record + 2 * 32, #nodes:file("n0", NAME))
+    -- The header, the start offset, the entries.
+    assert.equal(40 + 25 + 21 * record, #nodes:file("n0", NAME))
     assert.same({ NAME }, nodes:files("n0"))
     nodes:restart("n0")
     assert.equal(21, #ask(nodes, "read").keys.k)

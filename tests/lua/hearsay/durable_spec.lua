@@ -105,7 +105,7 @@ describe("logs on disk", function()
     end
     local bytes = nodes:file("n0", NAME)
     refused(NAME, bytes:sub(1, 40) .. "X" .. bytes:sub(42), "cannot use test.log: the record at "
-      .. "byte 16 is damaged; the one at byte 50 was written when it was on the disk")
+      .. "byte 40 is damaged, although it was on the disk")
   end)
 
   it("start empty when a test has removed their file", function()

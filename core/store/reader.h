@@ -1,0 +1,48 @@
+/* reader.h - reads a file of any size through a window in memory. */
+#ifndef HEARSAY_STORE_READER_H
+#define HEARSAY_STORE_READER_H
+
+#include "store/file.h"
+
+enum { READER_WINDOW_BYTES = 128 << 10 };
+
+/* The bytes before `end` must not change while a reader is in use. */
+struct reader {
+  struct file *file;
+  uint64_t end;
+  size_t ahead_bytes; /* a read of the file takes at least so many, up to `end` */
+  struct error error; /* why a read has failed, or empty. Then all later ones fail too */
+
+  /* private */
+  struct bytes window;
+  uint64_t window_at;
+};
+
+/* A reader for a pass over the whole file. */
+struct reader reader_of(struct file *f);
+
+/* Frees the window and forgets the error. The reader stays usable. */
+void reader_reset(struct reader *r);
+
+static inline int reader_has_failed(const struct reader *r)
+{
+  return r->error.text[0] != '\0';
+}
+
+/* Whether these bytes are in the window. */
+static inline int reader_has(const struct reader *r, uint64_t at, size_t count)
+{
+  return at >= r->window_at && at + count <= r->window_at + r->window.length;
+}
+
+/* Returns one or more bytes, which are valid until the next call. Returns NULL if they reach past
+ * `end`, or on an error. */
+const char *reader_get(struct reader *r, uint64_t at, size_t count);
+
+/* The first bytes of a range, at most a window. Empty at its end, or on an error. */
+struct slice reader_piece(struct reader *r, uint64_t at, uint64_t end);
+
+/* Extends a CRC32C by a range. A damaged length costs no memory this way. */
+uint32_t reader_checksum(struct reader *r, uint32_t crc, uint64_t at, uint64_t end);
+
+#endif

@@ -1,0 +1,47 @@
+/* wal_file.h - one file of a write-ahead log, with its newest bytes in memory: a cache of written
+ * records, and then the pending ones that the disk has not taken yet.
+ *
+ * Functions that return an int return 0, or -1 with `e` filled. */
+#ifndef HEARSAY_STORE_WAL_FILE_H
+#define HEARSAY_STORE_WAL_FILE_H
+
+#include "store/wal_format.h"
+
+struct wal_file {
+  struct file *file; /* NULL: there is none */
+  int version;
+  uint64_t bytes;        /* of the header and the written records */
+  uint64_t records;      /* including the pending ones */
+  uint64_t noted;        /* the synced length in the header */
+  int spare_slot;        /* of the header, for the next one */
+  struct error obstacle; /* why nothing may be appended yet, or empty */
+
+  struct bytes tail; /* always in today's format */
+  uint64_t tail_at;
+  uint64_t padded; /* the length with the zeros at the end */
+};
+
+/* Takes a file over, in any case, and resets it to a header. */
+int wal_file_create(struct wal_file *f, struct file *file, struct error *e);
+void wal_file_close(struct wal_file *f);
+
+/* The position of the next record. */
+static inline uint64_t wal_file_end(const struct wal_file *f)
+{
+  return f->tail_at + f->tail.length;
+}
+
+/* Adds a pending record. */
+int wal_file_add(struct wal_file *f, const struct log_record *r, struct error *e);
+
+/* Hands the pending records to the file. */
+int wal_file_write(struct wal_file *f, struct error *e);
+
+/* Writes a synced length into the header, unless that has it already. */
+int wal_file_note(struct wal_file *f, uint64_t synced, struct error *e);
+
+/* Reads the record at a position. It is valid until the file or the reader is used again. */
+int wal_file_get(const struct wal_file *f, struct reader *through, uint64_t position,
+                 struct wal_record *r, struct error *e);
+
+#endif
