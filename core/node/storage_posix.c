@@ -1,4 +1,4 @@
-/* fsync may take many milliseconds. Each sync runs in a thread, so the node keeps working. */
+/* fsync may take many milliseconds. Each file syncs in a thread, so the node keeps working. */
 #include "node/storage_posix.h"
 
 #include "base/system.h"
@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +35,13 @@ struct posix_file {
 
   /* The sync under way. */
   struct file_sync *request; /* NULL: there is none */
+
+  /* The thread lasts from the first sync on: starting one costs as much CPU time as a sync. */
+  int has_thread;
   pthread_t thread;
+  pthread_mutex_t lock; /* of the fields below */
+  pthread_cond_t has_order;
+  int must_sync, must_end;
   int sync_error; /* errno, or 0 */
 };
 
@@ -163,9 +170,47 @@ static int flush(struct file *file, struct error *e)
 static void *sync_in_thread(void *ctx)
 {
   struct posix_file *f = ctx;
-  f->sync_error = sync_file(f);
-  (void)!write(f->storage->signal_fd, &f, sizeof f);
-  return NULL;
+  for (;;) {
+    (void)pthread_mutex_lock(&f->lock);
+    while (!f->must_sync && !f->must_end)
+      (void)pthread_cond_wait(&f->has_order, &f->lock);
+    const int syncs = f->must_sync;
+    if (syncs)
+      f->sync_error = sync_file(f);
+    f->must_sync = 0;
+    (void)pthread_mutex_unlock(&f->lock);
+    if (!syncs)
+      return NULL;
+    (void)!write(f->storage->signal_fd, &f, sizeof f);
+  }
+}
+
+static void order(struct posix_file *f, int *flag)
+{
+  (void)pthread_mutex_lock(&f->lock);
+  *flag = 1;
+  (void)pthread_mutex_unlock(&f->lock);
+  (void)pthread_cond_signal(&f->has_order);
+}
+
+/* Starts a thread that leaves all signals to the node. Returns 0, or errno. */
+static int spawn(pthread_t *thread, void *(*run)(void *), void *ctx)
+{
+  sigset_t all, before;
+  (void)sigfillset(&all);
+  (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+  const int result = pthread_create(thread, NULL, run, ctx);
+  (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+  return result;
+}
+
+static int start_thread(struct posix_file *f)
+{
+  (void)pthread_mutex_init(&f->lock, NULL);
+  (void)pthread_cond_init(&f->has_order, NULL);
+  const int result = spawn(&f->thread, sync_in_thread, f);
+  f->has_thread = result == 0;
+  return result;
 }
 
 static int begin_sync(struct file *file, struct file_sync *request, struct error *e)
@@ -181,10 +226,11 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
     s->ready_fd = fds[0];
     s->signal_fd = fds[1];
   }
-  int result = pthread_create(&f->thread, NULL, sync_in_thread, f);
+  int result = f->has_thread ? 0 : start_thread(f);
   if (result != 0)
     return error_set(e, "cannot start a thread: %s", strerror(result));
   f->request = request;
+  order(f, &f->must_sync);
   return 0;
 }
 
@@ -234,7 +280,7 @@ static void close_descriptor(struct posix_file *f)
   if (is_known && s.st_nlink > 0 && f->padded > f->length && (uint64_t)s.st_size == f->padded)
     (void)cut(f, f->length);
   if (is_known && s.st_nlink == 0 && s.st_size > LARGE_BYTES &&
-      pthread_create(&thread, NULL, close_in_thread, (void *)(intptr_t)f->fd) == 0)
+      spawn(&thread, close_in_thread, (void *)(intptr_t)f->fd) == 0)
     (void)pthread_detach(thread);
   else
     (void)close(f->fd);
@@ -243,8 +289,12 @@ static void close_descriptor(struct posix_file *f)
 static void close_file(struct file *file)
 {
   struct posix_file *f = posix_file(file);
-  if (f->request != NULL)
+  if (f->has_thread) {
+    order(f, &f->must_end);
     (void)pthread_join(f->thread, NULL);
+    (void)pthread_cond_destroy(&f->has_order);
+    (void)pthread_mutex_destroy(&f->lock);
+  }
   if (f->fd >= 0)
     close_descriptor(f);
   if (f->folder_fd >= 0)
@@ -267,9 +317,11 @@ static int complete_some(struct storage *s)
       free(f);
       continue;
     }
-    (void)pthread_join(f->thread, NULL);
+    (void)pthread_mutex_lock(&f->lock);
+    const int error = f->sync_error;
+    (void)pthread_mutex_unlock(&f->lock);
     f->request = NULL;
-    int result = end_sync(f, f->sync_error, "cannot sync", NULL);
+    int result = end_sync(f, error, "cannot sync", NULL);
     request->done(request, result != 0 ? f->broken.text : NULL);
   }
   return bytes > 0;
