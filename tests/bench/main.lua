@@ -70,8 +70,8 @@ end
 
 assert(os.execute("mkdir -p " .. bench.folder))
 print((LINE:format("", "ours", "baseline", "times", "unit", "aim", "")))
-for _, group in ipairs({ "processes", "codec", "stores", "simulation", "scale", "flood",
-  "growth", "repair", "native", "servers", "live" }) do
+for _, group in ipairs({ "processes", "codec", "stores", "disk_logs", "simulation", "scale",
+  "flood", "growth", "repair", "native", "servers", "live" }) do
   require(group).run(bench)
 end
 
