@@ -87,14 +87,19 @@ int backlog_take(const struct backlog *b, const struct seen *s, size_t max_bytes
 {
   const size_t before = out->length;
   *count = 0;
-  for (size_t i = backlog_next(b, *index); i < seen_count(s); i = backlog_next(b, i + 1)) {
-    const struct slice text = seen_value(s, i);
-    if (*count > 0 && out->length - before + 1 + text.length > max_bytes)
+  for (size_t i = backlog_next(b, *index); i < seen_count(s); i = backlog_next(b, *index)) {
+    const size_t used = out->length - before + (*count > 0);
+    const size_t room = used < max_bytes ? max_bytes - used : 0;
+    size_t taken = 1;
+    const int is_behind_drops = (i - b->first) / 8 >= b->dropped.length;
+    const struct slice text =
+      is_behind_drops ? seen_since_within(s, i, room, &taken) : seen_value(s, i);
+    if (*count > 0 && text.length > room)
       break;
     if ((*count > 0 && bytes_append_byte(out, ',') != 0) || bytes_append_slice(out, text) != 0)
       return -1;
-    ++*count;
-    *index = i + 1;
+    *count += taken;
+    *index = i + taken;
   }
   return 0;
 }

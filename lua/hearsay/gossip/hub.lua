@@ -162,13 +162,19 @@ function Hub:next_hub()
   return self.links[id == self.centre and node.ids[1] or id]
 end
 
+-- Rounds to microseconds, which are shorter in a message and faster to encode.
+local function rounded(seconds)
+  return (seconds * 1e6 + 0.5) // 1 / 1e6
+end
+
 -- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
 function Hub:fields_for(peer)
   local now = node.now()
   return {
-    next = self.next_tick - now, time = now, echo = peer.time and peer.time + (now - peer.heard_at),
+    next = rounded(self.next_tick - now), time = rounded(now),
+    echo = peer.time and rounded(peer.time + (now - peer.heard_at)),
     window = self.window < self.options.window and self.window or nil,
-    aim = peer == self.hub and self.aim or nil, centre = self.centre,
+    aim = peer == self.hub and self.aim and rounded(self.aim) or nil, centre = self.centre,
   }
 end
 
