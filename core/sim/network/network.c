@@ -226,8 +226,11 @@ static void record_line(struct network *n, const struct endpoint *src, struct sl
     (void)bytes_append_slice(n->journal, SLICE("\",\"is_cut\":true}}"));
 }
 
+/* The journal notes how long a message waits for its sender's link, from this duration on. */
+enum { LONG_QUEUE_US = 100000 };
+
 static void record(struct network *n, const char *what, uint64_t id, const struct endpoint *src,
-                   struct slice line)
+                   struct slice line, int64_t queued_us)
 {
   n->fingerprint = hash_u64(n->fingerprint ^ (uint64_t)n->schedule->now_us ^ id << 32);
   if (n->journal == NULL || (n->options.is_large && is_long_request(src, line)))
@@ -244,6 +247,10 @@ static void record(struct network *n, const char *what, uint64_t id, const struc
   (void)bytes_append_slice(n->journal, slice_of(what));
   (void)bytes_append_slice(n->journal, SLICE("\",\"id\":"));
   (void)json_write_int(n->journal, (int64_t)id);
+  if (queued_us >= LONG_QUEUE_US) {
+    (void)bytes_append_slice(n->journal, SLICE(",\"queued\":"));
+    (void)json_write_int(n->journal, queued_us);
+  }
   (void)bytes_append_slice(n->journal, SLICE(",\"message\":"));
   record_line(n, src, line);
   (void)bytes_append(n->journal, "}\n", 2);
@@ -350,7 +357,7 @@ static void arrive(struct event *self)
   const struct slice line = m != NULL && !dest->is_closed ? line_of(n, m) : (struct slice){0};
   if (line.data != NULL && !is_intercepted(dest, m, line)) {
     counts_for(n, m->src, dest)->received++;
-    record(n, "recv", m->id, m->src, line);
+    record(n, "recv", m->id, m->src, line, 0);
     if (n->traffic != NULL)
       measure_arrival(n, m, dest, line);
     n->delivered_id = m->id;
@@ -596,6 +603,6 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
     (void)put(src, dest, n->next_message_id, line, sending, due_us(n, src, dest, sending.left_us));
   counts_for(n, src, dest)->sent++;
   n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);
-  record(n, "send", n->next_message_id++, src, line);
+  record(n, "send", n->next_message_id++, src, line, sending.began_us - now_us);
   return 0;
 }

@@ -31,7 +31,7 @@ local lists = require "sim.base.lists"
 
 local journal = {}
 
-local EVENT = '{"time":(%d+),"event":"(%l+)","id":(%d+),"message":([^\n]*)}\n'
+local EVENT = '{"time":(%d+),"event":"(%l+)","id":(%d+),[^{]-"message":([^\n]*)}\n'
 
 ---@param text string a message
 ---@return table? message without what only the journal knows

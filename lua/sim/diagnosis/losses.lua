@@ -19,7 +19,8 @@ local causes = {}
 
 local contains, span = lists.contains, ending.span
 
-local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),"message":(.*)}$'
+local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),[^{]-"message":(.*)}$'
+local QUEUED = '^{[^{]*"queued":(%d+)'
 local LINK = '"message":{"src":"([^"]*)","dest":"([^"]*)"'
 local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
 local CONTROLS = 3 -- values that arrived, on which the guess is tried
@@ -92,6 +93,7 @@ local function events_with(run, value)
         local decoded = json.decode(text)
         local fields = type(decoded) == "table" and decoded.body or {}
         by_id[id] = { src = src, dest = dest, sent_us = time_us,
+          queued_us = math.tointeger(line:match(QUEUED) or 0),
           certainty = certainty(fields, value, is_sent),
           kind = tostring(fields.type or "a message") }
         events[#events + 1], surest = { message = by_id[id] }, math.max(surest, by_id[id].certainty)
@@ -181,10 +183,14 @@ local function killed_between(run, node, from_us, to_us)
   end
 end
 
+local function tell_queue(message)
+  return ("%s's link was full, with a queue of %s"):format(message.src, seconds(message.queued_us))
+end
+
 -- What became of a message that did not arrive. A fault may have begun while it was under way.
 local function fate_of(run, message)
   local src, dest, time_us, at_random = message.src, message.dest, message.sent_us, nil
-  for _, slack_us in ipairs({ 0, 1000000 }) do
+  for _, slack_us in ipairs({ 0, message.queued_us + 1000000 }) do
     for _, fault in ipairs(run.faults) do
       if fault.from_us <= time_us + slack_us and time_us <= faults.end_us(fault) then
         if fault.cut and contains(fault.cut[dest] or {}, src) then
@@ -202,11 +208,14 @@ local function fate_of(run, message)
       return at_random
     end
   end
-  return (run.opts.loss or 0) > 0 and "when the network lost it" or "in vain"
+  if (run.opts.loss or 0) > 0 then
+    return "when the network lost it"
+  end
+  return message.queued_us > 0 and "when " .. tell_queue(message) or "in vain"
 end
 
 -- Tells of the messages to a node, none of which arrived. The last sender stands for all.
-local function tell_tries(run, tries)
+local function tell_tries(run, tries, read_us)
   local last, others, own = tries[#tries], {}, 0
   for _, message in ipairs(tries) do
     last = message.sent_us > last.sent_us and message or last
@@ -223,9 +232,13 @@ local function tell_tries(run, tries)
   local stopped = silence.of(run, last.src)
   local after = stopped and ("and stopped answering at %s"):format(seconds(stopped.last_us))
     or killed_us and ("and was killed at %s"):format(seconds(killed_us)) or "and never again"
-  return ("%s sent it to %s %s at %s, %s, %s%s"):format(last.src, last.dest,
+  local fate = fate_of(run, last) .. ", " .. after
+  if last.queued_us > 0 and last.sent_us + last.queued_us > read_us and not killed_us then
+    fate = "but " .. tell_queue(last) -- it had not left by the time of the read
+  end
+  return ("%s sent it to %s %s at %s, %s%s"):format(last.src, last.dest,
     own == 1 and "once," or format.whole(own) .. " times, last", seconds(last.sent_us),
-    fate_of(run, last), after, others[1] and ("; what %s sent was lost too"):format(
+    fate, others[1] and ("; what %s sent was lost too"):format(
       #others > NAMED and format.count(#others, "other node") or format.join(others, " and "))
       or "")
 end
@@ -270,8 +283,9 @@ local function tell_way(run, lost, node, origin)
     local killed_us = killed_between(run, node, arrival.received_us,
       lost["last-absent"].time // 1000)
     local is_late = arrival.received_us * 1000 > lost["last-absent"].time
+    local late = ", too late" .. (arrival.queued_us > 0 and ": " .. tell_queue(arrival) or "")
     return ("%s got it from %s at %s%s"):format(node, arrival.src, seconds(arrival.received_us),
-      killed_us and ", and was killed at " .. seconds(killed_us) or is_late and ", too late"
+      killed_us and ", and was killed at " .. seconds(killed_us) or is_late and late
         or ", in a message of the type " .. arrival.kind),
       with_way(got, { arrival })
   end
@@ -279,7 +293,7 @@ local function tell_way(run, lost, node, origin)
     local tries = lists.filter(carriers, function(message) return message.dest == id end)
     if tries[1] then
       local lead = id == node and "" or ("nobody sent it to %s; "):format(node)
-      return lead .. tell_tries(run, tries), with_way(got, tries)
+      return lead .. tell_tries(run, tries, lost["last-absent"].time // 1000), with_way(got, tries)
     end
   end
   local where = carriers[1] and "to " .. node or "between nodes"

@@ -180,7 +180,7 @@ function data.build(run)
 end
 
 local RECEIVED = '^{"time":(%d+),"event":"recv","id":(%d+),'
-local SENT = '^{"time":(%d+),"event":"send","id":(%d+),"message":'
+local SENT = '^{"time":(%d+),"event":"send","id":(%d+),[^{]-"message":'
   .. '{"src":(".-"),"dest":(".-"),"body":(.*)}}$'
 local LISTS = '([^\\]":%[)([%d.,-]+)%]' -- of numbers; a quote in a text has a \ before it
 local LONG = 100 -- bytes of such a list; longer ones are cut in messages to clients

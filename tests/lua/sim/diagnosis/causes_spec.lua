@@ -107,3 +107,23 @@ describe("a value is lost because", function()
       .. delivered(5000000, 3, "n0", "n1", '{"version": 7}')))
   end)
 end)
+
+describe("a full link", function()
+  local function queued(wait_us)
+    return (event(5000000, "send", 2, "n0", "n1", '{"values":[7]}')
+      :gsub('"message"', ('"queued":%d,%%0'):format(wait_us)))
+  end
+
+  it("is the cause if the message had not left by the time of the read", function()
+    assert.equal("n0 sent it to n1 once, at 5.000 s, but n0's link was full, with a queue of "
+      .. "16.000 s", cause(fault("partition", { cut = { n1 = { "n0" } } }), queued(16000000)))
+    assert.equal("n1 got it from n0 at 21.000 s, too late: n0's link was full, with a queue of "
+      .. "16.000 s",
+      cause({}, queued(16000000) .. event(21000000, "recv", 2, "n0", "n1", '{"values":[7]}')))
+  end)
+
+  it("is not the cause if the message left during a partition", function()
+    assert.matches("during a partition", cause({ { fault = "partition", from_us = 9000000,
+      to_us = 12000000, cut = { n1 = { "n0" } } } }, queued(5000000)))
+  end)
+end)
