@@ -15,6 +15,7 @@
 -- `grace` does the same here.
 -- @module hearsay.gossip.rumor
 
+local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
@@ -86,6 +87,8 @@ end
 function rumor.start(options)
   local self = setmetatable({ options = take_options("gossip.start", OPTIONS, options),
     values = seen.new(), is_fresh = {} }, Rumor)
+  dispatch.declare("policy caveat", "rumor promises nothing, even without faults. Add anti-entropy "
+    .. "if every node must get every value")
   node.on("rumor", { value = "any" }, function(msg)
     local value = msg.body.value
     local is_useful = self:add(value) or self.is_fresh[json.encode(value, true)]

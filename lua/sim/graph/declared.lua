@@ -20,6 +20,7 @@ local sources = require "sim.base.sources"
 ---@field name string the one in force
 ---@field asked string? the one that the script names, if the graph has changed it
 ---@field unused string[]? options that it has left out
+---@field caveat string? why it may lose values by design
 
 ---@class sim.graph.ScriptFile
 ---@field name string as the script has it
@@ -37,7 +38,7 @@ local declared = {}
 local function policy_of(values, unused)
   local other = not values["topology centre"] and values["policy without a star"]
   return values.policy and { name = other or values.policy, asked = other and values.policy or nil,
-    unused = unused[1] and unused }
+    unused = unused[1] and unused, caveat = values["policy caveat"] }
 end
 
 --- What the scripts of a world have declared.

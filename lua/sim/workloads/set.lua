@@ -48,6 +48,14 @@ local function describe_lost(lost, page)
     missed.node, format.seconds(missed.time), cause and "; " .. cause or "")
 end
 
+-- Adds a row if the gossip policy says that it loses values by design.
+local function add_caveat(page)
+  local policy = page.run and page.run.spread and page.run.spread.policy
+  if policy and policy.caveat then
+    page:row("Policy", format.clean(policy.caveat) .. ".")
+  end
+end
+
 local words = {
   good = function(result)
     local text = format.count(result["stable-count"], "value")
@@ -67,6 +75,7 @@ local words = {
       page:row("", "All of them: " .. format.list(result.lost, LISTED)
         .. (#result.lost > LISTED and "" or "."))
     end
+    add_caveat(page)
   end,
 }
 
@@ -92,6 +101,7 @@ local function prove_lacking(result, proof)
       known.node, known.f == "read" and "showed" or "acknowledged", format.seconds(known.time),
       cause and "; " .. cause or "")
   end)
+  add_caveat(proof)
 end
 
 local function defects(result, proof)
