@@ -226,14 +226,17 @@ static void push_fact(lua_State *L, const struct fact *f)
  * @treturn table array of `{kind, subject, value, file, line, node, time_us, count, has_held}` */
 static int facts(lua_State *L)
 {
-  const struct fact *f = world_check(L)->world->facts.oldest;
-  const char *kind = luaL_checkstring(L, 2);
+  const struct facts *all = &world_check(L)->world->facts;
+  const char *name = luaL_checkstring(L, 2);
+  const struct fact *f = NULL;
+  for (int kind = 0; kind < STATEMENT_KINDS; kind++)
+    if (strcmp(statement_names[kind], name) == 0)
+      f = all->oldest[kind];
   lua_newtable(L); // list
-  for (lua_Integer count = 0; f != NULL; f = f->next)
-    if (strcmp(statement_names[f->statement.kind], kind) == 0) {
-      push_fact(L, f);
-      lua_rawseti(L, -2, ++count);
-    }
+  for (lua_Integer count = 0; f != NULL; f = f->next) {
+    push_fact(L, f);
+    lua_rawseti(L, -2, ++count);
+  }
   return 1;
 }
 

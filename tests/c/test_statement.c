@@ -67,7 +67,7 @@ TEST(facts_keep_the_first_contradiction)
   assert_int_equal(take(&f, "hearsay: always a = true"), 0);
   assert_int_equal(take(&f, "hearsay: sometimes a = false"), 0);
   assert_int_equal(take(&f, "hearsay: sometimes a = true"), 0);
-  assert_true(f.oldest->next->next->has_held);
+  assert_true(f.oldest[STATEMENT_SOMETIMES]->has_held);
   assert_int_equal(take(&f, "hearsay: claim a = 3"), 1);
   assert_int_equal(take(&f, "hearsay: always c = 0"), 1);
   assert_int_equal(f.broken_count, 2);

@@ -10,11 +10,12 @@ enum { MAX_VALUE = 1 << 20, MAX_LONG_BYTES = 64 << 20 };
 
 void facts_free(struct facts *f)
 {
-  while (f->oldest != NULL) {
-    struct fact *next = f->oldest->next;
-    free(f->oldest);
-    f->oldest = next;
-  }
+  for (int kind = 0; kind < STATEMENT_KINDS; kind++)
+    while (f->oldest[kind] != NULL) {
+      struct fact *next = f->oldest[kind]->next;
+      free(f->oldest[kind]);
+      f->oldest[kind] = next;
+    }
   free(f->broken);
   map_free(&f->by_subject);
 }
@@ -71,8 +72,9 @@ static int add(struct facts *f, uint64_t key, struct fact *fact)
     free(fact);
     return -1;
   }
-  *(f->newest == NULL ? &f->oldest : &f->newest->next) = fact;
-  f->newest = fact;
+  const enum statement_kind kind = fact->statement.kind;
+  *(f->newest[kind] == NULL ? &f->oldest[kind] : &f->newest[kind]->next) = fact;
+  f->newest[kind] = fact;
   return 0;
 }
 

@@ -13,7 +13,7 @@ struct fact {
   int64_t time_us;
   uint64_t count;    /* of the statements that agree with it, itself included */
   int has_held;      /* a sometimes was true at least once */
-  struct fact *next; /* the next newer one */
+  struct fact *next; /* the next newer one of its kind */
 
   /* private */
   uint64_t value_hash;
@@ -22,7 +22,7 @@ struct fact {
 
 /* All zeroes is valid and empty. */
 struct facts {
-  struct fact *oldest;
+  struct fact *oldest[STATEMENT_KINDS];
   struct fact *broken;             /* the first statement that broke a rule, or NULL */
   const struct fact *contradicted; /* the claim that it contradicts; NULL for an always */
   uint64_t broken_count;
@@ -30,7 +30,7 @@ struct facts {
 
   /* private */
   struct map by_subject;
-  struct fact *newest;
+  struct fact *newest[STATEMENT_KINDS];
   size_t size_bytes;
   size_t long_bytes; /* the rest of long values, which size_bytes does not count */
 };
