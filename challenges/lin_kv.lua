@@ -23,7 +23,7 @@ local policy = node.parameters({
   gather = 0, -- the same at a follower: worth it where many clients ask one node
   election = 0.5, -- seconds without a leader until there is an election
   durable = false, -- keeps the log on disk: run ./node with --data DIR
-  snapshot = 1000, -- entries after which a snapshot replaces them
+  snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
   limit = 32000, -- bytes of entries, or of a snapshot, in one message
 }, ...)
 node.worth_trying({ snapshot = { 3, 20 }, limit = { 100 } })

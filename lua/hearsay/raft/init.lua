@@ -52,6 +52,7 @@
 
 local election = require "hearsay.raft.election"
 local errors = require "hearsay.errors"
+local flow = require "hearsay.flow"
 local follower = require "hearsay.raft.follower"
 local json = require "hearsay.json"
 local log = require "hearsay.raft.log"
@@ -61,6 +62,9 @@ local node = require "hearsay"
 local replication = require "hearsay.raft.replication"
 local requests = require "hearsay.raft.requests"
 local take_options = require "hearsay.take_options"
+
+local SMALL_SNAPSHOT = 65536 -- bytes
+local ENTRY_OVERHEAD = 200 -- bytes of memory that an entry takes besides its text, roughly
 
 local Server = {}
 Server.__index = Server
@@ -98,10 +102,12 @@ local OPTIONS = {
 --   requests; default: a fifth of `election`
 -- @tparam[opt=0] number options.gather seconds in which a follower collects requests for one
 --   message to the leader: worth it where many clients ask one node
--- @tparam[opt=32000] integer options.limit bytes of entries, or of a snapshot, in one message
+-- @tparam[opt=32000] integer options.limit bytes of entries, or of a snapshot, in one message;
+--   `flow.limit()` applies if that is less
 -- @tparam[opt=0.25] number options.retry seconds until a request is forwarded again
 -- @tparam[opt=0.9] number options.deadline seconds until a request is given up
--- @tparam[opt=1000] integer options.snapshot entries after which a snapshot replaces them
+-- @tparam[opt=1000] integer options.snapshot entries after which a snapshot replaces them. A
+--   state of more than 64 KiB also waits until the entries are as large as its last snapshot
 -- @treturn server
 -- @raise on invalid options
 function raft.start(options)
@@ -112,6 +118,7 @@ function raft.start(options)
     options = take_options("raft.start", OPTIONS, options),
     leader = nil, -- the id of the leader of this term, if it is known
     commit = 0, -- all entries up to this index are committed, and applied here
+    applied_bytes = 0, -- of the entries since the last snapshot, if that is not a small one
     replication = nil, -- of a leader
   }, Server)
   node.on_init(function() self:open() end)
@@ -142,6 +149,11 @@ function Server:open()
   end)
   self.log:sync()
   self.requests:start()
+end
+
+-- The bytes of entries, of requests or of a snapshot that a message may carry.
+function Server:limit()
+  return math.min(self.options.limit, flow.limit())
 end
 
 -- Begins a term. Callers must sync the log before they tell others.
@@ -193,18 +205,28 @@ function Server:apply(command)
 end
 
 -- Applies the entries up to an index, which are committed (section 5.3).
+--
+-- A snapshot costs as much as the state is large. So a large one waits until the log has grown by
+-- its size, which makes the cost of a write constant (dissertation, section 5.1).
 function Server:commit_to(index)
+  local snapshot_bytes = #(self.log.snapshot.text or "")
+  local is_small = snapshot_bytes <= SMALL_SNAPSHOT
   while self.commit < index do
     self.commit = self.commit + 1
     local command = self.log:command_at(self.commit)
     node.claim("the term of committed entry", self.commit, self.log:term_at(self.commit))
+    if not is_small then
+      self.applied_bytes = self.applied_bytes + self.log:size_at(self.commit) + ENTRY_OVERHEAD
+    end
     if command then
       self:apply(command)
     end
   end
   self.requests:answer_reads()
-  if self.commit - self.log.snapshot.index >= self.options.snapshot then
+  if self.commit - self.log.snapshot.index >= self.options.snapshot
+    and (is_small or self.applied_bytes >= snapshot_bytes) then
     self.log:compact(self.commit, self.log:term_at(self.commit), self.machine:save())
+    self.applied_bytes = 0
   end
 end
 
@@ -214,7 +236,7 @@ function Server:restore(index, term, text)
   node.always(index >= self.commit, "raft: the commit index never goes back", self.commit, index)
   self.machine:load(text)
   self.log:compact(index, term, text)
-  self.commit = index
+  self.commit, self.applied_bytes = index, 0
 end
 
 -- An operation as the other servers will get it, four levels deep in an append; or nil and why that
@@ -223,6 +245,9 @@ local function as_sent(operation)
   local ok, text = pcall(json.encode, { { { { operation } } } })
   if not ok then
     return nil, text
+  elseif #text > flow.capacity() then
+    return nil, ("the operation has %d bytes, and a message has room for %d"):format(#text,
+      flow.capacity())
   end
   local value, why = json.decode(text)
   return value and value[1][1][1][1], why

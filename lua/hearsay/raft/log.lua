@@ -146,20 +146,27 @@ function Log:slice(first, last)
   return table.move(self.entries, first - base, (last or self:last()) - base, 1, json.array())
 end
 
---- The last entry that fits into a message which begins at `first`. One entry always fits.
+--- The bytes of the entry at an index after the snapshot, in a message.
+function Log:size_at(index)
+  local entry = self.entries[index - self.snapshot.index]
+  self.sizes[entry] = self.sizes[entry] or #json.encode(entry) + 1
+  return self.sizes[entry]
+end
+
+--- The last entry that fits into a message which begins at `first`, and the message's bytes then.
+-- One entry always fits into an empty message.
 -- @tparam integer first
 -- @tparam number limit bytes
-function Log:last_within(first, limit)
-  local bytes = 0
+-- @tparam integer bytes that the message has already
+function Log:last_within(first, limit, bytes)
   for index = first, self:last() do
-    local entry = self.entries[index - self.snapshot.index]
-    self.sizes[entry] = self.sizes[entry] or #json.encode(entry) + 1
-    bytes = bytes + self.sizes[entry]
-    if bytes > limit and index > first then
-      return index - 1
+    local size = self:size_at(index)
+    if bytes > 0 and bytes + size > limit then
+      return index - 1, bytes
     end
+    bytes = bytes + size
   end
-  return self:last()
+  return self:last(), bytes
 end
 
 --- Appends an entry.

@@ -8,6 +8,7 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local node = require "hearsay"
+local text_parts = require "hearsay.text_parts"
 
 local messages = {}
 
@@ -62,8 +63,7 @@ local function check(body)
     end
   end
   local part = fields[body.type].part and body.part
-  if part and not (is_natural(part.offset) and is_natural(part.total)
-    and type(part.text) == "string") then
+  if part and not text_parts.is_part(part) then
     return malformed(body.type, '"part" to be {offset, total, text}', part)
   end
   return true

@@ -2,7 +2,8 @@
 --
 -- The requests of a `window` share one round: an append to each peer, with all new entries. The
 -- next round does not wait for the answers (dissertation, section 10.2). Without requests, rounds
--- are heartbeats.
+-- are heartbeats. A peer with too many unanswered bytes also gets only heartbeats: a long queue on
+-- the leader's link would delay them for all peers, and cause an election.
 --
 --     leader                                  follower
 --       |-- append: entries, commit ------------>|   writes, syncs
@@ -19,6 +20,8 @@
 local json = require "hearsay.json"
 local node = require "hearsay"
 local transfer = require "hearsay.raft.transfer"
+
+local SLOW_LINK = 125000 -- bytes a second
 
 local Replication = {}
 Replication.__index = Replication
@@ -46,6 +49,8 @@ function replication.new(server)
       repaired = 0, -- number of the first append since `next` was last set back
       set_back_to = 0, -- and its value then
       answered = 0, -- the highest number that it has answered
+      sent_bytes = 0, -- of all entries and snapshots so far
+      answered_bytes = 0, -- `sent_bytes` as of the last append that it has answered
       heard_at = node.now(),
       is_behind = false, -- the last append had no room for all entries
       transfer = nil, -- of a snapshot that is too long for one message
@@ -114,26 +119,41 @@ function Replication:take(origin, body)
   self:plan(self.server.options.window)
 end
 
+-- Whether a peer may get more entries. The unanswered ones may fill two messages, or a slow link
+-- for an election time-out.
+function Replication:has_room(peer)
+  local max_bytes = math.max(2 * self.server:limit(), SLOW_LINK * self.server.options.election)
+  return peer.sent_bytes - peer.answered_bytes < max_bytes
+end
+
 -- Sends a peer the entries from `next` on, or a snapshot if these are gone (section 7).
 function Replication:append_to(peer)
   if not self:is_current() then
     return -- deposed since this task was spawned: the term and the log are another leader's now
   end
   local server, log, snapshot = self.server, self.server.log, nil
-  if peer.next <= log.snapshot.index and #log.snapshot.text > server.options.limit then
+  local limit, bytes = server:limit(), 0
+  if peer.next <= log.snapshot.index and 2 * #log.snapshot.text > limit then -- with its escapes
     return self:send_part(peer)
   elseif peer.next <= log.snapshot.index then
     snapshot, peer.next = log.snapshot.text, log.snapshot.index + 1
+    bytes = #json.encode(snapshot)
   end
   self.number = self.number + 1
   local number, prev = self.number, peer.next - 1
-  local last = log:last_within(peer.next, server.options.limit)
+  local last = prev
+  if self:has_room(peer) then
+    last, bytes = log:last_within(peer.next, limit, bytes)
+  end
+  local sent_bytes = peer.sent_bytes + bytes
+  peer.sent_bytes = sent_bytes
   peer.next, peer.is_behind = last + 1, last < log:last()
   local reply = node.rpc(peer.id, {
     type = "raft_append", term = server.term, prev_index = prev, prev_term = log:term_at(prev),
     entries = log:slice(prev + 1, last), commit = server.commit, snapshot = snapshot,
   }, server.options.election)
   if reply then
+    peer.answered_bytes = math.max(peer.answered_bytes, sent_bytes)
     server:see_term(reply.term)
     if self:is_current() then
       self:on_appended(peer, number, reply)
@@ -141,11 +161,15 @@ function Replication:append_to(peer)
   end
 end
 
--- Sends a peer the next part of a long snapshot. A part that is lost goes out with the next round.
+-- Sends a peer the next part of a long snapshot. While one is unanswered, rounds send empty parts,
+-- whose answers show whether it was lost.
 function Replication:send_part(peer)
   local server = self.server
   peer.transfer = peer.transfer or transfer.sender(server.log.snapshot)
-  local sender, part = peer.transfer, peer.transfer:part(server.options.limit)
+  local sender = peer.transfer
+  local part = sender:part(peer.answered_bytes == peer.sent_bytes and server:limit() or nil)
+  local sent_bytes = peer.sent_bytes + #part.text
+  peer.sent_bytes = sent_bytes
   self.number = self.number + 1
   local number = self.number
   local reply = node.rpc(peer.id, {
@@ -153,6 +177,7 @@ function Replication:send_part(peer)
     prev_term = sender.snapshot.term, entries = json.array(), commit = server.commit, part = part,
   }, server.options.election)
   if reply then
+    peer.answered_bytes = math.max(peer.answered_bytes, sent_bytes)
     server:see_term(reply.term)
   end
   if reply and self:is_current() then
@@ -178,7 +203,7 @@ function Replication:on_appended(peer, number, reply)
     peer.is_behind = peer.next ~= peer.set_back_to
     peer.repaired, peer.set_back_to = self.number + 1, peer.next
   end
-  if peer.is_behind then
+  if peer.is_behind and self:has_room(peer) then
     peer.is_behind = false
     node.spawn(function() self:append_to(peer) end)
   end

@@ -25,7 +25,7 @@ function requests.new(server)
     floor = server.log.start + 1, -- no request below this number is open
     open = {}, -- number to {number, operation, changed, is_sent, is_done, result, err, index}
     is_ready = false,
-    gathered = nil, -- the requests that wait for their message
+    gathered = nil, -- {list, bytes} of the requests for the next message
   }, Requests)
 end
 
@@ -86,18 +86,22 @@ end
 
 -- Adds a request to the next message. If the leader changes meanwhile, `restart` sees to it.
 function Requests:gather(request)
-  local server = self.server
-  if not self.gathered then
+  local server, text = self.server, json.encode({ request.number, request.operation })
+  if not self.gathered or self.gathered.bytes + #text > server:limit() then
+    local batch = { list = json.array(), bytes = 0 }
     node.after(server.options.gather, function()
-      local list = self.gathered
-      self.gathered = nil
+      if self.gathered == batch then
+        self.gathered = nil
+      end
       if server.leader and not server.replication then
-        node.send(server.leader, { type = "raft_forwards", floor = self.floor, requests = list })
+        node.send(server.leader,
+          { type = "raft_forwards", floor = self.floor, requests = batch.list })
       end
     end)
-    self.gathered = json.array()
+    self.gathered = batch
   end
-  table.insert(self.gathered, json.array({ request.number, request.operation }))
+  table.insert(self.gathered.list, json.raw(text))
+  self.gathered.bytes = self.gathered.bytes + #text + 1
 end
 
 --- Begins to forward requests. This start is on disk now, so a restart cannot reuse its request

@@ -1,6 +1,8 @@
 -- A snapshot that is too long for one message, in parts (figure 13, InstallSnapshot). The receiver
 -- answers each part with the number of bytes that it has, and the sender continues from there.
 
+local text_parts = require "hearsay.text_parts"
+
 local transfer = {}
 
 ---@class raft.Snapshot
@@ -33,14 +35,13 @@ function transfer.sender(snapshot)
   return setmetatable({ snapshot = snapshot, offset = 0 }, Sender)
 end
 
---- The next part. It ends with a whole character, because messages are UTF-8.
----@param limit number bytes
+--- The next part.
+---@param limit? number bytes; nil for an empty part, which only asks what the receiver has
 ---@return raft.Part
 function Sender:part(limit)
   local text = self.snapshot.text
-  local last = math.floor(math.min(self.offset + math.max(limit, 1), #text))
-  last = select(2, text:find("^[\128-\191]*", last + 1)) --[[@as integer]]
-  return { offset = self.offset, total = #text, text = text:sub(self.offset + 1, last) }
+  return { offset = self.offset, total = #text,
+    text = limit and text_parts.at(text, self.offset, limit) or "" }
 end
 
 --- Takes the answer to a part.

@@ -63,10 +63,10 @@ local raft = {}
 ---@field election? number (default 0.5) seconds without a leader until there is an election, at least. Should be ten round trips or more.
 ---@field heartbeat? number seconds between a leader's messages when there are no requests; default: a fifth of `election`
 ---@field gather? number (default 0) seconds in which a follower collects requests for one message to the leader: worth it where many clients ask one node
----@field limit? integer (default 32000) bytes of entries, or of a snapshot, in one message
+---@field limit? integer (default 32000) bytes of entries, or of a snapshot, in one message; `flow.limit()` applies if that is less
 ---@field retry? number (default 0.25) seconds until a request is forwarded again
 ---@field deadline? number (default 0.9) seconds until a request is given up
----@field snapshot? integer (default 1000) entries after which a snapshot replaces them
+---@field snapshot? integer (default 1000) entries after which a snapshot replaces them. A state of more than 64 KiB also waits until the entries are as large as its last snapshot
 
 ---Starts this node's server of the group. Call it once, in the script's main part.
 ---
