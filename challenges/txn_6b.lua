@@ -14,7 +14,7 @@
 -- transactions read one state of their node and see all writes of another transaction or none. That
 -- is more than read uncommitted, which the challenge asks for.
 --
--- Cost: at most 2 messages a window for any load, and none when there are no writes.
+-- Cost: 2 messages a window for up to 64 KiB of writes, and none when there are no writes.
 --
 -- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
 -- other node sends it all that it knows; until then, clients of the killed node may read old
@@ -39,7 +39,7 @@ local box = outbox.start {
       values:merge(unit)
     end
   end,
-  snapshot = function() return { values:all() } end,
+  snapshot = function() return { values:all() } end, -- one unit: sent in parts, merged whole
 }
 
 node.on("txn", { txn = "array" }, function(msg)

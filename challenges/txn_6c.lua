@@ -16,7 +16,7 @@
 -- Each node sends all writes in the order in which it applied them, so receivers need no version
 -- vectors and never wait for a missing write.
 --
--- Cost: at most n(n-1) messages a window, and none when there are no writes. With three or more
+-- Cost: about n(n-1) messages a window, and none when there are no writes. With three or more
 -- nodes, each write travels between every pair of them.
 --
 -- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
@@ -46,7 +46,7 @@ box = outbox.start {
       end
     end
   end,
-  snapshot = function() return { values:all() } end,
+  snapshot = function() return { values:all() } end, -- one unit: sent in parts, merged whole
 }
 
 node.on("txn", { txn = "array" }, function(msg)

@@ -7,18 +7,24 @@
 --     box:add({ key = key, message = message })
 --
 -- Once a window a node sends each peer the entries that are new for it. Every message also says how
--- many of the peer's entries have arrived, so confirmations are free while both sides have news. If
--- a peer confirms nothing for `retry` seconds, the node goes back to the first unconfirmed entry,
--- and sends a message only every `retry` seconds until the peer answers.
+-- many of the peer's entries have arrived, so confirmations are free while both sides have news.
+-- hearsay.flow bounds each message and the bytes in flight. A peer that confirms nothing for
+-- `retry` seconds gets only probes, and a peer that is behind catches up at the speed of its link.
 --
---     {type, session, of, from, entries, got, more, again}
+-- An entry may have any size. If it exceeds `flow.limit()`, it travels in parts, and `receive` gets
+-- it once it is whole. So put into one entry what a peer must apply in one step.
+--
+--     {type, session, of, from, entries, part, got, more, again, stamp, urgent, echo}
 --
 --     session  the time at which the sender started: a restarted node has a later one
 --     of       the receiver's session, as the sender knows it; 0 if it has not heard of one
---     from     how many entries the sender has sent the receiver before these
---     got      how many entries of the receiver the sender has
+--     from     how many entries and parts the sender has sent the receiver before these
+--     part     in place of entries: {offset, total, text}, a part of the JSON of a long one
+--     got      how many entries and parts of the receiver the sender has
 --     more     true if further entries did not fit into this message
 --     again    true if the sender knew an earlier session of the receiver
+--     stamp    see hearsay.flow. If the message is `urgent` or follows a gap, the receiver answers
+--              at once, with the stamp as `echo`
 --
 -- Entries and counts are valid for one pair of sessions. If `of` is not the receiver's session, the
 -- receiver ignores them and answers with its own. A node that meets a new session of a peer counts
@@ -27,17 +33,24 @@
 -- entry twice must do no harm. Without a snapshot a restarted peer gets only what it had not
 -- confirmed.
 --
--- Cost: at most n(n-1) messages a window for any number of entries, and none when there is no news.
--- A node keeps the entries that a peer has not confirmed, so an absent peer costs memory.
+-- Cost: n(n-1) messages a window, more while a peer catches up, and none when there is no news. A
+-- node keeps the entries that a peer has not confirmed. With a `snapshot` function it keeps at most
+-- 64 full messages (4 MiB) for an absent peer, plus twice the last snapshot. Beyond that it drops
+-- them, and sends a snapshot when the peer is back. Without one, that memory has no bound.
 -- @module hearsay.outbox
 
+local flow = require "hearsay.flow"
+local inbox = require "hearsay.outbox_inbox"
 local json = require "hearsay.json"
+local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local queue = require "hearsay.outbox_queue"
 local take_options = require "hearsay.take_options"
+local text_parts = require "hearsay.text_parts"
 
-local LIMIT = 60000 -- bytes of entries in a message, which a single entry may exceed
+local BACKLOG = 64 -- full messages that are kept for an absent peer, if there is a snapshot
 local QUIET = 1 -- seconds until a node without entries looks for its peers, which may start later
 
 local OPTIONS = {
@@ -49,7 +62,8 @@ local OPTIONS = {
 }
 
 local FIELDS = { session = "natural", of = "natural", from = "natural", entries = "array",
-  got = "natural", more = "boolean?", again = "boolean?" }
+  got = "natural", more = "boolean?", again = "boolean?", part = "object?", stamp = "number?",
+  urgent = "boolean?", echo = "number?" }
 
 local Outbox = {}
 Outbox.__index = Outbox
@@ -64,23 +78,24 @@ local outbox = {}
 -- @tparam[opt] fun():table options.snapshot returns a list of entries with the whole state of this
 --   node; must not wait
 -- @tparam[opt=0.05] number options.window seconds from one message to a peer to the next
--- @tparam[opt=1] number options.retry seconds without a confirmation after which entries are sent
---   again; should exceed two windows and a round trip
+-- @tparam[opt=1] number options.retry seconds without a confirmation after which a peer is
+--   probed, at least; should exceed two windows
 -- @treturn outbox
 -- @raise on invalid options
 function outbox.start(options)
-  local self = setmetatable({ peers = {}, added = 0, limit = LIMIT }, Outbox)
+  local self = setmetatable({ peers = {}, added = 0, limit = math.huge, backlog = BACKLOG }, Outbox)
   self.options = take_options("outbox.start", OPTIONS, options)
   node.on(options.name, FIELDS, function(msg)
-    if self.peers[msg.src] then
+    if msg.body.part and not text_parts.is_part(msg.body.part) then
+      return malformed(options.name, '"part" to be {offset, total, text}', msg.body.part)
+    elseif self.peers[msg.src] then
       self:take(self.peers[msg.src], msg.body)
     end
   end)
   node.on_init(function()
     self.session, self.quiet_until = math.floor(node.now() * 1e6) + 1, node.now() + QUIET
     for _, id in ipairs(node.peers) do
-      -- The queue has the texts of entries; the first `sent` were sent, and `confirmed` are gone.
-      self.peers[id] = { id = id, queue = {}, last = 0, confirmed = 0 }
+      self.peers[id] = { id = id, queue = queue.new(), position = 0, snapshot_bytes = 0 }
       self:connect(self.peers[id], 0)
     end
     node.every(self.options.window, function() self:tick() end)
@@ -95,61 +110,100 @@ end
 
 -- Resets the counts for a new session of a peer. Session 0 means that it is not known yet.
 function Outbox:connect(peer, session)
-  local queue = table.move(peer.queue, peer.confirmed + 1, peer.last, 1, {})
-  peer.in_snapshot, peer.taken = 0, 0
-  if self.options.snapshot and session > 0 then
-    queue = {}
-    for i, entry in ipairs(self.options.snapshot()) do
-      queue[i] = json.encode(entry)
-    end
-    peer.in_snapshot = #queue
-  end
+  local taken = 0
   peer.is_restarted = session > 0 and peer.session > 0 or nil
-  peer.session, peer.queue, peer.last = session, queue, #queue
-  peer.confirmed, peer.sent, peer.got, peer.told = 0, 0, 0, nil
-  peer.heard_at = -math.huge -- when it last confirmed something, or had nothing to confirm
-  peer.is_silent = session == 0 -- then it gets a message only every `retry` seconds
+  peer.session, peer.flow, peer.told, peer.probed_at = session, flow.new(), nil, -math.huge
+  peer.inbox = inbox.new(function(count, last)
+    taken = taken + count
+    self:claim(taken, peer.id, session, node.id, self.session, last)
+  end)
+  if self.options.snapshot and session > 0 then
+    peer.queue, peer.position, peer.needs_snapshot = queue.new(), 0, true
+    self:push_snapshot(peer)
+  else
+    peer.queue = peer.queue:renumbered()
+  end
+end
+
+-- Fills the empty queue of a peer. If `snapshot` raises, the peer's next message tries it again.
+function Outbox:push_snapshot(peer)
+  local entries = self.options.snapshot()
+  for i, entry in ipairs(entries) do
+    peer.queue:push(queue.items_of(entry, i == #entries and self.added or nil))
+  end
+  peer.position = #entries == 0 and self.added or peer.position
+  peer.needs_snapshot, peer.snapshot_bytes = false, peer.queue.bytes
+end
+
+-- Drops the backlog of an absent peer, if a snapshot can replace it.
+function Outbox:trim(peer)
+  local max_bytes = self.backlog * flow.limit() + 2 * peer.snapshot_bytes
+  if self.options.snapshot and not peer.needs_snapshot and peer.queue.bytes > max_bytes then
+    peer.queue:drop_unsent()
+    peer.needs_snapshot = true
+  end
 end
 
 function Outbox:tick()
   if node.now() < self.quiet_until then
     return
   end
+  local retry = self.options.retry
   for _, id in ipairs(node.peers) do
     local peer = self.peers[id]
-    local is_late = node.now() - peer.heard_at >= self.options.retry
-    if is_late and peer.sent > peer.confirmed then
-      peer.sent, peer.is_silent = peer.confirmed, true
-    end
-    local has_news = peer.session == 0 or peer.sent < peer.last or peer.told ~= peer.got
-    if has_news and (is_late or not peer.is_silent) then
-      self:send(peer)
+    local is_owed = peer.told ~= peer.inbox.got
+    if peer.session == 0 or peer.flow:is_silent(retry) then
+      self:trim(peer)
+      if is_owed or node.now() - peer.probed_at >= peer.flow:timeout(retry) then
+        peer.probed_at = node.now()
+        self:send(peer, { stamp = peer.flow:stamp(), urgent = true })
+      end
+    elseif not self:send_items(peer) and is_owed then
+      self:send(peer, {})
     end
   end
 end
 
-function Outbox:send(peer)
-  if peer.sent == peer.confirmed then
-    peer.heard_at = node.now()
-  end
-  local from, entries, bytes = peer.sent, json.array(), 0
-  while peer.session > 0 and peer.sent < peer.last do
-    local text = peer.queue[peer.sent + 1]
-    bytes = bytes + #text
-    if bytes > self.limit and entries[1] then
-      break
+-- Completes a body, and sends it.
+function Outbox:send(peer, body)
+  peer.told = peer.inbox.got
+  body.type, body.session, body.of = self.options.name, self.session, peer.session
+  body.from, body.entries = body.from or peer.flow.sent, body.entries or json.array()
+  body.got, body.again = peer.told, peer.is_restarted
+  body.more = peer.flow.sent < peer.queue.last or peer.needs_snapshot or nil
+  node.send(peer.id, body)
+end
+
+-- Sends as many items as the flow allows. Returns whether it has sent any.
+function Outbox:send_items(peer)
+  local before = peer.flow.sent
+  while peer.session > 0 and peer.flow.sent < peer.queue.last and peer.flow:room() > 0 do
+    local body = { from = peer.flow.sent, entries = json.array() }
+    local last, bytes = peer.queue:fill(body, math.min(peer.flow:room(), self.limit))
+    body.stamp = peer.flow:record(last, bytes)
+    body.urgent = last < peer.queue.last or peer.flow:room() == 0 or nil
+    if node.is_checked then
+      self:claim(last, node.id, self.session, peer.id, peer.session,
+        (json.decode(peer.queue.items[last].text, false, true)))
     end
-    entries[#entries + 1] = json.raw(text)
-    peer.sent = peer.sent + 1
+    self:send(peer, body)
   end
-  if node.is_checked and entries[1] then
-    self:claim(peer.sent, node.id, self.session, peer.id, peer.session,
-      (json.decode(peer.queue[peer.sent], false, true)))
+  peer.is_behind = peer.flow.sent < peer.queue.last
+  return peer.flow.sent > before
+end
+
+-- Takes the confirmation in a message. A peer that is behind gets more without waiting for a tick.
+function Outbox:confirm(peer, body)
+  node.always(body.got <= peer.queue.taken, "outbox: a peer confirms only entries that it was sent")
+  local got, sent = math.min(body.got, peer.queue.taken), peer.flow.sent
+  peer.flow:confirm(math.max(got, peer.flow.confirmed), body.echo)
+  peer.position = peer.queue:drop_to(got) or peer.position
+  if peer.needs_snapshot and got == peer.queue.last then
+    self:push_snapshot(peer)
   end
-  peer.told = peer.got
-  node.send(peer.id, { type = self.options.name, session = self.session, of = peer.session,
-    from = from, entries = entries, got = peer.got,
-    more = peer.sent < peer.last or nil, again = peer.is_restarted })
+  if peer.is_behind or peer.flow.sent < sent then
+    self:send_items(peer)
+  end
 end
 
 function Outbox:take(peer, body)
@@ -164,29 +218,24 @@ function Outbox:take(peer, body)
     self:connect(peer, body.session)
   end
   if body.session < peer.session or body.of < self.session then
-    return self:send(peer) -- one of the two was restarted since, or is not known yet
-  end
-  peer.is_silent = false
-  self.was_restarted = self.was_restarted or body.again
-  node.always(body.got <= peer.last, "outbox: a peer confirms only entries that it was sent")
-  node.sometimes(body.from > peer.got, "outbox: entries arrive after a gap")
-  local got = math.min(body.got, peer.last)
-  if got > peer.confirmed then
-    for i = peer.confirmed + 1, got do
-      peer.queue[i] = nil
+    if not self:send_items(peer) then -- one of the two was restarted since, or is not known yet
+      self:send(peer, {})
     end
-    peer.confirmed, peer.sent, peer.heard_at = got, math.max(peer.sent, got), node.now()
+    return
   end
-  local known, count = peer.got - body.from, #body.entries
-  peer.was_complete = peer.was_complete or known >= 0 and not body.more
-  if known >= 0 and known < count then
-    peer.got = body.from + count
-    local news = table.move(body.entries, known + 1, count, 1, json.array())
-    peer.taken = peer.taken + #news
-    self:claim(peer.taken, peer.id, body.session, node.id, body.of, news[#news])
+  self.was_restarted = self.was_restarted or body.again
+  self:confirm(peer, body)
+  local has_gap, news = body.from > peer.inbox.got, {}
+  node.sometimes(has_gap, "outbox: entries arrive after a gap")
+  if body.part or #body.entries > 0 then
+    news, peer.told = peer.inbox:take(body), nil
+  end
+  peer.was_complete = peer.was_complete or not has_gap and not body.more
+  if body.stamp and (body.urgent or has_gap) then
+    self:send(peer, { echo = body.stamp })
+  end
+  if #news > 0 then
     self.options.receive(peer.id, news)
-  elseif count > 0 then
-    peer.told = nil -- the peer missed our confirmation, or we missed some of its entries
   end
 end
 
@@ -199,12 +248,13 @@ function Outbox:add(entry)
     error("outbox: there is nobody to send to before init", 2)
   end
   nesting.check(entry, 2)
-  local text = json.encode(entry)
+  local items = queue.items_of(entry, self.added + 1)
   self.quiet_until, self.added = 0, self.added + 1
   for _, id in ipairs(node.peers) do
     local peer = self.peers[id]
-    peer.last = peer.last + 1
-    peer.queue[peer.last] = text
+    if not peer.needs_snapshot then
+      peer.queue:push(items)
+    end
   end
   return self.added
 end

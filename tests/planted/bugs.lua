@@ -126,12 +126,14 @@ plant("c02 a merge overwrites", "challenges/g_counter_4.lua -w g-counter",
 
 -- The outbox and kafka -----------------------------------------------------------------------
 
+local INBOX = "lua/hearsay/outbox_inbox.lua"
+
 plant("o01 takes entries after a gap", KAFKA,
-  { OUTBOX, "local known, count = peer.got - body.from,",
-    "local known, count = math.max(peer.got - body.from, 0)," })
+  { INBOX, "early[1] and early[1].from <= self.got", "early[1]" },
+  { INBOX, "known = self.got - body.from", "known = math.max(self.got - body.from, 0)" })
 
 plant("o02 never sends again", KAFKA,
-  { OUTBOX, "if is_late and peer.sent > peer.confirmed then", "if false then" })
+  { OUTBOX, "peer.flow.confirmed), body.echo)", "peer.flow.confirmed))" })
 
 plant("o03 takes a message of an old session", "challenges/variants/kafka_5c_durable.lua",
   { OUTBOX, "if body.session < peer.session or body.of < self.session then",

@@ -37,15 +37,15 @@ function old.start(start, options)
   local given = take_options("outbox.start", OPTIONS,
     { extra = options.extra, limit = options.limit })
   local today = rename(options, { resend = "retry", extra = false, limit = false })
-  local has_more -- in the message that is being taken
+  local box
   if type(options.receive) == "function" then
     function today.receive(src, entries)
       local own, extra = split(entries)
-      options.receive(src, own, not has_more and extra or nil)
+      options.receive(src, own, not box.peers[src].inbox.has_more and extra or nil)
     end
   end
-  local box = start(today)
-  local add, connect, take, tick = box.add, box.connect, box.take, box.tick
+  box = start(today)
+  local add, connect, tick = box.add, box.connect, box.tick
   local history, said, said_at = {}, "", 0
 
   local function say_extra()
@@ -63,6 +63,7 @@ function old.start(start, options)
   end
 
   box.limit = given.limit or box.limit
+  box.backlog = math.huge -- only a restarted peer may get an entry twice
   function box:add(entry)
     local position = add(self, entry)
     if not options.snapshot then
@@ -73,10 +74,6 @@ function old.start(start, options)
   function box:connect(peer, session)
     self.options.snapshot = (peer.session or 0) > 0 and replay or nil -- only after a restart
     connect(self, peer, session)
-  end
-  function box:take(peer, body)
-    has_more = body.more
-    take(self, peer, body)
   end
   function box:tick()
     say_extra()
@@ -97,7 +94,7 @@ function old.confirmed(box, id)
   elseif not peer then
     error(("outbox: %s is no node of this cluster"):format(tostring(id)), 2)
   end
-  return peer.confirmed < peer.in_snapshot and 0 or box.added - (peer.last - peer.confirmed)
+  return peer.position
 end
 
 --- The position that a number of nodes have, this one included.

@@ -10,18 +10,24 @@
 ---    box:add({ key = key, message = message })
 ---
 ---Once a window a node sends each peer the entries that are new for it. Every message also says how
----many of the peer's entries have arrived, so confirmations are free while both sides have news. If
----a peer confirms nothing for `retry` seconds, the node goes back to the first unconfirmed entry,
----and sends a message only every `retry` seconds until the peer answers.
+---many of the peer's entries have arrived, so confirmations are free while both sides have news.
+---hearsay.flow bounds each message and the bytes in flight. A peer that confirms nothing for
+---`retry` seconds gets only probes, and a peer that is behind catches up at the speed of its link.
 ---
----    {type, session, of, from, entries, got, more, again}
+---An entry may have any size. If it exceeds `flow.limit()`, it travels in parts, and `receive` gets
+---it once it is whole. So put into one entry what a peer must apply in one step.
+---
+---    {type, session, of, from, entries, part, got, more, again, stamp, urgent, echo}
 ---
 ---    session  the time at which the sender started: a restarted node has a later one
 ---    of       the receiver's session, as the sender knows it; 0 if it has not heard of one
----    from     how many entries the sender has sent the receiver before these
----    got      how many entries of the receiver the sender has
+---    from     how many entries and parts the sender has sent the receiver before these
+---    part     in place of entries: {offset, total, text}, a part of the JSON of a long one
+---    got      how many entries and parts of the receiver the sender has
 ---    more     true if further entries did not fit into this message
 ---    again    true if the sender knew an earlier session of the receiver
+---    stamp    see hearsay.flow. If the message is `urgent` or follows a gap, the receiver answers
+---             at once, with the stamp as `echo`
 ---
 ---Entries and counts are valid for one pair of sessions. If `of` is not the receiver's session, the
 ---receiver ignores them and answers with its own. A node that meets a new session of a peer counts
@@ -30,8 +36,10 @@
 ---entry twice must do no harm. Without a snapshot a restarted peer gets only what it had not
 ---confirmed.
 ---
----Cost: at most n(n-1) messages a window for any number of entries, and none when there is no news.
----A node keeps the entries that a peer has not confirmed, so an absent peer costs memory.
+---Cost: n(n-1) messages a window, more while a peer catches up, and none when there is no news. A
+---node keeps the entries that a peer has not confirmed. With a `snapshot` function it keeps at most
+---64 full messages (4 MiB) for an absent peer, plus twice the last snapshot. Beyond that it drops
+---them, and sends a snapshot when the peer is back. Without one, that memory has no bound.
 ---@class hearsay.outbox
 local outbox = {}
 
@@ -40,7 +48,7 @@ local outbox = {}
 ---@field receive fun(src:string,entries:table) gets new entries of a peer, an array, in the order in which the peer added them. They do not come again if it raises
 ---@field snapshot? fun():table returns a list of entries with the whole state of this node; must not wait
 ---@field window? number (default 0.05) seconds from one message to a peer to the next
----@field retry? number (default 1) seconds without a confirmation after which entries are sent again; should exceed two windows and a round trip
+---@field retry? number (default 1) seconds without a confirmation after which a peer is probed, at least; should exceed two windows
 
 ---Starts an outbox. Call it in the script's main part.
 ---

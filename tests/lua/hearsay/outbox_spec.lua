@@ -105,7 +105,7 @@ describe("an outbox", function()
     assert(#nodes:sent() <= 20 / RETRY + RETRY / WINDOW + 2)
   end)
 
-  it("divides many entries among messages of 64 KB at most", function()
+  it("divides many entries, and a long one, among messages of 64 KiB", function()
     local nodes = start(2)
     nodes:run(1)
     nodes:journal()
@@ -116,13 +116,10 @@ describe("an outbox", function()
     nodes:ask("n0", { type = "add", entries = entries })
     nodes:run(3)
     assert.same(entries, nodes:received("n1", "n0"))
-    local long = 0
     for _, message in ipairs(nodes:sent()) do
       local bytes = #json.encode(message.body)
-      long = long + (bytes > 65536 and 1 or 0)
-      assert(bytes < 101000, bytes)
+      assert(bytes < 65536 + 250, bytes)
     end
-    assert.equal(1, long) -- with the entry that is longer by itself
   end)
 
   it("forgets entries that all peers have confirmed", function()
