@@ -2,7 +2,7 @@
 --- Challenge 5a, a log for each key, on a single node.
 --
 -- The logs are in C (hearsay.log), and offsets count from 0. A poll returns at most `most` messages
--- of a key, which keeps lines short. With `durable` the logs are on disk, and each reply waits for
+-- of a key, and 512 KiB in all. With `durable` the logs are on disk, and each reply waits for
 -- a sync, so a kill loses nothing that a client has seen. With `keep` the node drops old committed
 -- messages, and polls begin at the first message that is left.
 
@@ -35,8 +35,8 @@ kafka.serve {
     return synced(logs:append(key, message))
   end,
 
-  poll = function(key, from)
-    return (synced(logs:read(key, from, parameters.most)))
+  poll_all = function(offsets, keys)
+    return (synced(kafka.read(logs, offsets, keys, parameters.most)))
   end,
 
   commit = function(key, offset)

@@ -118,6 +118,6 @@ kafka.serve {
       catch_up(store:read(HEAD, EMPTY) or EMPTY)
     end
   end,
-  poll = function(key, from) return (logs:read(key, from, parameters.most)) end,
+  poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys, parameters.most) end,
   committed = function(key) return logs:committed(key) end,
 }

@@ -72,12 +72,12 @@ kafka.serve {
     return clock * #node.ids + place[node.id]
   end,
 
-  poll = function(key, from)
+  poll_all = function(offsets, keys)
     local lowest = math.huge
     for _, clock in pairs(clocks) do
       lowest = math.min(lowest, clock)
     end
-    return (logs:read(key, from, 200, (lowest + 1) * #node.ids))
+    return kafka.read(logs, offsets, keys, 200, (lowest + 1) * #node.ids)
   end,
 
   commit = function(key, offset)

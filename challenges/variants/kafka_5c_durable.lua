@@ -25,6 +25,7 @@ local place = {} -- by node id, its place in node.ids
 local clock = 0 -- of the newest message in the logs
 local clocks = {} -- by place: all messages of that node up to this clock are here
 local copied = {} -- by node id: that node has all of our messages up to this clock on its disk
+local synced -- `clocks` as the disk has them, and as the other nodes were told
 local waiting = {} -- lists of entries for the other nodes, until the disk has them
 local changed = node.condition() -- of `copied`
 
@@ -37,7 +38,7 @@ local function tell(entries)
     local first = table.remove(waiting, 1)
     first.is_told = true
     for _, entry in ipairs(first) do
-      clocks[me] = entry.clock or clocks[me]
+      clocks[me], synced = entry.clock or clocks[me], entry.clocks or synced
       box:add(entry)
     end
   end
@@ -54,7 +55,7 @@ local function own_entries(upto)
     end
     entries[#entries + 1] = { key = key, committed = logs:committed(key) }
   end
-  entries[#entries + 1] = { clock = upto }
+  entries[#entries + 1] = { clock = upto, clocks = synced }
   return entries
 end
 
@@ -117,9 +118,9 @@ kafka.serve {
     return offset
   end,
 
-  poll = function(key, from)
+  poll_all = function(offsets, keys)
     local watermark = (math.min(table.unpack(clocks)) + 1) * #clocks
-    return (logs:read(key, from, parameters.most, watermark))
+    return kafka.read(logs, offsets, keys, parameters.most, watermark)
   end,
 
   commit = function(key, offset)

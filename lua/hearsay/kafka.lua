@@ -21,10 +21,16 @@
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
+local flow = require "hearsay.flow"
+local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 
 local LAST_OFFSET = math.maxinteger - 1 -- so that each offset has a next one
+
+-- A reply may be as large as this many messages between nodes. Maelstrom's final poll reads all
+-- logs from the start, and counts the age of any message that the reply leaves out as lag.
+local POLL_MESSAGES = 8
 
 local kafka = {}
 
@@ -130,6 +136,55 @@ function kafka.serve(script)
     refresh()
     return { type = "list_committed_offsets_ok", offsets = committed_all(msg.body.keys) }
   end)
+end
+
+-- Divides the bytes of a reply among keys that have messages. It begins at a random key: a fixed
+-- rotation could skip the same key for a client each time, if several clients poll in turn.
+local function read_shares(read, keys, room)
+  local msgs, first = {}, node.random(#keys)
+  for i = 1, #keys do
+    local key = keys[(first + i) % #keys + 1]
+    local entries, bytes = read(key, room // (#keys - i + 1))
+    if bytes <= room or i == 1 then
+      msgs[key], room = entries, room - bytes
+    end
+    if room <= 0 then
+      break
+    end
+  end
+  return msgs
+end
+
+--- Reads the messages for a poll: at most 512 KiB (8 times `flow.limit()`) over all keys, or one
+-- larger message. If there are more, the keys share the bytes, and the client gets the rest in
+-- later polls. A busy key cannot starve the others.
+--
+--     poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys) end,
+-- @param logs see hearsay.log
+-- @tparam table offsets key to the offset to read from
+-- @tparam {string,...} keys those of `offsets`
+-- @tparam[opt] integer max messages of a key at most
+-- @tparam[opt] integer below only messages with lower offsets than this
+-- @treturn table key to array
+function kafka.read(logs, offsets, keys, max, below)
+  local function read(key, room)
+    local frame = #json.encode(key) + #":[],"
+    local entries, count, _, bytes = logs:read(key, offsets[key], max, below,
+      math.max(room - frame, 0))
+    return count > 0 and entries, frame + bytes
+  end
+  local msgs, busy, total, limit = {}, {}, 0, POLL_MESSAGES * flow.limit()
+  for _, key in ipairs(keys) do
+    local entries, bytes = read(key, total <= limit and limit or 0)
+    if entries then
+      table.insert(busy, key)
+      total = total + bytes
+      if total <= limit then
+        msgs[key] = entries
+      end
+    end
+  end
+  return total <= limit and msgs or read_shares(read, busy, limit)
 end
 
 --- Removes the committed messages of a key, except for the last few. Later polls from a lower

@@ -141,7 +141,7 @@ local function start(script, seconds, dead)
   local killer = seconds and ("(sleep %g; kill -9 $$; echo >%s) </dev/null >/dev/null 2>&1 &")
     :format(seconds, dead)
   return assert(io.popen(("%s exec ./node --data %s %s >%s 2>>%s/err"):format(killer or "", data,
-    script, out, folder), "w"))
+    "tests/crash/whole_polls.lua " .. script, out, folder), "w"))
 end
 
 -- One life of a node. Usually the test waits until it is ready, and first polls the unchecked keys.

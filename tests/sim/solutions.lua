@@ -53,7 +53,7 @@ local CLAIMS = {
     ALONE,
     { but = "", options = "--node-count 1 ", arguments = "durable=true" },
   },
-  ["kafka_5b.lua"] = { but = "" },
+  ["kafka_5b.lua"] = { but = "", has_long_lines = true }, -- a block is one value of the store
   ["kafka_5c_durable.lua"] = { but = "" },
   ["txn_6a.lua"] = {
     { but = "kill", options = "-w txn-rw-register --node-count 1 " },

@@ -19,7 +19,7 @@ local function explore(node, seeds)
     survived = survived .. "," .. DISK_FAULTS
   end
   local command = ("./sim explore %s %s--seeds %d --json --no-shrink %s %s -- %s"):format(node.path,
-    MAX_LINE .. (case.options or ""), seeds,
+    (case.has_long_lines and "" or MAX_LINE) .. (case.options or ""), seeds,
     IS_TOGETHER and "--time-limit 20 --nemesis " .. survived or "--also " .. survived,
     case.but ~= "" and "--without " .. case.but:gsub(" ", ",") or "", case.arguments or "")
   return json.decode(shell.output(command)) or error("no results from " .. command, 0)
@@ -35,6 +35,9 @@ for _, node in ipairs(solutions.find(os.getenv("ONLY"))) do
   print(("%-36s %7d %7d %8d %11d  %s"):format(solutions.name(node), found.seeds,
     found["valid-count"], found["unknown-count"], found.operations,
     node.case.but == "" and "none" or node.case.but))
+  if node.case.has_long_lines and MAX_LINE ~= "" then
+    print("  ran without MAX_LINE: it does not split its messages")
+  end
   for _, failure in ipairs(found.failures) do
     print(("  %s\n  %s"):format(failure.verdict, failure.command))
   end

@@ -187,11 +187,11 @@ function handlers.send(key, message, msg)
   return offset
 end
 
----@param key string
----@param from integer
----@return any
-function handlers.poll(key, from)
-  return (logs:read(key, from, parameters.most, (watermark() + 1) * #node.ids))
+---@param offsets table<string, integer>
+---@param keys string[]
+---@return table
+function handlers.poll_all(offsets, keys)
+  return kafka.read(logs, offsets, keys, parameters.most, (watermark() + 1) * #node.ids)
 end
 
 ---@param key string

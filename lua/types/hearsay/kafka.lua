@@ -36,6 +36,19 @@ local kafka = {}
 ---@param script hearsay.kafka.serve.script functions that answer them; like handlers they may wait and raise errors
 function kafka.serve(script) end
 
+---Reads the messages for a poll: at most 512 KiB (8 times `flow.limit()`) over all keys, or one
+---larger message. If there are more, the keys share the bytes, and the client gets the rest in
+---later polls. A busy key cannot starve the others.
+---
+---    poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys) end,
+---@param logs any see hearsay.log
+---@param offsets table key to the offset to read from
+---@param keys string[] those of `offsets`
+---@param max? integer messages of a key at most
+---@param below? integer only messages with lower offsets than this
+---@return table # key to array
+function kafka.read(logs, offsets, keys, max, below) end
+
 ---Removes the committed messages of a key, except for the last few. Later polls from a lower
 ---offset begin at the first message that is left.
 ---@param logs any see hearsay.log
