@@ -2,10 +2,11 @@
 -- challenges/README.md: make atlas [SEEDS=n] [ONLY=text].
 --
 -- Each row is run with seeds 1..n without faults, as often under partitions, and for a timed
--- challenge on a busy machine; then with each other kind of fault, a few seeds each. A row is
--- *broken by* a fault when one of its runs was not valid. The runs share all processors; what they
--- measure is virtual time, so the tables are the same on any machine. Each table whose rows have
--- all run goes between two comments in the page that name its challenge.
+-- challenge on a busy machine; then with each other kind of fault, and with a long outage on a slow
+-- link, a few seeds each. A row is *broken by* a fault when one of its runs was not valid. The runs
+-- share all processors; what they measure is virtual time, so the tables are the same on any
+-- machine. Each table whose rows have all run goes between two comments in the page that name its
+-- challenge.
 -- build/atlas.html has the same as pictures: messages against latency, with the frontier.
 
 local batch = require "sim.batch"
@@ -30,7 +31,12 @@ local FAULTS = faults.where(function(fault)
 end)
 
 -- The options of the conditions that are not one of the faults.
-local CONDITIONS = { calm = "", busy = "--nemesis pause --nemesis-interval 0.03" }
+local CONDITIONS = {
+  calm = "",
+  busy = "--nemesis pause --nemesis-interval 0.03",
+  outage = "--node-count 3 --network scripts/atlas_link.lua --time-limit 90 "
+    .. "--faults partition:n2@2-42",
+}
 
 local edited = {} -- temporary scripts
 
@@ -56,16 +62,20 @@ local function plan()
     for _, row in ipairs(challenge.rows) do
       if (row[1] .. " " .. row[2]):find(only, 1, true) then
         local command = command_of(row)
-        local conditions = { "calm", table.unpack(FAULTS) }
+        local conditions = { "calm", "outage", table.unpack(FAULTS) }
         if challenge.is_timed then
           table.insert(conditions, "busy")
         end
         for _, condition in ipairs(conditions) do
           local is_mild = condition == "calm" or condition == "partition"
+          local extra = is_mild and challenge.strict or ""
+          if condition == "outage" then
+            extra = challenge.has_payload and "--rate 10 --payload 5kB" or "--rate 100"
+          end
           for seed = 1, (is_mild or condition == "busy") and seeds or FAULT_SEEDS do
             local words = kinds.command_words(("%s %s %s --seed %d --bin '%s'"):format(
-              challenge.options, is_mild and challenge.strict or "",
-              CONDITIONS[condition] or "--nemesis " .. condition, seed, command))
+              challenge.options, extra, CONDITIONS[condition] or "--nemesis " .. condition, seed,
+              command))
             jobs[#jobs + 1] = { row = row, condition = condition, words = words }
           end
         end
@@ -81,18 +91,19 @@ local function run(jobs)
     runs[i] = options.describe(job.words)
   end
   for i, outcome in ipairs(batch.run(runs)) do
-    jobs[i].figures = outcome.figures
+    jobs[i].figures, jobs[i].longest_bytes = outcome.figures, outcome.longest_bytes
   end
 end
 
 -- Sums up the runs of a row under a condition: how many were valid, and their worst figures.
 local function worst(jobs, row, condition)
-  local all = { runs = 0, valid = 0, servers = 0, median = 0, most = 0 }
+  local all = { runs = 0, valid = 0, servers = 0, median = 0, most = 0, longest_bytes = 0 }
   for _, job in ipairs(jobs) do
     if job.row == row and job.condition == condition then
       all.runs = all.runs + 1
       all.valid = all.valid + (job.figures.valid == true and 1 or 0)
       all.wrong = all.wrong or job.figures.valid == false
+      all.longest_bytes = math.max(all.longest_bytes, job.longest_bytes or 0)
       for _, name in ipairs({ "servers", "median", "most" }) do
         all[name] = math.max(all[name], job.figures[name])
       end
@@ -113,6 +124,13 @@ local function verdict(all)
   return all.valid == all.runs and "valid" or ("%d of %d valid"):format(all.valid, all.runs)
 end
 
+-- The verdict of the long outage, and its longest message between servers.
+local function outage_of(jobs, row)
+  local all = worst(jobs, row, "outage")
+  return verdict(all) .. (all.longest_bytes > 0 and (", %.1f kB"):format(all.longest_bytes / 1000)
+    or "")
+end
+
 -- The faults that break a row, as text.
 local function broken_by(jobs, row)
   local broken = {}
@@ -128,25 +146,26 @@ local function table_of(challenge, jobs)
   end
   local lines, count = {
     ("| %s | messages per operation | %s: median ms | max ms | no faults |%s partitions: "
-      .. "messages | verdict | broken by |")
+      .. "messages | verdict | long outage | broken by |")
       :format(challenge.title, challenge.unit, if_timed("busy: max ms")),
-    "| --- | --- | --- | --- | --- | --- | --- | --- |" .. if_timed("---"),
+    "| --- | --- | --- | --- | --- | --- | --- | --- | --- |" .. if_timed("---"),
   }, 0
   for _, row in ipairs(challenge.rows) do
     local calm, cut = worst(jobs, row, "calm"), worst(jobs, row, "partition")
     if calm then
       count = count + 1
       local broken, busy = broken_by(jobs, row), worst(jobs, row, "busy")
-      lines[#lines + 1] = ("| [%s](%s) | %s | %s | %s | %s |%s %s | %s | %s |"):format(row[1],
+      lines[#lines + 1] = ("| [%s](%s) | %s | %s | %s | %s |%s %s | %s | %s | %s |"):format(row[1],
         row[2]:match("^challenges/(%S+)"), number(calm.servers), milliseconds(calm.median),
         milliseconds(calm.most), verdict(calm), if_timed(milliseconds(busy and busy.most)),
-        number(cut.servers), verdict(cut), broken ~= "" and broken or "none of them")
+        number(cut.servers), verdict(cut), outage_of(jobs, row),
+        broken ~= "" and broken or "none of them")
     end
   end
   for _, row in ipairs(challenge.published or {}) do
     local who = ("[%s](%s)"):format(row.who, assert(challenges.links[row.who], row.who))
-    lines[#lines + 1] = ("| *published: %s* (%s) | %s | %s | %s | | | | |%s"):format(row.name, who,
-      number(row.servers), milliseconds(row.median), milliseconds(row.most), if_timed(""))
+    lines[#lines + 1] = ("| *published: %s* (%s) | %s | %s | %s | | | | | |%s"):format(row.name,
+      who, number(row.servers), milliseconds(row.median), milliseconds(row.most), if_timed(""))
   end
   return table.concat(lines, "\n"), count
 end

@@ -5,6 +5,7 @@
 --   - name: the challenge; sim.options.challenges has its title, options and published results
 --   - strict: options for calm and partitioned runs only, since stopped nodes cannot be available
 --   - is_timed: the challenge limits latencies, so its rows also run on a busy machine
+--   - has_payload: the workload takes --payload, which the long outage then uses
 --   - rows: {label, script and its arguments}; an edit {from, to} changes one line of the script,
 --     to try another policy
 
@@ -28,6 +29,7 @@ local catalogue = {
   {
     name = "3d and 3e",
     is_timed = true,
+    has_payload = true,
     rows = {
       { "3d: direct", HUB, edit = DIRECT },
       { "direct, window 0.033 s", HUB .. " window=0.033", edit = DIRECT },
@@ -107,6 +109,7 @@ local catalogue = {
   },
   {
     name = "g-set",
+    has_payload = true,
     strict = "--availability total",
     rows = {
       { "state merged, 0.2 s", "challenges/g_set.lua window=0.2" },

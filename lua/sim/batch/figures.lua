@@ -15,6 +15,7 @@ return {
       verdict = verdicts.plain(verdicts.of(run)), figures = figures,
       workload = run.workload, interrupted = run.interrupted, fingerprint = run.fingerprint,
       operations = #run.history, messages = run.results.net.all["msg-count"], command = run.command,
+      longest_bytes = run.counts.longest and run.counts.longest.bytes,
     }
   end,
 }
