@@ -174,12 +174,13 @@ function Outbox:send(peer, body)
   node.send(peer.id, body)
 end
 
--- Sends as many items as the flow allows. Returns whether it has sent any.
+-- Sends as many items as the flow allows. Returns whether it has sent any. A message is filled
+-- even if the flow's window is smaller: a slow start after each partition would cost messages.
 function Outbox:send_items(peer)
   local before = peer.flow.sent
   while peer.session > 0 and peer.flow.sent < peer.queue.last and peer.flow:room() > 0 do
     local body = { from = peer.flow.sent, entries = json.array() }
-    local last, bytes = peer.queue:fill(body, math.min(peer.flow:room(), self.limit))
+    local last, bytes = peer.queue:fill(body, math.min(flow.limit(), self.limit))
     body.stamp = peer.flow:record(last, bytes)
     body.urgent = last < peer.queue.last or peer.flow:room() == 0 or nil
     if node.is_checked then
