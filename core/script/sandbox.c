@@ -87,6 +87,17 @@ static int set_metatable(lua_State *L)
   return wrap_call_original(L);
 }
 
+/* Hides the metatable with which hearsay.dispatch watches a table for typos. */
+static int get_metatable(lua_State *L)
+{
+  if (lua_istable(L, 1) && luaL_getmetafield(L, 1, "__hearsay_watch") != LUA_TNIL) {
+    lua_pushnil(L);
+    return 1;
+  }
+  shared_fill(L, 1);
+  return wrap_call_original(L);
+}
+
 /* Hides `func`. The host's functions are on the stack too, and they trust their arguments. */
 static int get_info(lua_State *L)
 {
@@ -228,5 +239,6 @@ void sandbox_close(lua_State *L)
   wrap_function(L, "_G", "load", load_text);
   wrap_function(L, "debug", "getinfo", get_info);
   wrap_function(L, "_G", "setmetatable", set_metatable);
+  wrap_function(L, "_G", "getmetatable", get_metatable);
   close_require(L);
 }

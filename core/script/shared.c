@@ -4,7 +4,6 @@
 
 #include "script/state_data.h"
 #include "script/value.h"
-#include "script/wrap.h"
 
 #include <lauxlib.h>
 
@@ -217,13 +216,6 @@ int shared_push_others(lua_State *L, int index, struct slice id)
   return 2;
 }
 
-static int fill_first(lua_State *L)
-{
-  if (lua_gettop(L) >= 1)
-    shared_fill(L, 1);
-  return wrap_call_original(L);
-}
-
 void shared_open(lua_State *L, shared_decoder *decode)
 {
   state_data(L)->shared->decode = decode;
@@ -231,5 +223,4 @@ void shared_open(lua_State *L, shared_decoder *decode)
   lua_pop(L, 1);
   lua_getglobal(L, "next");
   lua_setfield(L, LUA_REGISTRYINDEX, "hearsay.next");
-  wrap_function(L, "_G", "getmetatable", fill_first);
 }

@@ -25,10 +25,11 @@ node.load_file = nil
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are
 
--- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads.
+-- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads. The
+-- sandbox hides this metatable from scripts.
 function dispatch.watch(fields, owner)
   if node.is_checked and not getmetatable(fields) then
-    watchers[owner] = watchers[owner] or { __index = function(t, name)
+    watchers[owner] = watchers[owner] or { __hearsay_watch = true, __index = function(t, name)
       return require("hearsay.misreads")(t, name, owner)
     end }
     setmetatable(fields, watchers[owner])
