@@ -390,6 +390,10 @@ static int new_world(lua_State *L)
   o.max_line = (size_t)luaL_optinteger(L, -1, 0);
   if (lua_getfield(L, 1, "limits") != LUA_TNIL)
     take_limits(L, &o.limits);
+  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  lua_getglobal(L, "package");
+  lua_getfield(L, -1, "path");
+  o.module_path = lua_tostring(L, -1);
   struct box *b = lua_newuserdatauv(L, sizeof *b, 1); // box
   *b = (struct box){0};
   luaL_setmetatable(L, WORLD_TYPE);

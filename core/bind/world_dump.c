@@ -62,8 +62,27 @@ static int dump(lua_State *L)
   return bind_push_result(L, member_dump(m, luaL_checkstring(L, 3), &e), &e);
 }
 
-const luaL_Reg world_dump_methods[] = {{"disk_trace", disk_trace},
-                                       {"dump", dump},
-                                       {"inspect", inspect},
-                                       {"stacks", stacks},
-                                       {NULL, NULL}};
+static void push_names(lua_State *L, const struct tally *t)
+{
+  lua_Integer count = 0;
+  lua_newtable(L);
+  for (const struct tally_row *row = t->first; row != NULL; row = row->next) {
+    lua_pushstring(L, row->name);
+    lua_rawseti(L, -2, ++count);
+  }
+}
+
+/*** The modules that scripts have required, without those of Hearsay.
+ * @treturn {string,...} the files that were loaded
+ * @treturn {string,...} the names that were not found */
+static int modules(lua_State *L)
+{
+  const struct world *w = world_check(L)->world;
+  push_names(L, &w->modules.loaded);
+  push_names(L, &w->modules.missing);
+  return 2;
+}
+
+const luaL_Reg world_dump_methods[] = {{"disk_trace", disk_trace}, {"dump", dump},
+                                       {"inspect", inspect},       {"modules", modules},
+                                       {"stacks", stacks},         {NULL, NULL}};

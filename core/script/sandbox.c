@@ -14,6 +14,9 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+
+enum { MAX_MISSING = 100 }; /* names in the record; a script may make up any number */
 
 /* --- forbidden functions ---------------------------------------------------------- */
 
@@ -111,8 +114,25 @@ static int get_info(lua_State *L)
 
 /* --- require ---------------------------------------------------------------------- */
 
-/* Searches a folder, which the script sees as `shown`. Returns 1 with the loaded file and its name
- * pushed; or 0 with the tried names added to the string at the top. */
+/* Loads a module's file, whose name for Lua is at the top. Returns 1 with its function and its name
+ * pushed, or 0 if there is no such file. */
+static int load_module(lua_State *L, const char *path)
+{
+  const char *name = lua_tostring(L, -1);
+  const int status = chunks_load(state_data(L)->chunks, L, path, name); // name function
+  if (status == -1)
+    return 0;
+  if (status == LUA_ERRMEM)
+    return lua_error(L);
+  if (status != LUA_OK)
+    return luaL_error(L, "error loading module '%s' from file '%s':\n\t%s", lua_tostring(L, 1),
+                      name + 1, lua_tostring(L, -1));
+  lua_pushstring(L, name + 1); // name function file
+  return 1;
+}
+
+/* Searches a folder, which the script sees as `shown`. Returns as load_module, and adds the tried
+ * names to the string at the top. */
 static int search_folder(lua_State *L, const char *folder, const char *shown, const char *place)
 {
   static const char *const ends[] = {".lua", "/init.lua"};
@@ -120,21 +140,47 @@ static int search_folder(lua_State *L, const char *folder, const char *shown, co
   for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
     int length = snprintf(path, sizeof path, "%s/%s%s", folder, place, ends[i]);
     const char *name = lua_pushfstring(L, "@%s/%s%s", shown, place, ends[i]); // tried name
-    int status = length < (int)sizeof path
-                   ? chunks_load(state_data(L)->chunks, L, path, name) // tried name function
-                   : -1;
-    if (status == LUA_OK) {
-      lua_pushstring(L, name + 1); // tried name function file
+    if (length < (int)sizeof path && load_module(L, path))
       return 1;
-    }
-    if (status == LUA_ERRMEM)
-      return lua_error(L);
-    if (status != -1)
-      return luaL_error(L, "error loading module '%s' from file '%s':\n\t%s", lua_tostring(L, 1),
-                        name + 1, lua_tostring(L, -1));
     lua_pushfstring(L, "%s\n\tno file '%s'", lua_tostring(L, -2), name + 1);
     lua_replace(L, -3);
     lua_pop(L, 1); // tried
+  }
+  return 0;
+}
+
+/* Writes a template of package.path to `path` (PATH_MAX bytes), with `place` for each '?'. Returns
+ * whether that is a file. */
+static int find_file(struct slice pattern, const char *place, char *path)
+{
+  struct stat status;
+  size_t length = 0;
+  for (size_t i = 0; i < pattern.length; i++) {
+    const struct slice part =
+      pattern.data[i] == '?' ? slice_of(place) : (struct slice){pattern.data + i, 1};
+    if (length + part.length >= PATH_MAX)
+      return 0;
+    memcpy(path + length, part.data, part.length);
+    length += part.length;
+  }
+  path[length] = '\0';
+  return stat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+/* Returns as load_module. The places in which it fails stay out of Lua's memory, since they differ
+ * between machines. */
+static int search_installed(lua_State *L, const char *templates, const char *place)
+{
+  char path[PATH_MAX];
+  while (*place != '/' && *templates != '\0') {
+    const struct slice pattern = {templates, strcspn(templates, ";")};
+    templates += pattern.length + (templates[pattern.length] == ';');
+    if (!find_file(pattern, place, path))
+      continue;
+    lua_pushfstring(L, "@%s", path);
+    if (load_module(L, path))
+      return 1;
+    lua_pop(L, 1);
   }
   return 0;
 }
@@ -154,9 +200,19 @@ static int search(lua_State *L)
   if (search_folder(L, library, "lua", place))
     return 2;
   const struct bytes *folders = &state_data(L)->folders;
-  for (size_t at = 0; at < folders->length; at += strlen(folders->data + at) + 1)
-    if (search_folder(L, folders->data + at, folders->data + at, place))
-      return 2;
+  struct state_modules *modules = state_data(L)->modules;
+  int is_found = 0;
+  for (size_t at = 0; !is_found && at < folders->length; at += strlen(folders->data + at) + 1)
+    is_found = search_folder(L, folders->data + at, folders->data + at, place);
+  if (modules == NULL)
+    return is_found ? 2 : 1;
+  if (is_found || search_installed(L, modules->path.data, place)) {
+    tally_add(&modules->loaded, slice_of(lua_tostring(L, -1)), 0, 1);
+    return 2;
+  }
+  if (modules->missing.rows.count < MAX_MISSING && strlen(name) < PATH_MAX)
+    tally_add(&modules->missing, slice_of(name), 0, 1);
+  lua_pushfstring(L, "no such Lua module is installed or in LUA_PATH%s", lua_tostring(L, -1));
   return 1;
 }
 
@@ -171,7 +227,10 @@ void sandbox_add_folder(lua_State *L, const char *folder)
   lua_getfield(L, -1, "path"); // package path
   lua_pushfstring(L, "%s;%s/?.lua;%s/?/init.lua", lua_tostring(L, -1), folder, folder);
   lua_setfield(L, -3, "path");
-  lua_pop(L, 2);
+  lua_getfield(L, -2, "cpath"); // package path cpath
+  lua_pushfstring(L, "%s;%s/?.so", lua_tostring(L, -1), folder);
+  lua_setfield(L, -4, "cpath");
+  lua_pop(L, 3);
 }
 
 /* Whether a path without links lies below a folder. */
@@ -226,6 +285,15 @@ static void close_require(lua_State *L)
   lua_pop(L, 2);
 }
 
+/* Libraries such as dkjson prefer debug.getmetatable if it exists. This one respects __metatable. */
+static void allow_get_metatable(lua_State *L)
+{
+  lua_getglobal(L, "debug");
+  lua_getglobal(L, "getmetatable");
+  lua_setfield(L, -2, "getmetatable");
+  lua_pop(L, 1);
+}
+
 void sandbox_close(lua_State *L)
 {
   static const char no_files[] = "a sandboxed script has no files; node.log writes diagnostics";
@@ -240,5 +308,7 @@ void sandbox_close(lua_State *L)
   wrap_function(L, "debug", "getinfo", get_info);
   wrap_function(L, "_G", "setmetatable", set_metatable);
   wrap_function(L, "_G", "getmetatable", get_metatable);
+  if (state_data(L)->modules != NULL)
+    allow_get_metatable(L);
   close_require(L);
 }

@@ -166,6 +166,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   d->open_modules = options->open_modules;
   d->chunks = options->chunks == NULL && options->is_sandboxed ? &d->own_chunks : options->chunks;
   d->root = strdup(options->root);
+  d->modules = options->modules;
   d->shared = options->shared;
   d->is_sandboxed = options->is_sandboxed;
   d->most_text_bytes = limits == NULL ? SIZE_MAX : 2 * (size_t)limits->line_bytes;

@@ -19,6 +19,7 @@ struct state_options {
   struct arena_space *space;   /* must outlive the state; NULL: it has its own */
   struct chunk **chunks; /* a cache for its sandbox, or for its worlds; NULL: none is shared */
   struct shared *shared; /* of a node in a large cluster, see shared.h; else NULL */
+  struct state_modules *modules; /* for its sandbox; NULL: it loads no installed ones */
 };
 
 /* Makes a state with all libraries. Returns NULL with `e` filled on failure. */

@@ -4,6 +4,7 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "base/tally.h"
 
 #include <lua.h>
 
@@ -25,6 +26,13 @@ struct state_mark {
   const void *address;
 };
 
+/* The installed modules that the sandboxes of a cluster may load, and a record of their use. */
+struct state_modules {
+  struct bytes path;    /* as package.path */
+  struct tally loaded;  /* files outside our library */
+  struct tally missing; /* names of modules */
+};
+
 struct state_data {
   struct arena memory; /* must be first: see pins.c */
   void *owner;         /* see state.h */
@@ -38,6 +46,7 @@ struct state_data {
   struct state_mark array_mark, raw_mark; /* see value.h */
   struct state_mark lazy_mark;            /* see lazy.h */
   struct bytes folders;                   /* the sandbox's search path: zero-terminated strings */
+  struct state_modules *modules;          /* see state.h */
   struct chunk **chunks, *own_chunks;     /* see state.h */
   struct shared *shared;                  /* see state.h */
   struct bytes scratch;                   /* see value_scratch */

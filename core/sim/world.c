@@ -12,11 +12,14 @@
 struct world *world_new(const struct world_options *options, struct error *e)
 {
   struct world *w = calloc(1, sizeof *w);
-  if (w == NULL) {
+  const char *path = options->module_path;
+  if (w == NULL || (path != NULL && bytes_append(&w->modules.path, path, strlen(path) + 1) != 0)) {
+    free(w);
     error_set(e, "out of memory");
     return NULL;
   }
   w->options = *options;
+  w->options.module_path = w->modules.path.data;
   arena_space_init(&w->space, UINT64_MAX);
   schedule_init(&w->schedule);
   w->options.network.has_servers = options->kind.is_server;
@@ -56,6 +59,9 @@ void world_free(struct world *w)
   arena_space_free(&w->space);
   shared_free(&w->shared);
   chunks_free(w->chunks);
+  bytes_free(&w->modules.path);
+  tally_free(&w->modules.loaded);
+  tally_free(&w->modules.missing);
   network_free(&w->network);
   facts_free(&w->facts);
   measures_free(&w->measures);

@@ -9,6 +9,7 @@
 #include "node/node.h"
 #include "script/chunks.h"
 #include "script/shared.h"
+#include "script/state_data.h"
 #include "sim/member.h"
 #include "sim/network/holds.h"
 #include "sim/network/lookout.h"
@@ -32,7 +33,8 @@ struct world_options {
   int is_lenient;                 /* sending to a client that has gone does not mute the node */
   const char *root;               /* the folder that has lua/hearsay; must stay valid */
   void (*open_modules)(lua_State *L);
-  struct chunk **chunks; /* a cache that outlives the world; NULL: it has its own */
+  struct chunk **chunks;   /* a cache that outlives the world; NULL: it has its own */
+  const char *module_path; /* where scripts find installed modules, as package.path; or NULL */
 };
 
 struct world {
@@ -42,6 +44,7 @@ struct world {
   struct chunk *chunks;     /* the Lua files that its nodes have required */
   struct shared shared;     /* between its nodes, if the network is large */
   struct arena_space space; /* the memory of its nodes' Lua states */
+  struct state_modules modules;
   struct facts facts;
   struct measures measures;
   int is_strict;    /* a statement that breaks a rule ends the run */

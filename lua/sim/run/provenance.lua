@@ -1,6 +1,6 @@
---- What a run of native programs depends on beside its options: the programs and libraries that its
---- nodes ran, and where they were looked for. Stored runs and findings record it, and `replay`
---- compares it.
+--- What a run depends on beside its options: the programs, libraries and Lua modules that its nodes
+--- ran, and where they were looked for. Stored runs and findings record it, and `replay` compares
+--- it.
 
 local escape = require "sim.base.escape"
 local format = require "sim.base.format"
@@ -12,6 +12,7 @@ local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
 
 local VARIABLES = { "PATH", "LD_LIBRARY_PATH" }
+local LUA_VARIABLES = { "LUA_PATH", "LUA_PATH_5_4" }
 local PATHS_AT_ONCE = 100 -- in one command
 
 ---@class sim.Provenance
@@ -27,14 +28,18 @@ provenance.schema = schema.object({
   programs = schema.map(schema.text), environment = schema.map(schema.text),
 }, nil, schema.any)
 
---- The real files that the nodes of a run have executed or loaded; nil without the supervisor.
+--- The real files that the nodes of a run have executed or loaded; nil if none are known.
 ---@param run sim.Run whose world is open
 ---@return string[]?
 function provenance.programs(run)
+  local modules = run.world:modules()
   if not run.opts.engine.is_virtual or run.opts.engine.is_exact then
-    return nil
+    return modules[1] and modules or nil
   end
   local is_program, servers = {}, run.cluster.servers
+  for _, path in ipairs(modules) do
+    is_program[path] = true
+  end
   for _, id in ipairs(lists.append({ servers and servers.client_host or nil }, run.opts.nodes)) do
     for _, note in ipairs(run.world:notes(id, "program")) do
       is_program[note.text] = true
@@ -61,7 +66,7 @@ local function hashes_of(paths)
   return hashes
 end
 
---- Reads the programs of a run. Returns nil without the supervisor.
+--- Reads the programs of a run. Returns nil if none are known.
 ---@param run sim.Run
 ---@return sim.Provenance?
 function provenance.of(run)
@@ -69,7 +74,7 @@ function provenance.of(run)
     return nil
   end
   local environment = {}
-  for _, name in ipairs(VARIABLES) do
+  for _, name in ipairs(run.opts.engine.is_exact and LUA_VARIABLES or VARIABLES) do
     environment[name] = format.clean(os.getenv(name) or "")
   end
   return { arguments = json.array(printer.words(run.opts)), fingerprint = run.fingerprint,
@@ -87,7 +92,7 @@ end
 ---@return sim.Change[]
 function provenance.changes(old, new)
   local changes = {}
-  for _, name in ipairs(VARIABLES) do
+  for _, name in ipairs(lists.append(lists.append({}, VARIABLES), LUA_VARIABLES)) do
     if old.environment[name] ~= new.environment[name] then
       table.insert(changes, { kind = "variable", name = name, before = old.environment[name] })
     end

@@ -1,0 +1,29 @@
+/* tally.h - counts by name, in the order in which the names first came. */
+#ifndef HEARSAY_BASE_TALLY_H
+#define HEARSAY_BASE_TALLY_H
+
+#include "base/bytes.h"
+#include "base/map.h"
+
+struct tally_row {
+  struct tally_row *next;
+  uint64_t count;
+  int number;
+  size_t length;
+  char name[]; /* ends with a zero byte */
+};
+
+/* All zeroes is empty. */
+struct tally {
+  struct tally_row *first, *last;
+  struct map rows;   /* by the hash of name and number */
+  int is_incomplete; /* a count was lost for lack of memory */
+};
+
+/* Adds to the count of a name and a number, such as a file and a line. O(length of the name). */
+void tally_add(struct tally *t, struct slice name, int number, uint64_t count);
+
+/* Leaves it empty. */
+void tally_free(struct tally *t);
+
+#endif
