@@ -5,6 +5,7 @@ local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local system = require "sim.base.system"
 local warnings = require "sim.base.warnings"
 
 local misreads = {
@@ -16,13 +17,31 @@ local misreads = {
 
 local OWNERS = { node = "node has", parameters = "the parameters have", graph = "the graph has",
   envelope = "the message has", message = "the message has" }
+local ASSIGNMENTS = { "%.NAME%s*=[^=]", "\n[%w_., \t]*%.NAME *,[%w_., ]*=[^=]",
+  "[\"']NAME[\"']%s*%]%s*=[^=]", "function%s+[%w_.]+[.:]NAME%s*%(" }
 local SHOWN = 3 -- reads in a warning
 
 ---@param read any any program can make a statement
 ---@return boolean
 local function is_read(read)
   return type(read) == "table" and OWNERS[read.owner] ~= nil and type(read.file) == "string"
+    and type(read.name) == "string" and read.name:find("^[%a_]+$") ~= nil
     and math.type(read.line) == "integer"
+end
+
+-- Whether the script keeps a field of its own under that name. Its source shows this even if the
+-- run has not reached the assignment.
+---@param run sim.Run
+---@param read table
+---@return boolean
+local function is_assigned(run, read)
+  local paths = lists.append({ read.file, run.opts.program.words[1] }, (run.world:modules()))
+  return lists.find(paths, function(path)
+    local source = system.read(path) or ""
+    return lists.find(ASSIGNMENTS, function(form)
+      return source:find((form:gsub("NAME", read.name)))
+    end)
+  end) ~= nil
 end
 
 --- Adds the warnings to a run that has ended.
@@ -31,7 +50,7 @@ function misreads.collect(run)
   local texts, firsts = { [misreads.NAMES] = {}, [misreads.FIELDS] = {} }, {}
   for _, statement in ipairs(run.world:facts("has")) do
     local read = statement.subject:find("^misread ") and json.decode(statement.value)
-    if is_read(read) then
+    if is_read(read) and not is_assigned(run, read) then
       local kind = read.owner == "message" and misreads.FIELDS or misreads.NAMES
       local text = ('%s read "%s", which is nil; %s "%s"'):format(facts.place(read), read.name,
         OWNERS[read.owner], read.near)
