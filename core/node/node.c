@@ -2,6 +2,7 @@
 
 #include "node/message.h"
 #include "node/task.h"
+#include "script/globals.h"
 #include "script/sandbox.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
@@ -75,11 +76,13 @@ static int run_script(lua_State *L)
   task_open(L);
   state_require(L, "hearsay"); /* answers init, even if the script does not require it */
   lua_pushlstring(L, s->path, slash == NULL ? 0 : (size_t)(slash - s->path));
-  sandbox_add_folder(L, slash == NULL ? "." : lua_tostring(L, -1));
+  const char *folder = slash == NULL ? "." : lua_tostring(L, -1);
+  sandbox_add_folder(L, folder);
   if (state_load_file(L, s->path, &e) != 0)
     return luaL_error(L, "%s", e.text);
   state_push_arguments(L, s->path, s->word_count, s->words);
-  state_forbid_new_globals(L);
+  globals_guard(L, folder);
+  globals_guard_file(L, s->path);
   lua_call(L, s->word_count, 0);
   state_settle(L);
   return 0;

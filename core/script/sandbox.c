@@ -5,6 +5,7 @@
 #include "script/sandbox.h"
 
 #include "script/chunks.h"
+#include "script/globals.h"
 #include "script/shared.h"
 #include "script/state_data.h"
 #include "script/wrap.h"
@@ -250,6 +251,7 @@ int sandbox_load_file(lua_State *L, const char *path)
   char real_path[PATH_MAX];
   if (extension == NULL || strcmp(extension, ".lua") != 0 || realpath(path, real_path) == NULL)
     return 0;
+  globals_guard_file(L, path);
   if (!d->is_sandboxed)
     return luaL_loadfilex(L, path, "t") == LUA_OK ? 1 : lua_error(L);
   if (!is_below(real_path, ".") &&

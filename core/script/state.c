@@ -16,29 +16,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* --- globals ---------------------------------------------------------------- */
-
-static int undeclared(lua_State *L)
-{
-  return luaL_error(L, "undeclared global '%s'", luaL_tolstring(L, 2, NULL));
-}
-
-static int new_global(lua_State *L)
-{
-  const char *name = luaL_tolstring(L, 2, NULL);
-  return luaL_error(L, "assignment to undeclared global '%s' (write: local %s)", name, name);
-}
-
-void state_forbid_new_globals(lua_State *L)
-{
-  static const luaL_Reg guards[] = {
-    {"__index", undeclared}, {"__newindex", new_global}, {NULL, NULL}};
-  lua_pushglobaltable(L); // globals
-  luaL_newlib(L, guards); // globals metatable
-  lua_setmetatable(L, -2);
-  lua_pop(L, 1);
-}
-
 /* --- creation ------------------------------------------------------------- */
 
 static void seed_random(lua_State *L, uint64_t seed)

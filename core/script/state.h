@@ -27,9 +27,6 @@ lua_State *state_new(const struct state_options *options, struct error *e);
 
 void state_close(lua_State *L);
 
-/* Makes it an error to read or write an undeclared global. */
-void state_forbid_new_globals(lua_State *L);
-
 /* Pushes a file of Lua source as a function and returns 0; or returns -1 with one line in `e` that
  * names file and line. Precompiled code is refused. */
 int state_load_file(lua_State *L, const char *path, struct error *e);
