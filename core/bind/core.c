@@ -150,12 +150,29 @@ static int condition(lua_State *L)
   return 1;
 }
 
+static int end_wait(lua_State *L, int status, lua_KContext ctx)
+{
+  (void)status, (void)ctx;
+  lua_pushboolean(L, !node_of(L)->current->has_timed_out);
+  return 1;
+}
+
 /*** Waits until somebody calls notify.
+ * @tparam[opt] number timeout the max seconds to wait; a negative one counts as 0
+ * @treturn ?boolean only with a time-out: true after notify, false if the time ran out
  * @raise as node.sleep */
 static int wait(lua_State *L)
 {
   struct heap *q = bind_check_self(L, CONDITION_TYPE);
-  task_wait_in(task_that_may_wait(L, "condition:wait"), q);
+  struct task *t = task_that_may_wait(L, "condition:wait");
+  if (lua_isnumber(L, 2)) {
+    const lua_Number given = lua_tonumber(L, 2), seconds = given < 1e9 ? given : 1e9;
+    task_wait_at_most(t, q, seconds > 0 ? (int64_t)(seconds * 1e6 + 0.5) : 0);
+    return lua_yieldk(L, 0, 0, end_wait);
+  }
+  if (lua_toboolean(L, 2))
+    bind_warn(L, "condition:wait", 2, "seconds");
+  task_wait_in(t, q);
   return lua_yield(L, 0);
 }
 

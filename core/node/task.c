@@ -286,8 +286,29 @@ void task_wait_in(struct task *t, struct heap *queue)
 
 void task_wake_all(struct heap *queue)
 {
-  while (queue->first != NULL)
-    task_sleep((struct task *)heap_pop(queue), 0);
+  while (queue->first != NULL) {
+    struct task *t = (struct task *)heap_pop(queue);
+    if (t->alarm.item.sequence != 0)
+      heap_remove(&t->node->waiting, &t->alarm.item);
+    task_sleep(t, 0);
+  }
+}
+
+static void leave_queue(struct waiter *self)
+{
+  struct task *t = (struct task *)((char *)self - offsetof(struct task, alarm));
+  heap_remove(t->queue, &t->waiter.item);
+  t->has_timed_out = 1;
+  task_resume(t, 0);
+}
+
+void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us)
+{
+  task_wait_in(t, queue);
+  t->queue = queue;
+  t->has_timed_out = 0;
+  t->alarm.wake = leave_queue;
+  heap_insert(&t->node->waiting, &t->alarm.item, t->node->now_us + timeout_us);
 }
 
 /* --- requests ------------------------------------------------------------------------- */

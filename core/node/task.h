@@ -15,6 +15,9 @@ enum task_kind {
 
 struct task {
   struct waiter waiter; /* must be first */
+  struct waiter alarm;  /* ends a wait in `queue` */
+  struct heap *queue;
+  int has_timed_out; /* its last wait with a time-out */
   struct node *node;
   lua_State *co;
   enum task_kind kind;
@@ -72,5 +75,8 @@ void task_fail_requests(struct node *n);
 /* Puts a task into a wait queue. task_wake_all resumes them in the next turn, oldest first. */
 void task_wait_in(struct task *t, struct heap *queue);
 void task_wake_all(struct heap *queue);
+
+/* As task_wait_in, with a time-out. The queue must live as long as the task waits. */
+void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us);
 
 #endif
