@@ -11,7 +11,9 @@
  *
  * An unmarked table with elements 1..n is encoded as an array too, an empty one as an object. Three
  * kinds of value bring their own JSON text: tables from value_push_raw, lazy lists (lazy.h), and
- * userdata that begin with a struct value_splice. */
+ * userdata that begin with a struct value_splice.
+ *
+ * An empty table with __pairs or __len is encoded by its metamethods, so encoding may run Lua. */
 #ifndef HEARSAY_SCRIPT_VALUE_H
 #define HEARSAY_SCRIPT_VALUE_H
 

@@ -129,18 +129,24 @@ ALWAYS_INLINE int encode_field(struct encoder *c, int key)
   return name_step(c, step);
 }
 
-/* The table keeps the keys alive, so slices of them can be sorted. */
+/* Sorts copies of the keys, since a metamethod of a value may remove them from the table. */
 static int encode_sorted_fields(struct encoder *c, int index)
 {
   lua_State *L = c->L;
-  size_t count = 0, i = 0;
+  size_t count = 0, size_bytes = 0, i = 0;
   int top = lua_gettop(L);
-  for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1), count++)
+  for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1), count++) {
     if (lua_type(L, -2) != LUA_TSTRING)
-      return encode_field(c, top + 1);                                      /* sets the error */
-  struct slice *keys = lua_newuserdatauv(L, (count + 1) * sizeof *keys, 0); // keys
-  for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1), i++)
-    keys[i].data = lua_tolstring(L, -2, &keys[i].length);
+      return encode_field(c, top + 1); /* sets the error */
+    size_bytes += (size_t)lua_rawlen(L, -2);
+  }
+  struct slice *keys = lua_newuserdatauv(L, (count + 1) * sizeof *keys + size_bytes, 0); // keys
+  char *text = (char *)(keys + count);
+  for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1), i++) {
+    const char *key = lua_tolstring(L, -2, &keys[i].length);
+    keys[i].data = memcpy(text, key, keys[i].length);
+    text += keys[i].length;
+  }
   qsort(keys, count, sizeof *keys, slice_compare);
   for (i = 0; i < count; i++) {
     lua_pushlstring(L, keys[i].data, keys[i].length); // keys key
@@ -190,6 +196,61 @@ static int encode_raw(struct encoder *c, int index)
   return appended(c, result, NULL);
 }
 
+/* Returns a plain copy of the table at 1: by its __pairs, or else by its __len and __index. */
+static int copy_proxy(lua_State *L)
+{
+  lua_newtable(L); // proxy copy
+  if (luaL_getmetafield(L, 1, "__pairs") == LUA_TNIL) {
+    lua_len(L, 1);
+    const lua_Integer length = lua_tointeger(L, -1);
+    for (lua_Integer i = 1; i <= length && lua_geti(L, 1, i) != LUA_TNIL; i++)
+      lua_rawseti(L, 2, i);
+  } else {
+    lua_pushvalue(L, 1);
+    lua_call(L, 1, 3); // proxy copy next state key
+    for (;;) {
+      for (int i = 3; i <= 5; i++)
+        lua_pushvalue(L, i);
+      lua_call(L, 2, 2); // proxy copy next state key key value
+      if (lua_isnil(L, -2))
+        break;
+      lua_copy(L, -2, 5);
+      lua_rawset(L, 2);
+    }
+  }
+  lua_settop(L, 2);
+  return 1;
+}
+
+static int is_empty(lua_State *L, int index)
+{
+  lua_pushnil(L);
+  if (lua_next(L, index) == 0)
+    return 1;
+  lua_pop(L, 2);
+  return 0;
+}
+
+/* Encodes an empty table that may show its contents through metamethods. */
+static int encode_proxy(struct encoder *c, int index)
+{
+  lua_State *L = c->L;
+  const struct bytes written = *c->out; /* a metamethod may send or encode, in the same buffer */
+  *c->out = (struct bytes){0};
+  lua_pushcfunction(L, copy_proxy);
+  lua_pushvalue(L, index);
+  const int status = lua_pcall(L, 1, 1, 0), copy = lua_gettop(L);
+  bytes_free(c->out);
+  *c->out = written;
+  if (status != LUA_OK)
+    return error_set(c->e, ": %s",
+                     lua_type(L, copy) == LUA_TSTRING ? lua_tostring(L, copy)
+                                                      : "a metamethod failed");
+  const int result = lua_rawlen(L, copy) > 0 ? encode_array(c, copy) : encode_object(c, copy);
+  lua_settop(L, copy - 1);
+  return result;
+}
+
 static int encode_table(struct encoder *c, int index)
 {
   if (lua_getmetatable(c->L, index)) {
@@ -205,6 +266,8 @@ static int encode_table(struct encoder *c, int index)
       shared_fill(c->L, index);
       return encode_table(c, index);
     }
+    if (is_empty(c->L, index))
+      return encode_proxy(c, index);
   }
   return lua_rawlen(c->L, index) > 0 ? encode_array(c, index) : encode_object(c, index);
 }
