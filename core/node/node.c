@@ -128,6 +128,23 @@ void node_refuse(struct node *n, int64_t code, const char *text)
   envelope_free(&m);
 }
 
+/* The type of the message that the running handler got. The stack keeps it. */
+static const char *push_type(lua_State *L)
+{
+  const int body = node_of(L)->current->message.body;
+  return value_field(L, body, "type") == LUA_TSTRING ? lua_tostring(L, -1) : "?";
+}
+
+/* Logs an error of the script. The handler has returned, so its traceback has no line. */
+static void report_bad_reply(lua_State *L, struct slice dest, const char *why)
+{
+  struct node *n = node_of(L);
+  node_logf(n, "cannot send the reply to %s: %s\nstack traceback:\n\tin the handler of \"%s\"",
+            dest.data, why, push_type(L));
+  if (n->platform.vtable->uncaught != NULL)
+    n->platform.vtable->uncaught(n->platform.ctx);
+}
+
 /* Sends the reply or the error of a handler that has ended. */
 static int end_handler(lua_State *L, int status, lua_KContext ctx)
 {
@@ -148,7 +165,7 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
     if (!wants_reply || is_nil ||
         message_send(n, L, src, RESULT, SLICE("in_reply_to"), msg_id, &e) == 0)
       return 0;
-    node_logf(n, "cannot send the reply to %s: %s", src.data, e.text);
+    report_bad_reply(L, src, e.text);
     text = slice_of(e.text);
   }
   if (wants_reply)
