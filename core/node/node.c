@@ -1,5 +1,6 @@
 #include "node/node.h"
 
+#include "node/hooks.h"
 #include "node/message.h"
 #include "node/task.h"
 #include "script/globals.h"
@@ -74,6 +75,8 @@ static int run_script(lua_State *L)
   const char *slash = strrchr(s->path, '/');
   struct error e;
   task_open(L);
+  if (!state_data(L)->is_sandboxed)
+    hooks_open(L);
   state_require(L, "hearsay"); /* answers init, even if the script does not require it */
   lua_pushlstring(L, s->path, slash == NULL ? 0 : (size_t)(slash - s->path));
   const char *folder = slash == NULL ? "." : lua_tostring(L, -1);

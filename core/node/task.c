@@ -155,8 +155,10 @@ int task_run(struct task *t, int arguments, struct error *e)
   int status = lua_resume(t->co, n->L, arguments, &results);
   const char *run_away = watchdog_end();
   n->current = NULL;
-  if (run_away != NULL)
+  if (run_away != NULL) {
     error_set(&n->run_away, "%s", run_away);
+    t->is_known = 1; /* so that it is not reused: it has lost the script's hook */
+  }
   if (status == LUA_YIELD)
     return 0;
   if (status != LUA_OK)

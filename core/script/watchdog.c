@@ -31,17 +31,18 @@ static lua_Debug find_line(lua_State *L)
   return at;
 }
 
-static void count(lua_State *L, lua_Debug *unused)
+static void count(lua_State *L, lua_Debug *event);
+
+/* Counts instructions, and raises at a limit. */
+static void check(lua_State *L, int instructions)
 {
-  (void)unused;
   watch.silent = 0;
-  watch.instructions += STEP;
-  int is_late = !watch.is_counted && (uint64_t)watch.seconds > watch.limits->stuck_s;
-  if (watch.running == NULL || (watch.instructions < watch.limits->instructions && !is_late)) {
-    if (lua_gethookcount(L) != STEP)
-      watchdog_count(L);
+  watch.instructions += (uint64_t)instructions;
+  if (watch.running == NULL)
     return;
-  }
+  int is_late = !watch.is_counted && (uint64_t)watch.seconds > watch.limits->stuck_s;
+  if (watch.instructions < watch.limits->instructions && !is_late)
+    return;
   lua_Debug at = find_line(L);
   if (watch.error[0] == '\0')
     (void)snprintf(
@@ -53,6 +54,20 @@ static void count(lua_State *L, lua_Debug *unused)
   lua_sethook(L, count, LUA_MASKCOUNT, 1); /* raise again right after any pcall */
   lua_pushstring(L, watch.error);
   (void)lua_error(L);
+}
+
+static void count(lua_State *L, lua_Debug *event)
+{
+  (void)event;
+  check(L, STEP);
+  if (lua_gethookcount(L) != STEP)
+    watchdog_count(L);
+}
+
+void watchdog_check(lua_State *L, int instructions)
+{
+  if (watch.seconds >= 2)
+    check(L, instructions);
 }
 
 void watchdog_count(lua_State *L)
@@ -83,7 +98,7 @@ static void look(int signal)
   watch.seconds++;
   if ((uint64_t)++watch.silent > watch.limits->stuck_s)
     give_up(L);
-  if (watch.seconds < 2 || watch.has_hook)
+  if (watch.seconds < 2 || lua_gethook(L) != NULL)
     return;
   watch.has_hook = 1;
   watchdog_count(L);
@@ -121,7 +136,7 @@ const char *watchdog_end(void)
 {
   lua_State *L = watch.running;
   watch.running = NULL;
-  if (watch.has_hook && !watch.is_counted)
+  if (watch.has_hook && !watch.is_counted && lua_gethook(L) == count)
     lua_sethook(L, NULL, 0, 0);
   return watch.error[0] == '\0' ? NULL : watch.error;
 }

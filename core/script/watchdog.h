@@ -19,6 +19,9 @@
 /* Counts all instructions of a state and of the coroutines that are made from now on. */
 void watchdog_count(lua_State *L);
 
+/* Any other hook must call this, with the instructions since its last call. Raises at a limit. */
+void watchdog_check(lua_State *L, int instructions);
+
 /* Starts to watch a call of L on this thread. The limits must stay valid. */
 void watchdog_begin(lua_State *L, const struct limits *limits);
 
