@@ -5,4 +5,5 @@
 local exit = os.exit
 rawset(os, "exit", function(status) exit(status) end)
 
+require("sim.program.coverage").stand_in()
 require "busted.runner"({ standalone = false })

@@ -5,6 +5,7 @@
 #include "bind/bind.h"
 #include "bind/world_box.h"
 #include "node/paths.h"
+#include "script/coverage.h"
 #include "wire/envelope.h"
 
 #define WORLD_TYPE "hearsay.world"
@@ -363,6 +364,7 @@ static int flag_field(lua_State *L, const char *name, int otherwise)
  *   values
  * @tparam[opt=10] number options.patience seconds after which a process that does not read its
  *   input counts as stuck
+ * @tparam[opt=false] boolean options.coverage count the lines that scripts run, see `take_coverage`
  * @treturn world */
 static int new_world(lua_State *L)
 {
@@ -391,6 +393,7 @@ static int new_world(lua_State *L)
   if (lua_getfield(L, 1, "limits") != LUA_TNIL)
     take_limits(L, &o.limits);
   luaL_checkstack(L, LUA_MINSTACK, NULL);
+  o.coverage = flag_field(L, "coverage", 0) ? &state_data(L)->lines : NULL;
   lua_getglobal(L, "package");
   lua_getfield(L, -1, "path");
   o.module_path = lua_tostring(L, -1);
@@ -419,6 +422,33 @@ static int find_script(lua_State *L)
   return 1;
 }
 
+/*** Counts the lines of the calling coroutine too, and of those that it makes. This replaces its
+ * debug hook. */
+static int cover_caller(lua_State *L)
+{
+  state_data(L)->coverage = &state_data(L)->lines;
+  lua_sethook(L, coverage_count, LUA_MASKLINE, 0);
+  return 0;
+}
+
+/*** The lines that have run since the last call, in all worlds with `coverage`.
+ * @treturn table by file and line, a count */
+static int take_coverage(lua_State *L)
+{
+  struct tally *lines = &state_data(L)->lines;
+  if (lines->is_incomplete)
+    return luaL_error(L, "out of memory");
+  lua_newtable(L); // files
+  for (const struct tally_row *row = lines->first; row != NULL; row = row->next) {
+    luaL_getsubtable(L, -1, row->name); // files counts
+    lua_pushinteger(L, (lua_Integer)row->count);
+    lua_rawseti(L, -2, row->number);
+    lua_pop(L, 1);
+  }
+  tally_free(lines);
+  return 1;
+}
+
 int bind_world(lua_State *L)
 {
   static const luaL_Reg methods[] = {
@@ -426,8 +456,11 @@ int bind_world(lua_State *L)
     {"now_us", now_us}, {"run", run},           {"send", send},   {"stop", stop},
     {NULL, NULL}};
   static const luaL_Reg event_methods[] = {{"cancel", cancel}, {NULL, NULL}};
-  static const luaL_Reg functions[] = {
-    {"find_script", find_script}, {"new", new_world}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"find_script", find_script},
+                                       {"new", new_world},
+                                       {"cover_caller", cover_caller},
+                                       {"take_coverage", take_coverage},
+                                       {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", collect}, {"__close", collect}, {NULL, NULL}};
   bind_new_type(L, WORLD_TYPE, meta, methods);
   luaL_getmetatable(L, WORLD_TYPE);

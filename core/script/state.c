@@ -122,6 +122,7 @@ static void free_data(struct state_data *d)
   chunks_free(d->own_chunks);
   bytes_free(&d->scratch);
   bytes_free(&d->text);
+  tally_free(&d->lines);
   free(d->root);
   free(d);
 }
@@ -144,6 +145,7 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   d->chunks = options->chunks == NULL && options->is_sandboxed ? &d->own_chunks : options->chunks;
   d->root = strdup(options->root);
   d->modules = options->modules;
+  d->coverage = options->coverage;
   d->shared = options->shared;
   d->is_sandboxed = options->is_sandboxed;
   d->most_text_bytes = limits == NULL ? SIZE_MAX : 2 * (size_t)limits->line_bytes;

@@ -20,6 +20,7 @@ struct state_options {
   struct chunk **chunks; /* a cache for its sandbox, or for its worlds; NULL: none is shared */
   struct shared *shared; /* of a node in a large cluster, see shared.h; else NULL */
   struct state_modules *modules; /* for its sandbox; NULL: it loads no installed ones */
+  struct tally *coverage;        /* counts its lines while the watchdog counts; or NULL */
 };
 
 /* Makes a state with all libraries. Returns NULL with `e` filled on failure. */

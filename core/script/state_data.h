@@ -51,6 +51,8 @@ struct state_data {
   struct shared *shared;                  /* see state.h */
   struct bytes scratch;                   /* see value_scratch */
   struct bytes text;                      /* for JSON text that becomes a Lua string at once */
+  struct tally *coverage;                 /* counts the lines that it runs; or NULL */
+  struct tally lines; /* the coverage of its worlds, which may be collected at any time */
   unsigned name_bits;
   struct state_name names[]; /* 2^name_bits of them */
 };

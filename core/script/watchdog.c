@@ -3,6 +3,7 @@
 #include "script/watchdog.h"
 
 #include "base/system.h"
+#include "script/coverage.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -58,7 +59,10 @@ static void check(lua_State *L, int instructions)
 
 static void count(lua_State *L, lua_Debug *event)
 {
-  (void)event;
+  if (event->event == LUA_HOOKLINE) {
+    coverage_count(L, event);
+    return;
+  }
   check(L, STEP);
   if (lua_gethookcount(L) != STEP)
     watchdog_count(L);
@@ -72,7 +76,7 @@ void watchdog_check(lua_State *L, int instructions)
 
 void watchdog_count(lua_State *L)
 {
-  lua_sethook(L, count, LUA_MASKCOUNT, STEP);
+  lua_sethook(L, count, LUA_MASKCOUNT | (state_data(L)->coverage != NULL ? LUA_MASKLINE : 0), STEP);
 }
 
 /* Ends the process, which is stuck in a C function. Must not allocate: it may be inside malloc. */

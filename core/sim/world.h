@@ -35,6 +35,7 @@ struct world_options {
   void (*open_modules)(lua_State *L);
   struct chunk **chunks;   /* a cache that outlives the world; NULL: it has its own */
   const char *module_path; /* where scripts find installed modules, as package.path; or NULL */
+  struct tally *coverage;  /* counts the lines that scripts run; must stay valid; or NULL */
 };
 
 struct world {

@@ -233,6 +233,7 @@ static int start(struct member *m, struct error *e)
     .space = &w->space,
     .shared = w->network.options.is_large ? &w->shared : NULL,
     .modules = w->options.module_path != NULL ? &w->modules : NULL,
+    .coverage = w->options.coverage,
     .chunks = w->options.chunks != NULL ? w->options.chunks : &w->chunks,
   };
   options.random_seed = rng_next(&v->random);

@@ -1,5 +1,6 @@
 --- Runs a user's busted specs in this process, where they find hearsay.testing.
 
+local coverage = require "sim.program.coverage"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -95,6 +96,7 @@ function busted.run(paths, args)
       package.loaded[name] = stand_in
     end
   end
+  coverage.stand_in()
   local exit = os.exit
   rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end) -- not 2, or 256
   rawset(_G, "arg", lists.append(lists.append({}, paths), args))

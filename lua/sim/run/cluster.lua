@@ -3,6 +3,7 @@
 
 local client = require "sim.run.client"
 local declared = require "sim.graph.declared"
+local coverage = require "sim.program.coverage"
 local engines = require "sim.engines"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
@@ -64,7 +65,7 @@ function cluster.new(options)
     batch_time = options.batch_time and options.batch_time / 1000,
     real_time = engine.world.real_time, wasm = engine.world.wasm, native = engine.world.native,
     server = engine.world.server, max_line = options.max_line,
-    limits = options.limits,
+    limits = options.limits, coverage = coverage.attach(),
     lenient = options.lenient or engine.server ~= nil,
     large = options.is_large, mixed = options.group_of ~= nil,
   })
