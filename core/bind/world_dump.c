@@ -2,6 +2,7 @@
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "bind/world_box.h"
+#include "node/profile.h"
 #include "node/stacks.h"
 
 static void push_bytes(lua_State *L, const struct bytes *b)
@@ -83,6 +84,27 @@ static int modules(lua_State *L)
   return 2;
 }
 
-const luaL_Reg world_dump_methods[] = {{"disk_trace", disk_trace}, {"dump", dump},
-                                       {"inspect", inspect},       {"modules", modules},
-                                       {"stacks", stacks},         {NULL, NULL}};
+/*** The Lua instructions that scripts have run since the first call, which turns the profile on.
+ * @treturn table by stack, a count. A stack is the name of a task and the lines of its calls, with
+ *   zero bytes between them */
+static int profile(lua_State *L)
+{
+  struct world *w = world_check(L)->world;
+  w->is_profiled = 1;
+  for (const struct member *m = w->members; m != NULL; m = m->next)
+    if (member_node(m) != NULL)
+      profile_start(member_node(m), &w->profile);
+  if (w->profile.is_incomplete)
+    return luaL_error(L, "out of memory");
+  lua_newtable(L);
+  for (const struct tally_row *row = w->profile.first; row != NULL; row = row->next) {
+    lua_pushlstring(L, row->name, row->length);
+    lua_pushinteger(L, (lua_Integer)row->count);
+    lua_rawset(L, -3);
+  }
+  return 1;
+}
+
+const luaL_Reg world_dump_methods[] = {
+  {"disk_trace", disk_trace}, {"dump", dump},     {"inspect", inspect}, {"modules", modules},
+  {"profile", profile},       {"stacks", stacks}, {NULL, NULL}};

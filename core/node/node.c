@@ -2,6 +2,7 @@
 
 #include "node/hooks.h"
 #include "node/message.h"
+#include "node/profile.h"
 #include "node/task.h"
 #include "script/globals.h"
 #include "script/sandbox.h"
@@ -199,6 +200,8 @@ static int take_line(lua_State *L)
     node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, e.text);
     return 0;
   }
+  if (n->profile != NULL)
+    profile_name_handler(L);
   lua_pushcfunction(L, task_handle_error);
   lua_rawgeti(L, LUA_REGISTRYINDEX, n->dispatch);
   lua_pushvalue(L, m->src);

@@ -50,6 +50,7 @@ struct node {
 
   void (*trace)(void *ctx, int is_out, struct slice line); /* NULL: tracing is off */
   void *trace_ctx;
+  struct tally *profile; /* see profile.h; NULL: off */
 };
 
 /* The node behind a state, or NULL in plain Lua. */

@@ -24,6 +24,7 @@ struct task {
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   struct value_message message; /* the message that it handles */
+  char type[48];                /* of that message, only for a profile */
   struct task *next;            /* the next idle task */
 };
 

@@ -53,6 +53,7 @@ struct state_data {
   struct bytes text;                      /* for JSON text that becomes a Lua string at once */
   struct tally *coverage;                 /* counts the lines that it runs; or NULL */
   struct tally lines; /* the coverage of its worlds, which may be collected at any time */
+  void (*sample)(lua_State *L, int instructions); /* called as the watchdog counts; or NULL */
   unsigned name_bits;
   struct state_name names[]; /* 2^name_bits of them */
 };

@@ -9,7 +9,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
-enum { STEP = 1000 }; /* instructions between two calls of the hook */
+/* Instructions between two calls of the hook. A prime, so that samples move through a loop. */
+enum { STEP = 997 };
 
 static _Thread_local struct {
   lua_State *volatile running;
@@ -63,6 +64,8 @@ static void count(lua_State *L, lua_Debug *event)
     coverage_count(L, event);
     return;
   }
+  if (state_data(L)->sample != NULL)
+    state_data(L)->sample(L, lua_gethookcount(L));
   check(L, STEP);
   if (lua_gethookcount(L) != STEP)
     watchdog_count(L);

@@ -59,6 +59,7 @@ void world_free(struct world *w)
   arena_space_free(&w->space);
   shared_free(&w->shared);
   chunks_free(w->chunks);
+  tally_free(&w->profile);
   bytes_free(&w->modules.path);
   tally_free(&w->modules.loaded);
   tally_free(&w->modules.missing);

@@ -46,6 +46,8 @@ struct world {
   struct shared shared;     /* between its nodes, if the network is large */
   struct arena_space space; /* the memory of its nodes' Lua states */
   struct state_modules modules;
+  struct tally profile; /* see node/profile.h */
+  int is_profiled;
   struct facts facts;
   struct measures measures;
   int is_strict;    /* a statement that breaks a rule ends the run */

@@ -2,6 +2,7 @@
  * and a monotonic clock with a random offset, as if each machine had booted at another time. */
 #include "base/hash.h"
 #include "node/node.h"
+#include "node/profile.h"
 #include "node/stacks.h"
 #include "sim/members/disk.h"
 #include "sim/world.h"
@@ -240,6 +241,8 @@ static int start(struct member *m, struct error *e)
   v->node = node_new(&platform, &options, 1, e);
   if (v->node == NULL)
     return -1;
+  if (w->is_profiled)
+    profile_start(v->node, &w->profile);
   if (node_load(v->node, m->words[0], m->word_count - 1, m->words + 1, e) == 0) {
     follow(m);
     return 0;

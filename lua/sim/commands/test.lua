@@ -8,8 +8,10 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
+local lists = require "sim.base.lists"
 local look_inside = require "sim.show.look_inside"
 local marks = require "sim.verdict.marks"
+local profile = require "sim.show.profile"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
@@ -20,6 +22,7 @@ local store = require "sim.store"
 local terminal = require "cli.terminal"
 
 local INVALID = 1
+local PROFILE_ROWS = 10
 local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
 
 local test = {
@@ -64,6 +67,7 @@ local test = {
     { name = "no-report", key = "report", default = true,
       help = "Do not write report.html; " .. program.sim .. " report can write it later" },
     { name = "edn", help = "Write history.edn and history.txt, however large the history is" },
+    { name = "profile", help = "Count the Lua instructions of scripts, by handler and by line" },
     { name = "open", help = "Show the page in the browser" },
   },
   status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not run "
@@ -85,7 +89,7 @@ end
 
 -- Runs a test, and updates its progress once for each simulated second. In virtual time the
 -- progress appears after two real seconds; most runs have ended by then.
-local function run_with_progress(opts)
+local function run_with_progress(opts, is_profiled)
   local shown <close> = progress.new("s", opts.time_limit)
   local shown_from = opts.engine.is_virtual and os.time() + 2 or 0
   local steps = #opts.nodes > SLOW and 64 or 1 -- in a simulated second
@@ -99,13 +103,17 @@ local function run_with_progress(opts)
       world:after(1 / steps, step)
     end
     world:journal() -- turns it on
+    if is_profiled then
+      world:profile()
+    end
     step()
   end))
 end
 
 -- Runs, prints and stores one test. Returns it, and why it could not be stored, or nil.
 local function run_once(opts, seed)
-  local run = run_with_progress(description.vary(opts.run, { seed = seed }))
+  local run = run_with_progress(description.vary(opts.run, { seed = seed }), opts.profile)
+  run.profile = opts.profile and run.world:profile() or nil
   run.has_report = opts.report or opts.open
   local is_shrunk = run.opts.strict or run.opts.load -- or it may be
   if is_shrunk and look_inside.is_worth(run) then
@@ -118,6 +126,10 @@ local function run_once(opts, seed)
     or screen.render(run, terminal.style(opts)))
   local standing = not opts.json and challenges.standing(opts.challenge, run.details.figures)
   io.stdout:write(standing and " " .. standing .. "\n" or "")
+  if run.profile and not opts.json then
+    io.stdout:write("\n", profile.tables(run.profile, PROFILE_ROWS),
+      unsaved and "" or "\n The run's folder has profile.txt and profile.folded.\n")
+  end
   io.stdout:flush() -- the figures need not wait for the page
   if run.has_report then
     _, unsaved = failure.catch(require("sim.report").make, run, opts.open)
@@ -136,6 +148,11 @@ function test.main(opts)
   if script and busted.is_spec(script, opts.run.args) then
     return busted.run({ script }, opts.run.args)
   end
+  local has_script = lists.find(opts.run.engine.parts or { opts.run.engine }, function(engine)
+    return engine.is_script
+  end)
+  failure.need(has_script or not opts.profile,
+    "--profile: only for Lua scripts in the simulator's sandbox", failure.BAD_OPTIONS)
   local worst = 0
   for i = 1, opts.test_count do
     local run, unsaved = run_once(opts, opts.run.seed + i - 1)

@@ -95,6 +95,7 @@
 ---@field groups table[]? of a mixed cluster, see sim.run.groups
 ---@field census sim.Series[]? see sim.run.census
 ---@field views sim.Views? who held whom dead, from the census of membership
+---@field profile sim.Profile? with --profile
 ---@field programs string[]? see sim.run.provenance
 ---@field provenance sim.Provenance? once it is stored
 ---@field fingerprint string? nil in real time, which does not repeat

@@ -24,6 +24,7 @@ local partition = require "sim.nemesis.partition"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
+local profile = require "sim.show.profile"
 local provenance = require "sim.run.provenance"
 local read_texts = require "sim.store.read_texts"
 local reads = require "sim.base.reads"
@@ -190,6 +191,10 @@ function store.save(run, root, needs_edn)
     ["history.jsonl"] = history_text(run.history, text_of), ["messages.jsonl"] = run.journal,
     ["screen.txt"] = screen.render(run),
   }
+  if run.profile then
+    texts["profile.txt"] = profile.tables(run.profile)
+    texts["profile.folded"] = profile.folded(run.profile)
+  end
   add_maelstroms_files(run, texts, needs_edn, text_of)
   for i, source in ipairs(sorted.keys(sources.all())) do
     texts[("sources/%d"):format(i)] = sources.all()[source]
