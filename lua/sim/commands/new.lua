@@ -1,6 +1,7 @@
 --- The command `new`: writes a script to start from, and the settings for editors.
 
 local assets = require "sim.base.assets"
+local busted = require "sim.program.busted"
 local challenges = require "sim.options.challenges"
 local escape = require "sim.base.escape"
 local examples = require "sim.grade.examples"
@@ -72,7 +73,8 @@ local new = {
       .. "gossip policy, or a copy of the built-in one NAME, and a node that runs it. Without "
       .. "arguments it lists them all.",
     "It never overwrites a file. Unless the script's folder has a .luarc.json, it gets one, and "
-      .. "the types in " .. TYPES .. ", for completion in editors with the Lua language server.",
+      .. "the types in " .. TYPES .. ", for completion in editors with the Lua language server. "
+      .. "It also gets a .busted, so that plain busted runs your specs.",
   },
   examples = {
     { "start on 3b", "new 3b" },
@@ -160,12 +162,17 @@ local function create(path, content)
   end
 end
 
+---@param path string
+---@return boolean # also for a link that leads nowhere
+local function is_taken(path)
+  return system.run(("[ -e %s ] || [ -L %s ]"):format(escape.path(path), escape.path(path))) ~= nil
+end
+
 --- Writes .luarc.json and the types that it names, unless the folder has a .luarc.json.
 ---@param folder string empty, or it ends with a slash
 ---@return boolean has_written
 local function set_up_editors(folder)
-  if system.run(("[ -e %s ] || [ -L %s ]"):format(escape.path(folder .. ".luarc.json"),
-    escape.path(folder .. ".luarc.json"))) then
+  if is_taken(folder .. ".luarc.json") then
     return false
   end
   for _, name in ipairs(assets.list("lua/types")) do
@@ -177,6 +184,18 @@ local function set_up_editors(folder)
   end
   create(folder .. ".luarc.json", LUARC)
   return true
+end
+
+--- Writes the settings of busted and of editors beside a script.
+---@param file string
+---@return string words for the list of written files
+local function set_up_folder(file)
+  local folder, more = file:match("^.*/") or "", ""
+  if not is_taken(folder .. ".busted") then
+    create(folder .. ".busted", busted.settings())
+    more = ", .busted for specs"
+  end
+  return more .. (set_up_editors(folder) and ", and .luarc.json for editors" or "")
 end
 
 --- Sorts the words of the command line.
@@ -289,7 +308,7 @@ local function write_policy(words)
   create(file, policy_starters.policy(name))
   create(script, program.first_line() .. policy_starters.node(name, file:match("[^/]*$")))
   failure.need(system.run("chmod +x " .. escape.path(script)))
-  local more = set_up_editors(file:match("^.*/") or "") and ", and .luarc.json for editors" or ""
+  local more = set_up_folder(file)
   io.stdout:write("Wrote ", file, " and ", script, more, ". Next:\n  ",
     next_command(challenges.tasks[policy_starters.challenge(name)], script), "\n")
   return 0
@@ -326,7 +345,7 @@ function new.main(opts)
     or starters.script(assert(task), command, file)
   create(file, program.first_line() .. script)
   failure.need(system.run("chmod +x " .. escape.path(file))) -- for Maelstrom's --bin
-  local more = set_up_editors(file:match("^.*/") or "") and ", and .luarc.json for editors" or ""
+  local more = set_up_folder(file)
   local _, others = task_of(opts.operand)
   io.stdout:write(others, "Wrote ", file, more, ". Next:\n  ", command, "\n")
   return 0

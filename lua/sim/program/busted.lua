@@ -1,10 +1,12 @@
 --- Runs a user's busted specs in this process, where they find hearsay.testing.
 
 local coverage = require "sim.program.coverage"
+local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
+local program = require "cli.program"
 local search = require "sim.program.search"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
@@ -29,6 +31,9 @@ end
 -- them, so these take their place.
 local STAND_INS = {
   lfs = { attributes = attributes, symlinkattributes = attributes,
+    dir = function(path)
+      return (system.run("ls -a " .. escape.path(path)) or ""):gmatch("[^\n]+")
+    end,
     currentdir = function() return system.run("pwd") end,
     chdir = function(path)
       return path == "." or nil, path ~= "." and "cannot change the folder" or nil
@@ -61,11 +66,15 @@ local function specs_in(folder)
   return is_meant and specs or {}
 end
 
---- Reads a command line that names several specs, or folders of them.
+--- Reads a command line that names several specs, or folders of them. The word .busted leaves the
+--- choice to busted.
 ---@param words string[]
 ---@return string[]? paths nil if it is another command line
 ---@return string[]? args busted's own options
 function busted.find(words)
+  if words[1] == ".busted" and (words[2] or "--") == "--" then
+    return {}, { table.unpack(words, 3) }
+  end
   local paths, at = {}, 1
   while words[at] and not words[at]:find("^%-") do
     local word = words[at]
@@ -85,12 +94,36 @@ function busted.find(words)
   return paths, { table.unpack(words, at + 1) }
 end
 
+local SETTINGS = [[
+-- Busted's settings. Only Hearsay has hearsay.testing, so this file starts busted again there.
+local hearsay = %q
+
+if not package.preload["hearsay.seen"] then
+  local words = { hearsay, "test .busted --" }
+  for _, word in ipairs(arg) do
+    words[#words + 1] = "'" .. word:gsub("'", "'\\''") .. "'"
+  end
+  local result = os.execute(table.concat(words, " "))
+  os.exit((result == true or result == 0) and 0 or 1)
+end
+
+return { default = { ROOT = { "." } } }
+]]
+
+--- The text of a .busted with which plain `busted` works, in any version of Lua.
+---@return string
+function busted.settings()
+  local is_in_path = program.sim == "hearsay" and tree.has_command("hearsay")
+  return SETTINGS:format(is_in_path and "hearsay" or escape.command(assert(program.words("sim"))))
+end
+
 --- Runs specs. If a test fails, busted ends the process with status 1.
 ---@param paths string[]
 ---@param args string[] busted's own options
 ---@return integer status
 function busted.run(paths, args)
-  failure.need(package.searchpath("busted.runner", package.path), MISSING:format(paths[1]))
+  failure.need(package.searchpath("busted.runner", package.path),
+    MISSING:format(paths[1] or "this"))
   for name, stand_in in pairs(STAND_INS) do
     if not pcall(require, name) then
       package.loaded[name] = stand_in
