@@ -13,6 +13,7 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local log = require "hearsay.log"
 local node = require "hearsay"
+local quorum = require "hearsay.quorum"
 
 local bug = node.parameters({ bug = "none" }, ...).bug
 
@@ -71,26 +72,17 @@ node.on("accept", function(msg)
   return { type = "accepted" }
 end)
 
--- Asks all nodes. Returns the replies of a quorum that agrees, or false.
-local function quorum(body)
-  local agreed, answers, changed = {}, 0, node.condition()
-  local needed = bug == "half" and (#node.ids + 1) // 2 or #node.ids // 2 + 1
-  for _, id in ipairs(node.ids) do
-    node.spawn(function()
-      local reply = node.rpc(id, body, 1)
-      if reply and reply.type == "nack" then
-        counter = math.max(counter, reply.ballot // PLACES)
-      elseif reply then
-        agreed[#agreed + 1] = reply
-      end
-      answers = answers + 1
-      changed:notify()
-    end)
+local function agrees(reply)
+  if reply.type == "nack" then
+    counter = math.max(counter, reply.ballot // PLACES)
   end
-  while #agreed < needed and answers < #node.ids do
-    changed:wait()
-  end
-  return #agreed >= needed and agreed
+  return reply.type ~= "nack"
+end
+
+-- Returns the replies of a quorum that agrees, or nil.
+local function ask_all(body)
+  local count = bug == "half" and (#node.ids + 1) // 2 or #node.ids // 2 + 1
+  return quorum.ask(node.ids, body, { count = count, accept = agrees })
 end
 
 local function latest(promises)
@@ -109,7 +101,7 @@ local function change(key, update, is_read)
   for _ = 1, ATTEMPTS do
     counter = counter + 1
     local ballot = counter * PLACES + place
-    local promises = quorum({ type = "prepare", key = key, ballot = ballot })
+    local promises = ask_all({ type = "prepare", key = key, ballot = ballot })
     if promises then
       local value, reply, err = update(latest(promises))
       if bug == "read_skips_accept" and is_read
@@ -117,7 +109,7 @@ local function change(key, update, is_read)
         return reply, err
       end
       node.claim("the value of key and ballot", key, ballot, value)
-      if quorum({ type = "accept", key = key, ballot = ballot, value = value }) then
+      if ask_all({ type = "accept", key = key, ballot = ballot, value = value }) then
         return reply, err
       end
       node.sometimes(true, "an accept fails after its prepare")

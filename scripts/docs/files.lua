@@ -21,7 +21,7 @@ local GROUPS = {
   { title = "Replicated data", "crdt", "crdt.g_set", "crdt.g_counter", "crdt.pn_counter",
     "crdt.lww_register", "crdt.or_set", "crdt.gossip", "registers", "clock.lamport", "clock.hybrid",
     "clock.version_vector", "durable" },
-  { title = "Services and requests", "kv", "tso", "kafka", "txn", "raft" },
+  { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft" },
   { title = "Trying again", "retry" },
   { title = "Surviving errors", "scope", "nesting" },
   { title = "Order", "sorted" },

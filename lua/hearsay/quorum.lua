@@ -1,0 +1,73 @@
+--- Asks several nodes at once, and returns when enough have answered.
+--
+--     local replies, err = quorum.ask(node.ids, { type = "get", key = key })
+--     if not replies then
+--       return nil, err
+--     end
+-- @module hearsay.quorum
+
+local errors = require "hearsay.errors"
+local expect = require "hearsay.expect"
+local lists = require "hearsay.lists"
+local node = require "hearsay"
+local take_options = require "hearsay.take_options"
+
+local quorum = {}
+
+local OPTIONS = {
+  count = { "number", from = 0 },
+  timeout = { "number", default = 1, from = 0, below = 1e9 },
+  accept = { "function", default = function() return true end },
+}
+
+---@class hearsay.quorum.Options
+---@field count? integer how many replies are enough; by default a majority of `ids`
+---@field timeout? number seconds, by default 1
+---@field accept? fun(reply: table, id: string): any whether a reply counts. It also gets those that
+---   come after the call has returned. An error reply never counts
+
+--- Sends each node the same request, and waits for enough replies. It fails once all nodes have
+--- answered or timed out.
+---@param ids string[] may include this node
+---@param body table
+---@param options? hearsay.quorum.Options
+---@return table[]? # the bodies of the replies that count, in the order of their arrival
+---@return any # their senders; or after nil the error `timeout`, since some nodes may have acted
+function quorum.ask(ids, body, options)
+  if not expect.is_list(ids) or type(body) ~= "table" then
+    error("quorum.ask: expected a list of ids and a body", 2)
+  end
+  local taken = take_options("quorum.ask", OPTIONS, options or {})
+  local count, open, changed = taken.count or #ids // 2 + 1, #ids, node.condition()
+  local replies, senders, mistake, has_returned = {}, {}, nil, false
+  local function ask(id)
+    local reply = node.rpc(id, body, taken.timeout)
+    if reply and taken.accept(reply, id) then
+      table.insert(replies, reply)
+      table.insert(senders, id)
+    end
+  end
+  for _, id in ipairs(ids) do
+    node.spawn(function()
+      local ok, err = pcall(ask, id)
+      open = open - 1
+      changed:notify()
+      if not ok and not mistake then
+        mistake = err
+        assert(not has_returned, err)
+      end
+    end)
+  end
+  while #replies < count and open > 0 and not mistake do
+    changed:wait()
+  end
+  has_returned = true
+  if mistake then
+    error(mistake, 0)
+  elseif #replies < count then
+    return nil, errors.new("timeout", ("no quorum: %d of %s replies"):format(#replies, count))
+  end
+  return lists.append({}, replies), lists.append({}, senders)
+end
+
+return quorum
