@@ -64,6 +64,7 @@ local challenge = {
     { name = "build", help = "First run the build of the project in the folder, such as make" },
     { name = "real-time", help = "Run the program as processes in real time" },
     { name = "virtual-time", help = "Run it in virtual time, and never fall back to real time" },
+    { name = "no-sandbox", help = "Run a Lua script as a process, so that it can load C modules" },
     { name = "native", help = "Build source code for this machine, and run it in virtual time" },
     { name = "wasm", help = "Build source code for WebAssembly" },
     ci.junit, ci.markdown,

@@ -18,6 +18,7 @@
 ---   witness    which operations prove a case
 ---   words      what a workload says of its result, in `rows`
 
+local c_modules = require "sim.options.c_modules"
 local crashes = require "sim.program.crashes"
 local explain_floats = require "sim.diagnosis.floats"
 local facts = require "sim.diagnosis.facts"
@@ -102,6 +103,18 @@ local function collect_warnings(run)
   end
 end
 
+-- A handler may require a module long after the script has loaded.
+---@param run sim.Run
+local function warn_of_c_modules(run)
+  local errors, _, missing = warnings.find(run.warnings, "script errors"), run.world:modules()
+  if errors and missing[1] then
+    local reason, command = c_modules(missing, run.opts)
+    if reason then
+      warnings.add(run.warnings, "sandbox", errors.node, nil, reason .. " " .. command)
+    end
+  end
+end
+
 --- Adds the problems and the warnings to a run that has ended, while its world is still open.
 ---@param run sim.Run
 ---@param message string? the failure that ended it early
@@ -115,6 +128,7 @@ function diagnosis.conclude(run, message)
   end
   collect_warnings(run)
   warn_of_early_messages(run)
+  warn_of_c_modules(run)
   facts.collect(run)
   refusals.collect(run)
   misreads.collect(run)

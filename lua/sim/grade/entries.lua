@@ -15,7 +15,7 @@ local test_lines = require "sim.grade.test_lines"
 local BAD_OPTIONS = failure.BAD_OPTIONS
 local NAMED = 3 -- programs in a note
 -- Options of challenge that its runs take too.
-local FLAGS = { "real-time", "virtual-time", "native", "wasm" }
+local FLAGS = { "real-time", "virtual-time", "native", "wasm", "no-sandbox" }
 
 local entries = {}
 

@@ -22,6 +22,7 @@ local roles = require "sim.server.roles"
 ---@field real_time boolean only what was asked for; `engine` says what runs
 ---@field virtual_time boolean the same
 ---@field native boolean the same
+---@field sandbox boolean the same
 ---@field wasm boolean the same
 ---@field topology string
 ---@field rate number operations a second

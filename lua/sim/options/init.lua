@@ -1,5 +1,6 @@
 --- From the options of a run to a description that can run.
 
+local c_modules = require "sim.options.c_modules"
 local declared = require "sim.graph.declared"
 local description = require "sim.options.description"
 local engines = require "sim.engines"
@@ -119,6 +120,23 @@ local function resolve(opts, command, notes)
   return located
 end
 
+-- Raises a failure if a script does not load, and has asked for a C module. A spec is no node.
+---@param opts sim.Description with its program
+---@param command sim.Command
+local function check_modules(opts, command)
+  for _, one in ipairs(groups.programs(opts)) do
+    if one.engine.is_script and not one.program.words[1]:find("_spec%.lua$") then
+      local _, failed = probe(description.command(one), opts.program.limits)
+      local name = (command.name == "explore" or command.name == "shrink") and command.name or nil
+      local reason, advice = c_modules(failed and failed.missing or {}, opts, name)
+      if failed and reason then
+        failure.raise(("%s\n%s\n  %s"):format(failed.why:gsub("( not found):.*", "%1"), reason,
+          advice))
+      end
+    end
+  end
+end
+
 --- Finds the program of a run, builds it if necessary, chooses its engine, and checks the run.
 --- Raises a failure if something is wrong.
 ---@param opts sim.Description
@@ -128,7 +146,9 @@ end
 function options.resolve(opts, command)
   local notes = {}
   local resolved, why = failure.catch(resolve, opts, command or parser.RUN, notes)
-  return failure.need(resolved, why, failure.BAD_OPTIONS), notes
+  resolved = failure.need(resolved, why, failure.BAD_OPTIONS)
+  check_modules(resolved, command or parser.RUN)
+  return resolved, notes
 end
 
 --- Parses the options of a run, and resolves them. Raises a failure if something is wrong.

@@ -3,6 +3,7 @@
 
 local description = require "sim.options.description"
 local engines = require "sim.engines"
+local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
 local kinds = require "sim.base.kinds"
@@ -25,6 +26,7 @@ local worlds = require "hearsay.world"
 ---@field source string? the path that it was built from
 ---@field limits string[]? options of ./node and their values
 ---@field data_at integer? the place among the words for --data, see sim.run.data_folder
+---@field script string[]? a Lua script that runs as a process, and its arguments
 ---@field mixed sim.Description[]? see sim.options.groups
 
 -- Skips the options of ./node, from word `from` on. Returns the position of the script, and the
@@ -88,6 +90,14 @@ local function with_workload(opts, notes)
   return description.vary(opts, { workload = first.workload })
 end
 
+-- The message types of a script that runs as a process, or nil and why it does not load.
+local function handled_types(script)
+  local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), script)
+  local printed, why = system.run(escape.command(command) .. " </dev/null")
+  local list = printed and printed:match(".*: handles ([^\n]*)")
+  return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
+end
+
 -- Finds a program that is not one of our scripts. Builds it if it is source code, and then the
 -- options name the engine. WebAssembly runs in virtual time; for the rest see engines.for_native.
 local function with_program(opts, located, command, notes)
@@ -117,9 +127,20 @@ local function with_program(opts, located, command, notes)
   located.words, located.source = found.words, found.source
   if engine == engines.process then
     find_data_place(located)
+  elseif located.script then
+    find_data_place(located)
+    if located.data_at then -- the working folder is on the node's simulated disk
+      table.insert(located.words, located.data_at, "--data=.")
+      located.data_at = nil
+    end
   end
   changes.program, changes.engine = located, engine
-  return with_workload(description.vary(opts, changes), notes)
+  opts = with_workload(description.vary(opts, changes), notes)
+  if located.script and not opts.workload then
+    local types = failure.need(handled_types(located.script))
+    opts = description.vary(opts, { workload = failure.need(workloads.infer(types)) })
+  end
+  return opts
 end
 
 local SLOWING = { "latency", "network", "loss", "sync-time" } -- options that slow a start down
@@ -190,7 +211,8 @@ end
 --
 -- A Lua script may be given as --bin "./node SCRIPT ARGS", --bin ./node -- SCRIPT ARGS, or --bin
 -- "SCRIPT ARGS". It runs in virtual time unless --real-time is given. There only the limits of
--- ./node (--max-memory ..) apply: a simulated node always has its own disk and a sandbox.
+-- ./node (--max-memory ..) apply: a simulated node has its own disk, and a sandbox unless
+-- --no-sandbox is given.
 -- @tparam table opts see sim.options.description
 -- @tparam table command see sim.commands; it may have the `challenge` that the program is for
 -- @tparam {string,...} notes gets sentences for the user about what was chosen
@@ -223,10 +245,14 @@ return function(opts, command, notes)
   if file and server_files.is_one(file) then
     located.words = { file, table.unpack(words, place + 1, last) }
     return with_server(opts, located, { table.unpack(words, place + 1) })
-  elseif opts.real_time or not words[place]:find("%.lua$") then
+  elseif opts.real_time or not opts.sandbox or not words[place]:find("%.lua$") then
     local is_ours = not is_host and path:find("%.lua$") and machine.stamp(path) == 0
     located.words = { is_ours and worlds.find_script(opts.bin[1]) or path,
       table.unpack(words, 2, last) }
+    located.script = file and { file, table.unpack(words, place + 1) } or nil
+    if file and not (opts.real_time or command.in_virtual_time) then
+      command = setmetatable({ prefers_virtual_time = true }, { __index = command })
+    end
     return with_program(opts, located, command, notes)
   end
   located.words = { failure.need(worlds.find_script(words[place])),

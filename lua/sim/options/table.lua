@@ -66,6 +66,8 @@ local RUN = {
       .. "the NATS servers and the cluster's name, as in nats://10.0.0.1:4222/demo" },
   { name = "real-time",
     help = "Run Lua scripts as processes in real time, like other programs" },
+  { name = "no-sandbox", key = "sandbox", default = true,
+    help = "Run Lua scripts as processes in virtual time, so that they can load C modules" },
   { name = "virtual-time",
     help = "Run a native program in virtual time, so that a seed repeats its run. It needs Linux "
       .. "on x86-64" },

@@ -10,15 +10,16 @@ local worlds = require "hearsay.world"
 ---@param words string[] the script and its arguments
 ---@param limits string[]? options of ./node and their values
 ---@return sim.Probe? # nil if it does not load as a node
+---@return {why: string, missing: string[]}? # then its error, and the modules that were not found
 return function(words, limits)
   local is_made, made = pcall(worlds.new, { seed = 1, limits = limits })
   if not is_made then
     return nil
   end
   local world <close> = made
-  local is_possible, has_started = pcall(world.add_node, world, "n0", words)
+  local is_possible, has_started, why = pcall(world.add_node, world, "n0", words)
   if not (is_possible and has_started) then -- the run says why
-    return nil
+    return nil, is_possible and { why = why, missing = select(2, world:modules()) } or nil
   end
   return { types = world:types("n0"), graphs = declared.of(world) }
 end

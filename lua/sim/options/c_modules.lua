@@ -1,0 +1,32 @@
+--- Says how to run a script that needs a C module, which the sandbox does not load.
+
+local description = require "sim.options.description"
+local engines = require "sim.engines"
+local format = require "sim.base.format"
+local groups = require "sim.options.groups"
+local lists = require "sim.base.lists"
+local printer = require "sim.options.printer"
+
+--- Returns the advice, if a script has required a C module that a process would find.
+---@param missing string[] the modules that the sandbox did not find
+---@param opts sim.Description
+---@param command string? default: test
+---@return string? reason
+---@return string? command
+return function(missing, opts, command)
+  local path = package.cpath
+  for _, one in ipairs(groups.programs(opts)) do
+    path = ("%s;%s?.so"):format(path, one.program.words[1]:match("^.*/") or "")
+  end
+  local name = lists.find(missing, function(module)
+    return package.searchpath(module, path)
+  end)
+  if not name then
+    return nil
+  end
+  local flag = engines.supervised.find() and "no-sandbox" or "real-time"
+  return ("%s is a C module, which the sandbox does not load. To run without the sandbox:")
+    :format(format.clean(name)),
+    printer.command(description.vary(opts, { [flag] = true, ["virtual-time"] = false }),
+      { command = command, any_seed = true })
+end
