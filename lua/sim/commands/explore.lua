@@ -9,6 +9,7 @@ local clock = require "sim.explore.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
 local dealer = require "sim.explore.dealer"
+local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
@@ -262,6 +263,16 @@ local function run(opts)
   plan.traits = survey.run(plans.surveyed(plan, opts.run),
     range.first_grace and (machine.now() + range.deadline) / 2 or range.deadline,
     function() shown:step(0) end)
+  local unsupported = plan.traits.unsupported
+  if unsupported and not (task or opts.run.leave_out or opts.run.load) then
+    shown:clear()
+    if not opts.json then
+      io.stdout:write(("The nodes answer %s with not_supported, so the load leaves it out.\n")
+        :format(format.clean(unsupported)))
+    end
+    opts.run = description.vary(opts.run, { ["leave-out"] = unsupported })
+    return run(opts)
+  end
   local began = machine.now()
   local totals = totals_of.new(plan.traits.sometimes, promises(plan, opts.run))
   totals.clock = clock.describe(plan.traits.clock)

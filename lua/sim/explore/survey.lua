@@ -4,6 +4,7 @@ local clocks = require "sim.explore.clock"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local disk = require "sim.explore.disk"
+local drawn_load = require "sim.run.drawn_load"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
@@ -118,6 +119,7 @@ local function observe(opts, changes, tick)
   found.faults = lists.append(json.array(), wishes.faults or {})
   found.needs_outages = wishes.needs_outages or false
   found.load_styles = json.array(sorted.keys(run.rules.styles or {}))
+  found.unsupported = drawn_load.unsupported(run)
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
   found.unused_topology = own_topology.warning(run)

@@ -36,6 +36,7 @@ local roles = require "sim.server.roles"
 ---@field max_txn_length integer
 ---@field max_writes_per_key integer
 ---@field load_style string?
+---@field leave_out string?
 ---@field contention number? a probability
 ---@field read_back number? the same
 ---@field load sim.Request[]?

@@ -107,6 +107,8 @@ local RUN = {
     default = 16, help = "Writes to a key before a new key replaces it, for transactions" },
   { name = "load-style", takes = "NAME", shown = "Maelstrom's",
     help = "A load that makes damage easier to see, such as writes-only for lin-kv" },
+  { name = "leave-out", takes = "OPERATION", shown = "none",
+    help = "An optional operation that the load leaves out, such as cas for lin-kv" },
   { name = "contention", takes = "SHARE", parse = kinds.share, shown = "none",
     help = "Share of the operations that race with another one, at another node if there is one" },
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",

@@ -6,14 +6,17 @@
 
 local kinds = require "sim.base.kinds"
 local leader_load = require "sim.run.leader_load"
+local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
+local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
 local drawn_load = {}
 
 local WAKING = 0.00015 -- seconds that Maelstrom needs to wake up for an operation
 local FASTEST = 1000 -- operations/s; Maelstrom reaches no more, so above it WAKING fades out
+local DRAWS = 100 -- in search of an operation that is not left out
 local CONTENTION_LATENCIES = 4 -- by which a competing operation comes later, at most
 
 --- Says why a workload cannot draw the load that the options ask for; nil if it can.
@@ -25,10 +28,26 @@ function drawn_load.why_not(opts, name)
   local styles = sorted.keys(rules.styles or {})
   if opts.read_back and not rules.read_back then
     return ("--read-back: the workload %s has no read for a single change"):format(name)
+  elseif opts.leave_out and not (rules.operations[opts.leave_out] or {}).is_optional then
+    return ("--leave-out %s: the workload %s has no such optional operation")
+      :format(kinds.quote(opts.leave_out), name)
   elseif opts.load_style and not (rules.styles or {})[opts.load_style] then
     return ("--load-style %s: %s"):format(kinds.quote(opts.load_style), styles[1]
       and kinds.suggest(opts.load_style, styles) or ("the workload %s has none"):format(name))
   end
+end
+
+--- The optional operation that always got the error not_supported, if there is one.
+---@param run sim.Run that has ended
+---@return string?
+function drawn_load.unsupported(run)
+  local is_refused = {}
+  for _, op in ipairs(run.history) do
+    is_refused[op.f] = is_refused[op.f] ~= false and (op.error or {}).name == "not_supported"
+  end
+  return lists.find(sorted.keys(is_refused), function(f)
+    return is_refused[f] and run.rules.operations[f].is_optional
+  end)
 end
 
 --- Makes the generator of a run, see sim.workloads.
@@ -38,7 +57,21 @@ end
 function drawn_load.generator(run)
   local style = run.opts.load_style
   local generator = style and run.rules.styles[style] or run.rules.generator
-  return generator(run.workload_opts, randoms.stream(run.opts.seed, "operations"))
+  local generate, observe = generator(run.workload_opts,
+    randoms.stream(run.opts.seed, "operations"))
+  local left_out = run.opts.leave_out
+  if not left_out then
+    return generate, observe
+  end
+  warnings.add(run.warnings, "checks off", left_out, nil, "the load leaves this operation out")
+  return function(...)
+    for _ = 1, DRAWS do
+      local f, value = generate(...)
+      if f ~= left_out then
+        return f, value
+      end
+    end
+  end, observe
 end
 
 -- Returns a function that begins the next operation, except at a node that it spares, and returns

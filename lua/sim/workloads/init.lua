@@ -67,6 +67,7 @@
 --   misfit(value, result)  returns a sentence if a reply of the right form does not fit its
 --                  request. That is a defect
 --   answers        the names of errors that only a working node gives, see sim.run.asking
+--   is_optional    a node may lack it: --leave-out takes it, and explore does so by itself
 --   probe(history, number)  for --recovery: a list of operations, `{f, value, process}`, that a
 --                  working node does one after another without an error. `number` differs in each
 --                  call. By default the generator draws one operation
@@ -161,20 +162,22 @@ end
 --- The name of the workload for a script that handles these types of messages; or nil, and what is
 -- missing.
 function workloads.infer(types)
-  local known, fit = {}, {}
+  local known, fit, partial = {}, {}, nil
   for _, name in ipairs(workloads.names) do
-    local fits = true
+    local fits, has_needed = true, true
     for f, operation in pairs(workloads.get(name).operations) do
       if operation.reply then -- it is one request
         known[f], fits = true, fits and lists.contains(types, f)
+        has_needed = has_needed and (operation.is_optional or lists.contains(types, f))
       end
     end
+    partial = partial or has_needed and name
     if fits and not (fit[1] and workloads.get(name).is_fallback) then
       fit[#fit + 1] = name
     end
   end
-  if #fit == 1 then
-    return fit[1]
+  if #fit == 1 or partial and not fit[1] then
+    return fit[1] or partial
   end
   local what = #types > 0 and table.concat(types, ", ") or "nothing"
   if #fit > 1 then
