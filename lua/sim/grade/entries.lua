@@ -14,6 +14,7 @@ local test_lines = require "sim.grade.test_lines"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
 local NAMED = 3 -- programs in a note
+local LEFT_OUT = 10 -- the same, of those that do not run
 -- Options of challenge that its runs take too.
 local FLAGS = { "real-time", "virtual-time", "native", "wasm", "no-sandbox" }
 
@@ -194,7 +195,15 @@ local function of_repository(opts, tasks, folder)
     end
     missing[#missing + 1] = not best[1] and task.name:find("^%d") and task.name or nil
   end
-  return found, missing, notes_of(chosen, stated)
+  local notes = notes_of(chosen, stated)
+  local unplaced = lists.map(others, function(candidate)
+    return not (candidate.workload or lists.contains(chosen, candidate)) and candidate.path or nil
+  end)
+  if missing[1] and unplaced[1] then
+    table.insert(notes, format.clean("left out, since no name or maelstrom test line gives a "
+      .. "challenge: " .. format.list(unplaced, LEFT_OUT, tostring)))
+  end
+  return found, missing, notes
 end
 
 --- Returns what `challenge NAME PROGRAM` runs. Raises a failure if that is not clear.

@@ -2,6 +2,7 @@
 --- for. The lines are only read: nothing runs, and no variable is expanded.
 
 local challenges = require "sim.options.challenges"
+local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
 local projects = require "sim.program.projects"
 local search = require "sim.program.search"
@@ -16,7 +17,8 @@ local tree = require "sim.program.tree"
 
 local test_lines = {}
 
--- Files that hold commands, by the patterns of their names in lower case.
+-- Files that hold commands, by the patterns of their names in lower case. A script without an
+-- extension counts too.
 local FILES = { "^readme", "makefile$", "^justfile$", "^taskfile", "^package%.json$", "%.md$",
   "%.txt$", "%.org$", "%.mk$", "%.%a*sh$", "%.ps1$", "%.bat$", "^run[^.]*$", "^test[^.]*$" }
 local SMALL = "-size -256k" -- for find(1)
@@ -156,6 +158,7 @@ function test_lines.read(folder, candidates)
   local files = lists.filter(projects.files(root, SMALL), function(path)
     local name = tree.name(path):lower()
     return lists.find(FILES, function(pattern) return name:find(pattern) end)
+      or not name:find(".", 2, true) and launch.first_line(path):find("^#!")
   end)
   table.sort(files)
   for _, file in ipairs(files) do
