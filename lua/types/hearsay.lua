@@ -183,7 +183,9 @@ local a_condition = {}
 ---Waits until somebody calls notify.
 ---
 ---Raises as node.sleep
-function a_condition:wait() end
+---@param timeout? number the max seconds to wait; a negative one counts as 0
+---@return boolean? # only with a time-out: true after notify, false if the time ran out
+function a_condition:wait(timeout) end
 
 ---Wakes all waiting handlers. They continue soon, in the order in which they began to wait.
 function a_condition:notify() end

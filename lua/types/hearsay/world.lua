@@ -24,6 +24,7 @@ local world = {}
 ---@field max_line? integer longest line between servers, in bytes; a longer one ends the run
 ---@field limits? string[] limits for the nodes, as options of hearsay node and their values
 ---@field patience? number (default 10) seconds after which a process that does not read its input counts as stuck
+---@field coverage? boolean (default false) count the lines that scripts run, see `take_coverage`
 
 ---Makes a world.
 ---@param options hearsay.world.new.options
@@ -35,6 +36,14 @@ function world.new(options) end
 ---@return string|nil # its path
 ---@return string|nil # the places
 function world.find_script(name) end
+
+---Counts the lines of the calling coroutine too, and of those that it makes. This replaces its
+---debug hook.
+function world.cover_caller() end
+
+---The lines that have run since the last call, in all worlds with `coverage`.
+---@return table # by file and line, a count
+function world.take_coverage() end
 
 ---@class hearsay.world.world
 local a_world = {}
@@ -479,5 +488,14 @@ function a_world:stacks(id) end
 ---@return boolean|nil # true
 ---@return string|nil # why its engine does not answer
 function a_world:dump(id, folder) end
+
+---The modules that scripts have required, without those of Hearsay.
+---@return string[] # the files that were loaded
+---@return string[] # the names that were not found
+function a_world:modules() end
+
+---The Lua instructions that scripts have run since the first call, which turns the profile on.
+---@return table # by stack, a count. A stack is the name of a task and the lines of its calls, with zero bytes between them
+function a_world:profile() end
 
 return world

@@ -1,0 +1,27 @@
+---@meta hearsay.quorum
+-- Written by `make docs`.
+
+---Asks several nodes at once, and returns when enough have answered.
+---
+---    local replies, err = quorum.ask(node.ids, { type = "get", key = key })
+---    if not replies then
+---      return nil, err
+---    end
+---@class hearsay.quorum
+local quorum = {}
+
+---@class hearsay.quorum.ask.options
+---@field count? integer how many replies are enough; by default a majority of `ids`
+---@field timeout? number seconds, by default 1
+---@field accept? fun(reply: table, id: string): any whether a reply counts. It also gets those that come after the call has returned. An error reply never counts
+
+---Sends each node the same request, and waits for enough replies. It fails once all nodes have
+---answered or timed out.
+---@param ids string[] may include this node
+---@param body table
+---@param options? hearsay.quorum.ask.options
+---@return table[]? # the bodies of the replies that count, in the order of their arrival
+---@return any # their senders; or after nil the error `timeout`, since some nodes may have acted
+function quorum.ask(ids, body, options) end
+
+return quorum
