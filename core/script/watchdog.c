@@ -105,7 +105,8 @@ static void look(int signal)
   watch.seconds++;
   if ((uint64_t)++watch.silent > watch.limits->stuck_s)
     give_up(L);
-  if (watch.seconds < 2 || lua_gethook(L) != NULL)
+  const lua_Hook hook = lua_gethook(L); /* another one may stay while it calls watchdog_check */
+  if (watch.seconds < 2 || hook == count || (hook != NULL && watch.silent < 3))
     return;
   watch.has_hook = 1;
   watchdog_count(L);
