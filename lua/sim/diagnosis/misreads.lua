@@ -37,7 +37,7 @@ end
 local function is_assigned(run, read)
   local paths = lists.append({ read.file, run.opts.program.words[1] }, (run.world:modules()))
   return lists.find(paths, function(path)
-    local source = system.read(path) or ""
+    local source = system.is_file(path) and system.read(path) or ""
     return lists.find(ASSIGNMENTS, function(form)
       return source:find((form:gsub("NAME", read.name)))
     end)
