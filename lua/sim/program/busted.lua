@@ -107,7 +107,7 @@ if not package.preload["hearsay.seen"] then
   os.exit((result == true or result == 0) and 0 or 1)
 end
 
-return { default = { ROOT = { "." } } }
+return { default = { ROOT = { io.open("spec") and "spec" or "." } } }
 ]]
 
 --- The text of a .busted with which plain `busted` works, in any version of Lua.
