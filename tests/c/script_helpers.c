@@ -19,7 +19,7 @@ lua_State *make_state(const struct state_options *options)
 const char *run(lua_State *L, const char *chunk)
 {
   lua_settop(L, 0);
-  int status = luaL_loadbuffer(L, chunk, strlen(chunk), "=chunk");
+  int status = luaL_loadbuffer(L, chunk, strlen(chunk), "@chunk");
   if (status == LUA_OK)
     status = lua_pcall(L, 0, 1, 0);
   return status == LUA_OK ? luaL_tolstring(L, -1, NULL) : state_error_text(L, status);

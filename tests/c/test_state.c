@@ -1,6 +1,7 @@
 #include "unit.h"
 
 #include "failing_alloc.h"
+#include "script/globals.h"
 #include "script/pins.h"
 #include "script/state_data.h"
 #include "script_helpers.h"
@@ -78,7 +79,9 @@ TEST(undeclared_globals_are_errors)
   struct state_options o = {.root = "."};
   lua_State *L = make_state(&o);
   assert_run(L, "early = 1 return nothing", "nil");
-  state_forbid_new_globals(L);
+  globals_guard(L, ".");
+  assert_run(L, "of_library = nothing or 1 return of_library", "1");
+  globals_guard_file(L, "chunk");
   assert_run(L, "\n\nreturn nothing", "chunk:3: undeclared global 'nothing'");
   assert_run(L, "\nlocal function f()\nlate = 1 end f()",
              "chunk:3: assignment to undeclared global 'late' (write: local late)");

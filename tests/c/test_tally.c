@@ -1,9 +1,8 @@
 #include "base/tally.h"
 #include "unit.h"
 
-static void counts_by_name_and_number(void **state)
+TEST(counts_by_name_and_number)
 {
-  (void)state;
   struct tally t = {0};
   for (int i = 0; i < 3000; i++)
     tally_add(&t, i % 2 == 0 ? SLICE("even") : SLICE("odd"), i % 1000 / 2, 2);
@@ -16,10 +15,4 @@ static void counts_by_name_and_number(void **state)
   assert_int_equal(count, 1000);
   tally_free(&t);
   assert_null(t.first);
-}
-
-int main(void)
-{
-  const struct CMUnitTest tests[] = {cmocka_unit_test(counts_by_name_and_number)};
-  return cmocka_run_group_tests(tests, NULL, NULL);
 }
