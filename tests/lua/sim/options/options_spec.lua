@@ -32,7 +32,7 @@ describe("options", function()
       time_limit = 60, latency = 0, latency_dist = "constant", head_of_line = true,
       batch_time = 0, warm_up = 0,
       fast_start = false, client_nodes = { "n1", "n2", "n3", "n4", "n5" }, native = false,
-      wasm = false, build = false, virtual_time = false,
+      wasm = false, build = false, virtual_time = false, sandbox = true, profile = false,
       sync_time = 1, topology = "grid", real_time = false, nemesis = {}, nemesis_interval = 10,
       faults = {},
       consistency_models = { "strict-serializable" }, converge = false, max_txn_length = 4,
