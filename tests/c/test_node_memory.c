@@ -193,11 +193,13 @@ TEST(out_of_memory_in_init)
       }
       assert_int_equal(f.node->count, 3);
       fixture_ask(&f, 2, "\"type\":\"who\"");
-      if (!is_clean && slice_contains(bytes_slice(&f.world.sent), "on_init failed"))
+      if (!is_clean && slice_contains(bytes_slice(&f.world.sent), "on_init failed")) {
+        assert_logged(&f, "on_init failed");
         assert_reply(&f, "\"type\":\"error\",\"in_reply_to\":2,\"code\":11,\"text\":"
                          "\"a function given to on_init failed: not enough memory\"");
-      else
+      } else {
         assert_reply(&f, "\"type\":\"who_ok\",\"in_reply_to\":2,\"id\":\"n1\"");
+      }
       fixture_stop(&f);
     }
     assert_true(failures > 3);
