@@ -96,7 +96,7 @@ describe("./sim new", function()
       assert.matches(file, ran.err, 1, true)
     end
     assert.equal(0, sim("new 1 kept/b.lua").status)
-    assert.equal("1\n2\n.luarc.json\na.lua\nb.lua\nlink.lua\n",
+    assert.equal("1\n2\n.busted\n.luarc.json\na.lua\nb.lua\nlink.lua\n",
       sh:run("cat a.lua .luarc.json; LC_ALL=C ls -A", { cwd = sh:path("kept") }).out)
   end)
 
