@@ -195,7 +195,8 @@ function odd.try(sh, words, program)
     sh:path("bin"), escape.shell(sh.root), command), { cwd = sh:path("outer/work") })
   local wrong = not STATUSES[ran.status] and "status " .. ran.status
     or ran.err:find("/lua/sim/[%w_/]+%.lua:%d+:") and "an error in the simulator"
-    or ran.err:find("/lua/[lc][%w_/]+%.lua:%d+:") and "an error in lua/live or lua/cli"
+    or ran.err:find("/lua/live/[%w_/]+%.lua:%d+:") and "an error in lua/live"
+    or ran.err:find("/lua/cli/[%w_/]+%.lua:%d+:") and "an error in lua/cli"
     or ran.status >= 254 and ran.err == "" and "no reason"
     or ran.err:find("[\0-\8\11-\31]") and "a control character"
   return wrong and ("./%s\n  %s: %s"):format(command:gsub("xxxx+", "xx.."), wrong,
