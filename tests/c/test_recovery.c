@@ -206,7 +206,7 @@ TEST_WITH(a_torn_tail_is_cut_off, struct fixture *x)
   size_t end = x->file->length;
   change(x, 5, COUNT, 2);
   assert_int_equal(bytes_append_slice(&whole, disk_content(&x->r.disk.disk, SLICE("log"))), 0);
-  memcpy(whole.data, x->file->data, WAL_HEADER_BYTES);
+  memcpy(whole.data, x->file->data, WAL_HEADER_BYTES); // NOLINT: the log is not empty
   for (size_t at = end, count = 4; at < whole.length; at++) {
     count += record_of(&whole, at) > end;
     end = record_of(&whole, at);

@@ -5,6 +5,7 @@
 #include "failing_calls.h"
 #include "file_helpers.h"
 #include "node/storage_posix.h"
+#include "store/wal_format.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -14,6 +15,9 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/xattr.h>
+#endif
 
 struct fixture {
   char folder[64]; /* which does not exist yet */
@@ -222,6 +226,19 @@ TEST_WITH(appends_overwrite_the_padding_and_closing_removes_it, struct fixture *
   assert_content(f, "aBcd");
   f->vtable->close(f);
 }
+
+#ifdef __linux__
+TEST_WITH(a_cut_log_of_format_4_is_known_by_its_attribute, struct fixture *p)
+{
+  struct wal_found found;
+  struct file *f = open_file(p, "log");
+  assert_int_equal(f->vtable->append(f, SLICE("HEARSAY\n\4\0\0\0\xa2\x69\xbb\x14"), NULL), 0);
+  const int has_attribute = setxattr(f->path, "user.hearsay.synced", "50", 2, 0) == 0;
+  assert_int_equal(wal_read(f, NULL, NULL, &found, NULL), has_attribute ? -1 : 0);
+  assert_int_equal(found.is_damaged, has_attribute);
+  f->vtable->close(f);
+}
+#endif
 
 TEST_WITH(short_and_interrupted_calls, struct fixture *p)
 {
