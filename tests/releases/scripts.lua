@@ -14,6 +14,9 @@ local WORKLOADS = {
   { "^txn", "txn-rw-register --consistency-models read-uncommitted" },
 }
 
+-- A defect of the library made these fail in some releases. Today they must pass.
+local CORRECTED = { ["challenges/variants/broadcast_gossipsub.lua"] = true }
+
 local function options_for(name)
   local options = ("--node-count %d %s"):format(name:find("_%da%.") and 1 or 3, LOAD)
   for _, workload in ipairs(WORKLOADS) do
@@ -44,6 +47,9 @@ local function check_run(release, path)
   local old, new = release:run("old", command), release:run("new", command)
   assert(old.status <= 2, ("the release cannot run %s: %s"):format(path, old.err))
   local logs = release:script_errors("new")
+  if CORRECTED[path] and old.status == 1 then
+    return release:expect(new.status == 0 and logs == "", "%s still fails\n%s", path, logs)
+  end
   if release:expect(old.status == new.status and logs == "",
     "%s: exit status %d, and today %d\n%s", path, old.status, new.status, new.err .. logs)
   then
