@@ -32,6 +32,24 @@ static inline int is_digit(const char *p, const char *end)
   return p < end && (unsigned)*p - '0' < 10;
 }
 
+enum { EXACT_DIGITS = 15 };
+
+/* The value of at most EXACT_DIGITS digits with a point. Both sides of the division are exact, so
+ * it rounds as strtod does (Clinger, 1990). */
+static double short_decimal(const char *p, const char *end)
+{
+  int64_t digits = 0, scale = 0;
+  for (; p < end; p++) {
+    if (*p == '.') {
+      scale = 1;
+    } else {
+      digits = digits * 10 + (*p - '0');
+      scale *= 10;
+    }
+  }
+  return (double)digits / (double)scale;
+}
+
 /* Reads a number whose fraction or exponent begins at p. Not inlined, to keep integers cheap. */
 __attribute__((noinline)) static int read_double(struct json_reader *r, const char *p, double *out)
 {
@@ -49,6 +67,10 @@ __attribute__((noinline)) static int read_double(struct json_reader *r, const ch
       return json_fail(r, p, "expected a digit in the exponent");
     while (is_digit(p, r->end))
       p++;
+  } else if (*r->at != '-' && p - r->at <= EXACT_DIGITS) {
+    *out = short_decimal(r->at, p);
+    r->at = p;
+    return 0;
   }
   r->scratch->length = 0; /* strtod needs a zero after the text */
   if (bytes_append(r->scratch, r->at, (size_t)(p - r->at)) != 0 ||

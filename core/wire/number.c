@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { MILLION = 1000000 };
+
 size_t number_write_int(char *out, int64_t value)
 {
   uint64_t left = value < 0 ? 0 - (uint64_t)value : (uint64_t)value;
@@ -19,11 +21,27 @@ size_t number_write_int(char *out, int64_t value)
   return length;
 }
 
+/* Writes a positive number of millionths, without the zeros at its end. */
+static size_t write_millionths(char *out, int64_t count)
+{
+  const size_t point = number_write_int(out, count / MILLION);
+  size_t length = point + number_write_int(out + point, MILLION + count % MILLION);
+  out[point] = '.'; /* over the 1 of MILLION, which has kept the leading zeros */
+  while (length > point + 2 && out[length - 1] == '0')
+    length--;
+  return length;
+}
+
 size_t number_write_double(char *out, double value)
 {
   int length = 0;
   if (!isfinite(value))
     return 0;
+  if (value >= 1e-4 && value < 1e9) { /* times get the same text as below, and much faster */
+    const int64_t count = (int64_t)(value * MILLION + 0.5); // NOLINT: it is positive, and checked
+    if ((double)count / MILLION == value)
+      return write_millionths(out, count);
+  }
   for (int digits = 15; digits <= 17; digits++) { /* 17 always read back as the same double */
     length = snprintf(out, NUMBER_DOUBLE_MAX, "%.*g", digits, value);
     if (digits == 17 || strtod(out, NULL) == value)

@@ -325,6 +325,20 @@ TEST(doubles_read_back_the_same)
   }
 }
 
+TEST(millionths_have_the_text_of_printf)
+{
+  struct rng r;
+  rng_init(&r, 4711, "millionths");
+  for (int i = 0; i < 20000; i++) {
+    const double value = (double)(rng_below(&r, 1000000000000000) >> rng_below(&r, 50)) / 1e6;
+    char text[NUMBER_DOUBLE_MAX + 1], expected[NUMBER_DOUBLE_MAX + 1];
+    text[number_write_double(text, value)] = '\0';
+    (void)snprintf(expected, sizeof expected, "%.15g%s", value, value == floor(value) ? ".0" : "");
+    assert_string_equal(text, expected);
+    assert_same_double(read_double(text), value, text);
+  }
+}
+
 TEST(the_locale_does_not_matter)
 {
   static const char *const names[] = {"de_DE.UTF-8", "fr_FR.UTF-8", "de_DE.utf8", "fr_FR.utf8",
