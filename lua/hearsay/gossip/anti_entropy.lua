@@ -57,6 +57,7 @@ end
 
 -- Finds the values that a node lacks by its digest.
 local function compare(peer, digest)
+  peer:aim(VALUES) -- the comparison may be the link's first use
   if not peer:compare(RANGES, digest) and not peer:compare(FEW_RANGES, digest) then
     error(errors.new("malformed_request", "expected a digest of 16 or 64 summaries"), 0)
   end
