@@ -207,8 +207,9 @@ local function detect_loss(self, stamp)
   if lead > reordering then
     if lead > 2 * self:timeout() then -- after an outage, the link's speed is unknown again
       self.window = math.min(self.window, FIRST_WINDOW)
+    else
+      self.window = math.max(MIN_WINDOW, self.window / 2)
     end
-    self.window = math.max(MIN_WINDOW, self.window / 2)
     self:rewind(self.confirmed)
   end
 end

@@ -60,7 +60,7 @@ describe("a flow", function()
     now = now + 60
     assert.same({ true, 0, before + 5000 }, { peer:is_silent(), peer:room(), peer.sent })
     peer:confirm(before, peer:stamp())
-    assert.same({ false, 2048, before }, { peer:is_silent(), peer:room(), peer.sent })
+    assert.same({ false, 4096, before }, { peer:is_silent(), peer:room(), peer.sent })
   end)
 
   it("takes messages that overtake each other for no loss", function()
