@@ -38,6 +38,7 @@ local ALLOWED = {
   { "^g%-set: repeats add", "a set ignores a value that it has" },
   { "counter: repeats read", "a second read changes nothing" },
   { "^lin%-kv: repeats read", "a second read changes nothing" },
+  { "repeats write, at n0 of lin_kv_owner", "the owner makes both writes at one instant" },
   { "^kafka: repeats [plc]", "a second poll, list or commit changes nothing" },
   { "^unique%-ids: does and refuses", "ids may be skipped" },
   { ": does and refuses read", "a read has no effect, and may fail now and then" },
@@ -124,15 +125,21 @@ function saboteurs.write(at, saboteur)
   return "saboteur.lua"
 end
 
+local function load_of(saboteur)
+  if saboteur.request:find("offsets$") then
+    -- One operation in 64 lists offsets, and a commit may take 10 s to show.
+    return "--rate 150 --time-limit 15 --max-writes-per-key 1000"
+  elseif saboteur.deed == "repeats" and saboteur.request == "write" then
+    return "--rate 600 --time-limit 6" -- other operations must come between the two writes
+  end
+  return saboteur.workload == "kafka" and "--rate 150 --time-limit 4" or "--rate 40 --time-limit 4"
+end
+
 local function options_of(saboteur, seed)
   local case, workload = saboteur.solution.case, saboteur.workload
   local has_contents = workload ~= "echo" and workload ~= "unique-ids"
-  -- One operation in 64 lists offsets, and a commit may take 10 s to show.
-  local is_rare = saboteur.request:find("offsets$")
   return ("-w %s --node-count 3 --concurrency 2n %s --latency 5 --strict --recovery 10 %s--seed %d "
-    .. "%s-- %s"):format(workload,
-    is_rare and "--rate 150 --time-limit 15 --max-writes-per-key 1000"
-      or workload == "kafka" and "--rate 150 --time-limit 4" or "--rate 40 --time-limit 4",
+    .. "%s-- %s"):format(workload, load_of(saboteur),
     has_contents and "--converge " or "", seed, case.options or "", case.arguments or "")
 end
 
