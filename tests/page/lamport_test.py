@@ -41,6 +41,10 @@ class MessagesTest(DiagramCase):
                          self.state(DIAGRAM)["arrows"])
         b.run("document.querySelector('[data-type=hub_down]').dispatchEvent("
               "new MouseEvent('click', {shiftKey: true}))")
+        self.assertEqual(self.expected("m.type.startsWith('hub_')", 0, 5e6),
+                         self.state(DIAGRAM)["arrows"])
+        b.run("document.querySelector('[data-type=link_ack]').dispatchEvent("
+              "new MouseEvent('click', {shiftKey: true}))")
         self.assertEqual(whole, self.state(DIAGRAM)["arrows"])
         name = [("pointerdown", 30, TOP + 7 * LANE), ("pointerup", 30, TOP + 7 * LANE)]
         self.pointer(DIAGRAM, *name)

@@ -36,7 +36,7 @@ local function after_an_error(path, request)
   local text = TRAPPED .. "do\n" .. file:read("a"):gsub("^#![^\n]*", "") .. "end\n"
   return bench.with_script(text, function(script)
     local nodes = testing.start(script, { nodes = 2 })
-    nodes:run(2)
+    nodes:run(3) -- until the nodes have greeted each other
     assert(nodes:ask("n0", { type = "trap" }))
     nodes:ask("n0", request(1), 1)
     assert.truthy(nodes:log("n0"):find("trapped", 1, true))
@@ -60,10 +60,12 @@ describe("after a call that raised", function()
       nodes:ask("n1", { type = "poll", offsets = { k = 0 } }).msgs)
   end)
 
-  it("the policy push sends all values with the next one", function()
+  it("the policy push repeats the values of that call", function()
     local nodes = after_an_error("challenges/broadcast_3c.lua",
       function(i) return { type = "broadcast", message = i } end)
-    assert.same({ 1, 2 }, nodes:ask("n1", { type = "read" }).messages)
+    local messages = nodes:ask("n1", { type = "read" }).messages
+    table.sort(messages)
+    assert.same({ 1, 2 }, messages)
   end)
 
   it("the counter with a key per node writes again", function()
