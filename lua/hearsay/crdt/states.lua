@@ -64,7 +64,8 @@ local function take_delta(self, peer, items)
   local base = header.base ~= EMPTY.name and peer.its_base or EMPTY
   local text = header.base == base.name and delta.apply(base.text, items)
   if not text then
-    return node.send(peer.id, { type = self.name .. "_no_base" })
+    node.send(peer.id, { type = self.name .. "_no_base" })
+    return
   end
   peer.its_base = { name = header.name, text = text }
   local _, err = merge(self, peer, json.decode(text, false, true), header.settled)
@@ -126,7 +127,8 @@ function States:send(peer)
   local text, is_settled = self.text, peer.known == self.text
   peer.is_owed, peer.sent, peer.sent_in = false, text, self.windows
   if #text <= math.min(SMALL, flow.limit()) then
-    return node.send(peer.id, { type = self.name, state = json.raw(text), settled = is_settled })
+    node.send(peer.id, { type = self.name, state = json.raw(text), settled = is_settled })
+    return
   end
   local base, name = peer.our_base or EMPTY, node.random(1 << 53)
   local texts = { json.encode({ name = name, base = base.name, settled = is_settled }) }
