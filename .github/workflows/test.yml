@@ -2,6 +2,10 @@ name: test
 on: [push, pull_request]
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        lane: [early, specs, waits, spare, alone] # see .ci/run
     runs-on: ubuntu-latest
     container:
       image: debian:12
@@ -17,4 +21,4 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.lane }}

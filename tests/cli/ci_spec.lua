@@ -7,6 +7,7 @@ local MAKE = [[
 case $1 in
 test) echo "3 passed, 2 failed" && exit 2 ;;
 soak) exit 2 ;;
+cross) sleep 100 ;;
 -s) ;;
 *) echo "5 passed, 0 failed" ;;
 esac
@@ -47,6 +48,18 @@ describe(".ci/run", function()
     sh:write(".ci/typo", (sh:read(".ci/run"):gsub("\nsoak +%a+", "\nsoak sprae")))
     local ran = sh:run('PATH="$PWD/bin:$PATH" bash .ci/typo soak', { cwd = sh.folder })
     assert.matches("\nFAIL soak did not run\n0 passed, 1 failed\n$", ran.out)
+  end)
+
+  it("runs all steps of a lane", function()
+    local out = run("early").out
+    assert.matches("\nok   saboteurs .*\nok   planted ", out)
+    assert.not_matches("\nok   lint ", out)
+  end)
+
+  it("ends a step at its time limit, and fails", function()
+    sh:write(".ci/brief", (sh:read(".ci/run"):gsub("\ncross +%a+ +%d+", "\ncross spare 0.002")))
+    local ran = sh:run('PATH="$PWD/bin:$PATH" bash .ci/brief cross', { cwd = sh.folder })
+    assert.matches("ended at its time limit.*\nFAIL cross .*\n0 passed, 1 failed\n$", ran.out)
   end)
 
   it("lists the steps for an unknown name", function()
