@@ -1,6 +1,6 @@
 # Builds ./node and ./sim; everything longer than a few lines is in scripts/.
 #
-#   make help                    the targets
+#   make help                    the everyday targets; ALL=1 adds the others
 #   make CC=clang SAN=address    another compiler, a sanitizer (address, undefined, thread,
 #                                or several with commas): each has its own folder in build/
 #   make CFLAGS="-O0 -g"         other options; what they concern is built again
@@ -87,11 +87,11 @@ endif
   test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
-all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with the library of NATS ./live (the default)
+all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
 	@[ -L "node challenges" ] || ln -s challenges "node challenges"
 
-help: ## this list
-	@scripts/help
+help: ## this list (ALL=1: with the other targets)
+	@scripts/help $(if $(ALL),--all)
 
 # The programs are what was built last: one file with the one in the build folder.
 node sim live hearsay: %: $(BUILD)/% FORCE
@@ -202,7 +202,7 @@ $(BUILD)/options $(NATIVE)/options $(BUILD)/objects $(BUILD)/bundled: FORCE
 	@mkdir -p $(@D)
 	@echo '$(SAYS)' | cmp -s - $@ || echo '$(SAYS)' >$@
 
-deps: ## get every package that building, testing and lint need (DEPS=unpack: into vendor/local)
+deps: ## install what building, tests and lint need
 	@scripts/deps build test lint
 	@echo "deps: everything is there"
 	@scripts/checkers/install || echo "deps: except for some checkers of new files, which lint skips"
@@ -214,7 +214,7 @@ demo: ## 25 nodes broadcast over a slow and partitioned network
 	@$(MAKE) -s node sim
 	./sim test -w broadcast --bin "./node challenges/broadcast_3e.lua" --node-count 25 --time-limit 20 --rate 100 --latency 100 --nemesis partition
 
-test: ## run the C tests and the quick specs (ONLY=string: all with it in their names)
+test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
 	@scripts/test $(BUILD) $(TESTS) $(filter-out $(if $(ONLY),,$(SLOW_SPECS)),$(SPECS))
@@ -449,7 +449,7 @@ hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/live/main.lua "$(ONLY)"
 
-releases: ## check that programs and data of earlier releases still work (ONLY=text)
+releases: ## check that programs and data of earlier releases still work (ONLY=text; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/releases/main.lua "$(ONLY)"
@@ -464,7 +464,7 @@ valgrind: ## run a selection of tests, nodes and runs of the simulator under mem
 	@$(MAKE) -s all test-programs
 	@scripts/valgrind $(BUILD)
 
-install: all $(EXECUTABLES) ## install the program hearsay below PREFIX (DESTDIR: below another root)
+install: all $(EXECUTABLES) ## install the program hearsay (PREFIX=/usr/local, DESTDIR)
 	@scripts/install add "$(DESTDIR)$(PREFIX)" $(EXECUTABLES)
 
 # For the tarball: it needs nothing of the machine but the kernel.
