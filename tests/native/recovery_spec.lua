@@ -32,6 +32,13 @@ describe("a service", function()
     assert.same({ "INVALID", "history" }, (test("mode=deaf" .. KILL)))
   end)
 
+  it("must not show a value that nobody added in a read that is repeated", function()
+    local verdict, headline = test("mode=garbage --time-limit 2 --faults kill@1-2")
+    assert.same({ "INVALID", "defect" }, verdict)
+    assert.matches("nobody sent", headline)
+    assert.matches("^INVALID", sh.sim("check").out)
+  end)
+
   it("must show the work that it accepts after the faults", function()
     local verdict, headline = test("mode=deaf --time-limit 4 --faults kill@3.9-4 --recovery 60")
     assert.same({ "INVALID", "stuck" }, verdict)

@@ -3,34 +3,25 @@
 
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
+local histories = require "sim.record.history"
 local warnings = require "sim.base.warnings"
 
 local final_reads = {}
 
 local PATIENCE, PAUSE = 60, 1 -- seconds
 
--- Takes the operations from a place on out of the history, as if they had only been probes.
----@param run sim.Run
----@param first integer
----@param events integer the count before them
-local function withdraw(run, first, events)
-  for at = #run.history, first, -1 do
-    run.history[at] = nil
-  end
-  run.events = events
-end
-
 --- Reads until each node has answered, and no value is missing that may only be late.
 ---@param run sim.Run with all faults healed
 ---@param read fun(): boolean reads once, and returns whether enough nodes have answered
 function final_reads.repeat_until_healed(run, read)
   local is_patient = run.opts.engine.server and run.faults[1] and ending.has_majority(run)
-  local healed_us, first, events = run:time_us(), #run.history + 1, run.events
+  local healed_us = run:time_us()
   local limit_us = healed_us + math.max(run.opts.recovery or 0, PATIENCE) * 1e6
   local was_behind = false
   while true do
     local is_answered = read()
-    local is_behind = is_patient and run.rules.is_behind and run.rules.is_behind(run.history)
+    local is_behind = is_patient and run.rules.is_behind
+      and run.rules.is_behind(histories.for_checker(run.history))
     if was_behind and is_answered and not is_behind then
       warnings.add(run.warnings, "late values", "the final reads", nil,
         ("they had everything only %s after the load"):format(
@@ -39,7 +30,7 @@ function final_reads.repeat_until_healed(run, read)
     if is_answered and not is_behind or not is_patient or run:time_us() >= limit_us then
       return
     elseif is_behind then
-      withdraw(run, first, events)
+      run.round = (run.round or 1) + 1
       was_behind = true
     end
     run:wait(PAUSE)

@@ -1,5 +1,6 @@
 --- The figures of each group of a mixed cluster. The page docs/mix.md describes them.
 
+local histories = require "sim.record.history"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
@@ -33,7 +34,7 @@ end
 ---@param figures table<sim.Group, table>
 local function add_final_reads(run, figures)
   local values, shown, wanted = run.spread["value-count"], {}, {}
-  for _, op in ipairs(run.history) do
+  for _, op in ipairs(histories.for_checker(run.history)) do
     local count = values > 0 and op.final and op.outcome == "ok" and reads.count(op)
     if count then
       local group = run.layout.group_of[op.node]

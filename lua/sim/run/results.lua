@@ -8,6 +8,7 @@ local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local detect = require "sim.verdict.detect"
 local extension = require "sim.base.extension"
+local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local operations = require "sim.checkers.stats"
@@ -77,7 +78,7 @@ local function check(run)
     converged = run.contents and function()
       return convergence.check(run.contents, workload.contents.noun)
     end,
-  }, run.history, options)
+  }, histories.for_checker(run.history), options)
 end
 
 --- Judges a run, and sets its `findings` and its `decision`.

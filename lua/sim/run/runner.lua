@@ -103,7 +103,7 @@ end
 
 function Run:invoke(worker, f, value, final)
   local op = { process = worker.process.id, worker = worker.index, node = worker.node, f = f,
-    value = value, final = final }
+    value = value, final = final, round = self.round }
   op.invoke_index, op.invoke_us = self:mark()
   self.history[#self.history + 1] = op
   worker.busy = true

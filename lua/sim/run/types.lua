@@ -9,6 +9,7 @@
 ---@field f string
 ---@field value any
 ---@field final boolean?
+---@field round integer? from 2, if this final read repeats one that lacked values
 ---@field planned boolean?
 ---@field invoke_us integer
 ---@field invoke_index integer

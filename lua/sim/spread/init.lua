@@ -4,6 +4,7 @@
 
 local arrivals = require "sim.spread.arrivals"
 local groups = require "sim.spread.groups"
+local histories = require "sim.record.history"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local reads = require "sim.base.reads"
@@ -122,7 +123,7 @@ end
 ---@return number?
 local function shown_fraction(run, value_count)
   local shown, wanted = 0, 0
-  for _, op in ipairs(run.history) do
+  for _, op in ipairs(histories.for_checker(run.history)) do
     local count = op.final and op.outcome == "ok" and reads.count(op)
     if count then
       shown, wanted = shown + math.min(count, value_count), wanted + value_count

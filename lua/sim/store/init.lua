@@ -218,7 +218,7 @@ local OPERATION = object({
   process = integer, worker = whole, node = text, f = text, invoke_us = whole, invoke_index = whole,
 }, {
   final = schema.exactly(true), planned = schema.exactly(true), complete_us = whole,
-  complete_index = whole, outcome = one_of({ "ok", "fail", "info" }),
+  round = whole, complete_index = whole, outcome = one_of({ "ok", "fail", "info" }),
   error = object({ name = text, text = text }, { cause = object({ kind = text, text = text }) }),
 })
 

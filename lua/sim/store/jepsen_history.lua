@@ -7,6 +7,7 @@
 
 local edn = require "sim.store.edn"
 local faults = require "sim.nemesis.faults"
+local histories = require "sim.record.history"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"
@@ -216,7 +217,7 @@ function jepsen_history.texts(run, text_of)
   end
 
   local by_index, last = {}, 0
-  for _, op in ipairs(run.history) do
+  for _, op in ipairs(histories.for_checker(run.history)) do
     by_index[op.invoke_index], by_index[op.complete_index or 0] = op, op
     last = math.max(last, op.complete_index or op.invoke_index)
   end

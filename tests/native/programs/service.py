@@ -24,7 +24,7 @@ if mode == "lock" and is_restart:
     sys.exit("the lock file exists")
 log = os.open(sys.argv[3] if mode == "shared" else "jobs", os.O_CREAT | os.O_RDWR | os.O_APPEND)
 os.sync()
-adds = 0
+adds, started = 0, time.time()
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -42,6 +42,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         jobs = [line.split() for line in os.pread(log, 1 << 20, 0).splitlines()]
+        if mode == "garbage" and is_restart and time.time() < started + 15:
+            return self.answer(200, [999999])
         self.answer(200, [int(job) for job, due in jobs if float(due) <= time.time()])
 
     def answer(self, status, value):

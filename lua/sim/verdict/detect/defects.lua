@@ -5,6 +5,7 @@ local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
 local replies = require "sim.diagnosis.replies"
@@ -116,7 +117,8 @@ return function(run, report, checked)
           defect = { kind = warning.kind, summary = summary } } })
     end
   end
-  local proof = setmetatable({ run = run, details = checked.details, found = {},
+  local seen = setmetatable({ history = histories.for_checker(run.history) }, { __index = run })
+  local proof = setmetatable({ run = seen, details = checked.details, found = {},
     why_lost = function(lost) return losses.find(run, lost) end }, Proof)
   find_in_history(proof, checked.workload)
   for _, defect in ipairs(proof.found) do

@@ -1,6 +1,7 @@
 --- Turns the results of the checkers into findings.
 
 local ending = require "sim.diagnosis.ending"
+local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
@@ -42,7 +43,9 @@ end
 ---@param result table
 ---@return boolean
 local function lacks_final_read(run, result)
-  local finals = lists.filter(run.history, function(op) return op.final and not op.planned end)
+  local finals = lists.filter(histories.for_checker(run.history), function(op)
+    return op.final and not op.planned
+  end)
   local is_needed = finals[1] or result["final-reads"] and not ending.is_early(run)
   return run.has_no_read_back
     or is_needed and not lists.find(finals, function(op) return op.outcome == "ok" end)
