@@ -62,6 +62,17 @@ static int kill_node(lua_State *L)
   return 0;
 }
 
+/*** Cuts the power of a node that is down already. A program in virtual time loses unsynced writes.
+ * @tparam string id
+ * @raise if the node runs */
+static int power_off(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  luaL_argcheck(L, !m->is_running, 2, "expected a node that is down");
+  world_power_off(m);
+  return 0;
+}
+
 /*** How many unsynced writes, creations and renames a node's disk has lost so far. For a script every
  * kill counts, and for a program every power failure. It is 0 in real time.
  * @tparam string id
@@ -349,12 +360,12 @@ static const char *name_of_note(enum turn_note kind)
     return "refusal";
   case TURN_NOTE_UNREACHABLE:
     return "unreachable";
-  case TURN_NOTE_RESTART:
-    return "restart";
+  case TURN_NOTE_EXIT:
+    return "exit";
   case TURN_NOTE_DAEMON:
     return "daemon";
-  case TURN_NOTE_MEMORY_FAULT:
-    return "memory fault";
+  case TURN_NOTE_DISK:
+    return "disk failed";
   case TURN_NOTE_SHUT_DOWN:
     return "shut down";
   case TURN_NOTE_RESET:
@@ -390,8 +401,8 @@ static const char *name_of_note(enum turn_note kind)
 
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
- * @tparam string kind "refusal", of a call; "unreachable", an address; "restart", how a
- *   program ended; "memory fault"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
+ * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
+ *   program ended; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
  *   "listens" or "listens locally", a port; or
  *   for the paths of files "program", "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
@@ -564,6 +575,7 @@ const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"heal", heal},
                                           {"is_running", is_running},
                                           {"kill", kill_node},
+                                          {"power_off", power_off},
                                           {"lost_writes", lost_writes},
                                           {"mend", mend},
                                           {"pause", pause_node},

@@ -35,6 +35,9 @@ struct member_vtable {
   /* Ends at once, as by SIGKILL. */
   void (*kill)(struct member *m);
 
+  /* Cuts the power after a kill; NULL if that changes nothing. */
+  void (*power_off)(struct member *m);
+
   /* Pauses or resumes the node, as is_paused says. */
   void (*pause)(struct member *m);
 

@@ -393,6 +393,14 @@ int world_kill(struct member *m)
   return 0;
 }
 
+void world_power_off(struct member *m)
+{
+  if (m->vtable->power_off == NULL)
+    return;
+  network_set_closed(m->endpoint, 1);
+  m->vtable->power_off(m);
+}
+
 int world_start(struct member *m, struct error *e)
 {
   if (m->is_running)

@@ -95,6 +95,9 @@ struct member *world_find(const struct world *w, struct slice id);
  * it does not run. */
 int world_kill(struct member *m);
 
+/* Cuts the power of a killed node. Only a program in virtual time has anything left to lose. */
+void world_power_off(struct member *m);
+
 /* Restarts a killed node, which has only its disk and needs an init. Returns 0, or -1 with `e`
  * filled if it runs already or its script fails. */
 int world_start(struct member *m, struct error *e);

@@ -59,13 +59,14 @@ enum turn_note {
   TURN_NOTE_FAILURE = 'f',     /* an enum ending, then a sentence that follows the node's name */
   TURN_NOTE_REFUSAL = 'r',     /* what the program did, as in "called mkfifo" */
   TURN_NOTE_UNREACHABLE = 'u', /* an address outside the simulation that a server has tried */
-  TURN_NOTE_RESTART = 'R',     /* how a program ended that starts again: "exited with status 1" */
   TURN_NOTE_DAEMON = 'D',      /* a program has succeeded, and left a process behind */
 
+  /* 1 if the program starts again, or 0; its signal, or 0; and words: "1 0 exited with status 3" */
+  TURN_NOTE_EXIT = 'R',
+
   /* These have no text. */
-  TURN_NOTE_MEMORY_FAULT = 'M', /* has caused the restart before this note */
-  TURN_NOTE_SHUT_DOWN = 'H',    /* all programs have ended after SIGTERM */
-  TURN_NOTE_RESET = 'C',        /* a fault has reset a connection */
+  TURN_NOTE_SHUT_DOWN = 'H', /* all programs have ended after SIGTERM */
+  TURN_NOTE_RESET = 'C',     /* a fault has reset a connection */
 
   /* These have a TCP port, and come once in a run. */
   TURN_NOTE_LISTENS = 'p',

@@ -325,10 +325,13 @@ static void take_disk_notes(struct member *m, struct slice rest)
     if (rest.data[0] == TURN_NOTE_DISK && end >= rest.data + 3) {
       const unsigned call = (unsigned)(rest.data[1] - '0'),
                      outcome = (unsigned)(rest.data[2] - '0');
+      const int had_failed = m->disk.has_failed;
       if (call < DISK_CALLS && outcome < DISK_OUTCOMES)
         world_take_disk_call(m, (enum disk_call)call, (enum disk_outcome)outcome, rest.data + 3);
-    } else if (rest.data[0] == TURN_NOTE_RESTART && m->disk.was_damaged) {
-      (void)world_excuse(m); /* it needs a repair */
+      if (m->disk.has_failed && !had_failed)
+        keep_note(m, TURN_NOTE_DISK, rest.data + 3);
+    } else if (rest.data[0] == TURN_NOTE_EXIT && rest.data[1] == '1' && m->disk.was_damaged) {
+      (void)world_excuse(m); /* a restart does not help: it needs a repair */
     }
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};
   }
@@ -493,6 +496,12 @@ static void kill_program(struct member *m)
     schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us); /* closes its sockets */
 }
 
+static void cut_power(struct member *m)
+{
+  m->loses_power = 1;
+  kill_program(m);
+}
+
 /* The engine finds the new rules in its next turn. */
 static void release_syncs(struct member *m)
 {
@@ -565,6 +574,7 @@ const struct member_vtable member_of_turns = {
   .bytes = sizeof(struct program),
   .start = start,
   .kill = kill_program,
+  .power_off = cut_power,
   .pause = pause_program,
   .receive = receive,
   .release_syncs = release_syncs,

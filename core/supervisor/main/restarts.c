@@ -1,11 +1,9 @@
 #include "supervisor/main/restarts.h"
 
+#include "supervisor/main/exits.h"
 #include "supervisor/scheduler/threads.h"
-#include "supervisor/tracee/notes.h"
 
 #include <signal.h>
-#include <stdio.h>
-#include <sys/wait.h>
 
 #define MIN_PAUSE (100 * MS)
 #define MAX_PAUSE (1600 * MS)
@@ -24,26 +22,6 @@ int restarts_is_daemon(void)
   return node.root->status == 0 && left_behind(node.root) != NULL;
 }
 
-int restarts_is_memory_fault(int status)
-{
-  enum { SHELL_ADDS = 128 };
-  const int number = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - SHELL_ADDS;
-  return number == SIGSEGV || number == SIGBUS || number == SIGILL;
-}
-
-static void note_restart(int status)
-{
-  char text[100];
-  if (WIFSIGNALED(status))
-    (void)snprintf(text, sizeof text, "was killed by signal %d (%s)", WTERMSIG(status),
-                   strsignal(WTERMSIG(status)));
-  else
-    (void)snprintf(text, sizeof text, "exited with status %d", WEXITSTATUS(status));
-  notes_add(TURN_NOTE_RESTART, text);
-  if (restarts_is_memory_fault(status))
-    notes_add(TURN_NOTE_MEMORY_FAULT, "");
-}
-
 static int64_t next_pause(const struct process *old)
 {
   if (old->pause == 0 || node.clock->now - old->started_at >= STEADY)
@@ -54,7 +32,7 @@ static int64_t next_pause(const struct process *old)
 void restarts_replace_root(const struct launch *how)
 {
   struct process *old = node.root;
-  note_restart(old->status);
+  exits_report(old->status, 1);
   for (struct process *p; (p = left_behind(old)) != NULL;)
     threads_signal(p, NULL, &(siginfo_t){.si_signo = SIGKILL});
   old->is_root = 0;

@@ -11,7 +11,4 @@ void restarts_replace_root(const struct launch *how);
 /* Whether node.root has succeeded and left a process behind, as a daemon does. */
 int restarts_is_daemon(void);
 
-/* Whether a status of waitpid, also that of a shell, means SIGSEGV, SIGBUS or SIGILL. */
-int restarts_is_memory_fault(int status);
-
 #endif

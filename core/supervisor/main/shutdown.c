@@ -1,6 +1,6 @@
 #include "supervisor/main/shutdown.h"
 
-#include "supervisor/main/restarts.h"
+#include "supervisor/main/exits.h"
 #include "supervisor/scheduler/threads.h"
 #include "supervisor/tracee/notes.h"
 
@@ -39,6 +39,18 @@ void shutdown_begin(void)
       terminate_command(p);
 }
 
+/* A start script may end without passing the signal on. Its children then count as programs. */
+static void terminate_orphans(int command)
+{
+  for (struct process *p = node.processes; p != NULL; p = p->next) {
+    const int is_orphan = !p->has_ended && (p->parent == NULL || p->parent->has_ended);
+    if (is_orphan && !p->is_root && p->command == command) {
+      p->is_root = 1;
+      terminate(p);
+    }
+  }
+}
+
 /* One that has ended comes first, since nothing else will announce its end. */
 static struct process *next_root(void)
 {
@@ -51,9 +63,11 @@ static struct process *next_root(void)
 
 int shutdown_take_exit(void)
 {
-  if (!has_begun || restarts_is_memory_fault(node.root->status))
+  if (!has_begun)
     return 0;
+  exits_report(node.root->status, 0);
   node.root->is_root = 0;
+  terminate_orphans(node.root->command);
   struct process *next = next_root();
   if (next != NULL) {
     node.root = next;

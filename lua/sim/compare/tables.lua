@@ -100,7 +100,7 @@ end
 ---@return string?
 local function idle_faults(side)
   local names = lists.map(side.tried and side.tried.faults or {}, function(of)
-    return not effects.has_struck(of) and of.fault or nil
+    return not effects.has_any(of) and of.fault or nil
   end)
   return names[1] and "idle faults: " .. table.concat(names, ", ")
 end

@@ -7,6 +7,7 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
+local timeline = require "sim.record.timeline"
 local value = require "sim.base.value"
 local witness = require "sim.diagnosis.witness"
 local workloads = require "sim.workloads"
@@ -149,7 +150,7 @@ local function struck(windows, op)
       local span = ending.span(fault)
       if lists.contains(fault.silenced or {}, op.node) then
         return ("the nemesis had %s it %s"):format(faults.traits(fault.fault).stopped, span)
-      elseif not cut and fault.effects ~= 0 and is_cut_off(fault, op.node) then
+      elseif not cut and timeline.has_struck(fault) and is_cut_off(fault, op.node) then
         cut = ("it was cut off from other nodes %s (%s)"):format(span, fault.text)
       end
     end

@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
+local timeline = require "sim.record.timeline"
 local warnings = require "sim.base.warnings"
 
 -- A run is slow if it has less than this share of its operations. With fewer planned operations
@@ -40,7 +41,7 @@ local function check_faults(run)
   local all = effects.of(sources.names(run.opts, { in_time = true }), run.faults)
   local idle = lists.filter(all, function(of)
     local has_no_traffic = faults.get(of.fault).needs_traffic and run.counts.servers.sent == 0
-    return has_no_traffic or not effects.has_struck(of)
+    return has_no_traffic or not effects.has_any(of)
   end)
   if idle[1] then
     local others = lists.map({ table.unpack(idle, 2) }, function(of) return of.fault end)
@@ -77,7 +78,7 @@ function shortfall.collect(run)
   if run.opts.engine.is_simulated then
     check_faults(run)
   end
-  if not run.faults[1] then -- faults are meant to slow the clients down
+  if not timeline.struck(run)[1] then -- faults are meant to slow the clients down
     check_rate(run)
   end
 end

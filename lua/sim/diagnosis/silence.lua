@@ -4,6 +4,7 @@
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local timeline = require "sim.record.timeline"
 local workloads = require "sim.workloads"
 
 ---@class sim.Silence
@@ -25,7 +26,7 @@ local found_in = setmetatable({}, { __mode = "k" })
 ---@return number microseconds
 local function calm_from(run)
   local from_us = -math.huge
-  for _, window in ipairs(run.faults) do
+  for _, window in ipairs(timeline.struck(run)) do
     local is_permanent = faults.traits(window.fault).is_permanent
     from_us = math.max(from_us, (is_permanent and window.from_us or window.to_us) + CALM_US)
   end

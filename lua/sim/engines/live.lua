@@ -91,7 +91,7 @@ function live.target(cluster)
       end
     end
   end
-  local target = { nodes = cluster.nodes, world = {
+  local target = { nodes = cluster.nodes, opts = cluster.opts, events = cluster.events, world = {
     after = function(_, ...) return world:after(...) end,
     now_us = function() return world:now_us() end,
     is_running = function(_, id) return not is_down[id] end,
@@ -99,7 +99,11 @@ function live.target(cluster)
   for _, kind in ipairs({ "kill", "start", "pause", "resume", "cut", "mend" }) do
     target.world[kind] = teller(kind)
   end
+  function target.record(_, id, kind)
+    cluster:record(id, kind)
+  end
   function target:restart(id)
+    self:record(id, "started")
     self.world:start(id)
   end
   return target

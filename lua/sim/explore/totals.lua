@@ -254,7 +254,7 @@ end
 ---@return string?
 local function why_incomplete(self)
   local idle = lists.map(self.tried.faults, function(of)
-    return lists.contains(self.requested, of.fault) and not effects.has_struck(of) and of.fault
+    return lists.contains(self.requested, of.fault) and not effects.has_any(of) and of.fault
       or nil
   end)
   local reasons = { checklist.open(self.checklist) }

@@ -44,6 +44,7 @@ function damage.of_file(kind, text)
       local path = world:is_running(id) and world:damage_disk(id, kind, file, bit, pattern)
       if path then
         disks.of(cluster, id).was_damaged = true
+        cluster:record(id, "disk damaged")
         table.insert(ids, id)
         table.insert(names, ("%s of %s"):format(files.describe({ path }), id))
       end

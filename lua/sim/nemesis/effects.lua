@@ -15,10 +15,11 @@ local lists = require "sim.base.lists"
 
 local effects = {}
 
---- Whether a fault has struck anything, as far as anybody knows.
+--- Whether a fault has had its own effect, as far as anybody knows. A power failure that loses no
+--- write has none, although it strikes its node (sim.record.timeline).
 ---@param of sim.Effects
 ---@return boolean
-function effects.has_struck(of)
+function effects.has_any(of)
   return of.windows > 0 and of.effects ~= 0
 end
 
@@ -56,7 +57,7 @@ function effects.add(sum, more)
     end
     total.windows = total.windows + of.windows
     total.effects = of.effects and of.effects + (total.effects or 0) or total.effects
-    total.seeds = total.seeds + (of.seeds or effects.has_struck(of) and 1 or 0)
+    total.seeds = total.seeds + (of.seeds or effects.has_any(of) and 1 or 0)
   end
   table.sort(sum, function(a, b) return a.fault < b.fault end)
 end

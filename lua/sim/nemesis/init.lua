@@ -14,6 +14,7 @@ local randoms = require "hearsay.random"
 local sources = require "sim.nemesis.sources"
 local spared = require "sim.nemesis.spared"
 local targets = require "sim.nemesis.targets"
+local timeline = require "sim.record.timeline"
 
 ---@class sim.Absence
 ---@field node string
@@ -101,8 +102,7 @@ local function switch(self, cluster, opts, stream, fault, tries)
       window.to_us = world:now_us() - self.start_us
       window.effects = more and more.effects and math.tointeger(more.effects())
       window.text = (more and more.text or window.text) .. (more and more.ending or "")
-      local has_stopped_nodes = window.silenced or window.absences and window.absences[1]
-      if window.effects == 0 and not has_stopped_nodes then
+      if not timeline.has_struck(window) then
         window.text = more.idle_text or window.text .. " (idle)"
       end
       if faults.get(name).takes_kind then

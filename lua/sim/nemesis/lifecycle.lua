@@ -16,6 +16,7 @@ local overlap = require "sim.nemesis.overlap"
 ---@field halt fun(world: table, id: string): integer? ends a running node at once. It may return
 --- the effects of that; by default the node is the one effect
 ---@field damage string? what an effect leaves on the disk, for descriptions
+---@field cuts_power boolean? it also strikes a machine whose process is down
 ---@field is_graceful boolean? SIGTERM and a grace period come before `halt`
 ---@field is_final boolean? the node never restarts
 
@@ -32,9 +33,10 @@ local overlap = require "sim.nemesis.overlap"
 local Stopped = {}
 Stopped.__index = Stopped
 
-local lifecycle = {}
+local lifecycle = {
+  GRACE = 10, -- seconds from SIGTERM to SIGKILL, as in `docker stop`
+}
 
-local GRACE = 10 -- seconds, as in `docker stop`
 local LOOK = 0.05 -- seconds between two looks at a node that shuts down
 local SHOWN = 3 -- losses
 
@@ -56,8 +58,9 @@ lifecycle.STOPS = {
   kill = { verb = "killed", halt = kill },
   crash = { verb = "gone for good", halt = kill, is_final = true },
   term = { verb = "got SIGTERM", halt = kill, is_graceful = true },
-  power = { verb = "lost power", halt = function(world, id) world:kill(id, true) end },
-  zeros = { verb = "lost power", damage = "the lost appends read as zeros",
+  power = { verb = "lost power", cuts_power = true,
+    halt = function(world, id) world:kill(id, true) end },
+  zeros = { verb = "lost power", cuts_power = true, damage = "the lost appends read as zeros",
     halt = function(world, id)
       local before = world:disk_status(id).zero_tails
       world:kill(id, true, true)
@@ -75,13 +78,19 @@ end
 
 ---@package
 function Stopped:halt()
-  local world = self.cluster.world
+  local cluster, id, stop = self.cluster, self.id, self.stop
+  local world = cluster.world
+  local before = lifecycle.lost_writes(world, id)
   self.is_down = true
-  if world:is_running(self.id) then
-    local before = lifecycle.lost_writes(world, self.id)
-    self.effects = self.stop.halt(world, self.id) or 1
-    self.lost_writes = lifecycle.lost_writes(world, self.id) - before
+  if world:is_running(id) then
+    local has_ended = stop.is_graceful and not self.was_forced
+    self.effects = stop.halt(world, id) or 1
+    cluster:record(id, stop.cuts_power and "power lost" or has_ended and "shut down" or "killed")
+  elseif stop.cuts_power and cluster.events:state_of(id).machine == "on" then
+    world:power_off(id)
+    cluster:record(id, "power lost")
   end
+  self.lost_writes = lifecycle.lost_writes(world, id) - before
 end
 
 ---@package
@@ -94,7 +103,7 @@ function Stopped:shut_down(on_down)
     end
     local note = world:notes(self.id, "shut down")[1]
     self.was_forced = world:is_running(self.id) and not (note and note.time_us >= since_us)
-    if self.was_forced and world:now_us() - since_us < GRACE * 1e6 then
+    if self.was_forced and world:now_us() - since_us < lifecycle.GRACE * 1e6 then
       world:after(LOOK, look)
       return
     end
@@ -105,6 +114,7 @@ function Stopped:shut_down(on_down)
   end
   if world:is_running(self.id) then
     self.effects, self.was_forced = 1, true
+    self.cluster:record(self.id, "signalled")
     world:instruct(self.id, json.encode({ type = "term" }))
   end
   world:after(LOOK, look)

@@ -41,17 +41,6 @@ function stops.for_a_while(name, verb, stop, go_on)
   end
 end
 
---- The writes that all disks have lost so far.
----@param cluster table
----@return integer
-function stops.count_lost_writes(cluster)
-  local count = 0
-  for _, id in ipairs(cluster.nodes) do
-    count = count + lifecycle.lost_writes(cluster.world, id)
-  end
-  return count
-end
-
 --- The nodes that a window has stopped, for `shrink.nodes_of`.
 ---@param window sim.Window
 ---@return string[]?

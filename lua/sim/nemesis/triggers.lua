@@ -89,14 +89,6 @@ function triggers.at_disk_call(stop)
   end
 end
 
---- The same, in the form that the faults of 0.6.0 use, and so their copies.
----@param verb string
----@param halt fun(world: table, id: string): integer
----@return sim.Begin
-function triggers.at_call(verb, halt)
-  return triggers.at_disk_call({ verb = verb, halt = halt })
-end
-
 --- The nodes that come and go in one window.
 ---@class sim.Rota
 ---@field absences sim.Absence[]
@@ -164,7 +156,7 @@ end
 function triggers.at_random(stop)
   return function(cluster, random, nodes)
     local world, ids, rota = cluster.world, nodes or cluster.nodes, new_rota(cluster, stop)
-    local rate = cluster.churn_rate or CHURN_RATE * #ids
+    local rate = cluster.opts.churn_rate or CHURN_RATE * #ids
     local mean_away = AWAY * #ids / rate
     local function leave(id)
       if not rota.away[id] and world:is_running(id) then

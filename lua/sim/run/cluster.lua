@@ -4,7 +4,9 @@
 local client = require "sim.run.client"
 local declared = require "sim.graph.declared"
 local coverage = require "sim.program.coverage"
+local engine_notes = require "sim.run.engine_notes"
 local engines = require "sim.engines"
+local events = require "sim.record.events"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -53,7 +55,7 @@ end
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - regions: by id, for a script's graph file
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
--- @return a cluster with `world` and `nodes`, or nil and why the script does not load
+-- @return a cluster with `world`, `nodes`, `opts` and `events`; or nil and why the script does not load
 function cluster.new(options)
   local engine = options.engine or engines.lua
   local ok_world, world = pcall(worlds.new, {
@@ -79,6 +81,7 @@ function cluster.new(options)
   end
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
+  self.opts, self.events, self.note_readers = options, events.new(), {}
   self.stale_answers = stale_answers -- see sim.services.stale
   self.is_large, self.max_line = options.is_large, options.max_line
   self.client_nodes = options.client_nodes or self.nodes
@@ -145,6 +148,24 @@ function Cluster:share(field, make, is_total)
     long = long or json.raw(text or json.encode(make()))
     return long
   end
+end
+
+--- Appends to `events` what the engines of some nodes have noted since the last call.
+function Cluster:take_notes(ids)
+  for _, id in ipairs(ids) do
+    if not self.is_script(id) then
+      self.note_readers[id] = self.note_readers[id] or engine_notes.reader(self.world, id)
+      for _, event in ipairs(self.note_readers[id]:read()) do
+        self.events:append(event)
+      end
+    end
+  end
+end
+
+--- Records what has just happened to a node, see sim.record.events.
+function Cluster:record(id, kind)
+  self:take_notes({ id })
+  self.events:append({ kind = kind, node = id, time_us = self.world:now_us() })
 end
 
 --- Returns the id for a new client: c0, c1, ..
@@ -256,6 +277,7 @@ end
 --- Starts a node that was killed, and initialises it. With `repeats_setup` it then gets the request
 -- that `setup(id)` returns, such as the topology.
 function Cluster:restart(id)
+  self:record(id, "started")
   assert(self.world:start(id))
   self:init_one(id, function(wrong)
     if not wrong and self.repeats_setup and self.setup

@@ -32,8 +32,7 @@ end
 ---@param run sim.Run its cluster gets the fields that faults need
 function laboratory.start(run)
   local cluster, world, opts, layout = run.cluster, run.world, run.opts, run.layout
-  cluster.net, cluster.churn_rate = layout.net, opts.churn_rate
-  cluster.max_latency = layout.max_latency
+  cluster.net, cluster.max_latency = layout.net, layout.max_latency
   cluster.repeats_setup = layout.net ~= nil or opts.payload ~= nil
     or nemesis.has(opts, function(fault) return fault.repeats_setup end)
     or not lists.contains(topology.names, opts.topology)

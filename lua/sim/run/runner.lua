@@ -16,6 +16,7 @@ local diagnosis = require "sim.diagnosis"
 local disk_errors = require "sim.run.disk_errors"
 local drawn_load = require "sim.run.drawn_load"
 local ending = require "sim.diagnosis.ending"
+local exit_warnings = require "sim.run.exit_warnings"
 local exits = require "sim.run.servers.exits"
 local failure = require "sim.base.failure"
 local final_reads = require "sim.run.final_reads"
@@ -66,8 +67,8 @@ end
 
 -- Numbers an event. Returns its number and its time.
 function Run:mark()
-  self.events = self.events + 1
-  return self.events, self:time_us()
+  self.last_index = self.last_index + 1
+  return self.last_index, self:time_us()
 end
 
 -- Returns ok, fail (it surely did not happen) or info (nobody knows).
@@ -341,7 +342,8 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     script = description.title(opts), command = printer.command(opts),
     policy = policy.choose(name, opts.engine.server ~= nil),
     history = {}, faults = {}, problems = json.array({}), warnings = told,
-    start_us = world:now_us(), workers = {}, events = 0, busy = 0,
+    start_us = world:now_us(), workers = {}, last_index = 0, busy = 0,
+    events = cluster.events.list,
     client_of = cluster.servers and {},
     timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
   }, Run)
@@ -360,9 +362,8 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   end
   run.interrupted = message and select(2, world:ending()) or nil
   diagnosis.conclude(run, message)
-  if cluster.servers then
-    exits.collect(run)
-  end
+  cluster:take_notes(opts.nodes)
+  exit_warnings.collect(run)
   run.journal = world:journal()
   run.fingerprint = opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)

@@ -66,7 +66,7 @@
 ---@field timeout number seconds that they wait for a reply
 ---@field client_of table<sim.Operation, string> only with servers: the client of each operation
 ---@field history sim.Operation[]
----@field events integer how many operations have begun or ended
+---@field events sim.NodeEvent[] what happened to the nodes
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> see sim.nemesis
 ---@field has_unknown_faults true? it is a history alone, which does not tell them

@@ -12,13 +12,13 @@ local REPLAY = "replay --dump dump"
 
 look_inside.HEADING = "To look inside the nodes"
 
---- Whether a run has a failure, a defect, or an exit that `restart` has covered.
+--- Whether a run has a failure, a defect, or an exit after which it went on.
 ---@param run sim.Run
 ---@return boolean
 function look_inside.is_worth(run)
   local mark = verdicts.of(run).mark
   return mark == "INVALID" or mark == "DEFECT"
-    or mark == "DOUBT" and finding.first(run.findings or {}, "restarted") ~= nil
+    or mark == "DOUBT" and finding.first(run.findings or {}, "restarted", "unclean shutdown") ~= nil
 end
 
 --- Returns the command; nil for a run that does not repeat.

@@ -20,6 +20,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local membership = require "sim.checkers.membership"
+local node_events = require "sim.record.events"
 local partition = require "sim.nemesis.partition"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
@@ -28,6 +29,7 @@ local profile = require "sim.show.profile"
 local provenance = require "sim.run.provenance"
 local read_texts = require "sim.store.read_texts"
 local reads = require "sim.base.reads"
+local released = require "sim.compat.stored_runs"
 local results = require "sim.run.results"
 local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
@@ -90,7 +92,7 @@ local KEPT_IF_THERE = {
   spread = spread_schema.figures, picture = spread_schema.picture,
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
   views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
-  provenance = provenance.schema,
+  provenance = provenance.schema, events = node_events.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -285,11 +287,15 @@ local function read_meta(encoded, folder)
     why = require("sim.store.format_1").upgrade(run, read_results(folder))
     need(not why, why and format.clean(why))
   end
+  if run then
+    released.mend_lists(run)
+  end
   why = why or object(KEPT, KEPT_IF_THERE)(run)
   if not why and not extension.is_file(run.workload) then
     why = one_of(workloads.names)(run.workload, "workload")
   end
   if not why then
+    run.events = run.events or released.events(run)
     run.opts, why = arguments.parse(run, read_copies(run, folder),
       function() return live_nodes(run, folder) end)
     why = why and "arguments: " .. why or spread_schema.misfit(run.picture, #run.opts.nodes)

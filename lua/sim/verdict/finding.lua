@@ -33,6 +33,7 @@ local lists = require "sim.base.lists"
 ---| "ignored"
 ---| "mostly fails"
 ---| "restarted"
+---| "unclean shutdown"
 ---| "unread node"
 ---| "few answers"
 
@@ -119,6 +120,7 @@ finding.CODES = {
     .. "faults"),
   entry("restarted", "crash",
     "a server's program exited after a fault, and `restart` covered that"),
+  entry("unclean shutdown", "crash", "a server's program aborted after SIGTERM"),
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),

@@ -49,6 +49,7 @@ local MAELSTROM = {
   ["ignored"] = "DOUBT",
   ["mostly fails"] = "DOUBT",
   ["restarted"] = "DOUBT",
+  ["unclean shutdown"] = "DOUBT",
   ["unread node"] = "DOUBT",
   ["few answers"] = "DOUBT",
 }

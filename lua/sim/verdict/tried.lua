@@ -132,8 +132,8 @@ end
 ---@param self sim.Tried
 ---@return string[]
 local function fault_lines(self)
-  local struck = lists.filter(self.faults, effects.has_struck)
-  local idle = lists.filter(self.faults, function(of) return not effects.has_struck(of) end)
+  local struck = lists.filter(self.faults, effects.has_any)
+  local idle = lists.filter(self.faults, function(of) return not effects.has_any(of) end)
   local texts = lists.map(struck, function(of)
     return ("%s in %s"):format(#struck <= FEW and effects.describe(of) or of.fault,
       (of == struck[1] or #struck <= FEW) and format.count(of.seeds, "seed")

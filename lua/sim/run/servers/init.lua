@@ -22,7 +22,6 @@ local warnings = require "sim.base.warnings"
 ---@field roles sim.RoleNodes[]?
 ---@field client_host string? its id, once it runs the file's client program
 ---@field is_ready table<string, true> by node
----@field set_up_us integer? when the set-up ended, by the clock of the world
 ---@field named_leader (fun(): string?)? if the file says who leads
 ---@field private client_latency number seconds
 ---@field private images table<string, string> by node, the path of its prepared disk
@@ -146,8 +145,8 @@ function Servers:after_init(cluster)
   setup.run(self, cluster)
   for _, id in ipairs(self.ids) do
     self.world:instruct(id, json.encode({ type = "sync" }))
+    cluster:record(id, "set up")
   end
-  self.set_up_us = self.world:now_us()
   self:set_fast(false)
   if self.client_host then
     self.world:client_latency(self.client_host, self.client_latency)

@@ -1,9 +1,11 @@
 --- Finds the mistakes of a server file that only a run shows. Such a run has no verdict.
 
 local crashes = require "sim.program.crashes"
+local engine_notes = require "sim.run.engine_notes"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
+local timeline = require "sim.record.timeline"
 
 local mistakes = {}
 
@@ -52,10 +54,13 @@ local function observations(self, id)
     text = ("\nIt listens only on 127.0.0.1 (port %s), which clients cannot reach; use {ip} or "
       .. "0.0.0.0."):format(hidden)
   end
-  local restarts = self.world:notes(id, "restart")
+  local restarts = lists.map(self.world:notes(id, "exit"), function(note)
+    local exit = engine_notes.exit(id, note)
+    return exit.is_restarted and exit or nil
+  end)
   if restarts[1] then
     text = ("%s\nIt was restarted %s, and last %s."):format(text, format.count(#restarts, "time"),
-      restarts[1].text)
+      restarts[1].how)
   end
   if refusals then
     text = ("%s\nA limit of ours may be the cause: it %s."):format(text, refusals)
@@ -132,7 +137,7 @@ end
 ---@return string?
 function mistakes.find(self, run)
   local certain = of_client_program(self) or self.mistake or of_programs(self)
-  if certain or run.faults[1] or run.decision.mark == "VALID" then
+  if certain or timeline.struck(run)[1] or run.decision.mark == "VALID" then
     return certain
   end
   return self.loop or of_operations(self) -- with faults, a correct client may do these

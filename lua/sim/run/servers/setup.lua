@@ -44,7 +44,7 @@ local function probe_of(self, cluster, index)
   return function(done)
     local is_reachable = self.world:notes(id, "listens")[1]
     local is_hidden = role.clients ~= false and self.world:notes(id, "listens locally")[1]
-    local exit = role.restart == nil and self.world:notes(id, "restart")[1]
+    local exit = role.restart == nil and self.world:notes(id, "exit")[1]
     if exit and self.world:now_us() < exit.time_us + WITHOUT_PORT_US then
       done("its program keeps exiting")
     elseif not is_reachable and (is_hidden or self.world:now_us() < enough_us) then

@@ -2,7 +2,8 @@
 --- clients have swallowed, and lines of the logs.
 
 local exchanges_of = require "sim.show.story.exchanges"
-local exits = require "sim.run.servers.exits"
+local exit_warnings = require "sim.run.exit_warnings"
+local exits = require "sim.verdict.exits"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
@@ -92,17 +93,24 @@ end
 
 ---@param run sim.Run
 ---@param add sim.Add
-local function tell_restarts(run, add)
+local function tell_exits(run, add)
+  local by_node = {}
+  for _, group in ipairs(exits.groups(run)) do
+    for _, exit in ipairs(group.list) do
+      if exit.event.time_us >= run.start_us then
+        lists.add(by_node, exit.event.node, exit.event)
+      end
+    end
+  end
   for _, id in ipairs(run.opts.nodes) do
-    local all = lists.filter(exits.of(run, id), function(exit)
-      return exit.time_us >= run.start_us
-    end)
+    local all = by_node[id] or {}
     for i = 1, math.min(#all, MAX_RESTARTS) do
-      local how, words = exits.describe(run, all[i])
+      local event = all[i]
       local more = i == MAX_RESTARTS and all[i + 1]
         and (" (%s)"):format(format.count(#all - i, "more exit")) or ""
-      add(all[i].time_us - run.start_us, "message", ("a program of %s %s, and starts again%s%s")
-        :format(roles.name(run.opts.roles, id), how, more, words), id)
+      add(event.time_us - run.start_us, "message", ("a program of %s %s%s%s%s"):format(
+        roles.name(run.opts.roles, id), event.how,
+        event.is_restarted and ", and starts again" or "", more, exit_warnings.quote(event)), id)
     end
   end
 end
@@ -118,8 +126,8 @@ function servers.tell(story, add)
     requests.tell_between_roles(exchanges, story, add)
   end
   tell_swallowed(story, add)
+  tell_exits(run, add)
   if story.is_open then
-    tell_restarts(run, add)
     server_logs.tell(logs.read(run), story.end_us, add, story.passing and story.passing.log,
       run.opts.roles)
   end

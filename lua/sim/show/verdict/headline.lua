@@ -183,7 +183,7 @@ function headline.reservation(run, decision)
     return nil
   end
   local told = lists.append(stalls_in(decision.findings),
-    finding.all(decision.findings, "restarted", "diverged", "no final read"))
+    finding.all(decision.findings, "restarted", "unclean shutdown", "diverged", "no final read"))
   return phrases(told[1] and told or { decision.cause }, run, ", and ")
 end
 

@@ -22,7 +22,7 @@ local SILENCES = 4 -- that get a row
 
 -- Kinds of warnings that say nothing against the program.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values" }
-local FROM_LOGS = { "script errors", "logged errors", "restarts" }
+local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits" }
 
 ---@param text string
 ---@return string

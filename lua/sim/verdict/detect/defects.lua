@@ -9,6 +9,7 @@ local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
 local replies = require "sim.diagnosis.replies"
+local timeline = require "sim.record.timeline"
 local warnings = require "sim.base.warnings"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
@@ -47,7 +48,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function had_copies(run)
-  return lists.filter(run.faults, function(window)
+  return lists.filter(timeline.struck(run), function(window)
     return faults.traits(window.fault).copies_messages
   end)[1] ~= nil
 end

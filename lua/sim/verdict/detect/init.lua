@@ -19,7 +19,7 @@ local DETECTORS = {
   (require "sim.verdict.detect.limits"),
   (require "sim.verdict.detect.facts"),
   (require "sim.verdict.detect.crashes"),
-  (require "sim.verdict.detect.restarts"),
+  (require "sim.verdict.detect.exits"),
   (require "sim.verdict.detect.history"),
   (require "sim.verdict.detect.defects"),
   (require "sim.verdict.detect.storms"),

@@ -6,6 +6,7 @@ local ignored = require "sim.diagnosis.ignored"
 local lists = require "sim.base.lists"
 local silence = require "sim.diagnosis.silence"
 local sorted = require "hearsay.sorted"
+local timeline = require "sim.record.timeline"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
@@ -47,12 +48,6 @@ local function expected(run)
       and not has_served[op.node .. " " .. op.f]
     return op.outcome and not (op.planned or op.final or is_by_design)
   end)
-end
-
----@param run sim.Run
----@return boolean
-local function is_calm(run)
-  return not (run.faults[1] or run.has_unknown_faults) and (run.opts.loss or 0) == 0
 end
 
 -- Most of the last quarter must fail too: a cluster may need a while to elect its first leader.
@@ -124,9 +119,9 @@ return function(run, report)
     report("ignored", { node = warning.node, time = warning.time,
       evidence = { warning = warning, summary = warning.summary } })
   end
-  if is_calm(run) then
+  if timeline.is_calm(run) then
     judge_failures(run, report)
-  elseif run.faults[1] then
+  elseif timeline.struck(run)[1] then
     count_answers(run, report)
   end
 end

@@ -1,0 +1,43 @@
+--- Brings the run.json of a release up to 0.7.0 into today's form.
+
+local json = require "hearsay.json"
+local warnings = require "sim.base.warnings"
+
+local stored_runs = {}
+
+local SIGSEGV = 11
+
+--- 0.6.0 wrote an empty list of struck nodes as {}.
+---@param run table the content of run.json, not yet checked
+function stored_runs.mend_lists(run)
+  if type(run.faults) ~= "table" then
+    return
+  end
+  for _, window in ipairs(run.faults) do
+    if type(window) == "table" and type(window.struck) == "table" and not next(window.struck) then
+      window.struck = json.array()
+    end
+  end
+end
+
+--- The events of a run that has none. 0.7.0 kept only the worst exit, as a warning with its cause.
+---@param run sim.Run
+---@return sim.NodeEvent[]
+function stored_runs.events(run)
+  local events, warning = json.array(), warnings.find(run.warnings, "restarts")
+  if not (warning and warning.cause) then
+    return events
+  end
+  local node, time_us = warning.node, run.start_us + (warning.time or -1) // 1000
+  if warning.cause ~= "start" then
+    table.insert(events, { kind = "set up", node = node, time_us = time_us })
+  end
+  if warning.cause == "disk" then
+    table.insert(events, { kind = "disk failed", node = node, time_us = time_us })
+  end
+  table.insert(events, { kind = "exited", node = node, time_us = time_us, is_restarted = true,
+    signal = warning.cause == "memory" and SIGSEGV or nil })
+  return events
+end
+
+return stored_runs

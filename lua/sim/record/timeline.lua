@@ -1,0 +1,89 @@
+--- The timeline of a run: the states of each node, and the faults that struck.
+
+local lists = require "sim.base.lists"
+
+--- A machine can be on while its process is down. Then it still has its unsynced writes.
+---@class sim.NodeState
+---@field machine "on"|"off"
+---@field process "running"|"stopping"|"down"
+---@field is_set_up boolean the first start of the servers is over
+---@field has_disk_error boolean a call has failed since the node started
+---@field is_damaged boolean a fault has damaged one of its files at some time
+
+local timeline = {}
+
+---@type sim.NodeState
+timeline.FIRST = { machine = "on", process = "running", is_set_up = false, has_disk_error = false,
+  is_damaged = false }
+
+-- An exit changes nothing, since a node may have several programs.
+---@type table<sim.NodeEventKind, table>
+local CHANGES = {
+  ["set up"] = { is_set_up = true },
+  ["signalled"] = { process = "stopping" },
+  ["shut down"] = { process = "down" },
+  ["killed"] = { process = "down" },
+  ["power lost"] = { process = "down", machine = "off" },
+  ["started"] = { process = "running", machine = "on", has_disk_error = false },
+  ["disk failed"] = { has_disk_error = true },
+  ["disk damaged"] = { process = "down", is_damaged = true },
+}
+
+--- Returns the state of a node after an event.
+---@param state sim.NodeState
+---@param event sim.NodeEvent
+---@return sim.NodeState
+function timeline.after(state, event)
+  local changed = {}
+  for _, fields in ipairs({ state, CHANGES[event.kind] }) do
+    for name, value in pairs(fields) do
+      changed[name] = value
+    end
+  end
+  return changed
+end
+
+--- The events of one kind, each with the state in which it met its node.
+---@param events sim.NodeEvent[]
+---@param kind sim.NodeEventKind
+---@return {event: sim.NodeEvent, state: sim.NodeState}[]
+function timeline.moments(events, kind)
+  local moments, states = {}, {}
+  for _, event in ipairs(events) do
+    local state = states[event.node] or timeline.FIRST
+    if event.kind == kind then
+      table.insert(moments, { event = event, state = state })
+    end
+    states[event.node] = timeline.after(state, event)
+  end
+  return moments
+end
+
+--- Whether a fault has struck: it stopped a node, had an effect, or does not count its effects. Any
+--- other fault is idle, and excuses nothing.
+---@param window sim.Window
+---@return boolean
+function timeline.has_struck(window)
+  return window.effects ~= 0 or window.silenced ~= nil or (window.absences or {})[1] ~= nil
+end
+
+--- The faults of a run that have struck, in the order in which they began.
+---@param run sim.Run
+---@return sim.Window[]
+function timeline.struck(run)
+  return lists.filter(run.faults, timeline.has_struck)
+end
+
+--- Whether nothing has disturbed a run up to a time.
+---@param run sim.Run
+---@param time_us number? since the load began; default: the end of the run
+---@return boolean
+function timeline.is_calm(run, time_us)
+  if run.has_unknown_faults or (run.opts.loss or 0) > 0 then
+    return false
+  end
+  local first = lists.find(run.faults, timeline.has_struck)
+  return not first or first.from_us > (time_us or math.huge)
+end
+
+return timeline

@@ -1,0 +1,46 @@
+--- Puts the exits of programs into words.
+
+local exits = require "sim.verdict.exits"
+local roles = require "sim.server.roles"
+
+local exit_warnings = {}
+
+---@type table<sim.ExitCause, string>
+local WHEN = { fault = " after a fault", none = " without any fault" }
+
+--- The line of the log that explains an exit, after a colon; or "".
+---@param event sim.NodeEvent
+---@return string
+function exit_warnings.quote(event)
+  return event.last_error and ": " .. event.last_error or ""
+end
+
+---@param run sim.Run
+---@param group sim.ExitGroup with at least one exit
+---@return sim.Warning
+local function warning_of(run, group)
+  local exit = assert(exits.worst(group.list))
+  local event, quote = exit.event, exit_warnings.quote(exit.event)
+  local time_us, when, sequel = event.time_us - run.start_us, " after SIGTERM", " after SIGTERM"
+  if event.is_restarted then
+    when = WHEN[exit.cause] or ""
+    sequel = (time_us < 0 and " before the load" or "") .. ", and was started again"
+  end
+  return { kind = group.kind, count = #group.list, node = event.node, cause = exit.cause,
+    time = time_us >= 0 and time_us * 1000 or nil,
+    text = ("a program %s%s%s"):format(event.how, sequel, quote),
+    summary = ("%s %s%s%s"):format(roles.label(run.opts.roles, event.node), event.how, when,
+      quote) }
+end
+
+--- Adds the warnings that count the exits, and describe the worst.
+---@param run sim.Run that has ended
+function exit_warnings.collect(run)
+  for _, group in ipairs(exits.groups(run)) do
+    if group.list[1] then
+      table.insert(run.warnings, warning_of(run, group))
+    end
+  end
+end
+
+return exit_warnings

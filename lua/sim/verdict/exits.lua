@@ -1,0 +1,126 @@
+--- Judges the exits of programs. The supervisor reports each one, and the table here says what it
+--- means, from the state of the node and the faults that had struck.
+
+local lists = require "sim.base.lists"
+local timeline = require "sim.record.timeline"
+
+---@alias sim.ExitCause "disk"|"memory"|"shutdown"|"no restart"|"start"|"fault"|"none"
+
+--- The circumstances of an exit. A rule names only those that matter to it.
+---@class sim.Circumstances
+---@field is_restarted boolean? by `restart`
+---@field is_stopping boolean? the node has had SIGTERM
+---@field is_set_up boolean? the first start of the servers is over
+---@field has_bad_disk boolean? a call has failed, or a file is damaged
+---@field is_memory_fault boolean? SIGSEGV or the like has ended the program
+---@field is_abort boolean? another signal that dumps core has ended it
+---@field is_calm boolean? no fault has struck yet
+
+---@class sim.ExitRule
+---@field when sim.Circumstances
+---@field cause sim.ExitCause
+---@field code sim.Code? nil: the exit is expected
+
+---@class sim.Exit
+---@field event sim.NodeEvent
+---@field cause sim.ExitCause
+---@field code sim.Code?
+---@field is_fatal boolean it ends the run
+
+local exits = {}
+
+local MEMORY_FAULTS = { 4, 7, 11 } -- SIGILL, SIGBUS, SIGSEGV
+local ABORTS = { 5, 6, 8, 31 } -- SIGTRAP, SIGABRT, SIGFPE, SIGSYS
+
+-- The first rule that fits decides.
+---@type sim.ExitRule[]
+local RULES = {
+  { when = { has_bad_disk = true, is_restarted = false }, cause = "disk" },
+  { when = { is_memory_fault = true }, cause = "memory", code = "exited" },
+  { when = { is_stopping = true, is_abort = true }, cause = "shutdown", code = "unclean shutdown" },
+  { when = { is_stopping = true }, cause = "shutdown" },
+  { when = { is_restarted = false }, cause = "no restart", code = "exited" },
+  { when = { is_set_up = false }, cause = "start" },
+  { when = { has_bad_disk = true }, cause = "disk" },
+  { when = { is_calm = false }, cause = "fault", code = "restarted" },
+  { when = {}, cause = "none", code = "exited" },
+}
+
+---@type table<sim.Code, integer>
+local GRAVITY = { ["unclean shutdown"] = 1, ["restarted"] = 1, ["exited"] = 2 }
+
+---@param rule sim.ExitRule
+---@param seen sim.Circumstances
+---@return boolean
+local function fits(rule, seen)
+  for name, value in pairs(rule.when) do
+    if seen[name] ~= value then
+      return false
+    end
+  end
+  return true
+end
+
+--- Whether a signal that dumps core has caused an exit.
+---@param event sim.NodeEvent
+---@return boolean
+function exits.is_crash(event)
+  return lists.contains(MEMORY_FAULTS, event.signal) or lists.contains(ABORTS, event.signal)
+end
+
+--- Judges all exits of a run.
+---@param run sim.Run
+---@return sim.Exit[]
+function exits.judge(run)
+  return lists.map(timeline.moments(run.events or {}, "exited"), function(moment)
+    local event, state = moment.event, moment.state
+    ---@type sim.Circumstances
+    local seen = {
+      is_restarted = event.is_restarted == true,
+      is_stopping = state.process == "stopping" and not event.is_restarted,
+      is_set_up = state.is_set_up,
+      has_bad_disk = state.has_disk_error or state.is_damaged,
+      is_memory_fault = lists.contains(MEMORY_FAULTS, event.signal),
+      is_abort = lists.contains(ABORTS, event.signal),
+      is_calm = timeline.is_calm(run, event.time_us - run.start_us),
+    }
+    local rule = assert(lists.find(RULES, function(one) return fits(one, seen) end))
+    return { event = event, cause = rule.cause, code = rule.code,
+      is_fatal = rule.code ~= nil and not (seen.is_restarted or seen.is_stopping) }
+  end)
+end
+
+--- The earliest of the gravest exits.
+---@param list sim.Exit[]
+---@return sim.Exit?
+function exits.worst(list)
+  local worst
+  for _, exit in ipairs(list) do
+    local lead = worst and (GRAVITY[exit.code] or 0) - (GRAVITY[worst.code] or 0)
+    if not worst or lead > 0 or lead == 0 and exit.event.time_us < worst.event.time_us then
+      worst = exit
+    end
+  end
+  return worst
+end
+
+---@class sim.ExitGroup
+---@field kind "restarts"|"exits" of the warning that describes it
+---@field list sim.Exit[]
+
+--- The exits that a verdict mentions, apart from one that has ended the run: that is a problem.
+---@param run sim.Run
+---@return sim.ExitGroup[]
+function exits.groups(run)
+  local restarts, others = {}, {}
+  for _, exit in ipairs(exits.judge(run)) do
+    if exit.event.is_restarted then
+      table.insert(restarts, exit)
+    elseif exit.code and not exit.is_fatal then
+      table.insert(others, exit)
+    end
+  end
+  return { { kind = "restarts", list = restarts }, { kind = "exits", list = others } }
+end
+
+return exits
