@@ -2,7 +2,7 @@
 --- there. A queue whose worker never reconnects still answers every request.
 
 local asking = require "sim.run.asking"
-local fresh = require "sim.run.fresh"
+local continued = require "sim.run.load.continued"
 local lists = require "sim.base.lists"
 
 --- The field `new_work` of a workload.
@@ -72,7 +72,7 @@ function new_work.find_deaf(run, ids)
   if not work then
     return nil
   end
-  local draw_steps, is_missing = fresh.drawer(run), {}
+  local draw_steps, is_missing = continued.drawer(run), {}
   local function draw()
     local steps = work.value == nil
       and draw_steps({ f = work.f, value = true }, 1)

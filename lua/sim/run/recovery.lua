@@ -10,7 +10,7 @@ local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
-local fresh = require "sim.run.fresh"
+local continued = require "sim.run.load.continued"
 local laboratory = require "sim.run.laboratory"
 local lists = require "sim.base.lists"
 local new_work = require "sim.run.new_work"
@@ -40,7 +40,7 @@ end
 ---@class sim.Probe one kind of operation at one node
 ---@field node string
 ---@field f string
----@field draw fun(): sim.Step[]? see sim.run.fresh
+---@field draw fun(): sim.Step[]? see sim.run.load.continued
 ---@field has_always_worked boolean before the faults
 ---@field is_answered boolean?
 ---@field is_spent boolean? the workload has no more operations of this kind
@@ -94,7 +94,7 @@ end
 -- Probes some nodes until `is_enough(probes)`, or for so many seconds. Returns the probes. Raises a
 -- failure if the run ends meanwhile.
 local function run_probes(run, samples, nodes, seconds, is_enough)
-  local probes, draw = {}, fresh.drawer(run)
+  local probes, draw = {}, continued.drawer(run)
   local places = {}
   for place, id in ipairs(run.opts.nodes) do
     places[id] = place

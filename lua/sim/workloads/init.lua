@@ -72,7 +72,7 @@
 --                  working node does one after another without an error. `number` differs in each
 --                  call. By default the generator draws one operation
 --   marks(value)   the parts of a value that the generator never repeats, as a list of texts;
---                  default: the whole value. See sim.run.fresh
+--                  default: the whole value. See sim.run.load.continued
 --   is_read        true if the operation changes nothing, so any error is a definite failure
 --   message        the type of its request, for diagnoses, if that is not the operation's name
 --   is_local(op)   whether the client does it without asking the node

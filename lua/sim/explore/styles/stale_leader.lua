@@ -1,6 +1,6 @@
 --- The style in which the leader is paused, or its disk stuck, until the others have replaced it.
 --- Its links then come back one by one, so it acts on old news before it hears of the new leader.
---- A run repeats that, since its start is what costs. sim.run.leader_load adds the requests.
+--- A run repeats that, since its start is what costs. sim.run.load.leader adds the requests.
 
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"

@@ -5,7 +5,7 @@
 --- client asks of another node, if there is one, at the same moment or a few messages later.
 
 local kinds = require "sim.base.kinds"
-local leader_load = require "sim.run.leader_load"
+local leader_load = require "sim.run.load.leader"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"

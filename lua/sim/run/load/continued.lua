@@ -5,7 +5,7 @@ local value = require "sim.base.value"
 
 local DRAWS = 2000 -- in search of an operation of one kind, beside one for each in the history
 
-local fresh = {}
+local continued = {}
 
 -- The texts that a workload uses only once; by default the whole value of an operation.
 ---@param rules table
@@ -44,7 +44,7 @@ end
 ---@param run sim.Run whose load has ended
 ---@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? `place` is that of the
 --- node
-function fresh.drawer(run)
+function continued.drawer(run)
   local repeats, count = repeats_load(run), 0
   return function(sample, place)
     local operation = run.rules.operations[sample.f]
@@ -68,4 +68,4 @@ function fresh.drawer(run)
   end
 end
 
-return fresh
+return continued
