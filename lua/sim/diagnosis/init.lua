@@ -116,7 +116,7 @@ local function warn_of_c_modules(run)
 end
 
 --- Adds the problems and the warnings to a run that has ended, while its world is still open.
----@param run sim.Run
+---@param run sim.Driver
 ---@param message string? the failure that ended it early
 function diagnosis.conclude(run, message)
   local code = select(3, run.world:ending()).code

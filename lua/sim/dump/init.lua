@@ -135,7 +135,7 @@ function dump.make(first, folder, until_us)
   if self.is_interrupted then
     return self
   elseif not self.time_us then
-    take(world, run:time_us())
+    take(world, world:now_us() - run.start_us)
   end
   for _, id in ipairs(ids) do
     self:write(id, "disk.txt", disk_calls.render(world:disk_trace(id), run, self.time_us))

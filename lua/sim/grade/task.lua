@@ -1,5 +1,6 @@
 -- The task of `challenge`, see sim.batch.worker: it returns all that a grade needs of a run.
 
+local answers = require "sim.record.answers"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local finding = require "sim.verdict.finding"
@@ -13,12 +14,6 @@ local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
-
--- With these errors a node has done its work: a register or a transaction may say no.
-local ANSWERS = {
-  ["lin-kv"] = { "key_does_not_exist", "precondition_failed" },
-  ["txn-list-append"] = { "txn_conflict", "precondition_failed" },
-}
 
 -- A run is given up if it exceeds both: messages in all, and on each link for each operation.
 local STORM, ON_LINK = 100000, 40
@@ -52,12 +47,11 @@ local STORMY = "A storm of messages would take too long in virtual time"
 local is_slow -- why on_start has interrupted the last run of this thread
 
 local function count_operations(run, attempt)
-  local answers = ANSWERS[run.workload] or {}
   for _, op in ipairs(run.history) do
     local is_ok = op.outcome == "ok"
     attempt.operations = attempt.operations + (op.planned and 0 or 1)
     attempt.ok = attempt.ok + (is_ok and 1 or 0)
-    if is_ok or op.error and lists.contains(answers, op.error.name) then
+    if is_ok or run.rules.declines and answers.is_answered(run, op) then
       attempt.served = attempt.served + 1
     end
   end

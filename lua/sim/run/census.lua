@@ -1,11 +1,11 @@
 --- The census of a workload: at intervals it asks all nodes at once, and turns their replies into
 --- measures. These requests are no operations, so the history does not have them.
 
-local asking = require "sim.run.asking"
 local format = require "sim.base.format"
 local laboratory = require "sim.run.laboratory"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
+local requests = require "sim.run.requests"
 local sorted = require "hearsay.sorted"
 local strikes = require "sim.nemesis.strikes"
 local warnings = require "sim.base.warnings"
@@ -53,7 +53,7 @@ function census.why_not(given)
 end
 
 -- Adds what `measure` has returned to `run.census`.
----@param run sim.Run
+---@param run sim.Driver
 ---@param by_name table<string, sim.Series>
 ---@param found any
 ---@param time_us integer by the clock of the world
@@ -86,7 +86,7 @@ local function record(run, by_name, found, time_us)
 end
 
 -- Asks the nodes that run, and calls `done` with the replies by id. The next census is the retry.
----@param run sim.Run
+---@param run sim.Driver
 ---@param clients table<string, table> by the id of the node that each one asks
 ---@param done fun(replies: table<string, table>)
 local function ask_all(run, clients, done)
@@ -108,11 +108,11 @@ local function ask_all(run, clients, done)
   local running = lists.filter(run.opts.client_nodes, function(id)
     return run.world:is_running(id)
   end)
-  asking.all(running, ask, function() done(replies) end)
+  requests.all(running, ask, function() done(replies) end)
 end
 
 -- Lets a run go on, with a fast network, until the replies have settled or their time is over.
----@param run sim.Run
+---@param run sim.Driver
 ---@param state fun(): sim.Settling
 local function settle(run, state)
   if state() == "settled" then
@@ -126,7 +126,7 @@ local function settle(run, state)
 end
 
 --- Begins the census of a run whose load begins, if its workload has one.
----@param run sim.Run
+---@param run sim.Driver
 ---@return fun() stop may let time pass first; raises a failure if the run ends meanwhile
 function census.start(run)
   local given, world, ids = run.rules.census, run.world, run.opts.client_nodes

@@ -55,7 +55,8 @@ end
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - regions: by id, for a script's graph file
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
--- @return a cluster with `world`, `nodes`, `opts` and `events`; or nil and why the script does not load
+-- @return a cluster with `world`, `nodes`, `opts` and `events`; or nil and why the script does
+--   not load
 function cluster.new(options)
   local engine = options.engine or engines.lua
   local ok_world, world = pcall(worlds.new, {

@@ -22,14 +22,14 @@ function laboratory.graph(opts)
     or graph.build(opts.topology, opts.nodes, opts.seed).neighbours }
 end
 
----@param run sim.Run
+---@param run sim.Driver
 ---@return boolean
 local function can_measure(run)
   return run.rules.spreads ~= nil and run.opts.engine.is_simulated
 end
 
 --- Shapes the network of a new cluster, and begins to measure.
----@param run sim.Run its cluster gets the fields that faults need
+---@param run sim.Driver its cluster gets the fields that faults need
 function laboratory.start(run)
   local cluster, world, opts, layout = run.cluster, run.world, run.opts, run.layout
   cluster.net, cluster.max_latency = layout.net, layout.max_latency
@@ -57,7 +57,7 @@ function laboratory.start(run)
 end
 
 --- Makes the network and the disks fast, whatever the options of a run say.
----@param run sim.Run
+---@param run sim.Driver
 function laboratory.calm(run)
   local world, layout = run.world, run.layout
   world:calm()
@@ -74,7 +74,7 @@ end
 --- Sets the measures, `spread` and `picture` of a run that has ended, see sim.spread. The picture
 --- also gets the `regions`, each node's place among them in `region_of`, and for a graph that the
 --- options do not say, its `neighbours`.
----@param run sim.Run
+---@param run sim.Driver
 function laboratory.finish(run)
   local opts, layout = run.opts, run.layout
   local reaches

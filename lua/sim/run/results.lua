@@ -95,7 +95,9 @@ end
 --   - spread: see sim.spread; only for broadcast and sets
 --   - is_empty: no operation succeeded, so the figures mean nothing and are not shown
 function results.build(run)
-  run.policy = run.policy or policy.choose(run.workload, segments.are_in(run.journal or ""))
+  if not run.policy then
+    run.policy = policy.choose(run.workload, segments.are_in(run.journal or ""))
+  end
   local built, details
   local function find()
     run.findings = detect(run, { workload = built.workload, details = details.workload,

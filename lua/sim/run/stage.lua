@@ -7,7 +7,7 @@ local stage = {}
 
 local SHOWN = 3 -- nodes
 
----@param run sim.Run? nil before it has its cluster
+---@param run sim.Driver? nil before it has its cluster
 ---@return string
 local function before_load(run)
   local servers = run and run.cluster.servers
@@ -21,7 +21,7 @@ local function before_load(run)
   return run and (run.opts.warm_up or 0) > 0 and "warming up" or "the load has not begun"
 end
 
----@param run sim.Run?
+---@param run sim.Driver?
 ---@return integer seconds of the load that have passed
 ---@return string? what it does, outside the load
 function stage.of(run)

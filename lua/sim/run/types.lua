@@ -45,11 +45,12 @@
 ---@field summary string? for the verdict
 ---@field rule string? of a broken fact, as in sim.Problem
 ---@field advice string? a further row
----@field cause sim.ExitCause? of a restart
+---@field cause sim.ExitCause? of an exit
 ---@field our-limit sim.Excuses? it is no mistake, see sim.diagnosis.our_limits
 
+--- The record of a run (sim.record), and what has been concluded from it.
 --- All times count from the beginning of the load. A stored run has no world and no cluster.
----@class sim.Run
+---@class sim.Run: sim.Asker
 ---@field opts sim.Description
 ---@field layout sim.Layout
 ---@field workload string its name
@@ -60,10 +61,7 @@
 ---@field world table see hearsay.world
 ---@field cluster table see sim.run.cluster
 ---@field workers table[] the clients of the load
----@field generate function? draws the next operation, see sim.workloads
----@field observe fun(op: sim.Operation)? gets each operation when it has ended
----@field when_free fun(worker: table) gets its worker after that
----@field timeout number seconds that they wait for a reply
+---@field timeout number seconds that a client waits for a reply
 ---@field client_of table<sim.Operation, string> only with servers: the client of each operation
 ---@field history sim.Operation[]
 ---@field events sim.NodeEvent[] what happened to the nodes
@@ -80,15 +78,13 @@
 ---@field warnings sim.Warning[]
 ---@field broken table see world:broken
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
----@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.recovery
+---@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.settle
 ---@field has_no_read_back true? no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal
----@field has_begun boolean? its load
 ---@field start_us integer when the load began, by the clock of the journal
 ---@field duration_us integer
----@field without_spread boolean? nobody needs `spread`, `picture` and `measures`
 ---@field spread table? the true figures of broadcast and sets, see sim.spread
 ---@field picture table? see sim.run.laboratory
 ---@field measures table<string, sim.Measure>? of the nodes and the census, see sim.run.measures
@@ -103,6 +99,3 @@
 ---@field story sim.Event[]? see sim.show.story
 ---@field store string? its folder
 ---@field has_report boolean? whether its page is there
----@field time_us fun(self: sim.Run): integer now
----@field wait fun(self: sim.Run, seconds: number) lets time pass; raises a failure if the run ends
----@field invoke fun(self: sim.Run, worker: table, f: string, value: any) begins an operation

@@ -16,9 +16,10 @@
 --                  operations one after the other, until it gets nil. A third result is the number
 --                  of seconds to wait before the operation
 --   is_behind(history)  whether the final reads lack something that may only be late. Servers then
---                  get more time, see sim.run.final_reads
+--                  get more time, see sim.run.settle.final_operations
 --   new_work       for --recovery: a change that the operation "read" must show, see
---                  sim.run.new_work
+--                  sim.run.settle.shows_changes
+--   declines       the errors with which a working node says no; a challenge counts them as served
 --   styles         other generators, by the names that --load-style takes. They should let a lost
 --                  or repeated change reach a client; explore draws them in most seeds
 --   read_back(op)  for --read-back: the name and value of a read that shows what an operation has
@@ -66,7 +67,7 @@
 --                  object, true if there is none. After a malformed reply the outcome is unknown
 --   misfit(value, result)  returns a sentence if a reply of the right form does not fit its
 --                  request. That is a defect
---   answers        the names of errors that only a working node gives, see sim.run.asking
+--   answers        the names of errors that only a working node gives, see sim.record.answers
 --   is_optional    a node may lack it: --leave-out takes it, and explore does so by itself
 --   probe(history, number)  for --recovery: a list of operations, `{f, value, process}`, that a
 --                  working node does one after another without an error. `number` differs in each

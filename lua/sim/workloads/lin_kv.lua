@@ -23,6 +23,7 @@ local any = schema.any
 local UNUSED_KEYS = 1000000000 -- no load gets that far
 
 local lin_kv = {
+  declines = { "key_does_not_exist", "precondition_failed" },
   operations = {
     read = { value = schema.object({ key = any }), reply = { value = any }, is_read = true,
       answers = { "key_does_not_exist" } },

@@ -2,4 +2,7 @@
 -- and `["append", key, element]`.
 -- @module sim.workloads.txn_list_append
 
-return require("sim.workloads.txn").workload("append")
+local workload = require("sim.workloads.txn").workload("append")
+workload.declines = { "txn_conflict", "precondition_failed" }
+
+return workload

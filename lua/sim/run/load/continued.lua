@@ -18,7 +18,7 @@ local function marks_of(rules, f, v)
 end
 
 -- Returns a test for operations that repeat a value of --load, which the generator does not know.
----@param run sim.Run
+---@param run sim.Driver
 ---@return fun(f: string, v: any): boolean
 local function repeats_load(run)
   local is_used = {}
@@ -41,7 +41,7 @@ end
 
 --- Returns a function that draws the operations which show whether a node does a kind again. It
 --- returns nil if the generator makes no more of that kind.
----@param run sim.Run whose load has ended
+---@param run sim.Driver whose load has ended
 ---@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? `place` is that of the
 --- node
 function continued.drawer(run)

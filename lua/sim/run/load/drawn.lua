@@ -38,7 +38,7 @@ function drawn_load.why_not(opts, name)
 end
 
 --- The optional operation that always got the error not_supported, if there is one.
----@param run sim.Run that has ended
+---@param run sim.Run
 ---@return string?
 function drawn_load.unsupported(run)
   local is_refused = {}
@@ -51,7 +51,7 @@ function drawn_load.unsupported(run)
 end
 
 --- Makes the generator of a run, see sim.workloads.
----@param run sim.Run
+---@param run sim.Driver
 ---@return function generate
 ---@return function? observe
 function drawn_load.generator(run)
@@ -77,7 +77,7 @@ end
 -- Returns a function that begins the next operation, except at a node that it spares, and returns
 -- the worker that does it. As in Jepsen, free workers take turns, and the nemesis takes a turn too,
 -- so each round has one turn more than there are workers. For some workloads the order is random.
----@param run sim.Run
+---@param run sim.Driver
 ---@return fun(spared: string?): table?
 local function dealer(run)
   local choice, next_turn = randoms.stream(run.opts.seed, "workers"), 0
@@ -108,7 +108,7 @@ local function dealer(run)
 end
 
 --- Paces the operations of a run.
----@param run sim.Run at the start of its load
+---@param run sim.Driver at the start of its load
 ---@param is_over fun(): boolean
 ---@return fun() issue begins the operation that is due, if a client is free
 function drawn_load.start(run, is_over)

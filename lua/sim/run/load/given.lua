@@ -3,7 +3,7 @@
 local given_load = {}
 
 --- Schedules the operations of a run.
----@param run sim.Run at the start of its load
+---@param run sim.Driver at the start of its load
 ---@return fun() issue begins the operations that are due and whose clients are free
 function given_load.start(run)
   local due, end_us = {}, run.opts.time_limit * 1e6

@@ -16,7 +16,7 @@ local READ_SHARE, AT_LEADER_SHARE = 0.8, 0.2 -- of the operations that are under
 local QUIET_SHARE = 0.7 -- of the faults during which the load avoids the old leader
 
 -- A read of the latest change that has succeeded, or else the latest read.
----@param run sim.Run
+---@param run sim.Driver
 ---@return string? f
 ---@return any value
 local function read_of(run)
@@ -30,7 +30,7 @@ local function read_of(run)
   end
 end
 
----@param run sim.Run
+---@param run sim.Driver
 ---@param node string?
 ---@param prefers_read boolean
 local function invoke_at(run, node, prefers_read)
@@ -51,7 +51,7 @@ local function invoke_at(run, node, prefers_read)
 end
 
 --- Schedules the operations.
----@param run sim.Run at the start of its load
+---@param run sim.Driver at the start of its load
 ---@param may_begin fun(): boolean whether the load goes on
 ---@return fun(): string? avoided the node to which the rest of the load should send nothing now
 function leader_load.start(run, may_begin)

@@ -11,7 +11,6 @@ local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
-local recovery = require "sim.run.recovery"
 local roles = require "sim.server.roles"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
@@ -350,7 +349,7 @@ end
 ---@param passing sim.Passing?
 local function tell_messages(run, teller, anchors, proof, passing)
   local problem, reached, end_us = problem_of(run), anchors, -math.huge
-  local is_stuck = problem and problem.rule == recovery.STUCK
+  local is_stuck = problem and problem.rule == "stuck"
   if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
     reached = lists.map(run.opts.nodes, function(id)
       return { node = id, time_us = proof.end_us or run.duration_us }
@@ -431,7 +430,7 @@ function story.tell(run, is_open, passing)
   if segments then
     servers.tell({ run = run, is_open = is_open, segments = segments, condensed = read,
       operations = operations, passing = passing,
-      stuck = problem and problem.rule == recovery.STUCK and problem.node or nil,
+      stuck = problem and problem.rule == "stuck" and problem.node or nil,
       witness = lists.filter(run.history, function(op)
         return proof.has[op] or not next(proof.has) and #operations <= MAX_ANCHORS
           and lists.contains(operations, op)

@@ -1,6 +1,6 @@
 --- Finds nodes that do not serve, although no fault keeps them from it.
 
-local extension = require "sim.base.extension"
+local answers = require "sim.record.answers"
 local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
 local lists = require "sim.base.lists"
@@ -13,24 +13,15 @@ local workloads = require "sim.workloads"
 local MIN_OPERATIONS = 10 -- of which a share is taken
 local MANY_PLANNED = 200 -- operations
 
--- With these errors a node has done its work: a register or a transaction may say no.
-local ANSWERS = { "key_does_not_exist", "key_already_exists", "precondition_failed", "txn_conflict",
-  "abort" }
-
--- A user's operation may be refused by design, like taking a lock.
 ---@param run sim.Run
 ---@param op sim.Operation
 ---@return boolean
 local function has_failed(run, op)
-  local err = op.error
-  if not err then
+  if not op.error then
     return false
   end
-  local answers = (workloads.get(run.workload).operations[op.f] or {}).answers
-  if not answers and extension.is_file(run.workload) then
-    return not err.definite
-  end
-  return not lists.contains(answers or ANSWERS, err.name)
+  local asker = { workload = run.workload, rules = workloads.get(run.workload) }
+  return answers.of(asker, op.f, op.error) == "failed"
 end
 
 -- The operations that should succeed. With --may-refuse, a node that serves none is a follower.

@@ -56,7 +56,8 @@ describe("the store", function()
 
   it("has the seed of a run that was not the first", function()
     local ran = run("--bin challenges/echo_1.lua --time-limit 1 --seed 5 --test-count 3 -- x=1")
-    ran.opts = require("sim.options.description").vary(ran.opts, { seed = 7 })
+    local opts = require("sim.options.description").vary(ran.opts, { seed = 7 })
+    ran = setmetatable({ opts = opts }, { __index = ran })
     local again = assert(store.meta(store.encode(ran))).opts
     assert.same({ 7, { "x=1" } }, { again.seed, again.args })
   end)

@@ -1,9 +1,10 @@
---- The second half of --recovery: a change that a node accepts after the faults must become visible
---- there. A queue whose worker never reconnects still answers every request.
+--- The second check of --recovery: a change that a node accepts after the faults must become
+--- visible there. A queue whose worker never reconnects still answers every request.
 
-local asking = require "sim.run.asking"
 local continued = require "sim.run.load.continued"
 local lists = require "sim.base.lists"
+local probing = require "sim.run.settle.probing"
+local requests = require "sim.run.requests"
 
 --- The field `new_work` of a workload.
 ---@class sim.NewWork
@@ -11,12 +12,10 @@ local lists = require "sim.base.lists"
 ---@field value any default: a fresh one from the generator
 ---@field shows fun(value: any, before: any, after: any): boolean from the results of two reads
 
-local new_work = {}
-
-local NOT_YET = { name = "not_visible" } -- makes sim.run.asking repeat a read
+local NOT_YET = { name = "not_visible" } -- makes sim.run.requests repeat a read
 
 -- Reads, makes a change, and reads until that shows. `on_read` learns each time whether it does.
----@param run sim.Run
+---@param run sim.Driver
 ---@param id string
 ---@param draw fun(): any the value of a change
 ---@param on_read fun(is_shown: boolean)
@@ -25,7 +24,7 @@ local function try_node(run, id, draw, on_read, done)
   local work, client = run.rules.new_work, run.cluster:client()
   local before, value
   local function ask(f, argument, finish)
-    asking.perform(run, client, { f = f, value = argument, node = id }, {}, finish)
+    requests.perform(run, client, { f = f, value = argument, node = id }, {}, finish)
   end
   ---@type sim.Question[]
   local steps = {
@@ -54,7 +53,7 @@ local function try_node(run, id, draw, on_read, done)
   }
   local function take(at)
     if steps[at] then
-      asking.until_answered(run, asking.backoff(run), steps[at], function() take(at + 1) end)
+      requests.until_answered(run, requests.backoff(run), steps[at], function() take(at + 1) end)
     else
       done()
     end
@@ -62,28 +61,34 @@ local function try_node(run, id, draw, on_read, done)
   take(1)
 end
 
---- Returns the first node that has accepted a change and does not show it within --recovery. Raises
---- a failure if the run ends meanwhile.
----@param run sim.Run with all faults healed
----@param ids string[] nodes that serve
----@return string?
-function new_work.find_deaf(run, ids)
-  local work = run.rules.new_work ---@type sim.NewWork?
-  if not work then
-    return nil
-  end
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local work, ids = run.rules.new_work, assert(run.serving)
   local draw_steps, is_missing = continued.drawer(run), {}
   local function draw()
     local steps = work.value == nil
       and draw_steps({ f = work.f, value = true }, 1)
     return steps and steps[1].value or work.value
   end
-  asking.await(run, run.opts.recovery, function(done)
-    asking.all(ids, function(id, finish)
+  run:await(progress.seconds, function(done)
+    requests.all(ids, function(id, finish)
       try_node(run, id, draw, function(is_shown) is_missing[id] = not is_shown end, finish)
     end, done)
   end)
-  return lists.find(ids, function(id) return is_missing[id] end)
+  local deaf = lists.find(ids, function(id) return is_missing[id] end)
+  if deaf then
+    local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
+      work.f, progress.seconds)
+    probing.add_stuck(run, deaf, text, text)
+  end
+  return not deaf
 end
 
-return new_work
+---@type sim.Check
+return {
+  applies = function(run) return run.serving and run.rules.new_work and run.faults[1] end,
+  seconds = function(run) return run.opts.recovery end,
+  attempt = attempt,
+}

@@ -1,7 +1,6 @@
---- Asks every node until it answers. The final reads, --read-back, --converge, --recovery and the
---- census all do it this way, each with its own pauses.
+--- Requests outside the load: to several nodes at once, and again until a node answers.
 
-local lists = require "sim.base.lists"
+local answers = require "sim.record.answers"
 local workloads = require "sim.workloads"
 
 --- How a question is repeated. It keeps count, so one such table may limit several questions.
@@ -12,53 +11,30 @@ local workloads = require "sim.workloads"
 ---@field until_us number? by the clock of the world; no attempt begins later
 
 --- Makes one attempt. `finish` gets the name of the operation that ended it, and its error.
----@alias sim.Question fun(finish: fun(f: string?, err: table?))
+---@alias sim.Question fun(finish: fun(f: string, err: table?))
 
-local asking = {}
+local requests = {}
 
 -- The pause doubles, so that a cluster that is only behind can catch up.
 local FIRST_PAUSE, MAX_PAUSE = 0.25, 8 -- seconds
 
--- Errors that count as answers in a user's workload, unless its operations say which do.
-local ANSWERS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
-
---- Whether the workload of a run is a user's own.
----@param run sim.Run
----@return boolean
-function asking.is_own_workload(run)
-  return not lists.contains(workloads.names, run.workload)
-end
-
---- Whether a node has answered: with a result, or with an error that only a working node gives.
----@param run sim.Run
----@param f string? the name of the operation; nil for a request that is none
----@param err table?
----@return boolean
-function asking.is_answer(run, f, err)
-  if not err or not f then
-    return not err
-  end
-  local answers = run.rules.operations[f].answers or asking.is_own_workload(run) and ANSWERS or {}
-  return lists.contains(answers, err.name)
-end
-
 --- Returns retries with growing pauses.
----@param run sim.Run
+---@param run sim.Driver
 ---@param seconds number? after which they end; default: never
 ---@return sim.Retries
-function asking.backoff(run, seconds)
+function requests.backoff(run, seconds)
   return { pause = FIRST_PAUSE, max_pause = MAX_PAUSE,
     until_us = seconds and run.world:now_us() + seconds * 1e6 }
 end
 
 --- Repeats a question until it is answered, or no retry is left.
----@param run sim.Run
+---@param run sim.Driver
 ---@param retries sim.Retries
 ---@param question sim.Question
 ---@param done fun(err: table?) gets the last error if there was no answer
-function asking.until_answered(run, retries, question, done)
+function requests.until_answered(run, retries, question, done)
   question(function(f, err)
-    if asking.is_answer(run, f, err) then
+    if answers.of(run, f, err) == "done" then
       return done(nil)
     end
     local pause = retries.pause
@@ -67,17 +43,17 @@ function asking.until_answered(run, retries, question, done)
     end
     retries.left = retries.left and retries.left - 1
     retries.pause = math.min(2 * pause, retries.max_pause or pause)
-    run.world:after(pause, function() asking.until_answered(run, retries, question, done) end)
+    run.world:after(pause, function() requests.until_answered(run, retries, question, done) end)
   end)
 end
 
 --- Performs an operation that does not go into the history.
----@param run sim.Run
+---@param run sim.Driver
 ---@param client table see sim.run.client
 ---@param op {f: string, value: any, node: string}
 ---@param process table the state of the client, see sim.workloads
 ---@param done fun(result: any, err: table?)
-function asking.perform(run, client, op, process, done)
+function requests.perform(run, client, op, process, done)
   workloads.perform(run.rules, op, function(body, answer)
     client:request(op.node, body, run.timeout, answer)
   end, done, process)
@@ -88,7 +64,7 @@ end
 ---@param list T[]
 ---@param ask fun(item: T, finish: fun()) calls `finish` once
 ---@param done fun() called when all have finished
-function asking.all(list, ask, done)
+function requests.all(list, ask, done)
   local open = #list + 1
   local function finish()
     open = open - 1
@@ -102,23 +78,4 @@ function asking.all(list, ask, done)
   finish()
 end
 
---- Lets time pass until some work has finished. Raises a failure if the run ends meanwhile.
----@param run sim.Run
----@param seconds number at most
----@param start fun(done: fun()) begins the work
-function asking.await(run, seconds, start)
-  local is_waiting, is_done = false, false
-  start(function()
-    is_done = true
-    if is_waiting then
-      run.world:stop()
-    end
-  end)
-  if not is_done then
-    is_waiting = true
-    run:wait(seconds)
-    is_waiting = false
-  end
-end
-
-return asking
+return requests

@@ -2,18 +2,13 @@
 --- exit, and an operator would restart them too. It happens before the last reads, which check
 --- their data.
 
+local answers = require "sim.record.answers"
 local disks = require "sim.nemesis.disks"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
-local disk_errors = {}
-
--- A node that works may answer so.
-local ANSWERS = { key_does_not_exist = true, key_already_exists = true, precondition_failed = true,
-  txn_conflict = true }
-
 -- The last operation of each kind at a node; at any node, if it has no clients of its own.
----@param run sim.Run
+---@param run sim.Driver
 ---@param id string
 ---@return table<string, sim.Operation>
 local function last_operations(run, id)
@@ -28,7 +23,7 @@ end
 
 -- Without an operation since the failure we cannot tell. Then a node counts if it keeps its data on
 -- disk: another may only have failed to write its log.
----@param run sim.Run
+---@param run sim.Driver
 ---@param id string
 ---@param failed_us integer since the load began
 ---@return boolean
@@ -36,7 +31,7 @@ local function may_refuse(run, id, failed_us)
   local last = last_operations(run, id)
   for _, f in ipairs(sorted.keys(last)) do
     local op = last[f]
-    if op.outcome ~= "ok" and not (op.error and ANSWERS[op.error.name]) then
+    if not answers.is_answered(run, op) then
       return true
     elseif op.invoke_us < failed_us and run.world:activity(id).syncs > 0 then
       return true
@@ -45,15 +40,17 @@ local function may_refuse(run, id, failed_us)
   return false
 end
 
----@param run sim.Run with all faults healed
-function disk_errors.restart_refusing(run)
-  for _, id in ipairs(run.cluster.disks and run.opts.nodes or {}) do
-    local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
-    local failed_us = disk and disk:failed_us()
-    if failed_us and may_refuse(run, id, failed_us - run.start_us) then
-      disk:restart()
+---@type sim.Check
+return {
+  applies = function(run) return run.cluster.disks end,
+  attempt = function(run)
+    for _, id in ipairs(run.opts.nodes) do
+      local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
+      local failed_us = disk and disk:failed_us()
+      if failed_us and may_refuse(run, id, failed_us - run.start_us) then
+        disk:restart()
+      end
     end
-  end
-end
-
-return disk_errors
+    return true
+  end,
+}

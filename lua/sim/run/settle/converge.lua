@@ -7,10 +7,10 @@
 ---
 --- The workload says what to ask for, see `contents` in sim.workloads.
 
-local asking = require "sim.run.asking"
 local ending = require "sim.diagnosis.ending"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local requests = require "sim.run.requests"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.Contents
@@ -18,18 +18,19 @@ local warnings = require "sim.base.warnings"
 ---@field values any[][] pairs of a name and a value
 ---@field error string? why it did not show all its data
 
-local contents = {}
-
 local QUIET = 10 -- seconds before nodes are asked
-local CATCH_UP, CATCH_UP_IN_REAL_TIME = 60, 5 -- seconds in which an operation is retried
+local IN_REAL_TIME = 5 -- seconds in which an operation is retried
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 -- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
 -- Retries a failed operation, since a node may refuse one at any time, or still be catching up.
-local function ask_node(run, found, done)
+---@param run sim.Driver
+---@param found sim.Contents
+---@param seconds number for each operation
+---@param done fun()
+local function ask_node(run, found, seconds, done)
   local asked, client, process = run.rules.contents, run.cluster:client(), {}
   local generate = asked.operations(run.history, run.workload_opts)
-  local seconds = run.opts.engine.is_virtual and CATCH_UP or CATCH_UP_IN_REAL_TIME
   local function ask(f, v)
     if not f then
       client:close()
@@ -37,12 +38,12 @@ local function ask_node(run, found, done)
     end
     local op, has_result = { f = f, value = v, node = found.node }, false
     local function question(finish)
-      asking.perform(run, client, op, process, function(result, err)
+      requests.perform(run, client, op, process, function(result, err)
         op.result, has_result = result, not err
         finish(f, err)
       end)
     end
-    asking.until_answered(run, asking.backoff(run, seconds), question, function(err)
+    requests.until_answered(run, requests.backoff(run, seconds), question, function(err)
       if err then
         found.error = tostring(err)
         return ask()
@@ -54,38 +55,42 @@ local function ask_node(run, found, done)
   ask(generate())
 end
 
--- The questions of the others can starve a correct node, as among competing proposers in Paxos.
----@param run sim.Run
----@param all sim.Contents[]
-local function ask_again_alone(run, all)
-  for _, found in ipairs(all) do
-    if found.error and all[2] then
-      found.error, found.values = nil, json.array({})
-      asking.await(run, LIMIT, function(done) ask_node(run, found, done) end)
-    end
-  end
-end
-
---- Waits, and then asks all nodes that are up at once. Raises a failure if the run ends meanwhile.
----@param run sim.Run with all faults healed
----@return sim.Contents[]? all in the order of the nodes; nil if none answers, and none has to
-function contents.ask(run)
+-- Asks all nodes that are up at once. The questions of the others can starve a correct node, as
+-- among competing proposers in Paxos, so a node that fails is asked again alone.
+---@param run sim.Driver
+---@param seconds number
+---@return sim.Contents[]
+local function ask_all(run, seconds)
   local all = lists.map(ending.live_nodes(run), function(id)
     return { node = id, values = json.array({}) }
   end)
-  run:wait(QUIET)
-  asking.await(run, LIMIT, function(done)
-    asking.all(all, function(found, finish) ask_node(run, found, finish) end, done)
+  run:await(LIMIT, function(done)
+    requests.all(all, function(found, finish) ask_node(run, found, seconds, finish) end, done)
   end)
-  ask_again_alone(run, all)
-  if ending.has_majority(run) then
-    return all
+  for _, found in ipairs(all) do
+    if found.error and all[2] then
+      found.error, found.values = nil, json.array({})
+      run:await(LIMIT, function(done) ask_node(run, found, seconds, done) end)
+    end
   end
-  all = json.array(lists.filter(all, function(found) return not found.error end))
-  if not all[1] then
-    warnings.add(run.warnings, "checks off", "--converge", nil, ending.NO_MAJORITY)
-  end
-  return all[1] and all or nil
+  return all
 end
 
-return contents
+---@type sim.Check
+return {
+  applies = function(run) return run.opts.converge end,
+  seconds = function(run) return not run.opts.engine.is_virtual and IN_REAL_TIME or nil end,
+  attempt = function(run, progress)
+    run:wait(QUIET)
+    local all = ask_all(run, progress.seconds)
+    if not ending.has_majority(run) then
+      all = lists.filter(all, function(found) return not found.error end)
+    end
+    if all[1] then
+      run.contents = all
+    else
+      warnings.add(run.warnings, "checks off", "--converge", nil, ending.NO_MAJORITY)
+    end
+    return true
+  end,
+}

@@ -1,0 +1,54 @@
+--- Says whether a node has answered an operation. Nothing else classifies its errors.
+
+local extension = require "sim.base.extension"
+local lists = require "sim.base.lists"
+
+---@alias sim.Answer
+---| "done" # a result, or an error that proves as much: this kind of operation works
+---| "declined" # the node has done its work and said no, as to a cas with the wrong value
+---| "refused" # a definite error that may be by design, as for a lock that is taken
+---| "failed"
+
+--- A workload, as far as it matters here. A run is one.
+---@class sim.Asker
+---@field workload string its name, or the path of a user's own
+---@field rules table see sim.workloads
+
+local answers = {}
+
+local OF_KEYS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
+local DECLINES = { "txn_conflict", table.unpack(OF_KEYS) }
+
+--- Classifies the end of an operation. Its own `answers` replace all defaults.
+---@param asker sim.Asker
+---@param f string the name of the operation
+---@param err table?
+---@return sim.Answer
+function answers.of(asker, f, err)
+  if not err then
+    return "done"
+  end
+  local declared = (asker.rules.operations[f] or {}).answers
+  local is_own = extension.is_file(asker.workload)
+  if declared then
+    return lists.contains(declared, err.name) and "done" or "failed"
+  elseif is_own and lists.contains(OF_KEYS, err.name) then
+    return "done"
+  elseif lists.contains(asker.rules.declines or DECLINES, err.name) then
+    return "declined"
+  elseif err.name == "abort" or is_own and err.definite then
+    return "refused"
+  end
+  return "failed"
+end
+
+--- Whether an operation has ended as only a working node ends it.
+---@param asker sim.Asker
+---@param op sim.Operation
+---@return boolean
+function answers.is_answered(asker, op)
+  local answer = op.outcome and answers.of(asker, op.f, op.error)
+  return answer == "done" or answer == "declined"
+end
+
+return answers

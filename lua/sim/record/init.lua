@@ -1,0 +1,43 @@
+--- The record of a run: what happened, once nothing more can happen. Checkers, detectors and
+--- commands read it. They may add their conclusions, but cannot replace its facts.
+
+local record = {}
+
+local FACTS = {
+  "opts", "layout", "workload", "rules", "workload_opts", "script", "command", "policy", "timeout",
+  "world", "cluster", "workers", "client_of", "programs",
+  "history", "events", "faults", "fault_origins", "problems", "warnings", "broken",
+  "has_recovered", "has_no_read_back", "contents", "census", "views",
+  "start_us", "duration_us", "counts", "journal", "fingerprint",
+  "spread", "picture", "measures", "measure_pictures", "groups",
+}
+
+local IS_FACT = {}
+for _, name in ipairs(FACTS) do
+  IS_FACT[name] = true
+end
+
+---@param self table
+---@param name string
+---@param value any
+local function add_conclusion(self, name, value)
+  if IS_FACT[name] then
+    error(("the record of a run is frozen: cannot set %s"):format(name), 2)
+  end
+  rawset(self, name, value)
+end
+
+--- Returns the record of a run that has ended. It shares the run's lists, and copies none.
+---@param driver sim.Driver
+---@return sim.Run
+function record.freeze(driver)
+  local facts = {}
+  for _, name in ipairs(FACTS) do
+    facts[name] = driver[name]
+  end
+  -- An interrupt may also come later, while a checker runs.
+  return setmetatable({ interrupted = driver.interrupted },
+    { __index = facts, __newindex = add_conclusion })
+end
+
+return record

@@ -1,0 +1,154 @@
+--- A run while it goes on: it lets time pass, and appends operations to the history. Only the
+--- runner, the loads and the checks after the faults see it. All others get sim.record.
+
+local failure = require "sim.base.failure"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local warnings = require "sim.base.warnings"
+local workloads = require "sim.workloads"
+
+---@class sim.Driver: sim.Run
+---@field generate function? draws the next operation, see sim.workloads
+---@field observe fun(op: sim.Operation)? gets each operation when it has ended
+---@field when_free fun(worker: table) gets the worker of that operation afterwards
+---@field busy integer the operations that are open
+---@field last_index integer how often an operation has begun or ended
+---@field round integer? from 2, while the final reads are repeated for late values
+---@field serving string[]? the nodes that have answered every probe of --recovery
+---@field has_begun boolean? the load has begun
+---@field without_spread boolean? nobody needs `spread`, `picture` and `measures`
+local Driver = {}
+Driver.__index = Driver
+
+local driver = {}
+
+local LAST_REPLIES = 4 -- time-outs; an operation may take several requests
+
+---@param fields table those of the record that are known at the start
+---@return sim.Driver
+function driver.new(fields)
+  fields.history, fields.faults, fields.problems, fields.workers = {}, {}, json.array(), {}
+  fields.last_index, fields.busy = 0, 0
+  return setmetatable(fields, Driver)
+end
+
+--- Lets time pass. Raises a failure if the run ends early, for example because a node died.
+---@param seconds number
+function Driver:wait(seconds)
+  failure.need(self.world:run(seconds))
+end
+
+--- Lets time pass until some work has finished. Raises a failure if the run ends meanwhile.
+---@param seconds number at most
+---@param start fun(done: fun()) begins the work
+function Driver:await(seconds, start)
+  local is_waiting, is_done = false, false
+  start(function()
+    is_done = true
+    if is_waiting then
+      self.world:stop()
+    end
+  end)
+  if not is_done then
+    is_waiting = true
+    self:wait(seconds)
+    is_waiting = false
+  end
+end
+
+--- The time since the load began.
+---@return integer
+function Driver:time_us()
+  return self.world:now_us() - self.start_us
+end
+
+--- How long an open operation may still take.
+---@return number seconds
+function Driver:longest_operation()
+  return LAST_REPLIES * self.timeout
+end
+
+---@private
+---@return integer
+function Driver:next_index()
+  self.last_index = self.last_index + 1
+  return self.last_index
+end
+
+-- Returns ok, fail (it surely did not happen) or info (nobody knows).
+---@param rules table
+---@param op sim.Operation
+---@param err table?
+---@return "ok"|"fail"|"info"
+local function outcome_of(rules, op, err)
+  if not err then
+    return "ok"
+  end
+  local is_sure = err.name ~= workloads.MALFORMED
+    and (rules.operations[op.f].is_read or err.definite and not rules.is_vague)
+  return is_sure and "fail" or "info"
+end
+
+-- Ends an operation. If its outcome is unknown, the worker continues as a new process.
+---@private
+---@param worker table
+---@param op sim.Operation
+---@param result any
+---@param err table?
+function Driver:finish(worker, op, result, err)
+  op.complete_index, op.complete_us = self:next_index(), self:time_us()
+  op.result = result
+  op.error = err
+  op.outcome = outcome_of(self.rules, op, err)
+  if op.outcome == "info" then
+    worker.process = { id = worker.process.id + self.opts.concurrency }
+    worker.is_spent = not self.rules.is_patient
+  end
+  if err and err.name == workloads.MALFORMED then
+    warnings.add(self.warnings, "malformed replies", worker.node, self:time_us(), err.text)
+  end
+  worker.busy = false
+  self.busy = self.busy - 1
+  if self.observe then
+    self.observe(op)
+  end
+  self.when_free(worker)
+end
+
+--- Begins an operation.
+---@param worker table
+---@param f string
+---@param value any
+---@param final true?
+function Driver:invoke(worker, f, value, final)
+  local op = { process = worker.process.id, worker = worker.index, node = worker.node, f = f,
+    value = value, final = final, round = self.round }
+  op.invoke_index, op.invoke_us = self:next_index(), self:time_us()
+  self.history[#self.history + 1] = op
+  worker.busy = true
+  self.busy = self.busy + 1
+  if worker.is_spent then -- until now the old client could receive late replies
+    worker.client:close()
+    worker.client, worker.is_spent = self.cluster:client(), false
+  end
+  if self.client_of then
+    self.client_of[op] = worker.client.id
+  end
+  local function ask(body, answer)
+    worker.client:request(worker.node, body, self.timeout, answer)
+  end
+  workloads.perform(self.rules, op, ask, function(result, err)
+    self:finish(worker, op, result, err)
+  end, worker.process)
+end
+
+--- Records that a node has not recovered.
+---@param node string
+---@param summary string for the verdict
+---@param text string follows the name of the node
+function Driver:add_stuck(node, summary, text)
+  table.insert(self.problems, { node = node, time = self:time_us() * 1000, rule = "stuck",
+    code = "stuck", summary = summary, text = format.clean(text) })
+end
+
+return driver

@@ -1,0 +1,86 @@
+--- Implements --read-back during the load: reads that look for a change at every node. They follow
+--- some changes, and the end of each fault of a node.
+---
+--- The workload says what to read, see `read_back` in sim.workloads. The reads are ordinary
+--- operations of the load, so --load can repeat them.
+
+local faults = require "sim.nemesis.faults"
+local randoms = require "hearsay.random"
+
+---@class sim.Read
+---@field f string
+---@field value any
+
+local read_back = {}
+
+local SOON_US = 97
+
+--- Whether --operations allows another one.
+---@param run sim.Driver
+---@return boolean
+function read_back.has_room(run)
+  return #run.history < (run.opts.operations or math.huge)
+end
+
+--- Calls a function in some microseconds. At the very instant of a reply, it would come after the
+--- other events of that instant, while the same read in --load comes before them.
+---@param run sim.Driver
+---@param fn function
+function read_back.soon(run, fn)
+  run.world:after((1 + #run.history % SOON_US) / 1e6, fn)
+end
+
+--- The read that shows what an operation may have changed.
+---@param run sim.Driver
+---@param op table
+---@return sim.Read?
+function read_back.read_of(run, op)
+  if op.outcome ~= "fail" then
+    local f, args = run.rules.read_back(op)
+    return f and { f = f, value = args }
+  end
+end
+
+---@param run sim.Driver
+---@param read sim.Read
+---@param spared string? a node
+local function ask_every_node(run, read, spared)
+  local is_asked = { [spared or false] = true }
+  for _, worker in ipairs(run.workers) do
+    if not worker.busy and not is_asked[worker.node] and read_back.has_room(run) then
+      is_asked[worker.node] = true
+      run:invoke(worker, read.f, read.value)
+    end
+  end
+end
+
+--- Reads during the load.
+---@param run sim.Driver at the start of its load
+---@param observe fun(op: table)? the generator's
+---@return fun(op: table) observe gets each operation when it has ended
+---@return fun(window: sim.Window) on_heal gets each fault when it has ended
+function read_back.start(run, observe)
+  local random, latest = randoms.stream(run.opts.seed, "read-back"), nil
+  local function maybe_read(spared)
+    local is_in_time = run:time_us() < run.opts.time_limit * 1e6
+    if latest and is_in_time and random:unit() < run.opts.read_back then
+      ask_every_node(run, latest, spared)
+    end
+  end
+  return function(op)
+    if observe then
+      observe(op)
+    end
+    local read = op.outcome == "ok" and read_back.read_of(run, op)
+    if read then
+      latest = read
+      read_back.soon(run, function() maybe_read(op.node) end)
+    end
+  end, function(window)
+    if not faults.get(window.fault).takes_kind then
+      read_back.soon(run, maybe_read)
+    end
+  end
+end
+
+return read_back

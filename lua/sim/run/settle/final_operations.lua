@@ -1,0 +1,96 @@
+--- The final operations of a workload, such as a last read at each node. Maelstrom makes them once,
+--- and so do the runs that it could make. For real servers that recover from a fault they are
+--- repeated, until each node has answered and no value is missing.
+
+local ending = require "sim.diagnosis.ending"
+local format = require "sim.base.format"
+local histories = require "sim.record.history"
+local randoms = require "hearsay.random"
+local requests = require "sim.run.requests"
+local timeline = require "sim.record.timeline"
+local warnings = require "sim.base.warnings"
+
+local QUIET = 10 -- seconds between the end of faults and the final operations
+local FINAL_LIMIT = 10 -- seconds in which final operations may begin
+
+---@param run sim.Driver
+local function perform_all(run)
+  local world = run.world
+  if not run.opts.engine.is_virtual then
+    world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
+  end
+  run:wait(run.opts.quiet_time or QUIET)
+  local generate
+  generate, run.observe = run.rules.final(run.workload_opts, run.history,
+    randoms.stream(run.opts.seed, "final"))
+  local limit_us = world:now_us() + FINAL_LIMIT * 1e6
+  local finishes = {} -- by worker
+  run.when_free = function(worker)
+    local f, value, wait = generate(worker)
+    local function act()
+      if f and world:now_us() < limit_us then
+        run:invoke(worker, f, value, true)
+      else
+        finishes[worker]()
+      end
+    end
+    if wait then
+      world:after(wait, act)
+    else
+      act()
+    end
+  end
+  run:await(FINAL_LIMIT + run:longest_operation(), function(done)
+    requests.all(run.workers, function(worker, finish)
+      finishes[worker] = finish
+      run.when_free(worker)
+    end, done)
+  end)
+end
+
+-- Whether the final operations from a place on have succeeded at each node that is up. With
+-- --may-refuse one node is enough.
+---@param run sim.Driver
+---@param first integer
+---@return boolean
+local function are_answered(run, first)
+  for at = first, run.opts.may_refuse and #run.history or 0 do
+    if run.history[at].outcome == "ok" then
+      return true
+    end
+  end
+  return not ending.unchecked(run)[1]
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local first = #run.history + 1
+  if progress.is_behind then
+    run.round = (run.round or 1) + 1
+  end
+  perform_all(run)
+  progress.is_behind = progress.seconds > 0 and run.rules.is_behind
+    and run.rules.is_behind(histories.for_checker(run.history))
+  return are_answered(run, first) and not progress.is_behind
+end
+
+---@type sim.Check
+return {
+  applies = function(run) return run.rules.final end,
+  seconds = function(run)
+    local may_recover = run.opts.engine.server and timeline.struck(run)[1]
+      and ending.has_majority(run)
+    return not may_recover and 0 or nil
+  end,
+  pause = 1,
+  attempt = attempt,
+  finish = function(run, progress, has_settled)
+    if has_settled and run.round then
+      warnings.add(run.warnings, "late values", "the final reads", nil,
+        ("they had everything only %s after the load"):format(
+          format.seconds((run:time_us() - progress.began_us) * 1000)))
+    end
+  end,
+}

@@ -1,0 +1,129 @@
+--- The check of --read-back: every change is read once more, also one of unknown outcome. Where the
+--- answers differ, every node is asked again: the first answers may all be in order, if the change
+--- took effect between them.
+
+local answers = require "sim.record.answers"
+local final_operations = require "sim.run.settle.final_operations"
+local lists = require "sim.base.lists"
+local read_back = require "sim.run.load.read_back"
+local requests = require "sim.run.requests"
+local value = require "sim.base.value"
+
+local LAST_READS = 400 -- about so many at the end, but one at least for each thing that was changed
+local RETRIES, PAUSE = 4, 0.5 -- of each node at the end, and the seconds before one
+local LIMIT = 1e6 -- seconds; each request has a time-out of its own
+
+-- The reads of all that may have changed.
+---@param run sim.Driver
+---@return sim.Read[]
+local function all_reads(run)
+  local reads, is_listed = {}, {}
+  for _, op in ipairs(run.history) do
+    local read = read_back.read_of(run, op)
+    local text = read and value.text(read)
+    if text and not is_listed[text] then
+      reads[#reads + 1], is_listed[text] = read, true
+    end
+  end
+  return reads
+end
+
+-- The reads that have got different answers, among the operations from a place on.
+---@param run sim.Driver
+---@param first integer
+---@return sim.Read[]
+local function disputed_reads(run, first)
+  local reads, seen = {}, {}
+  for at = first, #run.history do
+    local op = run.history[at]
+    if op.outcome and answers.of(run, op.f, op.error) == "done" then
+      local read = { f = op.f, value = op.value }
+      local text = value.text(read)
+      ---@type string|false false once the read is listed
+      local answer = op.error and op.error.name or value.text(op.result)
+      if seen[text] and seen[text] ~= answer then
+        reads[#reads + 1], answer = read, false
+      end
+      if seen[text] ~= false then
+        seen[text] = answer
+      end
+    end
+  end
+  return reads
+end
+
+-- Deals reads to the nodes.
+---@param reads sim.Read[]
+---@param nodes string[]
+---@return table<string, sim.Read[]>
+local function deal(reads, nodes)
+  local by_node, turn = {}, 0
+  for _, read in ipairs(reads) do
+    for _ = 1, math.max(1, math.min(#nodes, LAST_READS // #reads)) do
+      turn = turn % #nodes + 1
+      lists.add(by_node, nodes[turn], read)
+    end
+  end
+  return by_node
+end
+
+-- Asks the nodes some reads. Returns whether it has asked and got no answer at all.
+---@param run sim.Driver
+---@param reads sim.Read[]
+---@return boolean
+local function read_everywhere(run, reads)
+  local by_node, on_end, last = deal(reads, run.opts.client_nodes), {}, nil
+  local has_asked, has_answer = false, false
+  run.observe = function(op) last = op end
+  run.when_free = function(worker) on_end[worker](assert(last)) end
+
+  -- The workers of a node share its reads. One that fails goes back to the others.
+  local function read_all(worker, done)
+    local retries = { pause = PAUSE * run.opts.fault_scale, left = RETRIES }
+    local function question(finish)
+      local read = read_back.has_room(run) and table.remove(by_node[worker.node] or {})
+      if not read then
+        return done()
+      end
+      on_end[worker] = function(op)
+        if answers.of(run, op.f, op.error) ~= "done" then
+          table.insert(by_node[worker.node], read)
+        end
+        finish(op.f, op.error)
+      end
+      has_asked = true
+      run:invoke(worker, read.f, read.value)
+    end
+    local function ask()
+      requests.until_answered(run, retries, question, function(err)
+        if err then
+          by_node[worker.node] = {}
+          return run.world:after(retries.pause, ask)
+        end
+        has_answer = true
+        read_back.soon(run, ask)
+      end)
+    end
+    read_back.soon(run, ask)
+  end
+
+  run:await(LIMIT, function(done) requests.all(run.workers, read_all, done) end)
+  return has_asked and not has_answer
+end
+
+---@type sim.Check
+return {
+  applies = function(run) return run.opts.read_back and not run.opts.load end,
+  seconds = final_operations.seconds, pause = final_operations.pause,
+  attempt = function(run, progress)
+    progress.is_unanswered = read_everywhere(run, all_reads(run))
+    return not (progress.is_unanswered and read_back.has_room(run))
+  end,
+  finish = function(run, progress)
+    run.has_no_read_back = progress.is_unanswered or nil
+    local disputed = disputed_reads(run, progress.first)
+    if disputed[1] then
+      read_everywhere(run, disputed)
+    end
+  end,
+}
