@@ -11,10 +11,10 @@ local nemesis = require "sim.nemesis"
 local options = require "sim.options"
 local sources = require "sim.nemesis.sources"
 
---- Which styles may draw a fault. mixed: any. adversary, disks: only that style. added: it comes on
---- top of some seeds, by its `own_share`. given: none, since the user's options put it in each
---- seed.
----@alias sim.FaultUse "mixed"|"adversary"|"disks"|"added"|"given"
+--- Which styles may draw a fault. mixed: any. adversary, disks, checklist: only that style. added:
+--- it comes on top of some seeds, by its `own_share`. given: none, since the user's options put it
+--- in each seed.
+---@alias sim.FaultUse "mixed"|"adversary"|"disks"|"checklist"|"added"|"given"
 
 ---@class sim.PlannedFault
 ---@field name string
@@ -130,6 +130,9 @@ local function plan_fault(name, opts, wishes)
     planned.why_off = "--without says so"
   elseif is_asked then
     planned.is_asked = true
+    if how.needs_grace and has_fault(wishes.without, "kill") then
+      planned.use = "checklist" -- the other styles draw short windows
+    end
   elseif wishes.only and has_fault(wishes.only, name) then
     planned.use = opts.given.nemesis and not fault.ambush and "given" or planned.use
   elseif wishes.only and not (how.own_share and not opts.given.nemesis) then

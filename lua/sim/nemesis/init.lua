@@ -34,6 +34,7 @@ local timeline = require "sim.record.timeline"
 ---@field cut sim.Grudge?
 ---@field struck string[]? the nodes that it affected, if they could still reply
 ---@field absences sim.Absence[]? of nodes that came and went
+---@field is_cut_short true? it ended before it had reached all its nodes
 ---@field effects integer? see sim.nemesis.effects. What overlapping windows strike counts for each
 
 --- Returns the functions that begin and end a fault of some nodes.
@@ -101,6 +102,7 @@ local function switch(self, cluster, opts, stream, fault, tries)
       local caught, origin = finish(), self.origins[window.number]
       window.to_us = world:now_us() - self.start_us
       window.effects = more and more.effects and math.tointeger(more.effects())
+      window.is_cut_short = more and more.is_cut_short
       window.text = (more and more.text or window.text) .. (more and more.ending or "")
       if not timeline.has_struck(window) then
         window.text = more.idle_text or window.text .. " (idle)"

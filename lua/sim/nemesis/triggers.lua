@@ -3,6 +3,7 @@
 
 local disks = require "sim.nemesis.disks"
 local files = require "sim.nemesis.files"
+local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
@@ -11,6 +12,7 @@ local targets = require "sim.nemesis.targets"
 local triggers = {
   --- For a fault's `calls`. "write2" is the second write in the window.
   CALLS = { "write", "write2", "write3", "sync", "sync2", "sync3", "rename" },
+  ROLLING_GAP = 2, -- seconds from the restart of one node until the next is stopped
 }
 
 local WATCHED = { write = { "overwrite", "append", "truncate" }, sync = { "sync" },
@@ -19,7 +21,6 @@ local ORDINALS = { "next", "second", "third" }
 
 local AWAY = 0.1 -- of the nodes are away at a time under churn, on average
 local CHURN_RATE = 0.02 -- of the nodes leave each second, by default
-local ROLLING_GAP = 2 -- seconds from the restart of one node until the next is stopped
 
 ---@alias sim.Choose fun(ids: string[], random: table, chosen: string[]?): string[], string
 
@@ -92,6 +93,7 @@ end
 --- The nodes that come and go in one window.
 ---@class sim.Rota
 ---@field absences sim.Absence[]
+---@field forced string[] the nodes that had to be killed after SIGTERM
 ---@field is_over boolean
 ---@field cluster table
 ---@field stop sim.Stop
@@ -105,7 +107,7 @@ Rota.__index = Rota
 ---@return sim.Rota
 local function new_rota(cluster, stop)
   return setmetatable({ cluster = cluster, stop = stop, absences = json.array(), away = {},
-    began_us = cluster.world:now_us(), is_over = false }, Rota)
+    began_us = cluster.world:now_us(), forced = {}, is_over = false }, Rota)
 end
 
 ---@param id string
@@ -125,6 +127,9 @@ function Rota:come_back(id)
   if away then
     away.absence.to_us = self.cluster.world:now_us() - self.began_us
     away.stopped:restart()
+    if away.stopped.was_forced then
+      table.insert(self.forced, id)
+    end
   end
 end
 
@@ -192,13 +197,24 @@ function triggers.in_turn(stop)
       if ids[place] and not rota.is_over then
         rota:leave(ids[place], function()
           rota:come_back(ids[place])
-          cluster.world:after(ROLLING_GAP, function() restart_from(place + 1) end)
+          cluster.world:after(triggers.ROLLING_GAP, function() restart_from(place + 1) end)
         end)
       end
     end
     restart_from(1)
     local who = nodes and (nodes["name"] or table.concat(nodes, ", ")) or "all nodes"
-    return rota:window("a rolling restart of " .. who, ids)
+    local text, finish, _, _, details = rota:window("a rolling restart of " .. who, ids)
+    return text, function()
+      finish()
+      details.is_cut_short, details.ending = #rota.absences < #ids or nil, ""
+      if details.is_cut_short then
+        details.ending = (", which reached only %d of %d nodes"):format(#rota.absences, #ids)
+      end
+      if rota.forced[1] then
+        details.ending = ("%s; %s had to be killed"):format(details.ending,
+          format.nodes(rota.forced))
+      end
+    end, nil, nil, details
   end
 end
 

@@ -1,11 +1,13 @@
 --- The columns of the checklist: the everyday faults, and the errors of disks on request.
 
+local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
+local triggers = require "sim.nemesis.triggers"
 
 --- One run of a column.
 ---@class sim.ColumnRun
 ---@field fault string
----@field of_several string? the fault in its place for a role with several nodes
+---@field seconds_each number? that its window lasts for each node of the role
 ---@field is_long boolean? it outlasts the usual time-outs
 ---@field start number? seconds, if not the usual time
 ---@field reads_disks boolean? it strikes all nodes of the role, which are then restarted
@@ -34,9 +36,10 @@ return {
   { name = "pause", runs = brief_and_long("pause") },
   { name = "reset", runs = brief_and_long("reset"),
     applies = function(role) return role.has_connections end },
-  { name = "term",
-    runs = { { fault = "term" }, { fault = "term", of_several = "rolling-term",
-      is_long = true } } },
+  -- Both grant the whole grace period. In the first, a node restarts as soon as it has ended.
+  { name = "term", runs = {
+    { fault = "rolling-term", seconds_each = lifecycle.GRACE + triggers.ROLLING_GAP },
+    { fault = "term", is_long = true } } },
   { name = "failed sync", runs = function(role)
     return lists.map(role.synced_files or {}, function(file)
       return { fault = "disk-error", file = file, is_long = true, reads_disks = true }

@@ -71,9 +71,6 @@ end
 ---@return sim.Item?
 local function item_of(plan, role, column, run, allowed)
   local traits, name = plan.traits, run.fault
-  if role.nodes[2] and lists.contains(allowed, run.of_several) then
-    name = run.of_several --[[@as string]]
-  end
   if not lists.contains(allowed, name) or column.applies and not column.applies(role)
     or role.is_spared and faults.get(name).strikes ~= "links" then
     return nil
@@ -81,7 +78,7 @@ local function item_of(plan, role, column, run, allowed)
   local nodes, any_of = target_of(role, name, traits)
   local from = math.min(run.start or START, (plan.time_limit or math.huge) / 4)
   local length = run.is_long and math.max(LONG, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
-    or BRIEF
+    or run.seconds_each and run.seconds_each * #role.nodes or BRIEF
   local item = { role = role.name or ONLY_ROLE, column = column.name, is_long = run.is_long == true,
     window = { name = name, nodes = nodes, from = from, to = from + length }, any_of = any_of,
     after = (run.is_long and AFTER_LONG or AFTER_BRIEF) * math.max(1, traits.clock.scale / 2) }
@@ -102,7 +99,7 @@ end
 ---@param plan sim.Plan
 ---@return sim.Item[]
 function checklist.all_items(plan)
-  local items, allowed = {}, plans.names(plans.faults(plan), "mixed")
+  local items, allowed = {}, plans.names(plans.faults(plan), "mixed", "checklist")
   for _, column in ipairs(columns) do
     for _, role in ipairs(plan.traits.roles) do
       local runs = type(column.runs) == "function" and column.runs(role) or column.runs

@@ -16,7 +16,7 @@ local function groups_of(plan)
     is_listed[item.window.name] = true
   end
   for _, fault in ipairs(plans.faults(plan)) do
-    if fault.is_asked then
+    if fault.is_asked and fault.use ~= "checklist" then
       table.insert(groups, { fault.name })
     elseif not is_listed[fault.name] then
       table.insert(rest, fault.name)

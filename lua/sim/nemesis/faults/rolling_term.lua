@@ -12,6 +12,6 @@ return {
   stopped = "killed", erases_memory = true,
   effect = { verb = "restarted", noun = "node" },
   begin = triggers.in_turn(lifecycle.STOPS.term),
-  explore = { drawn = "with a disk", implies = "term" },
+  explore = { drawn = "with a disk", implies = "term", needs_grace = true },
   shrink = { simpler = "term", nodes_of = triggers.nodes_of },
 }

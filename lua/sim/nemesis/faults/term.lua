@@ -11,6 +11,6 @@ return {
   stopped = "killed", erases_memory = true,
   effect = { verb = "stopped", noun = "node" },
   begin = triggers.at_once(lifecycle.STOPS.term),
-  explore = { drawn = "with a disk", implies = "kill" },
+  explore = { drawn = "with a disk", implies = "kill", needs_grace = true },
   shrink = { simpler = "kill", nodes_of = triggers.nodes_of },
 }

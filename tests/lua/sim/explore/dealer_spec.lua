@@ -204,9 +204,23 @@ describe("the dealer", function()
       table.insert(windows, draw(opts, seed, plan).given.faults)
     end
     assert.equal("kill:app@2-3 kill:db@2-3 partition:app@2-3 partition:db@2-3 pause:app@2-3 "
-      .. "pause:db@2-3 term:app@2-3 term:db@2-3 kill:app@2-14 kill:db@2-14 partition:app@2-14 "
-      .. "partition:db@2-14 pause:app@2-14 pause:db@2-14 rolling-term:app@2-14 term:db@2-14",
+      .. "pause:db@2-3 rolling-term:app@2-26 rolling-term:db@2-14 kill:app@2-14 kill:db@2-14 "
+      .. "partition:app@2-14 partition:db@2-14 pause:app@2-14 pause:db@2-14 term:app@2-14 "
+      .. "term:db@2-14",
       table.concat(windows, " "))
+  end)
+
+  it("never cuts a grace period short without kills", function()
+    local plan, opts = plan_of(PROGRAMS[5], { also = { "term" }, without = { "kill" } })
+    local count = 0
+    for seed = 1, 150 do
+      local run = draw(opts, seed, plan)
+      if lists.contains(nemesis.names(run), "term") then
+        count = count + 1
+        assert.is_true(run.faults[1].to - run.faults[1].from > 10)
+      end
+    end
+    assert.is_true(count > 1)
   end)
 
   it("keeps faults of nodes from a spared role", function()
