@@ -18,12 +18,16 @@ local function samples_of(run)
   return lists.map(run.layout.groups or { run.opts }, function(group) return group.nodes[1] end)
 end
 
--- Whether a node under the supervisor has read back what it wrote before a restart, or writes a
--- file that it has looked for. Loggers look for theirs too.
----@param world table
+-- Whether a program syncs a file during the load, has read back what it wrote before a restart, or
+-- writes a file that it has looked for. Loggers look for theirs too.
+---@param run sim.Run
 ---@param id string
 ---@return boolean
-local function keeps_state(world, id)
+local function keeps_state(run, id)
+  local world = run.world
+  if run.opts.engine.is_virtual and disk.synced_files(run, { id })[1] then
+    return true
+  end
   local sought = lists.map(world:notes(id, "sought"), function(note) return note.text end)
   local found = lists.filter(world:notes(id, "wrote"), function(note)
     return lists.contains(sought, note.text) and not note.text:find("%.log$")
@@ -63,13 +67,12 @@ function disk.is_shown(run)
     return true -- what it keeps is as safe as on a disk
   elseif run.opts.engine.server then
     return lists.find(run.opts.nodes, function(id)
-      return writes_data(run.world, id) or keeps_state(run.world, id)
+      return writes_data(run.world, id) or keeps_state(run, id)
     end) ~= nil
   end
   for _, id in ipairs(samples_of(run)) do
     local is_script = run.layout:engine_of(id).is_script
-    if is_script and not run.world:files(id)[1] or not is_script and not keeps_state(run.world, id)
-    then
+    if is_script and not run.world:files(id)[1] or not is_script and not keeps_state(run, id) then
       return false
     end
   end
