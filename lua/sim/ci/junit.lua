@@ -19,7 +19,7 @@ end
 ---@return string?
 local function element_of(case)
   local verdict = case.verdict
-  if verdict.mark == "UNKNOWN" then
+  if verdict.mark == "UNKNOWN" or verdict.kind == "could not run" then
     return verdict.kind == "not run" and "skipped" or "error"
   end
   return verdict.mark == "INVALID" and "failure" or nil

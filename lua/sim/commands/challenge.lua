@@ -206,9 +206,7 @@ function challenge.main(opts)
   end
   ci.write(opts, { name = "hearsay challenge",
     cases = lists.append(lists.map(graded, show.case), lists.map(not_run, skipped_case)) })
-  local parts = lists.map(graded, function(result)
-    return not result.problem and result.verdict.valid
-  end)
+  local parts = lists.map(graded, function(result) return result.verdict.valid end)
   if is_interrupted then
     table.insert(parts, "unknown")
   end

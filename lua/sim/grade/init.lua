@@ -259,7 +259,7 @@ function grade.of(sheet)
   if sheet.problem then
     return { task = task, bin = bin, is_passed = false, problem = sheet.problem, attempts = {},
       passed_count = 0, doubts = {}, tried = tried.new(),
-      verdict = verdicts.new("UNKNOWN", "could not run", sheet.problem:match("[^\n]*")) }
+      verdict = verdicts.new("INVALID", "could not run", sheet.problem:match("[^\n]*")) }
   end
   table.sort(attempts, function(a, b) return a.seed < b.seed end)
   local function with_validity(valid)

@@ -129,10 +129,10 @@ local function details(result, style)
   return lines
 end
 
--- The sign, the challenge and its title. A program that could not run has not passed.
+-- The sign, the challenge and its title.
 local function headline(result, style)
   local verdict = result.verdict
-  local mark = result.problem and "INVALID" or verdict.mark
+  local mark = verdict.mark
   local remark = verdict.kind == "interrupted" and " (interrupted)" or REMARKS[mark]
   local sign = (" %s %-2s "):format(terminal.signs(style)[mark], result.task.name)
   return terminal.paint(style, mark, sign) .. result.task.title
