@@ -338,6 +338,7 @@ function explore.main(opts)
   end
   local unjudged = totals_of.why_unjudged(totals)
   totals["unknown-reason"] = unjudged and totals["unknown-reason"]
+  totals.checklist = totals_of.coverage(totals).cells
   local verdict = totals_of.verdict(totals)
   totals[verdicts.KEY] = verdict
   if opts.json then

@@ -14,6 +14,7 @@ local styles = require "sim.explore.styles"
 ---@field style sim.Style
 ---@field why_off string? why it does not suit the program
 ---@field conflict string? which option of the user turns it off
+---@field lacks_time boolean that option is --time-limit
 
 ---@class sim.Deal
 ---@field style sim.Style
@@ -32,7 +33,8 @@ local SCHEDULING = lists.append({ "load" }, sources.options)
 
 ---@param style sim.Style
 ---@param plan sim.Plan
----@return string?
+---@return string? conflict
+---@return boolean? lacks_time
 local function conflict_of(style, plan)
   local names = lists.append(lists.append({}, style.conflicts or {}),
     style.is_scheduled and SCHEDULING or {})
@@ -41,7 +43,7 @@ local function conflict_of(style, plan)
   if given then
     return ("--%s is given"):format(given)
   elseif plan.time_limit and plan.time_limit < seconds then
-    return ("that needs --time-limit %d"):format(seconds)
+    return ("that needs --time-limit %d"):format(seconds), true
   end
   return nil
 end
@@ -61,7 +63,9 @@ end
 ---@return sim.Seat[]
 function dealer.seats(plan)
   return lists.map(styles, function(style)
-    return { style = style, why_off = why_off(style, plan), conflict = conflict_of(style, plan) }
+    local conflict, lacks_time = conflict_of(style, plan)
+    return { style = style, why_off = why_off(style, plan), conflict = conflict,
+      lacks_time = lacks_time == true }
   end)
 end
 
@@ -126,7 +130,9 @@ local decks = setmetatable({}, { __mode = "k" })
 function dealer.deal(plan, seed)
   decks[plan] = decks[plan] or new_deck(plan)
   local deck = decks[plan]
-  if deck.first[seed] then
+  if seed == plan.first_seed and deck.first[1].style.opens_any_search then
+    return deck.first[1]
+  elseif deck.first[seed] then
     return deck.first[seed]
   end
   local place = math.max(0, seed - #deck.first - 1) -- seed 0 is dealt as the first of a round

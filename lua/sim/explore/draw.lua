@@ -76,7 +76,8 @@ return function(opts, seed, plan)
   drawn["warm-up"] = drawn["warm-up"] or clock.warm_up(traits.clock)
   drawn.args = lists.append(lists.append({}, opts.args), drawn.args or args)
   add_checks(drawn, traits)
+  local own_seed = drawn.seed -- of a run that the style repeats
   yield_to_user(drawn, opts, plan)
-  drawn.seed = seed
+  drawn.seed = own_seed or seed
   return description.vary(opts, drawn)
 end

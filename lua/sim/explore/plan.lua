@@ -25,6 +25,7 @@ local sources = require "sim.nemesis.sources"
 
 ---@class sim.Plan
 ---@field fixed table<string, true> options that are not drawn
+---@field first_seed integer
 ---@field time_limit number? if it is fixed
 ---@field faults sim.PlannedFault[] all that mean something to the program, by rank
 ---@field is_challenge boolean it keeps to the network of Maelstrom
@@ -171,7 +172,7 @@ end
 ---@param challenge? sim.Description the run of the challenge to keep to
 ---@return sim.Plan
 function plan.new(opts, wanted, challenge)
-  local self = { fixed = {}, is_challenge = challenge ~= nil,
+  local self = { fixed = {}, is_challenge = challenge ~= nil, first_seed = opts.seed,
     max_rate = challenge and challenge.rate,
     time_limit = opts.given["time-limit"] and opts.time_limit or nil }
   for name in pairs(opts.given) do

@@ -13,6 +13,7 @@ local sources = require "sim.nemesis.sources"
 ---@field left_out sim.Omission[] faults and styles
 ---@field checks_off sim.Omission[]
 ---@field cells sim.Cell[] of the checklist
+---@field survey sim.SurveyGap?
 ---@field styles sim.StyleCount[]
 
 ---@param traits sim.Traits
@@ -43,12 +44,16 @@ return function(plan, opts)
     styles[i] = { name = seat.style.name, seeds = 0, ["why-off"] = seat.why_off or seat.conflict }
     if seat.conflict and not seat.why_off then
       table.insert(left_out, { name = seat.style.name, why = seat.conflict })
-    elseif seat.style.name == checklist.NAME and not seat.why_off then
+    end
+    local is_promised = not seat.why_off and (seat.lacks_time or not seat.conflict)
+    if seat.style.name == checklist.NAME and is_promised then
       cells = checklist.cells(plan)
     end
   end
   local drawn = lists.map(plans.faults(plan), function(fault) return fault.name end)
   return { faults = lists.append(sources.names(opts), drawn), left_out = left_out, cells = cells,
     requested = plans.requested(plan, opts), checks_off = checks_off(plan.traits, opts),
-    styles = styles }
+    styles = styles,
+    survey = plan.traits.is_wrong and "failed" or plan.traits.is_unfinished and "unfinished" or nil,
+  }
 end

@@ -1,6 +1,7 @@
 --- Shrinks a failing run to the few nodes, faults and operations that matter, and tells its story.
 
 local ablation = require "sim.explore.ablation"
+local cells = require "sim.verdict.cells"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -32,6 +33,7 @@ local verdicts = require "sim.show.verdict"
 ---@field story sim.Event[]
 ---@field swallowed string? an error after which a server's client reported success
 ---@field causes string[] see sim.explore.ablation
+---@field suspects sim.Suspect[] the same, in the terms of the checklist
 ---@field cause-seeds integer
 ---@field failing-seeds integer?
 ---@field maelstrom boolean whether Maelstrom could produce it
@@ -186,6 +188,7 @@ function shrinker.run(opts, limits, shown)
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),
     causes = found.causes, ["cause-seeds"] = found.seeds, ["failing-seeds"] = found.failing,
+    suspects = cells.suspects(run, found.seeds > 0 and found.causes or nil),
     maelstrom = run.policy == "maelstrom" and #found.beyond == 0,
     swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,

@@ -110,6 +110,7 @@ local function observe(opts, changes, tick)
   local failing = finding.first(run.findings, "mostly fails")
   found.is_known = not run.interrupted
   found.failing = has_failed(run) and plain_with(changes) or nil
+  found.is_wrong = found.failing and not finding.first(run.findings, "stuck")
   found.doubt = failing and headline.phrase(failing, run)
   found.may_refuse = changes["may-refuse"] or false
   found.has_disk = disk.is_shown(run)
@@ -195,6 +196,7 @@ function survey.run(opts, deadline, tick)
   local is_interrupted = not machine.wait(0)
   machine.deadline()
   failure.need(not why or is_interrupted, why, status)
+  found.is_unfinished = is_interrupted or nil
   return found
 end
 

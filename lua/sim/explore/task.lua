@@ -15,6 +15,7 @@ local verdicts = require "sim.show.verdict"
 ---@field verdict sim.Verdict under the policy of a search
 ---@field doubt string? why its mark is "!"
 ---@field aftermath sim.Aftermath?
+---@field suspects sim.Suspect[]? if it is invalid
 ---@field checker_error string? the checker raised it, which ends the search
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
@@ -48,6 +49,7 @@ local function summarize(run)
   local broken = finding.first(decision.findings, "checker failed")
   outcome.checker_error = broken and headline.phrase(broken, run)
   outcome.aftermath = cells.aftermath(run)
+  outcome.suspects = decision.valid == false and cells.suspects(run) or nil
   outcome.goes_on = #run.opts.nodes == 1 and draws_clusters or nil
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held

@@ -3,7 +3,7 @@
 local aggregate = require "sim.verdict.aggregate"
 local cells = require "sim.verdict.cells"
 local checklist = require "sim.show.checklist"
-local effects = require "sim.nemesis.effects"
+local coverage = require "sim.verdict.coverage"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -22,6 +22,7 @@ local verdicts = require "sim.show.verdict"
 ---@field provenance sim.Provenance?
 ---@field parting sim.Parting? where a second run of the seed differed
 ---@field may-not-repeat boolean? it ran in real time, or had no second run
+---@field suspects sim.Suspect[]? its causes, as far as they are known without shrinking
 ---@field shrunk sim.Shrunk? of the first failure
 
 ---@class sim.StyleCount
@@ -51,6 +52,7 @@ local verdicts = require "sim.show.verdict"
 ---@field checklist sim.Cell[]
 ---@field styles sim.StyleCount[]
 ---@field requested string[] the faults that the user has named
+---@field survey sim.SurveyGap?
 ---@field tried sim.Tried
 ---@field [string] any
 
@@ -72,17 +74,20 @@ local SHRUNK = schema.object({
   runs = integer, causes = schema.list(text), ["cause-seeds"] = integer, needs = schema.list(text),
   story = schema.list(schema.object({ time = integer, kind = text, text = text }, nil, any)),
 }, { ["failing-seeds"] = integer, ["two-bugs"] = text, ["our-limits"] = schema.list(text),
-  parting = PARTING, ["go-on"] = text, ["from-seed"] = integer, ["look-inside"] = text }, any)
+  parting = PARTING, ["go-on"] = text, ["from-seed"] = integer, ["look-inside"] = text,
+  suspects = cells.suspects_schema }, any)
 
 -- The figures in a file for --merge.
 local PART = schema.object({
   seeds = integer, ["valid-count"] = integer, ["invalid-count"] = integer,
   ["unknown-count"] = integer, operations = integer, messages = integer, fingerprint = hexadecimal,
   failures = schema.list(schema.object({ seed = integer, verdict = text, command = text },
-    { shrunk = SHRUNK, parting = PARTING, ["our-limits"] = schema.list(text) }, any)),
+    { shrunk = SHRUNK, parting = PARTING, ["our-limits"] = schema.list(text),
+      suspects = cells.suspects_schema }, any)),
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
   doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
+  survey = text,
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
     command = text })) }, any)
@@ -95,6 +100,7 @@ function totals.new(situations, planned)
   ---@type table<string, any>
   local self = { failures = json.array({}), sometimes = {}, fingerprint = ("0"):rep(16),
     tried = tried.new(planned), doubts = json.array(), checklist = json.array(),
+    survey = planned and planned.survey,
     styles = lists.append(json.array(), planned and planned.styles or {}),
     requested = lists.append(json.array(), planned and planned.requested or {}) }
   cells.add(self.checklist, planned and planned.cells or {})
@@ -155,6 +161,7 @@ local function add(self, more)
   self["cannot-judge"] = self["cannot-judge"] or more["cannot-judge"]
   self["checker-error"] = self["checker-error"] or more["checker-error"]
   self.doubt = self.doubt or more.doubt
+  self.survey = self.survey or more.survey
   self.requested = more.requested or self.requested
   add_doubts(self.doubts, more.doubts or {})
   add_styles(self.styles, more.styles or {})
@@ -193,7 +200,7 @@ function totals.add(self, seed, outcome, origin)
   tried.add_run(self.tried, verdict, seed, outcome.command)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
-      style = origin.style, command = outcome.command,
+      style = origin.style, command = outcome.command, suspects = outcome.suspects,
       parting = outcome.parting, provenance = outcome.provenance,
       ["may-not-repeat"] = outcome.may_not_repeat, ["our-limits"] = limits[1] and limits } or nil
   local reason = verdict.valid == "unknown"
@@ -249,31 +256,48 @@ function totals.why_unjudged(self)
   return self.operations == 0 and not self.failures[1] and "they had no operations" or nil
 end
 
--- Says what a search had to try and has not; nil if it is complete.
+--- What a search has covered.
 ---@param self sim.Totals
----@return string?
-local function why_incomplete(self)
-  local idle = lists.map(self.tried.faults, function(of)
-    return lists.contains(self.requested, of.fault) and not effects.has_any(of) and of.fault
-      or nil
-  end)
-  local reasons = { checklist.open(self.checklist) }
-  if idle[1] then
-    table.insert(reasons, format.clean(format.join(idle, " and ")) .. " never struck")
+---@return sim.Coverage
+function totals.coverage(self)
+  local suspects = {}
+  for _, failed in ipairs(self.failures) do
+    for _, of in ipairs((failed.shrunk or failed).suspects or {}) do
+      table.insert(suspects,
+        { fault = of.fault, role = of.role, ["is-long"] = of["is-long"], seed = failed.seed })
+    end
   end
-  return reasons[1] and table.concat(reasons, "; ")
+  return coverage.of({ cells = self.checklist, requested = self.requested,
+    effects = self.tried.faults, suspects = suspects, survey = self.survey })
+end
+
+---@type table<sim.SurveyGap, string>
+local SURVEY_GAPS = {
+  failed = "the first run without faults failed; search with fewer options to see it",
+  unfinished = "the time ended before the first runs had shown which faults apply",
+}
+
+-- Says what a search had to try and has not.
+---@param covered sim.Coverage
+---@return string
+local function describe_gaps(covered)
+  local reasons = lists.append({ SURVEY_GAPS[covered.survey] }, { checklist.open(covered.cells) })
+  if covered.idle[1] then
+    table.insert(reasons, format.clean(format.join(covered.idle, " and ")) .. " never struck")
+  end
+  return table.concat(reasons, "; ")
 end
 
 --- The verdict of the whole search.
 ---@param self sim.Totals
 ---@return sim.Verdict
 function totals.verdict(self)
-  local incomplete = why_incomplete(self)
+  local covered = totals.coverage(self)
   local mark, code = aggregate.decide({ passed = self["valid-count"],
     failed = math.max(self["invalid-count"], #self.failures), unknown = self["unknown-count"],
     is_interrupted = self.interrupted, is_limited = self["cannot-judge"] ~= nil,
     is_empty = self.operations == 0, has_doubt = self.doubt ~= nil,
-    has_checker_failed = self["checker-error"] ~= nil, is_incomplete = incomplete ~= nil })
+    has_checker_failed = self["checker-error"] ~= nil, is_incomplete = not covered.is_complete })
   local seeds, unjudged = format.count(self.seeds, "seed"), totals.why_unjudged(self)
   local headlines = {
     failure = ("%s of %s failed"):format(format.whole(self["invalid-count"]), seeds),
@@ -282,7 +306,7 @@ function totals.verdict(self)
     ["too little"] = unjudged or ("no failure, but %s of %s could not be judged"):format(
       format.whole(self["unknown-count"]), seeds),
     doubt = ("no failure in %s, but %s"):format(seeds, format.clean(self.doubt or "")),
-    incomplete = ("no failure in %s, but %s"):format(seeds, incomplete),
+    incomplete = ("no failure in %s, but %s"):format(seeds, describe_gaps(covered)),
     ["checker failed"] = format.clean(self["checker-error"] or ""),
     valid = "no failure in " .. seeds,
   }

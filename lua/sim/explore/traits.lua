@@ -28,6 +28,8 @@ local json = require "hearsay.json"
 ---@field has_sockets boolean its clients connect to it, and may have a latency
 ---@field is_known boolean the survey's first run has ended in time
 ---@field failing sim.Changes? the options of a run of the survey that failed
+---@field is_wrong boolean? its first run failed, and more time to recover cannot change that
+---@field is_unfinished boolean? the time ended during the survey
 ---@field doubt string? says that most requests fail even without faults
 ---@field roles sim.RoleTraits[]
 ---@field has_peers boolean its nodes send each other messages

@@ -24,6 +24,9 @@ local OPEN = {
 ---@return string
 local function sign_of(mark, look)
   local signs = terminal.signs(look)
+  if mark == "partial" then
+    return "(" .. signs.VALID .. ")"
+  end
   local sign = PAINTS[mark] and signs[PAINTS[mark]] or mark == "idle" and "0" or signs.calm
   return sign --[[@as string]]
 end
@@ -84,6 +87,9 @@ function checklist.lines(cells, look)
   local legend = lists.map(OPEN, function(open)
     return cells_of.with(cells, open.mark)[1] and sign_of(open.mark, look) .. " " .. open.meaning
   end)
+  if cells_of.with(cells, "partial")[1] then
+    table.insert(legend, sign_of("partial", look) .. " only some of its runs struck")
+  end
   return lists.append(lines, { legend[1] and (" "):rep(margin + 3) .. table.concat(legend, "   ") })
 end
 

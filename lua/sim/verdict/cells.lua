@@ -3,10 +3,14 @@
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
+local strikes = require "sim.nemesis.strikes"
+local timeline = require "sim.record.timeline"
 
---- unknown: too little was judged after the fault. idle: the fault struck nothing.
----@alias sim.CellMark "untried"|"unknown"|"idle"|"passed"|"doubt"|"failed"
+--- unknown: too little was judged after the fault. idle: the fault struck nothing. partial: some
+--- runs of the cell have passed, and the others were idle.
+---@alias sim.CellMark "untried"|"unknown"|"idle"|"partial"|"passed"|"doubt"|"failed"
 
 --- One kind of run of a cell. It has the most telling mark of its seeds.
 ---@class sim.CellRun
@@ -26,13 +30,26 @@ local schema = require "sim.base.schema"
 --- What followed the faults of a run.
 ---@class sim.Aftermath
 ---@field has_struck boolean the first fault; another only follows it up
----@field successes integer operations that began after the last fault, and succeeded
+---@field is_cut_short boolean? that fault ended before it had reached all its nodes
+---@field load integer operations of the load that began after the last fault
+---@field successes integer operations that began after it and succeeded, the final ones too
+
+--- A fault that has caused a failure, in the terms of the checklist.
+---@class sim.Suspect
+---@field fault string
+---@field role string
+---@field is-long boolean
+---@field seed integer? of the failure
 
 ---@class sim.CellsModule
 ---@field schema function
 local cells = {}
 
-local ENOUGH = 3 -- successes
+--- The name of a role that has none.
+cells.ONLY_ROLE = "nodes"
+
+local ENOUGH = 3 -- operations
+local LONG_US = 5000000 -- a longer fault outlasts the time-out of an operation
 
 ---@type sim.CellMark[]
 local MARKS = { "untried", "unknown", "idle", "passed", "doubt", "failed" } -- the last tell most
@@ -45,7 +62,7 @@ for rank, mark in ipairs(MARKS) do
 end
 
 local function any_mark(v, path)
-  return not RANKS[v] and path .. " is not the mark of a cell" or nil
+  return not RANKS[v] and v ~= "partial" and path .. " is not the mark of a cell" or nil
 end
 
 cells.schema = schema.list(schema.object({ role = schema.text, column = schema.text,
@@ -54,19 +71,64 @@ cells.schema = schema.list(schema.object({ role = schema.text, column = schema.t
     { seed = schema.integer, file = schema.text, ["needs-time-limit"] = schema.integer },
     schema.any)) }))
 
+cells.suspects_schema = schema.list(schema.object({ fault = schema.text, role = schema.text }, nil,
+  schema.any))
+
 --- What followed the faults of a run.
 ---@param run sim.Run
 ---@return sim.Aftermath
 function cells.aftermath(run)
   local first, end_us = run.faults[1], 0
-  local has_struck = first ~= nil and (first.silenced ~= nil or first.effects ~= 0)
   for _, window in ipairs(run.faults) do
     end_us = math.max(end_us, window.to_us or math.maxinteger)
   end
-  local later = lists.filter(run.history, function(op)
-    return op.outcome == "ok" and op.invoke_us >= end_us
-  end)
-  return { has_struck = has_struck, successes = #later }
+  local later = lists.filter(run.history, function(op) return op.invoke_us >= end_us end)
+  local load = lists.filter(later, function(op) return op.invoke_us < run.opts.time_limit * 1e6 end)
+  local successes = lists.filter(later, function(op) return op.outcome == "ok" end)
+  return { has_struck = first ~= nil and timeline.has_struck(first),
+    is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
+end
+
+-- The nodes at which a fault was aimed, or else those that it struck.
+---@param run sim.Run
+---@param window sim.Window
+---@return string[]
+local function targets_of(run, window)
+  local named = run.fault_origins[window.number].nodes
+  local ids = lists.append({}, named or {})
+  if not named then
+    for _, strike in ipairs(strikes.of({ window }, run.opts.nodes)) do
+      lists.append(ids, strike.nodes)
+    end
+  end
+  return ids
+end
+
+--- The faults that have caused the failure of a run.
+---@param run sim.Run
+---@param causes string[]? the kinds that it needs. If nobody knows, a fault counts only if no other
+--- kind has struck
+---@return sim.Suspect[]
+function cells.suspects(run, causes)
+  local struck, suspects, is_listed = timeline.struck(run), json.array(), {}
+  if causes then
+    struck = lists.filter(struck, function(window) return lists.contains(causes, window.fault) end)
+  elseif lists.find(struck, function(window) return window.fault ~= struck[1].fault end) then
+    return suspects
+  end
+  for _, window in ipairs(struck) do
+    for _, id in ipairs(targets_of(run, window)) do
+      local role = roles.find(run.opts.roles, id)
+      local suspect = { fault = window.fault, role = role and role.name or cells.ONLY_ROLE,
+        ["is-long"] = window.to_us - window.from_us > LONG_US }
+      local key = json.encode(suspect, true)
+      if not is_listed[key] then
+        is_listed[key] = true
+        table.insert(suspects, suspect)
+      end
+    end
+  end
+  return suspects
 end
 
 --- The mark that one seed gives.
@@ -78,7 +140,8 @@ function cells.mark_of(verdict, aftermath)
     return "failed"
   elseif verdict.mark == "DOUBT" or verdict.mark == "DEFECT" then
     return "doubt"
-  elseif verdict.mark == "UNKNOWN" or not aftermath or aftermath.successes < ENOUGH then
+  elseif verdict.mark == "UNKNOWN" or not aftermath or aftermath.is_cut_short
+    or aftermath.load < ENOUGH or aftermath.successes < ENOUGH then
     return "unknown"
   end
   return aftermath.has_struck and "passed" or "idle"
@@ -96,12 +159,16 @@ local function add_run(cell, more)
     table.insert(cell.runs, run)
   end
   local is_earlier = more.mark == run.mark and (more.seed or 0) < (run.seed or 0)
-  if RANKS[more.mark] > RANKS[run.mark] or is_earlier then
+  if (RANKS[more.mark] or 0) > RANKS[run.mark] or is_earlier then
     run.mark, run.seed = more.mark, more.seed
   end
-  cell.mark = lists.find(OF_CELL, function(mark)
+  local function has_run(mark)
     return lists.find(cell.runs, function(own) return own.mark == mark end)
-  end) --[[@as sim.CellMark]]
+  end
+  cell.mark = lists.find(OF_CELL, has_run) --[[@as sim.CellMark]]
+  if cell.mark == "passed" and has_run("idle") then
+    cell.mark = "partial"
+  end
 end
 
 --- Adds the cells of a seed, or of another machine.

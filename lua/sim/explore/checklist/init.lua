@@ -2,6 +2,7 @@
 --- and for long. An item is one such run, and a cell (sim.verdict.cells) has the items of one role
 --- and one column.
 
+local cells_of = require "sim.verdict.cells"
 local columns = require "sim.explore.checklist.columns"
 local faults = require "sim.nemesis.faults"
 local leader = require "sim.nemesis.leader"
@@ -20,7 +21,6 @@ local plans = require "sim.explore.plan"
 
 local checklist = { NAME = "checklist" }
 
-local ONLY_ROLE = "nodes" -- the name of a role that has none
 local START, BRIEF, LONG = 2, 1, 12 -- seconds
 local FAILOVERS = 3 -- that a long fault lasts at least
 local AFTER_BRIEF, AFTER_LONG = 4, 6 -- seconds; after a long one, clients and TCP have backed off
@@ -79,7 +79,8 @@ local function item_of(plan, role, column, run, allowed)
   local from = math.min(run.start or START, (plan.time_limit or math.huge) / 4)
   local length = run.is_long and math.max(LONG, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
     or run.seconds_each and run.seconds_each * #role.nodes or BRIEF
-  local item = { role = role.name or ONLY_ROLE, column = column.name, is_long = run.is_long == true,
+  local item = { role = role.name or cells_of.ONLY_ROLE, column = column.name,
+    is_long = run.is_long == true,
     window = { name = name, nodes = nodes, from = from, to = from + length }, any_of = any_of,
     after = (run.is_long and AFTER_LONG or AFTER_BRIEF) * math.max(1, traits.clock.scale / 2) }
   if run.reads_disks then

@@ -16,6 +16,7 @@
 ---@field needs string? what it needs of a program, for the manual
 ---@field opening? fun(plan: sim.Plan): integer how many seeds it gets before the rotation begins
 ---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
+---@field opens_any_search boolean? it gets the first seed, whatever --seed says
 ---@field is_late boolean? it joins the rotation only after a hundred seeds
 ---@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] those that it may draw
 ---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why it does not suit a program

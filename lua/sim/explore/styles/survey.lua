@@ -11,7 +11,7 @@ return {
   needs = "a failure in it",
   opening = function() return 1 end,
   weight = {},
-  suits_challenge = true,
+  suits_challenge = true, opens_any_search = true,
   faults = function() return {} end,
   why_not = function(plan)
     local failing = plan.traits.failing

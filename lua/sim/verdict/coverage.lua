@@ -1,0 +1,65 @@
+--- Compares what a search promised with what it observed. It reads nothing else, so the parts of
+--- several machines give the same result as one search.
+
+local cells_of = require "sim.verdict.cells"
+local effects = require "sim.nemesis.effects"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+
+--- How the survey ended, if not well.
+---@alias sim.SurveyGap "failed"|"unfinished"
+
+---@class sim.Search
+---@field cells sim.Cell[] all that the checklist has promised, with the marks of their seeds
+---@field requested string[] the faults that the user has named
+---@field effects sim.Effects[] of all seeds
+---@field suspects sim.Suspect[] the faults that caused its failures
+---@field survey sim.SurveyGap?
+
+---@class sim.Coverage
+---@field cells sim.Cell[] where no cause of a failure has a pass
+---@field idle string[] the requested faults that never had an effect
+---@field survey sim.SurveyGap?
+---@field is_complete boolean all that was promised has been tried
+
+local coverage = {}
+
+-- The cell that stands for a fault. If two have that fault, its length decides.
+---@param cells sim.Cell[]
+---@param suspect sim.Suspect
+---@return sim.Cell?
+---@return sim.CellRun?
+local function place_of(cells, suspect)
+  local found, found_run
+  for _, cell in ipairs(cells) do
+    for _, run in ipairs(cell.runs) do
+      if cell.role == suspect.role and run.fault == suspect.fault
+        and (not found or run["is-long"] == suspect["is-long"]) then
+        found, found_run = cell, run
+      end
+    end
+  end
+  return found, found_run
+end
+
+---@param search sim.Search
+---@return sim.Coverage
+function coverage.of(search)
+  local cells = json.array()
+  cells_of.add(cells, search.cells)
+  for _, suspect in ipairs(search.suspects) do
+    local cell, run = place_of(cells, suspect)
+    if cell and run and (cell.mark == "passed" or cell.mark == "partial") then
+      cell.mark, run.mark, run.seed = "failed", "failed", suspect.seed
+    end
+  end
+  local idle = lists.map(search.effects, function(of)
+    local is_idle = lists.contains(search.requested, of.fault) and not effects.has_any(of)
+    return is_idle and of.fault or nil
+  end)
+  local open = cells_of.with(cells, "untried", "unknown", "idle")
+  return { cells = cells, idle = idle, survey = search.survey,
+    is_complete = not (open[1] or idle[1] or search.survey) }
+end
+
+return coverage
