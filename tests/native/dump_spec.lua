@@ -70,6 +70,16 @@ describe("the dump", function()
         output("cd links/n0/files/node; cat b; stat -c '%s %b' hole"))
     end)
 
+    it("leads a link to a real folder to what the node has written there", function()
+      output("mkdir real; echo real >real/conf")
+      sh:write("shared.lua", [[require "sim.server"
+        return { workload = "echo", nodes = { 1 },
+          programs = { "ln -s {dir}/real link; echo own >link/conf; exec sleep 1000" },
+          operations = { echo = function(_, request) return { echo = request.echo } end } }]])
+      replay("shared.lua --time-limit 1 --dump shared")
+      assert.equal("own\nreal\n", output("cat shared/n0/files/node/link/conf real/conf"))
+    end)
+
     it("does not change the run", function()
       unchanged(sh, { sh:path("jobs.lua"), "--time-limit", "3", "--quiet-time", "2", "--faults",
         "power:api@1-1.5,pause:worker@2-2.5" }, 0.6)

@@ -60,14 +60,27 @@ static void make_parents(char *path, size_t start)
   }
 }
 
-/* A link to one of the node's own files leads to its copy. */
+/* Whether the node has a file of its own at a path, or below it. */
+static int has_own_file(const char *path)
+{
+  size_t length = strlen(path);
+  while (length > 1 && path[length - 1] == '/')
+    length--;
+  for (const struct entry *e = tree_entries(); e != NULL; e = e->next)
+    if (strncmp(e->path, path, length) == 0 &&
+        (e->path[length] == '\0' || (e->path[length] == '/' && e->content != NULL)))
+      return 1;
+  return 0;
+}
+
+/* A link to the node's own files leads to their copies. */
 static int copy_link(const char *path, const struct entry *e)
 {
   char target[PATH_MAX] = {0};
   struct bytes text = {0};
   if (pread(e->content->fd, target, sizeof target - 1, 0) < 0)
     return -1;
-  const int is_own = target[0] == '/' && tree_find(target) != NULL;
+  const int is_own = target[0] == '/' && has_own_file(target);
   for (const char *slash = e->path; is_own && (slash = strchr(slash + 1, '/')) != NULL;)
     memcpy(node_extend(&text, 3), "../", 3);
   const size_t size = strlen(target + is_own) + 1;
