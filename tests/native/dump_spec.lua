@@ -103,6 +103,11 @@ describe("the dump", function()
       assert.matches("SIGSEGV.*\n%$1 = 2\n", gdb(out, "-ex 'print value'"))
     end)
 
+    it("takes a stored run after the options too", function()
+      sh.sim("test --virtual-time --json " .. RUN)
+      assert.matches("repeats the recorded one", replay("--until 1 --dump stored store/latest"))
+    end)
+
     with("gdb", "has all threads and the memory at a chosen time", function()
       local out = replay(RUN .. "--until 1.5 --dump running")
       local seen = gdb(out, "-ex 'thread apply all backtrace' -ex 'print echoes'")

@@ -5,6 +5,7 @@ local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
+local option_table = require "sim.options.table"
 local options = require "sim.options"
 local ours = require "cli.program"
 local own_build = require "sim.program.own_build"
@@ -32,6 +33,25 @@ local function build_project(opts, words)
   end
 end
 
+-- The place of the first word that is neither an option nor the value of one.
+---@param args string[]
+---@param command sim.Command
+---@return integer?
+local function place_of_operand(args, command)
+  local all, at = option_table.of(command), 1
+  while args[at] and args[at] ~= "--" and not args[at]:find("^%-%-bin%f[=\0]") do
+    local word = args[at]
+    if not word:find("^%-") then
+      return at
+    end
+    local option = lists.find(all, function(one)
+      return one.name and word == "--" .. one.name or one.short and word == "-" .. one.short
+    end)
+    at = at + (option and option.takes and 2 or 1)
+  end
+  return nil
+end
+
 --- Raises a failure if they are wrong.
 ---@param args string[] what follows the name of the command
 ---@param name string
@@ -39,10 +59,11 @@ end
 ---@return sim.CommandLine
 function arguments.read(args, name, on_parsed)
   local command = assert(commands.find(name))
-  local recorded = command.takes_recorded and args[1]
-    and require("sim.store.recorded").read(args[1])
+  local at = command.takes_recorded and place_of_operand(args, command)
+  local recorded = at and require("sim.store.recorded").read(args[at])
   if recorded then
-    args = lists.append({ table.unpack(args, 2) }, recorded.arguments)
+    args = lists.append(lists.append({}, args), recorded.arguments)
+    table.remove(args, at)
   end
   local opts, why = parser.parse(args, command, commands)
   opts = failure.need(opts, why, failure.BAD_OPTIONS)
