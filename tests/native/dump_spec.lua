@@ -103,6 +103,11 @@ describe("the dump", function()
       assert.matches("SIGSEGV.*\n%$1 = 2\n", gdb(out, "-ex 'print value'"))
     end)
 
+    with("gdb", "is not needed for the stack of a crash in a test", function()
+      assert.matches("n0 has crashed:\n +#0 [^\n]* store [^\n]*crash.c:%d+\n",
+        sh.sim("test --virtual-time --no-report " .. RUN).out)
+    end)
+
     it("takes a stored run after the options too", function()
       sh.sim("test --virtual-time --json " .. RUN)
       assert.matches("repeats the recorded one", replay("--until 1 --dump stored store/latest"))

@@ -131,6 +131,11 @@ local function run_once(opts, seed)
       unsaved and "" or "\n The run's folder has profile.txt and profile.folded.\n")
   end
   io.stdout:flush() -- the figures need not wait for the page
+  if not opts.json and run.opts.engine.is_process then
+    for _, line in ipairs(require("sim.dump.crash").lines(run)) do
+      io.stdout:write(" ", line, "\n")
+    end
+  end
   if run.has_report then
     _, unsaved = failure.catch(require("sim.report").make, run, opts.open)
   end

@@ -27,12 +27,17 @@ function gdb.command(core)
   return "gdb " .. operands(core)
 end
 
+---@return boolean
+function gdb.is_installed()
+  return system.run("command -v gdb") ~= nil
+end
+
 --- Returns the innermost frames of the first thread, a line each; nil if gdb is not installed.
 --- It runs no script of the user or the program, and downloads no symbols.
 ---@param core sim.Core
 ---@return string[]?
 function gdb.stack(core)
-  if not system.run("command -v gdb") then
+  if not gdb.is_installed() then
     return nil
   end
   local output, failed = system.run(("DEBUGINFOD_URLS= gdb -nx -batch -iex 'set auto-load off' "

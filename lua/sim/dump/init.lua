@@ -109,12 +109,13 @@ end
 ---@param first sim.Run that has ended
 ---@param folder string see dump.check
 ---@param until_us integer? since the load began; nil is the end of the run
+---@param ids string[]? default: all nodes
 ---@return sim.Dump
-function dump.make(first, folder, until_us)
+function dump.make(first, folder, until_us, ids)
   local self = setmetatable({ folder = folder, start_us = first.start_us, has = {}, cores = {},
     errors = {} }, Dump)
   local servers = first.cluster.servers
-  local ids = lists.append(lists.append({}, first.opts.nodes), { servers and servers.client_host })
+  ids = ids or lists.append(lists.append({}, first.opts.nodes), { servers and servers.client_host })
   local function take(world, time_us)
     self.time_us = time_us
     for _, id in ipairs(ids) do
