@@ -25,6 +25,12 @@ local FILES = {
       count = count + 1
       return { type = "generate_ok", id = { node = node.id, count = count } }
     end)]],
+  -- Its ids repeat only under a load as dense as that of the survey.
+  ["burst.lua"] = [[local node, count = require "hearsay", 0
+    node.on("generate", function()
+      count = (count + 1) % 10
+      return { type = "generate_ok", id = ("%s-%d-%d"):format(node.id, node.now() // 1, count) }
+    end)]],
   -- Its last node accepts values, and refuses every read.
   ["unread.lua"] = [[local node, errors = require "hearsay", require "hearsay.errors"
     local values = require("hearsay.seen").new()
@@ -70,6 +76,33 @@ describe("a search", function()
     assert.matches("not tried: long pause$", headline)
     assert.matches("long faults need %-%-time%-limit 20",
       (select(2, verdict_of(GOSSIP .. "--seeds 4 --time-limit 8"))))
+  end)
+
+  it("reports a failure of its survey from any first seed", function()
+    assert.same({ 1, "INVALID", "failure" },
+      (verdict_of("./sim explore burst.lua --seed 2 --seeds 1 --no-shrink")))
+    assert.matches("first run without faults failed",
+      (select(2, verdict_of("./sim explore burst.lua --seeds 3 --rate 3"))))
+  end)
+
+  it("is not ✔ if no fault fits, or no load follows one", function()
+    for _, option in ipairs({ "--time-limit 1", "--operations 1 --without partition" }) do
+      assert.same({ 0, "DOUBT", "incomplete" }, (verdict_of(GOSSIP .. "--seeds 4 " .. option)))
+    end
+  end)
+
+  it("shows a cell of which only some runs struck", function()
+    assert.matches("nodes (✔) ✔ (✔) only some of its runs struck",
+      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 4").text, 1, true)
+  end)
+
+  it("has one mark for a challenge whose program cannot run", function()
+    at.sh:run("mkdir repo && cp challenges/echo_1.lua repo", { cwd = at.sh.folder })
+    at.sh:write("repo/broadcast_3b.lua", 'require "hearsay" (')
+    local ran = at:run("./sim challenge repo --seeds 1 --json")
+    local all = json.decode(ran.out).challenges
+    local verdict = all[#all]["verdict-record"]
+    assert.same({ 1, "INVALID", "could not run" }, { ran.status, verdict.mark, verdict.kind })
   end)
 
   it("is complete when the parts of several machines are", function()

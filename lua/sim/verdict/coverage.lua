@@ -35,7 +35,8 @@ local function place_of(cells, suspect)
     for _, run in ipairs(cell.runs) do
       if cell.role == suspect.role and run.fault == suspect.fault
         and (not found or run["is-long"] == suspect["is-long"]) then
-        found, found_run = cell, run
+        found = cell
+        found_run = run
       end
     end
   end
