@@ -122,6 +122,12 @@ function a_world:heal() end
 ---@param leaves_zeros? boolean then files keep their sizes, and lost appends read as zeros
 function a_world:kill(id, loses_power, leaves_zeros) end
 
+---Cuts the power of a node that is down already. A program in virtual time loses unsynced writes.
+---
+---Raises if the node runs
+---@param id string
+function a_world:power_off(id) end
+
 ---How many unsynced writes, creations and renames a node's disk has lost so far. For a script every
 ---kill counts, and for a program every power failure. It is 0 in real time.
 ---@param id string
@@ -217,7 +223,7 @@ function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.
 ---@param id string
----@param kind string "refusal", of a call; "unreachable", an address; "restart", how a program ended; "memory fault"; "daemon"; "shut down"; "reset"; "core"; "dump failed"; "listens" or "listens locally", a port; or for the paths of files "program", "wrote", "sought", "locked" or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
+---@param kind string "refusal", of a call; "unreachable", an address; "exit", how a program ended; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed"; "listens" or "listens locally", a port; or for the paths of files "program", "wrote", "sought", "locked" or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
 ---@return table # array of `{text, time_us, log_bytes}`; the last is the size of its log then
 function a_world:notes(id, kind) end
 
