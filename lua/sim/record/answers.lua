@@ -3,7 +3,7 @@
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 
----@alias sim.Answer
+---@alias sim.AnswerKind
 ---| "done" # a result, or an error that proves as much: this kind of operation works
 ---| "declined" # the node has done its work and said no, as to a cas with the wrong value
 ---| "refused" # a definite error that may be by design, as for a lock that is taken
@@ -23,7 +23,7 @@ local DECLINES = { "txn_conflict", table.unpack(OF_KEYS) }
 ---@param asker sim.Asker
 ---@param f string the name of the operation
 ---@param err table?
----@return sim.Answer
+---@return sim.AnswerKind
 function answers.of(asker, f, err)
   if not err then
     return "done"
