@@ -29,10 +29,10 @@ describe("./sim explore", function()
   end
 
   it("prints its totals and what it tried when all is well", function()
-    local ran = sh:run("./sim explore challenges/unique_ids_2.lua --seeds 20 --time-limit 1")
+    local ran = sh:run("./sim explore challenges/unique_ids_2.lua --seeds 20")
     assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
-      .. "fingerprint %x+\n✔ No failure in 20 seeds%.\n", ran.out)
+      .. "fingerprint %x+\n.*\n✔ No failure in 20 seeds%.\n", ran.out)
     assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit or "
       .. "cut-file: drawn only with --also.", (ran.out:gsub("%s+", " ")), 1, true)
   end)

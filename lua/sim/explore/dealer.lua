@@ -39,7 +39,7 @@ local function conflict_of(style, plan)
   local names = lists.append(lists.append({}, style.conflicts or {}),
     style.is_scheduled and SCHEDULING or {})
   local given = lists.find(names, function(name) return plan.fixed[name] end)
-  local seconds = style.min_seconds and math.ceil(style.min_seconds(plan.traits)) or 0
+  local seconds = style.min_seconds and math.ceil(style.min_seconds(plan.traits, plan)) or 0
   if given then
     return ("--%s is given"):format(given)
   elseif plan.time_limit and plan.time_limit < seconds then

@@ -25,12 +25,6 @@ local START, BRIEF, LONG = 2, 1, 12 -- seconds
 local FAILOVERS = 3 -- that a long fault lasts at least
 local AFTER_BRIEF, AFTER_LONG = 4, 6 -- seconds; after a long one, clients and TCP have backed off
 
---- The shortest --time-limit into which a brief fault fits.
----@return number
-function checklist.min_seconds()
-  return 2 * BRIEF
-end
-
 -- The words of --faults for a role. If it is the whole cluster, one of its nodes stands for it.
 ---@param role sim.RoleTraits
 ---@param name string of the fault
@@ -121,6 +115,17 @@ function checklist.items(plan)
   end)
   return lists.append(lists.filter(items, function(item) return not item.is_long end),
     lists.filter(items, function(item) return item.is_long end))
+end
+
+--- A --time-limit into which some item fits.
+---@param plan sim.Plan
+---@return number
+function checklist.min_seconds(plan)
+  local first = checklist.all_items(plan)[1]
+  if not first or checklist.items(plan)[1] then
+    return 2 * BRIEF
+  end
+  return math.max(2 * BRIEF, checklist.end_of(first) + first.after)
 end
 
 --- The item of a turn of the style.

@@ -33,7 +33,7 @@ return {
   opening = function(plan) return #checklist.items(plan) end,
   weight = { cheap = 1, moderate = 1, costly = 1 },
   is_scheduled = true, suits_challenge = true,
-  min_seconds = checklist.min_seconds,
+  min_seconds = function(_, plan) return checklist.min_seconds(plan) end,
   faults = function(_, plan)
     return lists.map(checklist.all_items(plan), function(item) return item.window.name end)
   end,

@@ -15,8 +15,9 @@ local function groups_of(plan)
   for _, item in ipairs(checklist.items(plan)) do
     is_listed[item.window.name] = true
   end
-  for _, fault in ipairs(plans.faults(plan)) do
-    if fault.is_asked and fault.use ~= "checklist" then
+  local drawn = lists.filter(plans.faults(plan), function(one) return one.use ~= "checklist" end)
+  for _, fault in ipairs(drawn) do
+    if fault.is_asked then
       table.insert(groups, { fault.name })
     elseif not is_listed[fault.name] then
       table.insert(rest, fault.name)

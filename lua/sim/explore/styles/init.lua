@@ -22,7 +22,7 @@
 ---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why it does not suit a program
 ---@field is_scheduled boolean? it plans its load and its faults together, in the program's own
 --- time. So it gives way to the user's own faults or load
----@field min_seconds? fun(traits: sim.Traits): number the shortest --time-limit that it fits into
+---@field min_seconds? fun(traits: sim.Traits, plan: sim.Plan): number the --time-limit it needs
 ---@field conflicts string[]? other options with which it is off
 ---@field suits_challenge boolean? it keeps to what Maelstrom can do
 ---@field draw fun(hand: sim.Hand): sim.Changes

@@ -223,6 +223,15 @@ describe("the dealer", function()
     assert.is_true(count > 1)
   end)
 
+  it("deals no checklist if only long faults apply, and none fits", function()
+    local wanted = { also = { "term" }, without = { "kill", "pause", "reset" } }
+    local plan, opts = plan_of(PROGRAMS[5], wanted, { ["time-limit"] = 5 })
+    local styles, drawn = dealt(plan, opts, 60)
+    assert.is_false(lists.contains(styles, "checklist"))
+    assert.is_nil(drawn.term)
+    assert.equal("untried", promises(plan, opts).cells[1].mark)
+  end)
+
   it("keeps faults of nodes from a spared role", function()
     local plan = plan_of(APPLICATION, {})
     plan.traits.roles[2].is_spared = true
