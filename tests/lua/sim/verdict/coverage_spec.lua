@@ -77,6 +77,11 @@ describe("a cell", function()
     end
   end)
 
+  it("loses a partial pass too", function()
+    assert.same({ "failed" }, marks_of({ suspects = { { role = "db", fault = "kill" } },
+      cells = { cell("x", kill("idle"), kill("passed", true)) } }))
+  end)
+
   it("loses its pass to a failure that its fault has caused", function()
     local function after(windows, causes)
       local run = { faults = windows, fault_origins = { {}, {} }, opts = { nodes = { "n0", "n1" },

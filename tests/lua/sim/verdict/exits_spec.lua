@@ -1,5 +1,6 @@
 -- The table that judges exits, and the timeline that it reads. Nothing runs here.
 
+local detect = require "sim.verdict.detect.exits"
 local exits = require "sim.verdict.exits"
 local lists = require "sim.base.lists"
 local stored_runs = require "sim.compat.stored_runs"
@@ -53,6 +54,10 @@ describe("an exit", function()
     ["after a disk error and a new start"] = { "set up", "disk failed", "killed", "started",
       restarts = true, fault = STRUCK, code = "restarted" },
     ["after damage and a new start"] = { "set up", "disk damaged", "started", fault = STRUCK },
+    ["by SIGSEGV after a disk error, with restart"] = { "set up", "disk failed", restarts = true,
+      signal = SEGV, code = "exited" },
+    ["with a restart, just as SIGTERM comes"] = { "set up", "signalled", restarts = true,
+      fault = STRUCK, code = "restarted" },
     ["after SIGTERM"] = { "set up", "signalled", signal = TERM },
     ["by SIGABRT after SIGTERM"] = { "set up", "signalled", signal = ABRT,
       code = "unclean shutdown" },
@@ -65,6 +70,16 @@ describe("an exit", function()
       assert.same({ case.code, case.is_fatal == true }, { judged.code, judged.is_fatal })
     end)
   end
+
+  it("after SIGTERM is a finding for each signal that dumps core", function()
+    local signals = {}
+    for signal = 1, 31 do
+      local run = run_of({ "set up", "signalled", signal = signal })
+      run.warnings = {}
+      detect(run, function(code) lists.add(signals, code, signal) end)
+    end
+    assert.same({ exited = { 4, 7, 11 }, ["unclean shutdown"] = { 5, 6, 8, 31 } }, signals)
+  end)
 
   it("stands for the others if it is the first of the gravest", function()
     local run = run_of({ "set up", restarts = true, fault = STRUCK })
