@@ -93,14 +93,15 @@ describe("a power failure under the supervisor", function()
     end
   end)
 
-  it("is for programs that read back what they write", function()
+  it("is for programs that sync a file, or read back what they write", function()
     local function has_disk(workload, command)
       return survey_has_disk("--virtual-time", "-w", workload, "--bin", command)
     end
-    for _, way in ipairs({ "append", "early", "early-replace", "early-map", "append-log" }) do
+    for _, way in ipairs({ "append-unsynced", "early-unsynced", "early-replace",
+      "early-map-unsynced", "append-log-unsynced", "append-log-forget" }) do
       assert.same({ way, true }, { way, has_disk("unique-ids", sh:path("counter") .. " " .. way) })
     end
-    assert.is_false(has_disk("unique-ids", sh:path("counter") .. " append-log-forget"))
+    assert.is_false(has_disk("unique-ids", sh:path("counter") .. " append-log-forget-unsynced"))
     assert.is_false(has_disk("echo", lab.python .. " " .. sh:path("quirks.py")))
   end)
 
@@ -135,6 +136,7 @@ describe("a power failure in WebAssembly", function()
     local function has_disk(way)
       return survey_has_disk("-w", "unique-ids", sh:path("counter.wasm"), "--", way)
     end
-    assert.same({ true, false }, { has_disk("append"), has_disk("append-forget") })
+    assert.same({ true, true, false }, { has_disk("append-unsynced"), has_disk("append-forget"),
+      has_disk("append-forget-unsynced") })
   end)
 end)
