@@ -9,14 +9,13 @@ end
 
 return {
   workload = "g-counter",
-  packages = { python3 = "python3", ["redis-server"] = "redis-server" },
+  packages = { python3 = "python3" },
   roles = {
     { name = "app", count = 2,
       env = { LISTEN = "{ip}", REDIS_HOST = "db" },
       programs = { "python3 {dir}/app.py" },
       ready = function(node) return call(node, "GET", "/sum") end },
-    { name = "db", clients = false,
-      programs = { "redis-server --protected-mode no --appendonly yes --appendfsync always" } },
+    server.redis({ name = "db" }), -- or server.postgres({ name = "db", schema = "schema.sql" })
   },
   operations = {
     add = function(node, request) call(node, "POST", "/add/" .. request.delta) end,

@@ -1,6 +1,7 @@
 --- What a server file gets from `require "sim.server"`. docs/servers.md describes it.
 
 local base64 = require "sim.server.protocols.base64"
+local databases = require "sim.server.databases"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -22,7 +23,8 @@ end
 ---@return table
 function library.new(on_parameters)
   local server = { array = json.array, unbase64 = base64.decode, map = msgpack.map,
-    binary = msgpack.binary, extension = msgpack.extension }
+    binary = msgpack.binary, extension = msgpack.extension, postgres = databases.postgres,
+    redis = databases.redis }
 
   function server.parameters(defaults, ...)
     on_parameters()

@@ -6,15 +6,7 @@ local settings = server.parameters({ with = "default",
 
 local LIBRARIES = "{dir}/../../../vendor/local/applications/node_modules" -- see ../servers.lua
 
-local REDIS = { name = "db", clients = false,
-  programs = { "redis-server --protected-mode no --appendonly yes --appendfsync always" } }
-
-local POSTGRES = { name = "db", clients = false,
-  env = { PATH = "$PATH:/usr/lib/postgresql/15/bin" },
-  prepare = { "initdb -D data -U postgres -A trust --no-sync --wal-segsize 1",
-    "echo host all all all trust >>data/pg_hba.conf",
-    "postgres --single -j -D data postgres <{dir}/schema.sql" },
-  programs = { "rm -f data/postmaster.pid; exec postgres -D data -h {ip} -k '' -B 4MB" } }
+local REDIS, POSTGRES = server.redis(), server.postgres({ schema = "schema.sql" })
 
 local APPS = {
   bank = { workload = "total.lua", db = POSTGRES },

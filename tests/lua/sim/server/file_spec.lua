@@ -25,6 +25,24 @@ describe("a server file", function()
     end
   end)
 
+  it("names a wrong option of a ready-made role", function()
+    for code, expected in pairs({
+      ["postgres('schema.sql')"] = "postgres: expected a table of options",
+      ["postgres({ schema = {} })"] = "postgres: schema: expected a string, got a table",
+      ["redis({ schema = 'a' })"] = "redis: there is no option schema; the options are clients, ",
+      ["redis({ settings = { '--save' } })"] = "redis: settings: expected names with",
+    }) do
+      assert.matches("mine.lua:2: " .. expected, select(2, run("server." .. code)), 1, true)
+    end
+  end)
+
+  it("adds its own variables and commands to those of a ready-made role", function()
+    local role = run("result = server.postgres({ env = { A = 1 }, prepare = { 'mine' } })")
+    assert.same({ 1, "mine" }, { role.env.A, role.prepare[#role.prepare] })
+    assert.matches("postgresql", role.env.PATH)
+    assert.matches("^initdb", role.prepare[1])
+  end)
+
   it("has parameters", function()
     local code = "result = server.parameters({ n = 1, on = false, how = { 'a', 'b' } }, ...)"
     assert.same({ n = 1, on = false, how = "a" }, (run(code)))

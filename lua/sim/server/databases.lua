@@ -1,0 +1,154 @@
+--- Ready-made roles for the database of an application: server.postgres and server.redis.
+
+local escape = require "sim.base.escape"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+
+---@alias sim.DatabaseSettings table<string, string|number|boolean>
+
+local databases = {}
+
+-- The types of the options. All but `settings` and `schema` are fields of any role.
+local OPTIONS = { name = "string", count = "number", clients = "boolean", spared = "boolean",
+  restart = "boolean", files = "table", env = "table", prepare = "table", ready = "function",
+  settings = "table" }
+
+local NEWEST_POSTGRES, OLDEST_POSTGRES = 19, 12
+
+---@param base table
+---@param changes table?
+---@return table
+local function merged(base, changes)
+  local all = {}
+  for _, part in ipairs({ base, changes }) do
+    for key, value in pairs(part) do
+      all[key] = value
+    end
+  end
+  return all
+end
+
+---@param a any
+---@param b any
+---@return boolean
+local function by_text(a, b)
+  return tostring(a) < tostring(b)
+end
+
+-- Raises an error for a wrong option.
+---@param database string
+---@param options any
+---@param types table<string, string>
+local function check(database, options, types)
+  local function refuse(text, ...)
+    error(database .. ": " .. text:format(...), 0)
+  end
+  if type(options) ~= "table" then
+    refuse('expected a table of options, such as { name = "db" }')
+  end
+  for _, name in ipairs(sorted.keys(options, by_text)) do
+    if not types[name] then
+      refuse("there is no option %s; the options are %s", name,
+        table.concat(sorted.keys(types), ", "))
+    elseif type(options[name]) ~= types[name] then
+      refuse("%s: expected a %s, got a %s", name, types[name], type(options[name]))
+    end
+  end
+  for name, value in pairs(options.settings or {}) do
+    if type(name) ~= "string" or not name:find("^%a[%w_.-]*$")
+      or not lists.contains({ "string", "number", "boolean" }, type(value)) then
+      refuse("settings: expected names with strings, numbers or booleans")
+    end
+  end
+end
+
+-- Both servers take the last value of a setting, and read yes and no as booleans.
+---@param form string of one flag, with places for the name and the value
+---@param settings sim.DatabaseSettings?
+---@return string flags each after a space
+local function flags(form, settings)
+  settings = settings or {}
+  return table.concat(lists.map(sorted.keys(settings), function(name)
+    local value = settings[name]
+    if type(value) == "boolean" then
+      value = value and "yes" or "no"
+    end
+    return " " .. form:format(name, escape.shell(tostring(value)))
+  end))
+end
+
+---@param options table
+---@return sim.ServerRole
+local function new_role(options)
+  local role = merged({ name = "db", clients = false }, options)
+  role.settings, role.schema = nil, nil
+  return role
+end
+
+--- A Redis that syncs each write before it answers.
+---@param options table?
+---@return sim.ServerRole
+function databases.redis(options)
+  options = options or {}
+  check("redis", options, OPTIONS)
+  local role = new_role(options)
+  role.packages = { ["redis-server"] = "redis-server" }
+  role.programs = { "redis-server --protected-mode no --appendonly yes --appendfsync always"
+    .. flags("--%s %s", options.settings) }
+  return role
+end
+
+-- Debian keeps the server's programs out of the PATH.
+---@return string
+local function postgres_path()
+  local path = "$PATH"
+  for version = NEWEST_POSTGRES, OLDEST_POSTGRES, -1 do
+    path = ("%s:/usr/lib/postgresql/%d/bin"):format(path, version)
+  end
+  return path
+end
+
+-- PostgreSQL listens before it accepts sessions. So this begins one, and ends it.
+---@param node table
+---@param port integer
+---@return boolean
+local function accepts_session(node, port)
+  local connection = node:connect(port)
+  local startup = (">I4"):pack(3 << 16) .. "user\0postgres\0\0"
+  connection:send((">I4"):pack(#startup + 4) .. startup .. (">c1I4"):pack("X", 4))
+  local reply = connection:rest()
+  connection:close()
+  return reply:sub(1, 1) == "R"
+end
+
+--- A PostgreSQL that lets the user `postgres` in without a password. psql loads the file `schema`,
+--- and stops at its first error.
+---@param options table?
+---@return sim.ServerRole
+function databases.postgres(options)
+  options = options or {}
+  check("postgres", options, merged(OPTIONS, { schema = "string" }))
+  local role, schema = new_role(options), options.schema
+  local port = tonumber(options.settings and options.settings.port) or 5432
+  local arguments = "-k '' -B 4MB" .. flags("-c %s=%s", options.settings)
+  local steps = { "initdb -D data -U postgres -A trust -E UTF8 --no-sync --wal-segsize 1",
+    "echo host all all all trust >>data/pg_hba.conf" }
+  if schema then
+    local is_absolute = schema:find("^/") or schema:find("^{dir}")
+    lists.append(steps, {
+      "pg_ctl start -D data -s -o " .. escape.shell("-h 127.0.0.1 " .. arguments),
+      ("psql -h 127.0.0.1 -p %s -U postgres -X -q -v ON_ERROR_STOP=1 -f %s"):format(port,
+        escape.shell(is_absolute and schema or "{dir}/" .. schema)),
+      "pg_ctl stop -D data -s",
+    })
+  end
+  role.packages = { initdb = "postgresql" }
+  role.env = merged({ PATH = postgres_path() }, options.env)
+  role.prepare = lists.append(steps, options.prepare or {})
+  -- A power failure can leave the lock file empty, and PostgreSQL then refuses to start.
+  role.programs = { "rm -f data/postmaster.pid; exec postgres -D data -h {ip} " .. arguments }
+  role.ready = options.ready or function(node) return accepts_session(node, port) end
+  return role
+end
+
+return databases
