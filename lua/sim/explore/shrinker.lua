@@ -9,6 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local look_inside = require "sim.show.look_inside"
+local lookahead = require "sim.explore.lookahead"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
@@ -52,6 +53,7 @@ local verdicts = require "sim.show.verdict"
 ---@field args string[] the first arguments of the script, which stay
 ---@field faults string[] the kinds that a smaller run may have
 ---@field deadline number? by machine.now
+---@field threads integer? default: one for each processor
 ---@field gives_up boolean? it stops after the cheap steps if the run is still very large
 
 local shrinker = {}
@@ -138,6 +140,15 @@ local function shrink_and_compare(trials, limits)
   return found
 end
 
+local function shrink_on_threads(trials, limits)
+  local function passes(on) return shrink_and_compare(on, limits) end
+  local threads = limits.threads or machine.processors()
+  if threads > 1 and trials.bug then
+    trials.lookahead = lookahead.new(trials, passes, threads)
+  end
+  return passes(trials)
+end
+
 -- Whether the command lists all faults and operations.
 local function is_listed(trials)
   return (trials.best.faults or not trials.run.faults[1])
@@ -158,7 +169,7 @@ function shrinker.run(opts, limits, shown)
   machine.deadline(limits.deadline)
   machine.keep_code(true)
   local found, why, status = failure.catch(function()
-    return begin(trials, opts) and shrink_and_compare(trials, limits)
+    return begin(trials, opts) and shrink_on_threads(trials, limits)
   end)
   if opts.engine.is_script and limits.deadline then -- its story takes two short runs
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING))

@@ -2,15 +2,12 @@
 --
 -- Its budget counts runs and messages, so the result is the same on every machine.
 
-local decide = require "sim.verdict.decide"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local machine = require "hearsay.machine"
-local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
-local repetition = require "sim.run.repetition"
-local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
+local trial = require "sim.explore.trial"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Trials
@@ -22,6 +19,7 @@ local verdicts = require "sim.show.verdict"
 ---@field work integer
 ---@field on_run fun(self: sim.Trials)
 ---@field known table<string, boolean> the command lines that lack the bug, and whether they pass
+---@field lookahead sim.Lookahead? runs candidates on other threads
 local Trials = {}
 Trials.__index = Trials
 
@@ -29,9 +27,7 @@ local trials = {}
 
 local UNKNOWN = 2 -- the exit status
 
--- Work is counted in messages of a script. Starting a node costs about as much as this many.
-local START, START_OF_SERVER = 60, 400
-local BUDGET = 400000
+local BUDGET = 400000 -- of work, see sim.explore.trial
 local LIMITED_RUNS = 10 -- that end at a limit of ours use it up, since each may take seconds
 
 --- Starts without a run.
@@ -48,33 +44,25 @@ function Trials:has_budget(part)
   return self.work < BUDGET * (part or 1)
 end
 
--- The finding for which a run fails. A defect counts even without --strict. That an operation never
--- succeeds counts only if the first run failed for that, since a smaller run may well lack one.
----@private
----@param run sim.Run
----@return sim.Finding?
-function Trials:failure_of(run)
-  local decision = decide(run.findings, policy.of(run, "strict", "search"))
-  if decision.mark == "INVALID" then
-    return decision.cause
-  elseif run.decision.mark == "INVALID" and self:needs_success() then
-    return finding.first({ run.decision.cause }, "no success")
-  end
-  return nil
-end
-
 --- Whether the bug is, or may turn out to be, that some kind of operation never succeeds.
+--- Only then does that count, since a smaller run may well lack such an operation.
 ---@return boolean
 function Trials:needs_success()
   return not self.bug or self.bug.code == "no success"
+end
+
+--- Whether a finding is like that of the first run.
+---@param found sim.Finding?
+---@return boolean
+function Trials:is_bug(found)
+  return found ~= nil and finding.are_alike(self.bug or found, found)
 end
 
 --- Whether a run fails for the same bug as the first one.
 ---@param run sim.Run
 ---@return boolean
 function Trials:shows_bug(run)
-  local found = self:failure_of(run)
-  return found ~= nil and finding.are_alike(self.bug or found, found)
+  return self:is_bug(trial.failure_of(run, self:needs_success()))
 end
 
 -- Leaves out the faults and operations that come after the end of a run.
@@ -93,41 +81,49 @@ local function trimmed(candidate, run)
   })
 end
 
---- Runs a scenario, and keeps it if it breaks the same rule. Raises a failure at an interrupt.
+---@param self sim.Trials
 ---@param candidate sim.Scenario
 ---@return boolean is_kept
----@return boolean has_passed it broke no rule at all
-function Trials:try(candidate)
+---@return boolean has_passed
+local function try(self, candidate)
   local opts = scenario.describe(candidate)
   local line = table.concat(printer.words(opts), "\0")
   if self.known[line] ~= nil then
     return false, self.known[line]
   end
-  local run, message = runner.run(opts, repetition.record, false, not self:needs_success())
-  local _ <close> = run and run.world
+  local tried = self.lookahead and self.lookahead:run(opts, line)
+    or trial.run(opts, self:needs_success())
   failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
-  if not run then -- such as too few nodes for those that --faults names
-    failure.need(self.run, message)
+  if tried.problem then -- such as too few nodes for those that --faults names
+    failure.need(self.run, tried.problem)
     return false, false
-  end
-  if finding.first({ run.decision.cause }, "cannot judge") then
-    failure.need(self.run, verdicts.of(run).headline, UNKNOWN)
+  elseif not tried.work then
+    failure.need(self.run, verdicts.of(assert(tried.run)).headline, UNKNOWN)
     self.work = self.work + BUDGET // LIMITED_RUNS
     return false, false
   end
-  self.runs = self.runs + 1
-  local counts = run.world:counts()
-  local start = opts.engine.server and START_OF_SERVER or START
-  self.work = self.work + (counts.clients.sent + counts.servers.sent + start * #run.opts.nodes)
-    * opts.engine.cost
-  local found, is_kept = self:failure_of(run), self:shows_bug(run)
+  self.runs, self.work = self.runs + 1, self.work + tried.work
+  local is_kept = self:is_bug(tried.found)
   if is_kept then
-    self.best, self.run, self.bug = trimmed(candidate, run), run, self.bug or found
+    local run = assert(tried.run)
+    self.best, self.run, self.bug = trimmed(candidate, run), run, self.bug or tried.found
   else
-    self.known[line] = not found
+    self.known[line] = not tried.found
   end
   self:on_run()
-  return is_kept, not found
+  return is_kept, not tried.found
+end
+
+--- Runs a scenario, and keeps it if it breaks the same rule. Raises a failure at an interrupt.
+---@param candidate sim.Scenario
+---@return boolean is_kept
+---@return boolean has_passed it broke no rule at all
+function Trials:try(candidate)
+  local is_kept, has_passed = try(self, candidate)
+  if self.lookahead then
+    self.lookahead:note(is_kept, has_passed)
+  end
+  return is_kept, has_passed
 end
 
 -- A scenario with its own seed for 0, and with the others from 1 up.

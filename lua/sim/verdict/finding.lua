@@ -207,4 +207,12 @@ function finding.are_alike(a, b)
   return a.code == b.code and (a.location == b.location or not (a.location and b.location))
 end
 
+--- The parts of a finding that `are_alike` compares. They fit into JSON.
+---@param found sim.Finding
+---@return table
+function finding.outline(found)
+  return { code = found.code, location = found.location,
+    evidence = { symptoms = found.evidence.symptoms } }
+end
+
 return finding

@@ -1,0 +1,50 @@
+--- One run of a shrinker, on any thread.
+
+local decide = require "sim.verdict.decide"
+local finding = require "sim.verdict.finding"
+local policy = require "sim.verdict.policy"
+local repetition = require "sim.run.repetition"
+local runner = require "sim.run.runner"
+
+---@class sim.Trial
+---@field run sim.Run? its world is closed; nil if it could not run, or ran on another thread
+---@field problem string? why it could not run
+---@field work integer? its cost in messages of a script; nil if it could not be judged
+---@field found sim.Finding? the finding for which it fails
+
+local trial = {}
+
+-- Starting a node costs about as much as this many messages.
+local START, START_OF_SERVER = 60, 400
+
+--- The finding for which a run fails. A defect counts even without --strict.
+---@param run sim.Run
+---@param needs_success boolean whether it counts that some kind of operation never succeeds
+---@return sim.Finding?
+function trial.failure_of(run, needs_success)
+  local decision = decide(run.findings, policy.of(run, "strict", "search"))
+  if decision.mark == "INVALID" then
+    return decision.cause
+  elseif run.decision.mark == "INVALID" and needs_success then
+    return finding.first({ run.decision.cause }, "no success")
+  end
+  return nil
+end
+
+--- Runs a test, and judges it.
+---@param opts sim.Description
+---@param needs_success boolean see trial.failure_of
+---@return sim.Trial
+function trial.run(opts, needs_success)
+  local run, problem = runner.run(opts, repetition.record, false, not needs_success)
+  local _ <close> = run and run.world
+  if not run or finding.first({ run.decision.cause }, "cannot judge") then
+    return { run = run, problem = problem }
+  end
+  local counts = run.world:counts()
+  local starts = (opts.engine.server and START_OF_SERVER or START) * #run.opts.nodes
+  return { run = run, found = trial.failure_of(run, needs_success),
+    work = (counts.clients.sent + counts.servers.sent + starts) * opts.engine.cost }
+end
+
+return trial
