@@ -26,7 +26,7 @@ enum {
   ROOM = 4,            /* reserve this many times the limit, since rounding wastes space */
   FIRST_OFFSET = 4096, /* an offset of 0 means "outside" */
   SLAB_BYTES = 16 << 10,
-  PAGE_BYTES = 16 << 10, /* on Apple's processors; a multiple of that of others */
+  PAGE_BYTES = 64 << 10, /* the largest on arm64; a multiple of all other sizes */
   HUGE_PAGE_BYTES = 2 << 20,
   RETURNED_BYTES = 1 << 20, /* a free block of this size returns its pages to the system, except */
   KEPT_BYTES = 64 << 10     /* the first ones */

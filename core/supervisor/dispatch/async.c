@@ -16,7 +16,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, MAX_EVENTS = 65536 };
+enum { MAX_EVENTS = 65536 };
 
 static struct context {
   struct context *next;
@@ -71,7 +71,8 @@ long call_io_setup(struct thread *t)
     return -EINVAL;
   if (capacity > MAX_EVENTS)
     return -EAGAIN;
-  id = inject_call(t, SYS_mmap, (long[6]){0, PAGE, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1});
+  id = inject_call(t, SYS_mmap,
+                   (long[6]){0, tracee_page_bytes(), PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1});
   if (id < 0)
     return id;
   (void)tracee_poke(t, id_at, &id, sizeof id);
@@ -87,7 +88,7 @@ long call_io_destroy(struct thread *t)
   if (*at == NULL)
     return -EINVAL;
   wake_waiters(*at);
-  (void)inject_call(t, SYS_munmap, (long[6]){(*at)->id, PAGE});
+  (void)inject_call(t, SYS_munmap, (long[6]){(*at)->id, tracee_page_bytes()});
   release(at);
   return 0;
 }

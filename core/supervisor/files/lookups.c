@@ -195,6 +195,8 @@ static void settle(struct stat *file, int is_special)
   }
   if (own == NULL && (S_ISSOCK(file->st_mode) || S_ISFIFO(file->st_mode)))
     file->st_ino = inodes_translate(file->st_ino);
+  if (own != NULL)
+    file->st_blksize = VOLUME_PAGE; /* a memfd has the size of a page there */
   if (own != NULL && node.is_server) {
     file->st_uid = node_user();
     file->st_gid = node_group();

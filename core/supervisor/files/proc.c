@@ -18,8 +18,7 @@
 #define MEMORY_KB (NODE_MEMORY_BYTES >> 10)
 #define RESIDENT_KB (NODE_RESIDENT_BYTES >> 10)
 #define MAPPED_KB (8 * RESIDENT_KB)
-
-enum { PAGE_KB = 4 };
+#define PAGE_KB (tracee_page_bytes() >> 10)
 
 /* --- the files of a process --------------------------------------------- */
 

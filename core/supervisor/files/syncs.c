@@ -176,7 +176,8 @@ long call_msync(struct thread *t)
   const long error = t->args[2] & MS_SYNC ? inject_call(t, SYS_msync, t->args) : CALL_KERNEL;
   if (error != 0 || t->args[1] == 0)
     return error;
-  struct search s = {.start = t->args[0], .end = t->args[0] + t->args[1], .first = INT64_MAX};
+  const long page = tracee_page_bytes(), length = (t->args[1] + page - 1) / page * page;
+  struct search s = {.start = t->args[0], .end = t->args[0] + length, .first = INT64_MAX};
   (void)tracee_visit_mappings(t->process, find_mapped, &s);
   if (s.count != 1)
     return s.count == 0 ? 0 : begin_disk(t, -1, VOLUME_DISK);

@@ -12,9 +12,8 @@
 #include <unistd.h>
 
 enum {
-  PAGE = 4096,
   BLOCK_BYTES = 512,
-  SMALL_FILE_BYTES = 16 * PAGE, /* reading it is quicker than reading the page tables */
+  SMALL_FILE_BYTES = 64 << 10, /* reading it is quicker than reading the page tables */
   MAX_VIEWS = 16,
   ENTRIES = 1024 /* of pagemap, in one read */
 };
@@ -65,17 +64,18 @@ static uint64_t find_views(struct views *v)
 static long visit_entered(int pagemap, const struct view *view, struct content *c, off_t at,
                           off_t end, void (*visit)(struct content *, off_t, off_t))
 {
+  const off_t page = tracee_page_bytes();
   uint64_t entries[ENTRIES];
   long found = 0;
   while (at < end) {
-    const off_t left = (end - at + PAGE - 1) / PAGE;
+    const off_t left = (end - at + page - 1) / page;
     const size_t count = left < ENTRIES ? (size_t)left : ENTRIES, size = count * sizeof *entries;
-    const off_t first = (view->start + at - view->offset) / PAGE;
+    const off_t first = (view->start + at - view->offset) / page;
     if (pread(pagemap, entries, size, first * (off_t)sizeof *entries) != (ssize_t)size)
       return -1;
-    for (size_t i = 0; i < count; i++, at += PAGE)
+    for (size_t i = 0; i < count; i++, at += page)
       if (entries[i] & IS_PRESENT_OR_MOVING) {
-        visit(c, at, at + PAGE);
+        visit(c, at, at + page);
         found++;
       }
   }

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -16,7 +17,7 @@
 #define FIRST_STALL (100 * US) /* each further one is as long as all before it */
 #define MAX_STALL (50 * MS)
 
-enum { MAX_LAP_STEPS = 5000, MAX_LAPS = 4, PAGE = 4096 };
+enum { MAX_LAP_STEPS = 5000, MAX_LAPS = 4 };
 
 /* --- memory ------------------------------------------------------------- */
 
@@ -31,14 +32,16 @@ static int hash_mapping(const struct mapping *m, void *ctx)
   const uint64_t present_or_swapped = UINT64_C(3) << 62;
   struct hashing *h = ctx;
   uint64_t entries[512];
-  char page[PAGE];
-  for (long at = m->start, i = 0; m->is_writable && at < m->end; at += PAGE, i++) {
+  const long size = tracee_page_bytes();
+  char *page = node_need(malloc((size_t)size));
+  for (long at = m->start, i = 0; m->is_writable && at < m->end; at += size, i++) {
     const size_t place = (size_t)i % COUNT(entries);
-    if (place == 0 && pread(h->pagemap, entries, sizeof entries, at / PAGE * 8) <= 0)
+    if (place == 0 && pread(h->pagemap, entries, sizeof entries, at / size * 8) <= 0)
       memset(entries, 0xff, sizeof entries);
-    if (entries[place] & present_or_swapped && tracee_peek(h->thread, at, page, PAGE) == 0)
-      h->hash = hash_bytes(page, PAGE, h->hash);
+    if (entries[place] & present_or_swapped && tracee_peek(h->thread, at, page, (size_t)size) == 0)
+      h->hash = hash_bytes(page, (size_t)size, h->hash);
   }
+  free(page);
   return 0;
 }
 

@@ -9,13 +9,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/procfs.h>
 #include <sys/ptrace.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, PAGES_AT_ONCE = 512, MAX_SEGMENTS = PN_XNUM - 2 };
+#define PAGE ((size_t)tracee_page_bytes())
+
+enum { PAGES_AT_ONCE = 512, MAX_SEGMENTS = PN_XNUM - 2 };
 #define MAX_MAPPING_BYTES (INT64_C(64) << 30) /* a larger one is the shadow of a sanitizer */
 
 /* Bits of an entry of /proc/PID/pagemap. */
@@ -31,6 +34,7 @@ struct segment {
 struct writer {
   const struct thread *thread;
   int fd, pagemap;
+  char *page;                 /* room for one */
   struct bytes segments;      /* of struct segment */
   struct bytes ranges, paths; /* the two parts of NT_FILE */
   struct bytes notes;
@@ -116,18 +120,21 @@ static int put(const struct writer *w, const void *bytes, size_t count, uint64_t
   return pwrite(w->fd, bytes, count, (off_t)at) == (ssize_t)count ? 0 : -1;
 }
 
+static int is_zero(const char *page)
+{
+  return page[0] == 0 && memcmp(page, page + 1, PAGE - 1) == 0;
+}
+
 static int write_pages(const struct writer *w, const struct segment *s)
 {
-  static const char zeros[PAGE];
-  char page[PAGE];
   uint64_t entries[PAGES_AT_ONCE];
   const uint64_t start = s->header.p_vaddr, end = start + s->header.p_filesz;
   for (uint64_t at = start; at < end;) {
     const size_t count = read_entries(w, at, end, entries);
     for (size_t i = 0; i < count; i++, at += PAGE)
       if ((!s->is_sparse || entries[i] & (PRESENT | SWAPPED)) &&
-          tracee_peek(w->thread, (long)at, page, PAGE) == 0 && memcmp(page, zeros, PAGE) != 0 &&
-          put(w, page, PAGE, s->header.p_offset + (at - start)) != 0)
+          tracee_peek(w->thread, (long)at, w->page, PAGE) == 0 && !is_zero(w->page) &&
+          put(w, w->page, PAGE, s->header.p_offset + (at - start)) != 0)
         return -1;
   }
   return 0;
@@ -178,7 +185,7 @@ static size_t read_fact(const struct thread *t, const char *name, char *to, size
 static void add_process(struct writer *w)
 {
   struct elf_prpsinfo info = {.pr_pid = w->thread->process->id};
-  char vector[PAGE];
+  char vector[TRACEE_FACT_BYTES];
   const size_t count = read_fact(w->thread, "cmdline", info.pr_psargs, sizeof info.pr_psargs - 1);
   for (size_t i = 0; i < count; i++)
     if (info.pr_psargs[i] == '\0')
@@ -235,6 +242,7 @@ int core_file_write(struct core_file *core, const struct thread *first, const si
   core->program[length > 0 ? length : 0] = '\0';
 
   struct writer w = {.thread = first, .fd = core->fd, .pagemap = open_fact(first, "pagemap")};
+  w.page = node_need(malloc(PAGE));
   (void)tracee_visit_mappings(first->process, add_mapping, &w);
   add_process(&w);
   add_thread(&w, first, fatal);
@@ -244,6 +252,7 @@ int core_file_write(struct core_file *core, const struct thread *first, const si
   const int result = write_all(&w), error = errno;
   if (w.pagemap >= 0)
     (void)close(w.pagemap);
+  free(w.page);
   bytes_free(&w.segments);
   bytes_free(&w.ranges);
   bytes_free(&w.paths);

@@ -14,6 +14,11 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+long tracee_page_bytes(void)
+{
+  return getpagesize();
+}
+
 int tracee_peek(const struct thread *t, long address, void *to, size_t count)
 {
   const struct iovec here = {to, count}, there = {(void *)address, count};

@@ -6,6 +6,9 @@
 
 enum { TRACEE_FACT_BYTES = 4096 };
 
+/* The size of a page of memory. On arm64 it depends on the kernel. */
+long tracee_page_bytes(void);
+
 /* These copy from and to the program's memory. They return 0, or -EFAULT. */
 int tracee_peek(const struct thread *t, long address, void *to, size_t count);
 int tracee_poke(const struct thread *t, long address, const void *from, size_t count);
