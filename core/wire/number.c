@@ -38,8 +38,8 @@ size_t number_write_double(char *out, double value)
   if (!isfinite(value))
     return 0;
   if (value >= 1e-4 && value < 1e9) { /* times get the same text as below, and much faster */
-    const int64_t count = (int64_t)(value * MILLION + 0.5); // NOLINT: it is positive, and checked
-    if ((double)count / MILLION == value)
+    const int64_t count = (int64_t)(value * (double)MILLION + 0.5); // NOLINT: positive, and checked
+    if ((double)count / (double)MILLION == value)
       return write_millionths(out, count);
   }
   for (int digits = 15; digits <= 17; digits++) { /* 17 always read back as the same double */
