@@ -48,8 +48,12 @@ SOURCES := $(sort $(wildcard core/*/*.c core/*/*/*.c))
 OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter-out core/main/% core/live/% core/supervisor/%,$(SOURCES)))
 LIVE_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/live/%,$(SOURCES)))
 LIVE := $(shell scripts/libs has nats && echo live)
-# The supervisor runs native programs in virtual time. It exists for Linux on x86-64.
-SUPERVISOR := $(if $(shell $(CC) -dumpmachine 2>/dev/null | grep '^x86_64.*linux'),build/native/supervisor)
+# The supervisor runs native programs in virtual time. It exists for Linux on these processors, each
+# of which has a file in core/supervisor/tracee.
+PROCESSORS = x86_64 aarch64
+PROCESSOR := $(filter $(PROCESSORS),$(shell $(CC) -dumpmachine 2>/dev/null | sed -n 's/-.*linux.*//p'))
+SUPERVISOR = $(if $(PROCESSOR),build/native/supervisor)
+SOURCES := $(filter-out $(patsubst %,core/supervisor/tracee/%.c,$(filter-out $(PROCESSOR),$(PROCESSORS))),$(SOURCES))
 # All builds with one compiler share its objects. They have no sanitizers, since those read the
 # processor's clock, which the supervisor traps.
 NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
@@ -267,7 +271,7 @@ test-servers: ## run real servers and applications in virtual time; it unpacks t
 	@scripts/deps servers
 	@$(MAKE) -s all executables
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
-	  LD_LIBRARY_PATH=$$servers/lib/x86_64-linux-gnu scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
+	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
 
 test-suites: ## run tests of CPython and Go natively and in a node, and compare (ONLY=text; QUICK=1)
 	@scripts/deps build go

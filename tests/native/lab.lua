@@ -13,13 +13,20 @@ end
 --- The system's own Python: any user may run it, and it starts faster than through a shim.
 lab.python = lab.can("test -x /usr/bin/python3") and "/usr/bin/python3" or "python3"
 
+lab.is_arm64 = shell.output("uname -m") == "aarch64"
+
+--- The number of a system call on this processor.
+function lab.call_number(name)
+  return shell.output(("echo SYS_%s | cc -E -P -include sys/syscall.h -"):format(name)):match("%d+")
+end
+
 --- Returns why the specs cannot run here, or nil.
 function lab.obstacle()
   if not lab.can("test -x build/native/supervisor") then
-    return "skipped: the supervisor needs Linux on x86-64"
+    return "skipped: the supervisor needs Linux on x86-64 or arm64"
   end
-  local why = shell.output("build/native/supervisor --check")
-  return why ~= "" and "skipped: " .. why or nil
+  local check = "build/native/supervisor --check"
+  return not lab.can(check) and "skipped: " .. shell.output(check) or nil
 end
 
 --- Returns a shell (tests/cli/shell.lua) whose folder has a copy of tests/native/programs.

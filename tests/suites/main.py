@@ -83,7 +83,8 @@ def compare(part, command):
 
 
 def main():
-    obstacle = run([HERE.parent.parent / "build/native/supervisor", "--check"], "/")
+    check = 'said=$("$0" --check) || echo "${said:-it does not run}"'
+    obstacle = run(["sh", "-c", check, HERE.parent.parent / "build/native/supervisor"], "/")
     if obstacle:
         sys.exit("the suites need the supervisor, and namespaces for users and networks: " + obstacle)
     BUILD.mkdir(exist_ok=True)

@@ -2,7 +2,9 @@
 
 #include "supervisor/files/tree.h"
 #include "supervisor/scheduler/signals.h"
+#include "supervisor/tracee/auxv.h"
 #include "supervisor/tracee/notes.h"
+#include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
@@ -92,6 +94,30 @@ static void write_statm(int fd, const struct thread *t)
                 RESIDENT_KB / PAGE_KB, RESIDENT_KB / PAGE_KB);
 }
 
+static void write_auxv(int fd, const struct thread *t)
+{
+  long vector[AUXV_ENTRIES][2];
+  (void)!write(fd, vector, auxv_read(t, vector));
+}
+
+/* The true counts depend on this machine. So each writable mapping seems to have one dirty page. */
+static int write_mapping(const struct mapping *m, void *ctx)
+{
+  const int fd = *(const int *)ctx;
+  const long used_kb = m->is_writable ? PAGE_KB : 0;
+  (void)dprintf(fd, "%08lx-%08lx %c%c%c%c %08" PRIx64 " 00:00 0 %s\n", m->start, m->end,
+                m->is_readable ? 'r' : '-', m->is_writable ? 'w' : '-',
+                m->is_executable ? 'x' : '-', m->is_shared ? 's' : 'p', m->offset, m->path);
+  (void)dprintf(fd, "Size: %ld kB\nRss: %ld kB\nShared_Dirty: %ld kB\nPrivate_Dirty: 0 kB\n",
+                (m->end - m->start) >> 10, used_kb, used_kb);
+  return 0;
+}
+
+static void write_smaps(int fd, const struct thread *t)
+{
+  (void)tracee_visit_mappings(t->process, write_mapping, &fd);
+}
+
 /* --- the files of the machine ------------------------------------------- */
 
 static void write_meminfo(int fd, const struct thread *t)
@@ -120,9 +146,8 @@ static void write_cpuinfo(int fd, const struct thread *t)
   for (int i = 0; i < NODE_PROCESSORS; i++)
     (void)dprintf(fd,
                   "processor\t: %d\nmodel name\t: Virtual processor\ncpu MHz\t\t: 1000.000\n"
-                  "physical id\t: 0\ncore id\t\t: %d\ncpu cores\t: %d\n"
-                  "flags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 lm\n\n",
-                  i, i, NODE_PROCESSORS);
+                  "physical id\t: 0\ncore id\t\t: %d\ncpu cores\t: %d\n%s\n\n",
+                  i, i, NODE_PROCESSORS, processor_traits.features);
 }
 
 static void write_machine_stat(int fd, const struct thread *t)
@@ -195,7 +220,7 @@ struct shown {
 };
 
 static const struct shown of_process[] = {
-  {.path = "/auxv"},
+  {"/auxv", write_auxv, NULL},
   {.path = "/cmdline"},
   {.path = "/comm"},
   {.path = "/cwd"},
@@ -209,6 +234,7 @@ static const struct shown of_process[] = {
   {.path = "/root"},
   {"/net/tcp", write_tcp, NULL},
   {"/net/udp", write_udp, NULL},
+  {"/smaps", write_smaps, NULL},
   {"/stat", write_stat, NULL},
   {"/statm", write_statm, NULL},
   {"/status", write_status, NULL},
@@ -290,7 +316,7 @@ int proc_is_hidden(const struct thread *t, const char *path)
     return 1;
   for (const struct shown *s = p.owner != NULL ? of_process : of_machine; s->path != NULL; s++)
     if (tree_is_within(name, s->path) || tree_below(s->path, name) != NULL)
-      return 0;
+      return s->write == write_smaps && !processor_traits.needs_smaps;
   return strcmp(name, "/task") != 0;
 }
 
@@ -345,7 +371,7 @@ int proc_make_up(const struct thread *t, const char *path)
   const struct shown *s = p.owner != NULL ? of_process : of_machine;
   while (s->path != NULL && strcmp(s->path, p.owner != NULL ? p.rest : path) != 0)
     s++;
-  if (s->write == NULL && s->text == NULL)
+  if ((s->write == NULL && s->text == NULL) || (s->write == write_auxv && auxv_is_real()))
     return -1;
   const int fd = memfd_create("hearsay-proc", MFD_CLOEXEC);
   if (fd < 0)

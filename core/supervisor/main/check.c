@@ -98,6 +98,8 @@ int check_system(void)
   const enum need missing = find_missing();
   if (missing != ALL_THERE)
     (void)printf("this system %s\n", reasons[missing]);
+  else if (!processor_can_trap_counter())
+    (void)puts("this kernel cannot trap the processor's counter, as Linux 6.12 and later can");
   return missing != ALL_THERE;
 }
 

@@ -40,7 +40,9 @@ static int try_call(struct thread *t)
     return 1;
   }
   const int is_interrupted = result == CALL_RESTART || result == CALL_RESTART_ALWAYS;
-  if (is_interrupted && !t->has_run) /* the kernel restarts only a call that it has begun */
+  /* The kernel restarts only a call that it has begun. On arm64 it keeps its own copy of the first
+   * argument for that, so the last call that it has seen must have the thread's arguments. */
+  if (is_interrupted)
     (void)inject_call(t, SYS_getpid, t->args);
   processor_answer(t, result);
   schedule_note_answer(call_kind(t->number));

@@ -62,6 +62,8 @@ static uint64_t hash_everything(const struct thread *t)
 /* Returns whether the thread has run one instruction. */
 static int step(struct thread *t, long signal_number, int *status)
 {
+  if (signal_number == 0 && processor_emulate_step(t))
+    return 1;
   (void)ptrace(PTRACE_SINGLESTEP, t->tid, NULL, signal_number);
   (void)watchdog_wait(t, t->tid, status);
   if (!WIFSTOPPED(*status))

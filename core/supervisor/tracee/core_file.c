@@ -2,6 +2,7 @@
  * each mapping. Pages of zeros are holes in the file. */
 #include "supervisor/tracee/core_file.h"
 
+#include "supervisor/tracee/auxv.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/tracee.h"
 
@@ -144,10 +145,11 @@ static int write_pages(const struct writer *w, const struct segment *s)
 
 static void add_note(struct writer *w, uint32_t type, const void *bytes, size_t count)
 {
-  static const char name[8] = "CORE", padding[4];
-  const Elf64_Nhdr header = {sizeof "CORE", (uint32_t)count, type};
+  static const char common[8] = "CORE", of_linux[8] = "LINUX", padding[4];
+  const char *name = type == processor_traits.thread_pointer_set ? of_linux : common;
+  const Elf64_Nhdr header = {(uint32_t)strlen(name) + 1, (uint32_t)count, type};
   append(&w->notes, &header, sizeof header);
-  append(&w->notes, name, sizeof name);
+  append(&w->notes, name, sizeof common);
   append(&w->notes, bytes, count);
   append(&w->notes, padding, -count % sizeof padding);
 }
@@ -168,30 +170,25 @@ static void add_thread(struct writer *w, const struct thread *t, const siginfo_t
   add_note(w, NT_PRSTATUS, &status, sizeof status);
   if (read_registers(t, NT_PRFPREG, &floats, sizeof floats) == 0)
     add_note(w, NT_PRFPREG, &floats, sizeof floats);
+  const uint32_t set = processor_traits.thread_pointer_set;
+  uint64_t pointer;
+  if (set != 0 && read_registers(t, set, &pointer, sizeof pointer) == 0)
+    add_note(w, set, &pointer, sizeof pointer);
   if (fatal != NULL && t == w->thread)
     add_note(w, NT_SIGINFO, fatal, sizeof *fatal);
-}
-
-/* Returns how many bytes it has read. */
-static size_t read_fact(const struct thread *t, const char *name, char *to, size_t room)
-{
-  const int fd = open_fact(t, name);
-  const ssize_t count = fd < 0 ? 0 : read(fd, to, room);
-  if (fd >= 0)
-    (void)close(fd);
-  return count > 0 ? (size_t)count : 0;
 }
 
 static void add_process(struct writer *w)
 {
   struct elf_prpsinfo info = {.pr_pid = w->thread->process->id};
-  char vector[TRACEE_FACT_BYTES];
-  const size_t count = read_fact(w->thread, "cmdline", info.pr_psargs, sizeof info.pr_psargs - 1);
+  long vector[AUXV_ENTRIES][2];
+  const size_t count =
+    tracee_read_fact(w->thread, "cmdline", info.pr_psargs, sizeof info.pr_psargs - 1);
   for (size_t i = 0; i < count; i++)
     if (info.pr_psargs[i] == '\0')
       info.pr_psargs[i] = ' ';
   add_note(w, NT_PRPSINFO, &info, sizeof info);
-  add_note(w, NT_AUXV, vector, read_fact(w->thread, "auxv", vector, sizeof vector));
+  add_note(w, NT_AUXV, vector, auxv_read(w->thread, vector));
 
   struct bytes files = {0};
   const uint64_t head[] = {w->ranges.length / (3 * sizeof(uint64_t)), PAGE};

@@ -1,5 +1,5 @@
-/* processor.h - all that depends on the processor. x86_64.c implements it; another processor needs
- * only a file of its own. */
+/* processor.h - all that depends on the processor. x86_64.c and aarch64.c implement it, and the
+ * Makefile chooses one. */
 #ifndef HEARSAY_SUPERVISOR_TRACEE_PROCESSOR_H
 #define HEARSAY_SUPERVISOR_TRACEE_PROCESSOR_H
 
@@ -13,7 +13,18 @@ enum {
   PROCESSOR_SHORTCUTS_AT = 12288,
   PROCESSOR_SHARED_BYTES = 24576
 };
-#define PROCESSOR_SHARED INT64_C(0x6f0000000000) /* their address in the program */
+
+/* Their address in the program. */
+long processor_shared_address(void);
+
+struct processor_traits {
+  const char *features;                 /* a line of /proc/cpuinfo */
+  uint64_t hidden_hwcap, hidden_hwcap2; /* features that a program must not find: see auxv.h */
+  int needs_smaps;                      /* some programs do not start without that file of /proc */
+  uint32_t thread_pointer_set; /* the register set with it; 0 if it is a general register */
+};
+
+extern const struct processor_traits processor_traits;
 
 enum { SHORTCUTS_BUDGET = 64, SHORTCUTS_WAITERS = 64, SHORTCUTS_OUTPUT_BYTES = 4096 };
 enum { SHORTCUTS_POLLS = 8 }; /* epoll without a time-out needs no stop */
@@ -62,6 +73,10 @@ void processor_answer(struct thread *t, long result);
 uint64_t processor_hash_registers(const struct thread *t);
 uint64_t processor_hash_vectors(const struct thread *t);
 
+/* Emulates the next instruction of a stopped thread if a single step would change its effect.
+ * Returns whether it has. Call it before each step. */
+int processor_emulate_step(const struct thread *t);
+
 /* The argument of clone that has the address of the child's tid. */
 long processor_child_tid(const struct thread *t);
 
@@ -83,7 +98,7 @@ long processor_function(const char *symbol);
 /* The address that seccomp sees when a shortcut makes a call itself. */
 uint64_t processor_direct_call(void);
 
-/* The flags of mmap for the shared pages as p->near_pages[which]. */
+/* The flags of mmap for the shared pages as p->near_pages[which]; -1 if no shortcut needs them. */
 long processor_near_flags(int which);
 
 /* Sends the thread's present call through the shortcuts from now on, if the instruction before it is
@@ -92,10 +107,13 @@ void processor_patch(const struct thread *t, char *shared);
 
 /* --- instructions that tell the time or give random bits ---------------- */
 
-/* Makes them raise SIGSEGV in this process and its children. Returns 0, or -1. */
+/* Sets the traps that children inherit. A trapped instruction raises SIGSEGV. Returns 0, or -1. */
 int processor_trap_instructions(void);
 
-/* Renews the traps that exec has cleared. `inject` makes a call in the thread. */
+/* Whether this kernel can trap the processor's counter. If not, a program can read real time. */
+int processor_can_trap_counter(void);
+
+/* Renews the settings that exec has cleared. `inject` makes a call in the thread. */
 void processor_trap_again(struct thread *t, long (*inject)(struct thread *, long, const long[6]));
 
 /* Keeps the libraries that a program has just loaded from the processor's random bits. */

@@ -1,5 +1,6 @@
 #include "supervisor/tracee/shared_pages.h"
 
+#include "supervisor/tracee/auxv.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/tracee.h"
@@ -40,12 +41,15 @@ void shared_pages_reset(void)
 {
   memset(shared, 0, PROCESSOR_CLOCK_AT);
   memcpy(shared, processor_code().data, processor_code().length);
+  /* On arm64 the instruction cache does not see stores. All other code is written with ptrace, and
+   * then the kernel flushes that cache. */
+  __builtin___clear_cache(shared, shared + PROCESSOR_CLOCK_AT);
 }
 
 long shared_pages_lend_at(size_t offset, const void *from, size_t count)
 {
   memcpy(shared + PROCESSOR_LENT_AT + offset, from, count);
-  return PROCESSOR_SHARED + PROCESSOR_LENT_AT + (long)offset;
+  return processor_shared_address() + PROCESSOR_LENT_AT + (long)offset;
 }
 
 long shared_pages_lend(const char *path)
@@ -60,7 +64,8 @@ long shared_pages_lend(const char *path)
 static void redirect(const struct thread *t, const char *name, long vdso, long value)
 {
   const long offset = processor_function(name);
-  if (offset >= 0 && ptrace(PTRACE_POKEDATA, t->tid, value, PROCESSOR_SHARED + offset - vdso) != 0)
+  if (offset >= 0 &&
+      ptrace(PTRACE_POKEDATA, t->tid, value, processor_shared_address() + offset - vdso) != 0)
     node_fail(ENDING_ENGINE, "could not be given a clock: %s", strerror(errno));
 }
 
@@ -88,10 +93,11 @@ static void map_shared_pages(struct thread *t)
   (void)ptrace(PTRACE_POKETEXT, t->tid, entry, processor_call_and_break());
   (void)tracee_poke(t, path_at, path, sizeof path);
   const long fd = inject_at_entry(t, SYS_openat, (long[6]){AT_FDCWD, path_at, O_RDWR});
-  const long map[6] = {PROCESSOR_SHARED, PROCESSOR_SHARED_BYTES, all, MAP_SHARED | MAP_FIXED, fd};
-  if (inject_at_entry(t, SYS_mmap, map) != PROCESSOR_SHARED)
+  const long address = processor_shared_address();
+  const long map[6] = {address, PROCESSOR_SHARED_BYTES, all, MAP_SHARED | MAP_FIXED, fd};
+  if (inject_at_entry(t, SYS_mmap, map) != address)
     node_fail(ENDING_ENGINE, "could not be given a clock: it cannot map %s", path);
-  for (int i = 0; i < 2; i++) {
+  for (int i = 0; i < 2 && processor_near_flags(i) >= 0; i++) {
     const long near[6] = {0, PROCESSOR_SHARED_BYTES, all, MAP_SHARED | processor_near_flags(i), fd};
     t->process->near_pages[i] = inject_at_entry(t, SYS_mmap, near);
   }
@@ -119,4 +125,6 @@ void shared_pages_after_exec(struct thread *t)
       (void)tracee_randomize(t, pair[1], 16);
     else if (pair[0] == AT_SYSINFO_EHDR)
       redirect_vdso(t, pair[1]);
+    else if (auxv_hide_features(pair))
+      (void)tracee_poke(t, at, pair, sizeof pair);
 }

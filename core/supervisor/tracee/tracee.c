@@ -58,15 +58,20 @@ long tracee_randomize(const struct thread *t, long address, size_t count)
   return (long)count;
 }
 
-char *tracee_fact(const struct thread *t, const char *name, char *to)
+size_t tracee_read_fact(const struct thread *t, const char *name, void *to, size_t room)
 {
-  (void)snprintf(to, TRACEE_FACT_BYTES, "/proc/%d/task/%d/%s", (int)t->process->pid, (int)t->tid,
-                 name);
-  const int fd = open(to, O_RDONLY | O_CLOEXEC);
-  const ssize_t n = fd < 0 ? 0 : read(fd, to, TRACEE_FACT_BYTES - 1);
-  to[n > 0 ? n : 0] = '\0';
+  char path[128];
+  (void)snprintf(path, sizeof path, "/proc/%d/task/%d/%s", (int)t->process->pid, (int)t->tid, name);
+  const int fd = open(path, O_RDONLY | O_CLOEXEC);
+  const ssize_t count = fd < 0 ? 0 : read(fd, to, room);
   if (fd >= 0)
     (void)close(fd);
+  return count > 0 ? (size_t)count : 0;
+}
+
+char *tracee_fact(const struct thread *t, const char *name, char *to)
+{
+  to[tracee_read_fact(t, name, to, TRACEE_FACT_BYTES - 1)] = '\0';
   return to;
 }
 

@@ -19,7 +19,10 @@ int tracee_peek_string(const struct thread *t, long address, char *to, size_t ro
 /* Fills memory with the node's random bits. Returns `count`, or -EFAULT. */
 long tracee_randomize(const struct thread *t, long address, size_t count);
 
-/* Reads the thread's file `name` in /proc into TRACEE_FACT_BYTES at `to`, and returns `to`. */
+/* Reads the thread's file `name` in /proc. Returns how many bytes it has read. */
+size_t tracee_read_fact(const struct thread *t, const char *name, void *to, size_t room);
+
+/* Reads such a file as a string into TRACEE_FACT_BYTES at `to`, and returns `to`. */
 char *tracee_fact(const struct thread *t, const char *name, char *to);
 
 /* The number after a label in such a text, or 0. */

@@ -1,0 +1,19 @@
+/* auxv.h - the auxiliary vector, in which the kernel lists the features of the processor. We hide
+ * those that give random bits. An entry is a type and a value. */
+#ifndef HEARSAY_SUPERVISOR_TRACEE_AUXV_H
+#define HEARSAY_SUPERVISOR_TRACEE_AUXV_H
+
+#include "supervisor/tracee/node.h"
+
+enum { AUXV_ENTRIES = 128 };
+
+/* Whether a program sees all features that the kernel lists. */
+int auxv_is_real(void);
+
+/* Clears the hidden features in an entry. Returns whether that has changed it. */
+int auxv_hide_features(long entry[2]);
+
+/* Reads the vector as the program sees it. Returns its size in bytes. */
+size_t auxv_read(const struct thread *t, long vector[AUXV_ENTRIES][2]);
+
+#endif
