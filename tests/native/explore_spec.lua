@@ -103,19 +103,22 @@ describe("a native program", function()
     end)
 
     it("is refused with the reason, and with what would help", function()
-      for number, name in pairs({ [101] = "ptrace", [135] = "personality", [317] = "seccomp",
-        [310] = "process_vm_readv", [438] = "pidfd_getfd" }) do
+      for _, name in ipairs({ "ptrace", "personality", "seccomp", "process_vm_readv",
+        "pidfd_getfd" }) do
         local ran = sh.sim("test --virtual-time " .. RACE, -- LeakSanitizer needs ptrace, too
-          "ASAN_OPTIONS=detect_leaks=0 ./forbid " .. number)
+          "ASAN_OPTIONS=detect_leaks=0 ./forbid " .. lab.call_number(name))
         assert.matches("^[^\n]* virtual time here: this system [^\n]*" .. name
           .. "[^\n]*; [^\n]+\n$", ran.err)
       end
       assert.matches("seccomp=unconfined", sh.sim("shrink " .. RACE, "./forbid 438").err, 1, true)
     end)
 
-    it("is told that a Mac is another machine", function()
-      assert.matches("needs Linux on x86%-64, and this is macOS on arm64; use",
-        require("sim.engines.supervised").why_absent("Darwin arm64"))
+    it("names a container on a Mac, and another machine elsewhere", function()
+      local why_absent = require("sim.engines.supervised").why_absent
+      assert.matches("this is macOS; run Hearsay in a Linux container .* help install",
+        why_absent("Darwin arm64"))
+      assert.matches("or arm64, and this is Linux on riscv64; use", why_absent("Linux riscv64"))
+      assert.matches("type make", why_absent("Linux aarch64"))
     end)
 
     it("is explored in real time, and a finding is said not to repeat", function()

@@ -21,6 +21,7 @@ function engines.together(list)
   for _, engine in ipairs(list) do
     mixed.is_exact = mixed.is_exact and engine.is_exact
     mixed.is_process = mixed.is_process or engine.is_process
+    mixed.warning = mixed.warning or engine.warning
     mixed.cost = math.max(mixed.cost, engine.cost)
   end
   return setmetatable(mixed, { __index = list[1] })

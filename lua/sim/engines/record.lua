@@ -9,6 +9,7 @@ local services = require "sim.services"
 ---@field name string as the records of faults name it
 ---@field is_virtual boolean it runs in virtual time, so a run has a fingerprint
 ---@field is_exact boolean a seed surely repeats its run
+---@field warning string? about a promise that it cannot keep on this machine
 ---@field is_script boolean the nodes are Lua states, whose handlers and files can be looked at
 ---@field is_process boolean the nodes are ordinary commands
 ---@field is_simulated boolean the network and the services are ours

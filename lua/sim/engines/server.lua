@@ -19,6 +19,7 @@ return function(path, args)
   launch.need_programs(file)
   return record.new({
     name = supervised.name, is_process = true, is_exact = supervised.is_exact,
+    warning = supervised.warning,
     world = { native = true, server = true }, max_nodes = files.MAX_NODES, server = file,
     cost = 2, -- one request takes several segments
     launcher = function() return { words[1], words[2], "--server" } end,

@@ -4,6 +4,7 @@ local assets = require "sim.base.assets"
 local bundle = require "hearsay.bundle"
 local failure = require "sim.base.failure"
 local kinds = require "sim.base.kinds"
+local program = require "cli.program"
 local record = require "sim.engines.record"
 local system = require "sim.base.system"
 
@@ -13,18 +14,24 @@ local engine = record.new({
   is_exact = false, -- a program may read a real file that changes
 })
 
+local HAS_SUPERVISOR = { ["Linux x86_64"] = true, ["Linux aarch64"] = true }
+
 local words, obstacle -- what engine.find has found
 
 --- Says why this build has no supervisor, and what would help.
 ---@param machine string what `uname -sm` prints
 ---@return string
 function engine.why_absent(machine)
-  if machine == "Linux x86_64" then
+  if HAS_SUPERVISOR[machine] then
     return "this build has no supervisor; type make"
   end
-  local name = machine:gsub("^Darwin", "macOS"):gsub(" ", " on ", 1)
-  return ("that needs Linux on x86-64, and this is %s; use such a machine, or a language that "
-    .. "builds for WebAssembly"):format(name)
+  if machine:find("^Darwin") then
+    return ("that needs Linux, and this is macOS; run Hearsay in a Linux container (%s help "
+      .. "install has the command), or use a language that builds for WebAssembly")
+      :format(program.sim)
+  end
+  return ("that needs Linux on x86-64 or arm64, and this is %s; use such a machine, or a language "
+    .. "that builds for WebAssembly"):format((machine:gsub(" ", " on ", 1)))
 end
 
 -- The supervisor is a file in a clone, and a part of the one executable.
@@ -32,14 +39,15 @@ local function look()
   local machine = system.run("uname -sm") or "another system"
   local path = assets.path("build/native/supervisor")
   local start, check = "--", " --check"
-  if bundle.is_embedded and machine == "Linux x86_64" then
+  if bundle.is_embedded and HAS_SUPERVISOR[machine] then
     path, start, check = bundle.executable, "--supervise", " --supervise"
   end
   if not path then
     return nil, engine.why_absent(machine)
   end
-  local works, why = system.run(kinds.quote(path) .. check)
-  if works then
+  local said, why = system.run(kinds.quote(path) .. check)
+  if said then
+    engine.warning = said ~= "" and "a run may not repeat: " .. said or nil
     return { path, start }
   end
   return nil, why ~= "" and why or "this system ends the supervisor; in Docker, add --security-opt "

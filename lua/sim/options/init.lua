@@ -107,6 +107,9 @@ local function resolve(opts, command, notes)
   end
   lists.append(notes, own_notes)
   lists.append(notes, { options.unread_arguments(located) })
+  if located.engine.warning then
+    table.insert(notes, "warning: " .. located.engine.warning)
+  end
   if located.engine.is_script and not (opts.given.nodes or opts.given["node-count"]) then
     located = with_nodes_of_script(located)
   end

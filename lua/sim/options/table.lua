@@ -70,10 +70,10 @@ local RUN = {
     help = "Run Lua scripts as processes in virtual time, so that they can load C modules" },
   { name = "virtual-time",
     help = "Run a native program in virtual time, so that a seed repeats its run. It needs Linux "
-      .. "on x86-64" },
+      .. "on x86-64 or arm64" },
   { name = "native",
     help = "Build Go, Rust or C for this machine, and run it in virtual time with its threads. "
-      .. "That is the default on Linux on x86-64" },
+      .. "That is the default on Linux on x86-64 or arm64" },
   { name = "wasm",
     help = "Build Go, Rust or C for WebAssembly, which runs in virtual time on any machine" },
   { name = "build", is_neutral = true,

@@ -14,9 +14,10 @@ local launch = {}
 
 local FOLDER = "/node" -- in which the programs start; it is the node's own
 local UNPACKED = "/vendor/local/servers" -- by scripts/deps, in a clone
-local LIBRARIES = { "/usr/lib/x86_64-linux-gnu", "/lib/x86_64-linux-gnu" }
+local LIBRARIES = { "%s/usr/lib/%s-linux-gnu", "%s/lib/%s-linux-gnu" }
 
 local found = {} -- the programs that were looked for, and are there
+local processor ---@type string?
 
 -- The two variables with the folders of programs and libraries.
 ---@return string path
@@ -27,7 +28,8 @@ local function search_paths()
   if bundle.is_embedded or not system.exists(unpacked .. "/usr") then
     return path, libraries
   end
-  local folders = lists.map(LIBRARIES, function(folder) return unpacked .. folder end)
+  processor = processor or system.run("uname -m")
+  local folders = lists.map(LIBRARIES, function(form) return form:format(unpacked, processor) end)
   for _, folder in ipairs({ "/usr/bin", "/usr/sbin" }) do
     if system.exists(unpacked .. folder) then
       path = ("%s:%s%s"):format(path, unpacked, folder)
