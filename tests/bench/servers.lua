@@ -7,7 +7,7 @@ local servers = {}
 
 local SECONDS, RATE = 10, 20
 local UNPACKED = "$PWD/vendor/local/servers/usr"
-local ENVIRONMENT = ('env PATH="$PATH:%s/bin" LD_LIBRARY_PATH="%s/lib/x86_64-linux-gnu"')
+local ENVIRONMENT = ('env PATH="$PATH:%s/bin" LD_LIBRARY_PATH="%s/lib/$(uname -m)-linux-gnu"')
   :format(UNPACKED, UNPACKED)
 
 local function compare(bench, name)

@@ -21,8 +21,8 @@ describe("the supervisor", function()
     end)
 
     it("refuses a server, and names the call and the remedy", function()
-      for number, name in pairs({ [49] = "bind", [50] = "listen" }) do
-        local ran = sh.sim("test " .. IDLE, "./listener " .. number)
+      for _, name in ipairs({ "bind", "listen" }) do
+        local ran = sh.sim("test " .. IDLE, "./listener " .. lab.call_number(name))
         assert.same({ 255, "" }, { ran.status, ran.out })
         assert.matches("seccomp filter of this system takes the call " .. name
           .. " .*WSL2, set networkingMode=nat", ran.err)
@@ -30,11 +30,11 @@ describe("the supervisor", function()
     end)
 
     it("runs a program that is no server", function()
-      assert.is_true(sh.test(lab.quirks(""), "./listener 49")["valid?"])
+      assert.is_true(sh.test(lab.quirks(""), "./listener " .. lab.call_number("bind"))["valid?"])
     end)
 
     it("runs a server if the filter takes another call", function()
-      assert.equal(0, sh.sim("test " .. IDLE, "./listener 169").status) -- reboot
+      assert.equal(0, sh.sim("test " .. IDLE, "./listener " .. lab.call_number("reboot")).status)
     end)
   end)
 

@@ -162,7 +162,8 @@ describe("a server file", function()
   it("is refused without the supervisor", function()
     write(ECHO)
     assert.equal(0, sh:run("cc -o forbid forbid.c", { cwd = sh.folder }).status)
-    local ran = sh.sim("explore mine.lua", "ASAN_OPTIONS=detect_leaks=0 ./forbid 101") -- ptrace
+    local ran = sh.sim("explore mine.lua",
+      "ASAN_OPTIONS=detect_leaks=0 ./forbid " .. lab.call_number("ptrace"))
     assert.equal(254, ran.status)
     assert.matches("mine.lua is a server file, and servers run only in virtual time. But .*ptrace",
       ran.err)

@@ -22,6 +22,9 @@ describe("the run of a server", function()
   end)
 
   it("hides the processor's vendor from std::random_device, in any register", function()
+    if lab.is_arm64 then
+      return pending("skipped: it asks for the vendor only on x86-64")
+    end
     sh:write("vendor.c", 'int is_intel(int name) { return name == 0x756e6547; } /* "Genu" */')
     sh:write("ask.c", "int is_intel(int); int main(void) { return is_intel(0x756e6547); }")
     assert.equal("1\n", sh:run("cc -O2 -shared -o libstdc++.so.6 vendor.c && "

@@ -30,7 +30,7 @@ function servers.prefix(bug)
   local missing = ("no %s %s"):format(bug.program, bug.version)
   if not bug.conda then
     local has_version = can(("PATH=%s:%s LD_LIBRARY_PATH=vendor/local/servers/usr/lib/"
-      .. "x86_64-linux-gnu %s --version | grep -F %s"):format(SYSTEM, UNPACKED, bug.program,
+      .. "$(uname -m)-linux-gnu %s --version | grep -F %s"):format(SYSTEM, UNPACKED, bug.program,
       bug.version))
     return has_version and "env -u LD_LIBRARY_PATH PATH=" .. SYSTEM or nil, missing
   end

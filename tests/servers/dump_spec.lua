@@ -7,8 +7,8 @@ describe("the dump of", function()
   local UNPACKED = sh.root .. "/vendor/local/servers/usr"
 
   local function run(command)
-    return sh:run(("PATH=$PATH:%s/bin LD_LIBRARY_PATH=%s/lib/x86_64-linux-gnu %s"):format(UNPACKED,
-      UNPACKED, command), { cwd = sh.folder })
+    return sh:run(("PATH=$PATH:%s/bin LD_LIBRARY_PATH=%s/lib/$(uname -m)-linux-gnu %s"):format(
+      UNPACKED, UNPACKED, command), { cwd = sh.folder })
   end
 
   local function replay(file, arguments)

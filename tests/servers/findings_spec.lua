@@ -96,7 +96,7 @@ describe("a real server", function()
     local ran = sh:run(([[folder=$(mktemp -d) && trap 'rm -rf $folder' EXIT && chmod 777 $folder &&
       cp %s $folder && { cp -R vendor/local/servers $folder || true; } && cd $folder &&
       export HOME=$folder PATH=$PATH:$folder/servers/usr/bin &&
-      export LD_LIBRARY_PATH=$folder/servers/usr/lib/x86_64-linux-gnu &&
+      export LD_LIBRARY_PATH=$folder/servers/usr/lib/$(uname -m)-linux-gnu &&
       as=$([ $(id -u) != 0 ] || echo setpriv --reuid 65534 --regid 65534 --clear-groups) &&
       $as ./hearsay new etcd &&
       $as ./hearsay test etcd.lua --rate 30 --time-limit 3 --faults power:n0@1-2 &&

@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #endif
 
-enum { PAGE = 4096, SIZE = 32 * PAGE };
+enum { BLOCK = 4096, SIZE = 32 * BLOCK };
 
 static const char *way;
 static char path[64];
@@ -37,10 +37,10 @@ static void load(const char *id)
             0644);
 #ifndef __wasi__
   if (has("pages")) { /* the counter is in the last of many pages */
-    static const char zeroes[PAGE];
+    static const char zeroes[BLOCK];
     const int is_new = lseek(fd, 0, SEEK_END) < SIZE;
-    for (int i = 0; is_new && i < SIZE / PAGE; i++)
-      (void)!write(fd, zeroes, PAGE);
+    for (int i = 0; is_new && i < SIZE / BLOCK; i++)
+      (void)!write(fd, zeroes, BLOCK);
     (void)fsync(fd);
   } else if (has("map")) {
     (void)!ftruncate(fd, sizeof count);
@@ -73,7 +73,8 @@ static void replace(void)
 #ifndef __wasi__
 static void store_mapped(void)
 {
-  char *page = (char *)mapped - (uintptr_t)mapped % PAGE;
+  const size_t size = (size_t)sysconf(_SC_PAGESIZE);
+  char *page = (char *)mapped - (uintptr_t)mapped % size;
   const int is_other = count % 3 == 0; /* these hide the page from the page tables of the parent */
   if (is_other && has("child")) {
     if (fork() == 0) {
@@ -85,8 +86,8 @@ static void store_mapped(void)
     *mapped = count;
   }
   if (is_other && has("advice"))
-    (void)madvise(page, PAGE, MADV_DONTNEED);
-  (void)msync(has("elsewhere") ? page - PAGE : page, PAGE, has("unsynced") ? MS_ASYNC : MS_SYNC);
+    (void)madvise(page, size, MADV_DONTNEED);
+  (void)msync(has("elsewhere") ? page - size : page, size, has("unsynced") ? MS_ASYNC : MS_SYNC);
 }
 #endif
 
@@ -100,7 +101,7 @@ static void store(void)
   } else if (has("pages")) {
     const int other = open(path, O_WRONLY | O_DSYNC);
     (void)!pwrite(fd, &count, sizeof count, SIZE - sizeof count);
-    (void)!pwrite(other, "x", 1, has("elsewhere") ? 0 : SIZE - PAGE);
+    (void)!pwrite(other, "x", 1, has("elsewhere") ? 0 : SIZE - BLOCK);
     (void)close(other);
 #endif
   } else {

@@ -125,16 +125,20 @@ static void signal_from_child(void)
   say_result(sigtimedwait(&set, &info, &soon.it_value));
 }
 
-static void *kill_own_process(void *unused)
+static void *kill_own_process(void *started)
 {
+  (void)sem_wait(started); /* pthread_create blocks the signals of its caller */
   (void)kill(getpid(), SIGUSR1);
-  return unused;
+  return NULL;
 }
 
 static void first_thread_takes_signal(void)
 {
   handle(SIGUSR1, 0);
-  const pthread_t thread = start(kill_own_process, NULL);
+  sem_t started;
+  (void)sem_init(&started, 0, 0);
+  const pthread_t thread = start(kill_own_process, &started);
+  (void)sem_post(&started);
   await_handler();
   (void)join(thread);
   say("%d", catcher == getpid());

@@ -24,6 +24,20 @@ static long now_us(void)
   return now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
+/* The registers repeat, and only memory changes. On arm64 the store is exclusive, and a single step
+ * would make it fail. */
+static void count_in_memory(void)
+{
+#ifdef __aarch64__
+  __asm__ volatile("1:ldxr x9, %0; add x9, x9, 1; stxr w10, x9, %0; cmp x9, %1; mov x9, 0; b.ne 1b"
+                   : "+Q"(count)
+                   : "r"(100000000L)
+                   : "x9", "x10", "cc");
+#else
+  __asm__ volatile("1:incq %0; cmpq $1500000000, %0; jne 1b" : "+m"(count) : : "cc");
+#endif
+}
+
 int main(int word_count, char **words)
 {
   pthread_t other;
@@ -31,8 +45,8 @@ int main(int word_count, char **words)
     return 2;
   (void)pthread_create(&other, NULL, finish, strcmp(words[1], "for_ever") == 0 ? &other : NULL);
   const long start = now_us();
-  if (strcmp(words[1], "count") == 0) /* its registers repeat, and only memory changes */
-    __asm__ volatile("1:incq %0; cmpq $1500000000, %0; jne 1b" : "+m"(count) : : "cc");
+  if (strcmp(words[1], "count") == 0)
+    count_in_memory();
   else if (strcmp(words[1], "tries") == 0)
     while (!is_done)
       count++;

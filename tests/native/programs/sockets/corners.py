@@ -185,9 +185,10 @@ def time_outs():
 def reads_without_a_stop():
     """The supervisor patches the call in syscall(), as it does that of Go."""
     libc, room = ctypes.CDLL(None, use_errno=True), ctypes.create_string_buffer(9)
+    number = {"x86_64": 0, "aarch64": 63}[os.uname().machine]
 
     def read(s):
-        count = libc.syscall(0, s.fileno(), room, 9)
+        count = libc.syscall(number, s.fileno(), room, 9)
         return room.raw[:count] if count >= 0 else errno.errorcode[ctypes.get_errno()]
 
     def prime(s):

@@ -16,7 +16,8 @@ from socket import AF_UNIX, SOCK_DGRAM, SOL_SOCKET
 from cases import case, outcome, pair, rest, run_cases, unread
 
 LIBC = ctypes.CDLL(None, use_errno=True)
-IO_SETUP, IO_DESTROY, IO_GETEVENTS, IO_SUBMIT = 206, 207, 208, 209
+IO_SETUP, IO_DESTROY, IO_GETEVENTS, IO_SUBMIT = {
+    "x86_64": (206, 207, 208, 209), "aarch64": (0, 1, 4, 2)}[os.uname().machine]
 READ, WRITE, SYNC = 0, 1, 2
 IN_CREATE, IN_ALL_EVENTS, IN_ONESHOT = 0x100, 0xfff, 0x80000000
 
