@@ -88,7 +88,7 @@ endif
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-core test-posix test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
   libraries planted-libraries combinations canaries saboteurs typos crash soak hosts twice valgrind \
-  test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
+  test-arm64 test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
 all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
@@ -278,6 +278,11 @@ test-suites: ## run tests of CPython and Go natively and in a node, and compare 
 	@scripts/deps suites
 	@$(MAKE) -s all
 	@. scripts/env && python3 -B tests/suites/main.py
+
+test-arm64: ## run the supervisor's specs and real servers under emulated arm64 kernels (ONLY=text; QUICK=1)
+	@scripts/deps build arm64 $(if $(QUICK),,go)
+	@$(MAKE) -s $(BUILD)/embed
+	+@tests/arm64/run $(BUILD)
 
 test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEEDS=30; ONLY=kind)
 	@scripts/deps build
