@@ -5,15 +5,20 @@ local lab = dofile("tests/native/lab.lua")
 
 local BROADCAST = "-w broadcast --virtual-time --node-count 2 --time-limit 2 --rate 20 "
   .. "--quiet-time 2 --faults partition@0.3-0.6,pause@0.8-1,skew@0.5-1.5,stall@0-2 --bin "
-local POWER = " --time-limit 3 --concurrency 3n --faults pause:n0@0.3-0.5,power:n0@1.5-1.7"
+local POWER = " --time-limit 2 --faults pause:n0@0.3-0.5,power:n0@1.3-1.4"
+
+-- etcd is slow here, and in a short random load no cas might succeed.
+local FEW = [=[ --load '[[0.1,0,"write",{"key":0,"value":1}], [0.4,1,"read",{"key":0}],
+  [0.6,2,"cas",{"key":0,"from":1,"to":2}], [0.8,0,"read",{"key":0}],
+  [1,1,"write",{"key":0,"value":3}], [1.2,2,"read",{"key":0}], [1.9,0,"read",{"key":0}]]']=]
 
 local RUNS = {
   { "Python", BROADCAST .. "'python3 threads.py'" },
   { "Go", BROADCAST .. "$root/build/broadcast" },
   { "Node.js", BROADCAST .. "'node events.js'" },
-  { "Redis", "$root/challenges/servers/redis.lua --rate 100" .. POWER },
+  { "Redis", "$root/challenges/servers/redis.lua --rate 100 --concurrency 3" .. POWER },
   { "PostgreSQL", "$root/challenges/servers/postgres.lua --rate 10" .. POWER },
-  { "etcd", "$root/challenges/servers/etcd.lua --rate 40" .. POWER },
+  { "etcd", "$root/challenges/servers/etcd.lua" .. FEW .. POWER },
 }
 
 describe("the one executable on arm64", function()

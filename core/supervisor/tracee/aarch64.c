@@ -144,7 +144,7 @@ long processor_child_tid(const struct thread *t)
 /* A 32-bit program has a smaller set of registers. */
 int processor_is_supported(const struct thread *t)
 {
-  struct user_regs_struct r;
+  struct user_regs_struct r = {0};
   return read_set(t, NT_PRSTATUS, &r, sizeof r) == sizeof r;
 }
 
