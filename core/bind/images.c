@@ -1,6 +1,7 @@
 /* hearsay.images: see sim/images.h. Other processes open these files through Linux's /proc. */
 #include "sim/images.h"
 
+#include "base/stamp.h"
 #include "bind/bind.h"
 
 #include <stdio.h>
@@ -54,10 +55,38 @@ static int forget(lua_State *L)
   return 0;
 }
 
+/*** The stamps of a path, see base/stamp.h. A link is not followed.
+ * @tparam string path
+ * @treturn table `identity` and `content`; both are 0 if nothing is there */
+static int stamps(lua_State *L)
+{
+  struct stat file;
+  const int exists = lstat(luaL_checkstring(L, 1), &file) == 0;
+  lua_createtable(L, 0, 2);
+  lua_pushinteger(L, exists ? stamp_of_identity(&file) : 0);
+  lua_setfield(L, -2, "identity");
+  lua_pushinteger(L, exists ? stamp_of_content(&file) : 0);
+  lua_setfield(L, -2, "content");
+  return 1;
+}
+
+/*** A hash of 64 bits.
+ * @tparam string bytes
+ * @tparam integer seed such as the hash of the bytes before them
+ * @treturn integer */
+static int hash(lua_State *L)
+{
+  const struct slice bytes = bind_check_slice(L, 1);
+  const uint64_t seed = (uint64_t)luaL_checkinteger(L, 2);
+  lua_pushinteger(L, (lua_Integer)hash_bytes(bytes.data, bytes.length, seed));
+  return 1;
+}
+
 int bind_images(lua_State *L)
 {
-  static const luaL_Reg functions[] = {
-    {"find", find}, {"forget", forget}, {"keep", keep}, {"path", path}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"find", find}, {"forget", forget}, {"hash", hash},
+                                       {"keep", keep}, {"path", path},     {"stamps", stamps},
+                                       {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -1,5 +1,5 @@
 /* hearsay.machine: terminals, file changes and threads, for the bench. */
-#include "base/hash.h"
+#include "base/stamp.h"
 #include "base/system.h"
 #include "bind/bind.h"
 #include "script/chunks.h"
@@ -49,14 +49,7 @@ static int columns(lua_State *L)
 static int stamp(lua_State *L)
 {
   struct stat s;
-  if (stat(luaL_checkstring(L, 1), &s) != 0) {
-    lua_pushinteger(L, 0);
-    return 1;
-  }
-  /* The inode shows a save that has the same time and size as the last one. */
-  const int64_t fields[] = {(int64_t)s.st_ino, (int64_t)s.st_size, (int64_t)s.st_ctim.tv_sec,
-                            (int64_t)s.st_ctim.tv_nsec};
-  lua_pushinteger(L, (lua_Integer)(hash_bytes(fields, sizeof fields, 0) | 1));
+  lua_pushinteger(L, stat(luaL_checkstring(L, 1), &s) == 0 ? stamp_of_content(&s) : 0);
   return 1;
 }
 

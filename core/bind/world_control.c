@@ -380,6 +380,8 @@ static const char *name_of_note(enum turn_note kind)
     return "listens locally";
   case TURN_NOTE_PROGRAM:
     return "program";
+  case TURN_NOTE_INPUT:
+    return "input";
   case TURN_NOTE_WROTE:
     return "wrote";
   case TURN_NOTE_SOUGHT:
@@ -403,7 +405,7 @@ static const char *name_of_note(enum turn_note kind)
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
  *   program ended; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
- *   "listens" or "listens locally", a port; or
+ *   "listens" or "listens locally", a port; "input", of `prepare`; or
  *   for the paths of files "program", "wrote", "sought", "locked"
  *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
  * @treturn table array of `{text, time_us, log_bytes}`; the last is the size of its log then */

@@ -93,6 +93,10 @@ enum turn_note {
   TURN_NOTE_READ_BACK = 'b', /* it read what it wrote before a restart */
   TURN_NOTE_LOCKED = 'l',    /* with a call that would wait for the lock */
 
+  /* "ASPECT STAMP PATH": a real path that `prepare` depends on. The aspect is "identity" or
+   * "content" (base/stamp.h), or "unknown" if no stamp would show a change. 0 stamps a missing file. */
+  TURN_NOTE_INPUT = '<',
+
   /* These have a path, and answer TURN_POWER_OFF. */
   TURN_NOTE_LOST_WRITES = 'W',
   TURN_NOTE_LOST_NAME = 'N', /* a creation or a rename */

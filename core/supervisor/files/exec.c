@@ -1,6 +1,7 @@
 /* execve and execveat. The kernel runs them, but it cannot find a file of the node's own by its name. */
 #include "supervisor/files/files.h"
 
+#include "supervisor/files/inputs.h"
 #include "supervisor/requests/path.h"
 #include "supervisor/tracee/processor.h"
 #include "supervisor/tracee/shared_pages.h"
@@ -97,6 +98,7 @@ long call_exec(struct thread *t)
     return error;
   place_note_program(&p);
   note_arguments(t, r);
+  inputs_note_interpreter(t, &p);
   if (p.own != NULL)
     return exec_own(t, r, &p);
   return p.is_diverted

@@ -1,5 +1,5 @@
-/* image.h - all of a node's own files in one real file, so that many runs can start from them. An
- * image lasts only as long as the simulator's process, so its format has no version. */
+/* image.h - all of a node's own files in one real file, so that many runs can start from them. Only
+ * the build that wrote an image reads it, so its format has no version. */
 #ifndef HEARSAY_SUPERVISOR_FILES_IMAGE_H
 #define HEARSAY_SUPERVISOR_FILES_IMAGE_H
 

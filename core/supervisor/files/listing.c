@@ -5,6 +5,7 @@
 #include "supervisor/files/files.h"
 
 #include "base/hash.h"
+#include "supervisor/files/inputs.h"
 #include "supervisor/files/proc.h"
 #include "supervisor/scheduler/descriptors.h"
 #include "supervisor/tracee/notes.h"
@@ -65,6 +66,7 @@ static void add_real(const struct thread *t, struct bytes *all, const struct pla
 {
   char path[PATH_MAX + NAME_MAX + 2];
   const char *folder = p->path;
+  inputs_note_listing(p);
   DIR *real = opendir(p->own == NULL      ? place_real_path(t, p, path)
                       : folder[0] != '\0' ? folder
                                           : "/");

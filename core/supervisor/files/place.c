@@ -2,6 +2,7 @@
 
 #include "supervisor/files/fifos.h"
 #include "supervisor/files/inodes.h"
+#include "supervisor/files/inputs.h"
 #include "supervisor/files/proc.h"
 #include "supervisor/files/reopen.h"
 #include "supervisor/files/watches.h"
@@ -81,6 +82,7 @@ static int look(const struct thread *t, struct place *p, int is_in_own_folder)
   p->is_diverted |= e != NULL || proc_split(t, p->path).has_ids;
   if (e != NULL || is_in_own_folder || place_is_hidden(t, p->path))
     return 0;
+  inputs_note_lookup(p);
   if (lstat(place_real_path(t, p, real), &file) != 0)
     return errno == ENOENT ? 0 : -errno;
   p->mode = file.st_mode;

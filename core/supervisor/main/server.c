@@ -1,6 +1,7 @@
 #include "supervisor/main/server.h"
 
 #include "supervisor/files/image.h"
+#include "supervisor/files/inputs.h"
 #include "supervisor/files/place.h"
 #include "supervisor/main/launch.h"
 #include "supervisor/main/orders.h"
@@ -30,6 +31,7 @@ static int has_files, is_set_up;
 void server_reset(void)
 {
   has_files = is_set_up = 0;
+  inputs_record(0);
 }
 
 static int has_mode(const char *mode)
@@ -97,6 +99,7 @@ static void start(void)
                            .folder = order_text(&init, ORDER_FOLDER),
                            .has_stdout = has_mode("client")};
   shutdown_forget();
+  inputs_record(has_mode("prepare"));
   launch_server(&launch);
   if (has_files)
     return;

@@ -37,15 +37,20 @@ function assets.list(folder)
   return names
 end
 
+--- Our folder in the user's cache; nil if the environment names none.
+---@return string?
+function assets.user_cache()
+  local cache, home = os.getenv("XDG_CACHE_HOME") or "", os.getenv("HOME") or ""
+  if cache:find("^/") then
+    return cache .. "/hearsay"
+  end
+  return home:find("^/") and home .. "/.cache/hearsay" or nil
+end
+
 --- The folders that may take unpacked files, best first.
 ---@return string[]
 local function caches()
-  local found, cache, home = {}, os.getenv("XDG_CACHE_HOME") or "", os.getenv("HOME") or ""
-  if cache:find("^/") then
-    found[1] = cache .. "/hearsay"
-  elseif home:find("^/") then
-    found[1] = home .. "/.cache/hearsay"
-  end
+  local found = { assets.user_cache() }
   found[#found + 1] = assert(system.run("pwd")) .. "/store/programs/hearsay"
   return found
 end

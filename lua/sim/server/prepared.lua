@@ -1,14 +1,20 @@
 --- Runs the `prepare` commands of a node once, and keeps the disk that they leave. They run in a
---- world of their own with a fixed seed, so every run gets the same disk, kept or not.
+--- world of their own with a fixed seed, so every run gets the same disk, kept or not. The threads
+--- of a command share it through hearsay.images, and later commands through sim.server.image_cache.
 
 local failure = require "sim.base.failure"
+local image_cache = require "sim.server.image_cache"
 local images = require "hearsay.images"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
+local system = require "sim.base.system"
 local worlds = require "hearsay.world"
 
 local prepared = { forget = images.forget }
 
 local LIMIT = 600 -- seconds; the clock starts so much earlier, so that no file is from the future
+local WORLD = { seed = 1, native = true, server = true, lenient = true, sync_time = 0 }
 
 --- Tells a node's supervisor where its image is.
 ---@param world table
@@ -21,11 +27,11 @@ end
 ---@param init table
 ---@param words string[]
 ---@param file file* gets the image
+---@return string[]? inputs the real paths that it depends on, with their stamps
 ---@return {reason: string, log: string}? failed
 local function run(init, words, file)
   local id = init.node_id
-  local world <close> = worlds.new({ seed = 1, native = true, server = true, lenient = true,
-    sync_time = 0 })
+  local world <close> = worlds.new(WORLD)
   failure.need(world:add_node(id, words))
   world:add("c0", "client", function() end)
   world:skew(id, -LIMIT)
@@ -35,9 +41,24 @@ local function run(init, words, file)
   local _, is_interrupted, ending = world:ending()
   failure.need(not is_interrupted, "interrupted", failure.INTERRUPTED)
   if ending.code ~= "exited" or file:seek("end") == 0 then
-    return { reason = ending.reason or ("did not end within %d s"):format(LIMIT),
+    return nil, { reason = ending.reason or ("did not end within %d s"):format(LIMIT),
       log = world:log(id) }
   end
+  return lists.map(world:notes(id, "input"), function(note) return note.text end)
+end
+
+-- Everything besides real files on which an image depends.
+---@param init table
+---@param supervisor string its path
+---@return string
+local function cache_key(init, supervisor)
+  return json.encode({ init, WORLD, LIMIT, machine.stamp(supervisor),
+    machine.stamp("/proc/self/exe"), system.run("uname -a; id") or "" }, true)
+end
+
+---@return file*
+local function temporary_file()
+  return (failure.need(io.tmpfile(), "prepare: cannot make a temporary file"))
 end
 
 --- Returns the path of the image that an init leaves. Raises a failure if it cannot be kept.
@@ -47,13 +68,23 @@ end
 ---@return {reason: string, log: string}? failed
 function prepared.image(init, words)
   local key = json.encode(init, true)
-  if not images.find(key) then
-    local file <close> = failure.need(io.tmpfile(), "prepare: cannot make a temporary file")
-    local failed = run(init, words, file)
-    if failed then
-      return nil, failed
-    end
-    failure.need(images.keep(key, file))
+  if images.find(key) then
+    return images.find(key)
+  end
+  local cache, lasting_key = image_cache.open(), cache_key(init, words[1])
+  local cached <close> = temporary_file()
+  if cache and cache:load(lasting_key, cached) then
+    failure.need(images.keep(key, cached))
+    return images.find(key)
+  end
+  local file <close> = temporary_file()
+  local inputs, failed = run(init, words, file)
+  if not inputs then
+    return nil, failed
+  end
+  failure.need(images.keep(key, file))
+  if cache then
+    cache:save(lasting_key, file, inputs)
   end
   return images.find(key)
 end
