@@ -382,6 +382,8 @@ static const char *name_of_note(enum turn_note kind)
     return "program";
   case TURN_NOTE_INPUT:
     return "input";
+  case TURN_NOTE_BYTECODE:
+    return "bytecode";
   case TURN_NOTE_WROTE:
     return "wrote";
   case TURN_NOTE_SOUGHT:
@@ -406,7 +408,7 @@ static const char *name_of_note(enum turn_note kind)
  * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
  *   program ended; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
  *   "listens" or "listens locally", a port; "input", of `prepare`; or
- *   for the paths of files "program", "wrote", "sought", "locked"
+ *   for the paths of files "program", "wrote", "sought", "locked", "bytecode"
  *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
  * @treturn table array of `{text, time_us, log_bytes}`; the last is the size of its log then */
 static int notes(lua_State *L)

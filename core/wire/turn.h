@@ -92,6 +92,7 @@ enum turn_note {
     's', /* it looked for a file that is missing, or opened or read one of its own */
   TURN_NOTE_READ_BACK = 'b', /* it read what it wrote before a restart */
   TURN_NOTE_LOCKED = 'l',    /* with a call that would wait for the lock */
+  TURN_NOTE_BYTECODE = 'y',  /* it was refused a __pycache__, or a file in one */
 
   /* "ASPECT STAMP PATH": a real path that `prepare` depends on. The aspect is "identity" or
    * "content" (base/stamp.h), or "unknown" if no stamp would show a change. 0 stamps a missing file. */

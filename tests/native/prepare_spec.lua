@@ -65,6 +65,21 @@ describe("prepare", function()
     assert.equal(stored, shell("ls -i cache/hearsay/prepared/*"))
   end)
 
+  it("is suggested for Python's bytecode, and then spares each start the compiler", function()
+    shell("cd in; for p in a b c d e f g h; do mkdir -p pack/$p; : >pack/$p/__init__.py; "
+      .. "echo import pack.$p >>pack/__init__.py; done")
+    local env = 'env = { PYTHONPATH = "{dir}/in", PATH = "/usr/bin:$PATH", '
+    local programs = [[programs = { "python3 -S -v -c 'import pack'; sleep 99" }]]
+    write(env .. "}, " .. programs)
+    assert.matches("code object from [^\n]*/pack/h/__init__.py\n", (run()))
+    local hint = sh.sim("explore mine.lua --seeds 1").err
+    local variable, step = hint:match("give n0 env = { (.-}) and (prepare = .-})")
+    write(("%s%s, %s, %s"):format(env, assert(variable, hint), step, programs))
+    local results, log = sh.test("mine.lua --time-limit 1", CACHE)
+    assert.matches("code object from [^\n]*/pack/h/__init__[^\n]*%.pyc", log)
+    assert.same({}, results.warnings)
+  end)
+
   for _, case in ipairs({
     { "a file that it read", "cat a", "cp -p a old; echo c >a; touch -r old a", "c\n" },
     { "a file that it missed", "cat sub/c", "mkdir sub; echo c >sub/c", "c\n" },

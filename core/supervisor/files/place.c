@@ -268,8 +268,11 @@ int place_check_folder(const struct place *p)
 static int make(const struct thread *t, struct place *p, mode_t mode,
                 void (*put)(const char *path, struct content *c))
 {
-  if (place_is_special(p) || place_is_hidden(t, p->path) || is_python_cache(p->path) ||
-      strstr(p->path, "/__pycache__/") != NULL)
+  if (is_python_cache(p->path) || strstr(p->path, "/__pycache__/") != NULL) {
+    notes_add_once(TURN_NOTE_BYTECODE, p->path);
+    return -EACCES;
+  }
+  if (place_is_special(p) || place_is_hidden(t, p->path))
     return -EACCES;
   p->own = tree_make(mode);
   if (p->own == NULL)

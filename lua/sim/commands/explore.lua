@@ -281,6 +281,10 @@ local function run(opts)
     shown:clear()
     io.stdout:write(table.concat(format.wrap(totals.clock, COLUMNS), "\n"), "\n")
   end
+  if plan.traits.slow_start then
+    shown:clear()
+    io.stderr:write("hearsay: ", plan.traits.slow_start, "\n")
+  end
   if plan.traits.unused_topology then
     shown:clear()
     io.stderr:write("hearsay: warning: ", plan.traits.unused_topology, "\n")

@@ -1,5 +1,6 @@
 --- Learns the traits of a program from short runs without faults, before the search begins.
 
+local bytecode = require "sim.run.servers.bytecode"
 local clocks = require "sim.explore.clock"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
@@ -124,6 +125,7 @@ local function observe(opts, changes, tick)
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
   found.unused_topology = own_topology.warning(run)
+  found.slow_start = bytecode.hint(run)
   found.choices = choices_of(opts, run, tick)
   found.sometimes = declared_in(opts.engine.is_script
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {})

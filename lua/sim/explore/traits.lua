@@ -45,6 +45,7 @@ local json = require "hearsay.json"
 ---@field faults string[] those that its workload needs, beyond the usual ones
 ---@field needs_outages boolean its workload wants long faults
 ---@field unused_topology string? the warning if its values do not follow an explicit --topology
+---@field slow_start string? a hint on how its nodes could start faster
 ---@field choices sim.Choice[]
 ---@field sometimes string[] the situations that the source code names
 

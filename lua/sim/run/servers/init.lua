@@ -1,6 +1,7 @@
 --- What a cluster of real servers needs besides: their commands and disks, their clients, and the
 --- host of a client program.
 
+local bytecode = require "sim.run.servers.bytecode"
 local clients = require "sim.server.client"
 local failure = require "sim.base.failure"
 local files = require "sim.server.file"
@@ -167,6 +168,7 @@ function Servers:review(run)
         ("the client reported %s as ok after an error: %s"):format(one.type, one.text))
     end
   end
+  bytecode.review(run)
   local mistake = mistakes.find(self, run)
   return mistake and mistake .. (run.faults[1] and "\nThe run was: " .. run.command or "")
 end

@@ -21,7 +21,8 @@ local QUOTED = 600 -- characters of a node's output
 local SILENCES = 4 -- that get a row
 
 -- Kinds of warnings that say nothing against the program.
-local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values" }
+local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
+  "slow start" }
 local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits" }
 
 ---@param text string

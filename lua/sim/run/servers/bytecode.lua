@@ -1,0 +1,61 @@
+--- Notices that Python compiles many modules at each start, and says how to do that only once.
+---
+--- A node cannot write __pycache__. Bytecode from an earlier seed would change a run's system
+--- calls, and so its timing. Bytecode from `prepare` is the same for all seeds.
+
+local lists = require "sim.base.lists"
+local roles = require "sim.server.roles"
+local sorted = require "hearsay.sorted"
+local system = require "sim.base.system"
+local warnings = require "sim.base.warnings"
+
+local bytecode = { KIND = "slow start" }
+
+local MANY = 8 -- folders or files that Python could not write
+
+-- The name of the outermost package that has a path in a __pycache__, if any.
+---@param path string
+---@return string?
+local function package_of(path)
+  local folder, name = path:match("^(.*)/__pycache__"), nil
+  while folder and system.exists(folder .. "/__init__.py") do
+    folder, name = folder:match("^(.*)/([%a_][%w_]*)$")
+  end
+  return name
+end
+
+---@param notes {text: string}[]
+---@return string[]
+local function packages_of(notes)
+  local is_found = {}
+  for _, name in ipairs(lists.map(notes, function(note) return package_of(note.text) end)) do
+    is_found[name] = true
+  end
+  return sorted.keys(is_found)
+end
+
+--- Adds a warning for the first node that is slowed down.
+---@param run sim.Run
+function bytecode.review(run)
+  for _, id in ipairs(run.opts.nodes) do
+    local notes = run.world:notes(id, "bytecode")
+    local packages = #notes >= MANY and packages_of(notes) or {}
+    if packages[1] then
+      warnings.add(run.warnings, bytecode.KIND, id, nil, ("Python compiles its packages at each "
+        .. 'start. To compile them once, give %s env = { PYTHONPYCACHEPREFIX = "/node/.cache" } '
+        .. [[and prepare = { "python3 -c 'import %s'" }]]):format(roles.name(run.opts.roles, id),
+        table.concat(packages, ", ")))
+      return
+    end
+  end
+end
+
+--- The text of that warning, if a run has it.
+---@param run sim.Run
+---@return string?
+function bytecode.hint(run)
+  local warning = warnings.find(run.warnings, bytecode.KIND)
+  return warning and warning.text
+end
+
+return bytecode
