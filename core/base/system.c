@@ -145,6 +145,16 @@ void system_roam(void)
 #endif
 }
 
+int system_processors(void)
+{
+#ifdef __linux__
+  if (home >= 0 || sched_getaffinity(0, sizeof allowed, &allowed) == 0)
+    return CPU_COUNT(&allowed);
+#endif
+  const long online = sysconf(_SC_NPROCESSORS_ONLN);
+  return online < 1 ? 1 : (int)online;
+}
+
 void system_start_ticks(void)
 {
 #ifdef __linux__

@@ -37,6 +37,9 @@ void system_end_with_parent(void);
 int system_stay(void);
 void system_roam(void);
 
+/* How many processors this thread may use, at least 1. system_stay does not lower the count. */
+int system_processors(void);
+
 /* Sends SIGVTALRM to this thread after each second of its processor time. The portable version
  * counts the time of the whole process, and signals any of its threads. */
 void system_start_ticks(void);

@@ -136,11 +136,10 @@ static int sweep(lua_State *L)
   return sweep_run(&s, L) == 0 ? 0 : lua_error(L);
 }
 
-/*** How many processors there are. */
+/*** How many processors this program may use. */
 static int processors(lua_State *L)
 {
-  long count = sysconf(_SC_NPROCESSORS_ONLN);
-  lua_pushinteger(L, count < 1 ? 1 : count);
+  lua_pushinteger(L, system_processors());
   return 1;
 }
 

@@ -107,6 +107,21 @@ describe("./sim", function()
   end)
 end)
 
+describe("the count of processors", function()
+  local sh = shell.open(teardown)
+
+  it("follows the affinity of the process", function()
+    local first = sh:run("taskset -cp $$").out:match(": (%d+)")
+    if not first then
+      return pending("needs taskset")
+    end
+    local count = "./node --lua "
+      .. sh:write("count.lua", 'print(require("hearsay.machine").processors())')
+    assert.equal("1\n", sh:run(("taskset -c %s %s"):format(first, count)).out)
+    assert.equal(sh:run("env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc").out, sh:run(count).out)
+  end)
+end)
+
 describe("memory", function()
   it("is limited by the machine and by each control group around the program", function()
     local files = { ["/proc/meminfo"] = "MemAvailable:  4000000 kB\nSwapFree: 1000000 kB\n",
