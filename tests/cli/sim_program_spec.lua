@@ -112,6 +112,13 @@ describe("--bin", function()
     assert.not_matches("chmod", refuses("notes.txt", "Name its interpreter"))
   end)
 
+  it("points to the guide for a file that describes services", function()
+    for _, name in ipairs({ "Procfile", "docker-compose.yml", "compose.test.yaml" }) do
+      write(name, "web: node app.js\n")
+      refuses(name, "help application")
+    end
+  end)
+
   it("starts a jar with java, and TypeScript with the project's tsx", function()
     write("tools/java", '#!/bin/sh\n[ "$*" = "-jar ./mine.jar" ] || exit 1\n' .. NODE, true)
     write("mine.jar", "PK\3\4")

@@ -73,6 +73,15 @@ function launch.by_hand(path, language)
     { FILE = kinds.quote(path), NAME = kinds.quote(path:match("^(.*)%.")) }))
 end
 
+-- Whether a file tells another tool how to start an application.
+---@param path string
+---@return boolean
+local function describes_services(path)
+  local name = path:match("[^/]*$")
+  return lists.contains({ "Procfile", "Dockerfile", "Containerfile" }, name:match("^[^.]*"))
+    or name:find("compose.*%.ya?ml$") ~= nil
+end
+
 --- Returns the words that start a file as a process. Raises a failure if nothing can.
 ---@param path string a file; it has a slash
 ---@return string[] words the last one is the file
@@ -97,6 +106,9 @@ function launch.command(path)
   elseif compiled then
     refuse("FILE is source code in %s. Build it, as with %s, and give the program", path,
       compiled.name, launch.by_hand(path, compiled))
+  elseif describes_services(path) then
+    refuse("FILE describes services, and Hearsay starts those from a server file. `%s new app` "
+      .. "writes an example. The guide: %s help application", path, ours.sim, ours.sim)
   elseif not is_executable and line:find("\0") then
     refuse("FILE is not executable; type chmod +x %s", path, quoted)
   elseif not is_executable then
