@@ -15,6 +15,7 @@
 
 enum {
   LINE_BYTES = 256, /* of a #! line, as in Linux */
+  MAX_INTERPRETERS = 4,
   MAX_WORDS = 128,
   WORDS_AT = LINE_BYTES, /* the offsets of what we lend */
   SCRIPT_AT = WORDS_AT + MAX_WORDS * sizeof(long)
@@ -87,6 +88,28 @@ static void note_arguments(const struct thread *t, struct exec_request r)
   }
 }
 
+/* Moves from a script to its interpreter; resolving that path notes it. Returns 0 if there is none. */
+static int go_to_interpreter(const struct thread *t, struct place *p)
+{
+  char real[PATH_MAX], line[LINE_BYTES] = {0};
+  const int fd = S_ISREG(p->mode) ? open(place_real_path(t, p, real), O_RDONLY | O_CLOEXEC) : -1;
+  if (fd < 0)
+    return 0;
+  const int is_script = read(fd, line, sizeof line - 1) > 2 && strncmp(line, "#!", 2) == 0;
+  (void)close(fd);
+  char *name = line + 2 + strspn(line + 2, " \t");
+  name[strcspn(name, " \t\n")] = '\0';
+  return is_script && place_resolve(t, AT_FDCWD, name, 0, p) == 0;
+}
+
+/* The kernel opens the interpreter of a script without a system call. */
+static void note_interpreters(const struct thread *t, const struct place *script)
+{
+  struct place p = *script;
+  for (int i = 0; i < MAX_INTERPRETERS && go_to_interpreter(t, &p); i++) {
+  }
+}
+
 long call_exec(struct thread *t)
 {
   struct place p;
@@ -98,7 +121,8 @@ long call_exec(struct thread *t)
     return error;
   place_note_program(&p);
   note_arguments(t, r);
-  inputs_note_interpreter(t, &p);
+  if (inputs_are_recorded())
+    note_interpreters(t, &p);
   if (p.own != NULL)
     return exec_own(t, r, &p);
   return p.is_diverted

@@ -66,7 +66,8 @@ static void add_real(const struct thread *t, struct bytes *all, const struct pla
 {
   char path[PATH_MAX + NAME_MAX + 2];
   const char *folder = p->path;
-  inputs_note_listing(p);
+  if (!place_is_special(p))
+    inputs_note_listing(folder);
   DIR *real = opendir(p->own == NULL      ? place_real_path(t, p, path)
                       : folder[0] != '\0' ? folder
                                           : "/");

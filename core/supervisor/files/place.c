@@ -82,7 +82,8 @@ static int look(const struct thread *t, struct place *p, int is_in_own_folder)
   p->is_diverted |= e != NULL || proc_split(t, p->path).has_ids;
   if (e != NULL || is_in_own_folder || place_is_hidden(t, p->path))
     return 0;
-  inputs_note_lookup(p);
+  if (inputs_are_recorded() && !place_is_special(p))
+    inputs_note_lookup(p->path);
   if (lstat(place_real_path(t, p, real), &file) != 0)
     return errno == ENOENT ? 0 : -errno;
   p->mode = file.st_mode;
