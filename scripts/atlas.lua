@@ -1,5 +1,5 @@
 -- Runs every way to solve every challenge, calm and under faults, and writes the tables of
--- challenges/README.md: make atlas [SEEDS=n] [ONLY=text].
+-- challenges/variants/README.md: make atlas [SEEDS=n] [ONLY=text].
 --
 -- Each row is run with seeds 1..n without faults, as often under partitions, and for a timed
 -- challenge on a busy machine; then with each other kind of fault, and with a long outage on a slow
@@ -18,7 +18,7 @@ local report = require "sim.report.page"
 local system = require "sim.base.system"
 
 local catalogue = dofile("scripts/atlas_catalogue.lua")
-local PAGE = "challenges/README.md"
+local PAGE = "challenges/variants/README.md"
 local PICTURES = "build/atlas.html"
 
 local seeds = tonumber(arg[1]) or 5
@@ -140,6 +140,11 @@ local function broken_by(jobs, row)
   return table.concat(broken, ", ")
 end
 
+-- The path of a row's script, from the folder of the page.
+local function link_to(row)
+  return row[2]:match("^challenges/variants/(%S+)") or "../" .. row[2]:match("^challenges/(%S+)")
+end
+
 local function table_of(challenge, jobs)
   local function if_timed(cell)
     return challenge.is_timed and " " .. cell .. " |" or ""
@@ -156,7 +161,7 @@ local function table_of(challenge, jobs)
       count = count + 1
       local broken, busy = broken_by(jobs, row), worst(jobs, row, "busy")
       lines[#lines + 1] = ("| [%s](%s) | %s | %s | %s | %s |%s %s | %s | %s | %s |"):format(row[1],
-        row[2]:match("^challenges/(%S+)"), number(calm.servers), milliseconds(calm.median),
+        link_to(row), number(calm.servers), milliseconds(calm.median),
         milliseconds(calm.most), verdict(calm), if_timed(milliseconds(busy and busy.most)),
         number(cut.servers), verdict(cut), outage_of(jobs, row),
         broken ~= "" and broken or "none of them")

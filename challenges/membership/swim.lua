@@ -6,7 +6,7 @@
 -- Cost: two messages a node and period, however many nodes there are.
 -- Weakness: a short suspicion finds crashes sooner, but under loss it also buries living nodes.
 --
--- How it works: lua/hearsay/swim.lua. Its figures: lua/sim/docs/papers.md.
+-- How it works: lua/hearsay/swim.lua. Its figures: hearsay help papers.
 
 local node = require "hearsay"
 local swim = require "hearsay.swim"

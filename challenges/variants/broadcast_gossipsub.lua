@@ -7,7 +7,7 @@
 -- Weakness: it needs more neighbours than its mesh has, such as --topology random:20. A value is
 -- announced for three heartbeats, so a longer partition loses it.
 --
--- How it works: lua/hearsay/gossip/gossipsub.lua. Its figures: lua/sim/docs/papers.md.
+-- How it works: lua/hearsay/gossip/gossipsub.lua. Its figures: hearsay help papers.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

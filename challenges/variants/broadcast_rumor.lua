@@ -7,7 +7,7 @@
 -- Weakness: a few nodes never get it, so Maelstrom's verdict is invalid. Judge it with
 -- compare --limits reached=99%.
 --
--- How it works: lua/hearsay/gossip/rumor.lua. Its figures: lua/sim/docs/papers.md.
+-- How it works: lua/hearsay/gossip/rumor.lua. Its figures: hearsay help papers.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

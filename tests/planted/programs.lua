@@ -61,7 +61,7 @@ function programs.libraries()
     if is_built then
       add(bugs, name, LIBRARY_BUGS, function(bug, argument)
         local command = "build/libraries/" .. name .. argument
-        bug.may_fail = name == "libraft" -- see lua/sim/docs/libraries.md
+        bug.may_fail = name == "libraft" -- see README.md
         bug.arguments = "-w lin-kv --bin " .. shell.quote(command)
         bug.without_facts = "-w lin-kv --bin " .. shell.quote(command .. " facts=false")
       end)
