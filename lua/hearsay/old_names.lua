@@ -5,7 +5,7 @@
 --     old_names.fields(GSet, "g_set", { "version", "since" })
 --     old_names.options(direct, "gossip", "direct", { "resend", "backup" })
 --
--- lua/sim/docs/releases.md lists each old name with its new one.
+-- compat/README.md lists each old name with its new one.
 -- @module hearsay.old_names
 
 local old_names = {}

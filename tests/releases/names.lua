@@ -4,7 +4,7 @@
 local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 
-local PAGE = "lua/sim/docs/releases.md"
+local PAGE = "lua/hearsay/compat/README.md"
 
 -- Modules that only the simulator has.
 local OUTSIDE = { ["hearsay.testing"] = true, ["hearsay.random"] = true, ["hearsay.world"] = true }

@@ -116,7 +116,7 @@ end
 ---@type sim.Style
 return {
   name = "adversary",
-  help = "[an adversary](faults.md#the-adversary) decides the fate of each message, on 3 to 5 "
+  help = "[an adversary](#the-adversary) decides the fate of each message, on 3 to 5 "
     .. "nodes",
   needs = "for servers, traffic between them",
   weight = { cheap = 24, moderate = 22, costly = 2 },
