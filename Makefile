@@ -112,8 +112,8 @@ $(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
 # The files inside the executable: see core/base/bundle.h, and lua/sim/base/assets.lua to read them.
 BUNDLED = $(shell find lua challenges -type f ! -name '.*' ! -name Cargo.lock \
   ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES)
-OTHER_PAGES = README.md .github/CONTRIBUTING.md core/README.md lua/playground/README.md \
-  tests/README.md tests/bench/README.md vendor/README.md
+OTHER_PAGES = README.md .github/CONTRIBUTING.md lua/playground/README.md vendor/README.md \
+  $(sort $(wildcard core/README.md core/*/README.md tests/README.md tests/*/README.md))
 
 # A build for another system names one that runs here.
 EMBED = $(BUILD)/embed
@@ -391,7 +391,7 @@ bench-large: ## flood 100,000 nodes, and check that all get every value; 12 GB a
 	./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
 	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
 
-atlas: ## run every solution without and with faults, and write challenges/README.md (SEEDS=5; 7 minutes)
+atlas: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 7 minutes)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"

@@ -1,28 +1,19 @@
 --- The parts of the manual that are made from the simulator's own records. In a page, such a part
 --- stands between `<!-- make docs: NAME -->` and `<!-- end -->`. An argument may follow the name.
 
-local ambush = require "sim.nemesis.ambush"
 local faults = require "sim.nemesis.faults"
-local format = require "sim.base.format"
 local linux = require "docs.linux"
 local lists = require "sim.base.lists"
 local messages = require "docs.messages"
 local options = require "docs.options"
+local pages = require "sim.cli.manual"
 local styles = require "docs.styles"
-local system = require "sim.base.system"
 local verdicts = require "docs.verdicts"
 
 local manual = {}
 
-local PAGES = { "commands", "faults", "linux", "protocol", "search", "services", "verdicts",
-  "workloads" }
+local TOPICS = { "commands", "faults", "linux", "messages", "results", "search" }
 local PART = "(<!%-%- make docs: (%S+) (%S-) ?%-%->\n).-(<!%-%- end)"
-
----@param names string[]
----@return string
-local function listed(names)
-  return format.join(lists.map(names, function(name) return "`" .. name .. "`" end), " and ")
-end
 
 ---@param fault sim.Fault
 ---@return string
@@ -42,19 +33,15 @@ end
 local PARTS = {}
 
 function PARTS.faults()
-  local lines = { "| fault | what happens | strikes | runs | `explore` draws it |",
-    "| --- | --- | --- | --- | --- |" }
+  local lines = { "| fault | what happens | runs | `explore` tries it |",
+    "| --- | --- | --- | --- |" }
   for _, name in ipairs(faults.all) do
     local fault = faults.get(name)
-    lines[#lines + 1] = ("| `%s` | %s | %s | %s | %s |"):format(name, fault.help, fault.strikes,
+    lines[#lines + 1] = ("| `%s` | %s | %s | %s |"):format(name, fault.help,
       where_it_runs(fault), fault.explore.drawn or fault.explore.own_share and "always"
         or "with `--also`")
   end
   return table.concat(lines, "\n")
-end
-
-function PARTS.ambushes()
-  return "It takes " .. listed(ambush.names) .. "."
 end
 
 PARTS.messages, PARTS.service = messages.of_workload, messages.of_service
@@ -67,12 +54,12 @@ PARTS.commands, PARTS.options = options.overview, options.reference
 --- The pages, with their parts made anew.
 ---@return {path: string, text: string}[]
 function manual.texts()
-  return lists.map(PAGES, function(page)
-    local path = ("lua/sim/docs/%s.md"):format(page)
-    local text = assert(system.read(path)):gsub(PART, function(first, name, argument, last)
+  return lists.map(TOPICS, function(topic)
+    local old, page = pages.find(topic)
+    local text = assert(old):gsub(PART, function(first, name, argument, last)
       return first .. PARTS[name](argument) .. "\n" .. last
     end)
-    return { path = path, text = text }
+    return { path = assert(page).path, text = text }
   end)
 end
 

@@ -1,4 +1,4 @@
---- The table of codes and policies in verdicts.md.
+--- The table of codes and policies in results.md.
 
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"

@@ -57,9 +57,10 @@ describe("help", function()
   end)
 
   it("writes commands as the user types them, and links as topics", function()
-    local text = hearsay("help protocol").out:gsub("%s+", " ")
-    assert.matches("`hearsay new 3b --lang python`", text, 1, true)
-    assert.matches("Workloads (help workloads)", text, 1, true)
+    local text = hearsay("help challenges").out:gsub("%s+", " ")
+    assert.matches("`hearsay help 3b`", text, 1, true)
+    assert.matches("the protocol (help messages)", text, 1, true)
+    assert.matches("on any system (help limits#webassembly)", text, 1, true)
   end)
 
   it("prints a source file that a page links to, and no other file", function()
@@ -109,18 +110,20 @@ describe("help", function()
   end)
 
   it("opens the topics of earlier releases at their text", function()
-    for topic, words in pairs({ bugs = "Find bugs with explore", ["go-bug"] = "new go-bug",
+    for topic, words in pairs({ bugs = "Find and debug a bug", ["go-bug"] = "new go-bug",
       large = "100,000 nodes", ["old-names"] = "gossip.POSITIVE", ["own-checker"] = "invoke_index",
       serf = "compare serf.lua swim.lua", ["under-maelstrom"] = "node challenges" }) do
       assert.matches(words, topics.show(topic), 1, true)
     end
     assert.matches("^A bug in a Go node\n", hearsay("help go-bug").out)
+    assert.matches("^Core files\n", topics.show("debugging#core-files"))
+    assert.equal(topics.show("debugging"), topics.show("debugging#what-a-dump-has"))
   end)
 
   it("prints a section with its subsections, and without the next one", function()
     local text = topics.show("faults#disks-that-fail")
     assert.matches("^Disks that fail\n.*\nAfter a failed sync\n", text)
-    assert.not_matches("Faults that messages set off", text)
+    assert.not_matches("Networks", text)
     assert.is_nil(topics.show("faults#no-such"))
     assert.is_nil(topics.show("no-such#disks"))
   end)

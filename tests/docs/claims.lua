@@ -92,7 +92,7 @@ local function check_commands(text, complain)
   end)
 end
 
--- Files by their path from the top, from the page, or below lua/; alone, a name may be anywhere.
+-- Files by their path from the top, from the page, or below lua/ or lua/sim/.
 local function check_paths(text, folder, made, complain)
   text = text:gsub("%]%b()", "") -- links have a check of their own
   for path in text:gmatch("%f[%w./]%l+/[%w_/%-]+%.%l+%f[%W]") do
@@ -104,7 +104,7 @@ local function check_paths(text, folder, made, complain)
   end
   for path in text:gmatch("`([%w_/%-]+%.lua)`") do
     if path:find("/", 1, true) and not exists(path) and not exists(folder .. path)
-      and not exists("lua/" .. path) and not exists(folder .. "../" .. path) and not made[path] then
+      and not exists("lua/" .. path) and not exists("lua/sim/" .. path) and not made[path] then
       complain("there is no file " .. path)
     end
   end

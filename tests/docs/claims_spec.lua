@@ -40,11 +40,11 @@ describe("the page", function()
     end
   end)
 
-  it("of the core has every limit of the node, that of the simulator every command", function()
-    local core, count = shell.read("core/README.md"), 0
+  it("of limits has every limit of the node, that of commands every command", function()
+    local limits, count = shell.read("lua/sim/docs/limits.md"), 0
     local listed = shell.read("lua/sim/docs/commands.md")
     for limit in shell.output("./node --help"):gmatch("\n +(%-%-max%-%l+)") do
-      assert(core:find("| `" .. limit .. "` |", 1, true), limit)
+      assert(limits:find("| `" .. limit .. "` |", 1, true), limit)
       count = count + 1
     end
     assert(count >= 7)

@@ -16,9 +16,8 @@ local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTI
   ["node.py"] = SOLUTION, ["node.jar"] = SOLUTION }
 local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "%./hashicorp",
   "%./libraft",
-  '%-%-bin "python', "command %-v", "my%-go%-node", " watch ", " serve", "SLURM" }
-local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "busted", "#!/bin/sh",
-  ".ci/run" }
+  '%-%-bin "python', "command %-v", "my%-go%-node", " watch ", " serve" }
+local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "busted", ".ci/run" }
 local TESTS = "%./node %-%-lua .*tests/" -- make test and make test-page run these
 local LIMITS = { ["node-count"] = 8, ["time-limit"] = 1, seeds = 1, ["warm-up"] = 1, rate = 20,
   concurrency = 16, ["quiet-time"] = 1 }
@@ -57,6 +56,7 @@ local function open_folder(path, blocks)
       sh:write(block.name, block.text)
     end
   end
+  page.write_borrowed_files(path, shell.read(path), sh.folder)
   sh:run("chmod +x *.*", { cwd = sh.folder })
   return sh, prefix
 end

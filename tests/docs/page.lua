@@ -7,7 +7,7 @@
 --                       order; `...` stands for lines that are left out, and within a line
 --                       for words
 --
--- A line <!-- files: other.md --> gives a page the files of another one in its folder.
+-- A line <!-- files: other.md --> gives a page the files of another one.
 --
 -- A page shows what its commands print, so a figure that changes makes the page wrong. With UPDATE
 -- set in the environment, its lines are replaced by those of the output that begin as they do.
@@ -88,7 +88,8 @@ local function run(commands, prefix)
   return shell.output(("%s{ %s\n} 2>&1 </dev/null"):format(prefix, commands)) .. "\n"
 end
 
-local function write_borrowed_files(path, text, folder)
+--- Writes the files that a page takes from others into a folder.
+function page.write_borrowed_files(path, text, folder)
   for name in text:gmatch("<!%-%- files: (%S+) %-%->") do
     for _, block in ipairs(page.blocks(shell.read((path:match("^.*/") or "") .. name))) do
       if block.name then
@@ -113,7 +114,7 @@ function page.run(path, translate, update)
   local text, folder = shell.read(path), shell.output("mktemp -d")
   local prefix = reader.move_in(path, folder)
   local commands, compared, failure, updated = nil, 0, nil, text
-  write_borrowed_files(path, text, folder)
+  page.write_borrowed_files(path, text, folder)
   for _, block in ipairs(page.blocks(text)) do
     if block.name then
       shell.write(folder .. "/" .. block.name, block.text)

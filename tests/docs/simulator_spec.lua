@@ -33,10 +33,10 @@ describe("the simulator's page", function()
   end)
 
   it("of workloads lists them all", function()
-    local text = shell.read("lua/sim/docs/workloads.md")
+    local text = shell.read("lua/sim/docs/messages.md")
     for _, name in ipairs(require("sim.workloads").names) do
-      assert(text:find("\n## [^\n]*`" .. name:gsub("%-", "%%-") .. "`"),
-        "lua/sim/docs/workloads.md does not list the workload " .. name)
+      assert(text:find("\n### [^\n]*`" .. name:gsub("%-", "%%-") .. "`"),
+        "lua/sim/docs/messages.md does not list the workload " .. name)
     end
   end)
 end)

@@ -1,11 +1,17 @@
 """The site of the manual, in a browser. `make test-site` builds it and runs this."""
 import os
+import re
 import urllib.parse
 
 from page_case import PageCase
 from runs import ROOT
 
 SITE = os.path.join(ROOT, "build", "site")
+
+
+def read(page):
+    with open(os.path.join(SITE, page), encoding="utf-8") as file:
+        return file.read()
 
 
 class SiteTest(PageCase):
@@ -21,8 +27,7 @@ class SiteTest(PageCase):
                             ("--latency", "commands.html"), ("--seeds", "commands.html")):
             title, link = self.first_result(query)
             self.assertEqual((query, page), (title.split(" ")[0], link.split("#")[0]))
-            with open(os.path.join(SITE, page), encoding="utf-8") as file:
-                self.assertIn('id="%s"' % link.split("#")[1], file.read())
+            self.assertIn('id="%s"' % link.split("#")[1], read(page))
 
     def test_each_module_has_a_page_with_coloured_code(self):
         self.browser.ask("POST", "/url", {"url": "file://%s/hearsay.gossip.html" % SITE})
@@ -34,3 +39,10 @@ class SiteTest(PageCase):
         self.browser.ask("POST", "/url", {"url": "file://%s/go-bug.html" % SITE})
         self.browser.wait("document.querySelector(':target h2')")
         self.assertIn("A bug in a Go node", self.text(":target h2"))
+
+    def test_each_old_address_leads_to_a_page_that_has_its_section(self):
+        moved = os.listdir(os.path.join(ROOT, "build", "site-source", "moved"))
+        self.assertIn("debugging.html", moved)
+        for name in moved:
+            page, anchor = re.search(r'url=([^#"]+)#?([^"]*)', read(name)).groups()
+            self.assertIn('<section id="%s' % anchor, read(page), name)

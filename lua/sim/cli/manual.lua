@@ -12,8 +12,8 @@ local lists = require "sim.base.lists"
 
 local manual = { INDEX = "lua/sim/README.md", API = "lua/README.md" }
 
--- In these pages, each section is a topic too.
-local SECTIONED = { "workloads", "services" }
+-- In this page, the section of each workload and service is a topic too.
+local MESSAGES = "messages"
 
 --- The path that a link in a page leads to, and its anchor. Nil for an address on the web.
 ---@param from string the path of the page
@@ -80,7 +80,7 @@ end
 ---@return {name: string, text: string}[]
 local function sections_of(text)
   local found = {}
-  for section in (text:gsub("\n## ", "\0## ") .. "\0"):gmatch("(## [^\0]*)\0") do
+  for section in (text:gsub("\n##", "\0##") .. "\0"):gmatch("(### [^\0]*)\0") do
     for name in section:match("[^\n]*"):gmatch("`(.-)`") do
       found[#found + 1] = { name = name, text = section }
     end
@@ -93,7 +93,7 @@ end
 function manual.sections()
   local all = {}
   for _, page in ipairs(manual.pages()) do
-    if lists.contains(SECTIONED, page.topic) then
+    if page.topic == MESSAGES then
       for _, section in ipairs(sections_of(assert(assets.read(page.path)))) do
         all[#all + 1] = { name = section.name, text = section.text, page = page }
       end

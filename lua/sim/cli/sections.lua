@@ -11,7 +11,7 @@ local manual = require "sim.cli.manual"
 ---@field text string in Markdown, with its heading and its subsections
 ---@field page sim.Page
 
-local sections = {}
+local sections = { GLOSSARY = "index#glossary" }
 
 -- The anchor of a heading, as GitHub makes it.
 ---@param title string
@@ -94,7 +94,7 @@ end
 ---@return {term: string, meaning: string}[]
 function sections.define(words)
   local wanted, found = stems_of(words), {}
-  local rows = assert(manual.find("glossary")):gsub("| term | meaning |\n[^\n]*", "")
+  local rows = assert(sections.at(sections.GLOSSARY)).text:gsub("| term | meaning |\n[^\n]*", "")
   for term, meaning in rows:gmatch("\n| ([^\n]-) | ([^\n]*) |") do
     if wanted:find("%S") and stems_of(term):find(wanted, 1, true) then
       table.insert(found, { term = term, meaning = meaning })

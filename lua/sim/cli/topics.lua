@@ -8,6 +8,7 @@ local manual = require "sim.cli.manual"
 local markdown = require "sim.cli.markdown"
 local program = require "cli.program"
 local sections = require "sim.cli.sections"
+local sorted = require "hearsay.sorted"
 local terminal = require "cli.terminal"
 
 local topics = {}
@@ -18,15 +19,37 @@ local LISTED = 12 -- sections for a word, at most
 --- The topics of earlier releases, and where their text is now.
 topics.MOVED = {
   bugs = "exploring",
+  ci = "challenges#judge-each-push",
+  debugging = "exploring#look-inside-a-run",
+  facts = "exploring#state-facts",
+  glossary = "index#glossary",
   ["go-bug"] = "exploring#a-bug-in-a-go-node",
+  internals = "core#inside-the-simulator",
+  laboratory = "graphs#write-your-own-graph",
   large = "limits#large-clusters",
-  ["old-names"] = "releases#old-and-new-names",
-  ["own-checker"] = "own-workload#the-checker",
+  libraries = "extending#a-consensus-library",
+  measures = "experiments#measure-your-own-figures",
+  mix = "experiments#mix-programs-in-a-cluster",
+  native = "limits#native-programs",
+  network = "faults#networks",
+  ["own-checker"] = "extending#the-checker",
+  ["own-fault"] = "extending#a-fault",
+  ["own-workload"] = "extending#a-workload",
+  porting = "tutorial#coming-from-go-or-python",
+  programs = "challenges#your-program",
+  protocol = "messages#the-protocol",
+  scheduling = "lua#simulated-and-real-nodes",
   serf = "papers#real-serf-beside-our-swim",
+  servers = "application#test-a-real-server",
+  services = "messages#services",
+  spread = "experiments#delivery-latency",
+  sweeps = "experiments",
   ["under-maelstrom"] = "switching#run-a-script-under-maelstrom",
+  webassembly = "limits#webassembly",
+  workloads = "messages#workloads",
 }
 
---- The names of all topics.
+--- The names of all topics, with those of earlier releases.
 ---@return string[]
 function topics.names()
   local names = lists.map(manual.pages(), function(page) return page.topic end)
@@ -35,7 +58,7 @@ function topics.names()
       table.insert(names, section.name)
     end
   end
-  return names
+  return lists.append(names, sorted.keys(topics.MOVED))
 end
 
 --- Lists the topics under the headings of the index.
@@ -83,14 +106,29 @@ local function render(text, page)
   end
   local is_part = not text:find("^# ")
   local function link(words, target)
-    local path = manual.resolve(page.path, target)
-    local topic = (path ~= page.path or is_part) and page.topic ~= "index" and by_path[path]
-      or path and source_of(path) and path
+    local path, anchor = manual.resolve(page.path, target)
+    local is_elsewhere = is_part or path ~= page.path and page.topic ~= "index"
+    local topic = path and source_of(path) and path
+    if is_elsewhere and by_path[path] then
+      topic = by_path[path] .. (anchor and "#" .. anchor or "")
+    end
     return not path and ("%s (%s)"):format(words, target)
       or topic and topic ~= words and ("%s (help %s)"):format(words, topic) or words
   end
   return markdown.render(text, { link = link, color = style.color,
     width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
+end
+
+-- The section at an address, which may have the topic of an earlier release.
+---@param address string
+---@return sim.Section?
+local function section_at(address)
+  local topic, anchor = address:match("^([^#]*)(.*)$")
+  local moved = topics.MOVED[topic]
+  if not moved then
+    return sections.at(address)
+  end
+  return anchor ~= "" and sections.at(moved:match("^[^#]*") .. anchor) or sections.at(moved)
 end
 
 --- The text of a topic, of the workload of a challenge, of a section as in `faults#disks`, or of a
@@ -104,12 +142,12 @@ function topics.show(name)
     text, page = manual.find(task.options:match("%-w (%S+)"))
   end
   if text and page then
-    if text:find("^## ") then
-      text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](protocol.md).\n"
+    if text:find("^### ") then
+      text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](#the-protocol).\n"
     end
     return render(text, page)
   end
-  local section = sections.at(topics.MOVED[name] or name)
+  local section = section_at(name)
   return section and render(section.text, section.page) or source_of(name)
 end
 
@@ -118,9 +156,9 @@ end
 ---@param words string
 ---@return string?
 function topics.look_up(words)
-  local _, glossary = manual.find("glossary")
+  local glossary = assert(sections.at(sections.GLOSSARY)).page
   local parts = lists.map(sections.define(words), function(entry)
-    return render(("%s: %s"):format(entry.term, entry.meaning), assert(glossary))
+    return render(("%s: %s"):format(entry.term, entry.meaning), glossary)
   end)
   local found, best = sections.search(words)
   if best then

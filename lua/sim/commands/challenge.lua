@@ -96,7 +96,7 @@ local function advise(result)
   if not result.is_passed then
     if result.shown.verdict.valid == true then
       io.stdout:write(program.sim,
-        " help solutions compares ways to send less and be quicker.\n")
+        " help variants compares ways to send less and be quicker.\n")
     end
     local command = program.sim .. " test"
     suggest("See what happened:", command .. " --open" .. result.shown.command:sub(#command + 1))

@@ -1,5 +1,5 @@
 --- The network that --network names: a preset, or a file of Lua or JSON in the same form. The page
--- docs/network.md describes its fields.
+-- docs/faults.md describes its fields.
 -- @module sim.network
 
 local failure = require "sim.base.failure"

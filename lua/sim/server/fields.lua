@@ -1,4 +1,4 @@
---- Checks the table that a server file returns, and reads its roles. docs/servers.md describes it.
+--- Checks the table that a server file returns, and reads its roles. See docs/server-files.md.
 
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"

@@ -1,5 +1,5 @@
 --- The true figures of a run whose values must reach every node: how long they took, and what that
--- cost. The page docs/spread.md defines them.
+-- cost. The page store/README.md defines them.
 -- @module sim.spread
 
 local arrivals = require "sim.spread.arrivals"

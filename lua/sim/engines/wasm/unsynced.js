@@ -1,5 +1,5 @@
 // unsynced.js - the changes to a disk that a power failure may take. The rules are simpler than
-// those of core/disk/volume.h, and lua/sim/docs/faults.md lists the differences.
+// those of core/disk/volume.h, and core/disk/README.md lists the differences.
 "use strict";
 
 const MOST = 4096; // changes; then the older half reaches the disk, as it would in time
