@@ -24,6 +24,15 @@ function usage.examples(out, program, list)
   end
 end
 
+--- Returns an option as it is typed, and its help with the default.
+function usage.option(option)
+  local default = option.shown or option.takes and option.default
+  local dashes = option.short and "-" .. option.short .. ", --" or "--"
+  local value = option.takes and (option.optional and "[=%s]" or " %s"):format(option.takes) or ""
+  return dashes .. option.name .. value,
+    option.help .. (default and (" (default: %s)"):format(default) or "")
+end
+
 --- Builds a help text. `command` is empty or begins with a space, `about` is a table as in
 -- sim.commands, and `list` has the options. A text without `about.status` ends after them.
 function usage.page(program, command, about, list)
@@ -45,11 +54,8 @@ function usage.page(program, command, about, list)
     if option.title then
       out[#out + 1] = "\n" .. option.title .. ":"
     else
-      local default = option.shown or option.takes and option.default
-      local dashes = option.short and "  -" .. option.short .. ", --" or "      --"
-      usage.row(out, dashes .. option.name
-        .. (option.takes and (option.optional and "[=%s]" or " %s"):format(option.takes) or ""),
-        option.help .. (default and (" (default: %s)"):format(default) or ""), column)
+      local form, text = usage.option(option)
+      usage.row(out, (option.short and "  " or "      ") .. form, text, column)
     end
   end
   if about.status then

@@ -116,6 +116,7 @@ describe("help", function()
       assert.matches(words, topics.show(topic), 1, true)
     end
     assert.matches("^A bug in a Go node\n", hearsay("help go-bug").out)
+    assert.matches("^The adversary\n", hearsay("help faults#the-adversary").out)
     assert.matches("^Core files\n", topics.show("debugging#core-files"))
     assert.equal(topics.show("debugging"), topics.show("debugging#what-a-dump-has"))
   end)
@@ -140,6 +141,24 @@ describe("help", function()
     assert.matches("^Exit status\n.*254 +bad options", ran.out)
   end)
 
+  it("explains an option, for each command that has it", function()
+    local text = hearsay("help --recovery").out
+    assert.matches("^%-%-recovery %u+\n.*For: test, .*help exploring#what%-counts", text)
+    assert.matches("^%-%-recovery ", topics.look_up("recovery"))
+    assert.matches("^%-w, %-%-workload ", topics.look_up("-w"))
+    assert.matches("For: node\n", topics.look_up("--max-timers"))
+    assert.matches("For: challenge\n.*For: explore\n", topics.look_up("--for"))
+    assert.is_nil(topics.look_up("--leader"))
+  end)
+
+  it("falls back on the full text, and quotes it", function()
+    assert.matches("help faults#shutdowns%-and%-resets\n[^\n]*gets SIGTERM",
+      hearsay("help sigterm").out)
+    assert.matches("help application#fix%-it\n", topics.look_up("idempotency keys"))
+    assert.matches("seccomp=unconfined", topics.look_up("docker"))
+    assert.not_matches("Mentioned in", topics.look_up("survey"))
+  end)
+
   it("lists only sections that it can open", function()
     local addresses = lists.matches(topics.look_up("run"), "\n  %S+ help (%S+)")
     assert.equal(12, #addresses)
@@ -149,7 +168,8 @@ describe("help", function()
   end)
 
   it("finds nothing for a part of a word, a pattern, or a table's own header", function()
-    for _, words in ipairs({ "", " ", "#", "%", ".*", "[", "eader", "meaning", "---", "\255" }) do
+    for _, words in ipairs({ "", " ", "#", "%", ".*", "[", "eader", "term meaning", "---",
+      "\255" }) do
       assert.is_nil(topics.look_up(words), words)
     end
     local wrong = hearsay("help no such words")

@@ -11,6 +11,7 @@ local usage = require "cli.usage"
 
 local FILE = 20 -- columns of a file name
 local WAY = 19 -- and of what a way in is for
+local INDENT = 4 -- of the text below an option
 local EXAMPLES = 3 -- in a brief help
 
 local help = {}
@@ -48,6 +49,35 @@ function help.brief(name)
   return usage.page(commands.program, " " .. name, about, list)
     .. ("\nAll %d options: %s %s --help\nThe manual: %s help %s\n"):format(#all, commands.program,
       name, program.sim, commands.topics[name])
+end
+
+--- Explains an option such as `--rate`, `rate` or `-w`. Returns a text for each of its meanings,
+-- with the commands in which it has that one.
+function help.option(word)
+  local function is_meant(option)
+    return option.name == word:gsub("^%-%-", "") or option.short and word == "-" .. option.short
+  end
+  local texts, users = {}, {}
+  local names = lists.append(commands.find("node") and {} or { "node" }, commands.names)
+  for _, name in ipairs(names) do
+    local command = commands.find(name)
+    local option = lists.find(command and options.of(command) or node.options, is_meant)
+    if option then
+      local form, meaning = usage.option(option)
+      local out = { form }
+      usage.row(out, "", meaning, INDENT)
+      local text = table.concat(out, "\n")
+      if not users[text] then
+        table.insert(texts, text)
+      end
+      lists.add(users, text, name)
+    end
+  end
+  return lists.map(texts, function(text)
+    local out = { text }
+    usage.row(out, "", "For: " .. table.concat(users[text], ", "), INDENT)
+    return table.concat(out, "\n") .. "\n"
+  end)
 end
 
 --- The text of `./sim --help`, which fits on a terminal of 24 lines.

@@ -1,4 +1,4 @@
---- The sections of the manual's pages, by their headings, and the entries of its glossary.
+--- The sections of the manual's pages, by their headings or their text, and its glossary.
 
 local assets = require "sim.base.assets"
 local lists = require "sim.base.lists"
@@ -87,6 +87,49 @@ function sections.search(words)
     end
   end
   return found, exact or #found == 1 and found[1] or nil
+end
+
+-- The paragraphs, items of lists and rows of tables of a section, without its subsections. Each
+-- line of an example counts as one too.
+---@param section sim.Section
+---@return string[]
+local function passages_of(section)
+  local text = section.text:gsub("^[^\n]*", ""):gsub("\n##.*", ""):gsub("<!%-%-.-%-%->", "")
+    :gsub("\n[^\n]*\n| %-%-%-[^\n]*", "") -- the header of a table
+    :gsub("```[^\n]*(.-)```", function(code) return (code:gsub("\n", "\0")) end)
+    :gsub("%[([^%[%]]*)%]%b()", "%1"):gsub("%*%*", "")
+    :gsub("\n[|-] ", "\0"):gsub("\n\n", "\0")
+  return lists.map(lists.matches(text, "[^\0]+"), function(passage)
+    return (passage:gsub("%s+", " "):gsub("^[ |]+", ""):gsub("[ |]+$", ""))
+  end)
+end
+
+--- The sections whose text has some words, each with the first passage that does. An option counts
+--- only with its dashes.
+---@param words string
+---@return {section: sim.Section, passage: string}[]
+function sections.mention(words)
+  local wanted, found = stems_of(words), {}
+  if not wanted:find("%S") then
+    return found
+  end
+  local is_option = words:find("^%-")
+  local function has_them(passage)
+    if is_option then
+      return passage:find("%f[%w-]" .. words:gsub("%p", "%%%0") .. "%f[^%w-]")
+    end
+    return stems_of(passage):find(wanted, 1, true)
+  end
+  for _, page in ipairs(manual.all()) do
+    local only_repeats = page.topic == "index" or is_option and page.topic == "commands"
+    for _, section in ipairs(of_page(page)) do
+      local passage = not only_repeats and lists.find(passages_of(section), has_them)
+      if passage then
+        table.insert(found, { section = section, passage = passage })
+      end
+    end
+  end
+  return found
 end
 
 --- The entries of the glossary whose terms have some words.

@@ -2,6 +2,7 @@
 
 local assets = require "sim.base.assets"
 local challenges = require "sim.options.challenges"
+local help = require "sim.cli.help"
 local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
@@ -10,6 +11,7 @@ local program = require "cli.program"
 local sections = require "sim.cli.sections"
 local sorted = require "hearsay.sorted"
 local terminal = require "cli.terminal"
+local usage = require "cli.usage"
 
 local topics = {}
 
@@ -83,7 +85,7 @@ function topics.list()
   end
   table.insert(out, ("%s help index says what each is about; help api lists the Lua modules.")
     :format(program.sim))
-  table.insert(out, "Any other word is looked up in the headings and the glossary.")
+  table.insert(out, "Any other word is looked up in the options and the whole manual.")
   return table.concat(out, "\n") .. "\n"
 end
 
@@ -143,7 +145,7 @@ function topics.show(name)
   end
   if text and page then
     if text:find("^### ") then
-      text = text .. "\n\nThe envelope, `init` and the errors are in [the protocol](#the-protocol).\n"
+      text = text .. "\n\nSee also [the envelope, `init` and the errors](#the-protocol).\n"
     end
     return render(text, page)
   end
@@ -151,16 +153,29 @@ function topics.show(name)
   return section and render(section.text, section.page) or source_of(name)
 end
 
---- Looks up words that are no topic. The text has their entries in the glossary, the section that
---- fits best, and a list of the other sections. Returns nil if no term or heading has these words.
+-- The first of some entries, under a title.
+---@param title string
+---@param entries string[]
+---@return string
+local function listing(title, entries)
+  local lines = { title, table.unpack(entries, 1, math.min(#entries, LISTED)) }
+  if #entries > LISTED then
+    table.insert(lines, ("  and %d more"):format(#entries - LISTED))
+  end
+  return table.concat(lines, "\n") .. "\n"
+end
+
+---@param section sim.Section
+---@return string
+local function command_for(section)
+  return ("  %s help %s"):format(program.sim, section.address)
+end
+
+-- The section whose heading fits some words best, and a list of the others that have them.
 ---@param words string
----@return string?
-function topics.look_up(words)
-  local glossary = assert(sections.at(sections.GLOSSARY)).page
-  local parts = lists.map(sections.define(words), function(entry)
-    return render(("%s: %s"):format(entry.term, entry.meaning), glossary)
-  end)
-  local found, best = sections.search(words)
+---@return string[] parts
+local function in_headings(words)
+  local parts, found, best = {}, sections.search(words)
   if best then
     table.insert(parts, render(best.text, best.page))
   end
@@ -169,15 +184,41 @@ function topics.look_up(words)
   end
   local others = lists.filter(found, function(section) return section ~= best end)
   if others[1] then
-    local lines = { best and "See also:" or "Sections:" }
-    for i = 1, math.min(#others, LISTED) do
-      table.insert(lines, ("  %s help %s"):format(program.sim, others[i].address))
-    end
-    if #others > LISTED then
-      table.insert(lines, ("  and %d more"):format(#others - LISTED))
-    end
-    table.insert(parts, table.concat(lines, "\n") .. "\n")
+    local title = best and "See also:" or "Sections:"
+    table.insert(parts, listing(title, lists.map(others, command_for)))
   end
+  return parts
+end
+
+-- A list of the passages that have some words.
+---@param words string
+---@return string[] parts
+local function in_text(words)
+  local entries = lists.map(sections.mention(words), function(found)
+    local lines = { command_for(found.section) }
+    usage.row(lines, "", found.passage, 6)
+    return table.concat(lines, "\n")
+  end)
+  return { entries[1] and listing("Mentioned in:", entries) }
+end
+
+--- Looks up words that are no topic: in the glossary, the options and the headings, and in the full
+--- text if no heading has them. Returns nil if they are nowhere.
+---@param words string
+---@return string?
+function topics.look_up(words)
+  local anchor = words:match("^%S+#(%S+)$") -- of a section that may be on another page now
+  words = anchor and anchor:gsub("%-", " ") or words
+  local parts, headings = {}, {}
+  if not words:find("^%-") then
+    local glossary = assert(sections.at(sections.GLOSSARY)).page
+    parts = lists.map(sections.define(words), function(entry)
+      return render(("%s: %s"):format(entry.term, entry.meaning), glossary)
+    end)
+    headings = in_headings(words)
+  end
+  lists.append(parts, help.option(words))
+  lists.append(parts, headings[1] and headings or in_text(words))
   return parts[1] and table.concat(parts, "\n")
 end
 
