@@ -50,8 +50,8 @@ function launch.need_programs(file)
       found[name] = found[name] or system.run(("PATH=%s command -v -- %s"):format(
         escape.shell(path), escape.shell(name)))
       failure.need(found[name], ("%s needs the program %s, which is not in your PATH; it is in the "
-        .. "package %s. To get that without starting a service: %s help servers"):format(file.path,
-        name, packages[name], require("cli.program").sim))
+        .. "package %s. To get that without starting a service: %s help get the servers"):format(
+        file.path, name, packages[name], require("cli.program").sim))
     end
   end
 end
