@@ -92,7 +92,7 @@ describe("a search", function()
   end)
 
   it("shows a cell of which only some runs struck", function()
-    assert.matches("nodes (✔) ✔ (✔) only some of its runs struck",
+    assert.matches("nodes (✔) ✔ (✔) only some of its runs had an effect",
       at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 4").text, 1, true)
   end)
 
@@ -114,7 +114,7 @@ describe("a search", function()
 
   it("is not ✔ if a fault of --also never struck, and does not ask for it again", function()
     local ran = at:run("./sim explore challenges/echo_1.lua --also kill,disk-error --seeds 12")
-    assert.matches("! No failure in 12 seeds, but disk%-error never struck", ran.text)
+    assert.matches("! No failure in 12 seeds, but disk%-error had no effect", ran.text)
     assert.not_matches("add %-%-also", ran.text)
   end)
 

@@ -53,7 +53,7 @@ describe("./sim compare", function()
       local script = row.script:find('"') and '"' .. row.script:gsub('"', '""') .. '"' or row.script
       assert.equal(script .. "," .. figures:gsub(" ", ","), csv[i + 1])
     end
-    assert.same({ "", "True figures" }, { lines[6], lines[7] })
+    assert.same({ "", "Delivery figures" }, { lines[6], lines[7] })
     -- One floods, and loses what falls into a partition; the other sends it again.
     assert.same({ "valid", "INVALID", "valid" }, { by_name["3b line"].valid,
       by_name["3b line"].fault_valid, by_name["3d line"].fault_valid })

@@ -34,7 +34,7 @@ describe("./sim explore", function()
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
       .. "fingerprint %x+\n.*\n✔ No failure in 20 seeds%.\n", ran.out)
     assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit or "
-      .. "cut-file: drawn only with --also.", (ran.out:gsub("%s+", " ")), 1, true)
+      .. "cut-file: tried only with --also.", (ran.out:gsub("%s+", " ")), 1, true)
   end)
 
   it("stops at the first failure, and prints its story and one command", function()

@@ -35,9 +35,9 @@ describe("./sim", function()
     for _, command in ipairs({ "test" .. store, "compare" }) do
       local ran = sh:run("./sim " .. command .. ECHO .. "--time-limit 2 --faults kill@2-80")
       assert.equal(0, ran.status)
-      assert.matches("warning: --faults: kill at 2 s never strikes", ran.err, 1, true)
+      assert.matches("warning: --faults: kill at 2 s never begins", ran.err, 1, true)
       assert.not_matches("Idle", ran.out)
-      assert.equal(command ~= "compare", ran.out:find("never strikes") ~= nil)
+      assert.equal(command ~= "compare", ran.out:find("never begins") ~= nil)
     end
   end)
 

@@ -126,7 +126,7 @@ describe("what was tried", function()
     local line = "explore challenges/broadcast_3c.lua --seeds 12 --without skew "
     local ran, totals = sim(line .. "--junit j.xml"), json.decode(sim(line .. "--json").out)
     for _, text in ipairs({ ran.text, at.sh:read("j.xml") }) do
-      assert.matches("Faults that struck: partition lost [%d,]+ messages in %d+ seeds", text)
+      assert.matches("Faults with an effect: partition lost [%d,]+ messages in %d+ seeds", text)
       assert.matches("No kill or slow%-disk: no disk was noticed; add %-%-also kill", text)
       assert.matches("No skew: %-%-without says so", text)
     end
@@ -205,7 +205,7 @@ describe("what was tried", function()
 
   it("gives a challenge its faults, and JUnit an error if it is interrupted or cannot run",
     function()
-      assert.matches("Faults that struck: partition lost %d+ messages in 1 seed",
+      assert.matches("Faults with an effect: partition lost %d+ messages in 1 seed",
         sim("challenge 3c challenges/broadcast_3c.lua --seeds 1").text)
       local ran = at.sh:interrupt(at.sh.root .. "/sim challenge 3c challenges/broadcast_3c.lua "
         .. "--seeds 10000 --junit j.xml", { cwd = at.sh.folder })

@@ -109,7 +109,7 @@ describe("a power failure under the supervisor", function()
     local ran = sh.sim("explore -w unique-ids --seeds 40 --no-shrink --node-count 2 "
       .. "--bin './counter early-lazy'")
     assert.equal(1, ran.status)
-    assert.not_matches("A limit of ours", ran.out)
+    assert.not_matches("Simulator limit", ran.out)
   end)
 
   it("does not take the text of a log file, which is in the node's log too", function()

@@ -17,7 +17,7 @@ diagnoses.ALL = {
   { "The nodes answer each other's errors" },
   { "the nodes answer each other's replies" },
   { "probably rounded" },
-  { "A limit of ours" },
+  { "Simulator limit" },
   { "without a pause" },
   { "the final polls ran out of time" },
   { "a commit failed, and", "refuses commit", "drops commit", "delays commit" },

@@ -90,7 +90,7 @@ function check.main(opts)
   run.results, run.details = results.build(run)
   local verdict = verdicts.of(run)
   for _, notice in ipairs(verdicts.limits(verdict)) do
-    io.stdout:write("A limit of ours: ", notice, "\n")
+    io.stdout:write("Simulator limit: ", notice, "\n")
   end
   io.stdout:write(verdict.mark ~= marks.word(verdict.valid) and "! " or "", verdicts.line(verdict),
     "\n")

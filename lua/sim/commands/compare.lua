@@ -78,8 +78,8 @@ local compare = {
       help = "The figure or measure by which a row is cheap" },
     { name = "csv", is_neutral = true, help = "Print the table as CSV" },
     { name = "wide", is_neutral = true,
-      help = "In a terminal: add the true figures, and those under faults. With --csv: add the "
-        .. "true figures, the settings and the groups" },
+      help = "In a terminal: add the delivery figures, and those under faults. With --csv: add the "
+        .. "delivery figures, the settings and the groups" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
       help = "Also write a page with plots: each figure against the parameter, and cost against "

@@ -51,8 +51,8 @@ local explore = {
   summary = "search many seeds for a bug, and tell its story",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "--merge FILE .." },
   about = {
-    "Runs a test with many seeds, on all processors. The first seeds are a checklist: each role is "
-      .. "struck alone by each everyday fault. Later seeds draw nodes, load, network and faults, "
+    "Runs a test with many seeds, on all processors. The first seeds are a checklist: each role "
+      .. "gets each everyday fault alone. Later seeds choose nodes, load, network and faults, "
       .. "except for those that you give. A run fails when the history is invalid or proves a "
       .. "defect, or when a node breaks a fact that the script states, raises an error, or stays "
       .. "stuck after the faults.",
@@ -82,9 +82,9 @@ local explore = {
       help = "Keep to the workload, nodes, network and faults of a challenge, such as 3b" },
     { name = "also", takes = "FAULTS", values = faults.all, many = true, load = faults.load,
       default = {}, shown = "none",
-      help = "Draw these faults too, such as kill, loss or your own Lua files" },
+      help = "Try these faults too, such as kill, loss or your own Lua files" },
     { name = "without", takes = "FAULTS", values = faults.all, many = true, load = faults.load,
-      default = {}, shown = "none", help = "Do not draw these faults" },
+      default = {}, shown = "none", help = "Do not try these faults" },
     { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
       is_neutral = true, help = "Threads that run the tests" },
     { name = "collect", is_neutral = true, help = "Continue after a failure, and list them all" },
@@ -95,7 +95,7 @@ local explore = {
     { name = "merge", is_neutral = true, help = "Add up the --json files of several machines" },
   },
   status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged, the checker "
-    .. "failed or a limit of ours ended one, 254 bad options, 255 could not run",
+    .. "failed or a simulator limit ended one, 254 bad options, 255 could not run",
 }
 
 --- The options that --challenge stands for. The search draws its load and its faults.
@@ -117,7 +117,7 @@ end
 local function print_failure(failed, opts, has_command)
   if not opts.json then
     for _, notice in ipairs(failed["our-limits"] or {}) do
-      io.stdout:write("A limit of ours may be the cause. ", format.clean(notice), "\n")
+      io.stdout:write("A simulator limit may be the cause. ", format.clean(notice), "\n")
     end
     io.stdout:write(("seed %d: %s\n"):format(failed.seed, format.clean(failed.verdict)),
       (has_command or not can_shrink(failed)) and ("  %s\n"):format(format.clean(failed.command))
@@ -170,7 +170,7 @@ end
 local function print_totals(totals, verdict, opts)
   local failed, unjudged = totals.failures[1], totals_of.why_unjudged(totals)
   if totals["cannot-judge"] then
-    io.stdout:write("Cannot judge, because of a limit of ours: ",
+    io.stdout:write("Cannot judge, because of a simulator limit: ",
       format.clean(totals["cannot-judge"]), "\n")
   end
   io.stdout:write(("%s: %d valid, %d invalid, %d unknown; %d operations, %d messages; "

@@ -207,7 +207,7 @@ function watch.render(before, now, style)
     was = word ~= before.verdict.mark and "! " .. word or word ~= marks.word(verdict.valid) and word
   end
   local out = lists.map(verdicts.limits(verdict), function(notice)
-    return paint(style, "yellow", "A limit of ours: " .. notice)
+    return paint(style, "yellow", "Simulator limit: " .. notice)
   end)
   out[#out + 1] = paint(style, verdict.mark, terminal.signs(style)[verdict.mark] .. " "
     .. marks.word(verdict.valid) .. (was and " (was " .. was .. ")" or ""))

@@ -168,8 +168,8 @@ function tables.text(rows, style, goal, is_brief)
     style) .. (is_brief and changed_policies(rows, style) or "")
   if not is_brief
     and lists.find(rows, function(row) return row.plain.graph and not row.plain.is_empty end) then
-    text = text .. "\nTrue figures\n" .. columns.render(rows, true_columns("plain"), style)
-      .. "\nTrue figures under faults\n"
+    text = text .. "\nDelivery figures\n" .. columns.render(rows, true_columns("plain"), style)
+      .. "\nDelivery figures under faults\n"
       .. columns.render(rows, true_columns("faulty"), style)
   end
   local why = reasons(rows, style)

@@ -27,12 +27,12 @@ local function why_idle(run, of)
   elseif is_of_messages and run.counts.servers.sent == 0 then
     return "the nodes sent messages only to clients"
   elseif of.windows == 0 then
-    return "it never found a node to strike"
+    return "it never found a node to affect"
   elseif fault.strikes == "disks" and opts.engine.is_script
     and not run.world:files(opts.nodes[1])[1] then
     return "the nodes have no disk"
   end
-  return fault.effect and fault.effect.idle or "it struck nothing"
+  return fault.effect and fault.effect.idle or "it had no effect"
 end
 
 -- One warning names all idle faults.

@@ -45,7 +45,7 @@ local MAX_NODES = 7
 local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversary"] = "adversary",
   ["for programs with a disk"] = "disks" }
 
-local NO_DISK, ONLY_ASKED = "no disk was noticed; add --also kill", "drawn only with --also"
+local NO_DISK, ONLY_ASKED = "no disk was noticed; add --also kill", "tried only with --also"
 
 -- A network or a graph may name nodes, or need a number of them.
 ---@param opts sim.Description

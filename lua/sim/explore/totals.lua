@@ -283,7 +283,7 @@ local SURVEY_GAPS = {
 local function describe_gaps(covered)
   local reasons = lists.append({ SURVEY_GAPS[covered.survey] }, { checklist.open(covered.cells) })
   if covered.idle[1] then
-    table.insert(reasons, format.clean(format.join(covered.idle, " and ")) .. " never struck")
+    table.insert(reasons, format.clean(format.join(covered.idle, " and ")) .. " had no effect")
   end
   return table.concat(reasons, "; ")
 end

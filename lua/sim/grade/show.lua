@@ -100,7 +100,7 @@ local function details(result, style)
     lists.append(lines, format.wrap(text, width - INDENT))
   end
   for _, notice in ipairs(verdicts.limits(shown.verdict)) do
-    say("A limit of ours: " .. notice)
+    say("Simulator limit: " .. notice)
   end
   if not result.cannot_judge then
     table.insert(lines, summary(result, signs))

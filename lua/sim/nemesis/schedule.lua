@@ -49,7 +49,7 @@ local function check_kind(name, kind)
     return ("%s=%s: expected a file such as wal/*.log; write * for other characters than "
       .. "letters, digits and _.+-"):format(name, kind)
   elseif not (fault.calls or fault.takes_file or fault.takes_kind) then
-    return ("%s does not strike one %s: leave out =%s"):format(name,
+    return ("%s cannot target one %s: leave out =%s"):format(name,
       fault.strikes == "disks" and "file" or "message", kind)
   end
 end

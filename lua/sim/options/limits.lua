@@ -37,7 +37,7 @@ end
 ---@return string?
 function limits.late_fault(opts)
   local late = lists.filter(opts.faults, function(fault) return fault.from >= opts.time_limit end)
-  return late[1] and ("%s at %g s never strikes%s: %s ends the load and all faults before"):format(
+  return late[1] and ("%s at %g s never begins%s: %s ends the load and all faults before"):format(
     late[1].name, late[1].from, late[2] and (", like %d more"):format(#late - 1) or "",
     shown(opts, "time-limit"))
 end

@@ -114,7 +114,7 @@ local RUN = {
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",
     help = "Read at every node after this share of the changes and faults, and in the end" },
   { name = "load", takes = "JSON", parse = load.parse, format = load.format,
-    shown = "drawn by the workload",
+    shown = "chosen at random",
     help = 'The operations, each [seconds, client, name, value], as in [[0.5,0,"broadcast",7]]' },
 
   { title = "Network and faults" },
@@ -154,7 +154,7 @@ local RUN = {
     help = "Faults at given times (seconds) and nodes: kill:n3@4-9,partition:n1+n2@12-15" },
   { name = "ambush", takes = "FAULTS", values = ambush.names, many = true, load = ambush.load,
     default = {}, shown = "none", is_for_search = true,
-    help = "Short faults that strike right after unusual messages: "
+    help = "Short faults injected right after unusual messages: "
       .. table.concat(ambush.names, ", ") },
   { name = "adversary", takes = "FAULTS", values = adversary.names, many = true,
     load = adversary.load, default = {}, shown = "none", is_for_search = true,

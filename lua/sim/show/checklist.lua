@@ -16,7 +16,7 @@ local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown 
 local OPEN = {
   { mark = "untried", meaning = "not tried" },
   { mark = "unknown", meaning = "too little was judged" },
-  { mark = "idle", meaning = "struck nothing" },
+  { mark = "idle", meaning = "no effect" },
 }
 
 ---@param mark sim.CellMark
@@ -88,7 +88,7 @@ function checklist.lines(cells, look)
     return cells_of.with(cells, open.mark)[1] and sign_of(open.mark, look) .. " " .. open.meaning
   end)
   if cells_of.with(cells, "partial")[1] then
-    table.insert(legend, sign_of("partial", look) .. " only some of its runs struck")
+    table.insert(legend, sign_of("partial", look) .. " only some of its runs had an effect")
   end
   return lists.append(lines, { legend[1] and (" "):rep(margin + 3) .. table.concat(legend, "   ") })
 end

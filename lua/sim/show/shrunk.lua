@@ -60,7 +60,7 @@ function shrunk.render(found, style)
     table.insert(lines, 1, why .. "; a smaller run may fail, too.")
   end
   for i, notice in ipairs(found["our-limits"] or {}) do
-    table.insert(lines, i, "A limit of ours may be the cause. " .. format.clean(notice))
+    table.insert(lines, i, "A simulator limit may be the cause. " .. format.clean(notice))
   end
   for _, event in ipairs(found.story) do
     for i, line in ipairs(format.wrap(event.text, width - TIME)) do
@@ -75,7 +75,7 @@ function shrunk.render(found, style)
     lists.append(lines, { "The shrinking ended before it had tried all. To go on:",
       "  " .. format.clean(found["go-on"]) })
   elseif found.minimal == false then
-    table.insert(lines, "The seed still draws some of this run, so not all of it may be needed.")
+    table.insert(lines, "The seed still chooses some of this run, so not all of it may be needed.")
   end
   if found["two-bugs"] then
     lists.append(lines, format.wrap(("There may be two bugs: %s. After a fix, run that one again, "

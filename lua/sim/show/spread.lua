@@ -55,7 +55,7 @@ end
 ---@param page table see sim.show.screen
 ---@param spread table
 local function add_times(page, spread)
-  local rows = { { "True ms to reach", "min", "median", "p95", "p99", "max" } }
+  local rows = { { "Delivery ms to", "min", "median", "p95", "p99", "max" } }
   for _, time in ipairs(TIMES) do
     rows[#rows + 1] = quantile_row(time[2], spread[time[1]])
   end
@@ -77,7 +77,7 @@ function shown.add(page, spread)
   elseif spread.hops then
     add_times(page, spread)
   else
-    page:row("True times", "unknown: the messages do not show the values as integers")
+    page:row("Delivery times", "unknown: the messages do not show the values as integers")
   end
   local sent = spread["messages-per-value"]
   page:row("A value costs", (sent and format.number(sent) .. " messages" .. page.signs.dot or "")

@@ -89,7 +89,7 @@ end
 
 finding.CODES = {
   entry("interrupted", "limit", "Ctrl-C or a deadline ended the run"),
-  entry("cannot judge", "limit", "a limit of ours; it counts only if it explains a failure"),
+  entry("cannot judge", "limit", "a simulator limit; it counts only if it explains a failure"),
   entry("broken fact", "violation", "a node broke a fact that the program states"),
   entry("endless loop", "crash", "a handler or timer never returned"),
   entry("exited", "crash", "a node ended by itself; with `restart`, only without a fault or by a "

@@ -139,10 +139,10 @@ local function fault_lines(self)
       (of == struck[1] or #struck <= FEW) and format.count(of.seeds, "seed")
         or format.whole(of.seeds))
   end)
-  local lines = { struck[1] and "Faults that struck: " .. table.concat(texts, ", ") .. "."
-    or idle[1] and "No fault struck." or nil }
+  local lines = { struck[1] and "Faults with an effect: " .. table.concat(texts, ", ") .. "."
+    or idle[1] and "No fault had an effect." or nil }
   if idle[1] then
-    table.insert(lines, "Idle or never drawn: " .. names_of(idle) .. ".")
+    table.insert(lines, "Idle or never tried: " .. names_of(idle) .. ".")
   end
   return lines
 end

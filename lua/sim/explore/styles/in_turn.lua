@@ -53,7 +53,7 @@ end
 ---@type sim.Style
 return {
   name = "each node in turn",
-  help = "one kind of fault strikes one node after the other, for up to 6 s",
+  help = "one kind of fault affects one node after the other, for up to 6 s",
   needs = "[roles](server-files.md#roles)",
   weight = { costly = 12 },
   is_scheduled = true,

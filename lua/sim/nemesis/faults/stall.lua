@@ -11,7 +11,7 @@ return {
   help = "single threads of a native program wait for up to 250 ms, while the others run",
   strikes = "threads", takes_nodes = true, is_special = true, maelstrom = "by chance",
   engines = { "supervised" },
-  effect = { verb = "stalled", noun = "call", idle = "it struck no call" },
+  effect = { verb = "stalled", noun = "call", idle = "it delayed no call" },
   begin = function(cluster, random, nodes)
     local group, one_in, releases = nodes or cluster.nodes, targets.pick(random, STALLS), {}
     for i, id in ipairs(group) do

@@ -313,7 +313,7 @@
         const shown = [];
         /** @type {[string, Figure[], boolean][]} */
         const parts = [["Your measures", study.measures, false],
-          ["True figures", ours.filter((figure) => figure.is_true), false],
+          ["Delivery figures", ours.filter((figure) => figure.is_true), false],
           ["By group", [...study.ofGroup, ...study.measures], true],
           ["Maelstrom's figures", ours.filter((figure) => !figure.is_true), false]];
         for (const [title, all, isOfGroups] of parts) {

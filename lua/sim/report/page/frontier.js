@@ -72,7 +72,7 @@ hearsay.panel({
       const cheapest = [...points].sort(cheaper);
       const isAtlas = points.some((p) => p.broken !== undefined);
       const figures = table(["solution", cost.name,
-        ...axis === "all" ? ["true ms", "stable ms"] : ["median ms", "max ms"],
+        ...axis === "all" ? ["delivery ms", "stable ms"] : ["median ms", "max ms"],
         isAtlas ? "broken by" : "verdict"], cheapest.map((p, i) => [
         [h("span", { class: `dot ${isGood(p) ? MARKS[p.kind] : "invalid"}`, "aria-hidden": "true" }),
           h("span", { class: "rank", hidden: true }, `${i + 1} `), p.name,
@@ -131,7 +131,7 @@ hearsay.panel({
         f.back.append(
           s("text", { x: 0, y: 12 }, cost.about),
           s("text", { x: f.right, y: height - 6, "text-anchor": "end" },
-            axis === "all" ? "true time until all nodes have a value, max, milliseconds"
+            axis === "all" ? "delivery time until all nodes have a value, max, milliseconds"
               : `${AXES[axis]} latency, ${unit}, milliseconds`));
         const names = [], edges = []; // boxes around the names of limits, and around their lines
         for (const l of limits) {

@@ -83,7 +83,7 @@ function drawSample(data, shared, width) {
 }
 
 hearsay.panel({
-  name: "reach", title: "True spread",
+  name: "reach", title: "Delivery latency",
   when: (/** @type {any} */ data) => data.spread?.["value-count"] > 0
     && data.spread["node-messages"].busiest > 0,
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
@@ -101,7 +101,7 @@ hearsay.panel({
       measure(sizeText(spread["bytes-per-value"]), "sent for each value")));
     if (!spread.hops || !picture?.curves) {
       root.append(h("p", { class: "muted" },
-        "The true times are unknown: the messages do not show the values as integers."));
+        "The delivery times are unknown: the messages do not show the values as integers."));
       return;
     }
     const box = h("div", {});
@@ -110,7 +110,7 @@ hearsay.panel({
       .map((point) => spread[key]?.[point])
       .map((ms) => ms === undefined ? "never" : milliseconds(ms))]);
     root.append(box, table(["milliseconds to reach", "min", "median", "p95", "p99", "max"], rows,
-      "True times in milliseconds"));
+      "Delivery times in milliseconds"));
     if (spread["incomplete-count"] > 0) {
       root.append(h("p", { class: "muted" }, `${whole(spread["incomplete-count"])} of `
         + `${count(spread["value-count"], "value")} missed some nodes that were up. The checker calls `

@@ -37,7 +37,7 @@ hearsay.panel({
       /** @param {string} point of the true times @param {number} otherwise */
       const latency = (point, otherwise) => {
         const ms = isTrue ? toAll[point] : otherwise;
-        return h("span", { title: isTrue ? "true time to all nodes" : figures?.unit },
+        return h("span", { title: isTrue ? "delivery time to all nodes" : figures?.unit },
           ms === undefined ? "never" : milliseconds(ms));
       };
       return [

@@ -11,7 +11,7 @@ hearsay.panel({
       h("div", { class: "top muted" },
         h("p", {}, h("b", {}, run.workload), "  ", h("code", {}, run.script)),
         h("div", { class: "controls no-print" }, themeButton())),
-      ...data.limits.map((limit) => h("p", {}, h("b", {}, "A limit of ours: "), limit)),
+      ...data.limits.map((limit) => h("p", {}, h("b", {}, "Simulator limit: "), limit)),
       h("div", { class: `verdict ${kind}` },
         h("h1", {}, h("span", { "aria-hidden": "true" }, `${sign} `),
           word[0] + word.slice(1).toLowerCase()),

@@ -63,7 +63,7 @@ local function observations(self, id)
       restarts[1].how)
   end
   if refusals then
-    text = ("%s\nA limit of ours may be the cause: it %s."):format(text, refusals)
+    text = ("%s\nA simulator limit may be the cause: it %s."):format(text, refusals)
   end
   return text
 end

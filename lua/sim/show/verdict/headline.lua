@@ -12,7 +12,7 @@ local workloads = require "sim.workloads"
 ---@class sim.HeadlineModule
 local headline = {}
 
-headline.CANNOT_JUDGE = "cannot judge, because of a limit of ours. "
+headline.CANNOT_JUDGE = "cannot judge, because of a simulator limit. "
 
 ---@param run sim.Run
 ---@return string

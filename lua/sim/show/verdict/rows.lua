@@ -182,7 +182,7 @@ end
 ---@return sim.Row[]
 return function(run, decision)
   local rows = lists.map(finding.all(run.findings, "cannot judge"), function(limit)
-    return limit ~= decision.cause and { label = "A limit of ours", severity = "limit",
+    return limit ~= decision.cause and { label = "Simulator limit", severity = "limit",
       text = headline.phrase(limit, run), about = "simulator" } or nil
   end)
   return lists.append(lists.append(rows, of_nodes(run, decision)), of_history(run, decision))

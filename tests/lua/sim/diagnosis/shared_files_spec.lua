@@ -21,7 +21,8 @@ describe("nodes that use the same path in virtual time", function()
       "challenge 2 --virtual-time" }) do
       local text, status = sim(command, "lock")
       assert.equal(2, status, text)
-      assert.matches("limit of ours.*n0: it locked %S+, as n%d did%. In virtual time each", text)
+      assert.matches("[Ss]imulator limit.*n0: it locked %S+, as n%d did%. In virtual time each",
+        text)
     end
   end)
 
@@ -34,7 +35,8 @@ describe("nodes that use the same path in virtual time", function()
   it("are told so before any other verdict", function()
     local text, status = sim("explore --seeds 1 --no-shrink" .. SMALL, "append")
     assert.equal(1, status)
-    assert.matches("^A limit of ours may be the cause%. n0: it wrote %S+, as n1 did.*INVALID", text)
+    assert.matches("^A simulator limit may be the cause%. n0: it wrote %S+, as n1 did.*INVALID",
+      text)
   end)
 
   it("are blamed for a crash if none of them looks for that file", function()
@@ -44,6 +46,6 @@ describe("nodes that use the same path in virtual time", function()
   it("hear nothing of a common log, or of files with their own names", function()
     local text, status = sim("test" .. SMALL, "own")
     assert.equal(0, status)
-    assert.not_matches("limit of ours", text)
+    assert.not_matches("[Ss]imulator limit", text)
   end)
 end)

@@ -49,7 +49,7 @@ describe("a fault of one message", function()
   it("is printed as it is parsed, and only it takes a kind", function()
     local text = "drop=a.b-c:n0/n1@1-2,delay=x@3-4"
     assert.equal(text, schedule.format(schedule.parse(text)))
-    assert.matches("kill does not strike one message", select(2, schedule.parse("kill=a:n0@1-2")))
+    assert.matches("kill cannot target one message", select(2, schedule.parse("kill=a:n0@1-2")))
   end)
 end)
 

@@ -49,7 +49,7 @@ describe("faults of disks", function()
     end
     for text, hint in pairs({ ["disk-error=wal@1-2"] = "expected one of write, sync",
       ["disk-error=sync/@1-2"] = "expected a file", ["cut-file=a b@1-2"] = "expected a file",
-      ["full-disk=wal@1-2"] = "does not strike one file" }) do
+      ["full-disk=wal@1-2"] = "cannot target one file" }) do
       assert.matches(hint, select(2, schedule.parse(text)))
     end
   end)
