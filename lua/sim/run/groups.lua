@@ -1,4 +1,4 @@
---- The figures of each group of a mixed cluster. The page docs/mix.md describes them.
+--- The figures of each group of a mixed cluster. The page store/README.md describes them.
 
 local histories = require "sim.record.history"
 local json = require "hearsay.json"

@@ -1,5 +1,5 @@
 --- The measures of a run: numbers that its nodes, its workload's census or its checker give a name.
---- The page docs/measures.md describes them.
+--- The page store/README.md describes them.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
