@@ -124,6 +124,9 @@ end
 -- The addresses of earlier releases' pages still lead to their text.
 assert(system.run("mkdir -p " .. escape.path(folder .. "/moved")))
 for old, new in pairs(topics.MOVED) do
-  local target = new:gsub("^[^#]+", "%0.html")
+  local target = new:gsub("^[^#]+", function(topic)
+    local _, page = manual.find(topic)
+    return names[assert(page).path] .. ".html"
+  end)
   assert(system.write(("%s/moved/%s.html"):format(folder, old), (REDIRECT:gsub("TARGET", target))))
 end

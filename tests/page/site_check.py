@@ -45,4 +45,4 @@ class SiteTest(PageCase):
         self.assertIn("debugging.html", moved)
         for name in moved:
             page, anchor = re.search(r'url=([^#"]+)#?([^"]*)', read(name)).groups()
-            self.assertIn('<section id="%s' % anchor, read(page), name)
+            self.assertTrue('<section id="%s' % anchor in read(page), name)
