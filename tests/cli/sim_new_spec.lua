@@ -78,7 +78,7 @@ describe("./sim new", function()
       assert.equal("", sim(command .. " --time-limit 0.1 --node-count 2 --no-report").err, name)
       count = count + 1
     end
-    assert.equal(#shell.lines(shell.output("ls challenges/variants")), count)
+    assert.equal(#shell.lines(shell.output("ls challenges/variants/*.lua")), count)
   end)
 
   it("knows a variant by the end of its name, also after a challenge", function()
