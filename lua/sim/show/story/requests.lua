@@ -57,7 +57,9 @@ local function outcome_of(exchange)
       .. (answer.sent_us - sent.received_us > LATE_US and at(answer.sent_us) or ""))
   end
   local text = deeds[1] and ", which " .. table.concat(deeds, " and ") or ""
-  if cut then
+  if cut and cut < sent.sent_us then
+    return ("%s; that connection had ended%s"):format(text, at(cut))
+  elseif cut then
     return ("%s; the connection ends%s, without an answer"):format(text, at(cut))
   elseif is_reset(exchange) and exchange.connection.is_given_up then
     return text .. "; the caller has closed the connection by then"
