@@ -370,6 +370,8 @@ static const char *name_of_note(enum turn_note kind)
     return "shut down";
   case TURN_NOTE_RESET:
     return "reset";
+  case TURN_NOTE_BUSY:
+    return "busy";
   case TURN_NOTE_CORE:
     return "core";
   case TURN_NOTE_DUMP_FAILED:
@@ -407,6 +409,7 @@ static const char *name_of_note(enum turn_note kind)
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
  *   program ended; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
+ *   "busy", for the last second;
  *   "listens" or "listens locally", a port; "input", of `prepare`; or
  *   for the paths of files "program", "wrote", "sought", "locked", "bytecode"
  *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"

@@ -16,6 +16,7 @@ enum {
   BUSY_CALLS = 25000  /* after so many calls without a rest, each takes twice as long */
 };
 
+static int64_t measured_since, measured_use;
 static int may_switch;
 static long busy_calls;  /* since the node last rested */
 static long quiet_calls; /* in a row */
@@ -27,6 +28,7 @@ void schedule_reset(uint64_t seed)
   node.stalls = 0;
   may_switch = 0;
   busy_calls = quiet_calls = 0;
+  measured_since = measured_use = 0;
 }
 
 static int one_in(uint64_t n)
@@ -80,10 +82,24 @@ void schedule_spin(struct thread *t, int free_spins)
   schedule_note_use(t, pause);
 }
 
+/* Reports each second in which a server has hardly waited. */
+static void measure_use(int64_t ns)
+{
+  const int64_t elapsed = node.clock->now - measured_since;
+  measured_use += ns;
+  if (elapsed < SECOND)
+    return;
+  if (node.is_server && measured_use > elapsed / 4 * 3)
+    notes_add(TURN_NOTE_BUSY, "");
+  measured_since = node.clock->now;
+  measured_use = 0;
+}
+
 void schedule_note_use(struct thread *t, int64_t ns)
 {
   t->used += ns;
   t->process->used += ns;
+  measure_use(ns);
 }
 
 /* A node that never rests pays more and more, up to a millisecond a call. Otherwise a run with such

@@ -3,10 +3,12 @@
 --- time-outs are too short for them is not stuck for good.
 
 local continued = require "sim.run.load.continued"
+local culprits = require "sim.run.settle.culprits"
 local ending = require "sim.diagnosis.ending"
 local laboratory = require "sim.run.laboratory"
 local lists = require "sim.base.lists"
 local requests = require "sim.run.requests"
+local roles = require "sim.server.roles"
 local timeline = require "sim.record.timeline"
 
 local probing = {}
@@ -36,29 +38,39 @@ end
 ---@field is_spent boolean? the workload has no more operations of this kind
 ---@field err table? the last error
 
+--- Performs the steps of one probe, up to the first that fails.
+---@param run sim.Driver
+---@param client table see sim.run.client
+---@param node string
+---@param steps sim.Step[]
+---@param finish fun(err: table?)
+function probing.perform(run, client, node, steps, finish)
+  local function take(at)
+    local step = steps[at]
+    local op = { f = step.f, value = step.value, node = node }
+    requests.perform(run, client, op, step.process or {}, function(_, err)
+      if err or at == #steps then
+        return finish(err)
+      end
+      take(at + 1)
+    end)
+  end
+  take(1)
+end
+
 -- Sends operations until one is answered, and calls `on_attempt` after each.
 ---@param run sim.Driver
 ---@param probe sim.Probe
 ---@param on_attempt fun()
 local function repeat_probe(run, probe, on_attempt)
   local client = run.cluster:client()
-  local function perform(steps, at, finish)
-    local step = steps[at]
-    local op = { f = step.f, value = step.value, node = probe.node }
-    requests.perform(run, client, op, step.process or {}, function(_, err)
-      if err or at == #steps then
-        return finish(err)
-      end
-      perform(steps, at + 1, finish)
-    end)
-  end
   local function question(finish)
     local steps = probe.draw()
     if not steps then
       probe.is_spent = true
       return on_attempt()
     end
-    perform(steps, 1, function(err)
+    probing.perform(run, client, probe.node, steps, function(err)
       probe.err = err
       finish(probe.f, err)
       on_attempt()
@@ -144,15 +156,21 @@ function probing.are_all_served(samples, probes)
   return not lists.filter(samples, function(sample) return not is_served[sample.f] end)[1]
 end
 
---- Records that a node has failed its probes.
+--- Records that a node has failed its probes. If a server has visibly not recovered, the finding
+--- names that one first.
 ---@param run sim.Driver
 ---@param node string
 ---@param summary string
 ---@param text string
 function probing.add_stuck(run, node, summary, text)
-  local warning = run.world:warning(node)
-  run:add_stuck(node, node .. " is stuck: " .. summary,
-    "is stuck: " .. text .. (warning and "; " .. warning or ""))
+  local warning, culprit = run.world:warning(node), culprits.find(run)
+  summary = node .. " is stuck: " .. summary
+  text = "is stuck: " .. text .. (warning and "; " .. warning or "")
+  if culprit then
+    summary = ("%s %s; %s"):format(roles.label(run.opts.roles, culprit.node), culprit.text, summary)
+    text = ("%s; %s %s"):format(culprit.text, roles.name(run.opts.roles, node), text)
+  end
+  run:add_stuck(culprit and culprit.node or node, summary, text)
 end
 
 return probing

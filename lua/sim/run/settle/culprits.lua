@@ -1,0 +1,71 @@
+--- Finds a server that has visibly not recovered. Clients only see the node that they ask, which
+--- may be healthy and wait for another role.
+
+local exit_warnings = require "sim.run.exit_warnings"
+local lists = require "sim.base.lists"
+local timeline = require "sim.record.timeline"
+
+---@class sim.Culprit
+---@field node string
+---@field text string follows its name
+
+local culprits = {
+  STEADY = 5, -- seconds without an exit
+}
+
+local SECOND_US = 1000000 -- that a note "busy" stands for
+local MIN_SPIN_US = 3 * SECOND_US
+
+--- An exit of the last few seconds, after which the program was started again.
+---@param run sim.Driver
+---@return sim.NodeEvent?
+function culprits.recent_exit(run)
+  run.cluster:take_notes(run.opts.nodes)
+  local recent = lists.find(timeline.moments(run.events, "exited"), function(moment)
+    return moment.event.is_restarted and moment.state.is_set_up
+      and run.world:now_us() - moment.event.time_us < culprits.STEADY * 1e6
+  end)
+  return recent and recent.event
+end
+
+-- Since when a node has been busy without a break. One that was busy under the load before any
+-- fault may poll by design.
+---@param run sim.Driver
+---@param id string
+---@param fault_us integer when the first fault began
+---@return integer? time_us since the load began
+local function spinning_since(run, id, fault_us)
+  local since_us = run:time_us()
+  for _, note in ipairs(run.world:notes(id, "busy")) do
+    local time_us = note.time_us - run.start_us
+    if time_us > 0 and time_us <= fault_us then
+      return nil
+    elseif since_us - time_us < 1.5 * SECOND_US then
+      since_us = time_us - SECOND_US
+    end
+  end
+  return run:time_us() - since_us >= MIN_SPIN_US and math.max(0, since_us) or nil
+end
+
+--- A server that still exits, or spins, after the faults.
+---@param run sim.Driver
+---@return sim.Culprit?
+function culprits.find(run)
+  local first = run.cluster.servers and timeline.struck(run)[1]
+  if not first then
+    return nil
+  end
+  local exit = culprits.recent_exit(run)
+  if exit then
+    return { node = exit.node, text = "still " .. exit.how .. exit_warnings.quote(exit) }
+  end
+  for _, id in ipairs(run.opts.nodes) do
+    local since_us = spinning_since(run, id, first.from_us)
+    if since_us then
+      return { node = id, text = ("has spun since about %.0f s"):format(since_us / 1e6) }
+    end
+  end
+  return nil
+end
+
+return culprits
