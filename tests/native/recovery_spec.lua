@@ -45,6 +45,22 @@ describe("a service", function()
     assert.matches("accepts a new add", headline)
   end)
 
+  it("must answer about as many requests as before the faults, in time", function()
+    local options = " --rate 10 --time-limit 4 --faults kill@2-3 --recovery 30"
+    local verdict, headline = test("mode=poisoned" .. options)
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("only %d+ of %d+ requests succeed", headline)
+    assert.same({ "VALID", "valid" }, (test("mode=warming" .. options)))
+    assert.same({ "VALID", "valid" }, (test("mode=flaky" .. options)))
+  end)
+
+  it("has a role that spins named first, if it is stuck", function()
+    local verdict, headline =
+      test("mode=no-writes worker=spins --quiet-time 0 --recovery 2" .. KILL)
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("^n1 %(worker%) has spun since about [12] s; n0 is stuck", headline)
+  end)
+
   it("must do each kind of operation of an own workload again", function()
     sh:write("own.lua", [[local any = require("sim.base.schema").any
       return { operations = { add = { reply = {} }, read = { reply = { value = any } } },

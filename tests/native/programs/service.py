@@ -10,6 +10,11 @@ mode, address = sys.argv[1:3]
 if mode == "needs-db":  # exits whenever it has no connection
     socket.create_connection((address, 8000)).recv(1)
     sys.exit("the connection to db has ended")
+if mode == "spins":  # never notices the end of its connection
+    link = socket.create_connection((address, 8000))
+    while True:
+        link.recv(1)
+        os.sched_yield()
 if mode == "gives-up":  # exits after ten seconds without its database
     while True:
         began = time.time()
@@ -24,14 +29,23 @@ if mode == "lock" and is_restart:
     sys.exit("the lock file exists")
 log = os.open(sys.argv[3] if mode == "shared" else "jobs", os.O_CREAT | os.O_RDWR | os.O_APPEND)
 os.sync()
-adds, started = 0, time.time()
+adds, requests, started = 0, 0, time.time()
+
+
+def is_unlucky():
+    """Some requests fail: after a restart for ever, or for 20 s, or at all times."""
+    global requests
+    requests += 1
+    if mode == "poisoned" or mode == "warming" and time.time() < started + 20:
+        return is_restart and requests % 5 != 0
+    return mode == "flaky" and requests % 5 < 2
 
 
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
         global adds
         adds += 1
-        if mode == "no-writes" and is_restart or mode == "leak" and adds > 3:
+        if is_unlucky() or mode == "no-writes" and is_restart or mode == "leak" and adds > 3:
             return self.answer(500, None)
         if mode in ("segv", "exit") and adds == 5 and not is_restart:
             os.kill(os.getpid(), 11) if mode == "segv" else os._exit(3)
@@ -41,6 +55,8 @@ class Handler(BaseHTTPRequestHandler):
         self.answer(200, None)
 
     def do_GET(self):
+        if is_unlucky():
+            return self.answer(500, None)
         jobs = [line.split() for line in os.pread(log, 1 << 20, 0).splitlines()]
         if mode == "garbage" and is_restart and time.time() < started + 15:
             return self.answer(200, [999999])

@@ -37,6 +37,7 @@ settle.AFTER_HISTORY = {
   (require "sim.run.settle.serves"),
   (require "sim.run.settle.shows_changes"),
   (require "sim.run.settle.steady"),
+  (require "sim.run.settle.as_healthy"),
 }
 
 ---@param run sim.Driver
