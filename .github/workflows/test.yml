@@ -22,3 +22,17 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run ${{ matrix.lane }}
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    container:
+      image: debian:12
+      options: --security-opt seccomp=unconfined # for the supervisor
+    timeout-minutes: 45
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory '*'
+      - run: scripts/deps build test go readers
+      - run: make test ONLY=arm64/processor
+      - run: make test ONLY=tests/native/
+      - run: make survive-servers SEEDS=5
