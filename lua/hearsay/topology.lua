@@ -257,20 +257,7 @@ end
 -- @treturn {string,...} neighbour ids; empty if the message names none
 function topology.neighbors(message, id)
   expect.that("topology.neighbors", type(id) == "string", "a node's id", id)
-  local graph = message
-  for _, field in ipairs({ "body", "topology" }) do
-    if type(graph) == "table" and type(graph[field]) == "table" then
-      graph = graph[field]
-    end
-  end
-  local list = type(graph) == "table" and graph[id]
-  local neighbours = {}
-  for _, neighbour in ipairs(type(list) == "table" and list or {}) do
-    if type(neighbour) == "string" and neighbour ~= id then
-      neighbours[#neighbours + 1] = neighbour
-    end
-  end
-  return neighbours
+  return require("hearsay.given_neighbours")(message, id)
 end
 
 --- The number of hops from one node to each node.

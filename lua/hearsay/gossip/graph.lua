@@ -4,7 +4,6 @@
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
-local topology = require "hearsay.topology"
 
 --- A node's part of a graph. For a file, the simulator sends it in `init`.
 ---@class hearsay.gossip.graph.Part
@@ -38,7 +37,7 @@ function graph.read(wanted)
   elseif name or wanted:find("[./]") then
     return name or wanted
   end
-  local names = { table.unpack(topology.names) }
+  local names = { table.unpack(require("hearsay.topology").names) }
   for _, family in ipairs(topology_names.families) do
     names[#names + 1] = family.form
   end
@@ -140,7 +139,7 @@ local function follow_given(spread)
       node.log("hearsay: warning the given topology: " .. why)
     end
     local graphs = spread.set_hops and require "hearsay.graph"
-    take(spread, { neighbours = topology.neighbors(given, node.id),
+    take(spread, { neighbours = require("hearsay.given_neighbours")(given, node.id),
       hops = graphs and graphs.hops(given, node.ids, node.id),
       centre = graphs and graphs.centre(given, node.ids) })
   end

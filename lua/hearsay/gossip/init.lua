@@ -47,7 +47,6 @@ local dispatch = require "hearsay.dispatch"
 local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
-local policies = require "hearsay.gossip.policies"
 
 local gossip = {}
 
@@ -82,6 +81,7 @@ function gossip.start(options)
   if type(options) ~= "table" then
     error("gossip.start: expected a table of options, got " .. type(options), 2)
   end
+  local policies = require "hearsay.gossip.policies" -- gossip.graph does without it
   local policy, why = policies.find(options.policy)
   local wanted, wrong = graph.read(options.topology)
   if options.policy == nil and next(options) then
