@@ -128,6 +128,21 @@ node.on("own", function(msg) print(msg.body.topology[1], msg.body.node_ids[1]) e
     assert.is_nil(large.journal:find('"type":"topology"', 1, true))
   end)
 
+  it("sends each of 1,001 nodes only a reference, and lets it follow that with little code",
+    function()
+      local run = bench.run([[
+local graph = require("hearsay.gossip").graph("given")
+node.on("topology", function()
+  local loaded = package.loaded
+  print(graph.neighbours[1], loaded["hearsay.topology"], loaded["hearsay.gossip.policies"])
+  return { type = "topology_ok" }
+end)
+]], "-w broadcast --rate 0 --time-limit 1 --concurrency 1 --topology line --node-count 1001",
+        function(world) world:journal() end)
+      assert.truthy(run.journal:find('"topology":["(shared)"]', 1, true))
+      assert.matches("n1\tnil\tnil", run.world:log("n0"))
+    end)
+
   it("gives a node no more memory than a small one does", function()
     local function kilobytes(count)
       local run = bench.run([[

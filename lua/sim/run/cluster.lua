@@ -24,7 +24,7 @@ Cluster.__index = Cluster
 
 local cluster = {
   --- With more nodes, messages only refer to the ids and the topology, and starting shows progress.
-  HUGE = 10000,
+  HUGE = 1000,
 }
 
 -- Draws when each node starts, in seconds. Returns the starts in order of time.
