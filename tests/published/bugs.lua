@@ -8,6 +8,8 @@
 --   style     of explore that finds it. CI searches for the bugs that have one
 --   shrunk    options of `test` that show the bug
 --   cause     words that the story of that run must have
+--   direct    options of `test` with which the bug loses a value, and its control does not
+--   native    the name of its reproduction without the simulator, see native/run
 local POSTGRES = "challenges/servers/postgres.lua --consistency-models serializable"
 local MARIADB = "tests/published/mariadb.lua --consistency-models snapshot-isolation"
 
@@ -98,4 +100,21 @@ return {
   { name = "node-redis subscriber", source = "https://github.com/redis/node-redis/issues/2032",
     version = "4.0.3", explore = application("node_redis", "redis-4.0.3"), shows = "exited",
     control = { version = "4.7.0", explore = application("node_redis", "redis-4.7.0") } },
+
+  -- explore found these. We know of no report.
+  { name = "Kysely open transaction", source = "tests/published/native/kysely.js",
+    version = "0.28.21", explore = application("kysely"), shows = "lost", native = "kysely",
+    control = { explore = application("kysely", "no-timeout") },
+    direct = [=[--time-limit 6 --concurrency 3 --load '[[1,0,"add",0], [5,1,"add",1]]'
+      --faults pause:db@0.5-3.5 --quiet-time 15]=] },
+  { name = "postgres.js unseen changes", source = "tests/published/native/outbox.js",
+    version = "4.4.0", explore = application("outbox"), shows = "stuck", native = "outbox",
+    control = { explore = application("outbox", "exit") },
+    direct = [=[--time-limit 7 --load '[[6,0,"add",1]]'
+      --faults power:worker@1-1.5,kill:db@2-2.1]=] },
+  { name = "bee-queue spinning worker", source = "tests/published/native/bee_queue.js",
+    version = "2.0.0", explore = application("bee_queue"), shows = "stuck", native = "bee_queue",
+    control = { explore = application("bee_queue", "await-ready") },
+    direct = [=[--time-limit 4 --latency 50 --load '[[3.5,0,"add",1]]'
+      --faults kill:worker@1-1.1,reset:worker@1.33-1.38]=] },
 }

@@ -3,7 +3,8 @@
 --     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
 -- Exits with status 1 if a bug is missed, or a control fails. QUICK takes only the bugs that name
--- their style, without shrinking and controls, and also fails if that style gets no seed.
+-- their style, without shrinking and controls, and also fails if that style gets no seed. It also
+-- runs the `direct` commands.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -85,8 +86,46 @@ local function try_control(bug)
   end
 end
 
+local function try_directly(bug, prefix)
+  for _, version in ipairs({ bug, bug.control }) do
+    local results = run(prefix, ("./sim test %s %s --strict --store %s/published"):format(
+      version.explore, bug.direct:gsub("\n%s*", " "), arg[1]))
+    local is_right = results["valid?"] == true
+    if version == bug then
+      is_right = results["valid?"] == false and results.workload["lost-count"] == 1
+    end
+    report(is_right and "ok" or "FAIL", "%s%s, with given faults: %s", bug.name,
+      version == bug and "" or ", control", results["verdict-record"].headline)
+  end
+end
+
+local function try_natively(bug, prefix)
+  for _, case in ipairs({ { bug.native, "^BUG" }, { bug.native .. " control", "^OK" } }) do
+    local command = "tests/published/native/run " .. case[1]
+    local out = shell.output(("%s %s 2>&1; true"):format(prefix, command))
+    report(out:match("[^\n]*$"):find(case[2]) and "ok" or "FAIL", "%s\n     %s", command,
+      (out:gsub("\n", "\n     ")))
+  end
+end
+
+-- Shows a bug and its control without a search.
+local function reproduce(bug)
+  local prefix, missing = servers.prefix(bug)
+  if not prefix then
+    return report("skip", "%s: %s", bug.name, missing)
+  end
+  try_directly(bug, prefix)
+  if bug.native and not IS_QUICK then
+    try_natively(bug, prefix)
+  end
+end
+
 for _, bug in ipairs(dofile("tests/published/bugs.lua")) do
-  if bug.name:find(setting("ONLY", ""), 1, true) and (bug.style or not IS_QUICK) then
+  local is_chosen = bug.name:find(setting("ONLY", ""), 1, true)
+  if is_chosen and bug.direct then
+    reproduce(bug)
+  end
+  if is_chosen and (bug.style or not IS_QUICK) then
     score(bug)
     if bug.control and setting("CONTROL_SEEDS") ~= "0" and not IS_QUICK then
       try_control(bug)

@@ -2,7 +2,8 @@
 local server = require "sim.server"
 
 local settings = server.parameters({ with = "default",
-  app = { "bank", "ioredis", "atomic", "bullmq", "pg_boss", "node_redis" } }, ...)
+  app = { "bank", "ioredis", "atomic", "bullmq", "pg_boss", "node_redis", "kysely", "outbox",
+    "bee_queue" } }, ...)
 
 local LIBRARIES = "{dir}/../../../vendor/local/applications/node_modules" -- see ../servers.lua
 
@@ -15,6 +16,11 @@ local APPS = {
   bullmq = { workload = "g-set", db = REDIS },
   pg_boss = { workload = "g-set", db = POSTGRES },
   node_redis = { workload = "g-set", db = REDIS },
+  kysely = { workload = "g-set", db = POSTGRES },
+  outbox = { workload = "g-set", has_worker = true,
+    setup = function() server.sleep(6) end, -- the worker's first try comes before the database
+    db = server.postgres({ schema = "outbox.sql", settings = { wal_level = "logical" } }) },
+  bee_queue = { workload = "g-set", has_worker = true, db = REDIS },
 }
 
 local function call(node, path)
@@ -23,16 +29,23 @@ local function call(node, path)
 end
 
 local app = APPS[settings.app]
+local command = ("node {dir}/%s.js %s"):format(settings.app, settings.with)
+local env = { IP = "{ip}", PGHOST = "db", PGUSER = "postgres", NODE_PATH = LIBRARIES }
+
+local roles = {
+  { name = "app", env = env, programs = { command }, restart = app.has_worker,
+    ready = function(node) return call(node, "/read") end },
+  app.db,
+}
+if app.has_worker then
+  table.insert(roles, { name = "worker", clients = false, restart = true, env = env,
+    programs = { command .. " worker" } })
+end
 
 return {
   workload = app.workload,
-  roles = {
-    { name = "app", env = { IP = "{ip}", PGHOST = "db", PGUSER = "postgres",
-      NODE_PATH = LIBRARIES },
-      programs = { ("node {dir}/%s.js %s"):format(settings.app, settings.with) },
-      ready = function(node) return call(node, "/read") end },
-    app.db,
-  },
+  roles = roles,
+  setup = app.setup,
   operations = {
     read = function(node) return call(node, "/read") end,
     add = function(node, request) call(node, "/add/" .. (request.element or request.delta)) end,
