@@ -1,6 +1,7 @@
 -- The command lines of the release's pages and of its --help end with the same exit status today.
 -- They run with the files that their page shows, and with today's shipped scripts.
 
+local outcomes = dofile("tests/releases/outcomes.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
@@ -72,19 +73,21 @@ local function is_same_in_full(release, command)
 end
 
 -- Returns whether the release can run the command here.
-local function check(release, where, command)
-  local old = release:run("old", shortened(command))
-  if old.status > 2 or old.status > 0 and command:find("^%./node") then
+local function check(release, old_outcomes, where, command)
+  local old = old_outcomes:of(where, shortened(command))
+  if not old then
     return false
   end
   local new = release:run("new", shortened(command))
-  if command:find("^%./sim test") and release:script_errors("old") == "" then
+  if command:find("^%./sim test") and not old.has_errors then
     local errors = release:script_errors("new")
     release:expect(errors == "", "%s: %s\n%s", where, command, errors)
   end
-  release:expect(old.status == new.status or is_same_in_full(release, command),
-    "%s: %s\nexit status %d, and today %d\n%s", where, command, old.status, new.status,
-    new.err .. new.out:sub(1, 600))
+  if old.status ~= new.status then
+    old_outcomes:catch_up()
+    release:expect(is_same_in_full(release, command), "%s: %s\nexit status %d, and today %d\n%s",
+      where, command, old.status, new.status, new.err .. new.out:sub(1, 600))
+  end
   return true
 end
 
@@ -121,6 +124,7 @@ end
 
 return function(release)
   local count, later_count, files, is_done, is_later = 0, 0, 0, {}, {}
+  local old_outcomes = outcomes.open(release)
   release:each_later(function(later)
     each_example(later, function() end, function(_, _, key) is_later[key] = true end)
   end)
@@ -134,10 +138,11 @@ return function(release)
       return
     elseif is_later[key] and (HAS_LOAD[name] or name == "challenge") then -- `new` writes files
       later_count, is_done[command] = later_count + 1, true
-    elseif check(release, where, command) then
+    elseif check(release, old_outcomes, where, command) then
       count, is_done[command] = count + 1, true
     end
   end)
+  old_outcomes:close()
   assert(count > 0, "the release has no examples")
   return ("%d command lines, with %d files from the pages; a later release has %d more")
     :format(count, files, later_count)
