@@ -113,7 +113,7 @@ return {
     direct = [=[--time-limit 7 --load '[[6,0,"add",1]]'
       --faults power:worker@1-1.5,kill:db@2-2.1]=] },
   { name = "bee-queue spinning worker", source = "tests/published/native/bee_queue.js",
-    version = "2.0.0", explore = application("bee_queue"), shows = "stuck", native = "bee_queue",
+    version = "2.0.0", explore = application("bee_queue"), shows = "spun", native = "bee_queue",
     control = { explore = application("bee_queue", "await-ready") },
     direct = [=[--time-limit 4 --latency 50 --load '[[3.5,0,"add",1]]'
       --faults kill:worker@1-1.1,reset:worker@1.33-1.38]=] },
