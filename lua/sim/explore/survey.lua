@@ -15,6 +15,7 @@ local machine = require "hearsay.machine"
 local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
+local sample = require "sim.explore.sample"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
@@ -131,6 +132,10 @@ local function observe(opts, changes, tick)
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {})
   if opts.engine.is_simulated and found.is_known then
     traffic.describe(seen, run.start_us, found)
+  end
+  if found.has_sockets and found.is_known and not found.may_refuse then
+    found.sample = sample.of(run)
+    found.steps = found.roles[2] and traffic.steps(seen, run, sample.count_changes(run))
   end
   return found, run, seen, disk.probe(run)
 end

@@ -7,15 +7,18 @@ local lists = require "sim.base.lists"
 ---@field talked_us table<string, integer> by node, when it last sent or got such a message
 ---@field is_connected table<string, true> the nodes that have had a connection to another
 ---@field replied_us table<string, integer> by node, when it last sent data on any connection
+---@field data_us integer[] when a node sent data to another on a connection
 
 local traffic = {}
+
+local MAX_STEPS = 6
 
 --- Begins to watch a world.
 ---@param world table
 ---@param ids string[]
 ---@return sim.Traffic seen it fills while the world runs
 function traffic.watch(world, ids)
-  local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {} }
+  local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {} }
   local function count()
     for _, message in ipairs(world:tapped()) do
       local src, dest, now_us = message.src, message.dest, world:now_us()
@@ -24,6 +27,8 @@ function traffic.watch(world, ids)
         seen.talked_us[src], seen.talked_us[dest] = now_us, now_us
         if message.kind == "tcp_accept" then
           seen.is_connected[src], seen.is_connected[dest] = true, true
+        elseif message.kind == "tcp_data" then
+          table.insert(seen.data_us, now_us)
         end
       end
       if message.kind == "tcp_data" then
@@ -50,6 +55,19 @@ function traffic.describe(seen, start_us, traits)
       return seen.is_connected[id] or (seen.replied_us[id] or -1) >= start_us
     end) ~= nil
   end
+end
+
+--- Estimates the round trips between nodes that a change takes; nil if there are none. The traffic
+--- of reads and timers makes the estimate too high, which does no harm.
+---@param seen sim.Traffic
+---@param run sim.Run
+---@param changes integer in its load
+---@return integer?
+function traffic.steps(seen, run, changes)
+  local count = #lists.filter(seen.data_us, function(time_us)
+    return time_us >= run.start_us and time_us < run.start_us + run.opts.time_limit * 1e6
+  end)
+  return count > 0 and math.min(MAX_STEPS, math.ceil(count / 2 / math.max(1, changes))) or nil
 end
 
 return traffic

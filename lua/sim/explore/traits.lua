@@ -37,6 +37,8 @@ local json = require "hearsay.json"
 ---@field has_disk boolean
 ---@field may_refuse boolean some nodes refuse operations by design, like followers that do not
 --- forward
+---@field sample sim.Sample? for servers with a built-in workload
+---@field steps integer? the round trips between roles that a change takes
 ---@field clock sim.Clock
 ---@field load_styles string[] those of its workload
 ---@field unsupported string? an optional operation that its nodes lack

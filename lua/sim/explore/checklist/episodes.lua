@@ -1,0 +1,86 @@
+--- Lays out the faults of a variation in time. An episode is one strike, and the rest after it.
+
+local lists = require "sim.base.lists"
+
+---@class sim.Episode
+---@field window sim.Scheduled
+---@field restart sim.Scheduled? it ends within the window
+---@field request_at number when a sparse load sends the request that the fault shall meet
+
+local episodes = {
+  LATENCY = 30, -- milliseconds, so that a fault meets requests under way
+}
+
+local START = 2 -- seconds
+local LONG_LOAD = { cheap = 30, moderate = 5, costly = 5 } -- seconds before the first fault
+local LENGTHS = { brief = 1, ["a few seconds"] = 4, long = 12 } -- seconds
+local REST, IDLE_REST = 3, 15 -- seconds; in the second, pools close their idle connections
+local DOWN = 0.2 -- seconds before a start that is struck
+local MAX_REPLICAS = 5 -- that are struck
+
+-- A stop at a disk call meets the steps of a recovery, however fast they are.
+local AT_DISK_CALL = { kill = "kill-at", power = "power-at" }
+local CALLS = { "write", "write2", "rename", "sync" }
+
+--- The fault that the windows of a variation have.
+---@param variation sim.Variation
+---@return string
+function episodes.fault_of(variation)
+  return variation.when == "while starting" and AT_DISK_CALL[variation.fault] or variation.fault
+end
+
+-- The words of --faults for each episode. Replicas are alike, so they share the moments.
+---@param variation sim.Variation
+---@param role sim.RoleTraits
+---@param traits sim.Traits
+---@return string[][]
+local function targets_of(variation, role, traits)
+  local groups = { traits.roles[2] and { role.name } or role.nodes }
+  if variation.who == "each replica" then
+    groups = lists.map({ table.unpack(role.nodes, 1, math.min(#role.nodes, MAX_REPLICAS)) },
+      function(id) return { id } end)
+  end
+  local counts = { ["under load"] = 1, idle = 2, ["at each step"] = traits.steps,
+    ["while starting"] = AT_DISK_CALL[variation.fault] and #CALLS or 1, twice = 2 * #groups }
+  local targets = {}
+  for i = 1, math.max(#groups, counts[variation.when]) do
+    targets[i] = groups[(i - 1) % #groups + 1]
+  end
+  return targets
+end
+
+---@param variation sim.Variation
+---@param role sim.RoleTraits
+---@param traits sim.Traits
+---@return sim.Episode[]
+function episodes.of(variation, role, traits)
+  local list, name, when = {}, episodes.fault_of(variation), variation.when
+  local from = variation.load == "long load" and LONG_LOAD[traits.cost] or START
+  for i, nodes in ipairs(targets_of(variation, role, traits)) do
+    local window = { name = name, nodes = nodes, from = from,
+      to = from + LENGTHS[variation.length] }
+    local episode = { window = window, request_at = from + 0.25 }
+    if when == "at each step" then -- the request of that round trip is half way
+      local step = (i - 1) % traits.steps
+      episode.request_at = from - (2 * step + 0.5) * episodes.LATENCY / 1000
+    elseif when == "while starting" then
+      episode.restart = { name = "kill", nodes = nodes, from = from - DOWN / 2,
+        to = from + DOWN / 2 }
+      window.kind = AT_DISK_CALL[variation.fault] and CALLS[(i - 1) % #CALLS + 1]
+    end
+    list[i] = episode
+    from = window.to + (when == "idle" and IDLE_REST or REST)
+      + math.floor(traits.clock.failover or 0)
+  end
+  return list
+end
+
+--- When the last requests of a sparse load may begin.
+---@param variation sim.Variation
+---@param list sim.Episode[]
+---@return number seconds
+function episodes.rested_at(variation, list)
+  return list[#list].window.to + (variation.when == "idle" and IDLE_REST or REST)
+end
+
+return episodes

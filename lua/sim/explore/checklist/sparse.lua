@@ -1,0 +1,57 @@
+--- A sparse load: single requests at chosen moments around each fault. Under a steady load, the
+--- next request often repairs the damage.
+
+local lists = require "sim.base.lists"
+local load = require "sim.options.load"
+
+local sparse = {}
+
+local CLIENTS = 6 -- of each node; some wait for a time-out
+local LAST_CHANGES = 4 -- a second apart
+
+--- The options of such a load; nil if the sample has too few changes.
+---@param list sim.Episode[]
+---@param rested_at number seconds
+---@param sample sim.Sample
+---@return sim.Changes?
+function sparse.options(list, rested_at, sample)
+  local changes, reads = assert(load.parse(sample.changes)), assert(load.parse(sample.reads))
+  local requests, nodes, used = {}, sample.nodes, 0
+  local function send(model, time, place)
+    if model then
+      table.insert(requests, { f = model.f, value = model.value,
+        time_us = math.floor(time * 1e6 + 0.5),
+        worker = #requests % CLIENTS * #nodes + (place - 1) % #nodes })
+    end
+  end
+  local function change(time, place)
+    used = used + 1
+    send(changes[used], time, place)
+  end
+  local function read(time, place) -- the one that followed the last change is likely about it
+    local since_us = (changes[used] or {}).time_us or 0
+    send(lists.find(reads, function(one) return one.time_us > since_us end) or reads[#reads], time,
+      place)
+  end
+  for i, episode in ipairs(list) do
+    local window, place = episode.window, i
+    for at, id in ipairs(nodes) do
+      place = id == window.nodes[1] and at or place
+    end
+    change(window.from - 1.25, place) -- it opens the connections
+    change(episode.request_at, place)
+    if nodes[2] then
+      change(window.to - 0.6, place + 1)
+    end
+    change(window.to + 0.75, place)
+    read(window.to + 1.25, place + 1)
+  end
+  for i = 1, LAST_CHANGES do
+    read(rested_at + i - 1, i)
+    change(rested_at + i - 0.5, i)
+  end
+  return changes[used] and { load = requests, concurrency = { count = CLIENTS * #nodes },
+    ["time-limit"] = math.ceil(rested_at + LAST_CHANGES), ["latency-dist"] = "exact" }
+end
+
+return sparse
