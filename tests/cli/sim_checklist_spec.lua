@@ -31,6 +31,18 @@ local FILES = {
       count = (count + 1) % 10
       return { type = "generate_ok", id = ("%s-%d-%d"):format(node.id, node.now() // 1, count) }
     end)]],
+  ["wraps.lua"] = [[local node, count = require "hearsay", 0
+    node.on("generate", function()
+      count = (count + 1) % 1024
+      return { type = "generate_ok", id = node.id .. "-" .. count }
+    end)]],
+  -- Only its last node forgets what it needs.
+  ["last.lua"] = [[local node, count = require "hearsay", 0
+    node.on("generate", function()
+      count = count + 1
+      local time = node.id == "n2" and 0 or node.now()
+      return { type = "generate_ok", id = ("%s-%d-%f"):format(node.id, count, time) }
+    end)]],
   -- Its last node accepts values, and refuses every read.
   ["unread.lua"] = [[local node, errors = require "hearsay", require "hearsay.errors"
     local values = require("hearsay.seen").new()
@@ -63,19 +75,35 @@ describe("a search", function()
   end
 
   it("shows its checklist on the screen and in JUnit", function()
-    local ran = at:run(GOSSIP .. "--seeds 4 --junit j.xml")
+    local ran = at:run(GOSSIP .. "--seeds 32 --junit j.xml")
     for _, text in ipairs({ ran.out, at.sh:read("j.xml") }) do
-      assert.matches("        cut off  pause\n nodes     ✔       ✔\n", text, 1, true)
+      assert.matches("        cut off  pause  clock\n nodes     ✔       ✔      ✔\n", text, 1, true)
     end
-    assert.matches("✔ No failure in 4 seeds", ran.out)
+    assert.matches("✔ No failure in 32 seeds, with up to 12 nodes and 3,%d+ operations", ran.out)
   end)
 
   it("says what it has not tried in place of ✔, and keeps status 0", function()
     local verdict, headline = verdict_of(GOSSIP .. "--seeds 3")
     assert.same({ 0, "DOUBT", "incomplete" }, verdict)
-    assert.matches("not tried: long pause$", headline)
-    assert.matches("long faults need %-%-time%-limit 20",
+    assert.matches("not tried: cut off %(in part%), long pause, clock", headline)
+    assert.matches("long faults need %-%-time%-limit 36",
       (select(2, verdict_of(GOSSIP .. "--seeds 4 --time-limit 8"))))
+  end)
+
+  it("has a load long enough for a counter to wrap", function()
+    assert.same({ 1, "INVALID", "failure" },
+      (verdict_of("./sim explore wraps.lua --seeds 32 --no-shrink")))
+  end)
+
+  it("restarts each node before that cell passes", function()
+    local function restart(seeds)
+      local ran =
+        at:run("./sim explore last.lua --also kill --collect --no-shrink --json " .. seeds)
+      local cell = json.decode(ran.out).checklist[1]
+      return { cell.column, cell.mark, cell.runs[2].mark }
+    end
+    assert.same({ "restart", "untried", "untried" }, restart("--seeds 4"))
+    assert.same({ "restart", "failed", "failed" }, restart("--seeds 32"))
   end)
 
   it("reports a failure of its survey from any first seed", function()
@@ -92,8 +120,8 @@ describe("a search", function()
   end)
 
   it("shows a cell of which only some runs struck", function()
-    assert.matches("nodes (✔) ✔ (✔) only some of its runs had an effect",
-      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 4").text, 1, true)
+    assert.matches("nodes (✔) ✔ ✔ (✔) only some of its runs had an effect",
+      at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 32").text, 1, true)
   end)
 
   it("has one mark for a challenge whose program cannot run", function()
@@ -107,14 +135,14 @@ describe("a search", function()
 
   it("is complete when the parts of several machines are", function()
     at.sh:write("a.json", at:run(GOSSIP .. "--seeds 2 --json").out)
-    at.sh:write("b.json", at:run(GOSSIP .. "--seed 3 --seeds 2 --json").out)
+    at.sh:write("b.json", at:run(GOSSIP .. "--seed 3 --seeds 30 --json").out)
     assert.same({ 0, "DOUBT", "incomplete" }, (verdict_of("./sim explore --merge b.json")))
     assert.same({ 0, "VALID", "valid" }, (verdict_of("./sim explore --merge b.json a.json")))
   end)
 
   it("is not ✔ if a fault of --also never struck, and does not ask for it again", function()
-    local ran = at:run("./sim explore challenges/echo_1.lua --also kill,disk-error --seeds 12")
-    assert.matches("! No failure in 12 seeds, but disk%-error had no effect", ran.text)
+    local ran = at:run("./sim explore challenges/echo_1.lua --also kill,disk-error --seeds 34")
+    assert.matches("! No failure in 34 seeds, but disk%-error had no effect", ran.text)
     assert.not_matches("add %-%-also", ran.text)
   end)
 

@@ -32,7 +32,7 @@ describe("./sim explore", function()
     local ran = sh:run("./sim explore challenges/unique_ids_2.lua --seeds 20")
     assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
-      .. "fingerprint %x+\n.*\n✔ No failure in 20 seeds%.\n", ran.out)
+      .. "fingerprint %x+\n.*\n! No failure in 20 seeds, but not tried", ran.out)
     assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit or "
       .. "cut-file: tried only with --also.", (ran.out:gsub("%s+", " ")), 1, true)
   end)

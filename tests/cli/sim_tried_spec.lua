@@ -123,10 +123,10 @@ describe("what was tried", function()
   end)
 
   it("ends a search with the faults that struck, and those that it left out", function()
-    local line = "explore challenges/broadcast_3c.lua --seeds 12 --without skew "
+    local line = "explore challenges/broadcast_3c.lua --seeds 32 --without skew "
     local ran, totals = sim(line .. "--junit j.xml"), json.decode(sim(line .. "--json").out)
     for _, text in ipairs({ ran.text, at.sh:read("j.xml") }) do
-      assert.matches("Faults with an effect: partition lost [%d,]+ messages in %d+ seeds", text)
+      assert.matches("Faults with an effect: [^.]*partition in %d+", text)
       assert.matches("No kill or slow%-disk: no disk was noticed; add %-%-also kill", text)
       assert.matches("No skew: %-%-without says so", text)
     end

@@ -152,20 +152,19 @@ describe("a service", function()
     it("gets a long outage of one role", function()
       local totals = explore("worker=gives-up --seeds 12 --without "
         .. "power,reset,term,pause,partition")
-      assert.same({ { "db passed", "worker passed" }, { "db failed", "worker untried" } },
-        { marks(totals, "restart"), marks(totals, "long outage") })
+      assert.same({ "db failed", "worker untried" }, marks(totals, "long outage"))
     end)
 
     it("has its exits counted, with status 0", function()
-      local totals, status = explore("worker=needs-db restart=yes --seeds 2")
+      local totals, status = explore("worker=needs-db restart=yes --seeds 1")
       assert.same({ 0, "DOUBT", "restarted", 1 },
         { status, totals["verdict-record"].mark, totals.doubts[1].kind, totals.doubts[1].seed })
-      assert.same({ "db doubt", "worker passed" }, marks(totals, "restart"))
+      assert.same({ "db doubt", "worker untried" }, marks(totals, "long outage"))
     end)
 
     it("passes once every cell has, if it is right", function()
-      local totals = explore("--seeds 10")
-      assert.same({ "VALID", 6 }, { totals["verdict-record"].mark, #totals.checklist })
+      local totals = explore("--seeds 17")
+      assert.same({ "VALID", 7 }, { totals["verdict-record"].mark, #totals.checklist })
     end)
   end)
 end)

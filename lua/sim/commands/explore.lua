@@ -3,7 +3,6 @@
 -- @module sim.commands.explore
 
 local challenges = require "sim.options.challenges"
-local checklist = require "sim.explore.checklist"
 local checklist_table = require "sim.show.checklist"
 local clock = require "sim.explore.clock"
 local ci = require "sim.ci"
@@ -251,9 +250,7 @@ end
 
 local function origin_of(plan, seed)
   local deal = dealer.deal(plan, seed)
-  local name = deal.style.name
-  return { style = name,
-    item = name == checklist.NAME and checklist.item_at(plan, deal.turn) or nil }
+  return { style = deal.style.name, item = deal.style.item and deal.style.item(plan, deal.turn) }
 end
 
 local function run(opts)

@@ -3,6 +3,9 @@
 --- First each style gets its opening seeds, in the order of the table. Then the styles take turns
 --- by their weights, evenly spread. The style of a seed depends only on its number and the plan, so
 --- threads and machines can share the seeds.
+---
+--- A run of servers takes seconds, so their first runs are sorted: the promising ones, the other
+--- openings, the rotation. Each run keeps its own --seed, so the order cannot change what it finds.
 
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
@@ -19,6 +22,7 @@ local styles = require "sim.explore.styles"
 ---@class sim.Deal
 ---@field style sim.Style
 ---@field turn integer from 0
+---@field seed integer? of its run, if the deals are sorted
 
 --- The deals of the first seeds, and of the round that repeats after them.
 ---@class sim.Deck
@@ -89,6 +93,23 @@ local function round_of(players, cost)
   return round
 end
 
+-- Numbers the deals, those of late styles last, and moves the promising ones to the front.
+---@param deals sim.Deal[]
+---@param plan sim.Plan
+---@return sim.Deal[]
+local function sort_by_promise(deals, plan)
+  local function first_those(test)
+    return lists.append(lists.filter(deals, test),
+      lists.filter(deals, function(deal) return not test(deal) end))
+  end
+  for seed, deal in ipairs(first_those(function(deal) return not deal.style.is_late end)) do
+    deal.seed = seed
+  end
+  return first_those(function(deal)
+    return deal.style.is_promising and deal.style.is_promising(plan, deal.turn)
+  end)
+end
+
 ---@param plan sim.Plan
 ---@return sim.Deck
 local function new_deck(plan)
@@ -101,7 +122,7 @@ local function new_deck(plan)
     turns[style] = (turns[style] or 0) + 1
   end
   for _, style in ipairs(players) do
-    for _ = 1, style.opening and style.opening(plan) or 0 do
+    for _ = 1, style.opening and style.opening(plan, players) or 0 do
       deal(deck.first, style)
     end
   end
@@ -112,6 +133,9 @@ local function new_deck(plan)
     for _, style in ipairs(early) do
       deal(deck.first, style)
     end
+  end
+  if plan.traits.cost == "costly" then
+    deck.first = sort_by_promise(deck.first, plan)
   end
   for _, style in ipairs(round_of(players, plan.traits.cost)) do
     deal(deck.round, style)

@@ -70,6 +70,7 @@ end
 return function(opts, seed, plan)
   local deal, traits = dealer.deal(plan, seed), plan.traits
   local style = deal.style
+  seed = deal.seed or seed
   local args, has_disk = draw_arguments(seed, traits, style.is_scheduled == true)
   local drawn = style.draw({ seed = seed, turn = deal.turn, plan = plan, traits = traits,
     has_disk = has_disk, faults = style.faults(plans.faults(plan, has_disk), plan) })

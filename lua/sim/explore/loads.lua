@@ -2,6 +2,7 @@
 --- Maelstrom's load shows it: the next write hides a lost one, and nobody asks the replica that is
 --- wrong. Some seeds keep Maelstrom's load, since other bugs need its conflicts, reads and cas.
 
+local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
@@ -36,6 +37,21 @@ function loads.draw(drawn, seed, traits, preferred)
       drawn["read-back"] = 0
     end
   end
+end
+
+--- The load of a run of the checklist. Some of its clients may wait for a time-out. If its fault
+--- restarts nodes, each key is written once: a later write would hide a lost one.
+---@param plan sim.Plan
+---@param fault string
+---@param rate number for a quick program
+---@return sim.Changes
+function loads.steady(plan, fault, rate)
+  local traits = plan.traits
+  local style = faults.get(fault).erases_memory and "write-once" or "unique-values"
+  return { concurrency = { count = 4, per_node = true },
+    rate = tonumber(("%.2g"):format(math.min(rate / traits.clock.scale, plan.max_rate or rate))),
+    ["load-style"] = lists.contains(traits.load_styles, style) and style or nil,
+    ["read-back"] = traits.reads_back and 0 or nil }
 end
 
 --- Lets the load of some seeds end early, while the faults go on. Otherwise later operations repair

@@ -31,6 +31,7 @@ local sources = require "sim.nemesis.sources"
 ---@field is_challenge boolean it keeps to the network of Maelstrom
 ---@field why_no_others string? if a challenge or --nemesis names all faults
 ---@field node_counts integer[] those that the network and the topology allow, in order
+---@field large_count integer? the nodes of a large cluster, if the search may have one
 ---@field max_rate number? the rate of the challenge
 ---@field traits sim.Traits
 
@@ -39,7 +40,7 @@ local plan = { USUAL_NODES = 3 }
 -- A challenge fixes these, even where it leaves them at their defaults.
 local CONDITIONS = { "latency", "latency-dist", "topology", "concurrency" }
 
-local MAX_NODES = 7
+local MAX_NODES, LARGE_NODES = 7, 12 -- if all nodes talk to all, the cost grows with the square
 
 ---@type table<string, sim.FaultUse>
 local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversary"] = "adversary",
@@ -49,13 +50,20 @@ local NO_DISK, ONLY_ASKED = "no disk was noticed; add --also kill", "tried only 
 
 -- A network or a graph may name nodes, or need a number of them.
 ---@param opts sim.Description
+---@param count integer
+---@return any
+local function allows_nodes(opts, count)
+  return failure.catch(function()
+    return options.check(description.vary(opts, { ["node-count"] = count })):neighbours()
+  end)
+end
+
+---@param opts sim.Description
 ---@return integer[]
 local function possible_node_counts(opts)
   local counts = json.array()
   for count = 1, MAX_NODES do
-    if failure.catch(function()
-      return options.check(description.vary(opts, { ["node-count"] = count })):neighbours()
-    end) then
+    if allows_nodes(opts, count) then
       table.insert(counts, count)
     end
   end
@@ -67,6 +75,9 @@ end
 ---@param wish integer
 ---@return integer?
 function plan.node_count(self, wish)
+  if wish == self.large_count then
+    return wish
+  end
   local counts = self.node_counts
   return lists.find(counts, function(count) return count >= wish end) or counts[#counts]
 end
@@ -185,6 +196,10 @@ function plan.new(opts, wanted, challenge)
   local has_own_nodes = self.fixed["node-count"] or opts.given.nodes or opts.given.faults
     or opts.load or opts.live
   self.node_counts = has_own_nodes and json.array() or possible_node_counts(opts)
+  if opts.engine.is_script and not (has_own_nodes or challenge or opts.given.mix)
+    and allows_nodes(opts, LARGE_NODES) then
+    self.large_count = LARGE_NODES
+  end
   local wishes = { also = lists.append(faults_of_server(opts), wanted.also),
     without = wanted.without }
   if opts.given.nemesis then

@@ -46,7 +46,7 @@ return function(plan, opts)
       table.insert(left_out, { name = seat.style.name, why = seat.conflict })
     end
     local is_promised = not seat.why_off and (seat.lacks_time or not seat.conflict)
-    if seat.style.name == checklist.NAME and is_promised then
+    if seat.style.item and is_promised then
       cells = checklist.cells(plan)
     end
   end

@@ -22,6 +22,7 @@ local verdicts = require "sim.show.verdict"
 ---@field provenance sim.Provenance? if it is invalid
 ---@field command string?
 ---@field fingerprint string?
+---@field nodes integer?
 ---@field operations integer
 ---@field messages integer
 ---@field sometimes table<string, boolean>? whether each situation happened
@@ -46,6 +47,7 @@ local function summarize(run)
   local outcome = { verdict = verdicts.plain(verdicts.of(run, decision)),
     doubt = headline.reservation(run, decision), fingerprint = run.fingerprint,
     operations = #run.history, sometimes = {}, messages = run.results.net.all["msg-count"] }
+  outcome.nodes = #run.opts.nodes
   local broken = finding.first(decision.findings, "checker failed")
   outcome.checker_error = broken and headline.phrase(broken, run)
   outcome.aftermath = cells.aftermath(run)

@@ -42,6 +42,7 @@ local verdicts = require "sim.show.verdict"
 ---@field seeds integer
 ---@field operations integer
 ---@field messages integer
+---@field largest {nodes: integer, operations: integer}? the maxima of the valid runs
 ---@field fingerprint string the sum of those of all runs, so it is the same on any threads
 ---@field failures sim.Failure[]
 ---@field sometimes table<string, integer> each situation, and in how many seeds it happened
@@ -87,7 +88,7 @@ local PART = schema.object({
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
   doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
-  survey = text,
+  survey = text, largest = schema.object({ nodes = integer, operations = integer }),
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
     command = text })) }, any)
@@ -160,6 +161,11 @@ local function add(self, more)
   self["unknown-reason"] = self["unknown-reason"] or more["unknown-reason"]
   self["cannot-judge"] = self["cannot-judge"] or more["cannot-judge"]
   self["checker-error"] = self["checker-error"] or more["checker-error"]
+  if more.largest then
+    local own = self.largest or more.largest
+    self.largest = { nodes = math.max(own.nodes, more.largest.nodes),
+      operations = math.max(own.operations, more.largest.operations) }
+  end
   self.doubt = self.doubt or more.doubt
   self.survey = self.survey or more.survey
   self.requested = more.requested or self.requested
@@ -212,11 +218,14 @@ function totals.add(self, seed, outcome, origin)
   local item = origin.item
   local cell = item and { role = item.role, column = item.column, runs = { { seed = seed,
     fault = item.window.name, file = item.file, ["is-long"] = item.is_long,
-    mark = cells.mark_of(verdict, outcome.aftermath) } } }
+    variation = item.variation,
+    mark = cells.mark_of(verdict, outcome.aftermath, item.window.name) } } }
   add(self, { seeds = 1, [COUNTS[verdict.valid]] = 1, operations = outcome.operations,
     messages = outcome.messages, fingerprint = outcome.fingerprint, failures = { failed },
     sometimes = sometimes, ["slow-seeds"] = outcome.is_slow and { seed },
     ["unknown-reason"] = reason, checklist = { cell },
+    largest = verdict.valid == true and outcome.nodes
+      and { nodes = outcome.nodes, operations = outcome.operations },
     styles = { { name = origin.style, seeds = 1 } },
     ["checker-error"] = outcome.checker_error
       and ("in seed %d, %s"):format(seed, outcome.checker_error),
@@ -308,7 +317,9 @@ function totals.verdict(self)
     doubt = ("no failure in %s, but %s"):format(seeds, format.clean(self.doubt or "")),
     incomplete = ("no failure in %s, but %s"):format(seeds, describe_gaps(covered)),
     ["checker failed"] = format.clean(self["checker-error"] or ""),
-    valid = "no failure in " .. seeds,
+    valid = "no failure in " .. seeds .. (self.largest and (", with up to %s and %s"):format(
+      format.count(self.largest.nodes, "node"), format.count(self.largest.operations, "operation"))
+      or ""),
   }
   return verdicts.new(mark, code, headlines[code])
 end

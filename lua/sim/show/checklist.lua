@@ -12,9 +12,9 @@ local NAMED = 4 -- cells in a sentence
 ---@type table<sim.CellMark, sim.Mark>
 local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown = "UNKNOWN" }
 
----@type {mark: sim.CellMark, meaning: string}[]
+---@type {mark: sim.CellMark, meaning: string, legend: string?}[]
 local OPEN = {
-  { mark = "untried", meaning = "not tried" },
+  { mark = "untried", meaning = "not tried", legend = "not tried, or only in part" },
   { mark = "unknown", meaning = "too little was judged" },
   { mark = "idle", meaning = "no effect" },
 }
@@ -85,7 +85,8 @@ function checklist.lines(cells, look)
     table.insert(lines, (table.concat(texts, "  "):gsub(" +$", "")))
   end
   local legend = lists.map(OPEN, function(open)
-    return cells_of.with(cells, open.mark)[1] and sign_of(open.mark, look) .. " " .. open.meaning
+    return cells_of.with(cells, open.mark)[1]
+      and sign_of(open.mark, look) .. " " .. (open.legend or open.meaning)
   end)
   if cells_of.with(cells, "partial")[1] then
     table.insert(legend, sign_of("partial", look) .. " only some of its runs had an effect")
@@ -99,10 +100,13 @@ end
 ---@return string
 local function name_of(cell, has_roles)
   local open = lists.find(cell.runs, function(run) return run.mark == cell.mark end)
-  local file = open and open.file
-  local is_half = not file and cell.runs[2] and cell.runs[1].mark == "passed"
+  local file, variation = open and open.file, open and open.variation
+  local is_half = not (file or variation) and cell.runs[2] and cell.runs[1].mark == "passed"
+  if variation and cell.mark == "untried" then
+    variation = cell.runs[1].mark ~= "untried" and "in part" or nil
+  end
   return format.clean((is_half and "long " or "") .. cell.column .. (file and " of " .. file or "")
-    .. (has_roles and " of " .. cell.role or ""))
+    .. (has_roles and " of " .. cell.role or "") .. (variation and " (" .. variation .. ")" or ""))
 end
 
 --- Says which cells have neither passed nor failed, as in "not tried: power of db"; nil if none.

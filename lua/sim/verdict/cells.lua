@@ -16,6 +16,7 @@ local timeline = require "sim.record.timeline"
 ---@class sim.CellRun
 ---@field fault string
 ---@field file string? the pattern of the files that it strikes
+---@field variation string? see sim.explore.checklist.dimensions; nil for a plain run
 ---@field is-long boolean
 ---@field mark sim.CellMark
 ---@field seed integer? the first with that mark
@@ -29,8 +30,8 @@ local timeline = require "sim.record.timeline"
 
 --- What followed the faults of a run.
 ---@class sim.Aftermath
----@field has_struck boolean the first fault; another only follows it up
----@field is_cut_short boolean? that fault ended before it had reached all its nodes
+---@field struck string[] the faults that have struck
+---@field is_cut_short boolean? the first fault ended before it had reached all its nodes
 ---@field load integer operations of the load that began after the last fault
 ---@field successes integer operations that began after it and succeeded, the final ones too
 
@@ -68,8 +69,8 @@ end
 cells.schema = schema.list(schema.object({ role = schema.text, column = schema.text,
   mark = any_mark,
   runs = schema.list(schema.object({ fault = schema.text, mark = any_mark },
-    { seed = schema.integer, file = schema.text, ["needs-time-limit"] = schema.integer },
-    schema.any)) }))
+    { seed = schema.integer, file = schema.text, variation = schema.text,
+      ["needs-time-limit"] = schema.integer }, schema.any)) }))
 
 cells.suspects_schema = schema.list(schema.object({ fault = schema.text, role = schema.text }, nil,
   schema.any))
@@ -85,7 +86,7 @@ function cells.aftermath(run)
   local later = lists.filter(run.history, function(op) return op.invoke_us >= end_us end)
   local load = lists.filter(later, function(op) return op.invoke_us < run.opts.time_limit * 1e6 end)
   local successes = lists.filter(later, function(op) return op.outcome == "ok" end)
-  return { has_struck = first ~= nil and timeline.has_struck(first),
+  return { struck = lists.map(timeline.struck(run), function(window) return window.fault end),
     is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
 end
 
@@ -134,8 +135,9 @@ end
 --- The mark that one seed gives.
 ---@param verdict sim.Verdict
 ---@param aftermath sim.Aftermath? nil if the run was given up
+---@param fault string that of the cell; another only prepares it, or follows it up
 ---@return sim.CellMark
-function cells.mark_of(verdict, aftermath)
+function cells.mark_of(verdict, aftermath, fault)
   if verdict.mark == "INVALID" then
     return "failed"
   elseif verdict.mark == "DOUBT" or verdict.mark == "DEFECT" then
@@ -144,7 +146,7 @@ function cells.mark_of(verdict, aftermath)
     or aftermath.load < ENOUGH or aftermath.successes < ENOUGH then
     return "unknown"
   end
-  return aftermath.has_struck and "passed" or "idle"
+  return lists.contains(aftermath.struck, fault) and "passed" or "idle"
 end
 
 ---@param cell sim.Cell
@@ -152,10 +154,11 @@ end
 local function add_run(cell, more)
   local run = lists.find(cell.runs, function(own)
     return own.fault == more.fault and own.file == more.file and own["is-long"] == more["is-long"]
+      and own.variation == more.variation
   end)
   if not run then
     run = { fault = more.fault, file = more.file, ["is-long"] = more["is-long"], mark = "untried",
-      ["needs-time-limit"] = more["needs-time-limit"] }
+      variation = more.variation, ["needs-time-limit"] = more["needs-time-limit"] }
     table.insert(cell.runs, run)
   end
   local is_earlier = more.mark == run.mark and (more.seed or 0) < (run.seed or 0)

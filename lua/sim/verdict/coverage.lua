@@ -34,7 +34,7 @@ local function place_of(cells, suspect)
   for _, cell in ipairs(cells) do
     for _, run in ipairs(cell.runs) do
       if cell.role == suspect.role and run.fault == suspect.fault
-        and (not found or run["is-long"] == suspect["is-long"]) then
+        and (not found or not run.variation and run["is-long"] == suspect["is-long"]) then
         found = cell
         found_run = run
       end

@@ -1,6 +1,6 @@
 --- The checklist: each role is struck alone by each everyday fault that it must survive, briefly
 --- and for long. An item is one such run, and a cell (sim.verdict.cells) has the items of one role
---- and one column.
+--- and one column. Its variations (sim.explore.checklist.dimensions) add more items.
 
 local cells_of = require "sim.verdict.cells"
 local columns = require "sim.explore.checklist.columns"
@@ -8,6 +8,7 @@ local faults = require "sim.nemesis.faults"
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
+local variations = require "sim.explore.checklist.variations"
 
 ---@class sim.Item
 ---@field role string
@@ -17,6 +18,7 @@ local plans = require "sim.explore.plan"
 ---@field any_of string[]? the window strikes one of these nodes, and any other would do
 ---@field file string? the kind of file that the window strikes
 ---@field restart sim.Scheduled? it follows the window, so that the nodes read from their disks
+---@field variation string? in words
 ---@field after number seconds of load after the last window
 
 local checklist = { NAME = "checklist" }
@@ -143,17 +145,14 @@ end
 ---@return sim.Cell[]
 function checklist.cells(plan)
   local cells = {}
-  for _, item in ipairs(checklist.all_items(plan)) do
-    local cell = cells[#cells]
-    if not (cell and cell.role == item.role and cell.column == item.column) then
-      cell = { role = item.role, column = item.column, mark = "untried", runs = {} }
-      table.insert(cells, cell)
-    end
+  for _, item in ipairs(lists.append(checklist.all_items(plan), variations.required(plan))) do
     local ends = checklist.end_of(item)
-    local needed = math.ceil(ends + item.after)
-    table.insert(cell.runs, { fault = item.window.name, ["is-long"] = item.is_long,
-      file = item.file, mark = "untried",
-      ["needs-time-limit"] = ends >= (plan.time_limit or math.huge) and needed or nil })
+    local fits = ends < (plan.time_limit or math.huge)
+      and (not item.variation or variations.fits(plan, item))
+    cells_of.add(cells, { { role = item.role, column = item.column, runs = { {
+      fault = item.window.name, ["is-long"] = item.is_long, file = item.file,
+      variation = item.variation, mark = "untried",
+      ["needs-time-limit"] = not fits and math.ceil(ends + item.after) or nil } } } })
   end
   return cells
 end

@@ -2,28 +2,31 @@
 --- them again, at other nodes and times, and with a longer load afterwards.
 
 local checklist = require "sim.explore.checklist"
-local faults = require "sim.nemesis.faults"
+local episodes = require "sim.explore.checklist.episodes"
 local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
 local RATE = 10 -- operations a second
-local LATENCY = 30 -- milliseconds, so that the fault meets requests under way
-local CLIENTS = { count = 4, per_node = true } -- some wait for a time-out
 
 -- A page that failed is only lost if the program writes to it no more, and a full disk only strikes
 -- a new block. So the load must fill pages.
 local FILLING_RATE, FILLING_CLIENTS = 100, { count = 12, per_node = true }
 local MAX_DOUBLINGS = 2
 
--- A later write of the same key would hide one that a restart has lost.
----@param traits sim.Traits
----@param name string of the fault
----@return string?
-local function load_style(traits, name)
-  local wanted = faults.get(name).erases_memory and "write-once" or "unique-values"
-  return lists.contains(traits.load_styles, wanted) and wanted or nil
+-- Most bugs of drivers and pools need a database that is gone for long.
+---@param plan sim.Plan
+---@param turn integer
+---@return boolean
+local function is_promising(plan, turn)
+  local roles, item, lap = plan.traits.roles, checklist.item_at(plan, turn)
+  local is_database = roles[2] and lists.find(roles, function(role)
+    return role.name == item.role and (role.synced_files or {})[1]
+  end)
+  return is_database ~= nil and lap == 0 and item.is_long
+    and (item.window.name == "kill" or item.window.name == "power")
 end
 
 ---@type sim.Style
@@ -38,6 +41,8 @@ return {
     return lists.map(checklist.all_items(plan), function(item) return item.window.name end)
   end,
   why_not = function(_, names) return not names[1] and "no everyday fault applies" or nil end,
+  item = function(plan, turn) return (checklist.item_at(plan, turn)) end,
+  is_promising = is_promising,
   draw = function(hand)
     local traits, item, lap = hand.traits, checklist.item_at(hand.plan, hand.turn)
     local random, window = randoms.stream(hand.seed, "checklist"), item.window
@@ -48,14 +53,14 @@ return {
       return { name = one.name, kind = one.kind, nodes = nodes, from = one.from + shift,
         to = one.to + shift }
     end)
-    local rate = item.restart and FILLING_RATE or RATE
-    local is_alone = not (traits.roles[2] or traits.roles[1].nodes[2])
-    return { ["node-count"] = plans.USUAL_NODES, latency = not item.restart and LATENCY or nil,
-      concurrency = item.restart and is_alone and FILLING_CLIENTS or CLIENTS, faults = windows,
-      ["time-limit"] = math.ceil(checklist.end_of(item) + after),
-      rate = tonumber(("%.2g"):format(math.min(rate / traits.clock.scale,
-        hand.plan.max_rate or rate))),
-      ["load-style"] = load_style(traits, window.name),
-      ["read-back"] = traits.reads_back and 0 or nil }
+    local drawn = loads.steady(hand.plan, window.name, item.restart and FILLING_RATE or RATE)
+    drawn["node-count"], drawn.faults = plans.USUAL_NODES, windows
+    drawn["time-limit"] = math.ceil(checklist.end_of(item) + after)
+    if not item.restart then
+      drawn.latency = episodes.LATENCY
+    elseif not (traits.roles[2] or traits.roles[1].nodes[2]) then
+      drawn.concurrency = FILLING_CLIENTS
+    end
+    return drawn
   end,
 }

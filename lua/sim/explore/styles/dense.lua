@@ -56,5 +56,8 @@ return {
     end
     return plan.traits.needs_outages and "the workload needs long outages" or nil
   end,
+  is_promising = function(plan, turn) -- for a database with transactions
+    return turn < 2 and lists.contains(plan.traits.load_styles, loads.WRITE_SKEW)
+  end,
   draw = draw,
 }

@@ -14,7 +14,10 @@
 ---@field name string
 ---@field help string what happens in its seeds, for the manual
 ---@field needs string? what it needs of a program, for the manual
----@field opening? fun(plan: sim.Plan): integer how many seeds it gets before the rotation begins
+---@field opening? fun(plan: sim.Plan, players: sim.Style[]): integer how many seeds it gets before
+--- the rotation begins; `players` are all styles of the search
+---@field is_promising? fun(plan: sim.Plan, turn: integer): boolean for servers, it runs first
+---@field item? fun(plan: sim.Plan, turn: integer): sim.Item? of the checklist, for a run
 ---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
 ---@field opens_any_search boolean? it gets the first seed, whatever --seed says
 ---@field is_late boolean? it joins the rotation only after a hundred seeds
@@ -34,6 +37,7 @@ return {
   (require "sim.explore.styles.checklist"),
   (require "sim.explore.styles.small"),
   (require "sim.explore.styles.each_fault"),
+  (require "sim.explore.styles.variations"),
   (require "sim.explore.styles.stale_leader"),
   (require "sim.explore.styles.in_turn"),
   (require "sim.explore.styles.dense"),

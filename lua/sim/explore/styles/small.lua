@@ -1,6 +1,8 @@
 --- The style small. Its findings are short, and Maelstrom could produce them.
 
+local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
+local variations = require "sim.explore.styles.variations"
 
 local SEEDS = { cheap = 24, moderate = 3, costly = 0 } -- a slow program gets few seeds in all
 
@@ -8,7 +10,10 @@ local SEEDS = { cheap = 24, moderate = 3, costly = 0 } -- a slow program gets fe
 return {
   name = "small runs",
   help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
-  opening = function(plan) return SEEDS[plan.traits.cost] end,
+  opening = function(plan, players) -- a script's variations take some of these seeds
+    local is_shared = plan.traits.cost == "cheap" and lists.contains(players, variations)
+    return SEEDS[plan.traits.cost] - (is_shared and variations.opening(plan, players) or 0)
+  end,
   weight = {},
   conflicts = { "adversary" }, suits_challenge = true,
   faults = function(allowed, plan) return mixes.of_maelstrom(mixes.faults(allowed), plan) end,

@@ -70,5 +70,6 @@ return {
     end
     return not lists.contains(names, "pause") and "it needs pause" or nil
   end,
+  is_promising = function(_, turn) return turn < 2 end,
   draw = draw,
 }

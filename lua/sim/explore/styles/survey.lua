@@ -21,6 +21,7 @@ return {
     end
     return failing.faults and kill and kill.why_off or nil
   end,
+  is_promising = function() return true end,
   draw = function(hand)
     local drawn = { ["node-count"] = plans.USUAL_NODES, args = {} }
     for name, value in pairs(hand.traits.failing) do

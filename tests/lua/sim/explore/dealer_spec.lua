@@ -3,6 +3,7 @@
 local checklist = require "sim.explore.checklist"
 local dealer = require "sim.explore.dealer"
 local description = require "sim.options.description"
+local dimensions = require "sim.explore.checklist.dimensions"
 local draw = require "sim.explore.draw"
 local engines = require "sim.engines"
 local faults = require "sim.nemesis.faults"
@@ -31,27 +32,31 @@ local NATIVE = setmetatable({ launcher = function() return {} end },
   { __index = engines.supervised })
 local RANDOM = "adversary, swarm, overlapping faults"
 
--- `early`: within so many seeds, each style and each fault has come.
+-- `early`: within so many seeds, each style and each fault has come. `ahead`: the seeds before
+-- the checklist.
 local PROGRAMS = {
   { name = "a script", engine = engines.lua, early = 60,
-    styles = "checklist, small runs, each fault, " .. RANDOM },
+    styles = "checklist, small runs, each fault, variations, " .. RANDOM },
   { name = "a durable script with a leader", engine = engines.lua, early = 70,
     traits = { has_disk = true, has_leader = true },
-    styles = "checklist, small runs, each fault, stale leader, " .. RANDOM },
+    styles = "checklist, small runs, each fault, variations, stale leader, " .. RANDOM },
   { name = "a membership protocol", engine = engines.lua, early = 70,
     traits = { needs_outages = true, faults = { "kill", "crash" } },
     styles = "checklist, small runs, each fault, long outages, " .. RANDOM },
-  { name = "a native program with a disk", engine = NATIVE, early = 40,
+  { name = "a native program with a disk", engine = NATIVE, early = 45,
     traits = { has_disk = true },
-    styles = "checklist, small runs, each fault, disk faults, " .. RANDOM },
-  { name = "one server", engine = server(1), nodes = 1, early = 30, traits = { has_disk = true },
-    styles = "checklist, each fault, dense load, disk faults, swarm, overlapping faults" },
-  { name = "a cluster of servers", engine = server(3), nodes = 3, early = 45,
+    styles = "checklist, small runs, each fault, variations, disk faults, " .. RANDOM },
+  { name = "one server", engine = server(1), nodes = 1, early = 35, traits = { has_disk = true },
+    styles = "checklist, each fault, variations, dense load, disk faults, "
+      .. "swarm, overlapping faults" },
+  { name = "a cluster of servers", engine = server(3), nodes = 3, early = 50, ahead = 2,
     traits = { has_disk = true, has_leader = true },
-    styles = "checklist, each fault, stale leader, dense load, disk faults, " .. RANDOM },
-  { name = "an application", engine = server(3, APP), nodes = 3, early = 60,
+    styles = "checklist, each fault, variations, stale leader, dense load, disk faults, "
+      .. RANDOM },
+  { name = "an application", engine = server(3, APP), nodes = 3, early = 70,
     traits = { has_disk = true },
-    styles = "checklist, each fault, each node in turn, dense load, disk faults, " .. RANDOM },
+    styles = "checklist, each fault, variations, each node in turn, dense load, disk faults, "
+      .. RANDOM },
 }
 
 local ECHO = options.describe({ "challenges/echo_1.lua" })
@@ -102,8 +107,9 @@ describe("the dealer", function()
       local plan, opts = plan_of(PROGRAMS[#PROGRAMS], wanted, changes)
       plan.traits.roles[2].synced_files = { "wal/*", "*.db" }
       local texts = {}
-      for seed, item in ipairs(checklist.items(plan)) do
-        if item.file then
+      for seed = 1, #checklist.items(plan) do
+        local deal = dealer.deal(plan, seed)
+        if deal.style.item(plan, deal.turn).file then
           table.insert(texts, schedule.format(draw(opts, seed, plan).faults))
         end
       end
@@ -122,7 +128,8 @@ describe("the dealer", function()
         local plan, opts = plan_of(program, {})
         assert_keeps_promises(plan, opts, program.early)
         assert.equal(program.styles, table.concat((dealt(plan, opts, program.early)), ", "))
-        for seed = 1, #checklist.items(plan) do
+        local ahead = program.ahead or 0
+        for seed = ahead + 1, ahead + #checklist.items(plan) do
           assert.equal(1, #draw(opts, seed, plan).faults)
           assert.equal("checklist", dealer.deal(plan, seed).style.name)
         end
@@ -148,7 +155,8 @@ describe("the dealer", function()
       it("draws commands that can be read again, also for the first and the last seed", function()
         local plan, opts = plan_of(program, {}, { seed = 7 })
         for _, seed in ipairs({ 0, 1, 101, 150, 999999, math.maxinteger }) do
-          assert.equal(seed, assert(parser.parse_run(printer.words(draw(opts, seed, plan)))).seed)
+          assert.equal(dealer.deal(plan, seed).seed or seed,
+            assert(parser.parse_run(printer.words(draw(opts, seed, plan)))).seed)
         end
       end)
     end)
@@ -171,7 +179,7 @@ describe("the dealer", function()
       local plan, opts = plan_of(PROGRAMS[5], {}, changes)
       plan.traits.load_styles = { "write-skew" }
       local turns = {}
-      for seed = 1, 30 do
+      for seed = 1, 33 do
         if draw(opts, seed, plan).load_style then
           local deal = dealer.deal(plan, seed)
           table.insert(turns, deal.style.name .. " " .. deal.turn)
@@ -182,6 +190,44 @@ describe("the dealer", function()
     assert.same({ "dense load 1", "dense load 3", "dense load 5" },
       skewed({ workload = "txn-list-append" }))
     assert.same({}, skewed({ workload = "txn-list-append", ["max-txn-length"] = 1 }))
+  end)
+
+  it("puts the promising runs of servers first, and changes none by that", function()
+    local function commands(synced_files)
+      local plan, opts = plan_of(APPLICATION, {})
+      plan.traits.roles[2].synced_files = synced_files
+      local list = {}
+      for seed = 1, #checklist.items(plan) do
+        list[seed] = printer.command(draw(opts, seed, plan))
+      end
+      return list
+    end
+    local sorted, plain = commands({ "wal" }), commands({})
+    assert.matches("kill:db@2%-14", sorted[1])
+    assert.matches("power:db@2%-14", sorted[2])
+    table.sort(sorted)
+    table.sort(plain)
+    assert.same(plain, sorted)
+
+    local plan = plan_of(PROGRAMS[5], {})
+    plan.traits.load_styles = { "write-skew" }
+    assert.equal("dense load", dealer.deal(plan, 1).style.name)
+    assert.equal("stale leader", dealer.deal(plan_of(CLUSTER, {}), 1).style.name)
+  end)
+
+  it("covers each pair of the checklist's values with few variations", function()
+    local function pairs_in(list)
+      local found = {}
+      for _, variation in ipairs(list) do
+        for _, key in ipairs(dimensions.pairs_of(variation)) do
+          found[key] = true
+        end
+      end
+      return found
+    end
+    local chosen = dimensions.cover(dimensions.product())
+    assert.same(pairs_in(dimensions.product()), pairs_in(chosen))
+    assert.is_true(#chosen < 45)
   end)
 
   it("fits the styles into --time-limit, or says that they are off", function()

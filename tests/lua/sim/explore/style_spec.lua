@@ -51,7 +51,7 @@ describe("the style of a seed", function()
 
   it("has only Maelstrom's faults in the small runs, and then all but kill and loss", function()
     local plan = plan_of(RAFT)
-    assert_has(drawn_in(plan, 5, 28), "partition strict recovery",
+    assert_has(drawn_in(plan, 5, 24), "partition strict recovery",
       "pause cut hold duplicate no-head-of-line batch-time")
     assert_has(drawn_in(plan, 25, 300), "partition cut one-way pause hold delay replay peer-loss "
       .. "duplicate reorder spike skew no-head-of-line batch-time key-count snapshot=3 snapshot=20",

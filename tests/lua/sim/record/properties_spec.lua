@@ -19,6 +19,7 @@ local results = require "sim.run.results"
 local store = require "sim.store"
 local totals = require "sim.explore.totals"
 local traits = require "sim.explore.traits"
+local variations = require "sim.explore.checklist.variations"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, NEVER_ADDED = 150, 999999
@@ -154,7 +155,7 @@ end)
 describe("a search of runs that all pass", function()
   local ECHO = options.describe({ "challenges/echo_1.lua" })
   local PASSED = { verdict = verdicts.new("VALID", "valid", ""), operations = 9, messages = 9,
-    aftermath = { has_struck = true, load = 9, successes = 9 } }
+    aftermath = { struck = { "kill", "partition", "pause", "skew" }, load = 9, successes = 9 } }
 
   local function plan_of(changes, has_disk)
     local opts = description.vary(ECHO, changes)
@@ -170,18 +171,20 @@ describe("a search of runs that all pass", function()
       local random = randoms.stream(seed, "budget")
       local first, has_disk = pick(random, { 0, 1, 1, 2, 5, 500 }), random:unit() < 0.5
       local plan, opts = plan_of({ seed = first,
-        ["time-limit"] = pick(random, { 1, 2, 8, 30, 30 }) }, has_disk)
+        ["time-limit"] = pick(random, { 1, 2, 8, 30, 40, 40 }) }, has_disk)
       local sum, is_tried = totals.new({}, promises(plan, opts)), {}
-      for number = first, first + pick(random, { 0, 2, 3, 5, 40 }) do
+      for number = first, first + pick(random, { 0, 2, 5, 29, 40, 40 }) do
         local deal = dealer.deal(plan, number)
-        local item = deal.style.name == checklist.NAME and checklist.item_at(plan, deal.turn) or nil
+        local item = deal.style.item and deal.style.item(plan, deal.turn)
         totals.add(sum, number, PASSED, { style = deal.style.name, item = item })
         if item then
-          is_tried[item.column .. tostring(item.is_long)] = true
+          is_tried[item.column .. tostring(item.variation or item.is_long)] = true
         end
       end
-      local missed = lists.find(checklist.all_items((plan_of({}, has_disk))), function(item)
-        return not is_tried[item.column .. tostring(item.is_long)]
+      local free = plan_of({}, has_disk)
+      local items = lists.append(checklist.all_items(free), variations.required(free))
+      local missed = lists.find(items, function(item)
+        return not is_tried[item.column .. tostring(item.variation or item.is_long)]
       end)
       local mark = totals.verdict(sum).mark
       assert.equal(missed and "DOUBT" or "VALID", mark, "seed " .. seed)

@@ -1,0 +1,53 @@
+--- The style of the checklist's variations (sim.explore.checklist.dimensions). The required ones
+--- come first, and count for their cells. Later seeds go through all pairs of values.
+
+local lists = require "sim.base.lists"
+local variations = require "sim.explore.checklist.variations"
+
+---@type table<sim.Plan, sim.VariedItem[]>
+local later_items = setmetatable({}, { __mode = "k" })
+
+---@param plan sim.Plan
+---@return sim.VariedItem[]
+local function first_items(plan)
+  return lists.filter(variations.required(plan), function(item)
+    return variations.fits(plan, item)
+  end)
+end
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local plan, first = hand.plan, first_items(hand.plan)
+  local item, drawn = first[hand.turn + 1], {}
+  if not item then
+    later_items[plan] = later_items[plan] or variations.of_all_pairs(plan)
+    item = later_items[plan][(hand.turn - #first) % #later_items[plan] + 1]
+  end
+  for name, value in pairs(item.changes) do
+    drawn[name] = value
+  end
+  return drawn
+end
+
+---@type sim.Style
+return {
+  name = "variations",
+  help = "[the checklist](#variations) with other targets, moments, lengths and loads",
+  needs = "virtual time",
+  opening = function(plan) return #first_items(plan) end,
+  weight = { moderate = 4, costly = 6 }, is_late = true,
+  is_scheduled = true, suits_challenge = true,
+  min_seconds = function(_, plan)
+    local limits = lists.map(variations.required(plan), function(item)
+      return item.changes["time-limit"]
+    end)
+    return limits[1] and math.min(table.unpack(limits)) or 0
+  end,
+  faults = function(_, plan)
+    return lists.map(variations.required(plan), function(item) return item.window.name end)
+  end,
+  why_not = function(_, names) return not names[1] and "none applies" or nil end,
+  item = function(plan, turn) return first_items(plan)[turn + 1] end,
+  draw = draw,
+}
