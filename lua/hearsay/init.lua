@@ -72,6 +72,14 @@ end
 -- Returns a handler that checks one field, and then calls fn.
 local function checked(field, fn)
   local name, test, result = field.name, table.unpack(kinds[field.kind])
+  if not test and not field.optional then
+    return function(msg)
+      if msg.body[name] == nil then
+        refuse(msg, field)
+      end
+      return fn(msg)
+    end
+  end
   return function(msg)
     local value = msg.body[name]
     if value == nil then
