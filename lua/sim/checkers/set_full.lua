@@ -76,7 +76,7 @@ local function visit_reads(history, elements, by_key)
   for place, element in ipairs(elements) do
     known_index[place] = element.known and element.known.complete_index or most
     last_present[place] = 0
-    if math.type(element.element) == "integer" then
+    if math.type(element.element) == "integer" and element.element >= 0 then
       by_integer[element.element] = place
     end
   end
@@ -95,7 +95,8 @@ local function visit_reads(history, elements, by_key)
       for i = 1, count do
         local v = values[i]
         local place = by_integer[v]
-        if not place or v * 0 + most > most then -- a float rounds up; math.type is much slower
+        -- An integer wraps around, and a float rounds up. math.type is much slower.
+        if not place or v + most > most then
           place = by_key[value.key(v)] or most
         end
         if place > added or last_present[place] >= at then
