@@ -34,6 +34,7 @@ files.internal = {
   "graph_file.edge_list", "graph_file.latencies", "graph_file.matrix", "graph_file.rows", "lists",
   "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "raft.transfer", "random_graphs",
+  "raft.sessions",
   "crdt.delta", "crdt.elements", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",

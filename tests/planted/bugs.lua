@@ -76,7 +76,7 @@ plant("r14 installs a stale snapshot", RAFT,
     "if body.snapshot then" })
 
 plant("r15 applies a retry twice", RAFT,
-  { "lua/hearsay/raft/machine.lua", "return is_new", "return number >= known.floor" })
+  { "lua/hearsay/raft/sessions.lua", "or session.marks[number] then", "then" })
 
 plant("r16 half is a quorum", RAFT,
   { "lua/hearsay/raft/init.lua", "#node.ids // 2 + 1", "(#node.ids + 1) // 2" })

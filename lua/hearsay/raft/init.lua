@@ -138,17 +138,16 @@ function Server:open()
   self.election = election.start(self)
   follower.start(self)
   messages.on("raft_forward", function(id, body)
-    if self.replication then
+    if self.replication and body.term == self.term then
       self.replication:take(id, body)
     end
   end)
   messages.on("raft_forwards", function(id, body)
-    for _, request in ipairs(self.replication and body.requests or {}) do
-      self.replication:take(id, { number = request[1], floor = body.floor, operation = request[2] })
+    for _, request in ipairs(self.replication and body.term == self.term and body.requests or {}) do
+      self.replication:take(id, { session = body.session, number = request[1], floor = body.floor,
+        operation = request[2] })
     end
   end)
-  self.log:sync()
-  self.requests:start()
 end
 
 -- The bytes of entries, of requests or of a snapshot that a message may carry.
@@ -196,10 +195,11 @@ function Server:set_leader(leader)
 end
 
 function Server:apply(command)
-  local is_new, result, err = self.machine:apply(command)
+  local is_new, result, err = self.machine:apply(self.log:term_at(self.commit), command)
   node.claim("the request applied at entry", self.commit, is_new and command[2])
   if is_new then
-    node.claim("the entry that applies request", command[2], "of", command[1], self.commit)
+    node.claim("the entry that applies request", command[2], "of", command[1], command[5] or 0,
+      self.commit)
   end
   self.requests:applied(command, is_new, result, err)
 end

@@ -10,7 +10,7 @@
 -- With a disk, each change is also a record in a journal, which is read from the front after a
 -- restart. Records are durable once `sync` returns, so a server syncs before it answers.
 --
---     ["version", 2]                    of these records; one that is missing counts as 2
+--     ["version", 3]                    of these records; one that is missing counts as 2
 --     ["term", term, vote]              the vote is false if there is none in that term
 --     ["entries", first, [entry, ..]]   replace all entries from `first` on
 --     ["snapshot", index, term, text]   replaces the entries up to `index` (section 7)
@@ -25,7 +25,7 @@ local journals = require "hearsay.log"
 local json = require "hearsay.json"
 local node = require "hearsay"
 
-local FILE, KEY, VERSION = "raft.log", "raft", 2
+local FILE, KEY, VERSION = "raft.log", "raft", 3
 
 local Log = {}
 Log.__index = Log
@@ -35,7 +35,7 @@ local log = {}
 local replay = {}
 
 function replay.version(_, version)
-  if version ~= VERSION then
+  if version ~= VERSION and version ~= 2 then
     error(("raft: %s has state of version %s, and this release reads up to version %d")
       :format(FILE, version, VERSION), 0)
   end
@@ -90,9 +90,6 @@ function log.open(is_durable)
     self.journal = journal
   end
   self:record("version", VERSION)
-  -- Requests of this start are numbered from here on, above those of all earlier starts.
-  local place = self:record("term", self.term, self.vote)
-  self.start = place and place << 32 or math.floor(node.now() * 1e6)
   return self
 end
 

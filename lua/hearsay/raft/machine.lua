@@ -4,15 +4,15 @@
 -- nothing. So a command says whose request it is, and every server remembers which ones it has
 -- applied (dissertation, section 6.3):
 --
---     {origin, number, floor, operation}
+--     {origin, number, floor, operation, session}
 --
---     number  counts the requests of the server `origin`, and never starts again
---     floor   the lowest number that the origin still waits for: commands below it are ignored
+-- hearsay.raft.sessions explains the number, the floor and the session of the server `origin`.
 -- @module hearsay.raft.machine
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local sessions = require "hearsay.raft.sessions"
 
 local Machine = {}
 Machine.__index = Machine
@@ -21,39 +21,20 @@ local machine = {}
 
 --- @tparam table options of raft.start: apply, save and load
 function machine.new(options)
-  return setmetatable({
-    options = options,
-    origins = {}, -- id to {floor, applied = {["number"] = true}}, with keys as JSON has them
-  }, Machine)
-end
-
--- Whether a command was not applied before, and its origin still waits for it.
-function Machine:is_new(origin, number, floor)
-  local known = self.origins[origin] or { floor = 0, applied = {} }
-  self.origins[origin] = known
-  if floor > known.floor then
-    known.floor = floor
-    for old in pairs(known.applied) do
-      known.applied[old] = tonumber(old) >= floor and true or nil
-    end
-  end
-  local key = tostring(number)
-  local is_new = number >= known.floor and not known.applied[key]
-  known.applied[key] = is_new or known.applied[key]
-  return is_new
+  return setmetatable({ options = options, sessions = sessions.new() }, Machine)
 end
 
 --- Applies a command.
+-- @tparam integer term of its entry
 -- @tparam table command
 -- @treturn boolean false when it was ignored
 -- @return what the script's `apply` returned, or true if that was nothing
 -- @treturn ?err what it raised or returned instead. It is the same at every server
-function Machine:apply(command)
-  local origin, number, floor, operation = table.unpack(command)
-  if not self:is_new(origin, number, floor) then
+function Machine:apply(term, command)
+  if not self.sessions:apply(term, command) then
     return false
   end
-  local ok, result, err = pcall(self.options.apply, operation)
+  local ok, result, err = pcall(self.options.apply, command[4])
   if not ok then
     result, err = nil, result
   end
@@ -69,14 +50,15 @@ end
 
 --- The state as text.
 function Machine:save()
-  return json.encode({ state = self.options.save(), origins = self.origins }, true)
+  return json.encode({ state = self.options.save(), sessions = self.sessions:save() }, true)
 end
 
 --- Replaces the state by a saved one.
 function Machine:load(text)
   local saved = assert(json.decode(text))
   self.options.load(saved.state)
-  self.origins = saved.origins
+  self.sessions = sessions.new(saved.sessions
+    or require("hearsay.compat.raft_origins")(saved.origins))
 end
 
 return machine

@@ -19,7 +19,7 @@ local fields = {
   },
   -- AppendEntries, and InstallSnapshot where it has a `snapshot`. The reply has `term`, and
   -- `match`, up to which both logs agree, or `conflict`, from which on the leader should send
-  -- entries. `reads` are the numbers of reads that may be answered once `commit` is applied. A
+  -- entries. `reads`, each [session, number], may be answered once `commit` is applied. A
   -- long snapshot comes as a `part` at a time, and the reply says how many bytes are `received`.
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
@@ -27,9 +27,12 @@ local fields = {
   },
   -- A request of a client, on its way to the leader: a change, or a read without an `operation`.
   -- Its sender waits for no request with a number below `floor`.
-  raft_forward = { number = "natural", floor = "natural", operation = "any?" },
+  raft_forward = {
+    term = "natural", session = "natural", number = "natural", floor = "natural",
+    operation = "any?",
+  },
   -- The requests of a `gather`, each as [number, operation] or [number].
-  raft_forwards = { floor = "natural", requests = "array" },
+  raft_forwards = { term = "natural", session = "natural", floor = "natural", requests = "array" },
 }
 
 local function is_natural(value)
@@ -37,8 +40,8 @@ local function is_natural(value)
 end
 
 local function is_command(value)
-  return json.is_array(value) and #value == 4 and type(value[1]) == "string"
-    and is_natural(value[2]) and is_natural(value[3])
+  return json.is_array(value) and (#value == 4 or #value == 5 and is_natural(value[5]))
+    and type(value[1]) == "string" and is_natural(value[2]) and is_natural(value[3])
 end
 
 -- The lists in messages: the field, what each item must be, and a test for that.

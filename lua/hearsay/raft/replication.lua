@@ -111,10 +111,11 @@ end
 -- @tparam table body as of a raft_forward
 function Replication:take(origin, body)
   if body.operation == nil then
-    table.insert(self.reads, { origin = origin, number = body.number, append = self.number + 1 })
+    table.insert(self.reads, { origin = origin, session = body.session, number = body.number,
+      append = self.number + 1 })
   else
     self.server.log:append(self.server.term,
-      json.array({ origin, body.number, body.floor, body.operation }))
+      json.array({ origin, body.number, body.floor, body.operation, body.session }))
   end
   self:plan(self.server.options.window)
 end
@@ -249,7 +250,7 @@ function Replication:count()
     node.always(not node.is_checked or self:reached("answered", read.append) >= read.append,
       "raft: a read is confirmed only by a majority that answered after it came")
     told[read.origin] = told[read.origin] or json.array()
-    table.insert(told[read.origin], read.number)
+    table.insert(told[read.origin], { read.session, read.number })
   end
   for _, id in ipairs(node.peers) do
     if told[id] then

@@ -21,10 +21,10 @@ local requests = {}
 function requests.new(server)
   return setmetatable({
     server = server,
-    last = server.log.start, -- the number of the last request
-    floor = server.log.start + 1, -- no request below this number is open
+    session = node.random(1 << 52), -- see hearsay.raft.sessions
+    last = 0, -- the number of the last request
+    floor = 1, -- no request below this number is open
     open = {}, -- number to {number, operation, changed, is_sent, is_done, result, err, index}
-    is_ready = false,
     gathered = nil, -- {list, bytes} of the requests for the next message
   }, Requests)
 end
@@ -69,12 +69,12 @@ end
 
 function Requests:forward(request)
   local server = self.server
-  if not server.leader or not self.is_ready then
+  if not server.leader then
     return
   end
   request.is_sent = true
-  local body = { type = "raft_forward", number = request.number, floor = self.floor,
-    operation = request.operation }
+  local body = { type = "raft_forward", term = server.term, session = self.session,
+    number = request.number, floor = self.floor, operation = request.operation }
   if server.replication then
     server.replication:take(server.id, body)
   elseif server.options.gather > 0 then
@@ -94,21 +94,14 @@ function Requests:gather(request)
         self.gathered = nil
       end
       if server.leader and not server.replication then
-        node.send(server.leader,
-          { type = "raft_forwards", floor = self.floor, requests = batch.list })
+        node.send(server.leader, { type = "raft_forwards", term = server.term,
+          session = self.session, floor = self.floor, requests = batch.list })
       end
     end)
     self.gathered = batch
   end
   table.insert(self.gathered.list, json.raw(text))
   self.gathered.bytes = self.gathered.bytes + #text + 1
-end
-
---- Begins to forward requests. This start is on disk now, so a restart cannot reuse its request
--- numbers.
-function Requests:start()
-  self.is_ready = true
-  self:restart()
 end
 
 --- Forwards all requests again, to a new leader.
@@ -127,17 +120,18 @@ end
 
 --- Ends the change of a client here, once its command is applied.
 function Requests:applied(command, is_new, result, err)
-  local request = command[1] == self.server.id and self.open[command[2]]
+  local request = command[1] == self.server.id and command[5] == self.session
+    and self.open[command[2]]
   if is_new and request then
     finish(request, result, err)
   end
 end
 
 --- Notes reads that may be answered once the state here has reached an index.
-function Requests:confirm(numbers, index)
-  for _, number in ipairs(numbers) do
-    if self.open[number] then
-      self.open[number].index = index
+function Requests:confirm(reads, index)
+  for _, read in ipairs(reads) do
+    if read[1] == self.session and self.open[read[2]] then
+      self.open[read[2]].index = index
     end
   end
   self:answer_reads()

@@ -64,7 +64,7 @@ describe("a leader", function()
   it("sends the changes of a window together, and does not wait for answers", function()
     local one = lab.leader(3)
     one:take()
-    one:send("n1", "raft_forward", { number = 1, floor = 1, operation = "a" })
+    one:send("n1", "raft_forward", { term = 1, session = 1, number = 1, floor = 1, operation = "a" })
     change(one, "b")
     change(one, "c")
     local sent = one:take("raft_append", "n2")
@@ -129,7 +129,8 @@ describe("a leader", function()
     local one = lab.leader(3, { "limit=100" })
     one:take()
     for number = 1, 20 do
-      one:send("n1", "raft_forward", { number = number, floor = 1, operation = "value" })
+      one:send("n1", "raft_forward", { term = 1, session = 1, number = number, floor = 1,
+        operation = "value" })
     end
     one:run(0.04)
     for _ = 1, 8 do
@@ -176,12 +177,14 @@ describe("a read", function()
     local one = lab.start(3)
     one:append("n1", 1, 0, 0)
     local answer = one:ask({ type = "read" })
-    local number = one:take_last("raft_forward").number
-    local function confirm(which, commit)
+    local sent = one:take_last("raft_forward")
+    local number = sent.number
+    local function confirm(which, commit, session)
       one:tell("n1", "raft_append", { term = 1, prev_index = commit, prev_term = commit,
-        entries = json.array(), commit = commit, reads = { which } })
+        entries = json.array(), commit = commit, reads = { { session or sent.session, which } } })
     end
     confirm(number + 1, 0)
+    confirm(number, 0, sent.session + 1)
     confirm(number, 1)
     assert.is_nil(answer.reply)
     one:append("n1", 1, 0, 0, entries({ 1, command(1, "a") }), 1)

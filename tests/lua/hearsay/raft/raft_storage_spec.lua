@@ -55,18 +55,32 @@ describe("a server that was killed", function()
     assert.equal(1, one:look().commit)
   end)
 
-  it("forwards nothing before its start is on disk, and then uses higher numbers", function()
-    local one, last = lab.start(3, DURABLE, { sync_time = 100 }), 0
-    for _ = 1, 2 do
-      one:append("n1", 1, 0, 0)
-      one:ask({ type = "change", value = "a" })
-      assert.same({}, one:take("raft_forward"))
-      one:run(0.1)
-      local number = one:take_last("raft_forward").number
-      assert(number > last)
-      last = number
-      one:restart()
+  it("takes no earlier request for a new one, though its disk is new", function()
+    local nodes = testing.start(lab.SCRIPT, { nodes = 3, latency = 5, args = DURABLE })
+    nodes:run(1)
+    for i = 1, 5 do
+      assert(nodes:ask("n2", { type = "change", value = i }))
     end
+    nodes:kill("n2")
+    nodes:file("n2", "raft.log", false)
+    nodes:restart("n0")
+    nodes:run(3)
+    nodes:start("n2")
+    assert.equal(6, nodes:ask("n2", { type = "change", value = "new" }).place)
+    assert.equal("new", nodes:ask("n0", { type = "read" }).list[6])
+  end)
+end)
+
+describe("the sessions of a server", function()
+  it("are kept for as long as a retry of theirs can follow", function()
+    local all = require("hearsay.raft.sessions").new()
+    local function apply(term, session) return all:apply(term, { "n1", 1, 1, "x", session }) end
+    assert.same({ true, true, false }, { apply(1, 70), apply(2, 60), apply(2, 70) })
+    assert.same({ false, false }, { apply(3, 60), apply(3, 70) })
+    for term = 4, 20 do
+      assert.is_true(apply(term, term))
+    end
+    assert.equal(2, #all:save())
   end)
 end)
 
@@ -198,8 +212,20 @@ describe("stored state", function()
     assert.same({ "a" }, nodes:ask("n0", { type = "read" }).list)
   end)
 
+  it("of version 2 knows the requests that its snapshot has applied", function()
+    local text = json.encode({ state = { "a" },
+      origins = { n0 = { floor = 5, applied = { ["6"] = true } } } })
+    local nodes = start_from({ { "version", 2 }, { "snapshot", 1, 1, text }, { "term", 1, "n0" },
+      { "entries", 2, { { 1, { "n0", 6, 5, "a" } }, { 1, { "n0", 5, 5, "b" } } } } }, 1)
+    for _ = 1, 2 do
+      nodes:run(1)
+      assert.same({ "a", "b" }, nodes:ask("n0", { type = "read" }).list)
+      nodes:restart("n0")
+    end
+  end)
+
   it("of a newer version is refused", function()
-    local nodes = start_from({ { "version", 3 } }, 1)
-    assert.truthy(nodes:log("n0"):find("raft.log has state of version 3", 1, true))
+    local nodes = start_from({ { "version", 4 } }, 1)
+    assert.truthy(nodes:log("n0"):find("raft.log has state of version 4", 1, true))
   end)
 end)
