@@ -444,6 +444,20 @@ static int activity(lua_State *L)
   return 1;
 }
 
+/*** The memory that a script needs: its Lua state with its sets and logs, and its messages that have
+ * not arrived yet. This collects its garbage, which a script that looks at addresses can notice.
+ * @tparam string id
+ * @treturn ?integer bytes; nil if the node is no script, or does not run */
+static int memory(lua_State *L)
+{
+  const struct member *m = world_check_node(L);
+  const struct node *n = member_node(m);
+  if (n == NULL)
+    return 0;
+  lua_pushinteger(L, (lua_Integer)(state_live_bytes(n->L) + m->endpoint->pending_bytes));
+  return 1;
+}
+
 static void set_unless_empty(lua_State *L, const char *field, const struct bytes *b)
 {
   if (b->length == 0)
@@ -575,6 +589,7 @@ static int sources(lua_State *L)
 }
 
 const luaL_Reg world_control_methods[] = {{"activity", activity},
+                                          {"memory", memory},
                                           {"cut", cut},
                                           {"fault", fault},
                                           {"file", file},

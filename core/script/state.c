@@ -265,6 +265,12 @@ void state_pace(lua_State *L)
   lua_gc(L, LUA_GCSETPAUSE, pause < LEAST ? LEAST : pause > MOST ? MOST : pause);
 }
 
+size_t state_live_bytes(lua_State *L)
+{
+  (void)lua_gc(L, LUA_GCCOLLECT);
+  return state_data(L)->memory.used_bytes;
+}
+
 void state_charge(lua_State *L, size_t *charged, size_t bytes)
 {
   enum { STEP_KB = 64, MOST_KB = 1 << 20 };

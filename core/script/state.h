@@ -59,4 +59,7 @@ void state_pace(lua_State *L);
  * Costs a few instructions if the amount is unchanged. */
 void state_charge(lua_State *L, size_t *charged, size_t bytes);
 
+/* Collects all garbage, and returns the bytes that count towards the limit. */
+size_t state_live_bytes(lua_State *L);
+
 #endif

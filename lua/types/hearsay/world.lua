@@ -232,6 +232,12 @@ function a_world:notes(id, kind) end
 ---@return table # `syncs` of its disk, and `stalls` of its threads
 function a_world:activity(id) end
 
+---The memory that a script needs: its Lua state with its sets and logs, and its messages that have
+---not arrived yet. This collects its garbage, which a script that looks at addresses can notice.
+---@param id string
+---@return integer? # bytes; nil if the node is no script, or does not run
+function a_world:memory(id) end
+
 ---Evidence for why a node does not reply. Each field may be missing.
 ---@param id string
 ---@return table # `wrote_us`, when it last sent a message; `unfinished`, the first bytes of output that no newline has ended; `to_itself`, the first message that it addressed to itself; `unread_bytes` of the input of a process, and its `pid`; `early_to`, the first node that it wrote to before that one had its init
