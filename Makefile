@@ -87,7 +87,7 @@ endif
 .DELETE_ON_ERROR:
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-core test-posix test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
-  libraries planted-libraries combinations canaries saboteurs typos crash soak hosts twice valgrind \
+  libraries planted-libraries endure combinations canaries saboteurs typos crash soak hosts twice valgrind \
   test-arm64 test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
@@ -419,6 +419,11 @@ survive: ## explore every right node with the faults it survives (SEEDS=100; TOG
 	@scripts/deps build
 	@$(MAKE) -s all
 	@./node --lua tests/sim/survive.lua $(SEEDS)
+
+endure: ## disturb loaded clusters, and see each get back to normal (SEEDS=200 FROM=1 ONLY=text)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/endure/main.lua
 
 combinations: ## correct nodes under any command, fault, network and engine: nothing is found (COUNT=300 SEED=1)
 	@scripts/deps build test
