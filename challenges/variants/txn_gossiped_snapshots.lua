@@ -27,6 +27,9 @@ end)
 
 node.on_init(function()
   node.every(policy.window, function()
+    if not node.all_started() then
+      return
+    end
     for _, peer in ipairs(node.peers) do
       node.send(peer, { type = "snapshot", unit = values:all() })
     end

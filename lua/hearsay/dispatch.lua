@@ -16,6 +16,8 @@ local dispatch = {
   handlers = {}, -- by message type
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
+  give_way = {}, -- by type: a function that moves the library's handler, see hearsay.own
+  all_started_at = math.huge, -- the time from which every node is known to run
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = nil, -- from init: bytes of the longest message that the transport carries
   load_file = node.load_file,
@@ -52,6 +54,11 @@ function dispatch.watch_message(body, msg)
 end
 
 local active = {} -- dispatch.handlers, once the node has its id
+-- Stands for dispatch.handlers from init to the next message, so that later ones pay nothing.
+local until_first_message = setmetatable({}, { __index = function(_, message_type)
+  active, dispatch.all_started_at = dispatch.handlers, -math.huge
+  return active[message_type]
+end })
 local init_error -- after one, the node serves nothing: it may lack the data on its disk
 
 -- Returns the place of `id` in the list, and the other ids; or nothing if the list is malformed.
@@ -137,7 +144,10 @@ local function init(msg)
   end
   node.id, node.ids, node.peers = id, ids, peers
   set_id(id, place - 1, #ids)
-  active, dispatch.graphs = dispatch.handlers, msg.body.graphs
+  active, dispatch.graphs = until_first_message, msg.body.graphs
+  if type(msg.body.all_started_in) == "number" then
+    dispatch.all_started_at = node.now() + msg.body.all_started_in
+  end
   if math.type(msg.body.max_line) == "integer" and msg.body.max_line > 0 then
     dispatch.max_line = msg.body.max_line
   end

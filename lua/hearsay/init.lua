@@ -107,7 +107,8 @@ end
 -- @tparam fun(msg:message):table?,any fn returns the reply's body, nil for no reply, or nil and an
 --   error. An error made by `errors.new`, returned or raised, is sent as the reply. Any other error
 --   is sent as 13 (crash), and if it was raised, its traceback goes to stderr
--- @raise on a second handler for a type
+-- @raise on a second handler for a type. If the library uses the type, such as "batch", it sends
+--   "hearsay.batch" instead
 function node.on(message_type, fields, fn)
   if type(message_type) ~= "string" then
     error("node.on: expected a message type, a string, got " .. type(message_type), 2)
@@ -120,15 +121,20 @@ function node.on(message_type, fields, fn)
   end
   if message_type == "init" then
     error('node.on: "init" is answered by the host; use node.on_init', 2)
-  elseif dispatch.handlers[message_type] then
+  elseif dispatch.handlers[message_type] and not dispatch.give_way[message_type] then
     error(('node.on: "%s" has a handler already'):format(message_type), 2)
   end
   for _, field in ipairs(compile(fields or {})) do
     fn = checked(field, fn)
   end
-  dispatch.handlers[message_type] = fn
-  table.insert(dispatch.types, message_type)
-  table.sort(dispatch.types)
+  local give_way = dispatch.give_way[message_type]
+  dispatch.handlers[message_type], dispatch.give_way[message_type] = fn, nil
+  if give_way then
+    give_way()
+  else
+    table.insert(dispatch.types, message_type)
+    table.sort(dispatch.types)
+  end
 end
 
 --- Registers a function that runs when the node gets `init` and knows its id. The node answers
@@ -139,6 +145,14 @@ function node.on_init(fn)
     error("node.on_init: expected a function, got " .. type(fn), 2)
   end
   table.insert(dispatch.on_init, fn)
+end
+
+--- Whether all nodes are known to have started. Check it before a timer writes to another node:
+-- Maelstrom stops reading a node that writes to one that has not started. Under Maelstrom it is
+-- true from the first message after `init` on. Hearsay's own hosts say in `init` when it holds.
+-- @treturn boolean
+function node.all_started()
+  return node.now() >= dispatch.all_started_at
 end
 
 -- Returns the results of a pcall, or raises its error at the script's line.

@@ -24,6 +24,7 @@
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local take_options = require "hearsay.take_options"
 
 local WALK, PASSIVE_AT = 6, 3 -- hops of a random walk; hops left where a join is noted as passive
@@ -32,6 +33,7 @@ local REFUSALS = 3 -- after which a node waits a period before it asks for a lin
 local JOINS = 8 -- tries, after which a node links to any node that answers
 local CONNECTED = 3 -- neighbours with which a random graph is almost surely connected
 local UNAVAILABLE = 11
+local START_POLL = 0.1 -- seconds between two looks whether all nodes have started
 local JITTER = 0.1
 
 local OPTIONS = {
@@ -150,7 +152,7 @@ local function link(self, id)
   local is_new = not self.heard_at[id]
   if is_new and #self.neighbours + 1 > self.options.active then
     local dropped = self.neighbours[node.random(#self.neighbours)]
-    node.send(dropped, { type = "view_drop" })
+    node.send(dropped, { type = own.types.view_drop })
     unlink(self, dropped)
     remember(self, dropped)
   end
@@ -168,7 +170,7 @@ end
 ---@param id string
 local function accept(self, id)
   link(self, id)
-  node.send(id, { type = "view_link" })
+  node.send(id, { type = own.types.view_link })
 end
 
 -- Asks replacements for links while the active view has room.
@@ -182,7 +184,8 @@ local function fill(self)
   while #self.neighbours + 1 <= self.options.active and self.passive[1] and refusals < REFUSALS do
     local id = self.passive[node.random(#self.passive)]
     local is_urgent = #self.neighbours * 2 < self.options.active
-    local reply = node.rpc(id, { type = "view_ask", is_urgent = is_urgent }, self.options.period)
+    local reply = node.rpc(id, { type = own.types.view_ask, is_urgent = is_urgent },
+      self.options.period)
     if not reply then
       remove(self.passive, id)
     elseif reply.is_linked then
@@ -202,19 +205,19 @@ local function tick(self)
       unlink(self, id)
       table.insert(self.lost, id)
     else
-      node.send(id, { type = "view_alive" })
+      node.send(id, { type = own.types.view_alive })
     end
   end
   while #self.lost > self.options.active do
     table.remove(self.lost, 1)
   end
   if self.lost[1] then
-    node.send(self.lost[node.random(#self.lost)], { type = "view_back" })
+    node.send(self.lost[node.random(#self.lost)], { type = own.types.view_back })
   end
   if self.has_joined and not self.passive[1] and #self.neighbours < #node.peers then
     local id = node.peers[node.random(#node.peers)] -- this node may be on an island
     if not self.heard_at[id] then
-      node.send(id, { type = "view_back" })
+      node.send(id, { type = own.types.view_back })
     end
   end
   fill(self)
@@ -228,7 +231,7 @@ local function shuffle(self)
     for _, id in ipairs(sample(self.neighbours, SHUFFLED_ACTIVE)) do
       ids[#ids + 1] = id
     end
-    node.send(first, { type = "view_shuffle", origin = node.id, ids = ids, left = WALK })
+    node.send(first, { type = own.types.view_shuffle, origin = node.id, ids = ids, left = WALK })
   end
 end
 
@@ -242,6 +245,9 @@ local function join(self)
     node.log("hearsay: warning with active = %s the views of hearsay.membership split into rings "
       .. "that never meet, so values get lost; use %d or more", options.active, CONNECTED)
   end
+  while not node.all_started() do
+    node.sleep(START_POLL)
+  end
   node.sleep(options.stagger * math.log(math.max(2, place), 2))
   node.every(options.period, function() tick(self) end, JITTER)
   node.every(options.shuffle, function() shuffle(self) end, JITTER)
@@ -250,7 +256,7 @@ local function join(self)
       return
     end
     local contact = node.ids[node.random(place // 2)]
-    if node.rpc(contact, { type = "view_join" }, options.period) then
+    if node.rpc(contact, { type = own.types.view_join }, options.period) then
       link(self, contact)
     else
       node.sleep(options.stagger)
@@ -264,7 +270,7 @@ end
 ---@param fields table<string, string>
 ---@param fn fun(from: string, body: table): table?
 local function on(message_type, fields, fn)
-  node.on(message_type, fields, function(msg)
+  own.on(message_type, fields, function(msg)
     return is_peer(msg.src) and fn(msg.src, msg.body) or nil
   end)
 end
@@ -289,7 +295,7 @@ local function handle_links(self)
     if self.heard_at[from] then
       self.heard_at[from] = node.now()
     else -- a message was lost, or this node was restarted
-      node.send(from, { type = "view_drop" })
+      node.send(from, { type = own.types.view_drop })
       remember(self, from)
     end
   end)
@@ -304,7 +310,7 @@ local function handle_walks(self)
     link(self, from)
     for _, id in ipairs(self.neighbours) do
       if id ~= from then
-        node.send(id, { type = "view_walk", origin = from, left = WALK })
+        node.send(id, { type = own.types.view_walk, origin = from, left = WALK })
       end
     end
     return { type = "view_join_ok" }
@@ -315,7 +321,7 @@ local function handle_walks(self)
       if body.left == PASSIVE_AT then
         remember(self, body.origin)
       end
-      node.send(next_hop, { type = "view_walk", origin = body.origin,
+      node.send(next_hop, { type = own.types.view_walk, origin = body.origin,
         left = math.min(body.left, WALK) - 1 })
     elseif is_peer(body.origin) then
       accept(self, body.origin)
@@ -324,11 +330,11 @@ local function handle_walks(self)
   on("view_shuffle", { origin = "string", ids = "array", left = "natural" }, function(from, body)
     local next_hop = body.left > 1 and sample(self.neighbours, 1, from, body.origin)[1]
     if next_hop then
-      node.send(next_hop, { type = "view_shuffle", origin = body.origin, ids = body.ids,
+      node.send(next_hop, { type = own.types.view_shuffle, origin = body.origin, ids = body.ids,
         left = math.min(body.left, WALK) - 1 })
     elseif is_peer(body.origin) then
       local sent = sample(self.passive, #body.ids + 1, body.origin)
-      node.send(body.origin, { type = "view_shuffled", ids = sent })
+      node.send(body.origin, { type = own.types.view_shuffled, ids = sent })
       remember(self, body.origin, sent)
       for _, id in ipairs(body.ids) do
         remember(self, id, sent)

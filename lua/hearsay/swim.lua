@@ -29,6 +29,7 @@ local dispatch = require "hearsay.dispatch"
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
 
@@ -166,7 +167,7 @@ function bury_later(self, news)
   local last = math.min(self.options.suspicion, self.options.period) --[[@as number]]
   node.sleep(self.options.suspicion - last)
   if self.known[news.id] == news and last > 0 then
-    node.spawn(ask, self, news.id, { type = "swim_ping" }, last)
+    node.spawn(ask, self, news.id, { type = own.types.swim_ping }, last)
     node.sleep(last)
   end
   learn(self, { id = news.id, state = "dead", incarnation = news.incarnation })
@@ -215,13 +216,13 @@ local function probe(self, target)
   local function try(to, body, timeout)
     node.spawn(function() has_answered = ask(self, to, body, timeout) or has_answered end)
   end
-  try(target, { type = "swim_ping", all = not self.has_joined or nil }, options.period)
+  try(target, { type = own.types.swim_ping, all = not self.has_joined or nil }, options.period)
   node.sleep(options.timeout)
   if has_answered then
     return
   end
   for _, helper in ipairs(next_peers(self, new_walk(#node.peers), options.helpers, target)) do
-    try(helper, { type = "swim_ping_for", target = target }, rest)
+    try(helper, { type = own.types.swim_ping_for, target = target }, rest)
   end
   node.sleep(rest)
   if not has_answered then
@@ -241,7 +242,7 @@ local function begin_period(self)
   end
   local dead = (not target or node.random() < REVISIT) and self:all("dead") or {}
   if dead[1] then
-    node.spawn(ask, self, dead[node.random(#dead)], { type = "swim_ping", all = true },
+    node.spawn(ask, self, dead[node.random(#dead)], { type = own.types.swim_ping, all = true },
       self.options.period)
   end
 end
@@ -256,22 +257,27 @@ function swim.start(options)
   end
   local self = setmetatable({ options = taken, known = {}, told = {}, listeners = {}, sent = 0,
     has_joined = false, walk = { at = 0, stride = 1, left = 0 } }, Detector)
-  node.on("swim_ping", function(msg)
+  own.on("swim_ping", {}, function(msg)
     learn_all(self, msg.body.news)
     return with_news(self, msg.src, { type = "swim_ack", all = msg.body.all })
   end)
-  node.on("swim_ping_for", { target = "string" }, function(msg)
+  own.on("swim_ping_for", { target = "string" }, function(msg)
     local target = msg.body.target
     learn_all(self, msg.body.news)
-    if is_member(target) and ask(self, target, { type = "swim_ping" }, taken.period) then
+    if is_member(target) and ask(self, target, { type = own.types.swim_ping }, taken.period) then
       return with_news(self, msg.src, { type = "swim_ack" })
     end
   end)
   node.on_init(function()
     if node.peers[1] then -- each node has its own phase
+      local function tick()
+        if node.all_started() then
+          begin_period(self)
+        end
+      end
       node.after(taken.period * node.random(), function()
-        node.every(taken.period, function() begin_period(self) end)
-        begin_period(self)
+        node.every(taken.period, tick)
+        tick()
       end)
     end
   end)

@@ -62,7 +62,8 @@ function Host:start()
   end
   self.program, self.is_ready, self.started, self.start_at = program, false, os.time(), nil
   program:feed(json.encode({ src = INIT, dest = self.opts.id, body = { type = "init", msg_id = 1,
-    node_id = self.opts.id, node_ids = self.opts.ids, max_line = self:max_line() } }))
+    node_id = self.opts.id, node_ids = self.opts.ids, max_line = self:max_line(),
+    all_started_in = self:max_line() and 0 } })) -- NATS does not mind a message that comes early
   return true
 end
 

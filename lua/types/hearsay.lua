@@ -30,7 +30,8 @@ local node = {}
 
 ---Registers the handler of a message type.
 ---
----Raises on a second handler for a type
+---Raises on a second handler for a type. If the library uses the type, such as "batch", it sends
+---"hearsay.batch" instead
 ---@param message_type string
 ---@param fields? table the fields that the body must have, such as `{ delta = "integer", note = "string?" }`. A body without them gets error 12 (malformed-request). `natural` is an integer from 0, `seconds` a number from 0 to 10^9
 ---@param fn fun(msg:hearsay.message):table?,any returns the reply's body, nil for no reply, or nil and an error. An error made by `errors.new`, returned or raised, is sent as the reply. Any other error is sent as 13 (crash), and if it was raised, its traceback goes to stderr
@@ -41,6 +42,12 @@ function node.on(message_type, fields, fn) end
 ---`init` after all these functions have ended or wait. They run in the order of the calls.
 ---@param fn function
 function node.on_init(fn) end
+
+---Whether all nodes are known to have started. Check it before a timer writes to another node:
+---Maelstrom stops reading a node that writes to one that has not started. Under Maelstrom it is
+---true from the first message after `init` on. Hearsay's own hosts say in `init` when it holds.
+---@return boolean
+function node.all_started() end
 
 ---Sends a request and waits for its reply.
 ---

@@ -166,6 +166,7 @@ end
 function messages.of_start()
   local lines = { "```text" }
   for _, message in ipairs(table.move(journal.read(run_of("echo")).messages, 1, 4, 1, {})) do
+    message.body.all_started_in = nil -- only scripts get it
     lines[#lines + 1] = ('%s {"src":"%s","dest":"%s","body":%s}'):format(
       message.request and "<-" or "->", message.src, message.dest, body_text(message.body))
   end

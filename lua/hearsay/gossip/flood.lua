@@ -9,6 +9,7 @@
 -- @module hearsay.gossip.flood
 
 local node = require "hearsay"
+local own = require "hearsay.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
@@ -23,7 +24,7 @@ local flood = {}
 function flood.start(options)
   take_options("gossip.start", { policy = { "string" } }, options or {})
   local self = setmetatable({ values = seen.new() }, Flood)
-  node.on("flood", { value = "any" }, function(msg)
+  own.on("flood", { value = "any" }, function(msg)
     self:add(msg.body.value, msg.src)
   end)
   return self
@@ -39,7 +40,7 @@ function Flood:add(value, from)
   end
   for _, neighbour in ipairs(self.neighbours or node.peers) do
     if neighbour ~= from then
-      node.send(neighbour, { type = "flood", value = value })
+      node.send(neighbour, { type = own.types.flood, value = value })
     end
   end
   return true

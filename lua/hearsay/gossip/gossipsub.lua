@@ -22,6 +22,7 @@ local json = require "hearsay.json"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
@@ -108,7 +109,7 @@ local function send_ihave(to, ids)
   for i, id in ipairs(ids) do
     part[#part + 1], bytes = id, bytes + #id + #'"",'
     if i == #ids or bytes + #ids[i + 1] > flow.limit() then
-      node.send(to, { type = "mesh_ihave", ids = part })
+      node.send(to, { type = own.types.mesh_ihave, ids = part })
       part, bytes = {}, 0
     end
   end
@@ -127,12 +128,12 @@ local function mend_mesh(self)
   local mesh, options = self.mesh, self.options
   if #mesh < options.low then
     for _, id in ipairs(outsiders(self, options.degree - #mesh)) do
-      node.send(id, { type = "mesh_graft" })
+      node.send(id, { type = own.types.mesh_graft })
       admit(self, id)
     end
   elseif #mesh > options.high then
     while #mesh > options.degree do
-      node.send(table.remove(mesh, node.random(#mesh)), { type = "mesh_prune" })
+      node.send(table.remove(mesh, node.random(#mesh)), { type = own.types.mesh_prune })
     end
   end
 end
@@ -168,23 +169,23 @@ local function take(self, id, value, from)
   table.insert(self.history[1], id)
   for _, peer in ipairs(self.mesh) do
     if peer ~= from then
-      node.send(peer, { type = "mesh_value", id = id, value = value })
+      node.send(peer, { type = own.types.mesh_value, id = id, value = value })
     end
   end
 end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
 local function handle(self)
-  node.on("mesh_value", { id = "string", value = "any" }, function(msg)
+  own.on("mesh_value", { id = "string", value = "any" }, function(msg)
     take(self, msg.body.id, msg.body.value, msg.src)
   end)
-  node.on("mesh_graft", function(msg)
+  own.on("mesh_graft", {}, function(msg)
     if not place_in(self.mesh, msg.src) then
       admit(self, msg.src)
     end
   end)
-  node.on("mesh_prune", function(msg) self:change(msg.src, false) end)
-  node.on("mesh_ihave", { ids = "array" }, function(msg)
+  own.on("mesh_prune", {}, function(msg) self:change(msg.src, false) end)
+  own.on("mesh_ihave", { ids = "array" }, function(msg)
     local wanted = json.array()
     for _, id in ipairs(msg.body.ids) do
       if not self.ids:has(id) then
@@ -192,13 +193,13 @@ local function handle(self)
       end
     end
     if #wanted > 0 then
-      node.send(msg.src, { type = "mesh_iwant", ids = wanted })
+      node.send(msg.src, { type = own.types.mesh_iwant, ids = wanted })
     end
   end)
-  node.on("mesh_iwant", { ids = "array" }, function(msg)
+  own.on("mesh_iwant", { ids = "array" }, function(msg)
     for _, id in ipairs(msg.body.ids) do
       if self.cache[id] ~= nil then
-        node.send(msg.src, { type = "mesh_value", id = id, value = self.cache[id] })
+        node.send(msg.src, { type = own.types.mesh_value, id = id, value = self.cache[id] })
       end
     end
   end)

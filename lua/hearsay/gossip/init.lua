@@ -153,14 +153,19 @@ function gossip.graph(topology)
 end
 
 --- Calls a function once a window, at times that differ from node to node: the first time is
--- random. Call after init.
+-- random. It leaves out the calls before `node.all_started()`. Call after init.
 -- @tparam number window mean seconds from one call to the next
 -- @tparam number jitter the random part of each window, either way; less than 1
 -- @tparam function fn
 function gossip.every(window, jitter, fn)
+  local function tick()
+    if node.all_started() then
+      fn()
+    end
+  end
   node.after(window * node.random(), function()
-    node.every(window, fn, jitter)
-    fn()
+    node.every(window, tick, jitter)
+    tick()
   end)
 end
 

@@ -19,6 +19,7 @@ local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
@@ -56,7 +57,7 @@ local function push(self, value)
   local neighbours = self.neighbours or node.peers
   local period = self.options.period --[[@as number]]
   local began, reply = node.now(), nil
-  local body = { type = "rumor", value = value }
+  local body = { type = own.types.rumor, value = value }
   local to = neighbours[1] and neighbours[node.random(#neighbours)]
   if to and self.options.feedback then
     reply = node.rpc(to, body, period)
@@ -89,7 +90,7 @@ function rumor.start(options)
     values = seen.new(), is_fresh = {} }, Rumor)
   dispatch.declare("policy caveat", "rumor promises nothing, even without faults. Add anti-entropy "
     .. "if every node must get every value")
-  node.on("rumor", { value = "any" }, function(msg)
+  own.on("rumor", { value = "any" }, function(msg)
     local value = msg.body.value
     local is_useful = self:add(value) or self.is_fresh[json.encode(value, true)]
     if self.options.feedback then

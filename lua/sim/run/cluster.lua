@@ -240,7 +240,8 @@ function Cluster:ask_all(body_for, timeout, checks)
   end, timeout + 1, #self.client_nodes)
 end
 
-function Cluster:init_one(id, done)
+-- `all_started_in` is an upper bound of the seconds until the last node gets its init; default 0.
+function Cluster:init_one(id, done, all_started_in)
   self.starting = self.starting + 1
   local body = { type = "init", node_id = id, node_ids = self.ids_for(id) }
   if self.graph_files[1] and self.is_script(id) then
@@ -248,6 +249,7 @@ function Cluster:init_one(id, done)
   end
   if self.is_script(id) then
     body.max_line = self.max_line -- see hearsay.flow
+    body.all_started_in = all_started_in or 0 -- see node.all_started
   end
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value
@@ -267,7 +269,7 @@ function Cluster:init_from(i, done)
   local gap = start.time - (i > 1 and self.starts[i - 1].time or 0)
   self.world:after(gap, function()
     self.world:after(gap * self.starting / threads, function()
-      self:init_one(start.id, done)
+      self:init_one(start.id, done, self.starts[#self.starts].time * #self.starts)
       if threads > 1 then
         self:init_from(i + 1, done)
       end
@@ -301,7 +303,7 @@ function Cluster:init()
     end
     for _, start in ipairs(self.starts) do
       self.world:after(start.time, function()
-        self:init_one(start.id, done)
+        self:init_one(start.id, done, self.starts[#self.starts].time - start.time)
       end)
     end
   end, latest + INIT_TIMEOUT + 1)

@@ -73,7 +73,7 @@ function gossip.start(options) end
 function gossip.graph(topology) end
 
 ---Calls a function once a window, at times that differ from node to node: the first time is
----random. Call after init.
+---random. It leaves out the calls before `node.all_started()`. Call after init.
 ---@param window number mean seconds from one call to the next
 ---@param jitter number the random part of each window, either way; less than 1
 ---@param fn function

@@ -1,0 +1,45 @@
+--- The message types that the library chooses, such as "batch" or "link_ack".
+---
+--- A script may handle a type of the same name. The library's type then gets the prefix "hearsay.",
+--- whichever of the two was registered first. All nodes run the same script, so they agree.
+---
+---     own.on("flood", { value = "any" }, take)
+---     node.send(id, { type = own.types.flood, value = value })
+
+local dispatch = require "hearsay.dispatch"
+local node = require "hearsay"
+
+local own = {}
+
+--- By the library's name of a type, the name to send.
+---@type table<string, string>
+own.types = setmetatable({}, {
+  __index = function(types, name)
+    types[name] = name
+    return name
+  end,
+})
+
+local is_registered = {} ---@type table<string, true?>
+
+--- As node.on, for a type of the library.
+---@param name string
+---@param fields table<string, string>
+---@param fn fun(msg: table): table?, any
+function own.on(name, fields, fn)
+  local function give_way()
+    own.types[name] = "hearsay." .. name
+    node.on(own.types[name], fields, fn)
+  end
+  if is_registered[name] then
+    error(('"%s" has a handler already: start each part of the library once'):format(name), 0)
+  elseif dispatch.handlers[name] then
+    give_way()
+  else
+    node.on(name, fields, fn)
+    dispatch.give_way[name] = give_way
+  end
+  is_registered[name] = true
+end
+
+return own
