@@ -157,6 +157,9 @@ static size_t check_version(lua_State *L, int argument)
 
 /*** The values that came after a version. Copies their text, and decodes it only if the script
  * looks at the values.
+ *
+ * It has two results, so `next(set:since(v))` takes the count for a key. To test for news, write
+ * `set:version() > v`.
  * @tparam[opt=0] integer version 0 for all
  * @tparam[opt] integer max_bytes only the first values whose JSON text fits, and at least one
  * @treturn table array

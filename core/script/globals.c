@@ -46,16 +46,30 @@ static int is_guarded(lua_State *L)
          is_module_of(L, ".", path);
 }
 
+/* Whether the key at 2 is a global of an older Lua or of LuaJIT. Portable code tests for those, and
+ * defines them. */
+static int is_of_other_lua(lua_State *L)
+{
+  static const char *const names[] = {"bit",        "bit32",  "gcinfo",   "getfenv", "jit",
+                                      "loadstring", "module", "newproxy", "setfenv", "unpack"};
+  for (size_t i = 0; lua_type(L, 2) == LUA_TSTRING && i < sizeof names / sizeof *names; i++)
+    if (strcmp(lua_tostring(L, 2), names[i]) == 0)
+      return 1;
+  return 0;
+}
+
 static int get(lua_State *L)
 {
-  return is_guarded(L) ? luaL_error(L, "undeclared global '%s'", luaL_tolstring(L, 2, NULL)) : 0;
+  if (is_of_other_lua(L) || !is_guarded(L))
+    return 0;
+  return luaL_error(L, "undeclared global '%s'", luaL_tolstring(L, 2, NULL));
 }
 
 static int set(lua_State *L)
 {
   luaL_checktype(L, 1, LUA_TTABLE);
   lua_settop(L, 3);
-  if (is_guarded(L)) {
+  if (!is_of_other_lua(L) && is_guarded(L)) {
     const char *name = luaL_tolstring(L, 2, NULL);
     return luaL_error(L, "assignment to undeclared global '%s' (write: local %s)", name, name);
   }

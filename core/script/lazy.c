@@ -72,6 +72,22 @@ void lazy_fill(lua_State *L, int index)
     shared_fill(L, index);
 }
 
+void lazy_release(lua_State *L)
+{
+  if (!(lua_istable(L, 2) || lua_isnil(L, 2)) || !lua_istable(L, 1) || !lua_getmetatable(L, 1))
+    return;
+  lua_pop(L, 1);
+  lazy_fill(L, 1);
+  if (!lua_getmetatable(L, 1))
+    return;
+  const int is_marked = lua_topointer(L, -1) == state_data(L)->array_mark.address;
+  lua_pop(L, 1);
+  if (is_marked) {
+    lua_pushnil(L);
+    lua_setmetatable(L, 1);
+  }
+}
+
 /* --- metamethods ------------------------------------------------------------ */
 
 static int get(lua_State *L)
@@ -110,6 +126,12 @@ static int fill_first(lua_State *L)
   return wrap_call_original(L);
 }
 
+static int release_first(lua_State *L)
+{
+  lazy_release(L);
+  return wrap_call_original(L);
+}
+
 void lazy_open(lua_State *L)
 {
   static const luaL_Reg methods[] = {
@@ -121,4 +143,8 @@ void lazy_open(lua_State *L)
   lua_pop(L, 1);
   for (size_t i = 0; i < sizeof raw / sizeof *raw; i++)
     wrap_function(L, "_G", raw[i], fill_first);
+  if (!state_data(L)->is_sandboxed) { /* the sandbox has its own wrappers */
+    wrap_function(L, "_G", "setmetatable", release_first);
+    wrap_function(L, "debug", "setmetatable", release_first);
+  }
 }

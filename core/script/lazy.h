@@ -22,4 +22,8 @@ struct slice lazy_items(lua_State *L, int index);
  * script's table without metamethods. Raises. */
 void lazy_fill(lua_State *L, int index);
 
+/* For wrappers of setmetatable, with its arguments at 1 and 2. Fills the table, and removes the
+ * array mark, which is protected. Raises. */
+void lazy_release(lua_State *L);
+
 #endif

@@ -6,7 +6,9 @@
 
 #include "script/chunks.h"
 #include "script/globals.h"
+#include "script/lazy.h"
 #include "script/shared.h"
+#include "script/state.h"
 #include "script/state_data.h"
 #include "script/wrap.h"
 
@@ -21,24 +23,53 @@ enum { MAX_MISSING = 100 }; /* names in the record; a script may make up any num
 
 /* --- forbidden functions ---------------------------------------------------------- */
 
+#define NO_CLOCK "use node.now() for time"
+#define NO_FILES "a sandboxed script has no files; "
+
+/* What to do in place of a forbidden function. The first entry that begins its name counts. */
+static const struct {
+  const char *name, *advice;
+} advices[] = {
+  {"math.randomseed", "the host seeds math.random; in the simulator: --seed"},
+  {"os.setlocale", "numbers on the wire must not depend on it"},
+  {"os.getenv", "pass settings as arguments, and read them with node.parameters"},
+  {"os.exit", "a node runs until it is killed; raise an error to fail one request"},
+  {"os.execute", "there are no processes; node.sleep waits"},
+  {"os.clock", NO_CLOCK},
+  {"os.date", NO_CLOCK},
+  {"os.difftime", NO_CLOCK},
+  {"os.time", NO_CLOCK},
+  {"io.popen", "there are no processes"},
+  {"io.read", "the host reads standard input; node.on handles its messages"},
+  {"io.write", NO_FILES "node.log and io.stderr write diagnostics"},
+  {"io.flush", "the host flushes messages and diagnostics"},
+  {"debug.", "it could take away a limit; --real-time runs the script without the sandbox"},
+  {"dofile", NO_FILES "require loads a module beside it"},
+  {"loadfile", NO_FILES "require loads a module beside it"},
+  {"package.loadlib", "a sandboxed script loads no C modules; see --no-sandbox"},
+  {"package.searchpath", NO_FILES "pcall(require, name) tests for a module"},
+  {"", NO_FILES "node.log writes diagnostics, and hearsay.log stores data"},
+};
+
 static int unavailable(lua_State *L)
 {
-  return luaL_error(L, "%s is not available to a script here: %s",
-                    lua_tostring(L, lua_upvalueindex(1)), lua_tostring(L, lua_upvalueindex(2)));
+  const char *name = lua_tostring(L, lua_upvalueindex(1));
+  size_t i = 0;
+  while (strncmp(name, advices[i].name, strlen(advices[i].name)) != 0)
+    i++;
+  return luaL_error(L, "%s is not available to a script here: %s", name, advices[i].advice);
 }
 
 /* Replaces a field of the library at the top by a function that raises and says why. */
-static void forbid(lua_State *L, const char *library, const char *field, const char *why)
+static void forbid(lua_State *L, const char *library, const char *field)
 {
   lua_pushfstring(L, "%s%s%s", library, *library == '\0' ? "" : ".", field); // library name
-  lua_pushstring(L, why);                                                    // library name why
-  lua_pushcclosure(L, unavailable, 2);                                       // library function
+  lua_pushcclosure(L, unavailable, 1);                                       // library function
   lua_setfield(L, -2, field);
 }
 
 /* Forbids all fields of a library, with up to two exceptions. */
-static void forbid_all(lua_State *L, const char *library, const char *why, const char *but,
-                       const char *and_but)
+static void forbid_all(lua_State *L, const char *library, const char *but, const char *and_but)
 {
   lua_getglobal(L, library); // library
   for (lua_pushnil(L); lua_next(L, -2) != 0;) {
@@ -49,7 +80,7 @@ static void forbid_all(lua_State *L, const char *library, const char *why, const
       continue;
     lua_pushvalue(L, -2); // library field library
     if (is_function) {
-      forbid(L, library, field, why);
+      forbid(L, library, field);
     } else {
       lua_pushnil(L);
       lua_setfield(L, -2, field);
@@ -62,10 +93,19 @@ static void forbid_all(lua_State *L, const char *library, const char *why, const
 void sandbox_remove_surprises(lua_State *L)
 {
   lua_getglobal(L, "math"); // math
-  forbid(L, "math", "randomseed", "the host seeds math.random; in the simulator: --seed");
+  forbid(L, "math", "randomseed");
   lua_getglobal(L, "os"); // math os
-  forbid(L, "os", "setlocale", "numbers on the wire must not depend on it");
+  forbid(L, "os", "setlocale");
   lua_pop(L, 2);
+}
+
+/* __index of io. Few scripts use io.stderr, so it loads at its first use. */
+static int get_stream(lua_State *L)
+{
+  if (lua_type(L, 2) != LUA_TSTRING || strcmp(lua_tostring(L, 2), "stderr") != 0)
+    return 0;
+  state_require(L, "hearsay.stderr");
+  return 1;
 }
 
 static int load_text(lua_State *L)
@@ -80,7 +120,6 @@ static int load_text(lua_State *L)
 
 static int set_metatable(lua_State *L)
 {
-  shared_fill(L, 1);
   if (lua_istable(L, 2)) {
     lua_pushliteral(L, "__gc");
     if (lua_rawget(L, 2) != LUA_TNIL)
@@ -88,6 +127,7 @@ static int set_metatable(lua_State *L)
         L, "a finalizer (__gc) is not available to a script here: nothing could end it");
     lua_pop(L, 1);
   }
+  lazy_release(L);
   return wrap_call_original(L);
 }
 
@@ -186,6 +226,29 @@ static int search_installed(lua_State *L, const char *templates, const char *pla
   return 0;
 }
 
+/* Warns if the user's file for a module hides an installed one. */
+static void warn_of_hidden(lua_State *L, const char *own, const char *templates, const char *place)
+{
+  char path[PATH_MAX];
+  struct stat found, other;
+  if (stat(own, &found) != 0)
+    return;
+  while (*place != '/' && *templates != '\0') {
+    const struct slice pattern = {templates, strcspn(templates, ";")};
+    templates += pattern.length + (templates[pattern.length] == ';');
+    if (!find_file(pattern, place, path) || stat(path, &other) != 0 ||
+        (other.st_dev == found.st_dev && other.st_ino == found.st_ino))
+      continue;
+    state_require(L, "hearsay"); // node
+    lua_getfield(L, -1, "log");
+    lua_pushfstring(L, "hearsay: warning %s hides the installed %s; rename it if you need both",
+                    own, path);
+    lua_call(L, 1, 0);
+    lua_pop(L, 1);
+    return;
+  }
+}
+
 /* A searcher for require: returns the loaded file and its name, or the names that it tried. */
 static int search(lua_State *L)
 {
@@ -207,6 +270,8 @@ static int search(lua_State *L)
     is_found = search_folder(L, folders->data + at, folders->data + at, place);
   if (modules == NULL)
     return is_found ? 2 : 1;
+  if (is_found)
+    warn_of_hidden(L, lua_tostring(L, -1), modules->path.data, place);
   if (is_found || search_installed(L, modules->path.data, place)) {
     tally_add(&modules->loaded, slice_of(lua_tostring(L, -1)), 0, 1);
     return 2;
@@ -217,21 +282,56 @@ static int search(lua_State *L)
   return 1;
 }
 
+/* Wraps Lua's own searcher outside the sandbox. The upvalues are that searcher, the script's folder
+ * and the path of the installed modules. */
+static int search_and_warn(lua_State *L)
+{
+  const char *place = luaL_gsub(L, luaL_checkstring(L, 1), ".", "/");
+  const char *folder = lua_tostring(L, lua_upvalueindex(2));
+  const char *own = lua_pushfstring(L, "%s/%s", folder, place);
+  lua_pushvalue(L, lua_upvalueindex(1));
+  lua_pushvalue(L, 1);
+  lua_call(L, 1, 2); // function file, or: tried nil
+  const char *file = lua_tostring(L, -1);
+  if (file != NULL && strncmp(file, own, strlen(own)) == 0)
+    warn_of_hidden(L, file, lua_tostring(L, lua_upvalueindex(3)), place);
+  return 2;
+}
+
+/* Gives a process the sandbox's order: the library, the folder, and then the installed modules. */
+static void insert_folder(lua_State *L, const char *folder)
+{
+  enum { C_SEARCHERS = 2 }; /* they follow the one for Lua files */
+  const char *root = state_data(L)->root;
+  lua_getglobal(L, "package"); // package
+  const int package = lua_gettop(L);
+  lua_getfield(L, package, "path");
+  const char *installed = lua_tostring(L, -1);
+  const char *library = lua_pushfstring(L, "%s/lua/?.lua;%s/lua/?/init.lua;", root, root);
+  if (strncmp(installed, library, strlen(library)) != 0) /* it is inside the executable */
+    library = "";
+  installed += strlen(library);
+  lua_pushfstring(L, "%s%s/?.lua;%s/?/init.lua;%s", library, folder, folder, installed);
+  lua_setfield(L, package, "path");
+  lua_getfield(L, package, "cpath");
+  lua_pushfstring(L, "%s;%s/?.so", lua_tostring(L, -1), folder);
+  lua_setfield(L, package, "cpath");
+  lua_getfield(L, package, "searchers"); // .. searchers
+  const lua_Integer at = luaL_len(L, -1) - C_SEARCHERS;
+  lua_rawgeti(L, -1, at);
+  lua_pushstring(L, folder);
+  lua_pushstring(L, installed);
+  lua_pushcclosure(L, search_and_warn, 3);
+  lua_rawseti(L, -2, at);
+  lua_settop(L, package - 1);
+}
+
 void sandbox_add_folder(lua_State *L, const char *folder)
 {
-  if (state_data(L)->is_sandboxed) {
-    if (bytes_append(&state_data(L)->folders, folder, strlen(folder) + 1) != 0)
-      luaL_error(L, "out of memory");
-    return;
-  }
-  lua_getglobal(L, "package"); // package
-  lua_getfield(L, -1, "path"); // package path
-  lua_pushfstring(L, "%s;%s/?.lua;%s/?/init.lua", lua_tostring(L, -1), folder, folder);
-  lua_setfield(L, -3, "path");
-  lua_getfield(L, -2, "cpath"); // package path cpath
-  lua_pushfstring(L, "%s;%s/?.so", lua_tostring(L, -1), folder);
-  lua_setfield(L, -4, "cpath");
-  lua_pop(L, 3);
+  if (!state_data(L)->is_sandboxed)
+    insert_folder(L, folder);
+  else if (bytes_append(&state_data(L)->folders, folder, strlen(folder) + 1) != 0)
+    luaL_error(L, "out of memory");
 }
 
 /* Whether a path without links lies below a folder. */
@@ -275,8 +375,8 @@ static void close_require(lua_State *L)
   lua_setfield(L, -2, "path");
   lua_pushliteral(L, "");
   lua_setfield(L, -2, "cpath");
-  forbid(L, "package", "loadlib", "a sandboxed script loads no C modules");
-  forbid(L, "package", "searchpath", "a sandboxed script has no files");
+  forbid(L, "package", "loadlib");
+  forbid(L, "package", "searchpath");
   lua_getfield(L, -1, "searchers"); // package searchers
   lua_pushcfunction(L, search);
   lua_rawseti(L, -2, 2);
@@ -287,30 +387,42 @@ static void close_require(lua_State *L)
   lua_pop(L, 2);
 }
 
-/* Libraries such as dkjson prefer debug.getmetatable if it exists. This one respects __metatable. */
-static void allow_get_metatable(lua_State *L)
+/* Libraries such as dkjson and luassert prefer debug's functions for metatables. They get the plain
+ * ones, which respect __metatable and refuse finalizers. */
+static void allow_metatables(lua_State *L)
 {
-  lua_getglobal(L, "debug");
+  lua_getglobal(L, "debug"); // debug
   lua_getglobal(L, "getmetatable");
   lua_setfield(L, -2, "getmetatable");
+  lua_getglobal(L, "setmetatable");
+  lua_setfield(L, -2, "setmetatable");
+  lua_pop(L, 1);
+}
+
+static void allow_stderr(lua_State *L)
+{
+  lua_getglobal(L, "io");   // io
+  lua_createtable(L, 0, 1); // io metatable
+  lua_pushcfunction(L, get_stream);
+  lua_setfield(L, -2, "__index");
+  lua_setmetatable(L, -2);
   lua_pop(L, 1);
 }
 
 void sandbox_close(lua_State *L)
 {
-  static const char no_files[] = "a sandboxed script has no files; node.log writes diagnostics";
-  forbid_all(L, "os", "use node.now() for time; there are no processes", "", "");
-  forbid_all(L, "io", no_files, "", "");
-  forbid_all(L, "debug", "it could take away a limit", "getinfo", "traceback");
+  forbid_all(L, "os", "", "");
+  forbid_all(L, "io", "", "");
+  forbid_all(L, "debug", "getinfo", "traceback");
   lua_pushglobaltable(L); // globals
-  forbid(L, "", "dofile", no_files);
-  forbid(L, "", "loadfile", no_files);
+  forbid(L, "", "dofile");
+  forbid(L, "", "loadfile");
   lua_pop(L, 1);
   wrap_function(L, "_G", "load", load_text);
   wrap_function(L, "debug", "getinfo", get_info);
   wrap_function(L, "_G", "setmetatable", set_metatable);
   wrap_function(L, "_G", "getmetatable", get_metatable);
-  if (state_data(L)->modules != NULL)
-    allow_get_metatable(L);
+  allow_metatables(L);
+  allow_stderr(L);
   close_require(L);
 }

@@ -15,7 +15,8 @@ void sandbox_close(lua_State *L);
  * Raises. */
 void sandbox_remove_surprises(lua_State *L);
 
-/* Adds a folder to the end of require's search path. Raises. */
+/* Makes require search a folder after the library, and before the installed modules. It warns when
+ * a file there hides an installed one. Raises. */
 void sandbox_add_folder(lua_State *L, const char *folder);
 
 /* Loads the source of a file whose name ends with .lua. Pushes its function and returns 1, or

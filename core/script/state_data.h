@@ -45,6 +45,7 @@ struct state_data {
   char memory_error[80];  /* the error text for the memory limit */
   struct state_mark array_mark, raw_mark; /* see value.h */
   struct state_mark lazy_mark;            /* see lazy.h */
+  int name_key;                           /* the reference of the string "__name" */
   struct bytes folders;                   /* the sandbox's search path: zero-terminated strings */
   struct state_modules *modules;          /* see state.h */
   struct chunk **chunks, *own_chunks;     /* see state.h */

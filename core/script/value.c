@@ -4,19 +4,7 @@
 
 #include <lauxlib.h>
 
-/* Makes a metatable in the registry. A script sees only its name. */
-static struct state_mark make_mark(lua_State *L, const char *name)
-{
-  struct state_mark mark;
-  lua_createtable(L, 0, 2); // mark
-  lua_pushstring(L, name);  // mark name
-  lua_pushvalue(L, -1);     // mark name name
-  lua_setfield(L, -3, "__name");
-  lua_setfield(L, -2, "__metatable");
-  mark.address = lua_topointer(L, -1);
-  mark.reference = luaL_ref(L, LUA_REGISTRYINDEX);
-  return mark;
-}
+static const char array_name[] = "hearsay.array", raw_name[] = "hearsay.raw";
 
 /* __len of a raw value: nil, since it is no list. */
 static int raw_length(lua_State *L)
@@ -32,18 +20,40 @@ static int raw_text(lua_State *L)
   return 1;
 }
 
+static void push_metatable(lua_State *L, const char *name, const luaL_Reg *methods)
+{
+  lua_createtable(L, 0, 2);
+  lua_pushstring(L, name);
+  lua_setfield(L, -2, "__name");
+  if (methods != NULL)
+    luaL_setfuncs(L, methods, 0);
+}
+
+/* Makes a metatable in the registry. For it, getmetatable returns the twin at the top of the stack.
+ * A script could give the mark itself a finalizer, which the sandbox forbids. */
+static struct state_mark make_mark(lua_State *L, const char *name, const luaL_Reg *methods)
+{
+  struct state_mark mark;
+  push_metatable(L, name, methods); // twin mark
+  lua_pushvalue(L, -2);
+  lua_setfield(L, -2, "__metatable");
+  mark.address = lua_topointer(L, -1);
+  mark.reference = luaL_ref(L, LUA_REGISTRYINDEX); // twin
+  return mark;
+}
+
 void value_open(lua_State *L)
 {
+  static const luaL_Reg raw[] = {{"__len", raw_length}, {"__tostring", raw_text}, {NULL, NULL}};
   struct state_data *d = state_data(L);
-  d->array_mark = make_mark(L, "hearsay.array");
-  d->lazy_mark = make_mark(L, "hearsay.array");
-  d->raw_mark = make_mark(L, "hearsay.raw");
-  lua_rawgeti(L, LUA_REGISTRYINDEX, d->raw_mark.reference); // mark
-  lua_pushcclosure(L, raw_length, 0);
-  lua_setfield(L, -2, "__len");
-  lua_pushcclosure(L, raw_text, 0);
-  lua_setfield(L, -2, "__tostring");
-  lua_pop(L, 1);
+  push_metatable(L, array_name, NULL); // twin
+  d->array_mark = make_mark(L, array_name, NULL);
+  d->lazy_mark = make_mark(L, array_name, NULL);
+  push_metatable(L, raw_name, raw); // twin twin
+  d->raw_mark = make_mark(L, raw_name, raw);
+  lua_pop(L, 2);
+  lua_pushliteral(L, "__name");
+  d->name_key = luaL_ref(L, LUA_REGISTRYINDEX);
   for (int i = 0; i < 1 << d->name_bits; i++) { /* in a row, so the registry uses its array part */
     lua_pushboolean(L, 0);
     d->names[i].reference = luaL_ref(L, LUA_REGISTRYINDEX);
@@ -54,6 +64,23 @@ void value_mark_array(lua_State *L)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->array_mark.reference);
   lua_setmetatable(L, -2);
+}
+
+enum value_twin value_twin_of(lua_State *L, int index)
+{
+  enum value_twin twin = VALUE_NO_TWIN;
+  if (!lua_istable(L, index) || !lua_getmetatable(L, index))
+    return twin;
+  lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->name_key); /* a new string may run a finalizer */
+  if (lua_rawget(L, -2) == LUA_TSTRING) {                     // metatable name
+    const char *name = lua_tostring(L, -1);
+    if (strcmp(name, array_name) == 0)
+      twin = VALUE_ARRAY_TWIN;
+    else if (strcmp(name, raw_name) == 0)
+      twin = VALUE_RAW_TWIN;
+  }
+  lua_pop(L, 2);
+  return twin;
 }
 
 void value_push_raw(lua_State *L, struct slice text)

@@ -88,6 +88,11 @@ void value_mark_array(lua_State *L);
 /* Whether the value at `index` is a table with the array mark, or stands for one. */
 int value_is_array(lua_State *L, int index);
 
+/* A script's copy of an array or a raw value has no mark. It has the twin that getmetatable returns
+ * for the mark, or a copy of that twin. This tells which, by the metatable's __name. */
+enum value_twin { VALUE_NO_TWIN, VALUE_ARRAY_TWIN, VALUE_RAW_TWIN };
+enum value_twin value_twin_of(lua_State *L, int index);
+
 /* Pushes a table that is encoded as this JSON text. Raises on out of memory. */
 void value_push_raw(lua_State *L, struct slice text);
 

@@ -266,8 +266,11 @@ static int encode_table(struct encoder *c, int index)
       shared_fill(c->L, index);
       return encode_table(c, index);
     }
+    const enum value_twin twin = value_twin_of(c->L, index);
+    if (twin == VALUE_RAW_TWIN)
+      return encode_raw(c, index);
     if (is_empty(c->L, index))
-      return encode_proxy(c, index);
+      return twin == VALUE_ARRAY_TWIN ? encode_array(c, index) : encode_proxy(c, index);
   }
   return lua_rawlen(c->L, index) > 0 ? encode_array(c, index) : encode_object(c, index);
 }
@@ -372,7 +375,7 @@ int value_is_array(lua_State *L, int index)
     lua_pop(L, 1);
     return 1;
   }
-  return shared_is_list(L, index);
+  return shared_is_list(L, index) || value_twin_of(L, index) == VALUE_ARRAY_TWIN;
 }
 
 int value_encode(lua_State *L, int index, int flags, struct bytes *out, struct error *e)

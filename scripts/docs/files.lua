@@ -38,6 +38,7 @@ files.internal = {
   "crdt.delta", "crdt.elements", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
+  "spelling", "stderr",
   "given_neighbours", "own", "text_parts", "outbox_inbox", "outbox_queue",
 }
 

@@ -34,7 +34,7 @@ TEST(there_are_no_files_processes_or_clocks)
              "for name in ([[os.clock os.date os.execute os.exit os.getenv os.remove os.rename "
              "os.time os.tmpname io.open io.lines io.read io.write io.popen io.tmpfile io.output "
              "dofile loadfile package.loadlib package.searchpath debug.sethook debug.getregistry "
-             "debug.getupvalue debug.setmetatable]]):gmatch('%S+') do "
+             "debug.getupvalue debug.setuservalue]]):gmatch('%S+') do "
              "local ok, why = pcall(load('return ' .. name .. '(1, 2)')) "
              "local text = name .. ' is not available to a script here: ' "
              "if ok or not why:find(text, 1, true) then return name end end return 'none'",
@@ -42,7 +42,7 @@ TEST(there_are_no_files_processes_or_clocks)
   /* require returns the same libraries, and no file is open in them. */
   assert_run_has(L, "return require('os').time()", "not available");
   assert_run_has(L, "return require('io').open('x')", "not available");
-  assert_run(L, "return tostring(io.stdout) .. tostring(io.stderr)", "nilnil");
+  assert_run(L, "return tostring(io.stdout) .. tostring(io.stdin)", "nilnil");
   /* A script cannot find the original function through a stack frame. */
   assert_run(L, "return tostring(debug.getinfo(1, 'f').func)", "nil");
   assert_run(L, "return #package.searchers", "2");

@@ -50,7 +50,7 @@ TEST(values_and_flags)
   assert_value(L, "{\"a\":1,\"b\":2,\"a\":3}", 0, "v.a == 3");
   assert_value(L, "[{\"a\":{\"a\":1}},{\"a\":2}]", VALUE_UNIQUE_KEYS, "v[1].a.a == 1");
   assert_value(L, "[-9223372036854775809]", VALUE_WIDE,
-               "getmetatable(v[1]) == 'hearsay.raw' and v[1][1] == '-9223372036854775809'");
+               "getmetatable(v[1]).__name == 'hearsay.raw' and v[1][1] == '-9223372036854775809'");
   state_close(L);
 }
 

@@ -28,13 +28,13 @@ describe("./node", function()
 
   it("loads no installed module with --sandbox", function()
     assert.matches("'dkjson' not found", run("", 'require "dkjson"', "./node --sandbox"))
-    assert.matches("not available", run("", "debug.getmetatable({})", "./node --sandbox"))
+    assert.matches("not available", run("", "debug.getregistry()", "./node --sandbox"))
   end)
 end)
 
 describe("an undeclared global", function()
   sh:run("mkdir " .. sh:path("rocks"))
-  local MODULE = "local unpack = unpack or table.unpack return function() return jit or 1 end"
+  local MODULE = "local unpack = unpack or table.unpack return function() return ngx or 1 end"
   sh:write("beside.lua", MODULE)
   sh:write("rocks/rock.lua", MODULE)
 
@@ -45,9 +45,17 @@ describe("an undeclared global", function()
 
   it("is an error in a module beside the script, once that has loaded", function()
     for _, command in ipairs({ "./node", "./node --sandbox" }) do
-      assert.matches("beside.lua:1: undeclared global 'jit'",
+      assert.matches("beside.lua:1: undeclared global 'ngx'",
         run("", 'return require("beside")()', command))
     end
+  end)
+
+  it("is no error if Lua 5.1 or LuaJIT has it", function()
+    for _, command in ipairs({ "./node", "./node --sandbox" }) do
+      assert.equal(7, run("local unpack = unpack or table.unpack loadstring = loadstring or load",
+        'return not (jit or setfenv) and loadstring("return ...")(unpack({ 7 }))', command))
+    end
+    assert.matches("global 'unpack'%); Lua 5.4 has table.unpack", run("", "return unpack({})"))
   end)
 
   it("is an error in the script, unless that turns the check off", function()

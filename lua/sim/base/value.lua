@@ -6,6 +6,8 @@
 
 local json = require "hearsay.json"
 
+local RAW = getmetatable(json.raw("0"))
+
 local value = {}
 
 --- Marks a table as an array, so that it is `[]` when it is empty. See hearsay.json.
@@ -19,7 +21,7 @@ end
 
 --- Whether a decoded value is an integer of more than 64 bits, which is a table with its digits.
 function value.is_wide(v)
-  return getmetatable(v) == "hearsay.raw"
+  return getmetatable(v) == RAW
 end
 
 --- Whether a table is written as an array: it has that mark, or elements.

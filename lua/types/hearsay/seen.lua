@@ -49,6 +49,9 @@ function a_seen:version() end
 
 ---The values that came after a version. Copies their text, and decodes it only if the script
 ---looks at the values.
+---
+---It has two results, so `next(set:since(v))` takes the count for a key. To test for news, write
+---`set:version() > v`.
 ---@param version? integer (default 0) 0 for all
 ---@param max_bytes? integer only the first values whose JSON text fits, and at least one
 ---@return table # array

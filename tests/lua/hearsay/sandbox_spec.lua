@@ -71,10 +71,22 @@ describe("a sandboxed script", function()
     "a finalizer %(__gc%) is not available")
   is("has no file that is open", "return tostring(io.stdout) .. tostring(io.stdin)", "nilnil")
   is("gets no metatable of what the host made, to put a finalizer there",
-    "return getmetatable(require('hearsay.json').array()) .. ' ' "
-      .. ".. getmetatable(node.after(9, print)) .. ' ' "
+    "return getmetatable(node.after(9, print)) .. ' ' "
       .. ".. getmetatable(require('hearsay.seen').new())",
-    "hearsay.array hearsay.timer hearsay.seen")
+    "hearsay.timer hearsay.seen")
+  is("cannot give the host's arrays a finalizer", [[
+    local json, is_called = require "hearsay.json", false
+    debug.getmetatable(json.array()).__gc = function() is_called = true end
+    for _ = 1, 10 do json.decode("[1]") end
+    collectgarbage()
+    return is_called]], "false")
+  refused("get a finalizer from debug", "debug.setmetatable({}, { __gc = print })", "a finalizer")
+  refused("change the metatable of a type", "debug.setmetatable('', {})", "table expected")
+  refused("change that of a set", "debug.setmetatable(require('hearsay.seen').new(), {})",
+    "table expected")
+  refused("read the environment", "os.getenv('HOME')", "os.getenv is not .* node.parameters")
+  refused("load a file", "dofile('x.lua')", "dofile is not .* require loads")
+  refused("write to standard output", "io.write('x')", "io.write is not .* node.log")
   is("can ask for a traceback and where it is",
     "return type(debug.traceback()) .. debug.getinfo(1, 'l').currentline > '' and 'yes'", "yes")
 
