@@ -88,6 +88,22 @@ static int take(struct options *o, const struct option *known, const char *value
   return 0;
 }
 
+/* Maelstrom can add arguments only after the script, so --data counts there too. The script still
+ * gets those words, since it may have an option of that name. */
+static void take_late_folder(struct options *o)
+{
+  static const char joined[] = "--data=";
+  for (int i = 1; i < o->word_count && o->folder == NULL; i++) {
+    const char *folder = "";
+    if (strcmp(o->words[i], "--data") == 0 && i + 1 < o->word_count)
+      folder = o->words[i + 1];
+    else if (strncmp(o->words[i], joined, strlen(joined)) == 0)
+      folder = o->words[i] + strlen(joined);
+    if (*folder != '\0')
+      o->folder = folder;
+  }
+}
+
 int options_parse(int argc, char **argv, struct options *o, struct error *e)
 {
   int i = 1;
@@ -113,6 +129,7 @@ int options_parse(int argc, char **argv, struct options *o, struct error *e)
   }
   o->words = argv + i;
   o->word_count = argc - i;
+  take_late_folder(o);
   if (o->word_count == 0 && o->mode != MODE_HELP && o->mode != MODE_VERSION)
     return error_set(e, "expected a script, such as challenges/echo_1.lua (see --help)");
   if (o->is_sandboxed && o->mode == MODE_LUA)

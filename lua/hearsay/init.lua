@@ -222,7 +222,7 @@ function node.parameters(defaults, ...)
         .. "not a %s"):format(tostring(name), type(value)), 2)
     end
   end
-  local source, arguments = debug.getinfo(2, "S").source, { ... }
+  local source, arguments = debug.getinfo(2, "S").source, parameters.without_data({ ... })
   return dispatch.watch(parameters.read(defaults, arguments, function(name)
     -- The shipped scripts had other names in earlier releases.
     return require("hearsay.compat.parameters")(source, name, table.unpack(arguments))

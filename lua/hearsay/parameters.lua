@@ -54,6 +54,22 @@ local function parse(name, default, text)
   return value
 end
 
+--- Returns a script's arguments without `--data DIR`, which the host has taken.
+---@param arguments string[]
+---@return string[]
+function parameters.without_data(arguments)
+  local rest, at = {}, 1
+  while arguments[at] do
+    if arguments[at] == "--data" and arguments[at + 1] then
+      at = at + 1
+    elseif not arguments[at]:find("^%-%-data=.") then
+      table.insert(rest, arguments[at])
+    end
+    at = at + 1
+  end
+  return rest
+end
+
 --- Returns the defaults, changed by the arguments. Raises if one of those does not fit.
 ---@param defaults table<string, any> a list has the allowed values, the default first. An argument
 --- replaces any other table, or a function, by a string

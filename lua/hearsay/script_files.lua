@@ -1,6 +1,7 @@
 --- Finds the files that a script names: beside the script, and then in the working folder.
 
 local failure = require "hearsay.failure"
+local parameters = require "hearsay.parameters"
 
 local script_files = {}
 
@@ -52,6 +53,7 @@ end
 ---@param read fun(path: string): string?, string?
 ---@return string?
 function script_files.why_unread(script, args, read)
+  args = parameters.without_data(args)
   local source = args[1] and read(script)
   if not source or source:find("...", 1, true) or source:find("%f[%w_]arg%f[^%w_]") then
     return nil
