@@ -24,7 +24,7 @@ local spread = gossip.start(node.parameters({
 spread.neighbours = {} -- until the topology has come
 
 node.on("topology", { topology = "object" }, function(msg)
-  spread.neighbours = topology.neighbors(msg, node.id)
+  spread.neighbours = topology.neighbours(msg, node.id)
   return { type = "topology_ok" }
 end)
 

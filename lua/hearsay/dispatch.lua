@@ -29,12 +29,18 @@ local watchers = {} -- metatables, by what their tables are
 
 -- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads. The
 -- sandbox hides this metatable from scripts.
-function dispatch.watch(fields, owner)
-  if node.is_checked and not getmetatable(fields) then
-    watchers[owner] = watchers[owner] or { __hearsay_watch = true, __index = function(t, name)
+function dispatch.watcher(owner)
+  if node.is_checked and not watchers[owner] then
+    watchers[owner] = { __hearsay_watch = true, __index = function(t, name)
       return require("hearsay.misreads")(t, name, owner)
     end }
-    setmetatable(fields, watchers[owner])
+  end
+  return watchers[owner]
+end
+
+function dispatch.watch(fields, owner)
+  if node.is_checked and not getmetatable(fields) then
+    setmetatable(fields, dispatch.watcher(owner))
   end
   return fields
 end

@@ -25,6 +25,7 @@ local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
+local spelling = require "hearsay.spelling"
 local take_options = require "hearsay.take_options"
 
 local WALK, PASSIVE_AT = 6, 3 -- hops of a random walk; hops left where a join is noted as passive
@@ -358,6 +359,7 @@ function membership.start(options)
     neighbours = json.array(), passive = json.array(), heard_at = {}, lost = {}, listeners = {},
     is_filling = false, has_joined = false,
   }, View)
+  spelling.alias(self)
   handle_links(self)
   handle_walks(self)
   node.on_init(function() join(self) end)

@@ -255,9 +255,17 @@ end
 -- @tparam table message the message, its body, or the topology in it
 -- @tparam string id a node id
 -- @treturn {string,...} neighbour ids; empty if the message names none
-function topology.neighbors(message, id)
-  expect.that("topology.neighbors", type(id) == "string", "a node's id", id)
+function topology.neighbours(message, id)
+  expect.that("topology.neighbours", type(id) == "string", "a node's id", id)
   return require("hearsay.given_neighbours")(message, id)
+end
+
+--- The same as `neighbours`.
+-- @tparam table message
+-- @tparam string id
+-- @treturn {string,...}
+function topology.neighbors(message, id)
+  return topology.neighbours(message, id)
 end
 
 --- The number of hops from one node to each node.

@@ -18,7 +18,7 @@ return function(options, graph)
 
   node.on("topology", function(msg)
     if not (graph or options.topology) then
-      spread.neighbours = topology.neighbors(msg, node.id)
+      spread.neighbours = topology.neighbours(msg, node.id)
     end
     return { type = "topology_ok" }
   end)

@@ -47,6 +47,7 @@ local dispatch = require "hearsay.dispatch"
 local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local spelling = require "hearsay.spelling"
 
 local gossip = {}
 
@@ -55,7 +56,7 @@ local gossip = {}
 -- @tfield seen values all values that this node has
 -- @tfield {string,...} neighbours node ids, for all policies but hub and direct; may be set at any
 --   time, and until then all other nodes are neighbours. The option `topology` sets them first,
---   so what the handler of the topology message sets wins
+--   so what the handler of the topology message sets wins. `neighbors` is the same field
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
@@ -66,8 +67,11 @@ local function make_durable(spread)
   require("hearsay.gossip.link").always_greet = true
   local store = require("hearsay.durable").set("gossip.log", spread.values,
     function(value) return spread:add(value) end)
-  return setmetatable({ add = function(_, value) return store:add(value) end },
-    { __index = spread, __newindex = spread })
+  local function add(_, value)
+    local is_new, err = store:add(value) -- a tail call would hide a missing colon from the host
+    return is_new, err
+  end
+  return setmetatable({ add = add }, { __index = spread, __newindex = spread })
 end
 
 --- Starts a policy. Call once, in the script's main part.
@@ -128,7 +132,7 @@ function gossip.start(options)
   if spread.policy_without_star then
     dispatch.declare("policy without a star", spread.policy_without_star)
   end
-  graph.follow(spread, wanted)
+  graph.follow(spelling.alias(spread), wanted)
   return is_durable and make_durable(spread) or spread
 end
 
@@ -146,7 +150,7 @@ function gossip.graph(topology)
   if wrong then
     error("gossip.graph: " .. wrong, 2)
   end
-  local found = dispatch.watch({ neighbours = {} }, "graph")
+  local found = spelling.alias({ neighbours = {} }, dispatch.watcher("graph"))
   node.on_init(function() found.neighbours = node.peers end)
   graph.follow(found, wanted)
   return found

@@ -105,6 +105,12 @@ function topology.build(name, ids, ...) end
 ---@param message table the message, its body, or the topology in it
 ---@param id string a node id
 ---@return string[] # neighbour ids; empty if the message names none
+function topology.neighbours(message, id) end
+
+---The same as `neighbours`.
+---@param message table
+---@param id string
+---@return string[]
 function topology.neighbors(message, id) end
 
 ---The number of hops from one node to each node.
