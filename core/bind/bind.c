@@ -1,5 +1,7 @@
 #include "bind/bind.h"
 
+#include "script/slips.h"
+
 void bind_new_type(lua_State *L, const char *name, const luaL_Reg *meta, const luaL_Reg *methods)
 {
   static const luaL_Reg none[] = {{NULL, NULL}};
@@ -35,7 +37,7 @@ void *bind_check_self(lua_State *L, const char *type)
     if (is_of_type)
       return self;
   }
-  return luaL_checkudata(L, 1, type); /* raises the usual error */
+  return slips_check_self(L, type);
 }
 
 int bind_push_decoded(lua_State *L, struct slice items)

@@ -217,7 +217,7 @@ static int every(lua_State *L)
 /*** Cancels a timer. Does nothing if it has run or was cancelled. */
 static int cancel(lua_State *L)
 {
-  timer_cancel(L, 1);
+  timer_cancel(L);
   return 0;
 }
 

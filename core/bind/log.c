@@ -279,7 +279,8 @@ static int push_offset(lua_State *L, int64_t offset)
  * @treturn ?integer nil if the key never had entries or a start offset */
 static int last(lua_State *L)
 {
-  return push_offset(L, log_key(check(L)->log, bind_check_slice(L, 2)).last);
+  const struct log *l = check(L)->log;
+  return push_offset(L, log_key(l, bind_check_slice(L, 2)).last);
 }
 
 /*** The committed offset of a key.
@@ -287,7 +288,8 @@ static int last(lua_State *L)
  * @treturn ?integer nil if there is none */
 static int committed(lua_State *L)
 {
-  return push_offset(L, log_key(check(L)->log, bind_check_slice(L, 2)).committed);
+  const struct log *l = check(L)->log;
+  return push_offset(L, log_key(l, bind_check_slice(L, 2)).committed);
 }
 
 /*** The start offset of a key.
@@ -295,7 +297,8 @@ static int committed(lua_State *L)
  * @treturn integer 0 unless retain has set it */
 static int start(lua_State *L)
 {
-  return push_offset(L, log_key(check(L)->log, bind_check_slice(L, 2)).start);
+  const struct log *l = check(L)->log;
+  return push_offset(L, log_key(l, bind_check_slice(L, 2)).start);
 }
 
 /*** The number of entries of a key.
@@ -303,7 +306,8 @@ static int start(lua_State *L)
  * @treturn integer */
 static int count(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)log_key(check(L)->log, bind_check_slice(L, 2)).count);
+  const struct log *l = check(L)->log;
+  lua_pushinteger(L, (lua_Integer)log_key(l, bind_check_slice(L, 2)).count);
   return 1;
 }
 

@@ -3,6 +3,7 @@
 #include "base/system.h"
 #include "bind/bind.h"
 #include "script/chunks.h"
+#include "script/slips.h"
 #include "sim/interrupt.h"
 #include "sim/observers/memory_watch.h"
 #include "sim/sweep.h"
@@ -40,6 +41,18 @@ static int columns(lua_State *L)
   if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
     return 0;
   lua_pushinteger(L, size.ws_col);
+  return 1;
+}
+
+/*** How high a terminal is.
+ * @tparam integer descriptor
+ * @treturn integer rows; nil if it is not a terminal, or the height is unknown */
+static int rows(lua_State *L)
+{
+  struct winsize size = {0};
+  if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_row == 0)
+    return 0;
+  lua_pushinteger(L, size.ws_row);
   return 1;
 }
 
@@ -154,14 +167,26 @@ static int watch_memory(lua_State *L)
   return 0;
 }
 
+/*** For a message handler of xpcall: explains an error that comes from a slip, such as a dot in
+ * place of a colon.
+ * @param err
+ * @return the explained error, or the same one */
+static int explain(lua_State *L)
+{
+  lua_settop(L, 1);
+  return slips_explain(L);
+}
+
 int bind_machine(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"columns", columns},
                                        {"deadline", deadline},
+                                       {"explain", explain},
                                        {"is_terminal", is_terminal},
                                        {"keep_code", keep_code},
                                        {"now", now},
                                        {"processors", processors},
+                                       {"rows", rows},
                                        {"setenv", set_variable},
                                        {"stamp", stamp},
                                        {"sweep", sweep},

@@ -6,6 +6,7 @@
 #include "node/task.h"
 #include "script/globals.h"
 #include "script/sandbox.h"
+#include "script/slips.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
 
@@ -95,17 +96,19 @@ static int run_script(lua_State *L)
 int node_load(struct node *n, const char *path, int word_count, char *const *words, struct error *e)
 {
   struct script s = {path, word_count, words};
+  lua_pushcfunction(n->L, slips_explain);
+  const int handler = lua_gettop(n->L);
   lua_pushcfunction(n->L, run_script);
   lua_pushlightuserdata(n->L, &s);
   watchdog_begin(n->L, &n->limits);
-  int status = lua_pcall(n->L, 1, 0, 0);
+  int status = lua_pcall(n->L, 1, 0, handler);
   if (status == LUA_ERRRUN && lua_isfunction(n->L, -1)) /* see lua/hearsay/compat/parameters.lua */
-    status = lua_pcall(n->L, 0, 0, 0);
+    status = lua_pcall(n->L, 0, 0, handler);
   if (status != LUA_OK) {
     error_set(e, "%s", state_error_text(n->L, status));
     error_flatten(e); /* some of Lua's texts have several lines */
-    lua_pop(n->L, 1);
   }
+  lua_settop(n->L, handler - 1);
   (void)watchdog_end();
   return status == LUA_OK ? 0 : -1;
 }

@@ -1,6 +1,7 @@
 #include "node/timer.h"
 
 #include "node/task.h"
+#include "script/slips.h"
 
 #include <lauxlib.h>
 
@@ -79,9 +80,9 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us);
 }
 
-void timer_cancel(lua_State *L, int index)
+void timer_cancel(lua_State *L)
 {
-  struct timer *t = luaL_checkudata(L, index, TIMER_TYPE);
+  struct timer *t = slips_check_self(L, TIMER_TYPE);
   t->period_us = 0;
   if (t->waiter.item.sequence == 0)
     return;

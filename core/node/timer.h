@@ -13,7 +13,7 @@
 void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64_t period_us,
                 double jitter);
 
-/* Cancels the timer at `index` if it is pending. Raises if the value is not a timer. */
-void timer_cancel(lua_State *L, int index);
+/* Cancels the timer at index 1 if it is pending. Raises if the value is not a timer. */
+void timer_cancel(lua_State *L);
 
 #endif

@@ -7,6 +7,7 @@
 #include "script/pins.h"
 #include "script/sandbox.h"
 #include "script/shared.h"
+#include "script/slips.h"
 #include "script/state_data.h"
 #include "script/value.h"
 
@@ -238,6 +239,7 @@ const char *state_error_text(lua_State *L, int status)
 
 int state_traceback(lua_State *L)
 {
+  slips_explain(L);
   if (lua_type(L, 1) != LUA_TSTRING && !luaL_callmeta(L, 1, "__tostring"))
     lua_pushfstring(L, "(error object is a %s value)", luaL_typename(L, 1));
   luaL_traceback(L, L, lua_tostring(L, -1), 1);

@@ -57,6 +57,16 @@ function expect.is_list(value)
   return json.is_array(value) or type(value) == "table" and (value[1] ~= nil or next(value) == nil)
 end
 
+--- Raises if a method has got no object, as after a dot in place of a colon. That also shifts its
+--- arguments, so call this where a method would only return an error for a missing one.
+---@param self any
+---@param method string
+function expect.object(self, method)
+  if type(self) ~= "table" or self[method] == nil then
+    error(("%s: expected its object, got %s"):format(method, type(self)), 0)
+  end
+end
+
 --- For a constructor that takes no first state. It may be called with a colon.
 ---@param where string
 ---@param module table

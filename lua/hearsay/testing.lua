@@ -21,6 +21,7 @@
 -- another node.
 -- @module hearsay.testing
 
+local c_module = require "sim.program.c_module"
 local clusters = require "sim.run.cluster"
 local crashes = require "sim.program.crashes"
 local expect = require "hearsay.expect"
@@ -32,6 +33,8 @@ local graphs = require "hearsay.graph"
 local json = require "hearsay.json"
 local lists = require "hearsay.lists"
 local parameters = require "hearsay.parameters"
+local probe = require "sim.program.probe"
+local program = require "cli.program"
 local refusals = require "sim.diagnosis.refusals"
 local script_files = require "hearsay.script_files"
 local sorted = require "hearsay.sorted"
@@ -98,6 +101,15 @@ local function all_ids(self, where, first, ...)
   return all
 end
 
+-- Says so if a script does not load because it requires a C module.
+local function why_c_module(command)
+  local _, failed = probe(command)
+  local name = failed and c_module(failed.missing, { command[1] })
+  return name and ("%s is a C module, and a spec runs its nodes in the sandbox, which loads none. "
+    .. "To run the script without the sandbox: %s test --no-sandbox %s"):format(name, program.sim,
+    command[1])
+end
+
 --- Loads a script into the nodes of a new cluster; no message is sent yet.
 -- @tparam string script its source, or its path: one line that ends with .lua. Only a node whose
 --   script has a path can be restarted
@@ -114,8 +126,9 @@ function testing.load(script, options)
     file:close()
   end
   local found = worlds.find_script(path) or path -- our challenges, from any folder
+  local command = lists.append({ found }, words_of(options.args))
   local cluster, message = clusters.new({
-    command = lists.append({ found }, words_of(options.args)),
+    command = command,
     nodes = options.nodes, seed = options.seed or 1,
     latency = options.latency,
     latency_dist = options.latency_dist,
@@ -126,6 +139,7 @@ function testing.load(script, options)
     max_line = options.max_line,
     lenient = true, -- a node may answer after its caller has timed out
   })
+  message = not cluster and why_c_module(command) or message
   if path ~= script then
     os.remove(path)
   end
@@ -232,7 +246,10 @@ function testing.start(script, options)
   expect.that("testing.start", tonumber(nodes) or expect.is_list(nodes),
     "a number or a list of ids as nodes", nodes)
   local ids = type(nodes) == "table" and nodes or testing.ids(nodes)
-  local cluster = assert(testing.load(script, setmetatable({ nodes = ids }, { __index = options })))
+  local cluster, why = testing.load(script, setmetatable({ nodes = ids }, { __index = options }))
+  if not cluster then
+    error(why, 2)
+  end
   local self = setmetatable({
     cluster = cluster, world = cluster.world, ids = ids, start_us = cluster.world:now_us(),
     askers = {}, -- node id to the client that asks it

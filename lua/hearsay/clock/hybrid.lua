@@ -88,6 +88,7 @@ end
 function Hybrid:receive(stamp)
   local ok, err = hybrid.check(stamp)
   if not ok then
+    expect.object(self, "receive")
     return nil, err
   end
   local physical = self:physical()

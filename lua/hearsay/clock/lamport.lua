@@ -67,6 +67,7 @@ function Lamport:receive(stamp)
     end
     time = stamp[1]
   elseif not is_time(time) then
+    expect.object(self, "receive")
     return malformed("lamport", "a time, an integer from 0 below 2^62", time)
   end
   self.time = math.max(self.time, time)

@@ -99,6 +99,7 @@ end
 function Vector:merge(state)
   local ok, err = version_vector.check(state)
   if not ok then
+    expect.object(self, "merge")
     return nil, err
   end
   local is_changed = false
@@ -129,6 +130,7 @@ end
 function Vector:compare(state)
   local ok, err = version_vector.check(state)
   if not ok then
+    expect.object(self, "compare")
     return nil, err
   end
   local has_more, has_less = exceeds(self.counts, state), exceeds(state, self.counts)

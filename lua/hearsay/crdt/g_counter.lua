@@ -37,6 +37,7 @@ end
 --   Nothing is changed
 function GCounter:add(id, delta)
   if math.type(delta) ~= "integer" or delta < 0 then
+    expect.object(self, "add")
     return malformed("add", "a delta from 0", delta)
   end
   local value, err = self:value()
@@ -85,6 +86,7 @@ end
 function GCounter:merge(state)
   local ok, err = version_vector.check(state, "g_counter")
   if not ok then
+    expect.object(self, "merge")
     return nil, err
   end
   return self.vector:merge(state)

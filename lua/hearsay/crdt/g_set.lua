@@ -67,6 +67,7 @@ end
 -- @treturn[2] err malformed_request
 function GSet:merge(state)
   if not json.is_array(state) then
+    expect.object(self, "merge")
     return malformed("g_set", "an array of elements", state)
   end
   return self.elements:merge(state) > 0

@@ -74,6 +74,7 @@ end
 function Register:merge(state)
   if type(state) ~= "table" or json.is_array(state)
     or (state.value == nil) ~= (state.stamp == nil) then
+    expect.object(self, "merge")
     return malformed("lww_register", "an object with a value and a stamp, or without both", state)
   elseif state.stamp == nil then
     return false

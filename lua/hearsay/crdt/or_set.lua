@@ -85,7 +85,11 @@ end
 ---@param element any
 ---@return boolean
 function ORSet:has(element)
-  return element ~= nil and self.entries[text_of(element)] ~= nil
+  if element == nil then
+    expect.object(self, "has")
+    return false
+  end
+  return self.entries[text_of(element)] ~= nil
 end
 
 --- Returns the elements, in the order of their JSON texts.
@@ -168,6 +172,7 @@ end
 function ORSet:merge(state)
   local theirs, err = read_entries(state)
   if not theirs then
+    expect.object(self, "merge")
     return nil, err
   end
   local ours, merged, is_removed = self.entries, {}, false

@@ -70,6 +70,7 @@ end
 function PNCounter:merge(state)
   local is_state = g_counter.is_state
   if type(state) ~= "table" or not is_state(state.p) or not is_state(state.n) then
+    expect.object(self, "merge")
     return malformed("pn_counter", "an object with p and n, the counts of replicas", state)
   end
   local is_up, is_down = self.plus:merge(state.p), self.minus:merge(state.n)

@@ -116,6 +116,18 @@ local function is_ambiguous(text, has_commas)
   return mark == "," or mark == "." and has_commas
 end
 
+-- Names the lines whose links have no latency, where others have one.
+---@param edges sim.graph.Edge[]
+---@return string
+local function gaps(edges)
+  local lines = lists.map(edges, function(edge) return not edge.latency and edge.line or nil end)
+  if not lines[1] then
+    return ""
+  end
+  return ("; line %d%s none, so --latency applies there (default: 0 ms)"):format(lines[1],
+    lines[2] and (" and %s more have"):format(layout.whole(#lines - 1)) or " has")
+end
+
 --- Gives each link that has a text its latency. Raises a failure that names a bad line.
 ---@param edges sim.graph.Edge[]
 ---@param texts table<integer, string> by the place of the link
@@ -147,9 +159,9 @@ function latencies.take(edges, texts, source, meaning)
   if not next(texts) then
     return nil
   end
-  return ("latencies from %s%s%s: %s ms"):format(source,
+  return ("latencies from %s%s%s: %s ms%s"):format(source,
     unit.ms ~= 1 and ", in " .. unit.name or "", is_halved and ", halved for one way" or "",
-    low == high and ("%g"):format(low) or ("%g to %g"):format(low, high))
+    low == high and ("%g"):format(low) or ("%g to %g"):format(low, high), gaps(edges))
 end
 
 -- The weight that all links have, or nil if it varies. A link without one has 1.

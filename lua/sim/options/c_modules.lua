@@ -1,5 +1,6 @@
 --- Says how to run a script that needs a C module, which the sandbox does not load.
 
+local c_module = require "sim.program.c_module"
 local description = require "sim.options.description"
 local engines = require "sim.engines"
 local format = require "sim.base.format"
@@ -14,13 +15,8 @@ local printer = require "sim.options.printer"
 ---@return string? reason
 ---@return string? command
 return function(missing, opts, command)
-  local path = package.cpath
-  for _, one in ipairs(groups.programs(opts)) do
-    path = ("%s;%s?.so"):format(path, one.program.words[1]:match("^.*/") or "")
-  end
-  local name = lists.find(missing, function(module)
-    return package.searchpath(module, path)
-  end)
+  local name = c_module(missing,
+    lists.map(groups.programs(opts), function(one) return one.program.words[1] end))
   if not name then
     return nil
   end

@@ -117,6 +117,14 @@ function busted.settings()
   return SETTINGS:format(is_in_path and "hearsay" or escape.command(assert(program.words("sim"))))
 end
 
+-- Busted catches the errors of a spec with xpcall, so that is where we can explain a slip.
+local function explain_errors()
+  local plain_xpcall = xpcall
+  rawset(_G, "xpcall", function(fn, handler, ...)
+    return plain_xpcall(fn, function(err) return handler(machine.explain(err)) end, ...)
+  end)
+end
+
 --- Runs specs. If a test fails, busted ends the process with status 1.
 ---@param paths string[]
 ---@param args string[] busted's own options
@@ -130,6 +138,7 @@ function busted.run(paths, args)
     end
   end
   coverage.stand_in()
+  explain_errors()
   local exit = os.exit
   rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end) -- not 2, or 256
   rawset(_G, "arg", lists.append(lists.append({}, paths), args))

@@ -1,0 +1,183 @@
+#include "script/slips.h"
+
+#include "script/state_data.h"
+
+#include <lauxlib.h>
+
+#include <string.h>
+
+#define USE_COLON "%s is a method, so call it with a colon, as in :%s(...)"
+
+enum { MAX_LEVELS = 40, MAX_CLASSES = 20 }; /* of the stack, and of a chain of __index */
+
+enum slip { NO_SLIP, NEEDS_COLON, NEEDS_DOT };
+
+static int is_library(const lua_Debug *frame)
+{
+  return strstr(frame->source, "lua/hearsay/") != NULL &&
+         strstr(frame->source, "_spec.lua") == NULL;
+}
+
+static int get_frame(lua_State *L, int level, lua_Debug *frame)
+{
+  return lua_getstack(L, level, frame) && lua_getinfo(L, "nSl", frame);
+}
+
+static int is_users(const lua_Debug *frame)
+{
+  return frame->currentline > 0 && !is_library(frame);
+}
+
+/* Whether the value at the top lacks a field. It calls no metamethod, and says no if in doubt. */
+static int lacks(lua_State *L, const char *name)
+{
+  const int top = lua_gettop(L);
+  int is_missing = 0;
+  for (int i = 0; i < MAX_CLASSES && !lua_isfunction(L, -1) && !is_missing; i++) {
+    luaL_checkstack(L, 4, NULL);
+    if (lua_istable(L, -1)) {
+      lua_pushstring(L, name);
+      if (lua_rawget(L, -2) != LUA_TNIL)
+        break;
+      lua_pop(L, 1);
+    }
+    is_missing = luaL_getmetafield(L, -1, "__index") == LUA_TNIL;
+  }
+  lua_settop(L, top);
+  return is_missing;
+}
+
+/* Whether the value at the top is a module of the library. */
+static int is_module(lua_State *L)
+{
+  const int value = lua_gettop(L);
+  int is_found = 0;
+  if (!lua_istable(L, value))
+    return 0;
+  luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_LOADED_TABLE); // value loaded
+  for (lua_pushnil(L); !is_found && lua_next(L, value + 1) != 0; lua_pop(L, 1))
+    is_found = lua_rawequal(L, -1, value) && lua_type(L, -2) == LUA_TSTRING &&
+               strncmp(lua_tostring(L, -2), "hearsay", strlen("hearsay")) == 0;
+  lua_settop(L, value);
+  return is_found;
+}
+
+/* Whether a function got a `self`, now at the top, that cannot be its object. A plain table may be
+ * right for a function like step(self), so it counts only where the user calls the library. */
+static int has_wrong_self(lua_State *L, const lua_Debug *callee, int is_users_call)
+{
+  const int is_field = strcmp(callee->namewhat, "field") == 0;
+  if (lua_istable(L, -1) || lua_type(L, -1) == LUA_TUSERDATA)
+    return is_field && is_users_call && is_library(callee) && lacks(L, callee->name);
+  if (is_field)
+    return lua_isfunction(L, -1) || lacks(L, callee->name);
+  return is_library(callee);
+}
+
+static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_call)
+{
+  enum slip slip = NO_SLIP;
+  const char *first = lua_getlocal(L, callee, 1); // value
+  if (first == NULL)
+    return NO_SLIP;
+  const int takes_self = /* the library calls it _ where a method ignores it */
+    strcmp(first, "self") == 0 || (strcmp(first, "_") == 0 && is_users_call && is_library(callee));
+  if (strcmp(callee->namewhat, "method") != 0) {
+    if (takes_self && has_wrong_self(L, callee, is_users_call))
+      slip = NEEDS_COLON;
+  } else if (!takes_self && is_users_call && is_module(L)) {
+    slip = NEEDS_DOT;
+  }
+  lua_pop(L, 1);
+  return slip;
+}
+
+/* Pushes the user's innermost line from a level on, as in "mine.lua:8: ". A tail call has none. */
+static void push_place(lua_State *L, int level)
+{
+  lua_Debug frame;
+  while (level <= MAX_LEVELS && get_frame(L, level, &frame) && !is_users(&frame))
+    level++;
+  if (level <= MAX_LEVELS)
+    luaL_where(L, level);
+  else
+    lua_pushliteral(L, "");
+}
+
+/* The outermost slip counts, since it has caused the others. */
+int slips_explain_call(lua_State *L)
+{
+  lua_Debug callee, caller;
+  enum slip slip = NO_SLIP;
+  const char *name = NULL, *original = lua_tostring(L, -1);
+  int caller_level = 0;
+  for (int level = 1; level < MAX_LEVELS && get_frame(L, level, &callee); level++) {
+    const enum slip found =
+      slip_of(L, &callee, get_frame(L, level + 1, &caller) && is_users(&caller));
+    if (found != NO_SLIP) {
+      slip = found;
+      name = strcmp(callee.namewhat, "field") == 0 || found == NEEDS_DOT ? callee.name : NULL;
+      caller_level = level + 1;
+    }
+  }
+  if (slip == NO_SLIP)
+    return 0;
+  push_place(L, caller_level); // error place
+  if (strncmp(original, lua_tostring(L, -1), (size_t)lua_rawlen(L, -1)) == 0)
+    original += lua_rawlen(L, -1);
+  if (slip == NEEDS_DOT)
+    lua_pushfstring(L, "%s is no method, so call it with a dot, as in .%s(...)", name, name);
+  else if (name != NULL)
+    lua_pushfstring(L, USE_COLON, name, name);
+  else
+    lua_pushliteral(L, "a method got no object, so call it with a colon, as in object:method(...)");
+  lua_pushfstring(L, " (%s)", original);
+  lua_concat(L, 3); // error explained
+  lua_replace(L, -2);
+  return 1;
+}
+
+/* Adds advice to Lua's error at the top, if it is about a name that is nil here. */
+static void explain_name(lua_State *L)
+{
+  static const struct {
+    const char *error, *advice;
+    int is_of_sandbox;
+  } names[] = {
+    {"nil value (global 'unpack')", "Lua 5.4 has table.unpack", 0},
+    {"nil value (global 'loadstring')", "Lua 5.4 has load", 0},
+    {"nil value (global 'setfenv')", "Lua 5.4 has _ENV", 0},
+    {"nil value (global 'getfenv')", "Lua 5.4 has _ENV", 0},
+    {"nil value (global 'bit')", "Lua 5.4 has the operators & | ~ << >>", 0},
+    {"nil value (global 'bit32')", "Lua 5.4 has the operators & | ~ << >>", 0},
+    {"nil value (field 'stdout')", "io.stdout is the network, so use node.log or io.stderr", 1},
+    {"nil value (field 'stdin')", "the host reads io.stdin, and node.on handles its messages", 1},
+  };
+  const struct slice text = slice_of(lua_tostring(L, -1));
+  for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    const size_t length = strlen(names[i].error);
+    if (text.length >= length && strcmp(text.data + text.length - length, names[i].error) == 0 &&
+        (!names[i].is_of_sandbox || state_data(L)->is_sandboxed)) {
+      lua_pushfstring(L, "; %s", names[i].advice);
+      lua_concat(L, 2);
+      return;
+    }
+  }
+}
+
+int slips_explain(lua_State *L)
+{
+  if (lua_type(L, -1) == LUA_TSTRING && !slips_explain_call(L))
+    explain_name(L);
+  return 1;
+}
+
+void *slips_check_self(lua_State *L, const char *type)
+{
+  lua_Debug call;
+  if (luaL_testudata(L, 1, type) == NULL && get_frame(L, 0, &call) &&
+      strcmp(call.namewhat, "field") == 0)
+    luaL_error(L, USE_COLON " (%s expected, got %s)", call.name, call.name, type,
+               luaL_typename(L, 1));
+  return luaL_checkudata(L, 1, type);
+}
