@@ -11,7 +11,7 @@
 void console_open(void);
 
 /* Prints text that a terminal shows and does not obey. Line feeds and tabs stay. Other control
- * characters become \u001b, and invalid UTF-8 becomes \xff. */
+ * characters, and those that reorder text, become \u001b and so on, and invalid UTF-8 becomes \xff. */
 void console_print(FILE *stream, struct slice text);
 
 /* Prints "hearsay: " and a line on standard error, as console_print does. */

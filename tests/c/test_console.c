@@ -24,6 +24,7 @@ TEST(keeps_text_and_lines)
 TEST(shows_control_characters_and_invalid_utf8)
 {
   assert_prints(SLICE("\x1b[2J\0\r\x7f\xc2\x9b"), "\\u001b[2J\\u0000\\u000d\\u007f\\u009b");
+  assert_prints(SLICE("\xe2\x80\xae\xe2\x80\xac\xe2\x80\xa6"), "\\u202e\\u202c\xe2\x80\xa6");
   assert_prints(SLICE("\xff \xc2"), "\\xff \\xc2");
 }
 

@@ -25,7 +25,8 @@ local function valid_utf8(run)
 end
 
 --- Returns text that a terminal shows and does not obey. Line feeds and tabs stay. Other control
--- characters become `\u001b`, so JSON keeps its meaning, and invalid UTF-8 becomes `\xff`.
+-- characters become `\u001b`, so JSON keeps its meaning, and invalid UTF-8 becomes `\xff`. The
+-- characters that reorder text, such as U+202E, count as control characters.
 ---@param text string
 ---@return string
 function escape.terminal(text)
@@ -33,6 +34,7 @@ function escape.terminal(text)
     return text
   end
   text = text:gsub("[\x80-\xff]+", valid_utf8):gsub("\r\n", "\n")
+  text = text:gsub("\xe2\x80[\xaa-\xae]", code_point):gsub("\xe2\x81[\xa6-\xa9]", code_point)
   return (text:gsub("[\0-\8\11-\31\127]", code_point):gsub("\xc2[\x80-\x9f]", code_point))
 end
 

@@ -17,6 +17,11 @@ describe("sim.base.escape", function()
     assert.equal("\u{9b}\127", json.decode(escape.terminal(json.encode("\u{9b}\127"))))
   end)
 
+  it("shows the characters that would reorder a line", function()
+    assert.equal("a\\u202eb\\u2066–…", escape.terminal("a\u{202e}b\u{2066}–…"))
+    assert.equal("a?b?–…", format.clean("a\u{202e}b\u{2066}–…"))
+  end)
+
   it("quotes words so that a shell and --bin read them back", function()
     for _, word in ipairs(WORDS) do
       assert.equal(word .. ".", shell.output("printf %s. " .. escape.shell(word)))
