@@ -141,7 +141,8 @@ function draw(root, data, shared) {
     [scoreBox, resultBox].forEach((box) => box.classList.toggle("old", Boolean(results.problem)));
     if (results.problem) return;
     const { name, value } = parameter() || {};
-    trace.add(results.figures, name ? `${name} ${value}` : "this script");
+    trace.add(results.figures, name ? `${name} ${value}` : "this script",
+      results.passes !== undefined);
     showScores(results, example.task);
   }
 

@@ -3,14 +3,14 @@
 const HEIGHT = 218, MARGIN = [22, 14, 40, 44], KEPT = 300; // points
 
 export function createTrace({ s, frame, powers, responsive, tip }, root) {
-  let example = {}, trail = [], way = [], unit = "", width = 0;
+  let example = {}, trail = [], way = [], unit = "", width = 0, hasLimits = true;
 
   function draw() {
     const now = trail.at(-1);
     root.hidden = !now;
     if (!now || !width) return;
     const published = (example.published || []).filter((p) => p.median > 0);
-    const limits = example.limits ? [example.limits] : [];
+    const limits = hasLimits && example.limits ? [example.limits] : [];
     const all = [...trail, ...way, ...published, ...limits];
     const f = frame({ width, height: HEIGHT, margin: MARGIN,
       x: { ...powers(all.map((p) => p.median)), grid: true },
@@ -56,8 +56,10 @@ export function createTrace({ s, frame, powers, responsive, tip }, root) {
       draw();
     },
     // Adds the figures of a run (sim.run.results); `name` says what it was, such as "window 1.5".
-    add({ servers, median, valid, unit: of }, name) {
+    // The limits apply only to a run with the challenge's own options.
+    add({ servers, median, valid, unit: of }, name, isChallenge) {
       unit = of;
+      hasLimits = isChallenge;
       if (!(servers > 0 && median > 0)) { // echo, say, has no messages between nodes
         trail = [];
       } else {

@@ -42,6 +42,13 @@ class PlaygroundTest(PageCase):
         self.browser.wait("document.querySelector('.result').dataset.runs >= %d" % number, 60)
         return self.browser
 
+    def test_a_run_with_faults_has_no_allowed_area(self):
+        self.open()
+        self.browser.wait("document.querySelector('rect.allowed')")
+        self.browser.click(".faults button")
+        self.wait_for_run(2)
+        self.assertEqual(0, self.count("rect.allowed"))
+
     def test_the_allowed_area_reaches_to_the_limits(self):
         self.open()
         self.browser.wait("document.querySelector('rect.allowed')")

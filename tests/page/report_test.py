@@ -57,9 +57,15 @@ class ReportTest(RunCase):
         self.assertRegex(label, r"0\.\d+\. 3d allows 30, 3e allows 20. Best published 1.74, of 13.")
         self.assertIn("within the limits of 3e", self.text(".legend"))
         self.open(PARTITIONED)
-        self.assertIn("this run had faults", self.text(".legend"))
+        self.assertEqual(0, self.count(".measure svg"))  # the limits are for runs without faults
         b = self.open("echo")
         self.assertEqual(0, self.count(".measure svg"))
+
+    def test_the_list_of_runs_has_the_latencies_that_compare_has(self):
+        self.open(PARTITIONED)
+        shown = [text.replace(" ms", "") for text in self.all(".measures.minor .value")[1:]]
+        self.browser.open(runs.index(PARTITIONED))
+        self.assertEqual(shown, self.all("td span[title='stable everywhere']"))
 
     def test_what_went_wrong_is_drawn_with_its_operations(self):
         for name in INVALID:

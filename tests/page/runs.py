@@ -71,6 +71,12 @@ def page(name):
                  *COMMANDS[name])
 
 
+def index(name):
+    """The path of the list of runs that has a run."""
+    store = os.path.dirname(os.path.dirname(page(name)))
+    return _made(os.path.join(store, "index.html"), "serve", store, "--no-open")
+
+
 def comparison(name, *options):
     """The path of the page that ./sim compare writes."""
     path = os.path.join(_folder, name + ".html")

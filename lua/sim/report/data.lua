@@ -156,6 +156,9 @@ function data.build(run)
   local opts, results, verdict = run.opts, run.results, verdicts.of(run)
   local facts = screen.facts(opts, run.workload, results.spread)
   facts[#facts + 1] = not sources.names(opts)[1] and "no faults" or nil
+  -- A challenge's limits and the published figures are those of a plain network without faults.
+  local is_calm = not (opts.network or opts.loss or run.faults[1]
+    or results.spread and results.spread["has-link-latencies"])
   return {
     run = {
       workload = run.workload, script = run.script, seed = results.seed, facts = facts,
@@ -165,7 +168,7 @@ function data.build(run)
     verdict = { mark = verdict.mark, word = marks.word(verdict.valid), kind = verdict.kind,
       headline = verdict.headline },
     figures = keys.figures(run), limits = verdicts.limits(verdict),
-    challenge = not (opts.network or opts.loss) and challenges.find(run.workload, opts) or nil,
+    challenge = is_calm and challenges.find(run.workload, opts) or nil,
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run), story = run.story,
     roleNames = opts.roles and lists.map(opts.nodes, function(id)

@@ -2,6 +2,7 @@
 -- @module sim.spread.shape
 
 local graph = require "sim.graph"
+local graphs = require "hearsay.graph"
 local topology = require "hearsay.topology"
 
 --- The graph that the nodes say they use.
@@ -90,6 +91,10 @@ function shape.name(links, ids, name, given, chosen)
   end
   if best then
     return best
+  elseif chosen and follows(links, graph.rows(chosen.neighbours, ids), 0) then
+    return "part of " .. chosen.name
+  elseif chosen and graphs.centre(chosen.neighbours, ids) then -- faults move the hub of a star
+    return chosen.name .. " with detours"
   elseif not chosen and name and given and follows(links, graph.rows(given, ids), 0) then
     return "part of " .. name, true
   end

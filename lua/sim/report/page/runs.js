@@ -33,20 +33,15 @@ hearsay.panel({
       const time = run.place.replace(/.*\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d).*/,
         "$1-$2-$3 $4:$5:$6");
       const { figures } = run;
-      const isTrue = figures?.spread?.hops, toAll = figures?.spread?.["all-ms"] ?? {};
-      /** @param {string} point of the true times @param {number} otherwise */
-      const latency = (point, otherwise) => {
-        const ms = isTrue ? toAll[point] : otherwise;
-        return h("span", { title: isTrue ? "delivery time to all nodes" : figures?.unit },
-          ms === undefined ? "never" : milliseconds(ms));
-      };
+      /** @param {number} ms one of Maelstrom's figures, as in compare and challenge */
+      const latency = (ms) => h("span", { title: figures?.unit }, milliseconds(ms));
       return [
         [h("a", { class: `outcome ${kind}`, href: folder + (run.has_report ? "report.html" : "") },
           word), h("small", {}, time)],
         [h("b", {}, run.workload), " ", h("code", {}, run.script), h("div", {}, run.text),
           h("small", {}, run.arguments)],
-        ...figures ? [ratio(figures.servers), latency("0.5", figures.median),
-          latency("1", figures.most), `${Math.floor(figures.ok * 1000) / 10}%`] : ["", "", "", ""],
+        ...figures ? [ratio(figures.servers), latency(figures.median),
+          latency(figures.most), `${Math.floor(figures.ok * 1000) / 10}%`] : ["", "", "", ""],
         h("a", { href: folder }, "files"),
       ];
     }

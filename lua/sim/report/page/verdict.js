@@ -53,7 +53,7 @@ hearsay.panel({
       median: ["Median", figures.unit, milliseconds, " ms"],
       most: ["Max", figures.unit, milliseconds, " ms"],
     };
-    const names = Object.keys(titles), isCalm = !data.faults.length;
+    const names = Object.keys(titles);
 
     // One figure: a line from 0 on, a full dot for this run, open ones for others' runs, and a
     // mark for each limit. The range below the highest limit is shaded.
@@ -89,7 +89,7 @@ hearsay.panel({
           svg.append(s("line", { class: "mark", x1: x(l[name]), x2: x(l[name]), y1: 11, y2: 29 }),
             s("text", { x: at, y: 41 }, label));
         }
-        const isOver = limits.length && limits.every((l) => value >= l[name]) && isCalm;
+        const isOver = limits.length && limits.every((l) => value >= l[name]);
         svg.append(s("circle", { class: `this ${isOver ? "over" : ""}`, cx: x(value), cy: 20,
           r: 7 }));
         line.replaceChildren(svg);
@@ -106,8 +106,7 @@ hearsay.panel({
       h("span", { class: "dot this" }), "this run",
       published.length > 0 && [h("span", { class: "dot other" }), "published solutions"],
       limits.length > 0 && [h("span", { class: "dot allowed" }),
-        !isCalm ? "the limits without faults; this run had faults"
-          : within.length ? `within the limits of ${list(within)}`
+        within.length ? `within the limits of ${list(within)}`
           : `beyond the limits of ${list(limits)}`]));
   },
 });
