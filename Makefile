@@ -213,10 +213,10 @@ deps: ## install what building, tests and lint need
 	@scripts/deps wasm || echo "deps: except for programs in WebAssembly, whose tests are skipped"
 	@scripts/deps live || echo "deps: except for ./live, which needs the library of NATS"
 
-demo: ## 25 nodes broadcast over a slow and partitioned network
+demo: ## pass the hardest broadcast challenge, and then survive partitions
 	@scripts/deps build
 	@$(MAKE) -s node sim
-	./sim test -w broadcast --bin "./node challenges/broadcast_3e.lua" --node-count 25 --time-limit 20 --rate 100 --latency 100 --nemesis partition
+	@scripts/demo
 
 test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@scripts/deps build test
