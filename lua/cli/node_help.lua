@@ -1,2 +1,5 @@
 -- Prints the help of ./node. The program runs this file for --help.
-io.write(require("cli.node").help())
+local text = require("cli.node").help()
+if not require("cli.pager").show(text) then
+  io.write(text)
+end

@@ -10,13 +10,21 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local memory = require "sim.cli.memory"
 local output = require "sim.cli.output"
+local pager = require "cli.pager"
 local program = require "cli.program"
 local terminal = require "cli.terminal"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
 
--- `./sim help`, on a command, the files of a run or a topic of the manual; or on any words in it.
-local function show_help(topic, ...)
+local function print_help(guard, text)
+  if not pager.show(guard.stdout:escaped(text)) then
+    io.stdout:write(text)
+  end
+  return 0
+end
+
+-- The text of `./sim help`, on a command, the files of a run, a topic of the manual or any words.
+local function help_on(topic, ...)
   local topics = require "sim.cli.topics"
   local text = topic == nil and help.overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help.format()
@@ -30,8 +38,7 @@ local function show_help(topic, ...)
       meant and ("did you mean %s?"):format(meant) or program.sim .. " help lists the topics"),
       BAD_OPTIONS)
   end
-  io.stdout:write(text)
-  return 0
+  return text
 end
 
 -- Explains why a word is not a command. People who know ./node often start with a script.
@@ -49,6 +56,7 @@ end
 
 -- `parsed` gets the options of the command, for the caller to report a failure.
 local function run(guard, parsed, name, ...)
+  guard.stdout.has_color = terminal.has_color(1) -- until the options are known
   if not name then
     io.stderr:write(help.overview())
     return BAD_OPTIONS
@@ -56,7 +64,7 @@ local function run(guard, parsed, name, ...)
     io.stdout:write(help.overview())
     return 0
   elseif name == "help" or name == "--help" or name == "-h" then
-    return show_help(...)
+    return print_help(guard, help_on(...))
   elseif name == "--version" then
     io.stdout:write("hearsay ", command_line.node().version, "\n")
     return 0
@@ -72,8 +80,7 @@ local function run(guard, parsed, name, ...)
   end
   guard.stdout.has_color = terminal.has_color(1, opts.color)
   if opts.help then
-    io.stdout:write(help.command(name))
-    return 0
+    return print_help(guard, help.command(name))
   end
   return failure.need(memory.call(command.main, opts, command.memory))
 end
