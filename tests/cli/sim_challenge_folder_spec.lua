@@ -22,6 +22,40 @@ describe("./sim challenge in a folder", function()
     assert.matches("there is no challenge", sim("two", "challenge 9z").err)
   end)
 
+  describe("with an environment of Python", function()
+    local ECHO = shell.read("tests/sim/programs/echo.py"):gsub("^#![^\n]*", "")
+
+    -- A project whose package `mine` only its environment has.
+    local function project(name)
+      os.execute("mkdir " .. sh:path(name))
+      local made = sh:run("mkdir src && python3 -m venv --without-pip .venv && "
+        .. 'echo "$PWD/src" >"$(echo .venv/lib/python*/site-packages)/mine.pth"',
+        { cwd = sh:path(name) })
+      assert.equal(0, made.status, made.err)
+      sh:write(name .. "/src/mine.py", ECHO)
+      sh:write(name .. "/src/node.py", shell.read("tests/sim/programs/node.py"))
+    end
+
+    it("runs the installed command that a line names", function()
+      project("installed")
+      sh:write("installed/echo.py", "raise SystemExit('an old try')")
+      sh:write("installed/README.md", "maelstrom test -w echo --bin .venv/bin/echo --node-count 1")
+      os.execute("chmod +x " .. sh:write("installed/.venv/bin/echo",
+        ("#!%s\nimport runpy\nrunpy.run_module('mine', run_name='__main__')\n")
+          :format(sh:path("installed/.venv/bin/python"))))
+      local ran = sim("installed", "challenge 1 . --seeds 1")
+      assert.same({ 0, "./.venv/bin/echo" }, { ran.status, ran.out:match("program: (%S+)") })
+    end)
+
+    it("runs a script with that Python", function()
+      project("script")
+      sh:write("script/echo.py", "import runpy\nrunpy.run_module('mine', run_name='__main__')\n")
+      local ran = sim("script", "challenge 1 . --seeds 1")
+      assert.equal(0, ran.status, ran.out .. ran.err)
+      assert.matches("program: ./.venv/bin/python ./echo.py", ran.out, 1, true)
+    end)
+  end)
+
   it("takes a challenge from a maelstrom test line, and says where a name decides", function()
     os.execute("mkdir -p " .. sh:path("lines/first") .. " " .. sh:path("lines/kafka"))
     sh:write("lines/first/main.lua", shell.read("challenges/broadcast_3a.lua"))
@@ -36,8 +70,11 @@ describe("./sim challenge in a folder", function()
       table.insert(judged, result.name .. " " .. result.program)
     end
     assert.same({ "1 ./echo.lua", "3a ./first/main.lua", "3b ./kafka/main.lua" }, judged)
-    assert.matches("main.lua is for 3a, by the maelstrom test line in ./first/run.sh", ran.err)
-    assert.matches("no maelstrom test line is about ./echo.lua, so its name decides", ran.err)
+    assert.matches("guessing that ./first/main.lua is for 3a: the maelstrom test line in "
+      .. "./first/run.sh names none", ran.err)
+    assert.matches("kafka/main.lua is for 3b, by the maelstrom test line in ./README.md", ran.err)
+    assert.matches("no maelstrom test line is about ./echo.lua, so guessing from its name",
+      ran.err)
     assert.is_nil(sh:read("lines/ran") or sh:read("lines/first/ran"))
   end)
 
@@ -53,7 +90,7 @@ describe("./sim challenge in a folder", function()
         return { type = "txn_ok", txn = msg.body.txn }
       end)]=])
     local ran = sim("doubt", "challenge 6a --seeds 1")
-    assert.matches("6x_datomic/main.lua, so its name decides", ran.err)
+    assert.matches("6x_datomic/main.lua, so guessing from its name", ran.err)
   end)
 
   it("refuses a folder without a program", function()

@@ -1,6 +1,7 @@
 -- Decides which programs run on which challenges.
 
 local challenges = require "sim.options.challenges"
+local environments = require "sim.program.environments"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -53,6 +54,11 @@ end
 -- An entry of the program that the user named, or of the one at `path` in its place.
 local function entry_of(opts, task, path)
   local words = { path, table.unpack(opts.bin, 2) }
+  local python = path and environments.python_for(path,
+    (program.locate(opts.bin[1], opts.bin[2] ~= nil):gsub("/+$", "")))
+  if python then
+    table.insert(words, 1, python)
+  end
   return { task = task, args = opts.args, flags = flags_of(opts),
     bin = path and table.concat(lists.map(words, kinds.quote), " ") or opts.given.bin }
 end
@@ -156,7 +162,11 @@ local function notes_of(chosen, stated)
   local notes, by_name = {}, {}
   for _, candidate in ipairs(chosen) do
     local of = stated[candidate]
-    if of then
+    if of and of.is_guess then
+      table.insert(notes, ("guessing that %s is for %s: the maelstrom test line in %s names none "
+        .. "of the programs here"):format(candidate.path, format.join(of.challenges, " and "),
+        of.file))
+    elseif of then
       table.insert(notes, ("%s is for %s, by the maelstrom test line in %s"):format(candidate.path,
         format.join(of.challenges, " and "), of.file))
     else
@@ -166,7 +176,7 @@ local function notes_of(chosen, stated)
   if by_name[1] then
     table.insert(notes, ("no maelstrom test line is about %s, so %s"):format(
       format.list(by_name, NAMED, tostring),
-      by_name[2] and "their names decide" or "its name decides"))
+      by_name[2] and "guessing from their names" or "guessing from its name"))
   end
   return lists.map(notes, format.clean)
 end
@@ -183,9 +193,11 @@ local function of_repository(opts, tasks, folder)
     end
   end
   for _, task in ipairs(tasks) do
-    local best = search.surest(lists.filter(all, function(candidate)
+    local in_lines = lists.filter(all, function(candidate)
       return stated[candidate] and lists.contains(stated[candidate].challenges, task.name)
-    end))
+    end)
+    local sure = lists.filter(in_lines, function(one) return not stated[one].is_guess end)
+    local best = search.surest(sure[1] and sure or in_lines)
     best = best[1] and best or search.best(others, workload_of(task), task.name)
     for _, candidate in ipairs(best) do
       found[#found + 1] = entry_of(opts, task, candidate.path)

@@ -1,19 +1,22 @@
 --- Reads the `maelstrom test` lines of a repository, to learn which challenges its programs are
---- for. The lines are only read: nothing runs, and no variable is expanded.
+--- for. The lines are only read, with their file's simple variables; nothing runs.
 
 local challenges = require "sim.options.challenges"
+local environments = require "sim.program.environments"
 local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
 local projects = require "sim.program.projects"
 local search = require "sim.program.search"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
+local variables = require "sim.grade.variables"
 
 ---@alias sim.TestLine table<string, string> its options, by their long names
 
 ---@class sim.Stated
 ---@field challenges string[]
 ---@field file string with the first line
+---@field is_guess boolean no line names the program, but it is the only one that fits
 
 local test_lines = {}
 
@@ -45,12 +48,32 @@ local function options_of(text)
   return options
 end
 
----@param text string of a file
+---@param line string
+---@return string? # what follows `maelstrom test`
+local function after_command(line)
+  local _, stop = line:lower():find("maelstrom[%w_.]*[\"'})]*%s+test%s")
+  return stop and line:sub(stop)
+end
+
+---@param file string
 ---@return sim.TestLine[]
-local function lines_of(text)
-  return lists.map(lists.matches(text:gsub("\\\r?\n", " "), "[^\n]+"), function(line)
-    local _, stop = line:lower():find("maelstrom[%w_.]*[\"'})]*%s+test%s")
-    local options = stop and options_of(line:sub(stop))
+local function lines_of(file)
+  local text, name = system.is_file(file) and system.read(file) or "", tree.name(file):lower()
+  local lines, known = lists.matches(text:gsub("\\\r?\n", " "), "[^\n]+"), variables.new()
+  local is_make = name:find("makefile$") or name:find("%.mk$")
+  if is_make then -- a recipe also sees the assignments below it
+    for _, line in ipairs(lines) do
+      if not line:find("^\t") then
+        variables.assign(known, line)
+      end
+    end
+  end
+  return lists.map(lines, function(line)
+    local rest = after_command(line) or after_command(variables.expand(known, line))
+    local options = rest and options_of(variables.expand(known, rest))
+    if not is_make then
+      variables.assign(known, line)
+    end
     return options and options.workload and options or nil
   end)
 end
@@ -111,6 +134,7 @@ end
 ---@param root string
 ---@param all sim.Candidate[]
 ---@return sim.Candidate[]
+---@return boolean is_guess
 local function programs_of(line, folder, is_only, root, all)
   local bin = line.bin or ""
   local name, places = tree.name(plain(bin)), { plain(folder .. "/" .. bin),
@@ -132,10 +156,30 @@ local function programs_of(line, folder, is_only, root, all)
   end)
   for _, group in ipairs({ named, at_path, in_its_folder, fitting }) do
     if #search.surest(group) == 1 then
-      return group
+      return group, group == fitting
     end
   end
-  return {}
+  return {}, false
+end
+
+-- The command of the project's own environment that a line names. It becomes a candidate.
+---@param line sim.TestLine
+---@param folder string of its file
+---@param root string
+---@param all sim.Candidate[]
+---@return sim.Candidate?
+local function installed_program(line, folder, root, all)
+  local bin = (line.bin or ""):gsub("^%./", "")
+  local path = lists.find({ folder .. "/" .. bin, root .. "/" .. bin }, environments.has_command)
+  if not path then
+    return nil
+  end
+  local found = lists.find(all, function(candidate) return candidate.path == path end)
+  if not found then
+    found = search.installed(path)
+    table.insert(all, found)
+  end
+  return found
 end
 
 ---@param stated sim.Stated
@@ -151,7 +195,7 @@ end
 
 --- Returns the challenges of those candidates that some line is about.
 ---@param folder string
----@param candidates sim.Candidate[] its programs
+---@param candidates sim.Candidate[] its programs; gets the installed commands that lines name
 ---@return table<sim.Candidate, sim.Stated>
 function test_lines.read(folder, candidates)
   local root, by_candidate = folder:gsub("/+$", ""), {}
@@ -162,14 +206,19 @@ function test_lines.read(folder, candidates)
   end)
   table.sort(files)
   for _, file in ipairs(files) do
-    local lines = lines_of(system.is_file(file) and system.read(file) or "")
+    local lines = lines_of(file)
     local is_only = not lists.find(lines, function(line) return line.bin ~= lines[1].bin end)
     for _, line in ipairs(lines) do
       local names = challenges_of(line)
-      local programs = names[1] and programs_of(line, tree.parent(file), is_only, root, candidates)
-      for _, found in ipairs(programs or {}) do
-        by_candidate[found] = by_candidate[found] or { challenges = {}, file = file }
-        add(by_candidate[found], names, found)
+      local installed = names[1] and installed_program(line, tree.parent(file), root, candidates)
+      local programs, is_guess = { installed or nil }, false
+      if names[1] and not installed then
+        programs, is_guess = programs_of(line, tree.parent(file), is_only, root, candidates)
+      end
+      for _, found in ipairs(programs) do
+        local stated = by_candidate[found] or { challenges = {}, file = file, is_guess = true }
+        by_candidate[found], stated.is_guess = stated, stated.is_guess and is_guess
+        add(stated, names, found)
       end
     end
   end

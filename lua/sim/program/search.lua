@@ -152,6 +152,13 @@ function search.programs(folder)
   return found
 end
 
+--- The candidate for a command in a project's environment, where search.programs does not look.
+---@param path string
+---@return sim.Candidate
+function search.installed(path)
+  return candidate(path, tree.name(path), SOURCE)
+end
+
 --- Whether a candidate is likely a node, and not a helper script of its author.
 ---@param found sim.Candidate
 ---@return boolean

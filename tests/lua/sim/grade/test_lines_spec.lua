@@ -20,6 +20,7 @@ describe("a maelstrom test line", function()
     local root, found = sh:path(tostring(count)), {}
     for candidate, stated in pairs(test_lines.read(root, search.programs(root))) do
       found[candidate.path:sub(#root + 2)] = table.concat(stated.challenges, " ")
+        .. (stated.is_guess and ", a guess" or "")
     end
     return found
   end
@@ -29,14 +30,15 @@ describe("a maelstrom test line", function()
     local same = { ["3d"] = "3d 3e", ["3e"] = "3d 3e", ["5b"] = "5b 5c", ["5c"] = "5b 5c" }
     for i, task in ipairs(challenges.all) do
       local folder = "p" .. ("x"):rep(i)
-      files[folder .. "/main.go"], wanted[folder] = GO, same[task.name] or task.name
+      files[folder .. "/main.go"], wanted[folder] = GO,
+        (same[task.name] or task.name) .. ", a guess"
       files[folder .. "/README.md"] = "./maelstrom test --bin ~/go/bin/node " .. task.options
     end
     assert.same(wanted, read(files))
   end)
 
   it("leaves the choice between two such challenges to the name", function()
-    assert.same({ ["3e"] = "3e" }, read({ ["3e/main.go"] = GO,
+    assert.same({ ["3e"] = "3e, a guess" }, read({ ["3e/main.go"] = GO,
       ["3e/test.sh"] = "maelstrom test -w broadcast --node-count 25 --nemesis partition" }))
   end)
 
@@ -46,7 +48,27 @@ describe("a maelstrom test line", function()
       Makefile = "a:\n\t$(MAELSTROM) test -w echo --bin bin/ping\n"
         .. "b:\n\t$(MAELSTROM) test -w kafka --bin bin/later\n"
         .. "c:\n\t$(MAELSTROM) test -w $(W) --bin bin/other\n" }))
-    assert.same({ echo = "1" }, read({ ["echo/main.go"] = GO,
+    assert.same({ echo = "1, a guess" }, read({ ["echo/main.go"] = GO,
       README = "maelstrom test -w echo --bin a\nmaelstrom test -w kafka --bin b\n" }))
+  end)
+
+  for name, text in pairs({
+    Makefile = "TEST = maelstrom test\na:\n\t$(TEST) -w ${W} --bin $(NODE)\nW := echo\n"
+      .. "NODE = $(CURDIR)/$(NAME) # the new one\nNAME = new\nNAME ?= echo\n",
+    justfile = 'node := "new"\na:\n  maelstrom test -w echo --bin {{ node }}\n',
+    ["test.sh"] = 'export BIN="./new"\nmaelstrom test -w echo --bin "$BIN"\nBIN=echo\n',
+  }) do
+    it("has the simple variables of its " .. name, function()
+      assert.same({ new = "1" },
+        read({ ["echo/main.go"] = GO, ["new/main.go"] = GO, [name] = text }))
+    end)
+  end
+
+  it("keeps a variable that has no end, or that only a command could give", function()
+    for _, value in ipairs({ "$(NODE)$(NODE)$(NODE)$(NODE)$(NODE)", "$(shell pwd)" }) do
+      assert.same({ echo = "1, a guess" }, read({ ["echo/main.go"] = GO, ["new/main.go"] = GO,
+        Makefile = "NODE = " .. value .. "\na:\n\tmaelstrom test -w echo --bin $(NODE)\n"
+          .. "\tmaelstrom test -w kafka --bin b\n" }))
+    end
   end)
 end)
