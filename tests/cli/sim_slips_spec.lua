@@ -88,6 +88,14 @@ describe("the screen", function()
     assert.matches("INVALID a message storm: messages grow without bound.* at %d%.%d+ s:", screen)
   end)
 
+  it("names json.null for a read that nil has shortened", function()
+    assert.matches("a missing key reads as null, which a Lua script writes as json.null", (test([[
+      require("hearsay").on("txn", function(msg)
+        for _, step in ipairs(msg.body.txn) do step[3] = step[1] == "w" and step[3] or nil end
+        return { type = "txn_ok", txn = msg.body.txn }
+      end)]], "-w txn-rw-register --time-limit 2")))
+  end)
+
   it("says where a float comes from, and has cjson.safe", function()
     local counter = [[
       local node, sum = require "hearsay", 0

@@ -1,4 +1,4 @@
--- The starters that new writes in other languages.
+-- The starters that new writes.
 
 local shell = dofile("tests/cli/shell.lua")
 
@@ -43,4 +43,84 @@ describe("a starter", function()
     assert.equal("mine", sh:read("mine_3b.py"))
     assert.equal(254, sh:run(command .. " --solution", { cwd = sh.folder }).status)
   end)
+end)
+
+-- Each edit is a pattern in the starter and its replacement. It does what a TODO says, and no more.
+describe("a starter in Lua whose TODOs are done as they are worded", function()
+  local sh = shell.open(teardown)
+  local BROADCAST = { 'node.log%("got[^\n]*', [[
+    if values:add(msg.body.message) then
+      for _, id in ipairs(neighbours) do
+        node.spawn(function()
+          repeat until node.rpc(id, { type = "broadcast", message = msg.body.message })
+        end)
+      end
+    end]] }
+  local COUNTER = { "value = total }", "value = total + others() }", "local total = 0", [[%0
+    local totals = {}
+    local function others()
+      local sum = 0
+      for _, one in pairs(totals) do sum = sum + one end
+      return sum
+    end
+    node.on("total", function(msg) totals[msg.src] = msg.body.total end)
+    node.every(1, function()
+      for _, id in ipairs(node.peers) do node.send(id, { type = "total", total = total }) end
+    end)]] }
+  local function txn(step)
+    return { "node.on", "local store = {} %0", "node.log[^\n]*", step,
+      'return nil, errors.new%("not_supported"%) %-%- TODO: ', "" }
+  end
+  local SMALL = " --rate 30 --time-limit 6 --nemesis-interval 2"
+  local ONE_NODE = SMALL .. " --node-count 1 --concurrency 4"
+
+  for _, case in ipairs({
+    { "1", { '"TODO"', "msg.body.echo" }, SMALL },
+    { "2", { "node.on", "local count = 0 %0", "  return { type",
+      "count = count + 1 %0", "id = node.id }", 'id = node.id .. "-" .. count }' }, SMALL },
+    { "3c", BROADCAST, SMALL }, { "4", COUNTER, SMALL }, { "pn-counter", COUNTER, SMALL },
+    { "g-set", { "seen.new%(%)", [[%0
+      node.on("all", function(msg) elements:merge(msg.body.list) end)
+      node.every(1, function()
+        for _, id in ipairs(node.peers) do node.send(id, { type = "all", list = elements }) end
+      end)]] }, SMALL },
+    { "5a", { "node.on", "local logs, committed = {}, {} %0",
+      'node.log%("send[^\n]*', "local log = logs[msg.body.key] or {} logs[msg.body.key] = log "
+        .. "table.insert(log, msg.body.msg)", "offset = 0", "offset = #log - 1",
+      "msgs%[key%] = json.array%(%)", [[%0
+        for i = msg.body.offsets[key] + 1, #(logs[key] or {}) do
+          table.insert(msgs[key], { i - 1, logs[key][i] })
+        end]],
+      'node.log%("commit[^\n]*', "committed[key] = math.max(committed[key] or 0, offset)",
+      "offsets%[key%] = nil", "offsets[key] = committed[key]" }, SMALL },
+    { "6a", txn([[local key = operation[2]
+      if operation[1] == "w" then store[key] = operation[3]
+      else operation[3] = store[key] or json.null end]]), SMALL },
+    { "txn-list-append", txn([[local key = operation[2]
+      local list = store[key]
+      if operation[1] == "r" then operation[3] = list and { table.unpack(list) } or json.null
+      else store[key] = list or {} table.insert(store[key], operation[3]) end]]), ONE_NODE },
+    { "lin-kv", { 'node.log%("cas.-"not_supported"%)', [[local value = values[msg.body.key]
+      if value == nil then return nil, errors.new("key_does_not_exist") end
+      if value ~= msg.body.from then return nil, errors.new("precondition_failed") end
+      values[msg.body.key] = msg.body.to
+      return { type = "cas_ok" }]] }, ONE_NODE },
+  }) do
+    local name, edits, options = table.unpack(case)
+    it("passes " .. name, function()
+      local sim, file = shell.quote(sh.root .. "/sim"), "mine_" .. name .. ".lua"
+      sh:run(("%s new %s %s"):format(sim, name, file), { cwd = sh.folder })
+      local text = sh:read(file):match("\nlocal .*")
+      for i = 1, #edits, 2 do
+        local edited, count = text:gsub(edits[i], edits[i + 1], 1)
+        assert.equal(1, count, edits[i])
+        text = edited
+      end
+      sh:write(file, text)
+      local ran = sh:run(("%s test %s --challenge %s%s --strict --no-report"):format(sim, file,
+        name, options), { cwd = sh.folder })
+      assert.equal(0, ran.status, ran.out .. ran.err)
+      assert.not_matches("Script errors", ran.out)
+    end)
+  end
 end)

@@ -151,9 +151,14 @@ function schema.map(field)
 end
 
 --- A value that fits either of two schemas. `what` describes it: "a read or a write".
-function schema.either(first, second, what)
+-- `hint_for` is optional. It gets a value that fits neither, and may return advice.
+function schema.either(first, second, what, hint_for)
   return made("`" .. what:gsub(" or ", "` or `") .. "`", function(v, path)
-    return first(v, path) and second(v, path) and expected(what, v, path) or nil
+    if not (first(v, path) and second(v, path)) then
+      return nil
+    end
+    local hint = hint_for and hint_for(v)
+    return expected(what, v, path) .. (hint and "; " .. hint or "")
   end)
 end
 

@@ -33,29 +33,30 @@ local function stub(type, todo, name, json)
   return { type = type, todo = todo, fields = name and { { name, json } } }
 end
 
-local COUNTER = { stub("add", "count delta, and let the other nodes count it too"),
-  stub("read", "return the sum of all adds", "value", "0") }
+local COUNTER = { stub("add", "count delta, and keep sending this node's total to the others"),
+  stub("read", "return the sum of all nodes' totals", "value", "0") }
 
 ---@type table<string, sim.Stub[]>
 local STUBS = {
   echo = { stub("echo", "return the request's echo", "echo", '"TODO"') },
-  ["unique-ids"] = { stub("generate", "return a new id each time", "id", "0") },
+  ["unique-ids"] = { stub("generate", "return an id that no node has returned before", "id", "0") },
   broadcast = { stub("topology", "keep this node's neighbours, if you want them"),
-    stub("broadcast", "keep the value in message, and tell the other nodes"),
+    stub("broadcast", "if the value in message is new, keep it and tell the other nodes"),
     stub("read", "return all values", "messages", "[]") },
-  ["g-set"] = { stub("add", "keep element, and tell the other nodes"),
+  ["g-set"] = { stub("add", "keep element, and keep sending the set to the other nodes"),
     stub("read", "return all elements", "value", "[]") },
   ["g-counter"] = COUNTER, ["pn-counter"] = COUNTER,
   kafka = { stub("send", "append msg to the log of key, and return its offset", "offset", "0"),
-    stub("poll", "for each key in offsets, return [offset, msg] from there on", "msgs", "{}"),
-    stub("commit_offsets", "remember offsets"),
-    stub("list_committed_offsets", "return those of keys", "offsets", "{}") },
+    stub("poll", "for each key in offsets, list the [offset, msg] from there on", "msgs", "{}"),
+    stub("commit_offsets", "remember the highest offset of each key in offsets"),
+    stub("list_committed_offsets", "return those of keys that have one", "offsets", "{}") },
   ["lin-kv"] = { stub("read", "return the value of key, or error 20", "value", "0"),
     stub("write", "set key to value, on a majority of the nodes"),
     { type = "cas", todo = "set key to `to` if it is `from`; else answer error 22", code = 10 } },
   ["txn-rw-register"] = {
-    { type = "txn", todo = "apply txn, and answer txn_ok with its reads filled in", code = 10 } },
-  membership = { { type = "members", todo = "list the peers that have been silent for too long",
+    { type = "txn", code = 10,
+      todo = "apply txn, and answer txn_ok with its reads filled in; null for a missing key" } },
+  membership = { { type = "members", todo = "list as dead the peers that have long been silent",
     fields = { { "suspect", "[]" }, { "dead", "[]" } } } },
 }
 STUBS["txn-list-append"] = STUBS["txn-rw-register"]

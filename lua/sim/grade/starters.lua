@@ -62,7 +62,7 @@ local node = require "hearsay"
 
 node.on("echo", function(msg)
   node.log("got %s", msg.body.echo)
-  return { type = "echo_ok", echo = "TODO" }
+  return { type = "echo_ok", echo = "TODO" } -- TODO: return the request's echo
 end)
 ]],
 }
@@ -74,7 +74,8 @@ FORMS["unique-ids"] = {
 local node = require "hearsay"
 
 node.on("generate", function()
-  return { type = "generate_ok", id = node.id } -- TODO: a new id each time
+  -- TODO: return an id that no node has returned before, such as node.id and a counter.
+  return { type = "generate_ok", id = node.id }
 end)
 ]],
 }
@@ -87,10 +88,10 @@ FORMS.broadcast = {
     { "read", "read_ok {messages = {7, 8}}" },
   },
   code = [[
-local json = require "hearsay.json"
 local node = require "hearsay"
+local seen = require "hearsay.seen"
 
-local values = json.array() -- a list that is [] in JSON while it is empty
+local values = seen.new() -- a set; in a message it is a list
 local neighbours = {}
 
 node.on("topology", function(msg)
@@ -99,7 +100,9 @@ node.on("topology", function(msg)
 end)
 
 node.on("broadcast", { message = "any" }, function(msg)
-  -- TODO: keep the value. node.send(id, body) tells another node; node.rpc waits for its reply.
+  -- TODO: keep the value: values:add(value) returns true if it is new. Pass only a new value on to
+  -- the neighbours, with node.send(id, body). Where partitions lose messages, repeat
+  -- node.rpc(id, body) inside node.spawn until it returns a reply.
   node.log("got %s, and have %d neighbours", msg.body.message, #neighbours)
   return { type = "broadcast_ok" }
 end)
@@ -119,12 +122,14 @@ local node = require "hearsay"
 local total = 0
 
 node.on("add", { delta = "integer" }, function(msg)
-  total = total + msg.body.delta -- TODO: the other nodes must count it too
+  -- TODO: the other nodes must count it too, and partitions lose messages. So send this node's own
+  -- total to node.peers again and again, with node.every and a message type of your own.
+  total = total + msg.body.delta
   return { type = "add_ok" }
 end)
 
 node.on("read", function()
-  return { type = "read_ok", value = total }
+  return { type = "read_ok", value = total } -- TODO: add the last total of each other node
 end)
 ]],
 }
@@ -141,7 +146,9 @@ local seen = require "hearsay.seen"
 local elements = seen.new()
 
 node.on("add", { element = "any" }, function(msg)
-  elements:add(msg.body.element) -- TODO: the other nodes must get it too
+  -- TODO: the other nodes must get it too, and partitions lose messages. So send the set to
+  -- node.peers again and again, with node.every. They call elements:merge(list).
+  elements:add(msg.body.element)
   return { type = "add_ok" }
 end)
 
@@ -177,8 +184,11 @@ node.on("write", { key = "any", value = "any" }, function(msg)
   return { type = "write_ok" }
 end)
 
-node.on("cas", function()
-  return nil, errors.new("not_supported") -- TODO: set the key to `to` if it is `from`
+node.on("cas", { key = "any", from = "any", to = "any" }, function(msg)
+  -- TODO: if the key has the value `from`, set it to `to`, and return { type = "cas_ok" }.
+  -- Otherwise the error is key_does_not_exist or precondition_failed.
+  node.log("cas of key %s", msg.body.key)
+  return nil, errors.new("not_supported")
 end)
 ]],
 }
@@ -192,22 +202,37 @@ FORMS.kafka = {
     { 'list_committed_offsets {keys = {"k"}}', "list_committed_offsets_ok {offsets = {k = 5}}" },
   },
   code = [[
+local json = require "hearsay.json"
 local node = require "hearsay"
 
-node.on("send", { key = "string", msg = "any" }, function()
-  return { type = "send_ok", offset = 0 } -- TODO: append the message to the log of its key
+node.on("send", { key = "string", msg = "any" }, function(msg)
+  -- TODO: append msg.body.msg to the log of its key, and return its offset there.
+  node.log("send to key %s", msg.body.key)
+  return { type = "send_ok", offset = 0 }
 end)
 
-node.on("poll", function()
-  return { type = "poll_ok", msgs = {} } -- TODO: for each key, its messages from the offset on
+node.on("poll", { offsets = "object" }, function(msg)
+  local msgs = {}
+  for key in pairs(msg.body.offsets) do
+    -- TODO: append { offset, message } for each message of the key, from the given offset on.
+    msgs[key] = json.array() -- an empty {} would be sent as an object
+  end
+  return { type = "poll_ok", msgs = msgs }
 end)
 
-node.on("commit_offsets", function()
-  return { type = "commit_offsets_ok" } -- TODO: remember the offsets
+node.on("commit_offsets", { offsets = "object" }, function(msg)
+  for key, offset in pairs(msg.body.offsets) do
+    node.log("commit %s of key %s", offset, key) -- TODO: remember the highest offset of each key
+  end
+  return { type = "commit_offsets_ok" }
 end)
 
-node.on("list_committed_offsets", function()
-  return { type = "list_committed_offsets_ok", offsets = {} } -- TODO: return them
+node.on("list_committed_offsets", { keys = "array" }, function(msg)
+  local offsets = {}
+  for _, key in ipairs(msg.body.keys) do
+    offsets[key] = nil -- TODO: the offset that you remembered, if there is one
+  end
+  return { type = "list_committed_offsets_ok", offsets = offsets }
 end)
 ]],
 }
@@ -219,12 +244,14 @@ FORMS["txn-rw-register"] = {
   },
   code = [[
 local errors = require "hearsay.errors"
+local json = require "hearsay.json"
 local node = require "hearsay"
 
 node.on("txn", { txn = "array" }, function(msg)
   for _, operation in ipairs(msg.body.txn) do
     -- TODO: store the value of a "w"; put the stored value into operation[3] of an "r".
-    node.log("%s of key %s", operation[1], operation[2])
+    -- If the key has none, put json.null there: nil would shorten the list.
+    node.log("%s of key %s: %s", operation[1], operation[2], json.encode(operation[3]))
   end
   return nil, errors.new("not_supported") -- TODO: return { type = "txn_ok", txn = msg.body.txn }
 end)
@@ -238,7 +265,7 @@ FORMS["txn-list-append"] = {
       'txn_ok {txn = {{"append", 1, 6}, {"r", 1, {6}}}}' },
   },
   code = FORMS["txn-rw-register"].code:gsub('store the value of a "w"; put the stored value',
-    'store the value of an "append"; put the list'),
+    'store the value of an "append"; put a copy of the list'),
 }
 
 FORMS.membership = {
@@ -261,7 +288,7 @@ node.on("heartbeat", function(msg)
 end)
 
 node.on("members", function()
-  -- TODO: list the peers that have been silent for too long.
+  -- TODO: list as dead the peers that have been silent for a few seconds, or since the start.
   return { type = "members_ok", suspect = json.array(), dead = json.array() }
 end)
 ]],

@@ -263,6 +263,11 @@ local function without_each_step(_, steps)
   return all
 end
 
+local function hint_for_read(micro)
+  return type(micro) == "table" and #micro == 2 and micro[1] == "r"
+    and "a missing key reads as null, which a Lua script writes as json.null" or nil
+end
+
 --- Makes a workload. `write` is the micro-operation that writes: "w", or "append" for lists.
 function txn.workload(write)
   local is_list = write == "append"
@@ -270,7 +275,8 @@ function txn.workload(write)
   local micros = schema.list(schema.either(
     schema.tuple(schema.exactly("r"), schema.any, shown_by_read),
     schema.tuple(schema.exactly(write), schema.any, schema.any),
-    ('["r", key, %s] or ["%s", key, value]'):format(is_list and "list" or "value", write)))
+    ('["r", key, %s] or ["%s", key, value]'):format(is_list and "list" or "value", write),
+    hint_for_read))
   local function generator(opts, random)
     local draw = key_pool.new(opts, random)
     return function()
