@@ -107,6 +107,26 @@ describe("./sim new", function()
     assert.equal("", sh:run("diff -r lua/types " .. shell.quote(sh:path("a b/" .. library))).out)
   end)
 
+  it("tells the editor of busted, so that a spec has no warnings", function()
+    local path = ("PATH=$PATH:%s/vendor/local/checkers/conda/bin "):format(TOP)
+    if sh:run(path .. "command -v lua-language-server").status ~= 0 then
+      return pending("needs lua-language-server; see make deps")
+    end
+    sh:run("mkdir editor", { cwd = sh.folder })
+    assert.equal(0, sim("new 6a editor/x.lua").status)
+    sh:write("editor/x_spec.lua", [[describe("x", function()
+      before_each(function() finally(print) end)
+      it("y", function()
+        assert.equal(1, assert(tonumber("1")))
+        assert.is_not.same({}, spy.new(print))
+        descibe("a typo")
+      end)
+    end)]])
+    local out = sh:run(path .. "lua-language-server --check editor --checklevel=Warning "
+      .. "--logpath log --metapath meta", { cwd = sh.folder }).out
+    assert.matches("Undefined global `descibe`.* 1 problem", out)
+  end)
+
   for arguments, expected in pairs {
     ["3"] = { 254, "3 can be 3a, 3b, 3c, 3d, 3e" },
     ["7z"] = { 254, 'there is no challenge or variant "7z"' },

@@ -18,13 +18,14 @@ local system = require "sim.base.system"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
 local TYPES, SERVERS = ".hearsay/types", "challenges/servers"
+local BUSTED_TYPES = ".hearsay/busted.lua"
 
 local LUARC = ([[
 {
   "runtime": { "version": "Lua 5.4" },
-  "workspace": { "library": ["%s"], "ignoreDir": ["store"], "checkThirdParty": false }
+  "workspace": { "library": ["%s", "%s"], "ignoreDir": ["store"], "checkThirdParty": false }
 }
-]]):format(TYPES)
+]]):format(TYPES, BUSTED_TYPES)
 
 -- The workloads of scripts whose messages fit several, by the name or by how it begins.
 local WORKLOADS = {
@@ -181,6 +182,9 @@ local function set_up_editors(folder)
       failure.need(system.run("mkdir -p " .. escape.path(path:match("^(.*)/"))))
       create(path, assert(assets.read(name)))
     end
+  end
+  if not system.exists(folder .. BUSTED_TYPES) then
+    create(folder .. BUSTED_TYPES, assert(assets.read("lua/sim/grade/templates/busted.txt")))
   end
   create(folder .. ".luarc.json", LUARC)
   return true
