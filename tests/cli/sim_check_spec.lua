@@ -30,6 +30,21 @@ describe("./sim check", function()
     end)
   end
 
+  it("reads Jepsen's events as JSON, in lines or in an array", function()
+    local events = { '{"type":"invoke","f":"write","value":1,"process":0}',
+      '{"type":"ok","f":"write","value":1,"process":0}',
+      '{"type":"invoke","f":"read","value":null,"process":1}',
+      '{"type":"ok","f":"read","value":%d,"process":1}' }
+    for _, text in ipairs({ table.concat(events, "\n"),
+      "[" .. table.concat(events, ",\n") .. "]" }) do
+      local ran = check(text:format(1))
+      assert.equal(0, ran.status, ran.err)
+      assert.matches("it has no times, so each line counts as 1 ms", ran.err)
+      assert.matches("^INVALID: 1 key is not linearizable", check(text:format(2)).out)
+    end
+    assert.matches("line 3: ", check(events[1] .. "\n\n{oops\n").err)
+  end)
+
   it("reads a register of Knossos, in a list, with comments, tags and the nemesis", function()
     local text = [[
       ; a comment

@@ -21,8 +21,8 @@ local check = {
     "Judges a run again from its files in DIR (default: store/latest), and compares the "
       .. "verdict with results.json. It also takes histories that you have edited, that another "
       .. "program wrote, or that an older version judged.",
-    "FILE is a history alone: a history.edn of Maelstrom or Jepsen, or a history.jsonl. DIR may "
-      .. "also be their folder.",
+    "FILE is a history alone: that of Maelstrom or Jepsen, in EDN or JSON, or our history.jsonl. "
+      .. "DIR may also be their folder.",
   },
   examples = {
     { "the last run", "check" },

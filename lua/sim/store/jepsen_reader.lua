@@ -1,5 +1,6 @@
---- Reads a history.edn of Maelstrom or Jepsen into our operations; sim.store.jepsen_history writes
---- one. Such a history does not say which node an operation went to, unless it has :node.
+--- Reads a history of Maelstrom or Jepsen, in EDN or JSON, into our operations. Such a history does
+--- not say which node an operation went to, unless it has :node.
+--- sim.store.jepsen_history writes one.
 
 local edn_reader = require "sim.store.edn_reader"
 local failure = require "sim.base.failure"
@@ -71,14 +72,45 @@ local function process_of(entry, line)
   return process ~= "nemesis" and format.clean(value.text(process)) or nil
 end
 
+--- Whether a text has Jepsen's events as JSON: one object a line, or an array of them.
+---@param text string
+---@return boolean
+function jepsen_reader.is_json(text)
+  local first = value.decode(text:match("^%s*([^\n]*)"))
+  return text:find('^%s*%[%s*{%s*"') ~= nil or type(first) == "table"
+    and lists.contains(TYPES, first.type) and first.invoke_index == nil
+end
+
+-- As edn_reader.each. In an array, an event's place counts as its line.
+---@param text string
+---@param take fun(entry: any, line: integer)
+local function each_in_json(text, take)
+  if text:find("^%s*%[") then
+    for place, entry in ipairs(failure.need(value.decode(text))) do
+      take(entry, place)
+    end
+    return
+  end
+  for number, line in ipairs(lists.matches(text .. "\n", "([^\n]*)\n")) do
+    if line:find("%S") then
+      local entry, why = value.decode(line)
+      if entry == nil then
+        refuse(number, why)
+      end
+      take(entry, number)
+    end
+  end
+end
+
 --- Pairs each invocation with its completion. Raises a failure that names a line.
 ---@param text string
 ---@return sim.JepsenOperation[] history
----@return boolean has_times if not, line 12 counts as 12 ms
+---@return boolean has_times if not, each line counts as 1 ms
 function jepsen_reader.read(text)
   local history, open, events, time_us, has_times = {}, {}, 0, 0, false
   local numbers = {} -- by process
-  edn_reader.each(text, function(entry, line)
+  local each = jepsen_reader.is_json(text) and each_in_json or edn_reader.each
+  each(text, function(entry, line)
     local process = process_of(entry, line)
     if not process then
       return

@@ -99,8 +99,8 @@ end
 ---@return boolean has_times
 function lone_history.read(text, name)
   local history, has_times
-  if text:find('^[\xEF\xBB\xBF%s]*{%s*"') then
-    text = text:gsub("^\xEF\xBB\xBF", "")
+  text = text:gsub("^\xEF\xBB\xBF", "")
+  if text:find('^%s*{%s*"') and not jepsen_reader.is_json(text) then
     name = name or infer(lines_of(text))
     local found, why = store.history(text, name)
     history, has_times = failure.need(found, why and why:gsub("^history%.jsonl[,:] ", "")), true
@@ -172,7 +172,7 @@ function lone_history.open(path, given)
   local models = assert(name):find("^txn%-") and table.concat(opts.consistency_models, ", ")
   return run, ("%s: %s of %s%s%s"):format(path, format.count(#history, "operation"), name,
     models and ", judged as " .. models or "",
-    has_times and "" or "; it has no times, so line 12 counts as 0.012 s")
+    has_times and "" or "; it has no times, so each line counts as 1 ms")
 end
 
 return lone_history
