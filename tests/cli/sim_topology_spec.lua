@@ -47,6 +47,23 @@ end]])
     assert.matches("3 nodes, 3 links", sh:run("./sim topology " .. latest).out)
   end)
 
+  it("names a line without a latency, and the latency that it takes", function()
+    local ran = sh:run("./sim topology " .. file("gap.csv", "source,target,latency\na,b,\nb,c,100"))
+    assert.matches("line 2 has none, so --latency applies there (default: 0 ms)", ran.out, 1, true)
+  end)
+
+  it("has no diameter if its one-way links leave nodes apart", function()
+    local command = "./sim topology " .. file("hubs.lua", [[return function(ids)
+      local graph = {}
+      for i, id in ipairs(ids) do graph[id] = i <= 2 and {} or { ids[1], ids[2] } end
+      return graph
+    end]])
+    local ran = sh:run(command)
+    assert.matches("not connected", ran.err)
+    assert.matches("Diameter +none", ran.out)
+    assert.equal(json.null, json.decode(sh:run(command .. " --json").out).diameter)
+  end)
+
   it("may name its nodes as it likes", function()
     local ran = test("--topology " .. file("cities.csv", "from,to\nOslo,Rome\nRome,New York\n"))
     assert.equal("Rome", json.decode(ran.out).spread["node-messages"].node)

@@ -6,7 +6,9 @@ local failure = require "sim.base.failure"
 local figures = require "sim.graph.figures"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
+local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
+local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local network = require "sim.network"
@@ -15,9 +17,11 @@ local program = require "cli.program"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
+local terminal = require "cli.terminal"
 
 local DEFAULT_NODES, LABEL = 25, 26
 local NOT_CONNECTED = 1
+local NO_PATHS = "none: some nodes cannot reach others"
 local LINK_BYTES = 400 -- less than a link takes, so no graph that fits is refused
 local STEPS = 2000000 -- of Lua between two looks for ^C
 
@@ -154,8 +158,12 @@ end
 local function measure(drawing)
   local rows = drawing.rows
   local diameter, mean = with_progress("measuring paths", figures.distances, rows)
+  local parts = #figures.parts(rows)
+  if drawing.why_apart and parts == 1 then -- the rows have each one-way link in both directions
+    diameter, mean = json.null, json.null
+  end
   return {
-    name = drawing.name, nodes = #rows, links = #figures.links(rows), parts = #figures.parts(rows),
+    name = drawing.name, nodes = #rows, links = #figures.links(rows), parts = parts,
     degree = figures.degree(rows), diameter = diameter, ["mean-path"] = mean,
     clustering = with_progress("measuring the clustering", figures.clustering, rows),
     ["cut-nodes"] = lists.map(figures.cut_nodes(rows), function(i) return drawing.ids[i] end),
@@ -168,10 +176,15 @@ local function render(drawing)
   local found = measure(drawing)
   local degree, cut = found.degree, figures.cut_nodes(drawing.rows)
   local within = found.parts > 1 and ", within its parts" or ""
+  local diameter, mean = NO_PATHS, NO_PATHS
+  if found.diameter ~= json.null then
+    diameter = format.count(found.diameter, "hop") .. within
+    mean = ("%.2f hops%s"):format(found["mean-path"], within)
+  end
   local rows = {
     { "Degree", ("min %d, mean %.2f, max %d"):format(degree.min, degree.mean, degree.max) },
-    { "Diameter", format.count(found.diameter, "hop") .. within },
-    { "Mean path", ("%.2f hops%s"):format(found["mean-path"], within) },
+    { "Diameter", diameter },
+    { "Mean path", mean },
     { "Clustering", ("%.4f"):format(found.clustering) },
     { "Single points of failure", cut[1] and graph.listed(cut, drawing.ids) or "none" },
   }
@@ -181,7 +194,10 @@ local function render(drawing)
     lines[#lines + 1] = format.pad(row[1], LABEL) .. format.clean(row[2])
   end
   for i, note in ipairs(drawing.notes or {}) do
-    lines[#lines + 1] = format.pad(i == 1 and "The file" or "", LABEL) .. note
+    local room = math.max((terminal.columns(1) or math.maxinteger) - LABEL, LABEL)
+    for k, line in ipairs(layout.wrap(note, room)) do
+      lines[#lines + 1] = format.pad(i == 1 and k == 1 and "The file" or "", LABEL) .. line
+    end
   end
   return table.concat(lines, "\n") .. "\n"
 end
