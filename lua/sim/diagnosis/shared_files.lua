@@ -62,7 +62,8 @@ local function evidence_of(run, way, ids)
   for _, id in ipairs(ids) do
     for _, note in ipairs(run.world:notes(id, way.own)) do
       local other = lists.filter(users[note.text] or {}, function(user) return user ~= id end)[1]
-      if other and not (way.excuses == "nothing" and is_log(note.text)) then
+      if other and not written_files.is_cache(note.text)
+        and not (way.excuses == "nothing" and is_log(note.text)) then
         return { node = id, time_us = note.time_us, excuses = way.excuses,
           text = TEXT:format(way.verb, note.text, way.rest:format(other)) }
       end

@@ -1,6 +1,7 @@
 """Unique ids from a file. The argument names the way in which the nodes use it."""
 import fcntl
 import json
+import os
 import sys
 
 def append(path="counter"):
@@ -24,6 +25,15 @@ def own():
     with open(me, "a") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         return [me, append(me)]
+
+def cached():
+    append("deno/gen")
+    with open("deno/lock", "w") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+    return [me, append(me)]
+
+if sys.argv[1] == "cached":
+    os.makedirs("deno", exist_ok=True)
 
 for line in sys.stdin:
     message = json.loads(line)

@@ -9,9 +9,9 @@ describe("nodes that use the same path in virtual time", function()
   end
   local sh = lab.open(teardown)
 
-  local function sim(command, way)
+  local function sim(command, way, variables)
     local ran = sh.sim(("%s --virtual-time --bin '%s sharing.py %s'"):format(command, lab.python,
-      way), "LC_ALL=C.UTF-8")
+      way), "LC_ALL=C.UTF-8 " .. (variables or ""))
     return ran.out:gsub("%s+", " "), ran.status
   end
   local SMALL = " -w unique-ids --node-count 2 --time-limit 1 --rate 20"
@@ -41,6 +41,11 @@ describe("nodes that use the same path in virtual time", function()
 
   it("are blamed for a crash if none of them looks for that file", function()
     assert.equal(1, select(2, sim("test" .. SMALL, "crash")))
+  end)
+
+  it("hear nothing of the cache of their runtime", function()
+    assert.matches("[Ss]imulator limit", (sim("test" .. SMALL, "cached")))
+    assert.not_matches("[Ss]imulator limit", (sim("test" .. SMALL, "cached", "DENO_DIR=deno")))
   end)
 
   it("hear nothing of a common log, or of files with their own names", function()
