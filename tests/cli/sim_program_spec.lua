@@ -112,6 +112,11 @@ describe("--bin", function()
     assert.not_matches("chmod", refuses("notes.txt", "Name its interpreter"))
   end)
 
+  it("says that the name of a Lua script ends in lower case", function()
+    write("NODE.LUA", 'local node = require "hearsay"\n')
+    refuses("NODE.LUA", "must end in .lua, in lower case. Rename it to ./NODE.lua")
+  end)
+
   it("points to the guide for a file that describes services", function()
     for _, name in ipairs({ "Procfile", "docker-compose.yml", "compose.test.yaml" }) do
       write(name, "web: node app.js\n")

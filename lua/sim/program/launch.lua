@@ -106,6 +106,9 @@ function launch.command(path)
   elseif compiled then
     refuse("FILE is source code in %s. Build it, as with %s, and give the program", path,
       compiled.name, launch.by_hand(path, compiled))
+  elseif path:lower():find("%.lua$") then
+    refuse("FILE: the name of a Lua script must end in .lua, in lower case. Rename it to %s", path,
+      kinds.quote(path:sub(1, -4) .. "lua"))
   elseif describes_services(path) then
     refuse("FILE describes services, and Hearsay starts those from a server file. `%s new app` "
       .. "writes an example. The guide: %s help application", path, ours.sim, ours.sim)
