@@ -10,6 +10,8 @@ local pages = require "sim.cli.manual"
 local styles = require "docs.styles"
 local verdicts = require "docs.verdicts"
 
+local DRAWN = { ["by the adversary"] = "only in runs that aim at single messages (`--adversary`)" }
+
 local manual = {}
 
 local TOPICS = { "commands", "faults", "linux", "messages", "results", "search" }
@@ -38,7 +40,8 @@ function PARTS.faults()
   for _, name in ipairs(faults.all) do
     local fault = faults.get(name)
     lines[#lines + 1] = ("| `%s` | %s | %s | %s |"):format(name, fault.help,
-      where_it_runs(fault), fault.explore.drawn or fault.explore.own_share and "always"
+      where_it_runs(fault), DRAWN[fault.explore.drawn] or fault.explore.drawn
+        or fault.explore.own_share and "always"
         or "with `--also`")
   end
   return table.concat(lines, "\n")
