@@ -112,16 +112,22 @@ ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
 }
 
 /* Estimates the number of items from the length of the first one, so that the table rarely has to
- * grow. */
+ * grow. One long string would look like many items, so with strings it counts the commas too. */
 static int guess_items(const struct json_reader *r)
 {
-  enum { MOST = 256 };
+  enum { FEW = 8, MOST = 256 };
   const char *close = memchr(r->at, ']', (size_t)(r->end - r->at));
   const char *comma = close == NULL ? NULL : memchr(r->at, ',', (size_t)(close - r->at));
   if (comma == NULL)
     return 1;
-  const ptrdiff_t count = (close - r->at) / (comma - r->at) + 1;
-  return count < MOST ? (int)count : MOST;
+  const ptrdiff_t estimate = (close - r->at) / (comma - r->at) + 1;
+  const int most = estimate < MOST ? (int)estimate : MOST;
+  if (most < FEW || memchr(r->at, '"', (size_t)(close - r->at)) == NULL)
+    return most;
+  int count = 1;
+  for (; comma != NULL && count < most; count++)
+    comma = memchr(comma + 1, ',', (size_t)(close - comma - 1));
+  return count;
 }
 
 static int push_array(lua_State *L, struct json_reader *r, int flags)

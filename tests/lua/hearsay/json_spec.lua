@@ -144,6 +144,17 @@ describe("json", function()
     return value
   end
 
+  it("takes no memory for items that a long string only seems to be", function()
+    local text, arrays = ('[1,"%s"]'):format(("x"):rep(600)), {}
+    collectgarbage()
+    local before = collectgarbage("count")
+    for i = 1, 100 do
+      arrays[i] = json.decode(text)
+    end
+    collectgarbage()
+    assert(collectgarbage("count") - before < #arrays, "over 1 KiB each")
+  end)
+
   it("gives back what it was given", function()
     for seed = 1, 200 do
       local random = randoms.stream(seed, "json")
