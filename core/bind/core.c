@@ -272,5 +272,7 @@ int bind_core(lua_State *L)
   bind_new_type(L, CONDITION_TYPE, NULL, condition_methods);
   luaL_newlib(L, functions);
   bind_statements(L);
+  lua_pushinteger(L, (lua_Integer)node_of(L)->limits.line_bytes);
+  lua_setfield(L, -2, "max_line"); /* hearsay.dispatch takes it */
   return 1;
 }

@@ -19,10 +19,10 @@ local dispatch = {
   give_way = {}, -- by type: a function that moves the library's handler, see hearsay.own
   all_started_at = math.huge, -- the time from which every node is known to run
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
-  max_line = nil, -- from init: bytes of the longest message that the transport carries
+  max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
 }
-node.load_file = nil
+node.load_file, node.max_line = nil, nil
 
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are
@@ -155,7 +155,7 @@ local function init(msg)
     dispatch.all_started_at = node.now() + msg.body.all_started_in
   end
   if math.type(msg.body.max_line) == "integer" and msg.body.max_line > 0 then
-    dispatch.max_line = msg.body.max_line
+    dispatch.max_line = math.min(dispatch.max_line, msg.body.max_line)
   end
   watched = node.is_checked and place <= WATCHED_NODES and {} or nil
   warn_of_arguments()
