@@ -15,24 +15,29 @@
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local map = require "hearsay.raft.map"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 
 local policy = node.parameters({
   window = 0.03, -- seconds that the leader collects requests: a longer window is cheaper and slower
   gather = 0, -- the same at a follower: worth it where many clients ask one node
-  election = 0.5, -- seconds without a leader until there is an election
+  election = 0.5, -- seconds without a leader until there is an election, at least
+  deadline = 0.9, -- seconds until a request is given up, at least
+  retry = 0.25, -- seconds until a request is forwarded again
+  backlog = 8 << 20, -- max bytes of waiting requests; further ones get error 11
   durable = false, -- keeps the log on disk: run ./node with --data DIR
   snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
   limit = 32000, -- bytes of entries, or of a snapshot, in one message
 }, ...)
 node.worth_trying({ snapshot = { 3, 20 }, limit = { 100 } })
 
-local values = {} -- by the JSON text of the key, because 1, 1.0 and "1" are different keys
+local values = map.new() -- by the JSON text of the key, because 1, 1.0 and "1" are different keys
 
 local function get(key)
-  if values[key] then
-    return values[key]
+  local value = values:get(key)
+  if value then
+    return value
   end
   return nil, errors.new("key_does_not_exist", "there is no key " .. key)
 end
@@ -40,7 +45,7 @@ end
 local operations = {}
 
 function operations.write(key, value)
-  values[key] = value
+  values:set(key, value)
   return { type = "write_ok" }
 end
 
@@ -52,16 +57,16 @@ function operations.cas(key, from, to)
     return nil, errors.new("precondition_failed", ("key %s has the value %s, not %s"):format(key,
       value, from))
   end
-  values[key] = to
+  values:set(key, to)
   return { type = "cas_ok" }
 end
 
 local group = raft.start {
   apply = function(operation) return operations[operation[1]](table.unpack(operation, 2)) end,
-  save = function() return values end,
-  load = function(saved) values = saved end,
+  state = values,
   window = policy.window, election = policy.election, durable = policy.durable,
   gather = policy.gather, snapshot = policy.snapshot, limit = policy.limit,
+  deadline = policy.deadline, retry = policy.retry, backlog = policy.backlog,
 }
 
 local function text(value)

@@ -11,6 +11,7 @@
 -- variants/txn_root_pointer.lua does the same with the service lin-kv.
 
 local json = require "hearsay.json"
+local map = require "hearsay.raft.map"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 local txn = require "hearsay.txn"
@@ -18,33 +19,36 @@ local txn = require "hearsay.txn"
 local policy = node.parameters({
   window = 0.03, -- seconds that the leader collects requests: a longer window is cheaper and slower
   gather = 0, -- the same at a follower: worth it where many clients ask one node
-  election = 0.5, -- seconds without a leader until there is an election
-  deadline = 4, -- seconds until a transaction is given up
+  election = 0.5, -- seconds without a leader until there is an election, at least
+  deadline = 4, -- seconds until a transaction is given up, at least
+  retry = 0.25, -- seconds until a transaction is forwarded again
+  backlog = 8 << 20, -- max bytes of waiting transactions; further ones get error 11
+  snapshot = 1000, -- entries after which a snapshot replaces them; more if the state is large
   durable = false, -- keeps the log on disk: run ./node with --data DIR
 }, ...)
 
 local KINDS = { "r", "append" }
 
-local lists = {} -- by the JSON text of the key, because 1 and "1" are different keys
+local lists = map.new() -- by the JSON text of the key, because 1 and "1" are different keys
 
 local function get(key)
-  return lists[json.encode(key)]
+  return lists:get(json.encode(key))
 end
 
 local function run(operations)
   local done, writes = txn.run(operations, get, KINDS)
   for _, write in ipairs(writes) do
-    lists[json.encode(write[1])] = write[2]
+    lists:set(json.encode(write[1]), write[2])
   end
   return { type = "txn_ok", txn = done }
 end
 
 local group = raft.start {
   apply = run,
-  save = function() return lists end,
-  load = function(saved) lists = saved end,
+  state = lists,
   window = policy.window, election = policy.election, deadline = policy.deadline,
-  gather = policy.gather, durable = policy.durable,
+  gather = policy.gather, durable = policy.durable, retry = policy.retry,
+  backlog = policy.backlog, snapshot = policy.snapshot,
 }
 
 local function appends(operations)

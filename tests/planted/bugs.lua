@@ -8,6 +8,7 @@ local TXN = "challenges/txn_6c.lua -w txn-rw-register --consistency-models causa
 
 local ELECTION, FOLLOWER = "lua/hearsay/raft/election.lua", "lua/hearsay/raft/follower.lua"
 local LOG, REPLICATION = "lua/hearsay/raft/log.lua", "lua/hearsay/raft/replication.lua"
+local PEER = "lua/hearsay/raft/peer.lua"
 local LINK, OUTBOX = "lua/hearsay/gossip/link.lua", "lua/hearsay/outbox.lua"
 
 -- A thousand seeds do not always find these, so a miss does not fail `make planted`.
@@ -26,7 +27,7 @@ end
 -- Raft ---------------------------------------------------------------------------------------
 
 plant("r01 commits an old term by count", RAFT, -- figure 8 of the Raft paper
-  { REPLICATION, "self.server.log:append(self.server.term, false)", "" },
+  { REPLICATION, "self.server.log:append(entry, #json.encode(entry) + 1)", "" },
   { REPLICATION, "self.server.log:term_at(index) == self.server.term and index or 0", "index" },
   { REPLICATION, "server.commit >= self.first", "server.commit >= self.first - 1" })
 
@@ -38,12 +39,16 @@ plant("r04 counts votes of an old term", RAFT,
     "self:wins(term, false) then" })
 
 plant("r05 takes a reply of an old term", RAFT,
-  { REPLICATION, "snapshot = snapshot, }, server.options.election)",
-    "snapshot = snapshot }, 20 * server.options.election)" },
-  { REPLICATION, "if self:is_current() then self:on_appended(peer, number, reply)", [[
-    local now = server.replication
-    if now and (reply.match or reply.conflict) then
-      now:on_appended(now.peers[peer.id], now == self and number or 0, reply)]] })
+  { PEER, "if not replication:is_current() then return end", [[
+    if not replication:is_current() then
+      for _, now in ipairs(server.replication and server.replication.peers or {}) do
+        if now.id == self.id and reply.match then
+          now.match = reply.match
+          server.replication:count()
+        end
+      end
+      return
+    end]] })
 
 plant("r07 compares logs by term only", RAFT,
   { ELECTION, "(body.last_term == last_term and body.last_index >= last)",
@@ -63,17 +68,20 @@ plant("r08 a stale append truncates", RAFT,
     function Log:merge_new(prev, entries)]] })
 
 plant("r09 the leader reads locally", RAFT,
-  { REPLICATION, 'self:reached("answered", self.number)', "self.number" })
+  { REPLICATION, 'self:reached("answered", self.round)', "self.round" })
 
 plant("r10 reads before its first commit", RAFT,
-  { REPLICATION, "and server.commit >= self.first", "" })
+  { REPLICATION, "server.commit >= self.first and", "" })
 
 plant("r12 commits past the match", RAFT,
-  { FOLLOWER, "math.min(committed, match or 0)", "math.min(committed, server.log:last())" })
+  { FOLLOWER, "math.min(self.committed, self.match or 0)",
+    "math.min(self.committed, server.log:last())" })
 
 plant("r14 installs a stale snapshot", RAFT,
-  { FOLLOWER, "if body.snapshot and body.prev_index > server.commit then",
-    "if body.snapshot then" })
+  { FOLLOWER, "if not self:agrees(body) then return",
+    "if body.part or not self:agrees(body) then return" },
+  { FOLLOWER, "if body.part and not self:agrees(body) then",
+    "if body.part and self:received(body) < body.part.total then" })
 
 plant("r15 applies a retry twice", RAFT,
   { "lua/hearsay/raft/sessions.lua", "or session.marks[number] then", "then" })
@@ -86,22 +94,17 @@ plant("r19 ignores the previous term", RAFT,
     "prev <= log:last()" })
 
 plant("r20 the leader counts unsynced entries", DURABLE,
-  { REPLICATION, "local last = server.log:last() server.log:sync()",
-    "local last = server.log:last() node.spawn(function() server.log:sync() end)" })
-
-local ANSWER = ' return { type = "raft_appended", term = server.term, match'
+  { REPLICATION, "server:sync()", "node.spawn(function() server:sync() end)" })
 
 plant("r21 a follower raises at each append", RAFT,
-  { FOLLOWER, "server.log:sync()" .. ANSWER, "node.spawn(function() server.log:sync() end)"
-    .. ANSWER })
+  { FOLLOWER, "server:sync()", "node.spawn(function() server:sync() end)" })
 
 plant("r22 a follower answers before its sync", DURABLE,
-  { FOLLOWER, "server.log:sync()" .. ANSWER,
-    'require("hearsay").spawn(function() server.log:sync() end)' .. ANSWER })
+  { FOLLOWER, "server:sync()", 'require("hearsay").spawn(function() server:sync() end)' })
 
 plant("r23 a deposed leader appends", RAFT,
-  { REPLICATION, "function Replication:append_to(peer) if not self:is_current() then",
-    "function Replication:append_to(peer) if false then" })
+  { PEER, "if not replication:is_current() then return end",
+    "if not replication:is_current() then return self:fill() end" })
 
 -- Gossip and counters ------------------------------------------------------------------------
 

@@ -33,7 +33,7 @@ end
 -- Plans the next candidacy: after a random part of the election time-out.
 function Election:postpone(least, most)
   local part = least + node.random() * (most - least)
-  self.deadline = node.now() + part * self.server.options.election
+  self.deadline = node.now() + part * self.server.timing.election
 end
 
 --- Notes that a leader was heard.
@@ -49,18 +49,21 @@ function Election:run()
     end
     self:postpone(0.2, 0.5) -- until the next try, which does not wait for the votes of this one
     self.server:follow(nil)
-    local ok, why = pcall(node.spawn, function() self:stand(self.server.term + 1) end)
+    local ok, why = pcall(node.spawn, function() self:stand() end)
     if not ok then -- too many tasks just now; this loop must go on
       node.log("raft: cannot stand for election: %s", why)
     end
   end
 end
 
-function Election:stand(term)
+function Election:stand()
   local server = self.server
-  if self:wins(term, true) and server.term == term - 1 then
+  server.rejoin:wait()
+  local term = server.term + 1
+  if server.rejoin:is_whole() and self:wins(term, true) and server.term == term - 1 then
+    self.deadline = math.max(self.deadline, node.now() + 3 * server.timing.round) -- for the votes
     server:set_term(term, server.id)
-    server.log:sync()
+    server:sync()
     if self:wins(term, false) and server.term == term then
       server:lead()
     end
@@ -71,7 +74,7 @@ end
 -- leads.
 function Election:wins(term, is_trial)
   local server, answered = self.server, node.condition()
-  local votes, missing = 1, #node.peers
+  local votes, missing, began = 1, #node.peers, node.now()
   if not is_trial then
     node.claim("the vote of", server.id, "in term", term, server.id)
   end
@@ -79,8 +82,9 @@ function Election:wins(term, is_trial)
     node.spawn(function()
       local reply = node.rpc(id, { type = "raft_vote", term = term, is_trial = is_trial,
         last_index = server.log:last(), last_term = server.log:term_at(server.log:last()),
-      }, server.options.election)
+      }, server.timing:patience())
       if reply then
+        server.timing:sample(id, node.now() - began)
         server:see_term(reply.term)
         votes = votes + (reply.is_granted and 1 or 0)
       end
@@ -100,17 +104,18 @@ function Election:would_vote(id, body)
   local server = self.server
   local last = server.log:last()
   local last_term = server.log:term_at(last)
-  local is_covered = body.last_term > last_term
-    or (body.last_term == last_term and body.last_index >= last)
+  local is_covered = server.rejoin:may_elect(body.last_term, body.last_index)
+    and (body.last_term > last_term or (body.last_term == last_term and body.last_index >= last))
   if body.is_trial then -- a leader that asks for votes has stepped down
     return is_covered and body.term > server.term
-      and (id == server.leader or node.now() - self.heard_at >= server.options.election)
+      and (id == server.leader or node.now() - self.heard_at >= server.timing.election)
   end
   return is_covered and body.term == server.term and (not server.vote or server.vote == id)
 end
 
 function Election:on_vote(id, body)
   local server = self.server
+  server.rejoin:wait()
   if not body.is_trial then
     server:see_term(body.term)
   end
@@ -123,7 +128,7 @@ function Election:on_vote(id, body)
     server:set_term(body.term, id)
     self:postpone(1, 1.5)
   end
-  server.log:sync()
+  server:sync()
   if is_granted and not body.is_trial then
     node.claim("the vote of", server.id, "in term", body.term, id)
   end

@@ -1,54 +1,137 @@
---- A follower writes the entries of the leader to disk before it answers (section 5.3).
+--- A follower writes the entries of the leader to disk before it answers (section 5.3). It takes a
+-- snapshot in parts, and installs it when it is whole (figure 13). Appends that have overtaken an
+-- earlier one wait for it.
 -- @module hearsay.raft.follower
 
 local messages = require "hearsay.raft.messages"
-local transfer = require "hearsay.raft.transfer"
+
+local MAX_EARLY = 256 -- appends
+
+local Follower = {}
+Follower.__index = Follower
 
 local follower = {}
-
--- Merges entries, if both logs agree before them. Returns the last index at which they agree now;
--- or nil and the index from which the leader should send entries.
-local function merge(server, body)
-  local log, prev = server.log, body.prev_index
-  local is_known = prev < log.snapshot.index or log:term_at(prev) == body.prev_term
-  if not is_known then
-    return nil, log:conflict(prev)
-  end
-  local changed = log:merge(prev, body.entries)
-  assert(not changed or changed > server.commit, "raft: a leader contradicts a committed entry")
-  return prev + #body.entries
-end
 
 --- Answers leaders.
 -- @tparam table server see hearsay.raft
 function follower.start(server)
-  local committed = 0 -- the highest commit index that a leader has sent
-  local receiver = transfer.receiver()
-  messages.on("raft_append", function(id, body)
-    server:see_term(body.term)
-    if body.term < server.term then
-      return { type = "raft_appended", term = server.term } -- a newer term ended its leadership
+  local self = setmetatable({
+    server = server,
+    committed = 0, -- the highest commit index that a leader has sent
+    term = nil, -- of the leader that the other fields are about
+    match = nil, -- the logs are known to agree up to here
+    draft = nil, -- of its snapshot. Parts of two leaders are never mixed: their texts may differ
+    early = {}, -- a list of appends
+  }, Follower)
+  messages.on("raft_append", function(id, body) return self:on_append(id, body) end)
+  return self
+end
+
+-- Whether both logs agree before the entries of an append.
+function Follower:agrees(body)
+  local log, prev = self.server.log, body.prev_index
+  return prev < log.snapshot.index or log:term_at(prev) == body.prev_term
+end
+
+-- The bytes here of the snapshot that a part belongs to.
+function Follower:received(body)
+  local draft = self.draft
+  local is_same = draft and draft == self.server.log.snapshots.draft
+    and draft.index == body.prev_index
+  return is_same and draft.size or 0
+end
+
+-- Stores the new bytes of a part. Returns false if bytes before it are missing.
+function Follower:take_part(body)
+  local snapshots, part, size = self.server.log.snapshots, body.part, self:received(body)
+  if self.draft and body.prev_index < self.draft.index then
+    return true -- the leader has gone on to a newer snapshot
+  elseif part.offset > size then
+    return false
+  elseif part.offset + #part.text > size then
+    if size == 0 then
+      self.draft = snapshots:begin(body.prev_index, body.prev_term)
     end
-    server:follow(id)
-    server.election:hear()
-    if body.part and body.prev_index > server.commit then
-      local received
-      body.snapshot, received = receiver:take(body.term, body.prev_index, body.part)
-      if not body.snapshot then
-        server.log:sync()
-        return { type = "raft_appended", term = server.term, received = received }
-      end
+    snapshots:add(part.offset == size and part.text or part.text:sub(size - part.offset + 1))
+    if self.draft.size == part.total then
+      self.server:restore(self.draft)
+      self.match = body.prev_index
     end
-    if body.snapshot and body.prev_index > server.commit then
-      server:restore(body.prev_index, body.prev_term, body.snapshot)
+  end
+  return true
+end
+
+-- Takes the entries or the part of an append. Returns false if something before them is missing.
+function Follower:take(body)
+  local server = self.server
+  if not self:agrees(body) then
+    return body.part ~= nil and self:take_part(body)
+  end
+  local changed = server.log:merge(body.prev_index, body.entries)
+  assert(not changed or changed > server.commit, "raft: a leader contradicts a committed entry")
+  server.requests:logged(body.entries)
+  self.match = math.max(self.match or server.commit, body.prev_index + #body.entries)
+  return true
+end
+
+function Follower:take_in_order(body)
+  local early = self.early
+  if not self:take(body) then
+    local is_next_soon = body.part and body.part.text ~= "" or self.match and body.entries[1]
+    if is_next_soon then
+      table.insert(early, body)
     end
-    local match, conflict = merge(server, body)
-    committed = math.max(committed, body.commit)
-    server:commit_to(math.min(committed, match or 0))
-    server.requests:confirm(body.reads or {}, body.commit)
-    server.log:sync()
-    return { type = "raft_appended", term = server.term, match = match, conflict = conflict }
-  end)
+    if #early > MAX_EARLY then
+      table.remove(early, 1)
+    end
+    return
+  end
+  local i = 1
+  while early[i] do
+    if self:take(early[i]) then
+      table.remove(early, i)
+      i = 1
+    else
+      i = i + 1
+    end
+  end
+end
+
+function Follower:on_append(id, body)
+  local server = self.server
+  server:see_term(body.term)
+  if body.term < server.term then
+    return { type = "raft_appended", term = server.term } -- a newer term ended its leadership
+  elseif body.term ~= self.term then
+    self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
+  end
+  if body.stamp then
+    server.requests:hear(body.term, body.stamp)
+    server.timing:tell((body.round_ms or 0) / 1000)
+    server.rejoin:check(id, body.stored or 0)
+  end
+  server:follow(id)
+  server.election:hear()
+  self:take_in_order(body)
+  self.committed = math.max(self.committed, body.commit)
+  server:commit_to(math.min(self.committed, self.match or 0))
+  if body.reads then
+    server.requests:confirm(body.reads, body.commit)
+  end
+  if not body.msg_id then
+    return
+  end
+  local reply = { type = "raft_appended", is_joining = not server.log.promise or nil }
+  if body.part and not self:agrees(body) then
+    reply.received = self:received(body)
+  elseif self.match then
+    reply.match = self.match
+  else
+    reply.conflict = server.log:conflict(body.prev_index)
+  end
+  server:sync()
+  reply.term = server.term
+  return reply
 end
 
 return follower

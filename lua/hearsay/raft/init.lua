@@ -34,19 +34,30 @@
 --
 -- Survives loss, duplication, reordering, pauses, wrong clocks, and partitions: a majority that can
 -- reach each other continues within about two election time-outs. With `durable` it also survives
--- crashes of any nodes. Without it, a killed node must not return.
+-- crashes of any nodes, and new disks in less than half of them: see "Raft on real machines" in the
+-- manual of `hearsay live`. Without `durable`, a killed node must not return.
+--
+-- Under overload, the requests that could not finish in time are refused at once. Slow syncs and
+-- long round trips lengthen `election` and `deadline`, up to 10 s. The log of a node says when it
+-- leads, lags, catches up or refuses. Role, term, commit and lags are measures (node.measure).
+--
+-- `save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
+-- such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
+-- replaces `save` and `load`, then `add` gets a snapshot of theirs as one part.
 --
 -- Sources, whose sections the comments name: D. Ongaro and J. Ousterhout, In Search of an
 -- Understandable Consensus Algorithm (extended version), 2014; and for "dissertation", D. Ongaro,
 -- Consensus: Bridging Theory and Practice, 2014. The group has the nodes of init and never changes.
 --
 --     election     who leads
---     replication  the leader's part
+--     replication  the leader's part, with intake for requests and peer for each follower
 --     follower     the followers' part
---     requests     the requests of this server's clients
---     transfer     long snapshots, in parts
---     log          term, vote, entries and snapshot, in memory and on disk
---     machine      applies the log to the state
+--     requests     the requests of this server's clients, with admission for their bound
+--     rejoin       a server with an empty disk
+--     log          term, vote and entries, in memory and on disk, with snapshots for their text
+--     machine      applies the log to the state, with sessions against duplicates
+--     timing       the time-outs
+--     status       the node's log and measures
 --     messages     what servers send each other
 -- @module hearsay.raft
 
@@ -57,14 +68,13 @@ local follower = require "hearsay.raft.follower"
 local json = require "hearsay.json"
 local log = require "hearsay.raft.log"
 local machine = require "hearsay.raft.machine"
-local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
+local rejoin = require "hearsay.raft.rejoin"
 local replication = require "hearsay.raft.replication"
 local requests = require "hearsay.raft.requests"
+local status = require "hearsay.raft.status"
 local take_options = require "hearsay.take_options"
-
-local SMALL_SNAPSHOT = 65536 -- bytes
-local ENTRY_OVERHEAD = 200 -- bytes of memory that an entry takes besides its text, roughly
+local timing = require "hearsay.raft.timing"
 
 local Server = {}
 Server.__index = Server
@@ -73,8 +83,9 @@ local raft = {}
 
 local OPTIONS = {
   apply = { "function", needed = true },
-  save = { "function", needed = true },
-  load = { "function", needed = true },
+  save = { "function" },
+  load = { "function" },
+  state = { "table" },
   durable = { "boolean", default = false },
   window = { "number", default = 0.03, from = 0, finite = true },
   election = { "number", default = 0.5, above = 0, finite = true },
@@ -84,15 +95,32 @@ local OPTIONS = {
   gather = { "number", default = 0, from = 0, finite = true },
   heartbeat = { "number", above = 0, finite = true },
   limit = { "number", default = 32000, from = 0 },
+  backlog = { "number", default = 8 << 20, from = 0 },
 }
+
+-- Raises unless the options give the state in exactly one way.
+local function check_state(options)
+  local state = options.state
+  if state and (options.save or options.load) then
+    error("raft.start: give either state, or save and load", 3)
+  end
+  for _, name in ipairs(state and { "parts", "clear", "add" } or { "load", "save" }) do
+    local value = (state or options)[name]
+    if type(value) ~= "function" then
+      error(("raft.start: %s%s must be a function, got %s")
+        :format(state and "state." or "", name, type(value)), 3)
+    end
+  end
+end
 
 --- Starts this node's server of the group. Call it once, in the script's main part.
 -- @tparam table options
 -- @tparam fun(operation:any):any,any options.apply makes a change. Returns its result; or nil and
 --   an error of hearsay.errors, or raises one. It must depend on the operation and the state only,
 --   and must neither wait nor change the operation
--- @tparam fun():any options.save returns the state, which must be JSON
--- @tparam fun(saved:any) options.load replaces the state by a saved one
+-- @tparam[opt] fun():any options.save returns the state, which must be JSON
+-- @tparam[opt] fun(saved:any) options.load replaces the state by a saved one
+-- @tparam[opt] table options.state in place of `save` and `load`: a state that is saved in parts
 -- @tparam[opt=false] boolean options.durable keeps the log on this node's disk
 -- @tparam[opt=0.03] number options.window seconds from a request to the round in which the leader
 --   sends it: a longer window is cheaper and slower
@@ -104,10 +132,13 @@ local OPTIONS = {
 --   message to the leader: worth it where many clients ask one node
 -- @tparam[opt=32000] integer options.limit bytes of entries, or of a snapshot, in one message;
 --   `flow.limit()` applies if that is less
--- @tparam[opt=0.25] number options.retry seconds until a request is forwarded again
--- @tparam[opt=0.9] number options.deadline seconds until a request is given up
--- @tparam[opt=1000] integer options.snapshot entries after which a snapshot replaces them. A
---   state of more than 64 KiB also waits until the entries are as large as its last snapshot
+-- @tparam[opt=0.25] number options.retry seconds until a request is first forwarded again
+-- @tparam[opt=0.9] number options.deadline seconds until a request is given up, at least
+-- @tparam[opt=8388608] integer options.backlog the max bytes of uncommitted entries, and of the
+--   requests that wait at a node. Each counts 512 bytes more than its text
+-- @tparam[opt=1000] integer options.snapshot entries after which a snapshot replaces them, or as
+--   many KiB of entries. A state of more than 64 KiB also waits until the entries are as large as
+--   its last snapshot
 -- @treturn server
 -- @raise on invalid options
 function raft.start(options)
@@ -117,10 +148,10 @@ function raft.start(options)
   local self = setmetatable({
     options = take_options("raft.start", OPTIONS, options),
     leader = nil, -- the id of the leader of this term, if it is known
-    commit = 0, -- all entries up to this index are committed, and applied here
-    applied_bytes = 0, -- of the entries since the last snapshot, if that is not a small one
+    commit = 0, -- all entries up to this index are committed
     replication = nil, -- of a leader
   }, Server)
+  check_state(self.options)
   node.on_init(function() self:open() end)
   return self
 end
@@ -128,26 +159,26 @@ end
 function Server:open()
   self.id, self.ids, self.quorum = node.id, node.ids, #node.ids // 2 + 1
   self.log = log.open(self.options.durable)
-  self.term, self.vote = self.log.term, self.log.vote
-  self.machine = machine.new(self.options)
-  if self.log.snapshot.text then
-    self.machine:load(self.log.snapshot.text)
-    self.commit = self.log.snapshot.index
-  end
-  self.requests = requests.new(self)
+  self.term, self.vote, self.commit = self.log.term, self.log.vote, self.log.snapshot.index
+  self.timing = timing.new(self)
+  self.machine = machine.new(self)
+  self.requests = requests.start(self)
+  self.rejoin = rejoin.start(self)
   self.election = election.start(self)
-  follower.start(self)
-  messages.on("raft_forward", function(id, body)
-    if self.replication and body.term == self.term then
-      self.replication:take(id, body)
-    end
-  end)
-  messages.on("raft_forwards", function(id, body)
-    for _, request in ipairs(self.replication and body.term == self.term and body.requests or {}) do
-      self.replication:take(id, { session = body.session, number = request[1], floor = body.floor,
-        operation = request[2] })
-    end
-  end)
+  self.follower = follower.start(self)
+  self.status = status.start(self)
+  if self.commit > 0 then
+    self.machine:load()
+  end
+end
+
+-- Waits until the log is on disk.
+function Server:sync()
+  local began = node.now()
+  self.log:sync()
+  if node.now() > began then
+    self.timing:sample(self.id, node.now() - began)
+  end
 end
 
 -- The bytes of entries, of requests or of a snapshot that a message may carry.
@@ -172,6 +203,7 @@ end
 -- Follows a leader, or nobody until one is heard.
 function Server:follow(leader)
   if self.replication then
+    node.log("raft: no longer leads")
     self.replication:stop()
     self.replication = nil
   end
@@ -190,57 +222,42 @@ function Server:set_leader(leader)
   self.leader = leader
   if is_new then
     node.claim("the leader of term", self.term, leader)
+    self.status:note_leader()
     self.requests:restart()
   end
 end
 
-function Server:apply(command)
-  local is_new, result, err = self.machine:apply(self.log:term_at(self.commit), command)
-  node.claim("the request applied at entry", self.commit, is_new and command[2])
-  if is_new then
-    node.claim("the entry that applies request", command[2], "of", command[1], command[5] or 0,
-      self.commit)
-  end
-  self.requests:applied(command, is_new, result, err)
-end
-
--- Applies the entries up to an index, which are committed (section 5.3).
---
--- A snapshot costs as much as the state is large. So a large one waits until the log has grown by
--- its size, which makes the cost of a write constant (dissertation, section 5.1).
+-- Notes that the entries up to an index are committed, and applies them.
 function Server:commit_to(index)
-  local snapshot_bytes = #(self.log.snapshot.text or "")
-  local is_small = snapshot_bytes <= SMALL_SNAPSHOT
-  while self.commit < index do
-    self.commit = self.commit + 1
-    local command = self.log:command_at(self.commit)
-    node.claim("the term of committed entry", self.commit, self.log:term_at(self.commit))
-    if not is_small then
-      self.applied_bytes = self.applied_bytes + self.log:size_at(self.commit) + ENTRY_OVERHEAD
-    end
-    if command then
-      self:apply(command)
-    end
-  end
-  self.requests:answer_reads()
-  if self.commit - self.log.snapshot.index >= self.options.snapshot
-    and (is_small or self.applied_bytes >= snapshot_bytes) then
-    self.log:compact(self.commit, self.log:term_at(self.commit), self.machine:save())
-    self.applied_bytes = 0
+  if index > self.commit then
+    self.commit = index
+    self.machine:advance()
   end
 end
 
--- Replaces the state by a newer snapshot of the leader (section 7).
-function Server:restore(index, term, text)
+-- Replaces the entries by a snapshot that this server has written.
+function Server:compact(snapshot)
+  local keep, oldest = snapshot.index, nil
+  if self.replication then
+    keep, oldest = self.replication:needs(snapshot)
+  end
+  self.log:compact(snapshot, oldest)
+  self.log:trim(keep)
+end
+
+-- Replaces the log and the state by a newer snapshot of the leader (section 7).
+function Server:restore(snapshot)
   node.sometimes(true, "raft: a follower installs a snapshot")
-  node.always(index >= self.commit, "raft: the commit index never goes back", self.commit, index)
-  self.machine:load(text)
-  self.log:compact(index, term, text)
-  self.commit, self.applied_bytes = index, 0
+  node.always(snapshot.index >= self.commit, "raft: the commit index never goes back", self.commit,
+    snapshot.index)
+  node.log("raft: installs a snapshot of %d bytes, up to entry %d", snapshot.size, snapshot.index)
+  self.log:compact(snapshot)
+  self.commit = snapshot.index
+  self.machine:begin_load()
 end
 
--- An operation as the other servers will get it, four levels deep in an append; or nil and why that
--- cannot be. An entry that cannot be sent would stop the group for good.
+-- An operation as the other servers will get it, four levels deep in an append, and its bytes; or
+-- nil and why that cannot be. An entry that cannot be sent would stop the group for good.
 local function as_sent(operation)
   local ok, text = pcall(json.encode, { { { { operation } } } })
   if not ok then
@@ -250,26 +267,30 @@ local function as_sent(operation)
       flow.capacity())
   end
   local value, why = json.decode(text)
-  return value and value[1][1][1][1], why
+  if not value then
+    return nil, why
+  end
+  return value[1][1][1][1], #text
 end
 
 --- Makes a change once, and waits for its result. Call it in a handler or another coroutine.
 -- @param operation what `apply` gets: any JSON value, but not nil
 -- @return what `apply` returned, or true if that was nothing
 -- @return[2] nil
--- @treturn[2] err the error of `apply`; temporarily_unavailable if the change will never be made;
---   timeout if it may still be made; or malformed_request if no message can carry the operation
+-- @treturn[2] err the error of `apply`; temporarily_unavailable if the change will never be made,
+--   as under overload; timeout if it may still be made; or malformed_request if no message can
+--   carry the operation
 function Server:change(operation, ...)
   if operation == nil then
     error("group:change: expected an operation, got nil", 2)
   elseif type((...)) == "function" then
     return require("hearsay.compat.raft").change(self, operation, ...)
   end
-  local copy, why = as_sent(operation)
+  local copy, bytes_or_why = as_sent(operation)
   if copy == nil then
-    return nil, errors.new("malformed_request", "group:change: " .. why)
+    return nil, errors.new("malformed_request", "group:change: " .. bytes_or_why)
   end
-  return self.requests:ask(copy)
+  return self.requests:ask(copy, bytes_or_why)
 end
 
 --- Waits until the state here has every change that any node had answered before the call. Then
@@ -281,7 +302,7 @@ function Server:read(...)
   if type((...)) == "function" then
     return require("hearsay.compat.raft").read(self, ...)
   end
-  return self.requests:ask(nil)
+  return self.requests:ask(nil, 0)
 end
 
 return raft

@@ -1,31 +1,42 @@
 --- The state that a server must not forget (figure 2, "persistent state"): its term, its vote and
 -- its log.
 --
---     index   1 .. snapshot.index | .. last
---             in the snapshot     | entries
+--     index   1 .. snapshot.index           the snapshot
+--                base + 1 .. last           entries; base <= snapshot.index
 --
 -- An entry is [term, command], here as in messages. The command is false in the entry with which a
 -- leader begins its term. Index 0 has term 0.
 --
 -- With a disk, each change is also a record in a journal, which is read from the front after a
--- restart. Records are durable once `sync` returns, so a server syncs before it answers.
+-- restart. Records are durable once `sync` returns, so a server syncs before it answers. A crash
+-- may keep any prefix of the others.
 --
 --     ["version", 3]                    of these records; one that is missing counts as 2
 --     ["term", term, vote]              the vote is false if there is none in that term
+--     ["promise", {term, index}]        see hearsay.raft.rejoin; false while it is unknown
 --     ["entries", first, [entry, ..]]   replace all entries from `first` on
---     ["snapshot", index, term, text]   replaces the entries up to `index` (section 7)
+--     ["kept", first, [entry, ..]]      repeats entries, so that older records can be dropped
+--     ["snapshot", index, term, {offset, size}]
+--                                       replaces the entries up to `index` (section 7). Its text
+--                                       is in the same file: see hearsay.raft.snapshots
 --
--- Version 1 has no such record either, but one called "start". hearsay.compat.raft_state reads it.
+-- Version 2 has the text in the record. Version 1 has no version record either, but one called
+-- "start". hearsay.compat.raft_state reads it.
 --
 -- Without a disk, a server that was killed may vote twice in a term and forget entries that it had
 -- confirmed. Raft does not survive that.
 -- @module hearsay.raft.log
 
+local flow = require "hearsay.flow"
 local journals = require "hearsay.log"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local snapshots = require "hearsay.raft.snapshots"
+local text_parts = require "hearsay.text_parts"
 
 local FILE, KEY, VERSION = "raft.log", "raft", 3
+local READ_BYTES = 1 << 20 -- of the records that are decoded at once
+local SPARE_BYTES = 4 << 20 -- of dropped records, for which no new file is written
 
 local Log = {}
 Log.__index = Log
@@ -45,32 +56,70 @@ function replay.term(self, term, vote)
   self.term, self.vote = term, vote
 end
 
+function replay.promise(self, promise)
+  self.promise = promise
+end
+
 function replay.entries(self, first, entries)
   if entries[1] then -- logs that share an entry agree before it (figure 3, Log Matching)
     node.claim("the term before entry", first, "of term", entries[1][1], self:term_at(first - 1))
   end
-  node.sometimes(first <= self:last() and self:term_at(first) ~= (entries[1] or {})[1],
+  node.sometimes(first <= self.top and self:term_at(first) ~= (entries[1] or {})[1],
     "raft: a leader overwrites entries of a follower")
-  for i = #self.entries, first - self.snapshot.index, -1 do
-    self.entries[i] = nil
+  for index = first, self.top do
+    self.entries[index], self.sizes[index] = nil, nil
   end
-  table.move(entries, 1, #entries, #self.entries + 1, self.entries)
+  table.move(entries, 1, #entries, first, self.entries)
+  self.top = first + #entries - 1
+  self.written = self.top
+end
+
+function replay.kept(self, first, entries)
+  if first > self.top then
+    replay.entries(self, first, entries)
+  end
 end
 
 -- Entries after the snapshot stay only if the log agrees with the snapshot (figure 13, step 6).
-function replay.snapshot(self, index, term, text)
-  self.entries = self:term_at(index) == term and self:slice(index + 1) or json.array()
-  self.snapshot = { index = index, term = term, text = text }
+function replay.snapshot(self, index, term, place)
+  if self:term_at(index) ~= term then
+    self.entries, self.sizes, self.base_term = {}, {}, term
+    self.base, self.top, self.written = index, index, index
+  end
+  self.snapshot = type(place) == "string" and { index = index, term = term, text = place }
+    or { index = index, term = term, offset = place.offset, size = place.size }
 end
 
--- The records of a journal, in today's form.
-local function read_records(journal)
-  local records, is_old = {}, false
-  for i, pair in ipairs(journal:entries(KEY)) do
-    records[i] = pair[2]
-    is_old = is_old or pair[2][1] == "start"
+-- Replays the records of a journal, in today's form.
+local function read_records(self, journal)
+  local pairs_read = journal:entries(KEY, 0, 1)
+  if pairs_read[1] and pairs_read[1][2][1] ~= "version" then
+    local records, is_old = {}, false
+    for i, pair in ipairs(journal:entries(KEY)) do
+      records[i] = pair[2]
+      is_old = is_old or pair[2][1] == "start"
+    end
+    for _, record in ipairs(is_old and require("hearsay.compat.raft_state")(records) or records) do
+      self:record(table.unpack(record))
+    end
+    return
   end
-  return is_old and require("hearsay.compat.raft_state")(records) or records
+  while pairs_read[1] do
+    for _, pair in ipairs(pairs_read) do
+      self:record(table.unpack(pair[2]))
+    end
+    pairs_read = journal:entries(KEY, pairs_read[#pairs_read][1] + 1, nil, nil, READ_BYTES)
+  end
+end
+
+-- Stores the snapshot of an earlier version in pieces.
+local function convert_snapshot(self)
+  local text = self.snapshot.text
+  local draft = self.snapshots:begin(self.snapshot.index, self.snapshot.term)
+  while draft.size < #text do
+    self.snapshots:add(text_parts.at(text, draft.size, flow.limit()))
+  end
+  self:compact(draft)
 end
 
 --- Reads what an earlier start of this server has written.
@@ -79,23 +128,43 @@ end
 -- @raise when there is no disk, or the file is damaged or of a newer version
 function log.open(is_durable)
   local self = setmetatable({
-    term = 0, vote = false, entries = json.array(), snapshot = { index = 0, term = 0 },
-    sizes = setmetatable({}, { __mode = "k" }), -- entry to its bytes in a message
+    term = 0, vote = false, promise = nil,
+    entries = {}, sizes = {}, -- by index; a size is the entry's bytes in a message
+    base = 0, base_term = 0, top = 0, -- the index before the entries, its term, and the last index
+    written = 0, -- the journal has the entries up to here
+    snapshot = { index = 0, term = 0, offset = 0, size = 0 },
+    is_rewriting = false,
   }, Log)
   if is_durable then
     local journal = assert(journals.open(FILE))
-    for _, record in ipairs(read_records(journal)) do
-      self:record(table.unpack(record))
-    end
+    read_records(self, journal)
     self.journal = journal
   end
+  self.snapshots = snapshots.new(self.journal or journals.new())
   self:record("version", VERSION)
+  if self.promise == nil then -- an empty disk, or one of an earlier version
+    self:set_promise((self.term > 0 or not is_durable) and { term = 0, index = 0 })
+  end
+  if self.snapshot.text then
+    convert_snapshot(self)
+  end
+  self:trim(self.snapshot.index)
   return self
+end
+
+-- Writes the entries from an index on to the journal, in records of bounded size.
+function Log:write(kind, first)
+  while self.journal and first <= self.top do
+    local last = self:last_within(first, flow.limit(), self.top)
+    assert(self.journal:append(KEY, json.array({ kind, first, self:slice(first, last) })))
+    first, self.written = last + 1, math.max(self.written, last)
+  end
 end
 
 -- Writes a change to the journal, and returns its place there. Memory changes only afterwards: an
 -- entry that the journal has refused must not be confirmed when the leader sends it again.
 function Log:record(kind, ...)
+  self:write("entries", self.written + 1)
   local place = self.journal and assert(self.journal:append(KEY, json.array({ kind, ... })))
   replay[kind](self, ...)
   return place
@@ -105,6 +174,7 @@ end
 -- @raise when the disk fails: the server must not answer then
 function Log:sync()
   if self.journal then
+    self:write("entries", self.written + 1)
     assert(self.journal:sync())
   end
 end
@@ -116,59 +186,70 @@ function Log:set_term(term, vote)
   self:record("term", term, vote)
 end
 
+--- @tparam table|false promise see hearsay.raft.rejoin
+function Log:set_promise(promise)
+  self:record("promise", promise)
+end
+
 --- The index of the last entry.
 function Log:last()
-  return self.snapshot.index + #self.entries
+  return self.top
 end
 
 --- The term of the entry at an index; nil when there is none, or only the snapshot has it.
 function Log:term_at(index)
-  if index == self.snapshot.index then
-    return self.snapshot.term
+  if index == self.base then
+    return self.base_term
   end
-  local entry = self.entries[index - self.snapshot.index]
+  local entry = self.entries[index]
   return entry and entry[1]
 end
 
---- The command at an index after the snapshot.
+--- The command at an index after the base.
 function Log:command_at(index)
-  return self.entries[index - self.snapshot.index][2]
+  return self.entries[index][2]
 end
 
---- The entries from an index on, which is after the snapshot.
--- @tparam integer first
--- @tparam[opt] integer last default: the last entry
+--- The entries from one index to another, which are after the base.
 function Log:slice(first, last)
-  local base = self.snapshot.index
-  return table.move(self.entries, first - base, (last or self:last()) - base, 1, json.array())
+  return table.move(self.entries, first, last, 1, json.array())
 end
 
---- The bytes of the entry at an index after the snapshot, in a message.
+--- The bytes of the entry at an index after the base, in a message.
 function Log:size_at(index)
-  local entry = self.entries[index - self.snapshot.index]
-  self.sizes[entry] = self.sizes[entry] or #json.encode(entry) + 1
-  return self.sizes[entry]
+  self.sizes[index] = self.sizes[index] or #json.encode(self.entries[index]) + 1
+  return self.sizes[index]
 end
 
 --- The last entry that fits into a message which begins at `first`, and the message's bytes then.
--- One entry always fits into an empty message.
+-- One entry always fits.
 -- @tparam integer first
 -- @tparam number limit bytes
--- @tparam integer bytes that the message has already
-function Log:last_within(first, limit, bytes)
-  for index = first, self:last() do
+-- @tparam integer last the highest index to take
+function Log:last_within(first, limit, last)
+  local bytes = 0
+  for index = first, last do
     local size = self:size_at(index)
     if bytes > 0 and bytes + size > limit then
       return index - 1, bytes
     end
     bytes = bytes + size
   end
-  return self:last(), bytes
+  return last, bytes
 end
 
---- Appends an entry.
-function Log:append(term, command)
-  self:record("entries", self:last() + 1, json.array({ json.array({ term, command }) }))
+--- Appends an entry of this server as the leader. Those until the next sync share a record.
+-- @tparam table entry
+-- @tparam integer size its bytes in a message
+function Log:append(entry, size)
+  local index = self.top + 1
+  if size > flow.limit() then -- the journal may refuse it
+    self:record("entries", index, json.array({ entry }))
+  else
+    node.claim("the term before entry", index, "of term", entry[1], self:term_at(index - 1))
+    self.entries[index], self.top = entry, index
+  end
+  self.sizes[index] = size
 end
 
 --- Takes entries that follow the one at `prev` (figure 2, AppendEntries, steps 3 and 4). Those that
@@ -197,17 +278,45 @@ function Log:conflict(prev)
   return prev
 end
 
---- Replaces the entries up to an index by a snapshot, and drops old records of the journal.
--- @tparam integer index
--- @tparam integer term of the entry at that index
--- @tparam string text
-function Log:compact(index, term, text)
+--- Drops the entries up to an index from memory. The snapshot must have them.
+function Log:trim(index)
+  if index > self.base then
+    self.base_term = self:term_at(index)
+    for dropped = self.base + 1, index do
+      self.entries[dropped], self.sizes[dropped] = nil, nil
+    end
+    self.base = index
+  end
+end
+
+-- Has the file written anew once less than half of it is needed.
+function Log:reclaim(needed_bytes)
+  if not self.is_rewriting and self.journal:size() > 2 * needed_bytes + SPARE_BYTES then
+    node.spawn(function()
+      local ok, why = self.journal:compact()
+      self.is_rewriting = false
+      if not ok then
+        node.log("raft: cannot compact %s: %s", FILE, why)
+      end
+    end)
+    self.is_rewriting = true
+  end
+end
+
+--- Makes a whole draft the snapshot, and drops old records of the journal.
+-- @tparam table draft see hearsay.raft.snapshots
+-- @tparam[opt] table oldest the oldest snapshot that is still being sent
+function Log:compact(draft, oldest)
   local place = self:record("version", VERSION)
-  self:record("snapshot", index, term, text)
+  self:record("snapshot", draft.index, draft.term, { offset = draft.offset, size = draft.size })
   self:record("term", self.term, self.vote)
-  self:record("entries", index + 1, self:slice(index + 1))
+  self:record("promise", self.promise)
+  self:write("kept", draft.index + 1)
+  self.snapshots:drop_before(oldest or draft)
   if place then
     self.journal:retain(KEY, place)
+    local _, bytes = self:last_within(draft.index + 1, math.huge, self.top)
+    self:reclaim(bytes + draft.offset + draft.size - (oldest or draft).offset)
   end
 end
 

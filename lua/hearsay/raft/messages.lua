@@ -10,6 +10,8 @@ local malformed = require "hearsay.malformed"
 local node = require "hearsay"
 local text_parts = require "hearsay.text_parts"
 
+local NONE = {}
+
 local messages = {}
 
 local fields = {
@@ -17,22 +19,29 @@ local fields = {
   raft_vote = {
     term = "natural", is_trial = "boolean", last_index = "natural", last_term = "natural",
   },
-  -- AppendEntries, and InstallSnapshot where it has a `snapshot`. The reply has `term`, and
-  -- `match`, up to which both logs agree, or `conflict`, from which on the leader should send
-  -- entries. `reads`, each [session, number], may be answered once `commit` is applied. A
-  -- long snapshot comes as a `part` at a time, and the reply says how many bytes are `received`.
+  -- AppendEntries, and InstallSnapshot where it has a `part`. hearsay.raft.peer explains the reply.
+  --   reads     each [session, number], may be answered once `commit` is applied
+  --   stamp     the leader's time
+  --   round_ms  see hearsay.raft.timing
+  --   stored    the last entry that the follower has confirmed
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
-    commit = "natural", snapshot = "string?", reads = "array?", part = "object?",
+    commit = "natural", reads = "array?", part = "object?", stamp = "number?",
+    round_ms = "natural?", stored = "natural?",
   },
-  -- A request of a client, on its way to the leader: a change, or a read without an `operation`.
-  -- Its sender waits for no request with a number below `floor`.
+  -- A request of a client, on its way to the leader of `term`: a change, or a read without an
+  -- `operation`. Its sender waits for no request with a number below `floor`, and for this one
+  -- until `expires_ms` on the leader's clock.
   raft_forward = {
-    term = "natural", session = "natural", number = "natural", floor = "natural",
-    operation = "any?",
+    term = "natural", session = "natural", floor = "natural", number = "natural",
+    expires_ms = "number", operation = "any?",
   },
-  -- The requests of a `gather`, each as [number, operation] or [number].
+  -- The requests of a `gather`, each as [number, expires_ms, operation] or [number, expires_ms].
   raft_forwards = { term = "natural", session = "natural", floor = "natural", requests = "array" },
+  -- The leader of `term` will never append these requests.
+  raft_refused = { term = "natural", session = "natural", numbers = "array" },
+  -- The question of a server with an empty disk: see hearsay.raft.rejoin.
+  raft_survey = {},
 }
 
 local function is_natural(value)
@@ -49,8 +58,11 @@ local lists = {
   { "entries", "[term, command]", function(item)
     return json.is_array(item) and is_natural(item[1]) and (item[2] == false or is_command(item[2]))
   end },
-  { "requests", "[number, operation]", function(item)
-    return json.is_array(item) and is_natural(item[1])
+  { "requests", "[number, expires_ms, operation]", function(item)
+    return json.is_array(item) and is_natural(item[1]) and type(item[2]) == "number"
+  end },
+  { "reads", "[session, number]", function(item)
+    return json.is_array(item) and is_natural(item[1]) and is_natural(item[2])
   end },
 }
 
@@ -58,8 +70,8 @@ local lists = {
 -- every attempt to apply it.
 local function check(body)
   for _, list in ipairs(lists) do
-    local name, expected, is_right = table.unpack(list)
-    for _, item in ipairs(fields[body.type][name] and body[name] or {}) do
+    local name, expected, is_right = list[1], list[2], list[3]
+    for _, item in ipairs(fields[body.type][name] and body[name] or NONE) do
       if not is_right(item) then
         return malformed(body.type, ("each of the %s to be %s"):format(name, expected), item)
       end

@@ -2,8 +2,8 @@
 --
 -- The requests of a `window` share one round: an append to each peer, with all new entries. The
 -- next round does not wait for the answers (dissertation, section 10.2). Without requests, rounds
--- are heartbeats. A peer with too many unanswered bytes also gets only heartbeats: a long queue on
--- the leader's link would delay them for all peers, and cause an election.
+-- are heartbeats. hearsay.raft.intake decides which requests are taken, and hearsay.raft.peer how
+-- much each follower gets.
 --
 --     leader                                  follower
 --       |-- append: entries, commit ------------>|   writes, syncs
@@ -17,11 +17,13 @@
 -- So reads need no entry in the log, and no clocks are compared.
 -- @module hearsay.raft.replication
 
+local flow = require "hearsay.flow"
+local intake = require "hearsay.raft.intake"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local transfer = require "hearsay.raft.transfer"
+local peer = require "hearsay.raft.peer"
 
-local SLOW_LINK = 125000 -- bytes a second
+local READ_BYTES = 32 -- of a read's session and number in a message
 
 local Replication = {}
 Replication.__index = Replication
@@ -35,33 +37,23 @@ function replication.new(server)
     server = server,
     first = server.log:last() + 1, -- the first entry of this term
     match = 0, -- the log here is on disk up to this index
-    number = 0, -- of the last append
-    peers = {}, -- by id
-    reads = {}, -- list of {origin, number, append}: answered by a majority, `append` confirms them
+    round = 0, -- the number of the last one
+    released = server.log:last(), -- the last entry of that round; later ones wait for the next
+    peers = {}, -- a list
+    intake = intake.new(server),
     next_round = math.huge, -- when
     timer = nil, -- of the next round
   }, Replication)
-  for _, id in ipairs(node.peers) do
-    self.peers[id] = {
-      id = id,
-      next = self.first, -- the entry to send next
-      match = 0, -- the logs agree up to here
-      repaired = 0, -- number of the first append since `next` was last set back
-      set_back_to = 0, -- and its value then
-      answered = 0, -- the highest number that it has answered
-      sent_bytes = 0, -- of all entries and snapshots so far
-      answered_bytes = 0, -- `sent_bytes` as of the last append that it has answered
-      heard_at = node.now(),
-      is_behind = false, -- the last append had no room for all entries
-      transfer = nil, -- of a snapshot that is too long for one message
-    }
+  for i, id in ipairs(node.peers) do
+    self.peers[i] = peer.new(self, id)
   end
   return self
 end
 
 --- Begins with an entry of its own term, because only that commits older entries (section 8).
 function Replication:start()
-  self.server.log:append(self.server.term, false)
+  local entry = { self.server.term, false }
+  self.server.log:append(entry, #json.encode(entry) + 1)
   self:plan(0)
 end
 
@@ -87,138 +79,92 @@ function Replication:plan(seconds)
 end
 
 function Replication:run_round()
-  local server, election = self.server, self.server.options.election
+  if not self:is_current() then
+    return -- deposed since the timer fired: the term and the log are another leader's now
+  end
+  local server = self.server
+  local heartbeat = server.options.heartbeat or server.options.election / 5
   self.next_round = math.huge
-  self:plan(server.options.heartbeat or election / 5)
-  if self:reached("heard_at", node.now()) < node.now() - election then
-    return server:follow(nil) -- hears no majority (dissertation, section 6.2)
+  self:plan(heartbeat)
+  if self:reached("counted_at", node.now()) < node.now() - server.timing.election then
+    node.log("raft: no majority has answered for %.2g s", server.timing.election)
+    return server:follow(nil) -- dissertation, section 6.2
   end
   server.election:hear()
-  self.number = self.number + 1
-  for _, id in ipairs(node.peers) do
-    node.spawn(function() self:append_to(self.peers[id]) end)
-  end
   local last = server.log:last()
-  server.log:sync() -- while the others write theirs (dissertation, section 10.2.1)
+  self.round, self.released = self.round + 1, last
+  for _, follower in ipairs(self.peers) do
+    follower:run_round(heartbeat)
+  end
+  server:sync() -- while the others write theirs (dissertation, section 10.2.1)
   if self:is_current() then
-    self.match = last
+    self.match = math.max(self.match, last)
     self:count()
   end
 end
 
---- Adds a request to the next round.
+--- Notes that a follower has sent requests. Under load, its answers wait behind them.
+function Replication:hear(id)
+  for _, follower in ipairs(self.peers) do
+    if follower.id == id then
+      follower:hear()
+    end
+  end
+end
+
+--- Adds a request to the next round. Returns false if it is refused.
 -- @tparam string origin the server whose client asks
--- @tparam table body as of a raft_forward
-function Replication:take(origin, body)
-  if body.operation == nil then
-    table.insert(self.reads, { origin = origin, session = body.session, number = body.number,
-      append = self.number + 1 })
+-- @tparam table sender its `session` and `floor`
+-- @tparam integer number
+-- @tparam number expires when the origin gives it up, by the clock here
+-- @param operation nil for a read
+function Replication:take(origin, sender, number, expires, operation)
+  local is_taken
+  if operation == nil then
+    is_taken = self.intake:take_read({ origin = origin, name = { sender.session, number },
+      expires = expires, round = self.round + 1 })
   else
-    self.server.log:append(self.server.term,
-      json.array({ origin, body.number, body.floor, body.operation, body.session }))
+    is_taken = self.intake:take_change(origin, sender, number, expires, operation)
   end
-  self:plan(self.server.options.window)
+  if is_taken then
+    self:plan(self.server.options.window)
+  else
+    self.server.status:note_refusal()
+  end
+  return is_taken
 end
 
--- Whether a peer may get more entries. The unanswered ones may fill two messages, or a slow link
--- for an election time-out.
-function Replication:has_room(peer)
-  local max_bytes = math.max(2 * self.server:limit(), SLOW_LINK * self.server.options.election)
-  return peer.sent_bytes - peer.answered_bytes < max_bytes
-end
-
--- Sends a peer the entries from `next` on, or a snapshot if these are gone (section 7).
-function Replication:append_to(peer)
-  if not self:is_current() then
-    return -- deposed since this task was spawned: the term and the log are another leader's now
-  end
-  local server, log, snapshot = self.server, self.server.log, nil
-  local limit, bytes = server:limit(), 0
-  if peer.next <= log.snapshot.index and 2 * #log.snapshot.text > limit then -- with its escapes
-    return self:send_part(peer)
-  elseif peer.next <= log.snapshot.index then
-    snapshot, peer.next = log.snapshot.text, log.snapshot.index + 1
-    bytes = #json.encode(snapshot)
-  end
-  self.number = self.number + 1
-  local number, prev = self.number, peer.next - 1
-  local last = prev
-  if self:has_room(peer) then
-    last, bytes = log:last_within(peer.next, limit, bytes)
-  end
-  local sent_bytes = peer.sent_bytes + bytes
-  peer.sent_bytes = sent_bytes
-  peer.next, peer.is_behind = last + 1, last < log:last()
-  local reply = node.rpc(peer.id, {
-    type = "raft_append", term = server.term, prev_index = prev, prev_term = log:term_at(prev),
-    entries = log:slice(prev + 1, last), commit = server.commit, snapshot = snapshot,
-  }, server.options.election)
-  if reply then
-    peer.answered_bytes = math.max(peer.answered_bytes, sent_bytes)
-    server:see_term(reply.term)
-    if self:is_current() then
-      self:on_appended(peer, number, reply)
+--- What to keep when a new snapshot replaces the log: the entries that followers still need, unless
+-- these are larger than both that snapshot and the option `backlog`.
+-- @treturn integer the index after which entries stay
+-- @treturn ?table the oldest snapshot that is being sent
+function Replication:needs(snapshot)
+  local log, oldest = self.server.log, nil
+  local bound = math.max(snapshot.size, self.server.options.backlog)
+  local keep, lowest, bytes = snapshot.index, snapshot.index, 0
+  for _, follower in ipairs(self.peers) do
+    local index = follower:needs()
+    while index and lowest > math.max(index, log.base) and bytes + log:size_at(lowest) <= bound do
+      lowest, bytes = lowest - 1, bytes + log:size_at(lowest)
+    end
+    if index and index >= lowest then
+      keep = math.min(keep, index)
+    end
+    if follower.snapshot and (not oldest or follower.snapshot.offset < oldest.offset) then
+      oldest = follower.snapshot
     end
   end
-end
-
--- Sends a peer the next part of a long snapshot. While one is unanswered, rounds send empty parts,
--- whose answers show whether it was lost.
-function Replication:send_part(peer)
-  local server = self.server
-  peer.transfer = peer.transfer or transfer.sender(server.log.snapshot)
-  local sender = peer.transfer
-  local part = sender:part(peer.answered_bytes == peer.sent_bytes and server:limit() or nil)
-  local sent_bytes = peer.sent_bytes + #part.text
-  peer.sent_bytes = sent_bytes
-  self.number = self.number + 1
-  local number = self.number
-  local reply = node.rpc(peer.id, {
-    type = "raft_append", term = server.term, prev_index = sender.snapshot.index,
-    prev_term = sender.snapshot.term, entries = json.array(), commit = server.commit, part = part,
-  }, server.options.election)
-  if reply then
-    peer.answered_bytes = math.max(peer.answered_bytes, sent_bytes)
-    server:see_term(reply.term)
-  end
-  if reply and self:is_current() then
-    if sender == peer.transfer and sender:confirm(part, reply.received) then
-      peer.is_behind = true
-      if reply.match then
-        peer.transfer = nil
-      end
-    end
-    self:on_appended(peer, number, reply)
-  end
-end
-
-function Replication:on_appended(peer, number, reply)
-  peer.heard_at = node.now()
-  peer.answered = math.max(peer.answered, number)
-  if reply.match then
-    peer.match = math.max(peer.match, reply.match)
-    peer.next = math.max(peer.next, peer.match + 1)
-  elseif reply.conflict and number >= peer.repaired then -- earlier appends had the same conflict
-    peer.next = math.max(peer.match + 1, math.min(reply.conflict, self.server.log:last() + 1))
-    -- A peer that has lost its log refuses the same entries for ever, so it waits for a round.
-    peer.is_behind = peer.next ~= peer.set_back_to
-    peer.repaired, peer.set_back_to = self.number + 1, peer.next
-  end
-  if peer.is_behind and self:has_room(peer) then
-    peer.is_behind = false
-    node.spawn(function() self:append_to(peer) end)
-  end
-  self:count()
+  return keep, oldest
 end
 
 -- The highest value of a field that a majority has reached.
 function Replication:reached(field, own)
   local values = { own }
-  for _, id in ipairs(node.peers) do
-    values[#values + 1] = self.peers[id][field]
+  for i, follower in ipairs(self.peers) do
+    values[i + 1] = follower[field]
   end
-  table.sort(values, function(a, b) return a > b end)
-  return values[self.server.quorum]
+  table.sort(values)
+  return values[#values + 1 - self.server.quorum]
 end
 
 --- The highest index that may be committed: a majority has it, and it is of this term. Entries of
@@ -228,9 +174,19 @@ function Replication:committable()
   return self.server.log:term_at(index) == self.server.term and index or 0
 end
 
---- The number of the last append that a majority has answered.
+--- The last round that a majority has answered.
 function Replication:confirmed()
-  return self:reached("answered", self.number)
+  return self:reached("answered", self.round)
+end
+
+-- Tells a follower the commit index, and which of its reads may be answered with it.
+function Replication:tell(id, reads)
+  local server, count = self.server, math.max(1, flow.limit() // READ_BYTES)
+  for first = 1, math.max(1, #reads), count do
+    node.send(id, { type = "raft_append", term = server.term, prev_index = server.commit,
+      prev_term = server.log:term_at(server.commit), entries = json.array(), commit = server.commit,
+      reads = table.move(reads, first, math.min(#reads, first + count - 1), 1, json.array()) })
+  end
 end
 
 -- Commits entries and confirms reads that a majority has answered, and tells the servers that wait.
@@ -240,26 +196,26 @@ function Replication:count()
   for i = server.commit + 1, index do
     local command = server.log:command_at(i)
     if command then
-      told[command[1]] = json.array()
+      told[command[1]] = told[command[1]] or {}
     end
+    self.intake:committed(i)
   end
   server:commit_to(index)
-  local number = self:confirmed()
-  while self.reads[1] and self.reads[1].append <= number and server.commit >= self.first do
-    local read = table.remove(self.reads, 1)
-    node.always(not node.is_checked or self:reached("answered", read.append) >= read.append,
+  local round = server.commit >= self.first and self:confirmed() or 0
+  for read in function() return self.intake:next_read(round) end do
+    node.always(not node.is_checked or self:reached("answered", read.round) >= read.round,
       "raft: a read is confirmed only by a majority that answered after it came")
-    told[read.origin] = told[read.origin] or json.array()
-    table.insert(told[read.origin], { read.session, read.number })
+    told[read.origin] = told[read.origin] or {}
+    table.insert(told[read.origin], read.name)
   end
   for _, id in ipairs(node.peers) do
     if told[id] then
-      node.send(id, { type = "raft_append", term = server.term, prev_index = server.commit,
-        prev_term = server.log:term_at(server.commit), entries = json.array(),
-        commit = server.commit, reads = told[id] })
+      self:tell(id, told[id])
     end
   end
-  server.requests:confirm(told[server.id] or {}, server.commit)
+  if told[server.id] then
+    server.requests:confirm(told[server.id], server.commit)
+  end
 end
 
 return replication

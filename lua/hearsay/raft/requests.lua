@@ -4,104 +4,219 @@
 -- applied it. A read is done when this server has applied all entries that were committed before
 -- it.
 --
--- A request without an answer is forwarded again after `retry` seconds, and at once to a new
--- leader. With `gather`, the requests of that many seconds share one message.
+-- A request goes at once to a new leader. It goes to the same leader again, after `retry` seconds
+-- and then ever later, until its entry or its confirmation has come back. With `gather`, the
+-- requests of that many seconds share one message.
 -- @module hearsay.raft.requests
 
+local admission = require "hearsay.raft.admission"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
+
+local BACKOFF = 1.5 -- factor from one wait to the next
 
 local Requests = {}
 Requests.__index = Requests
 
 local requests = {}
 
---- @tparam table server see hearsay.raft
-function requests.new(server)
-  return setmetatable({
+--- Answers the messages about requests, as a leader and as a follower.
+-- @tparam table server see hearsay.raft
+function requests.start(server)
+  local self = setmetatable({
     server = server,
     session = node.random(1 << 52), -- see hearsay.raft.sessions
     last = 0, -- the number of the last request
     floor = 1, -- no request below this number is open
-    open = {}, -- number to {number, operation, changed, is_sent, is_done, result, err, index}
-    gathered = nil, -- {list, bytes} of the requests for the next message
+    open = {}, -- by number
+    admission = admission.new(server), -- of the open ones
+    confirmed = {}, -- a list of the reads that wait for the state
+    clock = { term = -1 }, -- {term, stamp, at}: the leader's newest stamp, and when it came
+    gathered = nil, -- {term, list, bytes} of the requests for the next message
   }, Requests)
+  messages.on("raft_forward", function(id, body)
+    self:take(id, body, { { body.number, body.expires_ms, body.operation } })
+  end)
+  messages.on("raft_forwards", function(id, body) self:take(id, body, body.requests) end)
+  messages.on("raft_refused", function(_, body)
+    for _, number in ipairs(body.session == self.session and body.numbers or {}) do
+      if self.open[number] then
+        self.open[number]:refuse(body.term)
+      end
+    end
+  end)
+  return self
 end
 
--- Forgets a request, however its handler ends.
-local Request = {}
+-- Takes the requests of a follower, if they are meant for this term's leader.
+function Requests:take(id, body, list)
+  local replication, refused = self.server.replication, nil
+  if not replication or body.term ~= self.server.term then
+    return
+  end
+  replication:hear(id)
+  for _, request in ipairs(list) do
+    if not replication:take(id, body, request[1], request[2] / 1000, request[3]) then
+      refused = refused or {}
+      table.insert(refused, request[1])
+    end
+  end
+  if refused then
+    node.send(id,
+      { type = "raft_refused", term = body.term, session = body.session, numbers = refused })
+  end
+end
 
+-- Besides what `ask` gives it, a request has:
+--
+--     term          in which it was last forwarded
+--     is_in_doubt   an earlier leader may have appended it
+--     is_settled    this leader has answered it, so a retry is of no use
+--     index         of a confirmed read: the entry that the state must have
+--     is_done, is_refused, result, err
+local Request = {}
+Request.__index = Request
+
+-- Forgets a request, however its handler ends.
 function Request:__close()
   local owner = self.owner
   owner.open[self.number] = nil
+  owner.admission:leave(self.bytes)
   while owner.floor <= owner.last and not owner.open[owner.floor] do
     owner.floor = owner.floor + 1
   end
 end
 
+local function finish(request, result, err)
+  request.is_done, request.result, request.err = true, result, err
+  request.changed:notify()
+end
+
+local function overloaded()
+  return errors.new("temporarily_unavailable", "too many requests are waiting; try again later")
+end
+
+-- Ends a request that the leader of a term has refused, unless another leader may have taken it.
+function Request:refuse(term)
+  if self.term == term and not self.is_done and not self.index then
+    self.is_settled = true
+    if self.operation == nil or not self.is_in_doubt then
+      self.is_refused = true
+      finish(self, nil, overloaded())
+    end
+  end
+end
+
+-- Whether a read may look at the state now.
+function Requests:is_readable(request)
+  local machine = self.server.machine
+  return request.index and request.index <= machine.applied and not machine.loading
+end
+
+-- Forwards a request until it is done or its deadline has passed.
+function Requests:await(request)
+  local patience = math.max(self.server.options.retry, 2 * self.server.timing.round)
+  while not request.is_done and node.now() < request.deadline do
+    self:forward(request)
+    local left = request.deadline - node.now()
+    if not request.is_done then
+      request.changed:wait(math.max(request.is_settled and left or math.min(patience, left), 0.001))
+    end
+    if self:is_readable(request) then
+      finish(request, true)
+    end
+    patience = patience * BACKOFF
+  end
+end
+
 --- Sends a request to the leader and waits until it is done.
 -- @param operation nil for a read
+-- @tparam integer bytes of the operation
 -- @return the result; or nil and an error
-function Requests:ask(operation)
-  local options, number = self.server.options, self.last + 1
+function Requests:ask(operation, bytes)
+  local server, began, load = self.server, node.now(), self.admission:enter(bytes)
+  if not load then
+    server.status:note_refusal()
+    return nil, overloaded()
+  end
+  local number = self.last + 1
   local request <close> = setmetatable({
-    owner = self, number = number, operation = operation, changed = node.condition(),
+    owner = self, number = number, operation = operation, bytes = bytes,
+    deadline = began + server.timing.deadline, changed = node.condition(),
   }, Request)
   self.last, self.open[number] = number, request
-  local deadline = node.now() + options.deadline
-  while not request.is_done and node.now() < deadline do
-    self:forward(request)
-    local patience = math.min(options.retry, deadline - node.now())
-    local timer = node.after(math.max(patience, 0.001), function() request.changed:notify() end)
-    if not request.is_done then
-      request.changed:wait()
-    end
-    timer:cancel()
+  self:await(request)
+  if not request.is_refused then
+    self.admission:adapt(load, node.now() - began)
   end
   if request.is_done then
     return request.result, request.err
-  elseif operation ~= nil and request.is_sent then
+  end
+  server.status:note_expiry()
+  if operation ~= nil and request.term then
     return nil, errors.new("timeout", "the change may yet be made")
   end
-  return nil, errors.new("temporarily_unavailable", "there is no leader that a majority follows")
+  return nil, errors.new("temporarily_unavailable", request.index
+    and "this node is behind the leader" or "there is no leader that a majority follows")
+end
+
+--- Notes the leader's clock, by which it will be told when a request expires.
+function Requests:hear(term, stamp)
+  local clock = self.clock
+  if term > clock.term or stamp > clock.stamp then
+    clock.term, clock.stamp, clock.at = term, stamp, node.now()
+  end
 end
 
 function Requests:forward(request)
-  local server = self.server
-  if not server.leader then
+  local server, clock = self.server, self.clock
+  local term = server.term
+  if not server.leader or request.index or request.is_settled and request.term == term then
     return
   end
-  request.is_sent = true
-  local body = { type = "raft_forward", term = server.term, session = self.session,
-    number = request.number, floor = self.floor, operation = request.operation }
+  request.is_in_doubt = request.is_in_doubt or request.term and request.term ~= term
+  request.term, request.is_settled = term, server.replication ~= nil
   if server.replication then
-    server.replication:take(server.id, body)
-  elseif server.options.gather > 0 then
-    self:gather(request)
+    if not server.replication:take(server.id, self, request.number, request.deadline,
+      request.operation) then
+      request:refuse(term)
+    end
+    return
+  end
+  local expires_ms = math.maxinteger
+  if clock.term == term then
+    expires_ms = math.ceil(1000 * (clock.stamp + request.deadline - clock.at))
+  end
+  if server.options.gather > 0 then
+    self:gather(json.encode({ request.number, expires_ms, request.operation }))
   else
-    node.send(server.leader, body)
+    node.send(server.leader, { type = "raft_forward", term = term, session = self.session,
+      floor = self.floor, number = request.number, expires_ms = expires_ms,
+      operation = request.operation })
   end
 end
 
 -- Adds a request to the next message. If the leader changes meanwhile, `restart` sees to it.
-function Requests:gather(request)
-  local server, text = self.server, json.encode({ request.number, request.operation })
-  if not self.gathered or self.gathered.bytes + #text > server:limit() then
-    local batch = { list = json.array(), bytes = 0 }
+function Requests:gather(text)
+  local server, batch = self.server, self.gathered
+  if not batch or batch.term ~= server.term or batch.bytes + #text > server:limit() then
+    local leader = server.leader
+    batch = { term = server.term, list = json.array(), bytes = 0 }
     node.after(server.options.gather, function()
       if self.gathered == batch then
         self.gathered = nil
       end
-      if server.leader and not server.replication then
-        node.send(server.leader, { type = "raft_forwards", term = server.term,
-          session = self.session, floor = self.floor, requests = batch.list })
+      if batch.term == server.term then
+        node.send(leader, { type = "raft_forwards", term = batch.term, session = self.session,
+          floor = self.floor, requests = batch.list })
       end
     end)
     self.gathered = batch
   end
-  table.insert(self.gathered.list, json.raw(text))
-  self.gathered.bytes = self.gathered.bytes + #text + 1
+  table.insert(batch.list, json.raw(text))
+  batch.bytes = batch.bytes + #text + 1
 end
 
 --- Forwards all requests again, to a new leader.
@@ -113,38 +228,60 @@ function Requests:restart()
   end
 end
 
-local function finish(request, result, err)
-  request.is_done, request.result, request.err = true, result, err
-  request.changed:notify()
+-- The open request that a command stands for, if any.
+function Requests:find(command)
+  return command and command[5] == self.session and command[1] == self.server.id
+    and self.open[command[2]]
+end
+
+--- Notes entries that have come from the leader: their changes need no retry.
+function Requests:logged(entries)
+  for _, entry in ipairs(self.floor <= self.last and entries or {}) do
+    local request = self:find(entry[2])
+    if request and request.term == entry[1] then
+      request.is_settled = true
+    end
+  end
 end
 
 --- Ends the change of a client here, once its command is applied.
-function Requests:applied(command, is_new, result, err)
-  local request = command[1] == self.server.id and command[5] == self.session
-    and self.open[command[2]]
-  if is_new and request then
+function Requests:applied(command, result, err)
+  local request = self:find(command)
+  if request then
     finish(request, result, err)
   end
 end
 
 --- Notes reads that may be answered once the state here has reached an index.
+-- @tparam table reads each [session, number]
+-- @tparam integer index
 function Requests:confirm(reads, index)
   for _, read in ipairs(reads) do
-    if read[1] == self.session and self.open[read[2]] then
-      self.open[read[2]].index = index
+    local request = read[1] == self.session and self.open[read[2]]
+    if request and request.operation == nil and not request.index then
+      request.index, request.is_settled = index, true
+      table.insert(self.confirmed, request)
     end
   end
   self:answer_reads()
 end
 
---- Answers the reads whose index the state has reached.
+--- Wakes the reads whose index the state has reached.
 function Requests:answer_reads()
-  for number = self.floor, self.last do
-    local request = self.open[number]
-    if request and request.index and request.index <= self.server.commit then
-      finish(request, true)
+  if not self.confirmed[1] then
+    return
+  end
+  local waiting = {}
+  for _, request in ipairs(self.confirmed) do
+    if self.open[request.number] then
+      if self:is_readable(request) then
+        request.changed:notify()
+      else
+        table.insert(waiting, request)
+      end
     end
   end
+  self.confirmed = waiting
 end
 
 return requests

@@ -37,36 +37,49 @@
 ---
 ---Survives loss, duplication, reordering, pauses, wrong clocks, and partitions: a majority that can
 ---reach each other continues within about two election time-outs. With `durable` it also survives
----crashes of any nodes. Without it, a killed node must not return.
+---crashes of any nodes, and new disks in less than half of them: see "Raft on real machines" in the
+---manual of `hearsay live`. Without `durable`, a killed node must not return.
+---
+---Under overload, the requests that could not finish in time are refused at once. Slow syncs and
+---long round trips lengthen `election` and `deadline`, up to 10 s. The log of a node says when it
+---leads, lags, catches up or refuses. Role, term, commit and lags are measures (node.measure).
+---
+---`save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
+---such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
+---replaces `save` and `load`, then `add` gets a snapshot of theirs as one part.
 ---
 ---Sources, whose sections the comments name: D. Ongaro and J. Ousterhout, In Search of an
 ---Understandable Consensus Algorithm (extended version), 2014; and for "dissertation", D. Ongaro,
 ---Consensus: Bridging Theory and Practice, 2014. The group has the nodes of init and never changes.
 ---
 ---    election     who leads
----    replication  the leader's part
+---    replication  the leader's part, with intake for requests and peer for each follower
 ---    follower     the followers' part
----    requests     the requests of this server's clients
----    transfer     long snapshots, in parts
----    log          term, vote, entries and snapshot, in memory and on disk
----    machine      applies the log to the state
+---    requests     the requests of this server's clients, with admission for their bound
+---    rejoin       a server with an empty disk
+---    log          term, vote and entries, in memory and on disk, with snapshots for their text
+---    machine      applies the log to the state, with sessions against duplicates
+---    timing       the time-outs
+---    status       the node's log and measures
 ---    messages     what servers send each other
 ---@class hearsay.raft
 local raft = {}
 
 ---@class hearsay.raft.start.options
 ---@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend on the operation and the state only, and must neither wait nor change the operation
----@field save fun():any returns the state, which must be JSON
----@field load fun(saved:any) replaces the state by a saved one
+---@field save? fun():any returns the state, which must be JSON
+---@field load? fun(saved:any) replaces the state by a saved one
+---@field state? table in place of `save` and `load`: a state that is saved in parts
 ---@field durable? boolean (default false) keeps the log on this node's disk
 ---@field window? number (default 0.03) seconds from a request to the round in which the leader sends it: a longer window is cheaper and slower
 ---@field election? number (default 0.5) seconds without a leader until there is an election, at least. Should be ten round trips or more.
 ---@field heartbeat? number seconds between a leader's messages when there are no requests; default: a fifth of `election`
 ---@field gather? number (default 0) seconds in which a follower collects requests for one message to the leader: worth it where many clients ask one node
 ---@field limit? integer (default 32000) bytes of entries, or of a snapshot, in one message; `flow.limit()` applies if that is less
----@field retry? number (default 0.25) seconds until a request is forwarded again
----@field deadline? number (default 0.9) seconds until a request is given up
----@field snapshot? integer (default 1000) entries after which a snapshot replaces them. A state of more than 64 KiB also waits until the entries are as large as its last snapshot
+---@field retry? number (default 0.25) seconds until a request is first forwarded again
+---@field deadline? number (default 0.9) seconds until a request is given up, at least
+---@field backlog? integer (default 8388608) the max bytes of uncommitted entries, and of the requests that wait at a node. Each counts 512 bytes more than its text
+---@field snapshot? integer (default 1000) entries after which a snapshot replaces them, or as many KiB of entries. A state of more than 64 KiB also waits until the entries are as large as its last snapshot
 
 ---Starts this node's server of the group. Call it once, in the script's main part.
 ---
@@ -81,7 +94,7 @@ local a_server = {}
 ---Makes a change once, and waits for its result. Call it in a handler or another coroutine.
 ---@param operation any what `apply` gets: any JSON value, but not nil
 ---@return any|any # what `apply` returned, or true if that was nothing; or nil
----@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made; timeout if it may still be made; or malformed_request if no message can carry the operation
+---@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made, as under overload; timeout if it may still be made; or malformed_request if no message can carry the operation
 function a_server:change(operation) end
 
 ---Waits until the state here has every change that any node had answered before the call. Then

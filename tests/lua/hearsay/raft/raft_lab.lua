@@ -10,19 +10,29 @@ Lab.__index = Lab
 local lab = { SCRIPT = "tests/lua/fixtures/raft.lua" }
 
 -- Starts n0 among `count` servers, with arguments of the fixture and options of testing.start.
+-- With `has_new_disk`, the test answers n0's surveys itself.
 function lab.start(count, args, options)
   options = options or {}
+  local is_new_group = not options.has_new_disk
+  options.has_new_disk = nil
   options.nodes, options.args, options.init = { "n0" }, args, false
   local nodes = testing.start(lab.SCRIPT, options)
-  local self = setmetatable({ nodes = nodes, ids = testing.ids(count), got = {} }, Lab)
+  local self = setmetatable({ nodes = nodes, ids = testing.ids(count), got = {},
+    is_new_group = is_new_group }, Lab)
   for i = 2, count do
     local id = self.ids[i]
     nodes.world:add(id, "service", function(body)
       body.to = id
-      table.insert(self.got, body)
+      if body.type == "raft_survey" and self.is_new_group then
+        self:send(id, "raft_surveyed", { in_reply_to = body.msg_id, term = 0, is_whole = true,
+          last = { term = 0, index = 0 } })
+      else
+        table.insert(self.got, body)
+      end
     end)
   end
   self:init()
+  self:run(0.001)
   return self
 end
 
@@ -137,6 +147,16 @@ end
 function Lab:confirm(id, match)
   local append = assert(self:take_last("raft_append", id), "no append was sent")
   self:answer(append, { term = append.term, match = match or append.prev_index + #append.entries })
+end
+
+-- n1 forwards a change of its session 1 in term 1, and lets no time pass.
+function Lab:forward(number, operation, fields)
+  local body = { term = 1, session = 1, floor = 1, number = number, expires_ms = math.maxinteger,
+    operation = operation }
+  for name, value in pairs(fields or {}) do
+    body[name] = value
+  end
+  self:send("n1", "raft_forward", body)
 end
 
 -- A client's request. Returns a table that gets its `reply` or `err`.

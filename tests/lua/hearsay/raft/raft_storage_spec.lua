@@ -92,6 +92,7 @@ describe("a snapshot", function()
     end
     one:vote("n1", 1, 0, 0)
     assert.equal(12, one:append("n1", 1, 0, 0, list, 10).match)
+    one:append("n1", 1, 12, 1) -- whose sync covers the snapshot
     one:restart()
     local look = one:look()
     assert.same({ 10, 10, 12, "n1" }, { #look.list, look.base, look.last, look.vote })
@@ -102,7 +103,7 @@ describe("a snapshot", function()
   it("comes in parts, and replaces the state only when it is whole", function()
     local one = lab.start(3, DURABLE)
     one:append("n1", 1, 0, 0, entries({ 1, command(1, "x") }))
-    local text = json.encode({ state = { "a", "b" }, origins = {} })
+    local text = '{"sessions":[]}\n["a","b"]\n'
     local function part(first, last, term)
       one:tell("n2", "raft_append", { term = term or 3, prev_index = 9, prev_term = 2, commit = 9,
         entries = json.array(),
@@ -110,11 +111,12 @@ describe("a snapshot", function()
       return one:take_last("raft_appended")
     end
     assert.equal(10, part(1, 10, 2).received)
-    assert.equal(0, part(11, #text).received) -- from another leader
-    assert.equal(10, part(1, 10).received)
-    assert.equal(10, part(1, 10).received)
-    assert.equal(10, part(12, #text).received)
-    assert.equal(9, part(11, #text).match)
+    assert.equal(0, part(11, 12).received) -- from another leader
+    assert.equal(12, part(1, 10).received)
+    assert.equal(12, part(1, 10).received)
+    assert.equal(12, part(15, #text).received)
+    assert.same({}, one:look().list)
+    assert.equal(9, part(9, 16).match)
     assert.equal(9, part(11, #text).match)
     one:restart()
     assert.same({ "a", "b" }, one:look().list)
@@ -124,13 +126,13 @@ describe("a snapshot", function()
     local one = lab.start(3)
     one:append("n1", 1, 0, 0, entries({ 1, command(1, "a") }, { 1, command(2, "b") }), 2)
     one:tell("n1", "raft_append", { term = 1, prev_index = 1, prev_term = 1, commit = 1,
-      entries = json.array(), snapshot = json.encode({ state = { "a" }, origins = {} }) })
+      entries = json.array(), part = { offset = 0, total = 21, text = '{"sessions":[]}\n["a"]' } })
     assert.same({ { "a", "b" }, 2 }, { one:look().list, one:look().commit })
   end)
 
   it("reaches a server that was away, in short messages, though some are lost", function()
     for seed = 1, 5 do
-      local nodes = testing.start(lab.SCRIPT, { nodes = 3, seed = seed, latency = 5,
+      local nodes = testing.start(lab.SCRIPT, { nodes = 3, seed = seed, latency = 5, strict = true,
         latency_dist = "exponential", args = { "snapshot=20", "limit=101", "durable=true" } })
       nodes:run(2)
       nodes:isolate("n2")
@@ -143,7 +145,6 @@ describe("a snapshot", function()
       end
       nodes:eventually(5, function() return #nodes:ask("n2", { type = "look" }).list == 70 end)
       assert.same(nodes:ask("n0", { type = "look" }).list, nodes:ask("n2", { type = "look" }).list)
-      assert(#nodes:log("n0") + #nodes:log("n1") == 0)
       for _, message in ipairs(nodes:sent()) do
         assert(#json.encode(message.body) < 400)
       end

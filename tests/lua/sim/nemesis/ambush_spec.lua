@@ -87,7 +87,7 @@ describe("a scenario", function()
       .. "--nemesis partition,one-way,pause,skew,loss",
   }) do
     it("repeats a run with " .. name .. " to the last message", function()
-      for seed = 1, 3 do
+      for _, seed in ipairs({ 1, 3, 4 }) do -- which draw a fault
         local words = lists.matches(text .. " --time-limit 3 --rate 20 --seed " .. seed, "%S+")
         local run, messages = run_of(words)
         local written = scenario.with({ opts = run.opts },

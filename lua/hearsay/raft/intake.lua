@@ -1,0 +1,118 @@
+-- The requests that a leader takes in its term, or refuses.
+--
+-- It decides once for each change, and gives a retry the same answer. So the log has a change at
+-- most once in a term, and a refused one never.
+
+local admission = require "hearsay.raft.admission"
+local json = require "hearsay.json"
+local node = require "hearsay"
+local sessions = require "hearsay.raft.sessions"
+
+---@class raft.Sender
+---@field session integer
+---@field floor integer
+
+---@class raft.Read
+---@field origin string
+---@field name integer[] its session and number
+---@field expires number
+---@field round integer confirms it, once a majority has answered
+
+---@class raft.Intake
+---@field server table see hearsay.raft
+---@field decided raft.Sessions marks each change with whether it was appended
+---@field changes raft.Admission of the uncommitted entries
+---@field appended table<integer, {bytes: integer, load?: integer, at: number}> those, by index
+---@field reads table<integer, raft.Read> a queue
+---@field first_read integer
+---@field last_read integer
+local Intake = {}
+Intake.__index = Intake
+
+local intake = {}
+
+---@param server table
+---@return raft.Intake
+function intake.new(server)
+  local self = setmetatable({ server = server, decided = sessions.new(),
+    changes = admission.new(server), appended = {}, reads = {}, first_read = 1, last_read = 0,
+  }, Intake)
+  for index = server.log:last(), server.commit + 1, -1 do -- of earlier terms
+    local bytes = server.log:size_at(index)
+    if not self.changes:enter(bytes) then
+      break
+    end
+    self.appended[index] = { bytes = bytes, at = node.now() }
+  end
+  return self
+end
+
+--- Appends a change, unless it was appended before.
+---@param origin string
+---@param sender raft.Sender
+---@param number integer
+---@param expires number when the origin gives it up, by the clock here
+---@param operation any
+---@return boolean is_taken false if it is refused
+function Intake:take_change(origin, sender, number, expires, operation)
+  local session, log = self.decided:get(origin, sender.session, sender.floor), self.server.log
+  if number < session.floor then
+    return true -- nobody waits for an answer
+  elseif session.marks[number] ~= nil then
+    return session.marks[number]
+  end
+  local load
+  if node.now() <= expires then
+    local entry = { self.server.term, { origin, number, sender.floor, operation, sender.session } }
+    local bytes = #json.encode(entry) + 1
+    load = self.changes:enter(bytes)
+    if load then
+      self.appended[log:last() + 1] = { bytes = bytes, load = load, at = node.now() }
+      log:append(entry, bytes)
+    end
+  end
+  session:mark(number, load ~= nil)
+  return load ~= nil
+end
+
+--- Notes that the entry at an index is committed.
+---@param index integer
+function Intake:committed(index)
+  local entry = self.appended[index]
+  if entry then
+    self.appended[index] = nil
+    self.changes:leave(entry.bytes)
+    if entry.load then
+      self.changes:adapt(entry.load, node.now() - entry.at)
+    end
+  end
+end
+
+--- Queues a read.
+---@param read raft.Read
+---@return boolean is_taken false if it is refused
+function Intake:take_read(read)
+  local count = self.last_read - self.first_read + 1
+  if node.now() > read.expires or count * admission.OVERHEAD > self.server.options.backlog then
+    return false
+  end
+  self.last_read = self.last_read + 1
+  self.reads[self.last_read] = read
+  return true
+end
+
+--- Takes the oldest read off the queue, if a round has confirmed it. Drops those that have expired.
+---@param round integer the last one that a majority has answered
+---@return raft.Read?
+function Intake:next_read(round)
+  local read = self.reads[self.first_read]
+  while read and (read.round <= round or node.now() > read.expires) do
+    self.reads[self.first_read], self.first_read = nil, self.first_read + 1
+    if read.round <= round then
+      return read
+    end
+    read = self.reads[self.first_read]
+  end
+end
+
+return intake

@@ -1,0 +1,181 @@
+-- What a leader knows of one follower, and what it sends to it, under hearsay.flow.
+--
+-- The flow counts entries. If the follower needs entries that are gone, it counts the bytes of a
+-- snapshot instead, until the follower has all of them (section 7).
+--
+--     the answer has   which means                              and the flow
+--     match            both logs agree up to there              is confirmed, or leaves a snapshot
+--     conflict         they disagree before the append          goes back
+--     received         the follower has so many snapshot bytes  is confirmed
+
+local flow = require "hearsay.flow"
+local json = require "hearsay.json"
+local node = require "hearsay"
+local text_parts = require "hearsay.text_parts"
+
+---@class raft.Peer
+---@field id string
+---@field replication table see hearsay.raft.replication
+---@field server table see hearsay.raft
+---@field flow hearsay.flow.Flow
+---@field snapshot? raft.Snapshot the one under way; it stays when the leader makes a newer one
+---@field since number the stamp of the last change of course; older answers do not move the flow
+---@field sent_at number
+---@field heard_at number
+---@field stored integer its disk has the log up to here
+---@field is_joining boolean whether it must not be counted: see hearsay.raft.rejoin
+---@field match integer `stored`, as far as it counts toward a majority
+---@field answered integer the highest round that it has answered, and that counts
+---@field counted_at number when it was last heard, and counted
+local Peer = {}
+Peer.__index = Peer
+
+local peer = {}
+
+---@param replication table
+---@param id string
+---@return raft.Peer
+function peer.new(replication, id)
+  local self = setmetatable({
+    id = id, replication = replication, server = replication.server, flow = flow.new(),
+    since = -math.huge, sent_at = -math.huge, heard_at = node.now(), stored = 0,
+    is_joining = false, match = 0, answered = 0, counted_at = node.now(),
+  }, Peer)
+  self.flow:rewind(self.server.log:last())
+  return self
+end
+
+--- Whether it has not answered for an election time-out. Then it gets only heartbeats.
+---@return boolean
+function Peer:is_silent()
+  return node.now() - self.heard_at > math.max(self.server.timing.election, self.flow:timeout(0))
+end
+
+--- Notes a sign that it follows this leader.
+function Peer:hear()
+  self.heard_at = node.now()
+  if not self.is_joining then
+    self.counted_at = self.heard_at
+  end
+end
+
+---@param self raft.Peer
+---@param snapshot? raft.Snapshot
+---@param position integer
+local function change_course(self, snapshot, position)
+  self.snapshot, self.since = snapshot, self.flow:stamp()
+  self.flow:rewind(position)
+end
+
+---@param self raft.Peer
+---@param stamp number of the append
+---@param reply table
+local function note_progress(self, stamp, reply)
+  local log = self.server.log
+  if reply.match then
+    self.stored = math.max(self.stored, reply.match)
+    if not self.snapshot then
+      self.flow:confirm(reply.match, stamp)
+    elseif reply.match >= self.snapshot.index then
+      change_course(self, nil, reply.match)
+    end
+  elseif reply.received and self.snapshot then
+    self.flow:confirm(reply.received, stamp)
+  elseif reply.conflict and not self.snapshot then
+    local position = math.max(0, math.min(reply.conflict - 1, log:last()))
+    self.stored = math.min(self.stored, position) -- less only if its disk was replaced
+    change_course(self, nil, position)
+  end
+end
+
+-- Sends an append, and takes the answer.
+---@param self raft.Peer
+---@param body table
+---@param round integer
+local function exchange(self, body, round)
+  local server, replication = self.server, self.replication
+  local began, is_light = node.now(), replication.intake.changes:is_light()
+  local reply = node.rpc(self.id, body, server.timing:patience())
+  if not reply then
+    return
+  elseif is_light then
+    server.timing:sample(self.id, node.now() - began)
+  end
+  server:see_term(reply.term)
+  if not replication:is_current() then
+    return
+  end
+  if body.stamp > self.since then
+    self.is_joining = reply.is_joining == true
+    note_progress(self, body.stamp, reply)
+    self.match = self.is_joining and 0 or self.stored
+  end
+  if not reply.is_joining then
+    self.answered = math.max(self.answered, round)
+  end
+  self:hear()
+  replication:count()
+  self:fill()
+end
+
+-- Sends the next entries, or bytes of the snapshot, that fit `room`; for 0, a heartbeat.
+---@param self raft.Peer
+---@param room integer
+local function send(self, room)
+  local server, log, snapshot = self.server, self.server.log, self.snapshot
+  local from, limit, timing = self.flow.sent, math.min(room, server:limit()), server.timing
+  local last, bytes = from, 0
+  local body = { type = "raft_append", term = server.term, commit = server.commit,
+    stored = self.stored,
+    round_ms = math.floor(1000 * math.max(timing.network, timing:median(self.id) or 0)) }
+  if snapshot then
+    local text = room > 0 and text_parts.at(log.snapshots:read(snapshot, from), 0, limit) or ""
+    last, bytes = from + #text, #text
+    body.prev_index, body.prev_term, body.entries = snapshot.index, snapshot.term, json.array()
+    body.part = { offset = from, total = snapshot.size, text = text }
+  else
+    if room > 0 then
+      last, bytes = log:last_within(from + 1, limit, self.replication.released)
+    end
+    body.prev_index, body.prev_term = from, log:term_at(from)
+    body.entries = log:slice(from + 1, last)
+  end
+  body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
+  self.sent_at = node.now()
+  node.spawn(exchange, self, body, self.replication.round)
+end
+
+--- Sends what the flow has room for.
+---@return boolean has_sent
+function Peer:fill()
+  local log, has_sent = self.server.log, false
+  if not self.snapshot and self.flow.sent < log.base then
+    change_course(self, log.snapshot, 0)
+  end
+  local last = self.snapshot and self.snapshot.size or self.replication.released
+  while self.flow.sent < last and self.flow:room() > 0 and not self:is_silent() do
+    send(self, self.flow:room())
+    has_sent = true
+  end
+  return has_sent
+end
+
+--- Sends its share of a round: the new entries, or else a heartbeat.
+---@param heartbeat number seconds between the messages to a silent peer
+function Peer:run_round(heartbeat)
+  if not self:fill() and (not self:is_silent() or node.now() - self.sent_at > heartbeat / 2) then
+    send(self, 0)
+  end
+end
+
+--- Prepares for a new snapshot of the leader. A silent peer will get that one.
+---@return integer? index after which it needs the entries; nil if it is silent
+function Peer:needs()
+  if not self:is_silent() then
+    return self.snapshot and self.snapshot.index or self.flow.confirmed
+  elseif self.snapshot then
+    change_course(self, nil, 0)
+  end
+end
+
+return peer

@@ -1,0 +1,85 @@
+-- Keeps the text of snapshots in pieces, under one key of a hearsay.log. No snapshot is ever in
+-- memory as a whole, unless that log is.
+--
+-- The offset of a piece is the position of its last byte, counted over all snapshots. So one read
+-- finds the piece that has a given byte. Only the newest draft may grow.
+
+local KEY = "snapshots"
+
+---@class raft.Snapshot
+---@field index integer of the last entry that it replaces
+---@field term integer of that entry
+---@field offset integer bytes before its text
+---@field size integer bytes of its text
+
+---@class raft.Snapshots
+---@field journal hearsay.log.log
+---@field draft? raft.Snapshot
+local Snapshots = {}
+Snapshots.__index = Snapshots
+
+local snapshots = {}
+
+---@param journal hearsay.log.log
+---@return raft.Snapshots
+function snapshots.new(journal)
+  return setmetatable({ journal = journal }, Snapshots)
+end
+
+--- Begins an empty draft, and abandons any other.
+---@param index integer
+---@param term integer
+---@return raft.Snapshot
+function Snapshots:begin(index, term)
+  self.draft = { index = index, term = term, offset = self.journal:last(KEY) or 0, size = 0 }
+  return self.draft
+end
+
+--- Adds a piece to the draft.
+---@param text string not empty
+function Snapshots:add(text)
+  local draft = assert(self.draft)
+  assert(self.journal:insert(KEY, draft.offset + draft.size + #text, text))
+  draft.size = draft.size + #text
+end
+
+--- Returns a snapshot's text from a position to the end of that piece.
+---@param snapshot raft.Snapshot
+---@param position integer bytes to skip, less than its size
+---@return string
+function Snapshots:read(snapshot, position)
+  local from = snapshot.offset + position + 1
+  local last, text = table.unpack(self.journal:entries(KEY, from, 1)[1])
+  return last - from + 1 == #text and text or text:sub(from - last - 1)
+end
+
+--- Returns an iterator over the lines of a snapshot.
+---@param snapshot raft.Snapshot
+---@return fun(): string?
+function Snapshots:lines(snapshot)
+  local position, piece, at = 0, "", 1
+  return function()
+    local texts = {}
+    while at <= #piece or position < snapshot.size do
+      if at > #piece then
+        piece, at = self:read(snapshot, position), 1
+        position = position + #piece
+      end
+      local stop = piece:find("\n", at, true)
+      table.insert(texts, piece:sub(at, stop))
+      at = (stop or #piece) + 1
+      if stop then
+        break
+      end
+    end
+    return texts[1] and table.concat(texts)
+  end
+end
+
+--- Drops all snapshots and drafts that began before this one.
+---@param snapshot raft.Snapshot
+function Snapshots:drop_before(snapshot)
+  self.journal:retain(KEY, snapshot.offset + 1)
+end
+
+return snapshots

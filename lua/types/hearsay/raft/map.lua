@@ -1,0 +1,49 @@
+---@meta hearsay.raft.map
+-- Written by `make docs`.
+
+---A map from strings to JSON values, as the `state` of hearsay.raft. Its snapshots are written in
+---the background, so it may be large.
+---
+---    local map = require "hearsay.raft.map"
+---    local raft = require "hearsay.raft"
+---
+---    local values = map.new()
+---    local group = raft.start {
+---      apply = function(change) values:set(change[1], change[2]) end,
+---      state = values,
+---    }
+---
+---Never change a table that is a value in the map: set a new one.
+---@class hearsay.raft.map
+local map = {}
+
+---Makes an empty map.
+---@return hearsay.raft.map.Map
+function map.new() end
+
+---@class hearsay.raft.map.Map
+local a_map = {}
+
+---The value of a key.
+---@param key string
+---@return any # value nil if there is none
+function a_map:get(key) end
+
+---Sets the value of a key.
+---@param key string
+---@param value any any JSON value; nil removes the key
+function a_map:set(key, value) end
+
+---Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
+---table of keys and values. An earlier iterator must not be used again.
+---@return fun(): table<string, any>?
+function a_map:parts() end
+
+---Removes all keys.
+function a_map:clear() end
+
+---Sets all keys of a part.
+---@param part table<string, any>
+function a_map:add(part) end
+
+return map
