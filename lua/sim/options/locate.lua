@@ -11,6 +11,7 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local names = require "sim.program.names"
 local own = require "cli.program"
+local parameters = require "hearsay.parameters"
 local printer = require "sim.options.printer"
 local program = require "sim.program"
 local server_engine = require "sim.engines.server"
@@ -126,7 +127,10 @@ local function with_program(opts, located, command, notes)
   end
   located.words, located.source = found.words, found.source
   if engine == engines.process then
-    find_data_place(located)
+    local arguments = lists.append({ table.unpack(located.words, 2) }, opts.args)
+    if #parameters.without_data(arguments) == #arguments then -- it may also follow the script
+      find_data_place(located)
+    end
   elseif located.script then
     find_data_place(located)
     if located.data_at then -- the working folder is on the node's simulated disk

@@ -135,4 +135,11 @@ describe("--data after the script", function()
       assert.not_equal("", shell.output("ls " .. sh:path(folder)))
     end
   end)
+
+  it("takes the place of the temporary folder of --real-time", function()
+    local ran = sh:run(("./sim test challenges/kafka_5a.lua --real-time --node-count 1 --rate 50 "
+      .. "--time-limit 0.2 --store %s -- durable=true --data %s"):format(sh:path("s"),
+      sh:path("c")))
+    assert.equal("n0", shell.output("ls " .. sh:path("c")), ran.out .. ran.err)
+  end)
 end)
