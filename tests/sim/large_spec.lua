@@ -21,7 +21,7 @@ local USES = {
   function() return #node.ids, #node.peers, node.ids[1], node.ids[#node.ids], node.ids[0] end,
   function() return table.concat(node.peers, " "), node.peers[#node.peers + 1], node.ids.x end,
   function() return json.encode(node.ids), json.is_array(node.peers), json.encode(node.peers) end,
-  function() return next(node.ids), rawlen(node.peers), getmetatable(node.ids) end,
+  function() return next(node.ids), rawlen(node.peers), getmetatable(node.ids).__name end,
   function() return rawget(node.ids, 2), count(node.peers), select("#", table.unpack(node.ids)) end,
   function() table.sort(node.peers) return table.concat(node.peers, " ") end,
   function() table.remove(node.ids, 1) table.insert(node.ids, "x") return json.encode(node.ids) end,
