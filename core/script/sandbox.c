@@ -8,7 +8,6 @@
 #include "script/globals.h"
 #include "script/lazy.h"
 #include "script/shared.h"
-#include "script/state.h"
 #include "script/state_data.h"
 #include "script/wrap.h"
 
@@ -20,6 +19,13 @@
 #include <sys/stat.h>
 
 enum { MAX_MISSING = 100 }; /* names in the record; a script may make up any number */
+
+static void push_module(lua_State *L, const char *name)
+{
+  lua_getglobal(L, "require");
+  lua_pushstring(L, name);
+  lua_call(L, 1, 1);
+}
 
 /* --- forbidden functions ---------------------------------------------------------- */
 
@@ -104,7 +110,7 @@ static int get_stream(lua_State *L)
 {
   if (lua_type(L, 2) != LUA_TSTRING || strcmp(lua_tostring(L, 2), "stderr") != 0)
     return 0;
-  state_require(L, "hearsay.stderr");
+  push_module(L, "hearsay.stderr");
   return 1;
 }
 
@@ -239,7 +245,7 @@ static void warn_of_hidden(lua_State *L, const char *own, const char *templates,
     if (!find_file(pattern, place, path) || stat(path, &other) != 0 ||
         (other.st_dev == found.st_dev && other.st_ino == found.st_ino))
       continue;
-    state_require(L, "hearsay"); // node
+    push_module(L, "hearsay"); // node
     lua_getfield(L, -1, "log");
     lua_pushfstring(L, "hearsay: warning %s hides the installed %s; rename it if you need both",
                     own, path);
