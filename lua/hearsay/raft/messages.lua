@@ -29,15 +29,10 @@ local fields = {
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
     round_ms = "natural?", stored = "natural?",
   },
-  -- A request of a client, on its way to the leader of `term`: a change, or a read without an
-  -- `operation`. Its sender waits for no request with a number below `floor`, and for this one
-  -- until `expires_ms` on the leader's clock.
-  raft_forward = {
-    term = "natural", session = "natural", floor = "natural", number = "natural",
-    expires_ms = "number", operation = "any?",
-  },
-  -- The requests of a `gather`, each as [number, expires_ms, operation] or [number, expires_ms].
-  raft_forwards = { term = "natural", session = "natural", floor = "natural", requests = "array" },
+  -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
+  -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the
+  -- leader's clock, and for no request with a number below `floor`.
+  raft_forward = { term = "natural", session = "natural", floor = "natural", requests = "array" },
   -- The leader of `term` will never append these requests.
   raft_refused = { term = "natural", session = "natural", numbers = "array" },
   -- The question of a server with an empty disk: see hearsay.raft.rejoin.

@@ -5,16 +5,16 @@
 -- it.
 --
 -- A request goes at once to a new leader. It goes to the same leader again, after `retry` seconds
--- and then ever later, until its entry or its confirmation has come back. With `gather`, the
--- requests of that many seconds share one message.
+-- and then ever later, until its entry or its confirmation has come back. The requests of one
+-- turn of the node share a message, or those of `gather` seconds.
 -- @module hearsay.raft.requests
 
 local admission = require "hearsay.raft.admission"
 local errors = require "hearsay.errors"
-local json = require "hearsay.json"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 
+local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
 local BACKOFF = 1.5 -- factor from one wait to the next
 
 local Requests = {}
@@ -36,10 +36,7 @@ function requests.start(server)
     clock = { term = -1 }, -- {term, stamp, at}: the leader's newest stamp, and when it came
     gathered = nil, -- {term, list, bytes} of the requests for the next message
   }, Requests)
-  messages.on("raft_forward", function(id, body)
-    self:take(id, body, { { body.number, body.expires_ms, body.operation } })
-  end)
-  messages.on("raft_forwards", function(id, body) self:take(id, body, body.requests) end)
+  messages.on("raft_forward", function(id, body) self:take(id, body) end)
   messages.on("raft_refused", function(_, body)
     for _, number in ipairs(body.session == self.session and body.numbers or {}) do
       if self.open[number] then
@@ -51,13 +48,13 @@ function requests.start(server)
 end
 
 -- Takes the requests of a follower, if they are meant for this term's leader.
-function Requests:take(id, body, list)
+function Requests:take(id, body)
   local replication, refused = self.server.replication, nil
   if not replication or body.term ~= self.server.term then
     return
   end
   replication:hear(id)
-  for _, request in ipairs(list) do
+  for _, request in ipairs(body.requests) do
     if not replication:take(id, body, request[1], request[2] / 1000, request[3]) then
       refused = refused or {}
       table.insert(refused, request[1])
@@ -189,34 +186,28 @@ function Requests:forward(request)
   if clock.term == term then
     expires_ms = math.ceil(1000 * (clock.stamp + request.deadline - clock.at))
   end
-  if server.options.gather > 0 then
-    self:gather(json.encode({ request.number, expires_ms, request.operation }))
-  else
-    node.send(server.leader, { type = "raft_forward", term = term, session = self.session,
-      floor = self.floor, number = request.number, expires_ms = expires_ms,
-      operation = request.operation })
-  end
+  self:gather({ request.number, expires_ms, request.operation }, request.bytes + REQUEST_BYTES)
 end
 
 -- Adds a request to the next message. If the leader changes meanwhile, `restart` sees to it.
-function Requests:gather(text)
+function Requests:gather(item, bytes)
   local server, batch = self.server, self.gathered
-  if not batch or batch.term ~= server.term or batch.bytes + #text > server:limit() then
+  if not batch or batch.term ~= server.term or batch.bytes + bytes > server:limit() then
     local leader = server.leader
-    batch = { term = server.term, list = json.array(), bytes = 0 }
+    batch = { term = server.term, list = {}, bytes = 0 }
     node.after(server.options.gather, function()
       if self.gathered == batch then
         self.gathered = nil
       end
       if batch.term == server.term then
-        node.send(leader, { type = "raft_forwards", term = batch.term, session = self.session,
+        node.send(leader, { type = "raft_forward", term = batch.term, session = self.session,
           floor = self.floor, requests = batch.list })
       end
     end)
     self.gathered = batch
   end
-  table.insert(batch.list, json.raw(text))
-  batch.bytes = batch.bytes + #text + 1
+  table.insert(batch.list, item)
+  batch.bytes = batch.bytes + bytes
 end
 
 --- Forwards all requests again, to a new leader.

@@ -151,12 +151,9 @@ end
 
 -- n1 forwards a change of its session 1 in term 1, and lets no time pass.
 function Lab:forward(number, operation, fields)
-  local body = { term = 1, session = 1, floor = 1, number = number, expires_ms = math.maxinteger,
-    operation = operation }
-  for name, value in pairs(fields or {}) do
-    body[name] = value
-  end
-  self:send("n1", "raft_forward", body)
+  fields = fields or {}
+  self:send("n1", "raft_forward", { term = fields.term or 1, session = 1, floor = 1,
+    requests = { { number, fields.expires_ms or math.maxinteger, operation } } })
 end
 
 -- A client's request. Returns a table that gets its `reply` or `err`.

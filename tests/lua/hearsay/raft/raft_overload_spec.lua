@@ -72,7 +72,7 @@ describe("a follower", function()
 
   local function refuse(one, id, sent)
     one:tell(id, "raft_refused",
-      { term = sent.term, session = sent.session, numbers = { sent.number } })
+      { term = sent.term, session = sent.session, numbers = { sent.requests[1][1] } })
   end
 
   it("passes a refusal on as error 11", function()
@@ -88,7 +88,7 @@ describe("a follower", function()
     local first = one:take_last("raft_forward")
     one:append("n2", 2, 0, 0)
     refuse(one, "n2", one:take_last("raft_forward"))
-    one:append("n2", 2, 0, 0, lab.entries({ 1, { "n0", first.number, 1, "a", first.session } },
+    one:append("n2", 2, 0, 0, lab.entries({ 1, { "n0", 1, 1, "a", first.session } },
       { 2, false }), 2)
     assert.equal(1, answer.reply.place)
   end)
@@ -120,6 +120,6 @@ describe("a follower", function()
       entries = lab.entries(), commit = 0, stamp = 70 })
     one:run(0.2)
     change(one, "a")
-    assert.near(71100, one:take_last("raft_forward").expires_ms, 10)
+    assert.near(71100, one:take_last("raft_forward").requests[1][2], 10)
   end)
 end)

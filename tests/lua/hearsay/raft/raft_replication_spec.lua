@@ -185,7 +185,7 @@ describe("a read", function()
     one:append("n1", 1, 0, 0)
     local answer = one:ask({ type = "read" })
     local sent = one:take_last("raft_forward")
-    local number = sent.number
+    local number = sent.requests[1][1]
     local function confirm(which, commit, session)
       one:tell("n1", "raft_append", { term = 1, prev_index = commit, prev_term = commit,
         entries = json.array(), commit = commit, reads = { { session or sent.session, which } } })
@@ -209,7 +209,7 @@ describe("a request", function()
       one:append("n2", 2, 0, 0)
       local sent = one:take("raft_forward")
       assert.same({ "n1", "n1", "n2" }, { sent[1].to, sent[2].to, sent[3].to })
-      assert.equal(sent[1].number, sent[3].number)
+      assert.equal(sent[1].requests[1][1], sent[3].requests[1][1])
     end
   end)
 
@@ -219,7 +219,7 @@ describe("a request", function()
     change(one, "a")
     one:ask({ type = "read" })
     one:run(0.03)
-    local sent = one:take("raft_forwards")
+    local sent = one:take("raft_forward")
     assert.same({ 1, 2 }, { #sent, #sent[1].requests })
     local nodes = testing.start(lab.SCRIPT, { nodes = 3, args = { "gather=0.1" } })
     assert.equal(1, nodes:ask("n1", { type = "change", value = "a" }).place)
