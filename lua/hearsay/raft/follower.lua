@@ -106,7 +106,7 @@ function Follower:on_append(id, body)
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
   end
   if body.stamp then
-    server.requests:hear(body.term, body.stamp)
+    server.requests:hear(body.term, body.stamp, body.echo)
     server.timing:tell((body.round_ms or 0) / 1000)
     server.rejoin:check(id, body.stored or 0)
   end

@@ -22,12 +22,13 @@ local fields = {
   -- AppendEntries, and InstallSnapshot where it has a `part`. hearsay.raft.peer explains the reply.
   --   reads     each [session, number], may be answered once `commit` is applied
   --   stamp     the leader's time
+  --   echo      the stamp of the newest append whose answer it has
   --   round_ms  see hearsay.raft.timing
   --   stored    the last entry that the follower has confirmed
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
-    round_ms = "natural?", stored = "natural?",
+    echo = "number?", round_ms = "natural?", stored = "natural?",
   },
   -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
   -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the

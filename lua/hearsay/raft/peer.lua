@@ -22,6 +22,7 @@ local text_parts = require "hearsay.text_parts"
 ---@field since number the stamp of the last change of course; older answers do not move the flow
 ---@field sent_at number
 ---@field heard_at number
+---@field echo? number the stamp of the newest append that it has answered
 ---@field stored integer its disk has the log up to here
 ---@field is_joining boolean whether it must not be counted: see hearsay.raft.rejoin
 ---@field match integer `stored`, as far as it counts toward a majority
@@ -105,6 +106,7 @@ local function exchange(self, body, round)
   if not replication:is_current() then
     return
   end
+  self.echo = math.max(self.echo or body.stamp, body.stamp)
   if body.stamp > self.since then
     self.is_joining = reply.is_joining == true
     note_progress(self, body.stamp, reply)
@@ -126,7 +128,7 @@ local function send(self, room)
   local from, limit, timing = self.flow.sent, math.min(room, server:limit()), server.timing
   local last, bytes = from, 0
   local body = { type = "raft_append", term = server.term, commit = server.commit,
-    stored = self.stored,
+    stored = self.stored, echo = self.echo,
     round_ms = math.floor(1000 * math.max(timing.network, timing:median(self.id) or 0)) }
   if snapshot then
     local text = room > 0 and text_parts.at(log.snapshots:read(snapshot, from), 0, limit) or ""

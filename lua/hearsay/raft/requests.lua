@@ -33,7 +33,7 @@ function requests.start(server)
     open = {}, -- by number
     admission = admission.new(server), -- of the open ones
     confirmed = {}, -- a list of the reads that wait for the state
-    clock = { term = -1 }, -- {term, stamp, at}: the leader's newest stamp, and when it came
+    clock = { term = -1 }, -- {term, stamp, echo, at}: of the leader's newest append, and its arrival
     gathered = nil, -- {term, list, bytes} of the requests for the next message
   }, Requests)
   messages.on("raft_forward", function(id, body) self:take(id, body) end)
@@ -69,6 +69,7 @@ end
 -- Besides what `ask` gives it, a request has:
 --
 --     term          in which it was last forwarded
+--     stamp         the leader's newest one at that time
 --     is_in_doubt   an earlier leader may have appended it
 --     is_settled    this leader has answered it, so a retry is of no use
 --     index         of a confirmed read: the entry that the state must have
@@ -115,16 +116,21 @@ end
 -- Forwards a request until it is done or its deadline has passed.
 function Requests:await(request)
   local patience = math.max(self.server.options.retry, 2 * self.server.timing.round)
+  local wait = patience
   while not request.is_done and node.now() < request.deadline do
-    self:forward(request)
+    if self:is_due(request) then
+      self:forward(request)
+      wait, patience = patience, patience * BACKOFF
+    else
+      wait = math.min(wait, self.server.options.retry / 2)
+    end
     local left = request.deadline - node.now()
     if not request.is_done then
-      request.changed:wait(math.max(request.is_settled and left or math.min(patience, left), 0.001))
+      request.changed:wait(math.max(request.is_settled and left or math.min(wait, left), 0.001))
     end
     if self:is_readable(request) then
       finish(request, true)
     end
-    patience = patience * BACKOFF
   end
 end
 
@@ -160,19 +166,29 @@ function Requests:ask(operation, bytes)
 end
 
 --- Notes the leader's clock, by which it will be told when a request expires.
-function Requests:hear(term, stamp)
+function Requests:hear(term, stamp, echo)
   local clock = self.clock
   if term > clock.term or stamp > clock.stamp then
-    clock.term, clock.stamp, clock.at = term, stamp, node.now()
+    clock.term, clock.stamp, clock.echo, clock.at = term, stamp, echo, node.now()
   end
+end
+
+-- Whether the leader of this term may lack a request. If it has no answer that was sent later, the
+-- request may still be queued on the way, and a retry would only make that queue longer.
+function Requests:is_due(request)
+  local server = self.server
+  if not server.leader or request.index then
+    return false
+  elseif request.term ~= server.term then
+    return true
+  end
+  return not request.is_settled
+    and (not request.stamp or (self.clock.echo or -math.huge) > request.stamp)
 end
 
 function Requests:forward(request)
   local server, clock = self.server, self.clock
   local term = server.term
-  if not server.leader or request.index or request.is_settled and request.term == term then
-    return
-  end
   request.is_in_doubt = request.is_in_doubt or request.term and request.term ~= term
   request.term, request.is_settled = term, server.replication ~= nil
   if server.replication then
@@ -183,7 +199,8 @@ function Requests:forward(request)
     return
   end
   local expires_ms = math.maxinteger
-  if clock.term == term then
+  request.stamp = clock.term == term and clock.stamp or nil
+  if request.stamp then
     expires_ms = math.ceil(1000 * (clock.stamp + request.deadline - clock.at))
   end
   self:gather({ request.number, expires_ms, request.operation }, request.bytes + REQUEST_BYTES)

@@ -114,6 +114,22 @@ describe("a follower", function()
     assert.same({}, one:take("raft_forward"))
   end)
 
+  it("retries only once the leader has heard something that was sent later", function()
+    local one = start({ "deadline=9", "election=20" })
+    local function beat(stamp, echo)
+      one:tell("n1", "raft_append", { term = 1, prev_index = 0, prev_term = 0,
+        entries = lab.entries(), commit = 0, stamp = stamp, echo = echo })
+    end
+    beat(70)
+    change(one, "a")
+    beat(71, 70)
+    one:run(2)
+    assert.equal(1, #one:take("raft_forward"))
+    beat(72, 71)
+    one:run(2)
+    assert.equal(1, #one:take("raft_forward"))
+  end)
+
   it("tells the leader when a request expires, by the leader's clock", function()
     local one = start()
     one:tell("n1", "raft_append", { term = 1, prev_index = 0, prev_term = 0,
