@@ -127,7 +127,7 @@ end
 -- @tparam[opt=0.5] number options.election seconds without a leader until there is an election, at
 --   least. Should be ten round trips or more.
 -- @tparam[opt] number options.heartbeat seconds between a leader's messages when there are no
---   requests; default: a fifth of `election`
+--   requests; default: a fifth of `election`, or more if rounds are slow
 -- @tparam[opt=0] number options.gather seconds in which a follower collects requests for one
 --   message to the leader: worth it where many clients ask one node
 -- @tparam[opt=32000] integer options.limit bytes of entries, or of a snapshot, in one message;

@@ -8,6 +8,8 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
 
+local SHARE = 0.5 -- of the deadline, for the commit
+
 ---@class raft.Sender
 ---@field session integer
 ---@field floor integer
@@ -35,7 +37,8 @@ local intake = {}
 ---@return raft.Intake
 function intake.new(server)
   local self = setmetatable({ server = server, decided = sessions.new(),
-    changes = admission.new(server), appended = {}, reads = {}, first_read = 1, last_read = 0,
+    changes = admission.new(server, SHARE), appended = {}, reads = {}, first_read = 1,
+    last_read = 0,
   }, Intake)
   for index = server.log:last(), server.commit + 1, -1 do -- of earlier terms
     local bytes = server.log:size_at(index)

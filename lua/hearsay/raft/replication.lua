@@ -83,7 +83,7 @@ function Replication:run_round()
     return -- deposed since the timer fired: the term and the log are another leader's now
   end
   local server = self.server
-  local heartbeat = server.options.heartbeat or server.options.election / 5
+  local heartbeat = server.timing.heartbeat
   self.next_round = math.huge
   self:plan(heartbeat)
   if self:reached("counted_at", node.now()) < node.now() - server.timing.election then

@@ -15,6 +15,7 @@ local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
+local SHARE = 0.7 -- of the deadline, that a request should take at most
 local BACKOFF = 1.5 -- factor from one wait to the next
 
 local Requests = {}
@@ -31,7 +32,7 @@ function requests.start(server)
     last = 0, -- the number of the last request
     floor = 1, -- no request below this number is open
     open = {}, -- by number
-    admission = admission.new(server), -- of the open ones
+    admission = admission.new(server, SHARE), -- of the open ones
     confirmed = {}, -- a list of the reads that wait for the state
     clock = { term = -1 }, -- {term, stamp, echo, at}: of the leader's newest append, and its arrival
     gathered = nil, -- {term, list, bytes} of the requests for the next message

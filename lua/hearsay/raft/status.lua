@@ -1,7 +1,6 @@
 -- Tells the operator how a server is doing: changes in the node's log, and figures as measures.
 
 local node = require "hearsay"
-local timing = require "hearsay.raft.timing"
 
 local SEEKS, FOLLOWS, LEADS = 0, 1, 2 -- the roles, as a measure
 local PERIOD = 1 -- seconds between two looks
@@ -99,7 +98,7 @@ local function look_at_timing(self)
     node.log("raft: a sync or a round trip takes %.2g s, so `election` is %.2g s and `deadline` "
       .. "%.2g s", now.round, now.election, now.deadline)
   end
-  local is_too_slow = now.round > timing.MAX_ROUND and 2 * now.round > now.deadline
+  local is_too_slow = 2 * now.round > math.min(now.election, now.deadline)
   if is_too_slow and not self.is_too_slow then
     node.log("raft: a sync or a round trip takes %.2g s: raise `election` and `deadline` to %.0f s",
       now.round, 4 * now.round)

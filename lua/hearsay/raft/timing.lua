@@ -1,4 +1,4 @@
--- The time-outs of a server. They are those of the options, or four rounds if that is longer. A
+-- The time-outs of a server. They are those of the options, or some rounds if that is longer. A
 -- round is the time in which a majority answers, or in which the own disk syncs.
 --
 -- Leaders and candidates measure the answers, and a leader tells its followers. Only answers under
@@ -6,8 +6,8 @@
 
 local node = require "hearsay"
 
-local ROUNDS = 4 -- in a time-out
-local MAX_ROUND = 2.5 -- seconds
+local ELECTION_ROUNDS, DEADLINE_ROUNDS = 4, 6 -- a request at a follower takes two
+local MAX_TIMEOUT = 10 -- seconds
 local SAMPLES = 5 -- of which the median counts, so that one pause changes nothing
 local SPACING, LIFETIME = 0.05, 10 -- seconds between two samples, and until they are out of date
 
@@ -19,6 +19,7 @@ local SPACING, LIFETIME = 0.05, 10 -- seconds between two samples, and until the
 ---@class raft.Timing
 ---@field election number seconds without a leader until there is an election
 ---@field deadline number seconds until a request is given up
+---@field heartbeat number seconds between a leader's rounds when there are no requests
 ---@field round number seconds
 ---@field network number seconds in which a majority answers
 ---@field samples table<string, raft.Samples> by server; for this one, of its disk
@@ -26,7 +27,7 @@ local SPACING, LIFETIME = 0.05, 10 -- seconds between two samples, and until the
 local Timing = {}
 Timing.__index = Timing
 
-local timing = { MAX_ROUND = MAX_ROUND }
+local timing = {}
 
 ---@param server table
 ---@return raft.Timing
@@ -49,9 +50,9 @@ end
 function Timing:tell(network)
   local options = self.server.options
   self.network, self.round = network, math.max(network, self:median(self.server.id) or 0)
-  local least = ROUNDS * math.min(self.round, MAX_ROUND)
-  self.election = math.max(options.election, least)
-  self.deadline = math.max(options.deadline, least)
+  self.election = math.max(options.election, math.min(ELECTION_ROUNDS * self.round, MAX_TIMEOUT))
+  self.deadline = math.max(options.deadline, math.min(DEADLINE_ROUNDS * self.round, MAX_TIMEOUT))
+  self.heartbeat = options.heartbeat or math.max(options.election / 5, self.election / 10)
 end
 
 ---@param self raft.Timing
@@ -90,7 +91,7 @@ end
 --- The seconds for which an answer is awaited. Even a very late one shows how long rounds take.
 ---@return number
 function Timing:patience()
-  return math.max(ROUNDS * MAX_ROUND, 2 * self.election)
+  return math.max(MAX_TIMEOUT, 2 * self.election)
 end
 
 return timing
