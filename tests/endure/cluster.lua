@@ -50,6 +50,9 @@ function cluster.start(plan, latency)
   self:set_bandwidth(self.ids, plan.bandwidth)
   self.world:add(CLIENT, "client", function(reply) take_reply(self, reply) end)
   write_next(self)
+  if subject.start then
+    subject.start(self)
+  end
   return self
 end
 

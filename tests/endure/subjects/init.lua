@@ -5,6 +5,7 @@
 --   write(write, text)   the body of a request. `write` has `serial` and `node`; the text begins
 --                        with the serial
 --   lacks(cluster, id, acknowledged)   those of these writes that a node does not show
+--   start(cluster)       optional: starts clients of its own
 --   check(cluster)       optional: what else is wrong at the end of a run, as a text
 --   nodes, topologies    optional lists to draw from
 --   grows                whether the state grows with each write
@@ -16,7 +17,7 @@
 local lists = require "hearsay.lists"
 
 local subjects = {}
-for _, file in ipairs({ "sets", "counters", "registers", "logs" }) do
+for _, file in ipairs({ "sets", "counters", "registers", "logs", "raft" }) do
   lists.append(subjects, dofile("tests/endure/subjects/" .. file .. ".lua"))
 end
 return subjects
