@@ -73,7 +73,7 @@ local raft = {}
 ---@field durable? boolean (default false) keeps the log on this node's disk
 ---@field window? number (default 0.03) seconds from a request to the round in which the leader sends it: a longer window is cheaper and slower
 ---@field election? number (default 0.5) seconds without a leader until there is an election, at least. Should be ten round trips or more.
----@field heartbeat? number seconds between a leader's messages when there are no requests; default: a fifth of `election`
+---@field heartbeat? number seconds between a leader's messages when there are no requests; default: a fifth of `election`, or more if rounds are slow
 ---@field gather? number (default 0) seconds in which a follower collects requests for one message to the leader: worth it where many clients ask one node
 ---@field limit? integer (default 32000) bytes of entries, or of a snapshot, in one message; `flow.limit()` applies if that is less
 ---@field retry? number (default 0.25) seconds until a request is first forwarded again
