@@ -95,7 +95,7 @@ local function each_in_json(text, take)
     if line:find("%S") then
       local entry, why = value.decode(line)
       if entry == nil then
-        refuse(number, why)
+        refuse(number, why or "it is not JSON")
       end
       take(entry, number)
     end
