@@ -14,6 +14,8 @@ local OBJECTS = {
   { "log", 'require("hearsay.log").new()' },
   { "registers", 'require("hearsay.registers").new()' },
   { "membership", 'require("hearsay.membership").start()' },
+  { "raft", 'require("hearsay.raft").start { apply = print, load = print, save = print }' },
+  { "outbox", 'require("hearsay.outbox").start { name = "box", receive = print }' },
   { "swim", 'require("hearsay.swim").start()' },
   { "retry", 'require("hearsay.retry").backoff()', "a_backoff" },
   { "retry", 'require("hearsay.retry").breaker { now = node.now }', "a_breaker" },
