@@ -114,14 +114,14 @@ void backlog_begin(struct backlog *b, const struct seen *s)
 
 struct marking {
   struct backlog *backlog;
-  const uint64_t *only; /* the hash of the one value to mark; NULL for all */
+  const uint64_t *only; /* the fingerprint of the one value to mark; NULL for all */
   int result;
 };
 
-static void mark_value(void *context, size_t index, uint64_t hash)
+static void mark_value(void *context, size_t index, uint64_t fingerprint)
 {
   struct marking *m = context;
-  if ((m->only == NULL || *m->only == hash) &&
+  if ((m->only == NULL || *m->only == fingerprint) &&
       set_bits(&m->backlog->lacking, index / 8, 1u << index % 8) != 0)
     m->result = -1;
 }
@@ -161,8 +161,8 @@ int backlog_compare(struct backlog *b, struct seen *s, uint64_t range,
   if (ours.count == 0 || are_equal(&ours, theirs) || has_one_more(theirs, ours))
     return 0;
   if (has_one_more(&ours, *theirs)) {
-    const uint64_t hash = ours.sum - theirs->sum;
-    return mark(b, s, seen_range_of(hash), &hash);
+    const uint64_t fingerprint = ours.sum - theirs->sum;
+    return mark(b, s, range, &fingerprint);
   }
   const uint64_t shared = ours.count < theirs->count ? ours.count : theirs->count;
   const uint64_t differences = ours.count + theirs->count - 2 * shared; /* at least */

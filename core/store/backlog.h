@@ -8,8 +8,8 @@
  * 2023). The peer keeps no state: it only returns the summaries of the ranges that it is asked for.
  * A range in which the summaries differ is split, until one of these holds:
  *
- *   - The sets differ in one value. The difference of the sums is then that value's hash, so the
- *     splitting stops much earlier than with plain fingerprints.
+ *   - The sets differ in one value. The difference of the sums is then that value's fingerprint,
+ *     so the splitting stops much earlier than with plain checksums.
  *   - Sending all our values of the range costs less than further summaries.
  *
  * So d differences cost about 3d summaries, whatever the size of the sets. A rateless code (Yang,

@@ -14,6 +14,7 @@
 #include "wire/number.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 enum { FIRST_BITS = 4, LAST_BITS = 31, BUCKET_BITS = 8, SUMS_FROM_BITS = 8 };
 
@@ -36,6 +37,7 @@ struct seen {
   uint64_t *sums; /* SEEN_BUCKETS of them; NULL in a small set, which adds them up on demand */
   struct seen_summary *summaries; /* of the buckets; NULL until a large set is summarized */
   size_t summarized;              /* the version of `summaries` */
+  struct bytes fingerprints;      /* a uint64_t for each of the first values; see fingerprint_of */
 };
 
 /* A value that is looked up or added. */
@@ -128,6 +130,7 @@ void seen_free(struct seen *s)
   free(s->entries);
   free(s->sums);
   free(s->summaries);
+  bytes_free(&s->fingerprints);
   bytes_free(&s->text);
   free(s);
 }
@@ -135,7 +138,7 @@ void seen_free(struct seen *s)
 size_t seen_bytes(const struct seen *s)
 {
   return sizeof *s + slots_bytes(s->bits) + entries_bytes(s->bits) + s->text.capacity +
-         (s->sums != NULL ? SEEN_BUCKETS * sizeof *s->sums : 0) +
+         s->fingerprints.capacity + (s->sums != NULL ? SEEN_BUCKETS * sizeof *s->sums : 0) +
          (s->summaries != NULL ? SEEN_BUCKETS * sizeof *s->summaries : 0);
 }
 
@@ -336,14 +339,32 @@ static struct bounds bounds_of(uint64_t range)
   return b;
 }
 
-uint64_t seen_range_of(uint64_t hash)
+/* hash_bytes can be run backwards, so anybody can make two texts with one hash. A second pass that
+ * starts from the first one's result cannot. */
+static uint64_t fingerprint_of(const struct seen *s, size_t index)
 {
-  return (uint64_t)1 << RANGE_BITS | hash >> (64 - RANGE_BITS);
+  uint64_t known;
+  if (index < s->fingerprints.length / sizeof known) {
+    memcpy(&known, s->fingerprints.data + index * sizeof known, sizeof known);
+    return known;
+  }
+  const struct slice text = seen_value(s, index);
+  return hash_bytes(text.data, text.length, s->entries[index].hash);
+}
+
+/* Out of memory only costs time. */
+static void keep_fingerprints(struct seen *s)
+{
+  for (size_t i = s->fingerprints.length / sizeof(uint64_t); i < s->count; i++) {
+    const uint64_t fingerprint = fingerprint_of(s, i);
+    if (bytes_append(&s->fingerprints, &fingerprint, sizeof fingerprint) != 0)
+      return;
+  }
 }
 
 /* The values lie from the home of the first hash to the first empty slot behind that of the last. */
 void seen_visit(const struct seen *s, uint64_t range,
-                void (*visit)(void *context, size_t index, uint64_t hash), void *context)
+                void (*visit)(void *context, size_t index, uint64_t fingerprint), void *context)
 {
   const struct bounds b = bounds_of(range);
   const size_t mask = ((size_t)1 << s->bits) - 1;
@@ -354,7 +375,7 @@ void seen_visit(const struct seen *s, uint64_t range,
     const size_t index = (size_t)(s->slots[i & mask] & NUMBER_MASK) - 1;
     const uint64_t hash = s->entries[index].hash;
     if (hash >= b.low && hash <= b.high)
-      visit(context, index, hash);
+      visit(context, index, fingerprint_of(s, index));
   }
 }
 
@@ -365,20 +386,21 @@ static void join(struct seen_summary *summary, struct seen_summary other)
   summary->check = (summary->check + other.check) & CHECK_MASK;
 }
 
-void seen_summary_add(struct seen_summary *summary, uint64_t hash)
+void seen_summary_add(struct seen_summary *summary, uint64_t fingerprint)
 {
-  join(summary, (struct seen_summary){1, hash, hash_u64(~hash)});
+  join(summary, (struct seen_summary){1, fingerprint, hash_u64(~fingerprint)});
 }
 
-static void add_visited(void *summary, size_t index, uint64_t hash)
+static void add_visited(void *summary, size_t index, uint64_t fingerprint)
 {
   (void)index;
-  seen_summary_add(summary, hash);
+  seen_summary_add(summary, fingerprint);
 }
 
 struct seen_summary seen_summarize(struct seen *s, uint64_t range)
 {
   struct seen_summary summary = {0};
+  keep_fingerprints(s);
   if (s->summaries == NULL && s->count > SEEN_BUCKETS)
     s->summaries = calloc(SEEN_BUCKETS, sizeof *s->summaries);
   if (s->summaries == NULL || range / 2 >= SEEN_BUCKETS) {
@@ -387,7 +409,7 @@ struct seen_summary seen_summarize(struct seen *s, uint64_t range)
   }
   for (; s->summarized < s->count; s->summarized++) {
     const uint64_t hash = s->entries[s->summarized].hash;
-    seen_summary_add(&s->summaries[home(hash, BUCKET_BITS)], hash);
+    seen_summary_add(&s->summaries[home(hash, BUCKET_BITS)], fingerprint_of(s, s->summarized));
   }
   const struct bounds b = bounds_of(range);
   for (size_t bucket = home(b.low, BUCKET_BITS); bucket <= home(b.high, BUCKET_BITS); bucket++)

@@ -69,7 +69,11 @@ int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *t
 
 /* -- Ranges of hashes, by which backlog.h compares two sets.
  *
- * Range 1 has all values. The halves of range r are 2r and 2r + 1. */
+ * Range 1 has all values. The halves of range r are 2r and 2r + 1.
+ *
+ * A summary knows a value by its fingerprint, a second hash of 64 bits, so it tells values with one
+ * hash apart. Finding two values with one fingerprint takes a search of about 2^32 values. A set
+ * that has been summarized needs 8 more bytes for each value. */
 
 /* All ranges are below this number. */
 #define SEEN_RANGES ((uint64_t)1 << 49)
@@ -77,18 +81,15 @@ int seen_difference(const struct seen *s, size_t bucket_count, const uint64_t *t
 /* Equal for equal sets of values, on every machine. */
 struct seen_summary {
   uint64_t count;
-  uint64_t sum;   /* of the hashes */
-  uint64_t check; /* 48 bits of the sum of the hashes' own hashes */
+  uint64_t sum;   /* of the fingerprints */
+  uint64_t check; /* 48 bits of the sum of their hashes */
 };
 
-void seen_summary_add(struct seen_summary *summary, uint64_t hash);
-
-/* The narrowest range that has a hash. */
-uint64_t seen_range_of(uint64_t hash);
+void seen_summary_add(struct seen_summary *summary, uint64_t fingerprint);
 
 /* Calls `visit` for each value in a range. O(number of those values). */
 void seen_visit(const struct seen *s, uint64_t range,
-                void (*visit)(void *context, size_t index, uint64_t hash), void *context);
+                void (*visit)(void *context, size_t index, uint64_t fingerprint), void *context);
 
 /* O(values in the range). A large set caches the summaries of its buckets, so a range of whole
  * buckets costs only the values that were added since the last call. */

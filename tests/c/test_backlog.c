@@ -2,6 +2,7 @@
 
 #include "failing_alloc.h"
 #include "store/backlog.h"
+#include "unhash.h"
 
 #include <stdio.h>
 
@@ -64,6 +65,29 @@ static void a_comparison_keeps_all_that_is_missing_and_costs_the_difference(void
     for (int width = 0; width <= 300; width += 300)
       reconcile(sizes[i % 5] * 7, sizes[i / 5 % 5], sizes[i / 25], width);
   reconcile(50000, 100, 100, 0);
+}
+
+TEST(a_comparison_tells_two_values_with_one_hash_apart)
+{
+  char a[16], b[16];
+  unhash_collision('a', a, 'b', b);
+  for (int shared = 0; shared <= 1000; shared += 1000) {
+    struct seen *ours = seen_new(), *theirs = seen_new();
+    for (int i = 0; i < shared; i++) {
+      add(ours, i, 300);
+      add(theirs, i, 300);
+    }
+    assert_int_equal(seen_add_text(ours, (struct slice){a, sizeof a}), 1);
+    assert_int_equal(seen_add_text(theirs, (struct slice){b, sizeof b}), 1);
+    struct backlog backlog = {0};
+    backlog_begin(&backlog, ours);
+    (void)settle(&backlog, ours, theirs, 1);
+    assert_int_equal(backlog_finish(&backlog), 0);
+    assert_int_equal(backlog_next(&backlog, (size_t)shared), shared);
+    backlog_free(&backlog);
+    seen_free(ours);
+    seen_free(theirs);
+  }
 }
 
 static void dropping_agrees_with_a_model(void **state)
