@@ -46,19 +46,20 @@ static int regions(lua_State *L)
 /*** Puts a node into a region, and limits how fast it sends and receives.
  * @tparam string id
  * @tparam integer region its place in the latencies of `regions`; 0 for none
- * @tparam number bandwidth bytes a second; 0 for no limit
+ * @tparam number bandwidth bytes a second; 0 for no limit. A new limit also holds for the messages
+ *   that wait under an earlier one
  * @tparam[opt=0] number download the same for what it receives */
 static int uplink(lua_State *L)
 {
-  struct uplink *u = &world_check_node(L)->endpoint->uplink;
+  struct endpoint *e = world_check_node(L)->endpoint;
   const lua_Integer region = luaL_checkinteger(L, 3);
   const lua_Number bandwidth = luaL_checknumber(L, 4), download = luaL_optnumber(L, 5, 0);
   luaL_argcheck(L, region >= 0, 3, "expected a region from 1, or 0");
   luaL_argcheck(L, bandwidth >= 0, 4, "expected bytes a second");
   luaL_argcheck(L, download >= 0, 5, "expected bytes a second");
-  u->region = (size_t)region;
-  u->out.bytes_per_us = bandwidth / 1e6;
-  u->in.bytes_per_us = download / 1e6;
+  e->uplink.region = (size_t)region;
+  e->uplink.in.bytes_per_us = download / 1e6;
+  network_set_bandwidth(e, bandwidth / 1e6);
   return 0;
 }
 

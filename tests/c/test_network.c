@@ -298,3 +298,19 @@ TEST(the_longest_line_between_servers_is_known)
   assert_longest(&f, 18, 's', 'b');
   network_close(&f);
 }
+
+TEST(queued_messages_leave_at_a_new_bandwidth)
+{
+  struct network_fixture f;
+  network_open(&f, 0);
+  network_set_bandwidth(network_of(&f, 'a'), 1e-5); /* a byte takes 100 ms */
+  network_tell(&f, 'a', 'b', "1", 5);
+  network_tell(&f, 'a', 'c', "22", 5);
+  network_tell(&f, 'c', 'b', "3", 200);
+  network_pass(&f, 100);
+  network_set_bandwidth(network_of(&f, 'a'), 1e-4);
+  network_tell(&f, 'a', 'b', "4", 5);
+  network_pass(&f, 1000);
+  assert_arrived(&f, "b:1@105 c:22@125 b:4@135 b:3@200");
+  network_close(&f);
+}

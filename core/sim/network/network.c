@@ -393,6 +393,41 @@ void network_pause(struct endpoint *e, int is_paused)
   wait_for_next(e);
 }
 
+/* Stretches the time for which a message still waits at `src`. Returns its new deadline. */
+static int64_t retime(struct message *m, const struct endpoint *src, double factor)
+{
+  const int64_t wait_us = m->sending.left_us - src->network->schedule->now_us;
+  if (m->src != src || wait_us <= 0 || never_left(m))
+    return m->item.deadline_us;
+  const int64_t shift_us = (int64_t)fmin((double)wait_us * factor, 1e18) - wait_us;
+  m->sending.left_us += shift_us;
+  m->whole_us += shift_us;
+  return m->item.deadline_us + shift_us;
+}
+
+void network_set_bandwidth(struct endpoint *e, double bytes_per_us)
+{
+  struct lane *out = &e->uplink.out;
+  const double now_us = (double)e->network->schedule->now_us;
+  const double factor = bytes_per_us > 0 ? out->bytes_per_us / bytes_per_us : 0;
+  out->bytes_per_us = bytes_per_us;
+  if (factor == 0 || out->free_us <= now_us)
+    return;
+  out->free_us = now_us + (out->free_us - now_us) * factor;
+  for (struct endpoint *dest = e->network->newest; dest != NULL; dest = dest->next) {
+    struct heap waiting = {0};
+    while (dest->queue.first != NULL) {
+      struct heap_item *item = heap_pop(&dest->queue);
+      heap_insert(&waiting, item, retime((struct message *)item, e, factor));
+    }
+    while (waiting.first != NULL) {
+      struct heap_item *item = heap_pop(&waiting);
+      heap_insert(&dest->queue, item, item->deadline_us);
+    }
+    wait_for_next(dest);
+  }
+}
+
 int64_t latency_draw_us(const struct latency *l, struct rng *random)
 {
   double mean = (double)l->mean_us;

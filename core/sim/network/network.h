@@ -193,4 +193,8 @@ void network_note_change(const struct endpoint *e);
 /* Pauses or resumes an endpoint. Its messages wait meanwhile. */
 void network_pause(struct endpoint *e, int is_paused);
 
+/* Sets how fast an endpoint sends; 0 for no limit. If one limit replaces another, the messages that
+ * wait in its queue leave at the new speed. */
+void network_set_bandwidth(struct endpoint *e, double bytes_per_us);
+
 #endif

@@ -276,7 +276,7 @@ function a_world:regions(latencies, jitter, loss) end
 ---Puts a node into a region, and limits how fast it sends and receives.
 ---@param id string
 ---@param region integer its place in the latencies of `regions`; 0 for none
----@param bandwidth number bytes a second; 0 for no limit
+---@param bandwidth number bytes a second; 0 for no limit. A new limit also holds for the messages that wait under an earlier one
 ---@param download? number (default 0) the same for what it receives
 function a_world:uplink(id, region, bandwidth, download) end
 
