@@ -19,8 +19,13 @@
 -- and shrinks when they are delayed or data is lost. So it also adapts to weights that a script
 -- cannot see, such as those of `--payload`.
 --
--- Sources: RFC 6298 for the time-out, RFC 8985 for detecting loss by time, and RFC 6817 for a
--- window that follows the queueing delay.
+-- The delay counts from the least round trip, and a route may get slower. So a flow that stays
+-- delayed measures that again, every 10 s. It first lets its queue drain, or it would take its own
+-- queue for the route. The node's other flows with long round trips join in, since they may share
+-- that queue. After 30 s without a measurement a flow starts over.
+--
+-- Sources: RFC 6298 for the time-out, RFC 8985 for detecting loss by time, FAST TCP for a window
+-- that follows the queueing delay, and BBR for draining the queue.
 -- @module hearsay.flow
 
 local dispatch = require "hearsay.dispatch"
@@ -33,7 +38,14 @@ local MIN_WINDOW, FIRST_WINDOW = 512, 4096 -- bytes
 local MAX_MESSAGES = 32 -- full messages in the largest window
 local MAX_GROWTH = 8 -- factor by which the window may grow in a round trip
 local TARGET_DELAY = 0.5 -- seconds that our messages may queue
+local MAX_DELAY = 2 -- the same, where latency is long or varies
+local CONGESTED = TARGET_DELAY / 2 -- seconds of delay that show a queue
 local FIRST_TIMEOUT, MAX_TIMEOUT = 1, 4 -- seconds; an early time-out only costs a probe
+local PERIOD = 10 -- seconds from one drain to the next, at least
+local DRAIN_SHARE = 4 -- the same, in lengths of the last drain
+local PATIENCE = 2 -- seconds of delay before a drain
+local EXPIRY = 30 -- seconds without a measurement, after which the estimates are forgotten
+local SAMPLE_GAP = 1 -- seconds between two measurements while much is in flight
 local TICK = 1e-6 -- seconds between two stamps of one instant
 
 ---@class hearsay.flow.Flight
@@ -41,6 +53,13 @@ local TICK = 1e-6 -- seconds between two stamps of one instant
 ---@field bytes integer the size of its items
 ---@field load integer the bytes in flight, with this message
 ---@field stamp number
+
+--- While it lasts, its flows have the smallest window. A message that is sent from `empty_at` to
+--- `ends_at` meets no queue of this node.
+---@class hearsay.flow.Drain
+---@field began_at number
+---@field empty_at number
+---@field ends_at number
 
 ---@class hearsay.flow.Flow
 ---@field sent integer the position up to which items were sent, and are not known to be lost
@@ -53,13 +72,21 @@ local TICK = 1e-6 -- seconds between two stamps of one instant
 ---@field round_trip? number smoothed, in seconds
 ---@field deviation number mean deviation of the round trip
 ---@field min_round_trip number
----@field jitter number mean delay of messages while little was in flight
+---@field idle_round_trip? number smoothed, of the messages that were sent after a drain
+---@field latest number the latest round trip
+---@field measured_at number the time of the latest measurement; math.huge if there is none
+---@field is_congested? boolean whether the latest flight was delayed
+---@field clear_at number when a flight was last not delayed
+---@field drain? hearsay.flow.Drain the latest one that it has joined
+---@field has_remeasured? boolean whether that drain has given it a round trip
 local Flow = {}
 Flow.__index = Flow
 
 local flow = {}
 
 local own_limit = DEFAULT_LIMIT
+---@type hearsay.flow.Drain
+local drain = { began_at = -PERIOD, empty_at = -PERIOD, ends_at = -PERIOD } -- the latest
 local is_named = {} -- the warnings that were logged
 
 --- The bytes of items that one message may carry; a larger single item travels alone. It is 64 KiB,
@@ -110,7 +137,7 @@ function flow.new()
   return setmetatable({
     sent = 0, confirmed = 0, window = FIRST_WINDOW, load = 0, flights = {},
     last_stamp = -math.huge, confirmed_at = -math.huge, deviation = 0, min_round_trip = math.huge,
-    jitter = 0,
+    latest = 0, measured_at = math.huge, clear_at = math.huge,
   }, Flow)
 end
 
@@ -124,8 +151,11 @@ end
 ---@param min? number the least that it returns; default 1
 ---@return number
 function Flow:timeout(min)
-  local measured = self.round_trip and 1.25 * self.round_trip + 4 * self.deviation or 0
-  return math.max(min or FIRST_TIMEOUT, math.min(measured, MAX_TIMEOUT))
+  min = min or FIRST_TIMEOUT
+  if not self.round_trip then
+    return min
+  end
+  return math.max(min, math.min(1.25 * self.round_trip + 4 * self.deviation, MAX_TIMEOUT))
 end
 
 --- Whether items are in flight, and the peer has confirmed none for a time-out. Then probe it.
@@ -137,22 +167,78 @@ function Flow:is_silent(min)
     and node.now() - math.max(oldest.stamp, self.confirmed_at) >= self:timeout(min)
 end
 
+---@param self hearsay.flow.Flow
+local function forget(self)
+  self.window, self.measured_at, self.is_congested = FIRST_WINDOW, math.huge, nil
+  self.round_trip, self.deviation, self.latest, self.idle_round_trip = nil, 0, 0, nil
+  if self.load == 0 then -- or the next round trip would include our queue
+    self.min_round_trip = math.huge
+  end
+end
+
+---@param self hearsay.flow.Flow
+---@param now number
+---@return boolean
+local function is_draining(self, now)
+  return self.drain == drain and now < drain.ends_at
+end
+
+-- Begins a drain, or joins one. A queue is gone after one of the round trips that it has caused.
+---@param self hearsay.flow.Flow
+---@param now number
+local function look_for_drain(self, now)
+  local length = drain.ends_at - drain.began_at
+  if self.is_congested and now - self.clear_at > PATIENCE
+    and now - drain.began_at > math.max(PERIOD, DRAIN_SHARE * length) then
+    drain = { began_at = now, empty_at = now, ends_at = now }
+  end
+  if self.drain ~= drain and now <= drain.ends_at then
+    self.drain, self.has_remeasured = drain, false
+    if now <= drain.empty_at then
+      drain.empty_at = math.max(drain.empty_at, drain.began_at + math.min(self.latest, PERIOD))
+      drain.ends_at = drain.empty_at + MAX_TIMEOUT
+    end
+  end
+end
+
 --- The bytes of items that the next message may carry; 0 if the sender must wait. A silent peer has
 --- a window of 4 KiB at most.
 ---@return integer
 function Flow:room()
-  local limit = flow.limit()
-  local window = math.min(self.window, MAX_MESSAGES * limit)
-  if window > FIRST_WINDOW and self:is_silent(MAX_TIMEOUT) then
+  local now, limit = node.now(), flow.limit()
+  if now - self.measured_at > EXPIRY then
+    forget(self)
+  elseif self.latest > CONGESTED then
+    look_for_drain(self, now)
+  end
+  local window = is_draining(self, now) and MIN_WINDOW
+    or math.min(self.window, MAX_MESSAGES * limit)
+  if window > FIRST_WINDOW and self.load > 0 and self:is_silent(MAX_TIMEOUT) then
     window = FIRST_WINDOW
   end
-  return self.load < window and math.min(limit, math.floor(window)) or 0
+  if self.load >= window then
+    return 0
+  end
+  return math.min(limit, math.max(window - self.load, window / 4) // 1 | 0) -- but no tiny messages
+end
+
+--- Whether the next message should ask for an answer at once, since much is in flight and the round
+--- trip has not been measured lately.
+---@return boolean
+function Flow:needs_answer()
+  local now = node.now()
+  return is_draining(self, now)
+    or self.load > FIRST_WINDOW and math.abs(now - self.measured_at) > SAMPLE_GAP
 end
 
 --- A stamp for a probe: the time, and greater than all earlier stamps.
 ---@return number
 function Flow:stamp()
-  self.last_stamp = math.max(node.now(), self.last_stamp + TICK)
+  local now, next_stamp = node.now(), self.last_stamp + TICK
+  if now - self.measured_at > EXPIRY then
+    forget(self)
+  end
+  self.last_stamp = now > next_stamp and now or next_stamp
   return self.last_stamp
 end
 
@@ -161,40 +247,54 @@ end
 ---@param bytes integer the size of its items
 ---@return number stamp for the message
 function Flow:record(last, bytes)
-  self.sent, self.load = last, self.load + bytes
-  table.insert(self.flights, { last = last, bytes = bytes, load = self.load, stamp = self:stamp() })
-  return self.last_stamp
+  local stamp, load, flights = self:stamp(), self.load + bytes, self.flights
+  flights[#flights + 1] = { last = last, bytes = bytes, load = load, stamp = stamp }
+  self.sent, self.load = last, load
+  return stamp
 end
 
 ---@param self hearsay.flow.Flow
----@param seconds number
-local function measure(self, seconds)
+---@param stamp number of the message that was answered
+---@return number seconds its round trip
+local function measure(self, stamp)
+  local now, joined = node.now(), self.drain
+  local seconds = math.max(0, now - stamp)
+  self.measured_at, self.latest = now, seconds
   self.min_round_trip = math.min(self.min_round_trip, seconds)
-  seconds = math.min(seconds, MAX_TIMEOUT) -- a paused peer says nothing about the network
-  if self.round_trip then
-    self.deviation = 0.75 * self.deviation + 0.25 * math.abs(self.round_trip - seconds)
-    self.round_trip = 0.875 * self.round_trip + 0.125 * seconds
-  else
-    self.round_trip, self.deviation = seconds, seconds / 4
+  if joined and not self.has_remeasured and stamp >= joined.empty_at and stamp < joined.ends_at then
+    self.min_round_trip, self.has_remeasured = seconds, true
+    self.idle_round_trip = (seconds + (self.idle_round_trip or seconds)) / 2
+    joined.ends_at = math.min(joined.ends_at, now + seconds / 4) -- for the other flows' messages
   end
+  local capped = math.min(seconds, MAX_TIMEOUT) -- a paused peer says nothing about the network
+  if self.round_trip then
+    self.deviation = 0.75 * self.deviation + 0.25 * math.abs(self.round_trip - capped)
+    self.round_trip = 0.875 * self.round_trip + 0.125 * capped
+  else
+    self.round_trip, self.deviation = capped, capped / 4
+  end
+  return seconds
 end
 
--- Scales the window so that the queueing delay would meet the target. Latency that is long, or
--- varies by itself, raises the target.
+-- Scales the window so that the queueing delay would meet the target. The flight has shown a speed
+-- of `load` in `seconds`, so flows that share a link do not overshoot it together. Latency that is
+-- long, or varies by itself, raises the target.
 ---@param self hearsay.flow.Flow
 ---@param flight hearsay.flow.Flight
 ---@param seconds number its round trip
 local function adapt(self, flight, seconds)
-  local delay = seconds - self.min_round_trip
-  if flight.load <= 2 * MIN_WINDOW then
-    self.jitter = 0.75 * self.jitter + 0.25 * math.min(delay, MAX_TIMEOUT)
+  local least = self.min_round_trip
+  self.is_congested = seconds - least > CONGESTED
+  if not self.is_congested or self.clear_at == math.huge then
+    self.clear_at = self.measured_at
   end
-  local target = math.max(TARGET_DELAY, self.min_round_trip, 1.5 * self.jitter)
-  local factor = target / math.max(delay, target / MAX_GROWTH)
-  if factor >= 1 then
-    self.window = math.min(math.max(self.window, factor * flight.load), MAX_MESSAGES * flow.limit())
-  else
-    self.window = math.max(MIN_WINDOW, self.window / 2, math.min(self.window, factor * flight.load))
+  local noise = 2 * ((self.idle_round_trip or least) - least)
+  local goal = least + math.min(math.max(TARGET_DELAY, least, noise), MAX_DELAY)
+  local fitting = flight.load * goal / math.max(seconds, goal / MAX_GROWTH)
+  if seconds > goal and not is_draining(self, self.measured_at) then
+    self.window = math.max(MIN_WINDOW, self.window / 2, math.min(self.window, fitting))
+  elseif seconds <= goal and fitting > self.window then
+    self.window = math.min(fitting, MAX_MESSAGES * flow.limit())
   end
 end
 
@@ -202,7 +302,7 @@ end
 ---@param self hearsay.flow.Flow
 ---@param stamp number of the message that has arrived
 local function detect_loss(self, stamp)
-  local lead = self.flights[1] and stamp - self.flights[1].stamp or 0
+  local lead = stamp - self.flights[1].stamp
   local reordering = math.min(math.max(self.round_trip / 4, 2 * self.deviation), FIRST_TIMEOUT)
   if lead > reordering then
     if lead > 2 * self:timeout() then -- after an outage, the link's speed is unknown again
@@ -219,12 +319,10 @@ end
 ---@param stamp? number of the message that the peer has answered without waiting. Only such an
 ---   answer shows the round trip and losses
 function Flow:confirm(got, stamp)
-  local seconds = stamp and math.max(0, node.now() - stamp) or 0
-  if stamp then
-    measure(self, seconds)
-  end
+  local seconds = stamp and measure(self, stamp) or 0
   local flights, count = self.flights, 0
-  for _, flight in ipairs(flights) do
+  for i = 1, #flights do
+    local flight = flights[i]
     if flight.stamp == stamp then
       adapt(self, flight, seconds)
     end
@@ -238,7 +336,7 @@ function Flow:confirm(got, stamp)
   elseif stamp and stamp > self.confirmed_at and got < self.confirmed then
     self:rewind(got) -- the peer has lost its count
   end
-  if stamp then
+  if stamp and self.flights[1] then
     detect_loss(self, stamp)
   end
 end

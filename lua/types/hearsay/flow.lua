@@ -22,8 +22,13 @@
 ---and shrinks when they are delayed or data is lost. So it also adapts to weights that a script
 ---cannot see, such as those of `--payload`.
 ---
----Sources: RFC 6298 for the time-out, RFC 8985 for detecting loss by time, and RFC 6817 for a
----window that follows the queueing delay.
+---The delay counts from the least round trip, and a route may get slower. So a flow that stays
+---delayed measures that again, every 10 s. It first lets its queue drain, or it would take its own
+---queue for the route. The node's other flows with long round trips join in, since they may share
+---that queue. After 30 s without a measurement a flow starts over.
+---
+---Sources: RFC 6298 for the time-out, RFC 8985 for detecting loss by time, FAST TCP for a window
+---that follows the queueing delay, and BBR for draining the queue.
 ---@class hearsay.flow
 local flow = {}
 
@@ -72,6 +77,11 @@ function a_flow:is_silent(min) end
 ---a window of 4 KiB at most.
 ---@return integer
 function a_flow:room() end
+
+---Whether the next message should ask for an answer at once, since much is in flight and the round
+---trip has not been measured lately.
+---@return boolean
+function a_flow:needs_answer() end
 
 ---A stamp for a probe: the time, and greater than all earlier stamps.
 ---@return number

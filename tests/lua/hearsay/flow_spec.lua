@@ -14,7 +14,7 @@ before_each(function()
 end)
 
 -- Fills the window with items of one byte. A link of that speed delivers and answers each message.
-local function round(peer, bytes_a_second)
+local function round(peer, bytes_a_second, round_trip)
   local messages, before = {}, peer.sent
   while peer:room() > 0 do
     local bytes = peer:room()
@@ -22,7 +22,7 @@ local function round(peer, bytes_a_second)
     table.insert(messages, { last = peer.sent + bytes, bytes = bytes,
       stamp = peer:record(peer.sent + bytes, bytes) })
   end
-  now = now + 0.1
+  now = now + (round_trip or 0.1)
   for _, message in ipairs(messages) do
     now = now + message.bytes / bytes_a_second
     peer:confirm(message.last, message.stamp)
@@ -48,7 +48,13 @@ describe("a flow", function()
 
   it("queues about half a second on a slow link", function()
     for _, speed in ipairs({ 2e3, 2e4, 1e6 }) do
-      assert.near(0.7, round(settled(speed), speed) / speed, 0.45)
+      local peer, seconds = settled(speed), {}
+      for i = 1, 21 do -- a few rounds drain the queue
+        seconds[i] = round(peer, speed) / speed
+      end
+      table.sort(seconds)
+      assert.near(0.7, seconds[11], 0.45)
+      assert.near(0.7, seconds[21], 0.45)
     end
   end)
 
@@ -62,6 +68,69 @@ describe("a flow", function()
     peer:confirm(before, peer:stamp())
     assert.same({ false, 4096, before }, { peer:is_silent(), peer:room(), peer.sent })
   end)
+
+  it("halves its window after a loss", function()
+    local peer = settled(1e9)
+    local before = peer.sent
+    peer:record(before + 10, 10)
+    now = now + 0.5
+    peer:confirm(before, peer:stamp())
+    assert.equal(16 * 65536, round(peer, 1e9))
+  end)
+
+  it("opens its window again after the route has become slower", function()
+    local peer, best = settled(1e9), 0
+    for _ = 1, 30 do
+      round(peer, 1e9, 1)
+    end
+    for _ = 1, 10 do
+      best = math.max(best, round(peer, 1e9, 1))
+    end
+    assert.equal(32 * 65536, best)
+  end)
+
+  it("forgets a long round trip that it has not seen for a while", function()
+    local peer = flow.new()
+    local probe = peer:stamp()
+    now = now + 3
+    peer:confirm(0, probe)
+    assert.equal(4, peer:timeout())
+    now = now + 31
+    peer:stamp()
+    assert.equal(1, peer:timeout())
+  end)
+
+  it("forgets a wide window that it has not used for a while", function()
+    local peer = settled(1e9)
+    now = now + 31
+    assert.equal(4096, peer:room())
+  end)
+
+  for _, count in ipairs({ 1, 8 }) do
+    it(("keeps the queue short for an hour, when %d share a full link"):format(count), function()
+      local peers, under_way, free_at, worst, carried = {}, {}, now, 0, 0
+      local function fill(peer)
+        while peer:room() > 0 do
+          local bytes = peer:room()
+          free_at = math.max(free_at, now) + bytes / 20000
+          worst, carried = math.max(worst, free_at - now), carried + bytes
+          table.insert(under_way, { peer = peer, last = peer.sent + bytes, at = free_at + 0.1,
+            stamp = peer:record(peer.sent + bytes, bytes) })
+        end
+      end
+      for i = 1, count do
+        peers[i] = flow.new()
+        fill(peers[i])
+      end
+      while now < 3700 do
+        local message = table.remove(under_way, 1)
+        now, worst = message.at, message.at > 200 and worst or 0
+        message.peer:confirm(message.last, message.stamp)
+        fill(message.peer)
+      end
+      assert(worst < 3 and carried > 0.9 * 3600 * 20000, worst .. " " .. carried)
+    end)
+  end
 
   it("takes messages that overtake each other for no loss", function()
     local peer = flow.new()
