@@ -5,19 +5,24 @@
 ---
 --- A transfer outlasts partitions. If its receiver restarts, it begins again.
 
+local arrivals = require "hearsay.arrivals"
+local channel = require "hearsay.channel"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.own"
 
----@class hearsay.transfer.Sending
+---@class hearsay.transfer.Sending: hearsay.channel.Source
+---@field id string the peer
+---@field name string
 ---@field transfer integer a random name
 ---@field texts string[] the items as JSON
----@field timer? table
+local Sending = { is_persistent = true }
+Sending.__index = Sending
 
 ---@class hearsay.transfer.Receiving
 ---@field transfer integer
----@field got integer the number of items that were delivered
----@field early table<integer, any> the items behind a gap, by position
+---@field arrivals hearsay.arrivals.Arrivals
 
 --- Gets the next items of a list. `from` items came before; `is_last` ends the list.
 ---@alias hearsay.transfer.Receive fun(src: string, items: any[], from: integer, is_last: boolean)
@@ -32,41 +37,45 @@ Transfers.__index = Transfers
 
 local transfer = {}
 
--- Sends the items that fit `room`; for 0, a probe.
----@param self hearsay.transfer.Transfers
----@param id string
----@param room integer
-local function send_part(self, id, room)
-  local sending, peer = assert(self.sending[id]), self.flows[id]
-  local from, items, bytes = peer.sent, json.array(), 0
-  for i = from + 1, room > 0 and #sending.texts or 0 do
-    local text = sending.texts[i]
+---@param from integer
+---@param items any[]
+---@param stamp number
+function Sending:send(from, items, stamp)
+  node.send(self.id, { type = own.types[self.name], transfer = self.transfer, from = from,
+    items = items, total = #self.texts, stamp = stamp })
+end
+
+---@return boolean
+function Sending:has_more()
+  return self.flow.sent < #self.texts
+end
+
+function Sending:send_next()
+  local from, room, items, bytes = self.flow.sent, self.flow:room(), json.array(), 0
+  for i = from + 1, #self.texts do
+    local text = self.texts[i]
     if items[1] and bytes + #text > room then
       break
     end
     items[#items + 1], bytes = json.raw(text), bytes + #text + 1
   end
-  local stamp = room > 0 and peer:record(from + #items, bytes) or peer:stamp()
-  node.send(id, { type = self.name, transfer = sending.transfer, from = from, items = items,
-    total = #sending.texts, stamp = stamp })
+  self:send(from, items, self.flow:record(from + #items, bytes))
+end
+
+function Sending:probe()
+  self:send(self.flow.sent, json.array(), self.flow:stamp())
 end
 
 -- Fills the window, or ends the transfer.
 ---@param self hearsay.transfer.Transfers
----@param id string
-local function proceed(self, id)
-  local sending, peer = assert(self.sending[id]), self.flows[id]
-  if sending.timer then
-    sending.timer:cancel()
+---@param sending hearsay.transfer.Sending
+local function proceed(self, sending)
+  if sending.flow.confirmed < #sending.texts then
+    channel.fill(sending)
+  else
+    channel.stop(sending)
+    self.sending[sending.id] = nil
   end
-  if peer.confirmed >= #sending.texts then
-    self.sending[id] = nil
-    return
-  end
-  while peer.sent < #sending.texts and peer:room() > 0 do
-    send_part(self, id, peer:room())
-  end
-  sending.timer = node.every(peer:timeout(), function() send_part(self, id, 0) end)
 end
 
 ---@param self hearsay.transfer.Transfers
@@ -76,23 +85,17 @@ end
 local function take_part(self, src, body, receive)
   local list = self.receiving[src]
   if not list or list.transfer ~= body.transfer then
-    list = { transfer = body.transfer, got = 0, early = {} }
+    list = { transfer = body.transfer, arrivals = arrivals.new() }
     self.receiving[src] = list
   end
-  for i, item in ipairs(body.items) do
-    if body.from + i > list.got then
-      list.early[body.from + i] = item
-    end
-  end
-  local from, items = list.got, {}
-  while list.early[list.got + 1] ~= nil do
-    list.got = list.got + 1
-    items[#items + 1], list.early[list.got] = list.early[list.got], nil
-  end
-  node.send(src, { type = self.name .. "_ack", transfer = body.transfer, got = list.got,
-    stamp = body.stamp })
-  if list.got > from then
-    receive(src, items, from, list.got == body.total)
+  local from, news = list.arrivals.got, {}
+  list.arrivals:take(body.from, body.from + #body.items, body.items, function(items, known)
+    table.move(items, known + 1, #items, #news + 1, news)
+  end)
+  node.send(src, { type = own.types[self.name .. "_ack"], transfer = body.transfer,
+    got = list.arrivals.got, stamp = body.stamp })
+  if #news > 0 then
+    receive(src, news, from, list.arrivals.got == body.total)
   end
 end
 
@@ -102,13 +105,13 @@ end
 ---@return hearsay.transfer.Transfers
 function transfer.start(name, receive)
   local self = setmetatable({ name = name, flows = {}, sending = {}, receiving = {} }, Transfers)
-  node.on(name, { transfer = "integer", from = "natural", items = "array", total = "natural",
+  own.on(name, { transfer = "integer", from = "natural", items = "array", total = "natural",
     stamp = "number" }, function(msg) take_part(self, msg.src, msg.body, receive) end)
-  node.on(name .. "_ack", { transfer = "integer", got = "natural", stamp = "number" }, function(msg)
+  own.on(name .. "_ack", { transfer = "integer", got = "natural", stamp = "number" }, function(msg)
     local sending = self.sending[msg.src]
     if sending and sending.transfer == msg.body.transfer then
-      self.flows[msg.src]:confirm(msg.body.got, msg.body.stamp)
-      proceed(self, msg.src)
+      sending.flow:confirm(msg.body.got, msg.body.stamp)
+      proceed(self, sending)
     end
   end)
   return self
@@ -127,8 +130,9 @@ end
 function Transfers:send(id, texts)
   self.flows[id] = self.flows[id] or flow.new()
   self.flows[id]:rewind(0)
-  self.sending[id] = { transfer = node.random(1 << 53), texts = texts }
-  proceed(self, id)
+  self.sending[id] = setmetatable({ id = id, name = self.name, flow = self.flows[id],
+    transfer = node.random(1 << 53), texts = texts }, Sending)
+  proceed(self, self.sending[id])
 end
 
 return transfer
