@@ -35,10 +35,12 @@
 --
 -- Cost: n(n-1) messages a window, more while a peer catches up, and none when there is no news. A
 -- node keeps the entries that a peer has not confirmed. With a `snapshot` function it keeps at most
--- 64 full messages (4 MiB) for an absent peer, plus twice the last snapshot. Beyond that it drops
--- them, and sends a snapshot when the peer is back. Without one, that memory has no bound.
+-- 4 full messages (256 KiB) plus twice a snapshot for a peer that is absent, or has been behind for
+-- `retry` seconds. Beyond that it drops them, and sends a snapshot next. Without that function, the
+-- memory has no bound.
 -- @module hearsay.outbox
 
+local channel = require "hearsay.channel"
 local flow = require "hearsay.flow"
 local inbox = require "hearsay.outbox_inbox"
 local json = require "hearsay.json"
@@ -50,8 +52,8 @@ local queue = require "hearsay.outbox_queue"
 local take_options = require "hearsay.take_options"
 local text_parts = require "hearsay.text_parts"
 
-local BACKLOG = 64 -- full messages that are kept for an absent peer, if there is a snapshot
-local QUIET = 1 -- seconds until a node without entries looks for its peers, which may start later
+local BACKLOG = 4 -- full messages that are kept for a slow or absent peer, if there is a snapshot
+local QUIET = 1 -- seconds until a node without entries looks for its peers
 
 local OPTIONS = {
   name = { "string", needed = true },
@@ -67,6 +69,9 @@ local FIELDS = { session = "natural", of = "natural", from = "natural", entries 
 
 local Outbox = {}
 Outbox.__index = Outbox
+
+local Peer = {} -- a source for hearsay.channel
+Peer.__index = Peer
 
 local outbox = {}
 
@@ -95,7 +100,8 @@ function outbox.start(options)
   node.on_init(function()
     self.session, self.quiet_until = math.floor(node.now() * 1e6) + 1, node.now() + QUIET
     for _, id in ipairs(node.peers) do
-      self.peers[id] = { id = id, queue = queue.new(), position = 0, snapshot_bytes = 0 }
+      self.peers[id] = setmetatable({ box = self, id = id, queue = queue.new(), position = 0,
+        snapshot_bytes = 0 }, Peer)
       self:connect(self.peers[id], 0)
     end
     node.every(self.options.window, function() self:tick() end)
@@ -113,6 +119,7 @@ function Outbox:connect(peer, session)
   local taken = 0
   peer.is_restarted = session > 0 and peer.session > 0 or nil
   peer.session, peer.flow, peer.told, peer.probed_at = session, flow.new(), nil, -math.huge
+  peer.snapshot_end = 0 -- the number of the last item of its latest snapshot
   peer.inbox = inbox.new(function(count, last)
     taken = taken + count
     self:claim(taken, peer.id, session, node.id, self.session, last)
@@ -133,27 +140,41 @@ function Outbox:push_snapshot(peer)
   end
   peer.position = #entries == 0 and self.added or peer.position
   peer.needs_snapshot, peer.snapshot_bytes = false, peer.queue.bytes
+  peer.snapshot_end = peer.queue.last
 end
 
--- Drops the backlog of an absent peer, if a snapshot can replace it.
+-- Drops the backlog of a slow or absent peer, if a snapshot can replace it and is much smaller. A
+-- snapshot that is on its way stays, or a slow peer would never get a whole one.
 function Outbox:trim(peer)
-  local max_bytes = self.backlog * flow.limit() + 2 * peer.snapshot_bytes
-  if self.options.snapshot and not peer.needs_snapshot and peer.queue.bytes > max_bytes then
-    peer.queue:drop_unsent()
+  local function is_too_long()
+    return peer.queue.bytes > self.backlog * flow.limit() + 2 * peer.snapshot_bytes
+  end
+  if not self.options.snapshot or peer.needs_snapshot or not is_too_long() then
+    return
+  end
+  peer.snapshot_bytes = 0 -- the state may have grown
+  for _, entry in ipairs(self.options.snapshot()) do
+    peer.snapshot_bytes = peer.snapshot_bytes + #json.encode(entry)
+  end
+  if peer.queue.bytes > 2 * peer.snapshot_bytes then
+    peer.queue:drop_unsent(peer.snapshot_end)
     peer.needs_snapshot = true
   end
 end
 
 function Outbox:tick()
-  if node.now() < self.quiet_until then
+  if node.now() < self.quiet_until or self.added == 0 and not node.all_started() then
     return
   end
   local retry = self.options.retry
   for _, id in ipairs(node.peers) do
     local peer = self.peers[id]
     local is_owed = peer.told ~= peer.inbox.got
-    if peer.session == 0 or peer.flow:is_silent(retry) then
+    local is_absent = peer.session == 0 or peer.flow:is_silent(retry)
+    if is_absent or peer.behind_since and node.now() - peer.behind_since >= retry then
       self:trim(peer)
+    end
+    if is_absent then
       if is_owed or node.now() - peer.probed_at >= peer.flow:timeout(retry) then
         peer.probed_at = node.now()
         self:send(peer, { stamp = peer.flow:stamp(), urgent = true })
@@ -174,23 +195,31 @@ function Outbox:send(peer, body)
   node.send(peer.id, body)
 end
 
--- Sends as many items as the flow allows. Returns whether it has sent any. A message is filled
--- even if the flow's window is smaller: a slow start after each partition would cost messages.
-function Outbox:send_items(peer)
-  local before = peer.flow.sent
-  while peer.session > 0 and peer.flow.sent < peer.queue.last and peer.flow:room() > 0 do
-    local body = { from = peer.flow.sent, entries = json.array() }
-    local last, bytes = peer.queue:fill(body, math.min(flow.limit(), self.limit))
-    body.stamp = peer.flow:record(last, bytes)
-    body.urgent = last < peer.queue.last or peer.flow:room() == 0 or nil
-    if node.is_checked then
-      self:claim(last, node.id, self.session, peer.id, peer.session,
-        (json.decode(peer.queue.items[last].text, false, true)))
-    end
-    self:send(peer, body)
+function Peer:has_more()
+  return self.session > 0 and self.flow.sent < self.queue.last
+end
+
+-- Unless the link is congested, a message is filled even if the flow's window is smaller: a slow
+-- start after each partition would cost messages.
+function Peer:send_next()
+  local box, its_flow = self.box, self.flow
+  local body = { from = its_flow.sent, entries = json.array() }
+  local room = its_flow.is_congested and its_flow:room() or flow.limit()
+  local last, bytes = self.queue:fill(body, math.min(room, box.limit))
+  body.stamp = its_flow:record(last, bytes)
+  body.urgent = last < self.queue.last or its_flow:room() == 0 or its_flow:needs_answer() or nil
+  if node.is_checked then
+    box:claim(last, node.id, box.session, self.id, self.session,
+      (json.decode(self.queue.items[last].text, false, true)))
   end
-  peer.is_behind = peer.flow.sent < peer.queue.last
-  return peer.flow.sent > before
+  box:send(self, body)
+end
+
+-- Sends as many items as the flow allows. Returns whether it has sent any.
+function Outbox.send_items(_, peer)
+  local has_sent = channel.fill(peer)
+  peer.behind_since = peer.flow.sent < peer.queue.last and (peer.behind_since or node.now()) or nil
+  return has_sent
 end
 
 -- Takes the confirmation in a message. A peer that is behind gets more without waiting for a tick.
@@ -202,7 +231,7 @@ function Outbox:confirm(peer, body)
   if peer.needs_snapshot and got == peer.queue.last then
     self:push_snapshot(peer)
   end
-  if peer.is_behind or peer.flow.sent < sent then
+  if peer.behind_since or peer.flow.sent < sent then
     self:send_items(peer)
   end
 end

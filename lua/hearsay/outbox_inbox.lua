@@ -1,14 +1,13 @@
 -- The receiving side of an outbox, for one peer: puts its messages in order, and joins the parts of
 -- long entries.
 
+local arrivals = require "hearsay.arrivals"
 local json = require "hearsay.json"
-
-local MAX_EARLY = 128 -- messages that wait for an earlier one; the peer repeats those beyond
 
 ---@class outbox.Inbox
 ---@field got integer the items that have arrived, without a gap
 ---@field has_more? boolean the peer had further items when it sent the last of them
----@field early table[] bodies, by rising `from`
+---@field arrivals hearsay.arrivals.Arrivals
 ---@field texts string[] the parts of the current entry
 ---@field on_items fun(count: integer, last: any)
 local Inbox = {}
@@ -19,7 +18,8 @@ local inbox = {}
 ---@param on_items fun(count: integer, last: any) called for the new items of each message
 ---@return outbox.Inbox
 function inbox.new(on_items)
-  return setmetatable({ got = 0, early = {}, texts = {}, on_items = on_items }, Inbox)
+  return setmetatable({ got = 0, arrivals = arrivals.new(), texts = {}, on_items = on_items },
+    Inbox)
 end
 
 --- A sender may abandon an entry for a snapshot, so a first part drops the parts before it.
@@ -42,27 +42,18 @@ end
 ---@param message table its body
 ---@return any[] # the entries that are new, in order
 function Inbox:take(message)
-  local early, news = self.early, json.array()
-  local at = #early + 1
-  while at > 1 and early[at - 1].from > message.from do
-    at = at - 1
-  end
-  table.insert(early, at, message)
-  early[MAX_EARLY + 1] = nil
-  while early[1] and early[1].from <= self.got do
-    local body = table.remove(early, 1)
+  local news = json.array()
+  local count = message.part and 1 or #message.entries
+  self.arrivals:take(message.from, message.from + count, message, function(body, known)
     local items = body.part and { body.part } or body.entries
-    local known = self.got - body.from
-    if known < #items then
-      self.got, self.has_more = body.from + #items, body.more
-      self.on_items(#items - known, items[#items])
-      if body.part then
-        self:join(body.part, news)
-      else
-        table.move(items, known + 1, #items, #news + 1, news)
-      end
+    self.got, self.has_more = self.arrivals.got, body.more
+    self.on_items(#items - known, items[#items])
+    if body.part then
+      self:join(body.part, news)
+    else
+      table.move(items, known + 1, #items, #news + 1, news)
     end
-  end
+  end)
   return news
 end
 

@@ -103,11 +103,13 @@ function Queue:drop_to(number)
 end
 
 --- Drops the items that were never sent. Their numbers can be used again.
-function Queue:drop_unsent()
-  for number = self.taken + 1, self.last do
+---@param kept integer the items up to this number stay
+function Queue:drop_unsent(kept)
+  kept = math.max(kept, self.taken)
+  for number = kept + 1, self.last do
     self.bytes = self.bytes - #self.items[number].text
   end
-  self.items, self.last = table.move(self.items, self.first, self.taken, self.first, {}), self.taken
+  self.items, self.last = table.move(self.items, self.first, kept, self.first, {}), kept
 end
 
 return queue

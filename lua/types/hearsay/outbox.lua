@@ -38,8 +38,9 @@
 ---
 ---Cost: n(n-1) messages a window, more while a peer catches up, and none when there is no news. A
 ---node keeps the entries that a peer has not confirmed. With a `snapshot` function it keeps at most
----64 full messages (4 MiB) for an absent peer, plus twice the last snapshot. Beyond that it drops
----them, and sends a snapshot when the peer is back. Without one, that memory has no bound.
+---4 full messages (256 KiB) plus twice a snapshot for a peer that is absent, or has been behind for
+---`retry` seconds. Beyond that it drops them, and sends a snapshot next. Without that function, the
+---memory has no bound.
 ---@class hearsay.outbox
 local outbox = {}
 

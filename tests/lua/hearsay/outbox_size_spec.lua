@@ -119,3 +119,15 @@ for _, script in ipairs({ "challenges/txn_6b.lua", "challenges/txn_6c.lua" }) do
     end)
   end)
 end
+
+it("a snapshot replaces the backlog of a peer that is slow, and still arrives whole", function()
+  local nodes = start("challenges/txn_6b.lua", {})
+  nodes.world:uplink("n0", 0, 50000)
+  for i = 1, 1200 do -- eight times what the link carries
+    nodes:ask("n0", { type = "txn", txn = { { "w", i % 20, { i, ("x"):rep(10000) } } } })
+    nodes:run(1 / 40)
+  end
+  local latest = nodes:ask("n1", { type = "txn", txn = { { "r", 0, json.null } } }).txn[1][3][1]
+  assert(latest > 1200 - 12 * 40, latest)
+  assert(nodes.world:memory("n0") < 2e6, nodes.world:memory("n0"))
+end)
