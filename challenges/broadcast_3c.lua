@@ -27,13 +27,14 @@ local is_busy = {} -- by id: whether the loop below runs
 -- Sends, waits for the confirmation, and retries, until a neighbour has everything.
 local function serve(peer)
   local _ <close> = scope.on_exit(function() is_busy[peer.id] = false end)
-  local pauses = retry.backoff {
-    first = parameters.timeout / 4, cap = parameters.cap, random = node.random,
-  }
+  local pauses
   while peer:is_behind() do
     if peer:request("push", parameters.timeout) then
-      pauses:reset()
+      pauses = nil
     else
+      pauses = pauses or retry.backoff {
+        first = parameters.timeout / 4, cap = parameters.cap, random = node.random,
+      }
       node.sleep(pauses:next()) -- longer after each failure
     end
   end
@@ -42,7 +43,7 @@ end
 -- Starts that loop for each neighbour that lacks something.
 local function pass_on()
   for _, id in ipairs(graph.neighbours) do
-    if links[id] and links[id]:is_behind() and not is_busy[id] then
+    if not is_busy[id] and links[id] and links[id]:is_behind() then
       node.spawn(serve, links[id])
       is_busy[id] = true
     end
@@ -50,7 +51,9 @@ local function pass_on()
 end
 
 node.on_init(function()
-  node.sleep(2) -- the others may start later
+  repeat
+    node.sleep(2)
+  until node.all_started()
   for _, id in ipairs(graph.neighbours) do
     if links[id] then
       links[id]:greet() -- after a restart, this brings the values back

@@ -54,13 +54,14 @@ static size_t to_version(lua_State *L, int argument, const struct seen *s)
   return (lua_Unsigned)version < seen_count(s) ? (size_t)version : seen_count(s);
 }
 
-/* drop(from, to): the peer has the values after version `from`, up to `to`. */
+/* drop(from, to): the peer has the values after version `from`, up to `to`. Returns next(0). */
 static int drop(lua_State *L)
 {
   struct backlog *b = check(L);
   const struct seen *s = set_of(L);
   charge(L, backlog_drop(b, to_version(L, 2, s), to_version(L, 3, s)));
-  return 0;
+  lua_pushinteger(L, (lua_Integer)backlog_next(b, 0));
+  return 1;
 }
 
 /* next(version): the highest version that adds only dropped values to that one. */

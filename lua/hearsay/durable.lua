@@ -13,6 +13,7 @@
 -- For `hearsay node`, --data names the folder.
 -- @module hearsay.durable
 
+local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
@@ -46,39 +47,49 @@ end
 -- Adds a value that the log has already.
 ---@param self hearsay.durable.Set
 ---@param value any
+---@param insert fun(value: any): boolean
 ---@return boolean # whether it is new
-local function insert_stored(self, value)
+local function insert_stored(self, value, insert)
   append_news(self)
-  local is_new = self.insert(value)
+  local is_new = insert(value)
   self.saved = self.values:version()
   return is_new
 end
 
 ---@param self hearsay.durable.Set
-local function load_values(self)
-  local count = 0
+---@param on_load? fun(before: integer)
+local function load_values(self, on_load)
+  local values, count, before = self.values, 0, #self.values
+  local insert = on_load and function(value) return values:add(value) end or self.insert
+  on_load = on_load or function() end
   for offset = 0, self.logs:last(KEY) or -1 do
+    dispatch.all_started_at = -math.huge -- a client has stored this, so the cluster has run before
     for _, value in ipairs(self.logs:entries(KEY, offset, 1)[1][2]) do
-      insert_stored(self, value)
+      insert_stored(self, value, insert)
       count = count + 1
       if count % VALUES_AT_ONCE == 0 then
+        on_load(before)
         node.sleep(0)
+        before = #values
       end
     end
   end
+  on_load(before)
 end
 
 --- Stores a set, and fills it from the disk at init. Call it in the script's main part.
 ---@param file string the name of its log
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`
+---@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`.
+---   It is called when some are in the set, with the version before them
 ---@return hearsay.durable.Set
-function durable.set(file, values, insert)
+function durable.set(file, values, insert, on_load)
   local self = setmetatable({ values = values, saved = 0,
     insert = insert or function(value) return values:add(value) end }, Set)
   node.on_init(function()
     self.logs = assert(log.open(file))
-    load_values(self)
+    load_values(self, on_load)
     node.every(PERIOD, function()
       if self.saved < values:version() then
         append_news(self)
@@ -101,7 +112,7 @@ function Set:add(value)
     self.logs:append(KEY, { value })
   end
   assert(self.logs:sync())
-  return insert_stored(self, value)
+  return insert_stored(self, value, self.insert)
 end
 
 ---@class hearsay.durable.Replica
@@ -134,6 +145,7 @@ function durable.replica(file, replica)
     self.logs = assert(log.open(file))
     for _, entry in ipairs(self.logs:entries(KEY)) do
       local is_changed, err = replica:merge(entry[2])
+      dispatch.all_started_at = -math.huge -- the cluster has run before
       if is_changed == nil then
         error(("%s has the state of another type: %s"):format(file, err), 0)
       end

@@ -32,7 +32,7 @@ function own.on(name, fields, fn)
     node.on(own.types[name], fields, fn)
   end
   if is_registered[name] then
-    error(('"%s" has a handler already: start each part of the library once'):format(name), 0)
+    error(('node.on: "%s" has a handler already'):format(name), 2)
   elseif dispatch.handlers[name] then
     give_way()
   else

@@ -109,11 +109,12 @@ plant("r23 a deposed leader appends", RAFT,
 -- Gossip and counters ------------------------------------------------------------------------
 
 plant("g01 sends each value once", GOSSIP,
-  { LINK, "self.backlog:drop(0, self.flow.confirmed)", "self.backlog:drop(0, self.flow.sent)" })
+  { "lua/hearsay/gossip/link_sender.lua", "self:drop(0, its_flow.confirmed)",
+    "self:drop(0, its_flow.sent)" })
 
 plant("g02 skips unconfirmed values", GOSSIP,
-  { LINK, "self.backlog:drop(before, self.set:version())",
-    "self.backlog:drop(self.sent == before and 0 or before, self.set:version())" })
+  { LINK, "self.sender:drop(before, #self.set)",
+    "self.sender:drop(self.sent == before and 0 or before, #self.set)" })
 
 plant("g03 takes a send for a confirmation", "challenges/g_counter_4.lua -w g-counter",
   { "lua/hearsay/crdt/states.lua", "peer.is_owed, peer.sent, peer.sent_in = false,",
@@ -129,11 +130,11 @@ plant("c02 a merge overwrites", "challenges/g_counter_4.lua -w g-counter",
 
 -- The outbox and kafka -----------------------------------------------------------------------
 
-local INBOX = "lua/hearsay/outbox_inbox.lua"
+local ARRIVALS = "lua/hearsay/arrivals.lua"
 
 plant("o01 takes entries after a gap", KAFKA,
-  { INBOX, "early[1] and early[1].from <= self.got", "early[1]" },
-  { INBOX, "known = self.got - body.from", "known = math.max(self.got - body.from, 0)" })
+  { ARRIVALS, "if from > self.got then", "if false then" },
+  { ARRIVALS, "known = self.got - from", "known = math.max(self.got - from, 0)" })
 
 plant("o02 never sends again", KAFKA,
   { OUTBOX, "peer.flow.confirmed), body.echo)", "peer.flow.confirmed))" })

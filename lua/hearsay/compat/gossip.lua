@@ -71,7 +71,7 @@ function old.hub(start, options)
   node.on_init(function()
     node.every(given.window, function()
       for _, id in ipairs(spread.hub == spread.here and node.peers or {}) do
-        if node.now() - spread.links[id].sent_at >= given.keepalive then
+        if node.all_started() and node.now() - spread.links[id].sent_at >= given.keepalive then
           spread:send(spread.links[id])
         end
       end

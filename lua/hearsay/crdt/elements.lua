@@ -20,7 +20,7 @@ local elements = {}
 ---@return hearsay.crdt.elements.Elements
 function elements.start(set, name, window)
   local links = link.all(set)
-  link.on(links, name)
+  link.on_own(links, name)
   return setmetatable({ links = links, name = name, retry = RETRY * window }, Elements)
 end
 

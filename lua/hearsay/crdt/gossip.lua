@@ -77,6 +77,9 @@ end
 
 -- Sends to the next node in the ring that is due, if there is one.
 function Gossip:run_turn()
+  if not node.all_started() then
+    return
+  end
   self.sender:begin_window()
   for step = 1, #self.peers do
     local place = (self.turn + step - 1) % #self.peers + 1

@@ -12,6 +12,7 @@ local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local transfer = require "hearsay.transfer"
 
 local SMALL = 4096 -- bytes of a state that is repeated without confirmation
@@ -64,7 +65,7 @@ local function take_delta(self, peer, items)
   local base = header.base ~= EMPTY.name and peer.its_base or EMPTY
   local text = header.base == base.name and delta.apply(base.text, items)
   if not text then
-    node.send(peer.id, { type = self.name .. "_no_base" })
+    node.send(peer.id, { type = own.types[self.name .. "_no_base"] })
     return
   end
   peer.its_base = { name = header.name, text = text }
@@ -81,7 +82,7 @@ end
 ---@return hearsay.crdt.states.States
 function states.start(replica, name, peers)
   local self = setmetatable({ replica = replica, name = name, text = "", windows = 0 }, States)
-  node.on(name, { state = "any", settled = "boolean" }, function(msg)
+  own.on(name, { state = "any", settled = "boolean" }, function(msg)
     local peer = peers[msg.src]
     if not peer then
       return nil, errors.new("malformed_request", name .. ": only nodes of this cluster send it")
@@ -98,7 +99,7 @@ function states.start(replica, name, peers)
       end
     end
   end)
-  node.on(name .. "_no_base", function(msg)
+  own.on(name .. "_no_base", {}, function(msg)
     local peer = peers[msg.src]
     if peer then
       peer.our_base, peer.is_owed = nil, true
@@ -127,7 +128,8 @@ function States:send(peer)
   local text, is_settled = self.text, peer.known == self.text
   peer.is_owed, peer.sent, peer.sent_in = false, text, self.windows
   if #text <= math.min(SMALL, flow.limit()) then
-    node.send(peer.id, { type = self.name, state = json.raw(text), settled = is_settled })
+    node.send(peer.id, { type = own.types[self.name], state = json.raw(text),
+      settled = is_settled })
     return
   end
   local base, name = peer.our_base or EMPTY, node.random(1 << 53)

@@ -31,6 +31,7 @@ local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local own = require "hearsay.own"
 local reconcile = require "hearsay.gossip.reconcile"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
@@ -42,7 +43,7 @@ local JITTER = 0.25 -- part of the window
 local AntiEntropy = {}
 AntiEntropy.__index = AntiEntropy
 
-local anti_entropy = {}
+local anti_entropy = { repairs = true }
 
 local OPTIONS = {
   policy = { "string" },
@@ -57,7 +58,6 @@ end
 
 -- Finds the values that a node lacks by its digest.
 local function compare(peer, digest)
-  peer:aim(VALUES) -- the comparison may be the link's first use
   if not peer:compare(RANGES, digest) and not peer:compare(FEW_RANGES, digest) then
     error(errors.new("malformed_request", "expected a digest of 16 or 64 summaries"), 0)
   end
@@ -94,18 +94,19 @@ function anti_entropy.start(options)
       local list = self.neighbours or node.peers
       local peer = list[1] and links[list[node.random(#list)]]
       if peer then
-        node.send(peer.id, { type = "anti_entropy", digest = backlog.summarize(values, ranges()),
-          session = link.session(), of = peer.theirs, got = peer.got })
+        local session, of, got = peer:receipt()
+        node.send(peer.id, { type = own.types.anti_entropy, session = session, of = of, got = got,
+          digest = backlog.summarize(values, ranges()) })
       end
     end)
   end)
-  node.on("anti_entropy", { digest = "string", session = "integer", of = "integer?",
+  own.on("anti_entropy", { digest = "string", session = "integer", of = "integer?",
     got = "natural" }, function(msg)
     if links[msg.src] then
       answer(links[msg.src], msg.body)
     end
   end)
-  link.on(links, VALUES, function(peer, body)
+  link.on_own(links, VALUES, function(peer, body)
     if body.digest then
       compare(peer, body.digest)
       if peer:is_behind() then

@@ -40,7 +40,7 @@ local OPTIONS = {
 local Batch = {}
 Batch.__index = Batch
 
-local batch = {}
+local batch = { repairs = true }
 
 --- Starts sending batches.
 ---@param options hearsay.gossip.batch.start.options
@@ -51,9 +51,17 @@ function batch.start(options)
   local links = link.all(self.values)
   local round, successor
   local function send_due()
+    if not node.all_started() then
+      return
+    end
+    local greets = link.is_time_to_greet()
     for _, id in ipairs(self.neighbours or node.peers) do
-      if links[id] and links[id]:is_due(options.retry) then
-        links[id]:send("batch")
+      local peer = links[id]
+      if peer and greets then
+        peer:greet()
+      end
+      if peer and peer:is_due(options.retry) then
+        peer:send("batch")
       end
     end
   end
@@ -71,7 +79,7 @@ function batch.start(options)
     self:set_window(options.window)
   end
   node.on_init(function() self:set_window(options.window) end)
-  link.on(links, "batch", function(peer)
+  link.on_own(links, "batch", function(peer)
     if successor then
       successor(peer.id)
     end

@@ -10,10 +10,10 @@
 -- them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the sender
 -- asks, and gets its confirmation directly.
 --
--- Survives loss and partitions: a value arrives within `retry` and a hop after they end. Nodes do
--- not pass on the values of others. So two nodes that cannot reach each other share nothing even if
--- a third one reaches both, and a value is lost if its node is killed before it could send it to
--- anybody. Where that matters, hearsay.gossip.anti_entropy is a good backup.
+-- Survives loss, partitions and restarts: a value arrives within `retry` and a hop after they end.
+-- Nodes pass on the values of others only in a repair. So two nodes that cannot reach each other
+-- share nothing even if a third one reaches both, and some nodes lack a value while its node is
+-- down. Where that matters, hearsay.gossip.anti_entropy is a good backup.
 -- @module hearsay.gossip.direct
 
 local gossip = require "hearsay.gossip"
@@ -22,13 +22,14 @@ local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local own = require "hearsay.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
 local Direct = {}
 Direct.__index = Direct
 
-local direct = { sends_to_all = true } -- so a topology gets a note
+local direct = { repairs = true, sends_to_all = true } -- the second gives a topology a note
 
 local OPTIONS = {
   policy = { "string" },
@@ -49,12 +50,12 @@ function direct.start(options)
     own = seen.new(), -- the values that this node took from clients
     receipts = {}, -- by node id: those that wait to go there
   }, Direct)
-  self.links = link.all(self.own, self.values)
+  self.links = link.all(self.own, self.values, self.values)
   node.on_init(function()
     gossip.every(options.retry / 16, 0.25, function() self:look() end)
   end)
-  link.on(self.links, "direct")
-  node.on("receipts", { list = "array" }, function(msg)
+  link.on_own(self.links, "direct")
+  own.on("receipts", { list = "array" }, function(msg)
     for _, receipt in ipairs(msg.body.list) do
       if type(receipt) ~= "table" or math.type(receipt.got) ~= "integer"
         or not (self.links[receipt.from or ""] and self.links[receipt.to or ""]) then
@@ -80,8 +81,12 @@ end
 -- Asks about overdue values, and confirms those of silent nodes.
 function Direct:look()
   local retry, now, owed = self.options.retry, node.now(), {}
+  local greets = link.is_time_to_greet()
   for _, id in ipairs(node.peers) do
     local peer = self.links[id]
+    if greets then
+      peer:greet()
+    end
     -- The other node does not ask while it has new values, so a confirmation can wait for ours.
     local is_silent = now - peer.heard_at >= 0.65 * retry
     if peer:is_overdue(retry) or is_silent and peer.is_asked then
@@ -94,14 +99,13 @@ function Direct:look()
     if #owed == 1 then -- a detour would save nothing
       peer:send("direct")
     else
-      peer.told = peer.got
-      self:route({ from = node.id, to = peer.id, session = link.session(), of = peer.theirs,
-        got = peer.got })
+      local session, of, got = peer:receipt()
+      self:route({ from = node.id, to = peer.id, session = session, of = of, got = got })
     end
   end
   for _, id in ipairs(node.peers) do
     if self.receipts[id] then
-      node.send(id, { type = "receipts", list = self.receipts[id] })
+      node.send(id, { type = own.types.receipts, list = self.receipts[id] })
     end
   end
   self.receipts = {}

@@ -37,7 +37,7 @@ local old_names = require "hearsay.old_names"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
-local QUIET = 1 -- seconds until a leaf without values looks for its hub, which may start later
+local QUIET = 1 -- seconds until a leaf without values looks for its hub
 local LAZY = 2.5 -- windows after which a leaf confirms although it has no new values
 local TICK_ERROR = 1e-4 -- seconds: timers count whole microseconds, so times are rounded
 local CALM = 10 -- windows without anything late, after which the hub stops hurrying
@@ -47,7 +47,7 @@ local FIELDS = { next = "number", time = "number", echo = "number?", window = "s
 local Hub = {}
 Hub.__index = Hub
 
-local hub = {}
+local hub = { repairs = true }
 
 local OPTIONS = {
   policy = { "string" },
@@ -62,12 +62,14 @@ local OPTIONS = {
 local function new(options, values)
   -- `delay` and its `deviation` are the seconds that a message takes to the hub.
   -- `window` is the present one, and `aim` the hub's time of the tick that the next up is for.
+  -- `times` has the `time` of each node's last message.
   local self = setmetatable({ options = options, values = values, delay = 0, deviation = 0,
-    window = options.window, aim = nil, hurry_until = -math.huge, last_tick = -math.huge }, Hub)
+    window = options.window, aim = nil, hurry_until = -math.huge, last_tick = -math.huge,
+    times = {} }, Hub)
   self.links = link.all(self.values)
   self.fields = function(peer) return self:fields_for(peer) end
   for _, kind in ipairs({ "hub_up", "hub_down" }) do
-    link.on(self.links, kind, function(peer, body, count)
+    link.on_own(self.links, kind, function(peer, body, count)
       if self.join then
         self.join(self.links[body.centre or false] and body.centre or node.ids[1])
       end
@@ -144,11 +146,8 @@ function hub.start_without_star(options)
   return spread
 end
 
--- The centre of the star swaps places with the first node.
 function Hub:begin(centre)
-  local first = node.ids[1]
-  if centre ~= first then
-    self.links[first].place, self.links[centre].place = self.links[centre].place, 1
+  if centre ~= node.ids[1] then
     self.centre = centre
   end
   self.here = self.links[node.id]
@@ -156,9 +155,17 @@ function Hub:begin(centre)
   self:plan(self.hub == self.here and self.options.window or QUIET)
 end
 
+-- A node's place among the possible hubs. The centre of the star swaps places with the first node.
+function Hub:rank(peer)
+  if peer.id == self.centre then
+    return 1
+  end
+  return self.centre and peer.place == 1 and self.links[self.centre].place or peer.place
+end
+
 -- The link to the node that comes after the present hub.
 function Hub:next_hub()
-  local id = node.ids[self.hub.place + 1]
+  local id = node.ids[self:rank(self.hub) + 1]
   return self.links[id == self.centre and node.ids[1] or id]
 end
 
@@ -169,17 +176,17 @@ end
 
 -- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
 function Hub:fields_for(peer)
-  local now = node.now()
+  local now, time = node.now(), self.times[peer.id]
   return {
     next = rounded(self.next_tick - now), time = rounded(now),
-    echo = peer.time and rounded(peer.time + (now - peer.heard_at)),
+    echo = time and rounded(time + (now - peer.heard_at)),
     window = self.window < self.options.window and self.window or nil,
     aim = peer == self.hub and self.aim and rounded(self.aim) or nil, centre = self.centre,
   }
 end
 
 function Hub:send(peer)
-  peer:send(peer.place < self.here.place and "hub_up" or "hub_down", self.fields)
+  peer:send(self:rank(peer) < self:rank(self.here) and "hub_up" or "hub_down", self.fields)
 end
 
 -- Whether a node has not confirmed anything for so long that it must be unreachable.
@@ -196,10 +203,21 @@ function Hub:is_due(peer)
   elseif not peer.theirs or self:is_lost(peer) then -- a hub probes it; a leaf only answers
     return idle >= retry and (self.hub == self.here or peer.heard_at > peer.sent_at)
   end
-  return peer.place > self.here.place and peer:is_due(math.max(retry, (LAZY + 1) * window))
+  return self:rank(peer) > self:rank(self.here)
+    and peer:is_due(math.max(retry, (LAZY + 1) * window))
 end
 
--- A round. A hub looks at all nodes, a leaf only at those that it has a link to.
+-- A hub looks at all nodes, a leaf only at those that it has a link to.
+function Hub:send_due()
+  for _, id in ipairs(node.peers) do
+    local peer = self.hub == self.here and self.links[id] or rawget(self.links, id)
+    if peer and self:is_due(peer) then
+      self:send(peer)
+    end
+  end
+end
+
+-- A round.
 function Hub:tick()
   if self:is_lost(self.hub) then
     self:follow(self:next_hub())
@@ -215,11 +233,8 @@ function Hub:tick()
   local rounds = late // self.window + 1 -- a late tick does not shift the later ones
   self.last_tick = now
   self:plan(rounds * self.window - late)
-  for _, id in ipairs(node.peers) do
-    local peer = self.hub == self.here and self.links[id] or rawget(self.links, id)
-    if peer and self:is_due(peer) then
-      self:send(peer)
-    end
+  if node.all_started() then
+    self:send_due()
   end
   self.aim = self.aim and self.aim + rounds * self.window
 end
@@ -259,16 +274,17 @@ end
 function Hub:follow(peer)
   self.hub, self.is_in_step = peer, peer == self.here
   self.window, self.aim = self.options.window, nil
-  peer.waits_since, peer.is_asked = nil, true
+  peer:forget_silence()
+  peer:wake()
   peer:greet()
 end
 
 function Hub:receive(peer, body, count)
-  local is_first = not peer.time
-  peer.time = body.time
-  if is_first and peer.place > self.here.place then
+  local is_first = not self.times[peer.id]
+  self.times[peer.id] = body.time
+  if is_first and self:rank(peer) > self:rank(self.here) then
     self:send(peer) -- so that it learns when the next tick is
-  elseif peer.place < self.hub.place and not self:is_lost(peer) then
+  elseif self:rank(peer) < self:rank(self.hub) and not self:is_lost(peer) then
     self:follow(peer)
   end
   if self.hub == self.here and body.aim and body.aim <= self.last_tick + TICK_ERROR then
@@ -287,7 +303,7 @@ end
 
 -- Sends to the hub in the next round; at once if its timing is not known yet.
 function Hub:wake()
-  self.hub.is_asked = true
+  self.hub:wake()
   if not self.is_in_step and self.next_tick > node.now() then
     self:plan(0)
   end

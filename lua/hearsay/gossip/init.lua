@@ -62,11 +62,15 @@ local gossip = {}
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
 --   the option `topology` is "given". A message of the type topology gets there without this call
 
--- Returns a spread whose `add` stores the value first.
-local function make_durable(spread)
+-- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread
+-- the values from the disk again.
+local function make_durable(spread, policy)
   require("hearsay.gossip.link").always_greet = true
+  local function on_load(before)
+    require("hearsay.gossip.link_group").note_recovered(spread.values, before)
+  end
   local store = require("hearsay.durable").set("gossip.log", spread.values,
-    function(value) return spread:add(value) end)
+    function(value) return spread:add(value) end, policy.repairs and on_load or nil)
   local function add(_, value)
     local is_new, err = store:add(value) -- a tail call would hide a missing colon from the host
     return is_new, err
@@ -133,7 +137,7 @@ function gossip.start(options)
     dispatch.declare("policy without a star", spread.policy_without_star)
   end
   graph.follow(spelling.alias(spread), wanted)
-  return is_durable and make_durable(spread) or spread
+  return is_durable and make_durable(spread, policy) or spread
 end
 
 --- Finds this node's neighbours, for a script that sends its messages itself. Call it in the

@@ -12,7 +12,8 @@
 --
 -- Survives loss, partitions and restarts, as long as the neighbours form a connected graph. A lost
 -- value arrives about a window and the timeout later. While messages are lost, links are grafted
--- and pruned again, and a value costs up to 2e.
+-- and pruned again, and a value costs up to 2e. After a restart or a long outage the links compare
+-- the values themselves, and those that they bring get no ids.
 --
 -- Source: Leitao, Pereira, Rodrigues, Epidemic Broadcast Trees, 2007. The paper announces an id
 -- once, on pruned links, and relies on a membership service to report failed links. Here ids are
@@ -30,6 +31,7 @@ local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.old_names"
+local own = require "hearsay.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 local transfer = require "hearsay.transfer"
@@ -72,7 +74,7 @@ local OPTIONS = {
 local Plumtree = {}
 Plumtree.__index = Plumtree
 
-local plumtree = {}
+local plumtree = { repairs = true }
 
 --- Starts the trees. Set `neighbours` to a sparse graph: if all nodes are neighbours, each tree is
 --- a star, and each node has a link to all others.
@@ -84,11 +86,11 @@ function plumtree.start(options)
     ids = seen.new(), entries = {}, senders = {}, trees = {}, missing = {}, missed = {},
     is_waiting = false, repaired_at = -math.huge, graft_bytes = FIRST_GRAFT, has_more = {},
   }, Plumtree)
-  self.links = link.all(self.ids, seen.new())
+  self.links = link.all(self.ids, seen.new(), self.values)
   node.on_init(function()
     gossip.every(self.options.window, JITTER, function() self:announce() end)
   end)
-  node.on("plum_values", { list = "array" }, function(msg)
+  own.on("plum_values", { list = "array" }, function(msg)
     return self:receive(msg.src, msg.body.list)
   end)
   self.repairs = transfer.start("plum_repair", function(src, list, _, is_last)
@@ -99,15 +101,15 @@ function plumtree.start(options)
       self:graft()
     end
   end)
-  node.on("plum_prune", { root = "string" }, function(msg)
+  own.on("plum_prune", { root = "string" }, function(msg)
     self:tree(msg.body.root).is_pruned[msg.src] = true
   end)
-  link.on(self.links, "plum_ihave", function(peer, body)
-    if self:is_neighbour(peer.id) then
+  link.on_own(self.links, "plum_ihave", function(peer, body)
+    if self:is_neighbour(peer.id) and not body.link_repair then
       self:hear_of(peer, body.values)
     end
   end)
-  node.on("plum_graft", { ids = "array" }, function(msg)
+  own.on("plum_graft", { ids = "array" }, function(msg)
     self:give(msg.src, msg.body.ids)
   end)
   return self
@@ -146,7 +148,7 @@ function Plumtree:keep(entry, from)
   local is_pruned = self:tree(root).is_pruned
   for _, neighbour in ipairs(self.neighbours or node.peers) do
     if neighbour ~= from and not is_pruned[neighbour] then
-      node.send(neighbour, { type = "plum_values", list = { entry } })
+      node.send(neighbour, { type = own.types.plum_values, list = { entry } })
     end
   end
   return true
@@ -173,9 +175,9 @@ function Plumtree:receive(from, list, is_graft)
         tree.parent = from
       end
     elseif from ~= tree.parent then
-      node.send(from, { type = "plum_prune", root = root })
+      node.send(from, { type = own.types.plum_prune, root = root })
     elseif from ~= self.senders[id] then
-      node.send(self.senders[id] or from, { type = "plum_prune", root = root })
+      node.send(self.senders[id] or from, { type = own.types.plum_prune, root = root })
     end
   end
   if self.links[from] then
@@ -251,7 +253,7 @@ function Plumtree:graft()
     end
   end
   for _, holder in ipairs(holders) do
-    node.send(holder, { type = "plum_graft", ids = wanted[holder] })
+    node.send(holder, { type = own.types.plum_graft, ids = wanted[holder] })
   end
   self.missing = still
 end
@@ -277,8 +279,12 @@ function Plumtree:give(to, list)
 end
 
 function Plumtree:announce()
+  local greets = link.is_time_to_greet()
   for _, neighbour in ipairs(self.neighbours or node.peers) do
     local peer = self.links[neighbour]
+    if peer and greets then
+      peer:greet()
+    end
     if peer and peer:is_due(self.options.retry) then
       peer:send("plum_ihave")
     end

@@ -10,8 +10,8 @@
 -- fewer when values share requests. A value passes at most as many hops as the graph's diameter,
 -- and waits up to one round trip at a node with a request under way.
 --
--- Survives loss and partitions: afterwards a value crosses a link within `timeout`, `cap` and a
--- hop. A restarted node gets all values of a neighbour as soon as that neighbour has a new one.
+-- Survives loss, partitions and restarts: afterwards a value crosses a link within `timeout`, `cap`
+-- and a hop.
 -- @module hearsay.gossip.push
 
 local link = require "hearsay.gossip.link"
@@ -22,12 +22,12 @@ local scope = require "hearsay.scope"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
-local QUIET = 1 -- seconds until a durable node greets its neighbours, which may start later
+local QUIET = 0.5 -- seconds from one look whether to greet the neighbours to the next
 
 local Push = {}
 Push.__index = Push
 
-local push = {}
+local push = { repairs = true }
 
 local OPTIONS = {
   policy = { "string" },
@@ -48,11 +48,17 @@ function push.start(options)
     loops = {}, -- by neighbour: a token of the loop that sends to it
   }, Push)
   self.links = link.all(self.values)
-  link.on(self.links, "push", function() self:spread() end)
+  link.on_own(self.links, "push", function() self:spread() end)
   node.on_init(function()
-    if link.always_greet then
-      node.after(QUIET, function() self:spread() end)
+    repeat
+      node.sleep(QUIET)
+    until link.is_time_to_greet()
+    for _, neighbour in ipairs(self.neighbours or node.peers) do
+      if self.links[neighbour] then
+        self.links[neighbour]:greet() -- after a restart, this brings the values back
+      end
     end
+    self:spread()
   end)
   return self
 end
@@ -65,13 +71,14 @@ function Push:serve(peer, loop)
     end
   end)
   local timeout = self.options.timeout
-  local backoff = retry.backoff {
-    first = timeout / 4, cap = self.options.cap, random = node.random,
-  }
+  local backoff
   while peer:is_behind() and self.loops[peer.id] == loop do
     if peer:request("push", timeout) then
-      backoff:reset()
+      backoff = nil
     else
+      backoff = backoff or retry.backoff {
+        first = timeout / 4, cap = self.options.cap, random = node.random,
+      }
       node.sleep(backoff:next())
     end
   end
@@ -93,7 +100,7 @@ end
 function Push:change(id, is_up)
   self.loops[id] = nil
   if is_up and self.links[id] then
-    self.links[id].is_greeting = #self.values > 0 -- it may have been restarted
+    self.links[id]:greet(#self.values > 0) -- it may have been restarted
     self:spread()
   end
 end

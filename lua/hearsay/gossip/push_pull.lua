@@ -35,7 +35,7 @@ local OPTIONS = {
 local PushPull = {}
 PushPull.__index = PushPull
 
-local push_pull = {}
+local push_pull = { repairs = true }
 
 --- Starts exchanging.
 ---@param options hearsay.gossip.push_pull.start.options
@@ -53,10 +53,10 @@ function push_pull.start(options)
       end
     end)
   end)
-  link.on(links, "push_pull", function(peer)
+  link.on_own(links, "push_pull", function(peer)
     peer:send("push_pull_reply")
   end)
-  link.on(links, "push_pull_reply")
+  link.on_own(links, "push_pull_reply")
   return self
 end
 

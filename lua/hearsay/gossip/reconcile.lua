@@ -1,24 +1,11 @@
---- The messages of a comparison of two sets, for hearsay.gossip.link. core/store/backlog.h has the
+--- The rounds of a comparison of two sets, for a link's repair. core/store/backlog.h has the
 --- algorithm.
 
 local flow = require "hearsay.flow"
-local node = require "hearsay"
 
 local SUMMARY_BYTES = 25
 local MIN_RANGES, FIRST_RANGES = 16, 256 -- in one request
 local TRIES = 4
-
---- See core/bind/backlog.c.
----@class hearsay.Backlog
----@field compare fun(self: hearsay.Backlog, ranges: integer[], text: any, open: integer[]): true?
----@field finish fun(self: hearsay.Backlog)
-
----@class hearsay.gossip.reconcile.Peer
----@field id string
----@field kind string the type of the link's messages, by which the peer finds its set
----@field theirs integer the peer's session
----@field backlog hearsay.Backlog
----@field flow hearsay.flow.Flow
 
 local reconcile = {}
 
@@ -40,11 +27,12 @@ function reconcile.ranges(count)
 end
 
 --- Asks a peer for summaries until all ranges are settled, and then drops from the backlog what the
---- peer has. Waits. If the peer does not answer or restarts, the backlog stays as it is.
----@param peer hearsay.gossip.reconcile.Peer
----@param backlog hearsay.Backlog its backlog, on which a comparison has begun
+--- peer has. Waits.
+---@param backlog hearsay.Backlog on which a comparison has begun
 ---@param open integer[] the ranges that are left
-function reconcile.run(peer, backlog, open)
+---@param ask fun(ranges: integer[]): string? returns the peer's summaries, or nil without an answer
+---@return boolean # false if the peer does not answer; the backlog is then as it was
+function reconcile.run(backlog, open, ask)
   local count, failures = FIRST_RANGES, 0
   while open[1] do
     count = math.min(count, reconcile.max_ranges())
@@ -52,20 +40,17 @@ function reconcile.run(peer, backlog, open)
     for i = 1, math.min(count, #open) do
       ranges[i] = table.remove(open)
     end
-    local reply = node.rpc(peer.id, { type = "link_compare", kind = peer.kind, ranges = ranges },
-      peer.flow:timeout())
-    if peer.backlog ~= backlog or reply and reply.session ~= peer.theirs then
-      return
-    elseif reply and backlog:compare(ranges, reply.summaries, open) then
+    if backlog:compare(ranges, ask(ranges), open) then
       count, failures = 2 * count, 0
     elseif failures + 1 < TRIES then
       table.move(ranges, 1, #ranges, #open + 1, open)
       count, failures = math.max(MIN_RANGES, #ranges // 4), failures + 1
     else
-      return
+      return false
     end
   end
   backlog:finish()
+  return true
 end
 
 return reconcile

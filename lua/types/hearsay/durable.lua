@@ -21,8 +21,9 @@ local durable = {}
 ---@param file string the name of its log
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`
+---@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`. It is called when some are in the set, with the version before them
 ---@return hearsay.durable.Set
-function durable.set(file, values, insert) end
+function durable.set(file, values, insert, on_load) end
 
 ---Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
 ---whole state, which suits counters and registers. Call it in the script's main part.

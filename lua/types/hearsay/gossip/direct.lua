@@ -13,10 +13,10 @@
 ---them out. That takes a few messages a node, in place of n-1. If a receipt is lost, the sender
 ---asks, and gets its confirmation directly.
 ---
----Survives loss and partitions: a value arrives within `retry` and a hop after they end. Nodes do
----not pass on the values of others. So two nodes that cannot reach each other share nothing even if
----a third one reaches both, and a value is lost if its node is killed before it could send it to
----anybody. Where that matters, hearsay.gossip.anti_entropy is a good backup.
+---Survives loss, partitions and restarts: a value arrives within `retry` and a hop after they end.
+---Nodes pass on the values of others only in a repair. So two nodes that cannot reach each other
+---share nothing even if a third one reaches both, and some nodes lack a value while its node is
+---down. Where that matters, hearsay.gossip.anti_entropy is a good backup.
 ---@class hearsay.gossip.direct
 local direct = {}
 

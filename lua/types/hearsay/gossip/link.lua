@@ -31,9 +31,13 @@
 ---the type and the fields of the policy's last one, and the receiver paces it with `link_ack`.
 ---A node that does not answer gets messages without values.
 ---
----After a restart both sides begin again. If a node is far behind, but has many values from its
----disk or from others, the link compares the two sets (`link_compare`) and sends the difference.
----Fields and message types that begin with `link_` are the link's own.
+---After a restart both sides begin again. If more than 4 KiB of old values wait, as after a restart
+---or an outage, the link *repairs*: it compares the two sets (`link_compare`), and sends the
+---difference. A node lets its neighbours repair it in turn, so it gets each value once. New values
+---do not wait for that. Fields that begin with `link_` are the link's own.
+---
+---A script may take the messages itself, without `link.on`, and call `confirm`. Each message then
+---has all unconfirmed values, up to the longest line of the transport, and there is no repair.
 ---@class hearsay.gossip.link
 local link = {}
 
@@ -46,11 +50,13 @@ function link.session() end
 ---
 ---Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
 ---session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, the version of
----its set that is here; and versions of our set: `sent`, and `confirmed`.
+---its set that is here; `is_asked`, whether it waits for a message; and versions of our set:
+---`sent`, and `confirmed`.
 ---@param set hearsay.seen.seen the values to send
 ---@param into? hearsay.seen.seen (default set) takes the values that arrive
+---@param whole? hearsay.seen.seen the set that repairs compare and fill, if `into` is not `set`; without it such links do not repair. A node that has these values must need nothing of `set`. Messages with its values have the field `link_repair`
 ---@return table # node id to link
-function link.all(set, into) end
+function link.all(set, into, whole) end
 
 ---Receives the messages of a type on some links. Ignores senders outside of the cluster.
 ---@param links table from link.all
@@ -59,8 +65,26 @@ function link.all(set, into) end
 ---@param more? table further fields of the messages, as for node.on
 function link.on(links, kind, after, more) end
 
+---As `link.on`, for a policy that any script may use. If the script handles this type itself, the
+---links send "hearsay." and the type.
+---@param links table
+---@param kind string
+---@param after? fun(link:table,body:table,count:integer)
+---@param more? table
+function link.on_own(links, kind, after, more) end
+
+---Whether to `greet` now. It is true from 2 s after all nodes have started, since a cluster with
+---values to spread has met by then.
+---@return boolean
+function link.is_time_to_greet() end
+
 ---@class hearsay.gossip.link.Link
 local a_link = {}
+
+---Makes messages due until the other node has sent one, also if there are no values. So the other
+---node notices that this one was restarted. They are not due before `node.all_started()`.
+---@param again? boolean also greet a node that has sent something before
+function a_link:greet(again) end
 
 ---Sends the values that the other node was not sent yet, and confirms what has arrived.
 ---@param kind string type of the message
@@ -73,9 +97,12 @@ function a_link:send(kind, more) end
 ---@return boolean # whether the other node has answered
 function a_link:request(kind, timeout) end
 
----Makes messages due until the other node has sent one, also if there are no values. So the other
----node notices that this one was restarted.
-function a_link:greet() end
+---Confirms what has arrived, for a policy that carries confirmations in messages of its own. The
+---other node gives the three results to `confirm`.
+---@return integer # our session
+---@return integer? # the other node's
+---@return integer # how many of its values have arrived
+function a_link:receipt() end
 
 ---Whether there is a value that the other node was not sent yet.
 ---@return boolean
@@ -99,9 +126,19 @@ function a_link:is_overdue(retry) end
 ---@return boolean
 function a_link:is_due(retry) end
 
+---Whether there is news, and the link is not waiting for room already.
+---@return boolean
+function a_link:can_send() end
+
+---Makes one message due, even if there is nothing to say.
+function a_link:wake() end
+
 ---How long the other node has left our messages unconfirmed.
 ---@return number # seconds; 0 when everything is confirmed
 function a_link:silence() end
+
+---Lets `silence` count from the next message with values.
+function a_link:forget_silence() end
 
 ---Takes a confirmation, and ignores one that is about an earlier run of either side.
 ---@param theirs integer the other node's session

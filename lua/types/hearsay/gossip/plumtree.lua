@@ -15,7 +15,8 @@
 ---
 ---Survives loss, partitions and restarts, as long as the neighbours form a connected graph. A lost
 ---value arrives about a window and the timeout later. While messages are lost, links are grafted
----and pruned again, and a value costs up to 2e.
+---and pruned again, and a value costs up to 2e. After a restart or a long outage the links compare
+---the values themselves, and those that they bring get no ids.
 ---
 ---Source: Leitao, Pereira, Rodrigues, Epidemic Broadcast Trees, 2007. The paper announces an id
 ---once, on pruned links, and relies on a membership service to report failed links. Here ids are

@@ -13,8 +13,8 @@
 ---fewer when values share requests. A value passes at most as many hops as the graph's diameter,
 ---and waits up to one round trip at a node with a request under way.
 ---
----Survives loss and partitions: afterwards a value crosses a link within `timeout`, `cap` and a
----hop. A restarted node gets all values of a neighbour as soon as that neighbour has a new one.
+---Survives loss, partitions and restarts: afterwards a value crosses a link within `timeout`, `cap`
+---and a hop.
 ---@class hearsay.gossip.push
 local push = {}
 

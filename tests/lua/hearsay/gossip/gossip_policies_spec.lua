@@ -120,3 +120,41 @@ describe("plumtree", function()
     end
   end)
 end)
+
+it("a script may take the messages of its links itself, and confirm them with receipts", function()
+  local nodes = testing.start([[
+    local link, node = require "hearsay.gossip.link", require "hearsay"
+    local values = require("hearsay.seen").new()
+    local links = link.all(values)
+    node.on("news", function(msg)
+      values:merge(msg.body.values)
+      node.send(msg.src, { type = "receipt", session = link.session(), of = msg.body.session,
+        got = msg.body.version })
+    end)
+    node.on("receipt", function(msg)
+      links[msg.src]:confirm(msg.body.session, msg.body.of, msg.body.got)
+    end)
+    node.on("add", function(msg)
+      values:add(msg.body.value)
+      return { type = "add_ok", size = #values }
+    end)
+    node.on_init(function()
+      node.every(0.2, function()
+        local id = node.peers[1]
+        if links[id]:is_due(1) then links[id]:send("news") end
+      end)
+    end)
+  ]], { nodes = 2, latency = 10, strict = true })
+  for value = 1, 6 do
+    if value == 2 or value == 6 then
+      nodes:drop("n0", "n1")
+    end
+    nodes:ask("n0", { type = "add", value = value })
+    nodes:run(0.3)
+  end
+  nodes:run(3)
+  assert.equal(6, nodes:ask("n1", { type = "add", value = 1 }).size)
+  nodes:sent()
+  nodes:run(10)
+  assert.same({}, nodes:sent())
+end)

@@ -1,0 +1,85 @@
+--- Decides which values of a link are no longer news, and hands them over to its repair.
+---
+--- Sending news costs no round trip, but each neighbour sends its own copy. That is the price of
+--- fresh values, and too high for many old ones.
+
+local groups = require "hearsay.gossip.link_group"
+local node = require "hearsay"
+
+local WORTH_REPAIRING = 4096 -- bytes
+
+--- What this file needs of a link.
+---@class hearsay.gossip.handover.Link: hearsay.gossip.repair.Link
+---@field group hearsay.gossip.Group
+---@field repair? hearsay.gossip.Repair
+---@field kind? string nil until the policy has sent something
+---@field met_at integer the version of the set when the link was made, or noticed a restart
+---@field has_restarted? boolean
+
+local handover = {}
+
+--- Leaves some versions of the whole set to the repair.
+---@param link hearsay.gossip.handover.Link
+---@param from integer
+---@param to integer
+---@param needs_turn boolean
+function handover.range(link, from, to, needs_turn)
+  link.repair = link.repair or require("hearsay.gossip.link_repair").new(link, link.group.whole)
+  link.repair:want(from, to, needs_turn)
+end
+
+-- Leaves the unconfirmed news up to a version to the repair.
+---@param link hearsay.gossip.handover.Link
+---@param version integer
+---@param needs_turn boolean
+local function news(link, version, needs_turn)
+  local group = link.group
+  if group.whole == group.set then
+    handover.range(link, link.sender.confirmed, version, needs_turn)
+  else
+    handover.range(link, 0, #group.whole, needs_turn)
+  end
+  link.sender:drop(0, version)
+  link:publish()
+end
+
+--- The values after a version of the whole set came from the disk, or from another link's repair.
+---@param link hearsay.gossip.handover.Link
+---@param before integer
+function handover.recovered(link, before)
+  local group = link.group
+  if group.whole ~= group.set then
+    handover.range(link, before, #group.whole, true)
+  elseif link.kind then -- or else its first message decides
+    handover.range(link, before, #group.set, true)
+    link.sender:drop(before, #group.set)
+    link:publish()
+  end
+end
+
+--- Before the first message to a run of the peer: all values from before it met that run are old.
+--- But a single large one may be the first of a new cluster.
+---@param link hearsay.gossip.handover.Link
+function handover.at_first(link)
+  local group = link.group
+  local is_plain = group.whole == group.set
+  local version = math.max(link.met_at, group.old, is_plain and group.recovered or 0)
+  local exceeds, are_several = link.sender:exceeds(0, version, WORTH_REPAIRING)
+  if are_several or exceeds and (link.has_restarted or group.recovered > 0)
+    or link.repair then
+    news(link, version, true)
+  end
+end
+
+--- Some old values were not sent yet. If the peer has lately confirmed others, the link is only
+--- slow, and its repair does not wait for those of other nodes.
+---@param link hearsay.gossip.handover.Link
+---@param version integer up to which values are old
+function handover.if_many(link, version)
+  local sender = link.sender
+  if sender:exceeds(sender.sent, version, WORTH_REPAIRING) then
+    news(link, version, node.now() - sender.flow.confirmed_at > groups.OLD)
+  end
+end
+
+return handover
