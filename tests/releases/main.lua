@@ -10,8 +10,8 @@
 local releases = dofile("tests/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")
 
-local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "shrunk", "disks",
-  "runs", "links", "buckets" }
+local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "policies",
+  "shrunk", "disks", "runs", "links", "buckets" }
 
 local only, one_commit = arg[1] or "", arg[2]
 
