@@ -34,7 +34,7 @@ function requests.start(server)
     open = {}, -- by number
     admission = admission.new(server, SHARE), -- of the open ones
     confirmed = {}, -- a list of the reads that wait for the state
-    clock = { term = -1 }, -- {term, stamp, echo, at}: of the leader's newest append, and its arrival
+    clock = { term = -1 }, -- {term, stamp, echo, at}: the leader's newest append, and its arrival
     gathered = nil, -- {term, list, bytes} of the requests for the next message
   }, Requests)
   messages.on("raft_forward", function(id, body) self:take(id, body) end)
