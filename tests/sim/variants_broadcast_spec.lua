@@ -20,6 +20,8 @@ local VARIANTS = {
   { "push_pull.lua window=2", 0.5, 7000, 12000, 2 * N / 2 },
 }
 
+local GREETINGS = 12 * N -- messages with which the nodes meet, once
+
 local function path(name)
   return "challenges/variants/broadcast_" .. name .. (name:find(".lua") and "" or ".lua")
 end
@@ -35,8 +37,13 @@ for _, variant in ipairs(VARIANTS) do
       bench.at_most(messages, per_op, "messages per operation", run)
       bench.at_most(median, middle, "the median", run)
       bench.at_most(most, latest, "the most", run)
-      run = bench.run(script, "--node-count 25 --rate 0 --time-limit 60 --latency 100")
-      assert.near(70 * idle, run.results.net.servers["msg-count"], 7 * idle)
+      local function idle_messages(seconds)
+        return bench.run(script, "--node-count 25 --rate 0 --latency 100 --time-limit " .. seconds)
+          .results.net.servers["msg-count"]
+      end
+      local at_start = idle_messages(1) -- and 10 s for the final reads
+      assert(at_start <= 1.1 * 11 * idle + GREETINGS, at_start)
+      assert.near(70 * idle, idle_messages(71) - at_start, 7 * idle)
     end)
 
     it("loses nothing in partitions, nor where messages are lost, doubled or late", function()

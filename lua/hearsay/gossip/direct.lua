@@ -16,6 +16,7 @@
 -- down. Where that matters, hearsay.gossip.anti_entropy is a good backup.
 -- @module hearsay.gossip.direct
 
+local dispatch = require "hearsay.dispatch"
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
 local malformed = require "hearsay.malformed"
@@ -78,15 +79,24 @@ function Direct:route(receipt)
   table.insert(self.receipts[hop], receipt)
 end
 
+-- Greets the nodes 1, 2, 4, .. places ahead. After a restart one of them repairs this node, which
+-- then compares its values with all others.
+function Direct:greet()
+  local place, distance = dispatch.place_of(node.id), 1
+  while distance < #node.ids do
+    self.links[node.ids[(place + distance - 1) % #node.ids + 1]]:greet()
+    distance = 2 * distance
+  end
+end
+
 -- Asks about overdue values, and confirms those of silent nodes.
 function Direct:look()
   local retry, now, owed = self.options.retry, node.now(), {}
-  local greets = link.is_time_to_greet()
+  if link.is_time_to_greet() then
+    self:greet()
+  end
   for _, id in ipairs(node.peers) do
     local peer = self.links[id]
-    if greets then
-      peer:greet()
-    end
     -- The other node does not ask while it has new values, so a confirmation can wait for ours.
     local is_silent = now - peer.heard_at >= 0.65 * retry
     if peer:is_overdue(retry) or is_silent and peer.is_asked then

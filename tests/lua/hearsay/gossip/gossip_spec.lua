@@ -60,7 +60,7 @@ for _, policy in ipairs(POLICIES) do
   describe(policy[1], function()
     it("brings a value everywhere in time, at its price", function()
       local g = start()
-      g:run(5) -- the nodes greet each other
+      g:run(7) -- the nodes greet each other
       for i = 1, 10 do
         g:sent()
         g:add("n" .. i % N)
