@@ -131,7 +131,7 @@ function hub.start_without_star(options)
       return warn_of_hub_options(options)
     elseif not rounds.here then
       rounds:begin(centre)
-      self.add = function(_, value) return rounds:add(value) end
+      self.add = function(_, value) return (rounds:add(value)) end -- a tail call would hide a slip
       self:stop(function(id)
         rounds:send(rounds.links[id])
         rounds:wake()

@@ -25,7 +25,7 @@ local OBJECTS = {
   { "clock/hybrid", 'require("hearsay.clock.hybrid").new { now = node.now }' },
   { "clock/version_vector", 'require("hearsay.clock.version_vector").new()' },
   { "gossip/batch", policy("batch", "durable = true") },
-  { "gossip/hub", policy("hub", 'topology = "ring"') },
+  { "gossip/hub", policy("hub", 'topology = "line"') },
 }
 for _, name in ipairs({ "g_counter", "g_set", "lww_register", "or_set", "pn_counter" }) do
   table.insert(OBJECTS, { "crdt/" .. name, ('require("hearsay.crdt.%s").new()'):format(name) })
