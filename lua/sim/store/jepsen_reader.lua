@@ -86,7 +86,8 @@ end
 ---@param take fun(entry: any, line: integer)
 local function each_in_json(text, take)
   if text:find("^%s*%[") then
-    for place, entry in ipairs(failure.need(value.decode(text))) do
+    local entries = failure.need(value.decode(text)) --[[@as any[] ]]
+    for place, entry in ipairs(entries) do
       take(entry, place)
     end
     return
