@@ -114,6 +114,18 @@ static int get_stream(lua_State *L)
   return 1;
 }
 
+/* io.type, which libraries such as luassert call while they load. The only file is io.stderr. */
+static int get_file_type(lua_State *L)
+{
+  luaL_checkany(L, 1);
+  luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_LOADED_TABLE); // value loaded
+  if (lua_getfield(L, -1, "hearsay.stderr") == LUA_TTABLE && lua_rawequal(L, 1, -1))
+    lua_pushliteral(L, "file");
+  else
+    lua_pushnil(L);
+  return 1;
+}
+
 static int load_text(lua_State *L)
 {
   const char *mode = luaL_optstring(L, 3, "t");
@@ -407,7 +419,9 @@ static void allow_metatables(lua_State *L)
 
 static void allow_stderr(lua_State *L)
 {
-  lua_getglobal(L, "io");   // io
+  lua_getglobal(L, "io"); // io
+  lua_pushcfunction(L, get_file_type);
+  lua_setfield(L, -2, "type");
   lua_createtable(L, 0, 1); // io metatable
   lua_pushcfunction(L, get_stream);
   lua_setfield(L, -2, "__index");

@@ -73,6 +73,18 @@ describe("io.stderr in the simulator", function()
     assert.equal("got 100%\n\nsecond\nunfinished\n", (nodes:log("n0"):gsub(" *[%d.]+ n0 ", "")))
   end)
 
+  it("is the only file for io.type, which luassert needs to load", function()
+    sh:write("checked.lua", [[local node, check = require "hearsay", require "luassert"
+      node.on("echo", function(msg)
+        check.same({ "file" }, { io.type(io.stderr), io.type(io.stdout), io.type({}) })
+        check.has_error(function() check.same({}, msg.body) end)
+        return { type = "echo_ok", echo = msg.body.echo }
+      end)]])
+    local ran = sh:run(("./sim test %s --time-limit 1 --strict --no-report --store %s"):format(
+      sh:path("checked.lua"), sh:path("store")))
+    assert.matches("✔ VALID", ran.out)
+  end)
+
   it("is advised in place of io.stdout", function()
     assert.matches("io.stdout is the network, so use node.log or io.stderr",
       node_lab.load_error("io.stdout:write('x')"))
