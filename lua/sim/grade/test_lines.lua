@@ -55,29 +55,6 @@ local function after_command(line)
   return stop and line:sub(stop)
 end
 
----@param file string
----@return sim.TestLine[]
-local function lines_of(file)
-  local text, name = system.is_file(file) and system.read(file) or "", tree.name(file):lower()
-  local lines, known = lists.matches(text:gsub("\\\r?\n", " "), "[^\n]+"), variables.new()
-  local is_make = name:find("makefile$") or name:find("%.mk$")
-  if is_make then -- a recipe also sees the assignments below it
-    for _, line in ipairs(lines) do
-      if not line:find("^\t") then
-        variables.assign(known, line)
-      end
-    end
-  end
-  return lists.map(lines, function(line)
-    local rest = after_command(line) or after_command(variables.expand(known, line))
-    local options = rest and options_of(variables.expand(known, rest))
-    if not is_make then
-      variables.assign(known, line)
-    end
-    return options and options.workload and options or nil
-  end)
-end
-
 ---@param line sim.TestLine
 ---@param asked sim.TestLine the options of a challenge
 ---@return integer
@@ -111,6 +88,32 @@ local function challenges_of(line)
     end
   end
   return nearest
+end
+
+-- The lines of a file. One in a comment counts only if no other line is for the same challenges.
+---@param file string
+---@return sim.TestLine[]
+local function lines_of(file)
+  local text, name = system.is_file(file) and system.read(file) or "", tree.name(file):lower()
+  local lines, known = lists.matches(text:gsub("\\\r?\n", " "), "[^\r\n]+"), variables.new()
+  local by_line = (name:find("makefile$") or name:find("%.mk$")) and variables.of_makefile(lines)
+  local found, is_active = {}, {}
+  for i, line in ipairs(lines) do
+    known = by_line and by_line[i] or known
+    local rest = after_command(line) or after_command(variables.expand(known, line))
+    local options = rest and options_of(variables.expand(known, rest))
+    if options and options.workload then
+      local names, is_comment = table.concat(challenges_of(options), " "), line:find("^[%s@]*#")
+      table.insert(found, { options = options, names = names, is_comment = is_comment })
+      is_active[names] = is_active[names] or not is_comment
+    end
+    if not by_line then
+      variables.assign(known, line)
+    end
+  end
+  return lists.map(found, function(line)
+    return not (line.is_comment and is_active[line.names]) and line.options or nil
+  end)
 end
 
 ---@param path string

@@ -1,10 +1,17 @@
 --- Expands the simple variables of a Makefile, a justfile or a shell script. Nothing runs, so a
---- variable stays as it is if only a command, a function or the environment could give its value.
+--- variable stays as it is if only a command or the environment could give its value.
 
 local variables = {}
 
 local MAX_DEPTH, MAX_BYTES = 8, 4096 -- of variables within variables, and of an expanded line
-local USES = { "%$%(([%w_]+)%)", "%${([%w_]+)}", "%$([%a_][%w_]*)", "{{%s*([%w_]+)%s*}}" }
+local USES = { "%$%(([%w_]+)%)", "%${([%w_]+)}", "%$([%a_][%w_]*)", "%$(<)",
+  "{{%s*([%w_]+)%s*}}" }
+-- Calls whose results are known without running them, with those results.
+local CALLS = {
+  { "%$%(shell pwd%)", "." }, { "%$%(pwd%)", "." }, { "`pwd`", "." },
+  { '%$%(dirname "?%$0"?%)', "." },
+  { "%$%(abspath ([^$()]*)%)", "%1" }, { "%$%(realpath ([^$()]*)%)", "%1" },
+}
 
 ---@alias sim.Variables table<string, string> values by name
 
@@ -26,6 +33,12 @@ function variables.expand(known, text)
         return before
       end
     end
+    for _, call in ipairs(CALLS) do
+      text = text:gsub(call[1], call[2])
+    end
+    text = text:gsub("%${([%w_]+):?%-([^${}]*)}", function(name, default)
+      return known[name] and "${" .. name .. "}" or default
+    end)
     if text == before then
       break
     end
@@ -44,6 +57,31 @@ function variables.assign(known, line)
   end
   value = value:gsub("%s+#.*", ""):gsub("[\"']", ""):match("^(.*%S)") or ""
   known[name] = operator == "+" and known[name] and known[name] .. " " .. value or value
+end
+
+--- The variables that each line of a Makefile sees. A recipe also sees the assignments below it,
+--- those for its target, and `$<`.
+---@param lines string[]
+---@return sim.Variables[] by line
+function variables.of_makefile(lines)
+  local known, by_target, by_line = variables.new(), {}, {}
+  local current = known
+  for i, line in ipairs(lines) do
+    local targets, rest = line:match("^([^%s#:=][^#:=]*)::?([^:=].*)")
+    targets = targets or line:match("^([^%s#:=][^#:=]*)::?$")
+    if targets then
+      for target in targets:gmatch("%S+") do
+        current = by_target[target] or setmetatable({}, { __index = known })
+        by_target[target] = current
+        variables.assign(current, rest or "")
+        current["<"] = (rest or ""):match("^%s*([^%s=;|]+)[^=]*$") or current["<"]
+      end
+    elseif not line:find("^\t") then
+      variables.assign(known, line)
+    end
+    by_line[i] = line:find("^\t") and current or known
+  end
+  return by_line
 end
 
 return variables

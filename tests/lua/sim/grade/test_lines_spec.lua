@@ -64,8 +64,28 @@ describe("a maelstrom test line", function()
     end)
   end
 
+  local LINE = "maelstrom test -w echo --bin "
+  for what, file in pairs({
+    ["a target's own variable"] = { "Makefile",
+      "B = echo\na: B = new\nb: B = echo\na:\n\t" .. LINE .. "$(B)\n" },
+    ["no other target's variable"] = { "Makefile",
+      "B = new\nb: B = echo\nb:\n\ttrue\na:\r\n\t" .. LINE .. "$(B)\n" },
+    ["the first prerequisite"] = { "Makefile", "B = new\na: $(B) echo\n\t" .. LINE .. "$<\n" },
+    ["make's own folder"] = { "Makefile", "B := $(shell pwd)/new\na:\n\t" .. LINE .. "$(B)\n" },
+    ["abspath"] = { "Makefile", "B = new\na:\n\t" .. LINE .. "$(abspath $(B))\n" },
+    ["a script's own folder"] = { "run.sh", LINE .. '"$(dirname "$0")/new"\n' },
+    ["a default"] = { "run.sh", 'B="${1:-./new}"\n' .. LINE .. '"${B:-echo}"\n' },
+    ["a line that replaced a comment"] = { "run.sh", "# " .. LINE .. "echo\n" .. LINE .. "new\n" },
+    ["a comment that nothing replaced"] = { "run.sh", "# " .. LINE .. "new\n" },
+  }) do
+    it("follows " .. what, function()
+      assert.same({ new = "1" },
+        read({ ["echo/main.go"] = GO, ["new/main.go"] = GO, [file[1]] = file[2] }))
+    end)
+  end
+
   it("keeps a variable that has no end, or that only a command could give", function()
-    for _, value in ipairs({ "$(NODE)$(NODE)$(NODE)$(NODE)$(NODE)", "$(shell pwd)" }) do
+    for _, value in ipairs({ "$(NODE)$(NODE)$(NODE)$(NODE)$(NODE)", "$(shell ls)" }) do
       assert.same({ echo = "1, a guess" }, read({ ["echo/main.go"] = GO, ["new/main.go"] = GO,
         Makefile = "NODE = " .. value .. "\na:\n\tmaelstrom test -w echo --bin $(NODE)\n"
           .. "\tmaelstrom test -w kafka --bin b\n" }))
