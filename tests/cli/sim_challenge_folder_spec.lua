@@ -53,6 +53,16 @@ describe("./sim challenge in a folder", function()
       local ran = sim("script", "challenge 1 . --seeds 1")
       assert.equal(0, ran.status, ran.out .. ran.err)
       assert.matches("program: ./.venv/bin/python ./echo.py", ran.out, 1, true)
+      assert.not_matches("without the project's environment", ran.err)
+    end)
+
+    it("tells of that Python if the user names the script", function()
+      project("named")
+      sh:write("named/echo.py", "import runpy\nrunpy.run_module('mine', run_name='__main__')\n")
+      local err = sim("named", "challenge 1 echo.py --seeds 1").err
+      local words = assert(err:match("without the project's environment; .- as ([^\n]*)"), err)
+      assert.equal(0, sh:run(("%s/sim challenge 1 %s --seeds 1"):format(sh.root, words),
+        { cwd = sh:path("named") }).status)
     end)
   end)
 

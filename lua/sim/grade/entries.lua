@@ -218,11 +218,20 @@ local function of_repository(opts, tasks, folder)
   return found, missing, notes
 end
 
+-- A script that the user names runs as it is, so a note tells of an environment that it misses.
+local function environment_notes(path)
+  local python = not os.getenv("VIRTUAL_ENV")
+    and environments.python_for(path:find("^%.?/") and path or "./" .. path, ".")
+  return python and { format.clean(("%s runs without the project's environment; for that, give "
+    .. "the program as %s"):format(path, escape.command({ escape.command({ python, path }) }))) }
+    or nil
+end
+
 --- Returns what `challenge NAME PROGRAM` runs. Raises a failure if that is not clear.
 ---@param opts table of the command
 ---@return sim.Entry[] entries
 ---@return string[]? missing if it chose programs from a repository: the challenges without one
----@return string[]? notes how it chose them
+---@return string[]? notes how it chose and runs them
 function entries.of(opts)
   local tasks, path = named(opts.operand), nil
   local folder = program.locate(opts.bin[1], opts.bin[2] ~= nil)
@@ -235,7 +244,8 @@ function entries.of(opts)
       or nil, challenge = #tasks == 1 and tasks[1].name or nil }, command_for(opts))
   end
   tasks = opts.operand == "all" and handled_by(opts, path) or tasks
-  return lists.map(tasks, function(task) return entry_of(opts, task, path) end), path and {}
+  return lists.map(tasks, function(task) return entry_of(opts, task, path) end), path and {},
+    environment_notes(folder)
 end
 
 return entries
