@@ -71,6 +71,62 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
     return { "node.on", "local store = {} %0", "node.log[^\n]*", step,
       'return nil, errors.new%("not_supported"%) %-%- TODO: ', "" }
   end
+  local KAFKA = { "node.on", "local logs, committed = {}, {} %0",
+    'node.log%("send[^\n]*', "local log = logs[msg.body.key] or {} logs[msg.body.key] = log "
+      .. "table.insert(log, msg.body.msg)", "offset = 0", "offset = #log - 1",
+    "msgs%[key%] = json.array%(%)", [[%0
+      for i = msg.body.offsets[key] + 1, #(logs[key] or {}) do
+        table.insert(msgs[key], { i - 1, logs[key][i] })
+      end]],
+    'node.log%("commit[^\n]*', "committed[key] = math.max(committed[key] or 0, offset)",
+    "offsets%[key%] = nil", "offsets[key] = committed[key]" }
+  local APPEND = txn([[local key = operation[2]
+    local list = store[key]
+    if operation[1] == "r" then operation[3] = list and { table.unpack(list) } or json.null
+    else store[key] = list or {} table.insert(store[key], operation[3]) end]])
+  local STAR = { "msg.body.topology%[node.id%]",
+    "node.id == node.ids[1] and node.peers or { node.ids[1] }" }
+  local BATCHES = { 'node.log%("got[^\n]*', "take(msg.body.message)", "local neighbours = {}", [[%0
+    local new = {}
+    local function take(value) if values:add(value) then table.insert(new, value) end end
+    node.on("batch", function(msg)
+      for _, value in ipairs(msg.body.list) do take(value) end
+      return { type = "batch_ok" }
+    end)
+    node.every(0.1, function()
+      local body = { type = "batch", list = new }
+      for _, id in ipairs(new[1] and neighbours or {}) do
+        node.spawn(function() repeat until node.rpc(id, body) end)
+      end
+      new = {}
+    end)]] }
+  local FORWARD = { 'local node = require "hearsay"', [[local real = require "hearsay"
+    local node = { on = function(name, fields, handler)
+      real.on(name, fields, function(msg)
+        if real.id == real.ids[1] then return handler(msg) end
+        return real.rpc(real.ids[1], msg.body)
+      end)
+    end }]] }
+  local COPY = { "node.on", [[local store = {}
+    local function put(body)
+      for key, value in pairs(body.writes) do
+        if not store[key] or store[key].stamp <= body.stamp then
+          store[key] = { stamp = body.stamp, value = value }
+        end
+      end
+      return { type = "copy_ok" }
+    end
+    node.on("copy", function(msg) return put(msg.body) end) %0]],
+    "  for _, operation", [[local body = { type = "copy", writes = {},
+      stamp = ("%%020.6f %%s"):format(node.now(), node.id) } %0]],
+    "node.log[^\n]*", [[local key = tostring(operation[2])
+      if operation[1] == "w" then body.writes[key] = operation[3] put(body)
+      else operation[3] = store[key] and store[key].value or json.null end]],
+    'return nil, errors.new%("not_supported"%) %-%- TODO: ',
+    "node.spawn(function() repeat until node.rpc(node.peers[1], body) end) " }
+  local function both(first, second)
+    return table.move(second, 1, #second, #first + 1, { table.unpack(first) })
+  end
   local SMALL = " --rate 30 --time-limit 6 --nemesis-interval 2"
   local ONE_NODE = SMALL .. " --node-count 1 --concurrency 4"
 
@@ -84,22 +140,13 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
       node.every(1, function()
         for _, id in ipairs(node.peers) do node.send(id, { type = "all", list = elements }) end
       end)]] }, SMALL },
-    { "5a", { "node.on", "local logs, committed = {}, {} %0",
-      'node.log%("send[^\n]*', "local log = logs[msg.body.key] or {} logs[msg.body.key] = log "
-        .. "table.insert(log, msg.body.msg)", "offset = 0", "offset = #log - 1",
-      "msgs%[key%] = json.array%(%)", [[%0
-        for i = msg.body.offsets[key] + 1, #(logs[key] or {}) do
-          table.insert(msgs[key], { i - 1, logs[key][i] })
-        end]],
-      'node.log%("commit[^\n]*', "committed[key] = math.max(committed[key] or 0, offset)",
-      "offsets%[key%] = nil", "offsets[key] = committed[key]" }, SMALL },
+    { "3d", both(BATCHES, STAR) }, { "3e", both(BATCHES, STAR) },
+    { "5a", KAFKA, SMALL }, { "5b", both(KAFKA, FORWARD), SMALL },
     { "6a", txn([[local key = operation[2]
       if operation[1] == "w" then store[key] = operation[3]
       else operation[3] = store[key] or json.null end]]), SMALL },
-    { "txn-list-append", txn([[local key = operation[2]
-      local list = store[key]
-      if operation[1] == "r" then operation[3] = list and { table.unpack(list) } or json.null
-      else store[key] = list or {} table.insert(store[key], operation[3]) end]]), ONE_NODE },
+    { "6b", COPY, SMALL }, { "6c", COPY, SMALL },
+    { "txn-list-append", both(APPEND, FORWARD), SMALL },
     { "lin-kv", { 'node.log%("cas.-"not_supported"%)', [[local value = values[msg.body.key]
       if value == nil then return nil, errors.new("key_does_not_exist") end
       if value ~= msg.body.from then return nil, errors.new("precondition_failed") end
@@ -110,6 +157,8 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
     it("passes " .. name, function()
       local sim, file = shell.quote(sh.root .. "/sim"), "mine_" .. name .. ".lua"
       sh:run(("%s new %s %s"):format(sim, name, file), { cwd = sh.folder })
+      local is_harder = name:find("^3[de]$") or name:find("^[56][bc]$") or name:find("^txn")
+      assert.equal(is_harder ~= nil, sh:read(file):find("TODO, after those in the code") ~= nil)
       local text = sh:read(file):match("\nlocal .*")
       for i = 1, #edits, 2 do
         local edited, count = text:gsub(edits[i], edits[i + 1], 1)
@@ -117,8 +166,9 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
         text = edited
       end
       sh:write(file, text)
-      local ran = sh:run(("%s test %s --challenge %s%s --strict --no-report"):format(sim, file,
-        name, options), { cwd = sh.folder })
+      local command = options and "%s test --challenge %s %s" .. options .. " --strict --no-report"
+        or "%s challenge %s %s --seeds 1" -- only that judges the limits
+      local ran = sh:run(command:format(sim, name, file), { cwd = sh.folder })
       assert.equal(0, ran.status, ran.out .. ran.err)
       assert.not_matches("Script errors", ran.out)
     end)

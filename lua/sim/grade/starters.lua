@@ -51,6 +51,21 @@ local TASKS = {
     .. "the crashed ones dead and all others alive, also after a partition or a restart.",
 }
 
+-- What a challenge needs beyond the TODOs in the code, which it shares with an easier one.
+local STAR = "the suggested grid has too many hops. Use a star: the first node has all others as "
+  .. "neighbours, and they have only the first. Then collect the new values, and send them "
+  .. "together ten times a second."
+local FORWARD = "the nodes must agree. The simplest way: only the first node keeps data. The "
+  .. "other passes each request on to it, and returns its reply."
+local COPY = "the other node needs the writes too. Send those of a transaction in one message, and "
+  .. "repeat it until it is answered. Stamp them with the time and the node's id, and keep for "
+  .. "each key the write with the highest stamp."
+local NEXT_STEPS = {
+  ["3d"] = STAR, ["3e"] = STAR,
+  ["5b"] = FORWARD, ["5c"] = FORWARD, ["txn-list-append"] = FORWARD,
+  ["6b"] = COPY, ["6c"] = COPY,
+}
+
 -- By workload: requests with their replies, one request for a test, and the code.
 local FORMS = {}
 
@@ -315,10 +330,17 @@ end
 ---@param task table one of sim.options.challenges.tasks
 ---@return string[]
 function starters.task_text(task)
-  local limits = task.limits
-  return { TASKS[task.name], limits and ("Stay below %d messages between nodes per operation, a "
-    .. "median latency of %d ms, and a max of %d ms."):format(limits.servers, limits.median,
-    limits.most) }
+  local limits, step = task.limits, NEXT_STEPS[task.name]
+  local paragraphs = { TASKS[task.name] }
+  if limits then
+    table.insert(paragraphs, ("Stay below %d messages between nodes per operation, a median "
+      .. "latency of %d ms, and a max of %d ms."):format(limits.servers, limits.median,
+      limits.most))
+  end
+  if step then
+    table.insert(paragraphs, "TODO, after those in the code: " .. step)
+  end
+  return paragraphs
 end
 
 --- Returns the starter script of a challenge.
