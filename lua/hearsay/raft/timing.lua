@@ -21,6 +21,8 @@ local SPACING, LIFETIME = 0.05, 10 -- seconds between two samples, and until the
 ---@field deadline number seconds until a request is given up
 ---@field heartbeat number seconds between a leader's rounds when there are no requests
 ---@field round number seconds
+---@field peak number the longest recent round, since those of large entries are few
+---@field peak_at number
 ---@field network number seconds in which a majority answers
 ---@field samples table<string, raft.Samples> by server; for this one, of its disk
 ---@field server table see hearsay.raft
@@ -32,7 +34,8 @@ local timing = {}
 ---@param server table
 ---@return raft.Timing
 function timing.new(server)
-  local self = setmetatable({ server = server, network = 0, samples = {} }, Timing)
+  local self = setmetatable({ server = server, network = 0, peak = 0, peak_at = 0, samples = {} },
+    Timing)
   self:tell(0)
   return self
 end
@@ -50,8 +53,11 @@ end
 function Timing:tell(network)
   local options = self.server.options
   self.network, self.round = network, math.max(network, self:median(self.server.id) or 0)
+  if self.round >= self.peak or node.now() - self.peak_at > LIFETIME then
+    self.peak, self.peak_at = self.round, node.now()
+  end
   self.election = math.max(options.election, math.min(ELECTION_ROUNDS * self.round, MAX_TIMEOUT))
-  self.deadline = math.max(options.deadline, math.min(DEADLINE_ROUNDS * self.round, MAX_TIMEOUT))
+  self.deadline = math.max(options.deadline, math.min(DEADLINE_ROUNDS * self.peak, MAX_TIMEOUT))
   self.heartbeat = options.heartbeat or math.max(options.election / 5, self.election / 10)
 end
 

@@ -73,6 +73,15 @@ describe("lin_kv.lua", function()
     end)
   end
 
+  it("gives large values the time that they need on their links", function()
+    local nodes = start(50)
+    limit_links(nodes, 600000)
+    load(nodes, { "n1" }, 1, 4, 150000)
+    local counts = load(nodes, { "n1" }, 1, 15, 150000)
+    nodes:run(3)
+    assert.equal(15, counts.ok)
+  end)
+
   it("brings a far follower up to date with one snapshot, and logs that", function()
     local nodes = start(1)
     for _, id in ipairs({ "n0", "n1" }) do
