@@ -75,6 +75,11 @@ local TICK = 1e-6 -- seconds between two stamps of one instant
 ---@field idle_round_trip? number smoothed, of the messages that were sent after a drain
 ---@field latest number the latest round trip
 ---@field measured_at number the time of the latest measurement; math.huge if there is none
+---@field answered number the latest stamp that was answered
+---@field overtaking number the most seconds by which messages have lately overtaken each other. No
+---   queue does that, so it is the network's own jitter
+---@field overtaken_at number when that was seen
+---@field has_met_queue? boolean whether a flight was delayed since the flow began, or started over
 ---@field is_congested? boolean whether the latest flight was delayed
 ---@field clear_at number when a flight was last not delayed
 ---@field drain? hearsay.flow.Drain the latest one that it has joined
@@ -137,8 +142,20 @@ function flow.new()
   return setmetatable({
     sent = 0, confirmed = 0, window = FIRST_WINDOW, load = 0, flights = {},
     last_stamp = -math.huge, confirmed_at = -math.huge, deviation = 0, min_round_trip = math.huge,
-    latest = 0, measured_at = math.huge, clear_at = math.huge,
+    latest = 0, measured_at = math.huge, clear_at = math.huge, answered = -math.huge,
+    overtaking = 0, overtaken_at = 0,
   }, Flow)
+end
+
+--- Makes another flow to the same peer, at position 0. It starts with the estimates of this one.
+---@return hearsay.flow.Flow
+function Flow:fork()
+  local other = flow.new()
+  for name, value in pairs(self) do
+    other[name] = value
+  end
+  other:rewind(0)
+  return other
 end
 
 --- Forgets what is in flight, and goes on from a position. Keeps the window and the round trip.
@@ -171,6 +188,7 @@ end
 local function forget(self)
   self.window, self.measured_at, self.is_congested = FIRST_WINDOW, math.huge, nil
   self.round_trip, self.deviation, self.latest, self.idle_round_trip = nil, 0, 0, nil
+  self.overtaking, self.has_met_queue = 0, nil
   if self.load == 0 then -- or the next round trip would include our queue
     self.min_round_trip = math.huge
   end
@@ -255,11 +273,28 @@ end
 
 ---@param self hearsay.flow.Flow
 ---@param stamp number of the message that was answered
+local function note_order(self, stamp)
+  local now, lead = self.measured_at, math.min(self.answered - stamp, MAX_TIMEOUT)
+  if lead > self.overtaking / 2 then
+    self.overtaking, self.overtaken_at = math.max(lead, self.overtaking), now
+  elseif now - self.overtaken_at > PERIOD then
+    self.overtaking, self.overtaken_at = self.overtaking / 2, now
+  end
+  self.answered = math.max(self.answered, stamp)
+end
+
+---@param self hearsay.flow.Flow
+---@param stamp number of the message that was answered
 ---@return number seconds its round trip
 local function measure(self, stamp)
   local now, joined = node.now(), self.drain
   local seconds = math.max(0, now - stamp)
   self.measured_at, self.latest = now, seconds
+  if stamp < self.answered or self.overtaking > 0 then
+    note_order(self, stamp)
+  else
+    self.answered = stamp
+  end
   self.min_round_trip = math.min(self.min_round_trip, seconds)
   if joined and not self.has_remeasured and stamp >= joined.empty_at and stamp < joined.ends_at then
     self.min_round_trip, self.has_remeasured = seconds, true
@@ -277,20 +312,24 @@ local function measure(self, stamp)
 end
 
 -- Scales the window so that the queueing delay would meet the target. The flight has shown a speed
--- of `load` in `seconds`, so flows that share a link do not overshoot it together. Latency that is
--- long, or varies by itself, raises the target.
+-- of `load` in `seconds`, so flows that share a link do not overshoot it together. Until it has met
+-- a queue, the window grows faster. Latency that is long, or varies by itself, raises the target.
 ---@param self hearsay.flow.Flow
 ---@param flight hearsay.flow.Flight
 ---@param seconds number its round trip
 local function adapt(self, flight, seconds)
-  local least = self.min_round_trip
-  self.is_congested = seconds - least > CONGESTED
+  local least, jitter = self.min_round_trip, 2 * self.overtaking
+  local delay = seconds - least
+  self.is_congested = delay > CONGESTED + jitter
+  self.has_met_queue = self.has_met_queue or self.is_congested
   if not self.is_congested or self.clear_at == math.huge then
     self.clear_at = self.measured_at
   end
   local noise = 2 * ((self.idle_round_trip or least) - least)
-  local goal = least + math.min(math.max(TARGET_DELAY, least, noise), MAX_DELAY)
-  local fitting = flight.load * goal / math.max(seconds, goal / MAX_GROWTH)
+  local target = math.min(math.max(TARGET_DELAY, least, noise), MAX_DELAY) + jitter
+  local goal = least + target
+  local growth = self.has_met_queue and goal / seconds or target / delay
+  local fitting = flight.load * math.min(growth, MAX_GROWTH)
   if seconds > goal and not is_draining(self, self.measured_at) then
     self.window = math.max(MIN_WINDOW, self.window / 2, math.min(self.window, fitting))
   elseif seconds <= goal and fitting > self.window then
@@ -304,7 +343,7 @@ end
 local function detect_loss(self, stamp)
   local lead = stamp - self.flights[1].stamp
   local reordering = math.min(math.max(self.round_trip / 4, 2 * self.deviation), FIRST_TIMEOUT)
-  if lead > reordering then
+  if lead > reordering and lead > 1.5 * self.overtaking then
     if lead > 2 * self:timeout() then -- after an outage, the link's speed is unknown again
       self.window = math.min(self.window, FIRST_WINDOW)
     else

@@ -59,6 +59,10 @@ function flow.new() end
 ---@class hearsay.flow.Flow
 local a_flow = {}
 
+---Makes another flow to the same peer, at position 0. It starts with the estimates of this one.
+---@return hearsay.flow.Flow
+function a_flow:fork() end
+
 ---Forgets what is in flight, and goes on from a position. Keeps the window and the round trip.
 ---@param position integer the peer has all items up to here
 function a_flow:rewind(position) end

@@ -141,6 +141,21 @@ describe("a flow", function()
     assert.equal(2, peer.sent)
   end)
 
+  it("learns by how much messages overtake each other", function()
+    local peer = flow.new()
+    local function overtake()
+      local first = peer:record(peer.sent + 1, 10)
+      now = now + 1.5
+      local second = peer:record(peer.sent + 1, 10)
+      now = now + 0.1
+      peer:confirm(peer.confirmed, second)
+      local has_gone_back = peer.sent == peer.confirmed
+      peer:confirm(peer.confirmed + 2, first)
+      return has_gone_back
+    end
+    assert.same({ true, false }, { overtake(), overtake() })
+  end)
+
   it("goes back for a peer that has lost its count, but not for a late answer", function()
     local peer = flow.new()
     local early = peer:stamp()
