@@ -61,8 +61,8 @@ local link = {
 }
 
 local greet_at
-local is_received = {} -- by kind: whether links take these messages, and not the script
-local is_own = {} -- by kind: whether the library has chosen it, see hearsay.own
+local is_received = {} -- by a script's kind: whether links take these messages, and not the script
+local own_kinds = {} -- by a table of links: the set of its kinds that the library has chosen
 
 --- Identifies this run of the node: versions from before a restart mean nothing. Call after init.
 -- @treturn integer the same number until the node ends
@@ -114,7 +114,6 @@ local function listen(on, links, kind, after, more)
   for name, field in pairs(more or {}) do
     fields[name] = field
   end
-  is_received[kind] = true
   local reply_type = kind .. "_ok"
   on(kind, fields, function(msg)
     local peer, body = links[msg.src], msg.body
@@ -138,6 +137,7 @@ end
 --   message, of which `count` values were new
 -- @tparam[opt] table more further fields of the messages, as for node.on
 function link.on(links, kind, after, more)
+  is_received[kind] = true
   listen(node.on, links, kind, after, more)
 end
 
@@ -148,7 +148,8 @@ end
 -- @tparam[opt] fun(link:table,body:table,count:integer) after
 -- @tparam[opt] table more
 function link.on_own(links, kind, after, more)
-  is_own[kind] = true
+  own_kinds[links] = own_kinds[links] or {}
+  own_kinds[links][kind] = true
   listen(own.on, links, kind, after, more)
 end
 
@@ -230,7 +231,7 @@ function Link:compare(ranges, summaries)
     sender:drop(0, 0)
     self:publish()
   elseif self.group.whole then
-    handover().if_many(self, #self.set)
+    handover().if_many(self, #self.set, true)
   end
   return true
 end
@@ -271,7 +272,7 @@ function Link:next_body()
   local sender, body = self.sender, self:new_body()
   local flow = sender.flow
   local values
-  if is_received[self.kind] then
+  if self.is_received then
     body.from = flow.sent
     values, body.link_stamp = sender:take()
     body.version = flow.sent
@@ -293,7 +294,7 @@ function Link:carry()
   node.send(self.id, self:next_body())
 end
 
--- Sends a part of a repair: {its number, from, version}. It has no news.
+-- Sends a part of a repair: {its number, from, version, whether it takes turns}. It has no news.
 function Link:send_part(values, stamp, part)
   local body, position = self:new_body(), self.sender.flow.confirmed
   body.values, body.link_stamp, body.link_repair = values, stamp, part
@@ -304,17 +305,21 @@ end
 -- Notes that the policy wants to send all present values.
 function Link:aim(kind, more)
   if kind ~= self.kind then
-    self.kind, self.type = kind, is_own[kind] and own.types[kind] or kind
+    local is_own = (own_kinds[self.group.links] or NO_VALUES)[kind]
+    self.kind, self.type = kind, is_own and own.types[kind] or kind
+    self.is_received = is_own or is_received[kind]
     groups.sending[self.type] = self.group
   end
   local group, sender = self.group, self.sender
   self.more, sender.goal = more, #self.set
-  if is_received[kind] and group.whole then
+  if self.is_received and group.whole then
     local old = group:old_version()
     if self.sent_at == -math.huge and sender.sent < sender.goal then
       handover().at_first(self)
     elseif sender.sent < old then
-      handover().if_many(self, old)
+      handover().if_stalled(self, old)
+    else
+      self.lags_since = nil
     end
   end
 end
@@ -476,7 +481,8 @@ function Link:take_ack(body)
   if sender ~= self.sender then
     return
   elseif body.repair then
-    return self.repair and self.repair:confirm(body.repair, body.got, body.stamp)
+    return self.repair and self.repair:confirm(body.repair, body.got, body.stamp,
+      body.must_stop)
   end
   sender:confirm(body.got, body.stamp)
   self:publish()
@@ -488,11 +494,11 @@ end
 
 -- Receiving -------------------------------------------------------------------------------------
 
-function Link:acknowledge(body, got, repair)
+function Link:acknowledge(body, got, repair, must_stop)
   local stamp = body.link_stamp
   node.send(self.id, { type = own.types.link_ack, kind = body.type, session = groups.session(),
     of = body.session, got = got, size = #self.group.filled,
-    stamp = type(stamp) == "number" and stamp or nil, repair = repair })
+    stamp = type(stamp) == "number" and stamp or nil, repair = repair, must_stop = must_stop })
 end
 
 function Link:receive_part(body, is_for_us)
@@ -506,14 +512,18 @@ function Link:receive_part(body, is_for_us)
   if whole == self.set then
     self:skip(before)
   end
-  groups.note_recovered(whole, before, self.id)
-  self.group:turns():note(self.id, count)
+  local takes_turns = part[4] == true
+  if takes_turns or whole ~= self.set then -- what a slow link brings is still news to the others
+    groups.note_recovered(whole, before, self.id)
+  end
+  local must_stop = takes_turns and #body.values > 0
+    and self.group:turns():note(self.id, #body.values, count)
   local got = 0
   if is_for_us then
     got = self.receiver:take_part(part[1], part[2], part[3])
   end
   if got then
-    self:acknowledge(body, got, part[1])
+    self:acknowledge(body, got, part[1], must_stop or nil)
   end
   return count
 end
@@ -557,7 +567,7 @@ end
 --- Notes that the values after a version came from the other node, so it will not get them back.
 -- @tparam integer before a version of our set
 function Link:skip(before)
-  if before < #self.set then
+  if before < #self.set and self.theirs then -- or we would not notice that it has lost them
     self.sender:drop(before, #self.set)
     self:publish()
   end

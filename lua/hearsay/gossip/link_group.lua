@@ -26,7 +26,6 @@ local Group = {}
 Group.__index = Group
 
 local groups = {
-  OLD = OLD,
   sending = {}, ---@type table<string, hearsay.gossip.Group?> by the type of their messages
   receiving = {}, ---@type table<string, hearsay.gossip.Group?> the same
 }
@@ -77,7 +76,7 @@ local function answer_comparison(msg)
   if body.patience and not turns:enter(msg.src, math.min(body.patience, MAX_PATIENCE)) then
     reply.is_busy = true
   else
-    turns:note(msg.src, 0)
+    turns:renew(msg.src)
     reply.size, reply.summaries = #group.filled, backlog.summarize(group.filled, body.ranges)
   end
   return reply
@@ -99,7 +98,8 @@ end
 function groups.new(set, into, whole)
   if not all[1] then
     own.on("link_ack", { kind = "string", session = "integer", of = "integer", got = "natural",
-      size = "natural", stamp = "number?", repair = "integer?" }, take_ack)
+      size = "natural", stamp = "number?", repair = "integer?", must_stop = "boolean?" },
+      take_ack)
     own.on("link_compare", { kind = "string", ranges = "array", patience = "seconds?" },
       answer_comparison)
     own.on("link_done", { kind = "string" }, end_turn)

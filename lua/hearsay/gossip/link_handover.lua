@@ -3,10 +3,11 @@
 --- Sending news costs no round trip, but each neighbour sends its own copy. That is the price of
 --- fresh values, and too high for many old ones.
 
-local groups = require "hearsay.gossip.link_group"
 local node = require "hearsay"
 
 local WORTH_REPAIRING = 4096 -- bytes
+local SILENT = 4 -- seconds without a confirmation
+local SLOW = 10 -- seconds for which old values have waited on a full link
 
 --- What this file needs of a link.
 ---@class hearsay.gossip.handover.Link: hearsay.gossip.repair.Link
@@ -15,6 +16,7 @@ local WORTH_REPAIRING = 4096 -- bytes
 ---@field kind? string nil until the policy has sent something
 ---@field met_at integer the version of the set when the link was made, or noticed a restart
 ---@field has_restarted? boolean
+---@field lags_since? number since when old values wait
 
 local handover = {}
 
@@ -71,14 +73,28 @@ function handover.at_first(link)
   end
 end
 
---- Some old values were not sent yet. If the peer has lately confirmed others, the link is only
---- slow, and its repair does not wait for those of other nodes.
+--- Hands over the unsent values up to a version, unless they are few.
+---@param link hearsay.gossip.handover.Link
+---@param version integer
+---@param needs_turn boolean
+function handover.if_many(link, version, needs_turn)
+  if link.sender:exceeds(link.sender.sent, version, WORTH_REPAIRING) then
+    news(link, version, needs_turn)
+  end
+end
+
+--- Some old values were not sent yet. If the link was unused, or its peer is silent, other nodes
+--- may have the same ones for it. A link that is only slow gets time to open its window, and its
+--- repair does not wait for those of other nodes.
 ---@param link hearsay.gossip.handover.Link
 ---@param version integer up to which values are old
-function handover.if_many(link, version)
-  local sender = link.sender
-  if sender:exceeds(sender.sent, version, WORTH_REPAIRING) then
-    news(link, version, node.now() - sender.flow.confirmed_at > groups.OLD)
+function handover.if_stalled(link, version)
+  local flow, now = link.sender.flow, node.now()
+  link.lags_since = link.lags_since or now
+  if flow.load == 0 or flow:is_silent(SILENT) then
+    handover.if_many(link, version, true)
+  elseif flow.is_congested and now - link.lags_since > SLOW then
+    handover.if_many(link, version, false)
   end
 end
 

@@ -3,7 +3,8 @@
 ---
 ---     idle --want--> wanted --the peer answers--> waiting --> comparing --> sending --> idle
 ---                      ^                             |            |            |
----                      '---- no answer, or more is wanted --------'------------'
+---                      '-----------------------------'------------'------------'
+---                        no answer, another node is faster, or more is wanted
 ---
 ---     wanted      each message of the link asks for an answer
 ---     waiting     for this node's own repair, and then for a turn (hearsay.gossip.link_turns)
@@ -18,7 +19,6 @@
 --- * A repair that is closed sends nothing more.
 
 local channel = require "hearsay.channel"
-local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
@@ -55,7 +55,6 @@ local FILL_GAP = 2 -- seconds without a part, after which this node's own repair
 ---@field wanted? hearsay.gossip.Range
 ---@field taken? hearsay.gossip.Range
 ---@field number integer of the latest range that was taken
----@field flow hearsay.flow.Flow it keeps what earlier ranges measured
 ---@field sender? hearsay.gossip.Sender while it sends
 local Repair = {}
 Repair.__index = Repair
@@ -68,8 +67,7 @@ local count = 0 -- of the ranges that this node has taken
 ---@param set hearsay.seen.seen
 ---@return hearsay.gossip.Repair
 function repair.new(link, set)
-  return setmetatable({ link = link, set = set, state = "idle", number = 0, flow = flow.new() },
-    Repair)
+  return setmetatable({ link = link, set = set, state = "idle", number = 0 }, Repair)
 end
 
 --- Takes over the values from one version to another.
@@ -204,13 +202,12 @@ local function run(self, size, known)
     return
   end
   self.state, self.taken, self.wanted = "comparing", range, nil
-  local sender = senders.new(self.set, self, self.flow)
+  local sender = senders.new(self.set, self, self.link.sender.flow:fork())
   if is_worth_comparing(sender, range, reply.size - known)
     and not compare(self, sender.backlog, reply.summaries) then
     return
   end
   count = count + 1
-  self.flow:rewind(0)
   sender.goal, sender.is_persistent = range.to, true
   sender:drop(0, range.from)
   self.state, self.number, self.sender = "sending", count, sender
@@ -230,21 +227,32 @@ end
 ---@param is_probe? boolean
 function Repair:carry(is_probe)
   local sender = assert(self.sender)
-  local from, values, stamp = self.flow.sent, senders.NO_VALUES, nil
+  local flow = sender.flow
+  local from, values, stamp = flow.sent, senders.NO_VALUES, nil
   if not is_probe then
     sender:drop(sender.goal, #self.set) -- later values are news
     values, stamp = sender:take()
   end
-  self.link:send_part(values, stamp or self.flow:stamp(), { self.number, from, self.flow.sent })
+  self.link:send_part(values, stamp or flow:stamp(),
+    { self.number, from, flow.sent, self.taken.needs_turn })
 end
 
 --- Takes the acknowledgement of a part.
 ---@param number integer of its repair
 ---@param got integer
 ---@param stamp? number
-function Repair:confirm(number, got, stamp)
-  if self.state == "sending" and number == self.number then
-    self.sender:confirm(got, stamp)
+---@param must_stop? boolean whether the peer gets these values faster from another node
+function Repair:confirm(number, got, stamp, must_stop)
+  local sender, taken = self.sender, self.taken
+  if self.state ~= "sending" or number ~= self.number or not sender or not taken then
+    return
+  end
+  sender:confirm(got, stamp)
+  if must_stop and sender:state() ~= "idle" then
+    channel.stop(sender)
+    self:want(sender.confirmed, taken.to, true)
+    self.sender, self.taken, self.state = nil, nil, "wanted"
+  else
     proceed(self)
   end
 end

@@ -1,22 +1,31 @@
 --- Lets the peers that repair a set take turns. If all repaired it at once, each would send
 --- everything that it lacks.
 ---
---- One peer at a time has a turn. When turns bring nothing, the set is whole, and twice as many
---- peers may check that together. A peer that falls silent loses its turn.
+--- One peer at a time has a turn, with these exceptions:
+---
+--- * When turns bring nothing, the set is whole, and twice as many peers may check that together.
+--- * A peer that sends no values for a while loses its turn.
+--- * A long turn may be on a slow link, so another peer is let in, after 2, 6, 18, .. seconds. A
+---   peer whose values come too late loses its turn, unless it is much faster than the others.
 
 local node = require "hearsay"
 
-local LEASE = 4 -- seconds of silence
+local LEASE = 4 -- seconds without values
 local MAX_TURNS = 16
-local LOOK = 0.5 -- seconds from one look for silent peers to the next
+local FIRST_RACE, RACE_GROWTH = 2, 3 -- seconds until a further peer is let in, and their factor
+local MIN_RACE = 1 -- seconds in which that peer can open its window
+local LOOK = 0.5 -- seconds from one look for a free turn to the next
 
 ---@class hearsay.gossip.Turn
----@field heard_at number
+---@field active_at number
 ---@field parts integer the messages that have brought new values
 
 ---@class hearsay.gossip.Turns
 ---@field held table<string, hearsay.gossip.Turn?> by peer
+---@field carried table<string, integer?> by peer: its values since a turn was last given
 ---@field allowed integer turns at a time
+---@field given_at number when a turn was last given
+---@field race number seconds from then until a further peer is let in
 ---@field waiting integer peers that wait for a turn
 ---@field filled_at number when a repair last brought new values
 ---@field ended table a condition
@@ -31,23 +40,40 @@ local turns = {}
 ---@param set hearsay.seen.seen
 ---@return hearsay.gossip.Turns
 function turns.of(set)
-  by_set[set] = by_set[set] or setmetatable({ held = {}, allowed = 1, waiting = 0,
-    filled_at = -math.huge, ended = node.condition() }, Turns)
+  by_set[set] = by_set[set] or setmetatable({ held = {}, carried = {}, allowed = 1, given_at = 0,
+    race = FIRST_RACE, waiting = 0, filled_at = -math.huge, ended = node.condition() }, Turns)
   return by_set[set]
 end
 
 ---@param self hearsay.gossip.Turns
----@return boolean
-local function has_free_turn(self)
+---@return integer
+local function count_held(self)
   local count = 0
   for id, turn in pairs(self.held) do
-    if node.now() - turn.heard_at > LEASE then
+    if node.now() - turn.active_at > LEASE then
       self.held[id] = nil
     else
       count = count + 1
     end
   end
-  return count < self.allowed
+  return count
+end
+
+---@param self hearsay.gossip.Turns
+---@param id string
+---@return boolean # whether the peer has got a turn
+local function try_to_give(self, id)
+  local count, now = count_held(self), node.now()
+  if count == 0 then
+    self.race = FIRST_RACE
+  elseif count >= self.allowed then
+    if now - self.given_at < self.race then
+      return false
+    end
+    self.race = RACE_GROWTH * self.race
+  end
+  self.held[id], self.carried, self.given_at = { active_at = now, parts = 0 }, {}, now
+  return true
 end
 
 --- Waits for a turn.
@@ -57,28 +83,60 @@ end
 function Turns:enter(id, patience)
   local deadline = node.now() + patience
   self.held[id], self.waiting = nil, self.waiting + 1
-  while not has_free_turn(self) and node.now() < deadline do
+  local has_turn = try_to_give(self, id)
+  while not has_turn and node.now() < deadline do
     self.ended:wait(math.min(LOOK, math.max(deadline - node.now(), 1e-3)))
+    has_turn = try_to_give(self, id)
   end
   self.waiting = self.waiting - 1
-  if has_free_turn(self) then
-    self.held[id] = { heard_at = node.now(), parts = 0 }
-  end
-  return self.held[id] ~= nil
+  return has_turn
 end
 
---- Notes a message of a peer's repair.
+--- Notes that a peer goes on comparing.
 ---@param id string
----@param count integer its new values
-function Turns:note(id, count)
+function Turns:renew(id)
+  if self.held[id] then
+    self.held[id].active_at = node.now()
+  end
+end
+
+-- Whether another peer with a turn has lately sent at least half as much.
+---@param self hearsay.gossip.Turns
+---@param id string
+---@return boolean
+local function is_outrun(self, id)
+  if node.now() - self.given_at < MIN_RACE or count_held(self) == 0 then
+    return false
+  end
+  for other in pairs(self.held) do
+    if other ~= id and 2 * (self.carried[other] or 0) >= self.carried[id] then
+      return true
+    end
+  end
+  return false
+end
+
+--- Notes a part of a peer's repair that has values.
+---@param id string
+---@param count integer its values
+---@param new integer those that the set lacked
+---@return boolean # whether the peer should stop, since another one is faster
+function Turns:note(id, count, new)
   local turn = self.held[id]
-  if count > 0 then
+  self:renew(id)
+  if new > 0 then
     self.filled_at = node.now()
   end
-  if turn then
-    turn.heard_at, turn.parts = node.now(), turn.parts + math.min(count, 1)
+  if turn and new > 0 then
+    turn.parts = turn.parts + 1
     self.allowed = turn.parts > 1 and 1 or self.allowed
   end
+  self.carried[id] = (self.carried[id] or 0) + count
+  if 2 * new < count and is_outrun(self, id) then
+    self.held[id] = nil
+    return true
+  end
+  return false
 end
 
 --- Ends a peer's turn, if it has one.

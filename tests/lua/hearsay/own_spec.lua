@@ -62,6 +62,23 @@ for name, part in pairs(PARTS) do
   end)
 end
 
+it("a script's links keep apart from those of a policy with the same type", function()
+  local nodes = testing.start(script("", PARTS.batch, [[
+    local link, mine = require "hearsay.gossip.link", require("hearsay.seen").new()
+    local links = link.all(mine)
+    link.on(links, "batch")
+    node.on("mine", function()
+      mine:add(node.id)
+      links.n1:send("batch")
+      return { type = "mine_ok", size = #mine }
+    end)
+  ]]), { nodes = 2, strict = true })
+  nodes:ask("n0", { type = "mine" })
+  nodes:run(5)
+  assert.same({ 0, 2 },
+    { nodes:ask("n1", { type = "size" }).size, nodes:ask("n1", { type = "mine" }).size })
+end)
+
 it("two handlers of a script for one type are still an error", function()
   local _, why = testing.load(script("", PARTS.batch, 'take "batch" take "batch"'),
     { nodes = { "n0" } })

@@ -154,19 +154,18 @@ describe("a link that receives", function()
   it("lets one peer at a time repair it", function()
     local function ask(src)
       news({}, src)
-      return tell(src, { type = "link_compare", kind = "news", ranges = { 1 }, patience = 2,
+      return tell(src, { type = "link_compare", kind = "news", ranges = { 1 }, patience = 1,
         msg_id = 1 })[1]
     end
     assert.equal(0, ask("n1").size)
     assert.is_nil(ask("n2"))
-    nodes:run(2)
+    nodes:run(1)
     assert.is_true(arrived()[1].is_busy)
     assert.is_nil(ask("n2"))
     assert.equal(0, tell("n1", { type = "link_done", kind = "news" })[1].size)
     assert.is_nil(ask("n1"))
-    nodes:run(3)
+    nodes:run(5)
     assert.is_true(arrived()[1].is_busy)
-    nodes:run(2)
     assert.equal(0, ask("n1").size) -- n2 has fallen silent
   end)
 

@@ -9,9 +9,10 @@ local POLICIES = { "hub", "push", "batch", "direct", "plumtree", "push_pull", "a
 local Lab = setmetatable({}, { __index = testing.Nodes })
 Lab.__index = Lab
 
-local function start(script, count, args, latency)
+local function start(script, count, args, latency, distribution)
   local self = setmetatable(testing.start("challenges/" .. script,
-    { nodes = count, args = args, latency = latency or 20, strict = true }), Lab)
+    { nodes = count, args = args, latency = latency or 20, latency_dist = distribution,
+      strict = true }), Lab)
   self.is_set, self.count = script == "g_set.lua", 0
   self.world:measure(self.ids, "none", 0)
   self:run(5)
@@ -102,6 +103,65 @@ describe("a repair costs what is missing", function()
       nodes:check_cost("n3", 1000, function() nodes:restart("n3") end)
     end)
   end
+end)
+
+describe("a restarted node with several neighbours", function()
+  -- Restarts n3 while only n1 can reach it, and lets n1 begin.
+  local function begin_repair()
+    local nodes = start("broadcast_3c.lua", 4, { topology = "total" })
+    nodes:add("n1", 1000)
+    nodes:run(5)
+    nodes:limit(1e6)
+    nodes:cut("n3", { "n0", "n2" })
+    nodes:restart("n3")
+    nodes:eventually(10, function() return nodes:size("n3") > 0 end)
+    nodes:heal()
+    return nodes
+  end
+
+  it("is filled by another one if the first stops hearing it", function()
+    local nodes = begin_repair()
+    nodes:cut_one_way("n3", "n1")
+    nodes:run(10)
+    assert.equal(1000, nodes:size("n3"))
+  end)
+
+  it("is filled by a fast one if the first is slow", function()
+    local nodes = begin_repair()
+    nodes.world:uplink("n1", 0, 10000)
+    nodes:run(10)
+    assert.equal(1000, nodes:size("n3"))
+  end)
+
+  it("pays for little more than one repair if all are slow", function()
+    local nodes = start("broadcast_3c.lua", 6, { topology = "total" })
+    nodes:add("n1", 1000)
+    nodes:run(5)
+    nodes:limit(50000)
+    nodes:check_cost("n3", 1000 / 2, function() nodes:restart("n3") end)
+  end)
+end)
+
+for _, distribution in ipairs({ "constant", "uniform" }) do
+  it("keeps up with large values when a hop takes a second: " .. distribution, function()
+    local nodes = start("broadcast_3e.lua", 3, nil, 1000, distribution)
+    for second = 1, 20 do
+      nodes:add("n" .. second % 3, 100)
+      nodes:run(1)
+    end
+    nodes:run(10)
+    assert.same({ 2000, 2000 }, { nodes:size("n1"), nodes:size("n2") })
+  end)
+end
+
+it("plumtree returns a value to a node that restarts before it has announced it", function()
+  local nodes = testing.start("challenges/variants/broadcast_plumtree.lua",
+    { nodes = 3, latency = 10, strict = true })
+  nodes:ask("n0", { type = "broadcast", message = 1 })
+  nodes:run(0.03)
+  nodes:restart("n0")
+  nodes:run(15)
+  assert.same({ 1 }, nodes:ask("n0", { type = "read" }).messages)
 end)
 
 it("a new value does not wait behind the repair of the hub", function()
