@@ -114,13 +114,10 @@ static int get_stream(lua_State *L)
   return 1;
 }
 
-/* io.type, which libraries such as luassert call while they load. The only file is io.stderr.
- * It still raises for false, since the library tests for the sandbox with pcall(io.type, false). */
+/* io.type, which libraries such as luassert call while they load. The only file is io.stderr. */
 static int get_file_type(lua_State *L)
 {
   luaL_checkany(L, 1);
-  if (lua_isboolean(L, 1) && !lua_toboolean(L, 1))
-    return unavailable(L);
   luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_LOADED_TABLE); // value loaded
   if (lua_getfield(L, -1, "hearsay.stderr") == LUA_TTABLE && lua_rawequal(L, 1, -1))
     lua_pushliteral(L, "file");
@@ -423,8 +420,7 @@ static void allow_metatables(lua_State *L)
 static void allow_stderr(lua_State *L)
 {
   lua_getglobal(L, "io"); // io
-  lua_pushliteral(L, "io.type");
-  lua_pushcclosure(L, get_file_type, 1);
+  lua_pushcfunction(L, get_file_type);
   lua_setfield(L, -2, "type");
   lua_createtable(L, 0, 1); // io metatable
   lua_pushcfunction(L, get_stream);

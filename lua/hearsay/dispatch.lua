@@ -111,7 +111,7 @@ end
 
 -- A sandboxed script cannot read its source, so there the simulator gives this warning.
 local function warn_of_arguments()
-  if arg[1] and pcall(io.type, false) then
+  if arg[1] and pcall(io.output) then
     local files = require "hearsay.script_files"
     local why = files.why_unread(arg[0], arg, files.read)
     if why then

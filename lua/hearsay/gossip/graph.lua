@@ -72,7 +72,7 @@ local function build(wanted, needs_hops)
   local graphs, files = require "hearsay.graph", require "hearsay.script_files"
   local from = graphs.name_of(wanted) and node.id or node.ids[1]
   if is_file(wanted) then
-    if not pcall(io.type, false) then
+    if not pcall(io.output) then -- the sandbox refuses it
       return require("hearsay.failure").need((dispatch.graphs or {})[wanted],
         "a sandboxed script has no files, and init did not bring this graph")
     end

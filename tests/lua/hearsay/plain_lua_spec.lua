@@ -77,7 +77,7 @@ describe("io.stderr in the simulator", function()
     sh:write("checked.lua", [[local node, check = require "hearsay", require "luassert"
       node.on("echo", function(msg)
         check.same({ "file" }, { io.type(io.stderr), io.type(io.stdout), io.type({}) })
-        check.is_false((pcall(io.type, false))) -- the library's test for the sandbox
+        check.is_nil(io.type(false))
         check.has_error(function() check.same({}, msg.body) end)
         return { type = "echo_ok", echo = msg.body.echo }
       end)]])
