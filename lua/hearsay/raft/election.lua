@@ -61,7 +61,8 @@ function Election:stand()
   server.rejoin:wait()
   local term = server.term + 1
   if server.rejoin:is_whole() and self:wins(term, true) and server.term == term - 1 then
-    self.deadline = math.max(self.deadline, node.now() + 3 * server.timing.round) -- for the votes
+    local rounds = 3 + 4 * node.random() -- for the votes; random, or rivals would stay in step
+    self.deadline = math.max(self.deadline, node.now() + rounds * server.timing.round)
     server:set_term(term, server.id)
     server:sync()
     if self:wins(term, false) and server.term == term then

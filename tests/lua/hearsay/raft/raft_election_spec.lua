@@ -62,6 +62,39 @@ describe("a server that hears no leader", function()
   end)
 end)
 
+describe("a candidate on a slow network", function()
+  -- The seconds from winning a pre-vote to the next one, when answers take 0.3 s.
+  local function wait_of(seed)
+    local one = lab.start(3, nil, { seed = seed })
+    local function next_trial()
+      local asked
+      one:take()
+      repeat
+        one:run(0.02)
+        asked = one:take_last("raft_vote", "n1")
+      until asked and asked.is_trial
+      return asked
+    end
+    for try = 1, 4 do
+      local trial = next_trial()
+      one:run(0.3)
+      one:answer(trial, { term = 0, is_granted = try == 4 })
+    end
+    local began = one.nodes:now()
+    next_trial()
+    return one.nodes:now() - began
+  end
+
+  it("tries again after a random time, so that rivals do not stay in step", function()
+    local least, most = math.huge, 0
+    for seed = 1, 8 do
+      local wait = wait_of(seed)
+      least, most = math.min(least, wait), math.max(most, wait)
+    end
+    assert(least > 0.8 and most - least > 0.4, least .. " to " .. most)
+  end)
+end)
+
 describe("a vote", function()
   it("goes to one candidate in a term, and not to a term that is over", function()
     local one = lab.start(3)
