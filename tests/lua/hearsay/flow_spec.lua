@@ -46,6 +46,14 @@ describe("a flow", function()
     assert.equal(32 * 65536, round(settled(1e9), 1e9))
   end)
 
+  it("opens it in three round trips, however long they are", function()
+    local peer = flow.new()
+    for _ = 1, 3 do
+      round(peer, 1e9, 2)
+    end
+    assert.equal(32 * 65536, round(peer, 1e9, 2))
+  end)
+
   it("queues about half a second on a slow link", function()
     for _, speed in ipairs({ 2e3, 2e4, 1e6 }) do
       local peer, seconds = settled(speed), {}
