@@ -77,7 +77,7 @@ end)
 node.on_init(function()
   node.after(0.3, load) -- the service may start later than this node
   node.every(WINDOW, function()
-    local record = known[node.id]
+    local record = node.all_started() and known[node.id]
     for _, id in ipairs(record and node.peers or {}) do
       node.send(id, { type = "written", version = record[1], total = record[2] })
     end

@@ -7,6 +7,9 @@
 
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
+local own = require "hearsay.own"
+
+local START_POLL = 0.02 -- seconds between two looks whether all nodes of a new group have started
 
 local Election = {}
 Election.__index = Election
@@ -43,6 +46,9 @@ function Election:hear()
 end
 
 function Election:run()
+  while self.server.term == 0 and node.peers[1] and not node.all_started() do
+    node.sleep(START_POLL)
+  end
   while true do
     while node.now() < self.deadline do
       node.sleep(math.max(self.deadline - node.now(), 0.001))
@@ -81,7 +87,7 @@ function Election:wins(term, is_trial)
   end
   for _, id in ipairs(node.peers) do
     node.spawn(function()
-      local reply = node.rpc(id, { type = "raft_vote", term = term, is_trial = is_trial,
+      local reply = node.rpc(id, { type = own.types.raft_vote, term = term, is_trial = is_trial,
         last_index = server.log:last(), last_term = server.log:term_at(server.log:last()),
       }, server.timing:patience())
       if reply then

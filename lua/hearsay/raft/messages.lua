@@ -8,6 +8,7 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local text_parts = require "hearsay.text_parts"
 
 local NONE = {}
@@ -64,18 +65,18 @@ local lists = {
 
 -- Checks the inside of a message. A malformed entry would stay in the log, and stop the server at
 -- every attempt to apply it.
-local function check(body)
+local function check(kind, body)
   for _, list in ipairs(lists) do
     local name, expected, is_right = list[1], list[2], list[3]
-    for _, item in ipairs(fields[body.type][name] and body[name] or NONE) do
+    for _, item in ipairs(fields[kind][name] and body[name] or NONE) do
       if not is_right(item) then
-        return malformed(body.type, ("each of the %s to be %s"):format(name, expected), item)
+        return malformed(kind, ("each of the %s to be %s"):format(name, expected), item)
       end
     end
   end
-  local part = fields[body.type].part and body.part
+  local part = fields[kind].part and body.part
   if part and not text_parts.is_part(part) then
-    return malformed(body.type, '"part" to be {offset, total, text}', part)
+    return malformed(kind, '"part" to be {offset, total, text}', part)
   end
   return true
 end
@@ -85,10 +86,10 @@ end
 -- @tparam fun(id:string,body:table):table? fn called with the sender and the body, returns the
 --   reply
 function messages.on(name, fn)
-  node.on(name, fields[name], function(msg)
+  own.on(name, fields[name], function(msg)
     for _, id in ipairs(node.peers) do
       if id == msg.src then
-        local ok, err = check(msg.body)
+        local ok, err = check(name, msg.body)
         if not ok then
           return nil, err
         end

@@ -11,6 +11,7 @@
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local text_parts = require "hearsay.text_parts"
 
 ---@class raft.Peer
@@ -127,7 +128,7 @@ local function send(self, room)
   local server, log, snapshot = self.server, self.server.log, self.snapshot
   local from, limit, timing = self.flow.sent, math.min(room, server:limit()), server.timing
   local last, bytes = from, 0
-  local body = { type = "raft_append", term = server.term, commit = server.commit,
+  local body = { type = own.types.raft_append, term = server.term, commit = server.commit,
     stored = self.stored, echo = self.echo,
     round_ms = math.floor(1000 * math.max(timing.round, timing:median(self.id) or 0)) }
   if snapshot then

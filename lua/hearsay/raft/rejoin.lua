@@ -15,6 +15,7 @@
 
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
+local own = require "hearsay.own"
 
 local QUIET = 2 -- seconds of waiting until the log names the missing servers
 
@@ -75,7 +76,7 @@ end
 local function ask_all(server)
   local replies, count, answered = {}, 0, node.condition()
   local function ask(id)
-    local reply = node.rpc(id, { type = "raft_survey" }, server.timing:patience())
+    local reply = node.rpc(id, { type = own.types.raft_survey }, server.timing:patience())
     if reply and not replies[id] then
       replies[id], count = reply, count + 1
       if count == #node.peers then

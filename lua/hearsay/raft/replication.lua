@@ -21,6 +21,7 @@ local flow = require "hearsay.flow"
 local intake = require "hearsay.raft.intake"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local own = require "hearsay.own"
 local peer = require "hearsay.raft.peer"
 
 local READ_BYTES = 32 -- of a read's session and number in a message
@@ -158,8 +159,8 @@ function Replication:needs(snapshot)
 end
 
 -- The highest value of a field that a majority has reached.
-function Replication:reached(field, own)
-  local values = { own }
+function Replication:reached(field, ours)
+  local values = { ours }
   for i, follower in ipairs(self.peers) do
     values[i + 1] = follower[field]
   end
@@ -183,7 +184,7 @@ end
 function Replication:tell(id, reads)
   local server, count = self.server, math.max(1, flow.limit() // READ_BYTES)
   for first = 1, math.max(1, #reads), count do
-    node.send(id, { type = "raft_append", term = server.term, prev_index = server.commit,
+    node.send(id, { type = own.types.raft_append, term = server.term, prev_index = server.commit,
       prev_term = server.log:term_at(server.commit), entries = json.array(), commit = server.commit,
       reads = table.move(reads, first, math.min(#reads, first + count - 1), 1, json.array()) })
   end

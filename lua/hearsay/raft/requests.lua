@@ -13,6 +13,7 @@ local admission = require "hearsay.raft.admission"
 local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
+local own = require "hearsay.own"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
 local SHARE = 0.7 -- of the deadline, that a request should take at most
@@ -63,7 +64,8 @@ function Requests:take(id, body)
   end
   if refused then
     node.send(id,
-      { type = "raft_refused", term = body.term, session = body.session, numbers = refused })
+      { type = own.types.raft_refused, term = body.term, session = body.session,
+        numbers = refused })
   end
 end
 
@@ -218,8 +220,8 @@ function Requests:gather(item, bytes)
         self.gathered = nil
       end
       if batch.term == server.term then
-        node.send(leader, { type = "raft_forward", term = batch.term, session = self.session,
-          floor = self.floor, requests = batch.list })
+        node.send(leader, { type = own.types.raft_forward, term = batch.term,
+          session = self.session, floor = self.floor, requests = batch.list })
       end
     end)
     self.gathered = batch

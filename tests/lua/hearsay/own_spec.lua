@@ -13,6 +13,13 @@ local PARTS = {
     local function add(text) total:add(text, 1) end
     local function size() return total:value() end
   ]],
+  raft = [[
+    local count = 0
+    local group = require("hearsay.raft").start({ apply = function() count = count + 1 end,
+      save = function() return count end, load = function(saved) count = saved end })
+    local function add(text) assert(group:change(text)) end
+    local function size() return count end
+  ]],
   membership = [[
     local spread = require("hearsay.membership").start():serve(
       require("hearsay.gossip").start({ policy = "push" }))
@@ -97,7 +104,9 @@ describe("after an init as Maelstrom sends it", function()
 
   local function check_silence(nodes)
     for _, message in ipairs(nodes:sent()) do
-      assert(not lists.contains(nodes.ids, message.dest), message.body.type)
+      local is_between_nodes = lists.contains(nodes.ids, message.src)
+        and lists.contains(nodes.ids, message.dest)
+      assert(not is_between_nodes, message.body.type)
     end
   end
 
