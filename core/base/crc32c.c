@@ -38,9 +38,43 @@ static uint32_t tables[8][256]; /* [n][b]: the remainder of byte b and n zero by
 static uint32_t (*fastest)(uint32_t crc, const unsigned char *p, size_t length);
 
 #ifdef ADD_WORD
+/* The instruction takes three cycles, but one can start in each. So we sum three lanes at once. */
+enum { LANE_BYTES = 168, LANES_BYTES = 3 * LANE_BYTES };
+
+static uint32_t shifts[4][256]; /* [n][b]: the remainder b << 8n after a lane of zero bytes */
+
+static uint64_t shifted(uint64_t crc)
+{
+  return shifts[0][crc & 255] ^ shifts[1][crc >> 8 & 255] ^ shifts[2][crc >> 16 & 255] ^
+         shifts[3][crc >> 24 & 255];
+}
+
+static void prepare_shifts(void)
+{
+  for (int n = 0; n < 4; n++)
+    for (uint64_t byte = 0; byte < 256; byte++) {
+      uint64_t sum = byte << 8 * n;
+      for (int i = 0; i < LANE_BYTES; i += 8)
+        ADD_WORD(sum, (uint64_t)0);
+      shifts[n][byte] = (uint32_t)sum;
+    }
+}
+
 static uint32_t by_instruction(uint32_t crc, const unsigned char *p, size_t length)
 {
   uint64_t sum = crc, word;
+  for (; length >= LANES_BYTES; p += LANES_BYTES, length -= LANES_BYTES) {
+    uint64_t second = 0, third = 0;
+    for (const unsigned char *at = p; at < p + LANE_BYTES; at += 8) {
+      memcpy(&word, at, 8);
+      ADD_WORD(sum, word);
+      memcpy(&word, at + LANE_BYTES, 8);
+      ADD_WORD(second, word);
+      memcpy(&word, at + LANE_BYTES + LANE_BYTES, 8);
+      ADD_WORD(third, word);
+    }
+    sum = shifted(shifted(sum) ^ second) ^ third;
+  }
   for (; length >= 8; p += 8, length -= 8) {
     memcpy(&word, p, 8);
     ADD_WORD(sum, word);
@@ -74,8 +108,10 @@ static void prepare(void)
   }
   fastest = by_tables;
 #ifdef ADD_WORD
-  if (has_instruction())
+  if (has_instruction()) {
+    prepare_shifts();
     fastest = by_instruction;
+  }
 #endif
 }
 

@@ -48,7 +48,7 @@ static uint32_t by_definition(const unsigned char *data, size_t length)
 TEST(random_bytes_in_pieces)
 {
   struct rng rng;
-  unsigned char data[600];
+  unsigned char data[1600];
   rng_init(&rng, 1, "crc32c");
   for (int round = 0; round < 200; round++) {
     size_t length = (size_t)rng_below(&rng, sizeof data + 1);
