@@ -450,6 +450,7 @@ ROUNDS = 100
 crash: ## kill -9 real nodes under load, and see that they keep what they acknowledged (ROUNDS=100)
 	@scripts/deps build
 	@$(MAKE) -s all
+	@trap '' PIPE; ./node --lua tests/crash/small_disk.lua
 	@trap '' PIPE; ./node --lua tests/crash/main.lua $(ROUNDS)
 
 MB = 2000

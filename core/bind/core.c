@@ -35,12 +35,14 @@ static int spawn_next(lua_State *L)
   return 0;
 }
 
-/* set_id(id, index, count): gives the node its id and its place in the cluster, from 0. */
+/* set_id(id, index, count, ids): gives the node its id and its place in the cluster, from 0. */
 static int set_id(lua_State *L)
 {
   struct node *n = node_of(L);
   n->index = (size_t)luaL_checkinteger(L, 2);
   n->count = (size_t)luaL_checkinteger(L, 3);
+  lua_settop(L, 4);
+  n->ids = luaL_ref(L, LUA_REGISTRYINDEX);
   return message_set_id(n, bind_check_slice(L, 1)) == 0 ? 0 : luaL_error(L, "out of memory");
 }
 

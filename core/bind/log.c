@@ -364,10 +364,11 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
   struct logs *l = lua_touserdata(L, 1);
   struct error e;
   (void)status;
+  if (l->disk->wal.durable < (uint64_t)records && durable_sync(l->disk, &e) != 0)
+    return bind_push_result(L, -1, &e);
   if (l->disk->wal.durable >= (uint64_t)records)
     return bind_push_result(L, 1, NULL);
-  if (durable_sync(l->disk, &e) != 0)
-    return bind_push_result(L, -1, &e);
+  durable_note_wait(l->disk);
   return wait_for_disk(L, l, "log:sync", records, wait_for_sync);
 }
 
@@ -376,15 +377,19 @@ static int wait_for_sync(lua_State *L, int status, lua_KContext records)
  * changed.
  * @treturn[1] boolean true
  * @treturn[2] nil
- * @treturn[2] string the fault of the disk. After a failed sync, all later ones fail too. After a
- *   failed write, such as on a full disk, the next sync tries again
+ * @treturn[2] string the fault of the disk. After a failed sync, all later ones fail too, as they do
+ *   once the file is deleted or replaced. After a failed write the next sync tries again. On a full
+ *   disk, the text says how many bytes to free
  * @raise as node.sleep */
 static int sync_log(lua_State *L)
 {
+  struct error e;
   const struct logs *l = check(L);
   if (l->disk == NULL)
     return bind_push_result(L, 1, NULL);
   (void)task_that_may_wait(L, "log:sync");
+  if (l->disk->wal.durable == l->disk->wal.last && wal_verify(&l->disk->wal, &e) != 0)
+    return bind_push_result(L, -1, &e);
   return wait_for_sync(L, LUA_OK, (lua_KContext)l->disk->wal.last);
 }
 
@@ -407,7 +412,7 @@ static int wait_for_compaction(lua_State *L, int status, lua_KContext has_begun)
 
 /*** Writes a new file without dropped entries and old offsets, and waits until it is done. Other
  * handlers, timers and syncs go on meanwhile. The node also does this itself when it needs less than
- * half of the file.
+ * half of the file's bytes, or when the disk is getting full.
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string what went wrong. The log stays as it was, and can be used unless the disk has
@@ -502,11 +507,12 @@ static struct slice check_name(lua_State *L)
  * A log of an earlier release is converted. If a crash has torn the last write, its bytes move to
  * `<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
  * If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
+ * An empty file opens as a new log, with a warning.
  * @tparam string name up to 200 letters, digits, '_', '.' and '-'
  * @treturn[1] log
  * @treturn[2] nil
  * @treturn[2] string the reason: there is no folder, it cannot be written, it is in use, it is
- *   damaged, cut or empty, or it has a newer version. The file is then unchanged
+ *   damaged or cut, or it has a newer version. The file is then unchanged
  * @raise before init, and outside of a node */
 static int open_logs(lua_State *L)
 {

@@ -99,6 +99,8 @@ static struct volume_file *spoil(struct volume *v, struct disk_damage damage, co
   if (used == 0)
     return NULL;
   r->at = damage.place % used;
+  if (r->at == 0 && used > 1 && damage.kind != DISK_FLIP_BIT && v->host->is_never_emptied)
+    r->at = 1;
   r->size = v->host->size(f);
   r->mask = damage.kind == DISK_FLIP_BIT ? damage.mask : 0;
   const size_t count = r->mask != 0 ? 1 : (size_t)(used - r->at);

@@ -39,6 +39,7 @@ struct volume;
 
 struct volume_host {
   int never_preallocates; /* so zeros at the end of a file are data */
+  int is_never_emptied;   /* by damage, since an empty log looks like a new one */
 
   /* Iterates in a fixed order. NULL comes before the first file, and after the last. */
   struct volume_file *(*next)(struct volume *v, struct volume_file *f);

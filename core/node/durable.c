@@ -2,6 +2,8 @@
 
 #include "store/rewrite.h"
 
+#include <inttypes.h>
+
 /* Returns 0 if the file can be appended to, or -1 with `e` filled. A conversion that fails has
  * blocked the node in vain, so the next one waits ten times as long as it took. */
 static int remove_obstacle(struct durable *d, struct error *e)
@@ -20,52 +22,116 @@ static int remove_obstacle(struct durable *d, struct error *e)
   return obstacle[0] == '\0' ? 0 : error_set(e, "%s", obstacle);
 }
 
-int durable_sync(struct durable *d, struct error *e)
+/* Adds to an error how much room is missing, if any is. Returns -1. */
+static int explain(const struct durable *d, const char *why, struct error *e)
 {
-  return remove_obstacle(d, e) == 0 ? wal_sync(&d->wal, e) : -1;
+  const uint64_t missing =
+    d->wal.failure.text[0] == '\0' ? compaction_missing_bytes(&d->wal, d->found.unsaved_bytes) : 0;
+  if (missing == 0)
+    return error_set(e, "%s", why);
+  return error_set(e, "%s; free %" PRIu64 " more bytes on its disk", why, missing);
 }
 
-int durable_rewrite(struct durable *d)
+static void wake_tasks(struct durable *d)
+{
+  heap_remove(&d->node->disk_waits, &d->disk_wait);
+  task_wake_all(&d->waiting);
+}
+
+void durable_note_wait(struct durable *d)
+{
+  if (d->disk_wait.sequence == 0)
+    heap_insert(&d->node->disk_waits, &d->disk_wait, d->node->taken_bytes);
+}
+
+/* --- compaction ----------------------------------------------------------------------- */
+
+static void end_compaction(struct durable *d)
+{
+  struct error e;
+  if (d->compacts_itself && d->wal.given_up.text[0] != '\0') {
+    (void)explain(d, d->wal.given_up.text, &e);
+    node_logf(d->node, "cannot compact: %s", e.text);
+  }
+  d->is_compacting = d->compacts_itself = 0;
+  compaction_ended(&d->compaction, &d->wal);
+}
+
+static int rewrite_with(struct durable *d, int (*rewrite)(struct wal *w, struct file *file))
 {
   if (remove_obstacle(d, &d->wal.given_up) != 0)
     return -1;
   struct file *f = recovery_file(d->node, bytes_slice(&d->name), "+new", &d->wal.given_up);
-  return f == NULL ? -1 : rewrite_begin(&d->wal, f);
+  return f == NULL ? -1 : rewrite(&d->wal, f);
 }
 
-static void report_compaction(struct durable *d)
+int durable_rewrite(struct durable *d)
 {
-  if (!d->compacts_itself || d->wal.state != WAL_IDLE)
-    return;
-  d->compacts_itself = 0;
-  if (d->wal.given_up.text[0] != '\0')
-    node_logf(d->node, "cannot compact: %s", d->wal.given_up.text);
+  d->is_compacting = rewrite_with(d, rewrite_begin) == 0;
+  return d->is_compacting ? 0 : -1;
 }
 
-/* Reports a write that has failed, and starts a compaction when one is due. */
+static void compact_now(struct durable *d)
+{
+  rewrite_cancel(&d->wal);
+  d->compacts_itself = 1;
+  if (rewrite_with(d, rewrite_now) == 0)
+    d->wal.refusal.text[0] = '\0';
+  end_compaction(d);
+  wake_tasks(d);
+}
+
+static void compact_if_due(struct durable *d, int may_block)
+{
+  struct error e;
+  const enum compaction_need need = compaction_need(&d->compaction, &d->wal);
+  if (need == COMPACTION_URGENT || (need == COMPACTION_DUE && may_block)) {
+    compact_now(d);
+  } else if (need == COMPACTION_DUE) {
+    d->compacts_itself = 1;
+    if (durable_rewrite(d) != 0)
+      end_compaction(d);
+  } else if (need == COMPACTION_NO_ROOM && !d->lacks_room) {
+    (void)explain(d, "there is no room for a copy", &e);
+    node_logf(d->node, "cannot compact %.*s: %s", (int)d->name.length, d->name.data, e.text);
+  }
+  d->lacks_room = need == COMPACTION_NO_ROOM;
+}
+
+/* --- changes and syncs ------------------------------------------------------------------ */
+
+int durable_sync(struct durable *d, struct error *e)
+{
+  struct error why;
+  if (remove_obstacle(d, &why) != 0)
+    return explain(d, why.text, e);
+  if (d->lacks_room) /* before the waiting changes take the room that somebody has made */
+    compact_if_due(d, 0);
+  return wal_sync(&d->wal, &why) == 0 ? 0 : explain(d, why.text, e);
+}
+
+/* Starts a compaction when one is due, and reports a write that has failed. */
 static void after_change(void *ctx)
 {
-  enum { WORTH_RECORDS = 1000 };
   struct durable *d = ctx;
-  struct wal *w = &d->wal;
-  if (w->refusal.text[0] != '\0' && !d->was_refused)
-    node_logf(d->node, "%s; what follows waits in memory", w->refusal.text);
-  d->was_refused = w->refusal.text[0] != '\0';
-  uint64_t needed = log_total(d->log) + 2 * log_key_count(d->log);
-  int is_due = w->current.records > 2 * needed + WORTH_RECORDS &&
-               (w->given_up.text[0] == '\0' || w->current.records % WORTH_RECORDS == 0);
-  if (is_due && w->state == WAL_IDLE && w->failure.text[0] == '\0') {
-    d->compacts_itself = 1;
-    (void)durable_rewrite(d);
-    report_compaction(d);
+  const struct wal *w = &d->wal;
+  struct error e;
+  compact_if_due(d, 0);
+  if (w->refusal.text[0] != '\0' && !d->was_refused) {
+    (void)explain(d, w->refusal.text, &e);
+    node_logf(d->node, "%s; what follows waits in memory", e.text);
   }
+  d->was_refused = w->refusal.text[0] != '\0';
 }
 
 static void wake(void *ctx)
 {
   struct durable *d = ctx;
-  report_compaction(d);
-  task_wake_all(&d->waiting);
+  if (d->is_compacting && d->wal.state == WAL_IDLE) {
+    end_compaction(d);
+    compact_if_due(d, 0); /* entries may have been dropped after they were copied */
+  }
+  wake_tasks(d);
 }
 
 int durable_open(struct durable *d, struct node *n, struct log *log, struct slice name,
@@ -77,6 +143,9 @@ int durable_open(struct durable *d, struct node *n, struct log *log, struct slic
   wal_init(&d->wal, log, bytes_slice(&d->name), (size_t)n->limits.memory_bytes, wake, d);
   if (recovery_open(n, &d->wal, &d->found, e) != 0)
     return -1;
+  /* A node that restarts often would never finish a compaction in the background. */
+  if (d->wal.current.obstacle.text[0] == '\0')
+    compact_if_due(d, 1);
   log_watch(log, after_change, d);
   return 0;
 }
@@ -85,6 +154,6 @@ void durable_close(struct durable *d)
 {
   wal_close(&d->wal);
   error_set(&d->wal.failure, "%.*s is closed", (int)d->name.length, d->name.data);
-  task_wake_all(&d->waiting);
+  wake_tasks(d);
   bytes_free(&d->name);
 }

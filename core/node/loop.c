@@ -1,8 +1,30 @@
 /* Each turn waits, reads, hands complete lines to the node, runs due timers, and writes all output
- * at once. The loop takes no input while OUTPUT_HIGH bytes of output are unwritten. */
+ * at once. The loop takes no input while OUTPUT_HIGH bytes of output are unwritten.
+ *
+ * It also pauses its input after DISK_LAG_BYTES during one sync that a task waits for. But replies
+ * and messages of other nodes come on the same input. If the node may get any, the pause ends after
+ * PAUSE_US, and the node refuses the requests of clients until the sync ends. */
 #include "node/loop.h"
 
 enum { TURN_BYTES = 256 << 10, OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
+enum { DISK_LAG_BYTES = 4 << 20, PAUSE_US = 100000 };
+
+/* Returns until when to take no input, given that time from the last turn; 0: the disk keeps up. */
+static int64_t pause_until(const struct node *n, int64_t now_us, int64_t until_us)
+{
+  if (node_disk_lag_bytes(n) < DISK_LAG_BYTES)
+    return 0;
+  if (n->rpcs.count == 0 && n->count <= 1)
+    return NODE_NEVER;
+  return until_us == 0 || until_us == NODE_NEVER ? now_us + PAUSE_US : until_us;
+}
+
+static void refuse_clients_if(struct node *n, int refuses)
+{
+  if (refuses && !n->refuses_clients)
+    node_log(n, SLICE("the disk lags; clients get error 11 until its sync ends"));
+  n->refuses_clients = refuses;
+}
 
 /* Hands complete lines to the node. At the end of the input, the last needs no newline. Stops
  * after TURN_BYTES of output, so long replies do not pile up. Returns whether it stopped early. */
@@ -29,18 +51,25 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
   struct lines lines;
   enum posix_result in = POSIX_OK, out = POSIX_OK;
   int64_t give_up_us = NODE_NEVER; /* on handlers that outlive the input */
-  int has_lines = 0;               /* whether unhandled lines may be left */
+  int64_t paused_until_us = 0;
+  int has_lines = 0; /* whether unhandled lines may be left */
   lines_init(&lines, (size_t)n->limits.line_bytes);
   while (in != POSIX_FAILED && (out == POSIX_OK || out == POSIX_AGAIN) &&
          (in != POSIX_END || (n->unfinished > 0 && p->now_us < give_up_us))) {
-    int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0, has_room = posix_pending(p) < OUTPUT_HIGH;
+    paused_until_us = pause_until(n, p->now_us, paused_until_us);
+    const int is_paused = paused_until_us != 0 && p->now_us < paused_until_us;
+    const int has_room = posix_pending(p) < OUTPUT_HIGH && !is_paused;
+    int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0;
     if (has_room && !has_lines && in != POSIX_END)
       want |= POSIX_READABLE;
     int64_t next_us = has_room && has_lines ? p->now_us : node_next_deadline_us(n);
+    if (is_paused && paused_until_us < next_us)
+      next_us = paused_until_us;
     if (posix_wait(p, want, next_us < give_up_us ? next_us : give_up_us) & POSIX_READABLE) {
       in = posix_read(p, &lines, e);
       has_lines = 1;
     }
+    refuse_clients_if(n, !is_paused && node_disk_lag_bytes(n) >= DISK_LAG_BYTES);
     if (has_room && has_lines)
       has_lines = feed(n, p, &lines, in == POSIX_END);
     node_advance(n);

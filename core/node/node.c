@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { LINES_A_PACE = 256 };
+enum { LINES_A_PACE = 256, COROUTINE_BYTES = 512 };
 
 static void read_clock(struct node *n)
 {
@@ -35,7 +35,7 @@ struct node *node_new(const struct platform *platform, const struct state_option
   }
   n->platform = *platform;
   n->limits = options->limits == NULL ? limits_default : *options->limits;
-  n->dispatch = n->types = LUA_NOREF;
+  n->dispatch = n->ids = n->types = LUA_NOREF;
   /* Ids start at a random number, so a late reply from before a restart matches no request. They
    * have 15 digits, which fit the doubles of other languages. */
   n->next_msg_id = (int64_t)(options->random_seed % 1000000000) * 1000000 + 1;
@@ -180,6 +180,37 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
   return 0;
 }
 
+static int is_from_node(lua_State *L, const struct value_message *m)
+{
+  const struct node *n = node_of(L);
+  int is_found = 0;
+  if (lua_rawgeti(L, LUA_REGISTRYINDEX, n->ids) == LUA_TTABLE) // ids
+    for (size_t i = 1; i <= n->count && !is_found; i++) {
+      (void)lua_geti(L, -1, (lua_Integer)i); // ids id
+      is_found = lua_rawequal(L, -1, m->src);
+      lua_pop(L, 1);
+    }
+  lua_pop(L, 1);
+  return is_found;
+}
+
+/* Refuses the message if a client has sent it. Returns whether it did. */
+static int refuse_client(lua_State *L, const struct value_message *m)
+{
+  static const char why[] = "too many requests wait for the disk";
+  struct node *n = node_of(L);
+  struct slice src;
+  src.data = lua_tolstring(L, m->src, &src.length);
+  if (m->in_reply_to.is_there || is_from_node(L, m))
+    return 0;
+  if (m->msg_id.is_there) /* without a line in the node's log for each */
+    message_send_error(n, bytes_slice(&n->id), src, m->msg_id.number, ERROR_TEMPORARILY_UNAVAILABLE,
+                       SLICE(why));
+  else
+    node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, why);
+  return 1;
+}
+
 /* Decodes the line in the coroutine of its handler, so one lua_resume protects both. */
 static int take_line(lua_State *L)
 {
@@ -199,6 +230,8 @@ static int take_line(lua_State *L)
     task_wait_in(asker, &n->urgent);
     return 0;
   }
+  if (n->refuses_clients && refuse_client(L, m))
+    return 0;
   if (task_check_limit(n, 0, &e) != 0) { /* this task is counted already */
     node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, e.text);
     return 0;
@@ -219,6 +252,7 @@ static void begin_line(struct node *n, struct slice line)
     state_pace(n->L);
   read_clock(n);
   n->line = line;
+  n->taken_bytes += (int64_t)line.length + COROUTINE_BYTES;
   if (n->trace != NULL)
     n->trace(n->trace_ctx, 0, line);
 }
@@ -287,6 +321,12 @@ int64_t node_next_deadline_us(const struct node *n)
 {
   const struct heap_item *first = n->waiting.first;
   return first == NULL ? NODE_NEVER : first->deadline_us;
+}
+
+int64_t node_disk_lag_bytes(const struct node *n)
+{
+  const struct heap_item *oldest = n->disk_waits.first;
+  return oldest == NULL ? 0 : n->taken_bytes - oldest->deadline_us;
 }
 
 void node_close_input(struct node *n)

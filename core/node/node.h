@@ -40,6 +40,9 @@ void node_advance(struct node *n);
 /* The next deadline on the platform's monotonic clock, or NODE_NEVER. O(1). */
 int64_t node_next_deadline_us(const struct node *n);
 
+/* How many bytes the node has taken since a task began to wait for a sync that has not ended. */
+int64_t node_disk_lag_bytes(const struct node *n);
+
 /* No more lines will come: requests fail at once, and handlers can finish. */
 void node_close_input(struct node *n);
 

@@ -34,6 +34,10 @@ struct node {
   int64_t next_msg_id;
   int input_is_closed;
 
+  int64_t taken_bytes;    /* of all lines so far, each with an allowance for its coroutine */
+  struct heap disk_waits; /* logs whose sync is awaited, by `taken_bytes` when the wait began */
+  int refuses_clients;    /* since the disk lags: see loop.c */
+
   struct task *current; /* the running task, or NULL */
   struct heap urgent;   /* wait queue of tasks that run right after this line, with one argument */
   struct task *idle;    /* for the next message */
@@ -46,6 +50,7 @@ struct node {
   /* References in the registry. Addresses as keys would differ from run to run. */
   int tasks;    /* table: coroutine -> task, which keeps both alive */
   int dispatch; /* function that finds and calls the handler: lua/hearsay/dispatch.lua */
+  int ids;      /* array of the cluster's ids */
   int types;    /* sorted array of the message types that have handlers */
 
   void (*trace)(void *ctx, int is_out, struct slice line); /* NULL: tracing is off */

@@ -258,7 +258,8 @@ static int create(struct recovery *r, struct file *f, struct file *mark, struct 
   return -1;
 }
 
-static int convert_segments(struct recovery *r, struct error *e)
+/* Replaces the mark of format 2, or an empty file, by a log of today's format. */
+static int replace_mark(struct recovery *r, struct error *e)
 {
   struct file *mark = r->wal->current.file, *f = recovery_file(r->node, r->name, "+new", e);
   r->loaded.is_damaged = 0; /* segments cannot be salvaged */
@@ -266,23 +267,32 @@ static int convert_segments(struct recovery *r, struct error *e)
     return -1;
   const int result = create(r, f, r->loaded.version == WAL_SEGMENTED ? mark : NULL, e);
   mark->vtable->close(mark);
-  if (result == 0)
+  if (result == 0 && r->loaded.version != WAL_SEGMENTED && r->segment_count == 0)
+    node_logf(
+      r->node,
+      "%.*s: warning: the file is empty, so a new log begins. If it had data, stop the node "
+      "and restore a backup",
+      (int)r->name.length, r->name.data);
+  else if (result == 0)
     report_conversion(r, WAL_SEGMENTED);
   return result;
 }
 
 /* --- damaged files --------------------------------------------------------------------- */
 
-/* Adds the remedy to an error. */
-static void advise(const struct recovery *r, const char *path, struct error *e)
+/* Adds the remedy to an error, if the file can be salvaged. */
+static void advise(struct file *f, struct error *e)
 {
-  const char *name = strrchr(path, '/') + 1;
+  struct wal_salvage trial = {0};
+  if (wal_salvage(f, &trial, NULL) != 0)
+    return;
+  const char *path = f->path, *name = strrchr(path, '/') + 1;
   struct error advice;
   struct bytes text = {0};
   error_set(&advice,
-            "%s. Restore a backup. Or, to keep the first %" PRIu64 " changes, lose all later ones, "
+            "%s. Restore a backup. Or, to keep the %" PRIu64 " intact changes, lose any others, "
             "and set the damaged file aside",
-            e->text, r->loaded.records);
+            e->text, trial.records);
   int failed = bytes_append_slice(&text, slice_of(advice.text));
   failed |= bytes_format(&text, ", run: (cd -- '");
   for (const char *c = path; c < name; c++)
@@ -295,21 +305,44 @@ static void advise(const struct recovery *r, const char *path, struct error *e)
   bytes_free(&text);
 }
 
-static int salvage(struct recovery *r, struct file *f, struct error *e)
+static void report_drop(void *ctx, uint64_t at, uint64_t end)
 {
-  struct wal_found found;
-  (void)snprintf(r->end, sizeof r->end, "+salvage");
-  if (wal_load(r->wal, f, &found, e) != 0 && !found.is_damaged)
-    return -1;
-  if (found.version == WAL_SEGMENTED)
-    return error_set(e, "a log of format %d cannot be salvaged", WAL_SEGMENTED);
-  if (rewrite(r, e) != 0)
-    return -1;
-  r->found->records = found.records;
+  const struct recovery *r = ctx;
   node_logf(r->node,
-            "%.*s: salvaged the first %" PRIu64 " changes; all from byte %" PRIu64 " on is lost",
-            (int)r->name.length, r->name.data, found.records, found.end);
-  return 0;
+            "%.*s: salvage drops bytes %" PRIu64 " to %" PRIu64 ", which are damaged or missing",
+            (int)r->name.length, r->name.data, at, end - 1);
+}
+
+static void report_salvage(const struct recovery *r, const struct wal_salvage *s)
+{
+  const int length = (int)r->name.length;
+  node_logf(r->node, "%.*s: salvaged %" PRIu64 " changes, and dropped %" PRIu64 " bytes%s", length,
+            r->name.data, s->records, s->dropped_bytes,
+            s->knows_end ? "" : "; the file does not say whether its end is missing");
+  if (s->dropped_bytes > 0 || !s->knows_end)
+    node_logf(r->node,
+              "%.*s: warning: lost entries leave gaps. If a key has lost its last entries, their "
+              "offsets will be given out again. Committed and start offsets may have gone back",
+              length, r->name.data);
+}
+
+/* Makes NAME from the valid records of `damaged`, and closes that file. */
+static int salvage(struct recovery *r, struct file *damaged, struct error *e)
+{
+  struct wal_salvage s = {.take = take, .drop = report_drop, .ctx = r};
+  struct file *f = recovery_file(r->node, r->name, "+new", e);
+  int result = -1;
+  (void)snprintf(r->end, sizeof r->end, "+salvage");
+  r->has_new = 0;
+  if (f != NULL && wal_file_create(&r->wal->current, f, e) == 0 &&
+      wal_salvage(damaged, &s, e) == 0) {
+    report_salvage(r, &s); /* before it counts, so that no kill can hide the warning */
+    result = wal_publish(r->wal, e);
+  }
+  if (f != NULL && result != 0)
+    (void)remove_file(r, "+new");
+  damaged->vtable->close(damaged);
+  return result;
 }
 
 static void set_damaged_aside(struct recovery *r)
@@ -334,7 +367,7 @@ static void clean_up(struct recovery *r)
 {
   char end[END_BYTES];
   int result = 0;
-  if (r->has_new)
+  if (r->has_new || r->wal->current.file->path != NULL) /* it may lie beside a link's target */
     (void)remove_file(r, "+new");
   if (r->has_salvage)
     set_damaged_aside(r);
@@ -368,9 +401,9 @@ static int recover(struct recovery *r, struct file *f, struct error *e)
 {
   const struct wal_found *loaded = &r->loaded;
   const int result = wal_load(r->wal, f, &r->loaded, e);
-  if (loaded->version == WAL_SEGMENTED ||
+  if (loaded->version == WAL_SEGMENTED || f->vtable->length(f) == 0 ||
       (loaded->version == 0 && loaded->is_damaged && r->segment_count > 0))
-    return convert_segments(r, e);
+    return replace_mark(r, e);
   if (result != 0 || wal_flush(r->wal, e) != 0)
     return -1;
   r->found->records = loaded->records;
@@ -412,8 +445,8 @@ static int open_files(struct recovery *r, struct error *e)
   if (result == 0)
     return 0;
   error_set(e, "cannot use %.*s%s: %s", (int)r->name.length, r->name.data, r->end, why.text);
-  if (e != NULL && r->loaded.is_damaged && f->path != NULL)
-    advise(r, f->path, e);
+  if (e != NULL && (r->loaded.is_damaged || r->loaded.version < 0) && f->path != NULL)
+    advise(f, e);
   return -1;
 }
 

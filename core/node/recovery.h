@@ -3,7 +3,7 @@
  *   NAME           the write-ahead log
  *   NAME+new       a new log, rewrite or conversion. It does not count until it is renamed
  *   NAME+cut1      bytes that were cut off as a torn tail, one file each time. Nothing reads them
- *   NAME+salvage   a damaged log that a person has renamed. Its valid start becomes NAME
+ *   NAME+salvage   a damaged log that a person has renamed. Its valid records become NAME
  *   NAME+damaged1  that file afterwards. Nothing reads it
  *   NAME+1, ..     the segments of a log of format 2
  *   NAME+retire    says that the segments may go once NAME has today's format

@@ -2,6 +2,7 @@
 #include "node/storage_posix.h"
 
 #include "base/system.h"
+#include "node/mapping.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -14,6 +15,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #ifdef __linux__
 #include <sys/xattr.h>
@@ -32,6 +34,16 @@ struct posix_file {
   int name_is_durable;
   struct error broken; /* why the file refuses all writes, or empty */
   char path[PATH_MAX];
+  char named[PATH_MAX];  /* the path in the node's folder with which it was opened */
+  char target[PATH_MAX]; /* for NAME+new: the file that NAME links to; else empty */
+  struct mapping mapping;
+
+  /* To notice that another program has replaced the file, or its content. */
+  dev_t device;
+  ino_t inode;
+  uint64_t mark_at; /* the last overwrite */
+  size_t mark_length;
+  char mark[16];
 
   /* The sync under way. */
   struct file_sync *request; /* NULL: there is none */
@@ -63,7 +75,11 @@ static uint64_t length_of(struct file *file)
 
 static int read_at(struct file *file, uint64_t at, char *into, size_t count, struct error *e)
 {
+  enum { MAPPED_BYTES = 32 << 10 }; /* a longer read is worth a system call */
   const struct posix_file *f = posix_file(file);
+  if (count < MAPPED_BYTES && at + count <= f->length &&
+      mapping_read(&f->mapping, at, into, count) == 0)
+    return 0;
   for (size_t done = 0; done < count;) {
     const ssize_t n = pread(f->fd, into + done, count - done, (off_t)(at + done));
     if (n > 0)
@@ -79,28 +95,70 @@ static int check(const struct posix_file *f, struct error *e)
   return f->broken.text[0] != '\0' ? error_set(e, "%s", f->broken.text) : 0;
 }
 
+static void prefetch(struct file *file, uint64_t at, size_t count)
+{
+  struct posix_file *f = posix_file(file);
+  mapping_prefetch(&f->mapping, f->fd, at, count);
+}
+
+static uint64_t room(struct file *file)
+{
+  struct statvfs s;
+  if (fstatvfs(posix_file(file)->fd, &s) != 0 || s.f_blocks == 0)
+    return UINT64_MAX;
+  return (uint64_t)s.f_bavail * s.f_frsize;
+}
+
+static int has_mark(const struct posix_file *f)
+{
+  char found[sizeof f->mark];
+  return f->mark_length == 0 ||
+         (pread(f->fd, found, f->mark_length, (off_t)f->mark_at) == (ssize_t)f->mark_length &&
+          memcmp(found, f->mark, f->mark_length) == 0);
+}
+
+static int verify(struct file *file, struct error *e)
+{
+  struct posix_file *f = posix_file(file);
+  struct stat s;
+  const char *how = NULL;
+  if (check(f, e) != 0)
+    return -1;
+  if (stat(f->path, &s) != 0)
+    how = errno == ENOENT ? "it was deleted or moved" : strerror(errno);
+  else if (s.st_dev != f->device || s.st_ino != f->inode)
+    how = "it was replaced";
+  else if ((uint64_t)s.st_size < f->length || (uint64_t)s.st_size < f->padded || !has_mark(f))
+    how = "it was cut or overwritten";
+  if (how != NULL)
+    error_set(&f->broken, "cannot sync %s: %s while the node had it open", f->path, how);
+  return check(f, e);
+}
+
 static int cut(struct posix_file *f, uint64_t length)
 {
   int result;
   do
     result = ftruncate(f->fd, (off_t)length);
   while (result != 0 && errno == EINTR);
-  f->padded = 0;
+  if (result == 0)
+    f->padded = 0;
   return result != 0 || lseek(f->fd, (off_t)length, SEEK_SET) < 0 ? -1 : 0;
 }
 
 static void pad(struct file *file, uint64_t length)
 {
   struct posix_file *f = posix_file(file);
-  if (ftruncate(f->fd, (off_t)length) == 0)
+  if (verify(file, NULL) == 0 && ftruncate(f->fd, (off_t)length) == 0) /* this would hide a cut */
     f->padded = length;
 }
 
 static int overwrite(struct file *file, uint64_t at, struct slice data, struct error *e)
 {
-  const struct posix_file *f = posix_file(file);
+  struct posix_file *f = posix_file(file);
   if (check(f, e) != 0)
     return -1;
+  f->mark_length = 0;
   for (size_t done = 0; done < data.length;) {
     const ssize_t n = pwrite(f->fd, data.data + done, data.length - done, (off_t)(at + done));
     if (n >= 0)
@@ -108,6 +166,9 @@ static int overwrite(struct file *file, uint64_t at, struct slice data, struct e
     else if (errno != EINTR)
       return error_set(e, "cannot write to %s: %s", f->path, strerror(errno));
   }
+  f->mark_at = at;
+  f->mark_length = data.length < sizeof f->mark ? data.length : sizeof f->mark;
+  memcpy(f->mark, data.data, f->mark_length);
   return 0;
 }
 
@@ -145,7 +206,7 @@ static int end_sync(struct posix_file *f, int error, const char *what, struct er
     give_up(f, what, error);
   else
     f->name_is_durable = 1;
-  return check(f, e);
+  return verify(&f->file, e);
 }
 
 static int truncate_file(struct file *file, uint64_t length, struct error *e)
@@ -158,6 +219,7 @@ static int truncate_file(struct file *file, uint64_t length, struct error *e)
   if (cut(f, length) != 0)
     return error_set(e, "cannot shorten %s: %s", f->path, strerror(errno));
   f->length = length;
+  f->mark_length = 0;
   return end_sync(f, sync_file(f), "cannot sync the cut", e);
 }
 
@@ -234,21 +296,34 @@ static int begin_sync(struct file *file, struct file_sync *request, struct error
   return 0;
 }
 
+/* Gives the file the owner and the mode of another one, as far as that is permitted. */
+static void imitate(const struct posix_file *f, const struct stat *model)
+{
+  if (fchown(f->fd, model->st_uid, model->st_gid) != 0)
+    (void)!fchown(f->fd, (uid_t)-1, model->st_gid);
+  (void)fchmod(f->fd, model->st_mode & 07777);
+}
+
 static int rename_file(struct file *file, struct slice name, struct error *e)
 {
   struct posix_file *f = posix_file(file);
   char path[PATH_MAX];
+  struct stat replaced;
   if (check(f, e) != 0)
     return -1;
-  int folder_length = (int)(strrchr(f->path, '/') - f->path);
+  int folder_length = (int)(strrchr(f->named, '/') - f->named);
   int n =
-    snprintf(path, sizeof path, "%.*s/%.*s", folder_length, f->path, (int)name.length, name.data);
+    snprintf(path, sizeof path, "%.*s/%.*s", folder_length, f->named, (int)name.length, name.data);
   if (n < 0 || (size_t)n >= sizeof path)
     return error_set(e, "a path of more than %zu bytes is too long", sizeof path);
-  if (rename(f->path, path) != 0)
+  const char *to = f->target[0] != '\0' ? f->target : path;
+  if (stat(to, &replaced) == 0)
+    imitate(f, &replaced);
+  if (rename(f->path, to) != 0)
     return error_set(e, "cannot rename %s to %.*s: %s", f->path, (int)name.length, name.data,
                      strerror(errno));
   memcpy(f->path, path, (size_t)n + 1);
+  f->target[0] = '\0';
   f->name_is_durable = 0;
   return 0;
 }
@@ -270,7 +345,8 @@ static void *close_in_thread(void *fd)
   return NULL;
 }
 
-/* Closing a file that was replaced frees all its blocks, which takes long for a large one. */
+/* Closing a file that was replaced frees all its blocks, which takes long for a large one. But on a
+ * disk that is getting full, the next append may need them. */
 static void close_descriptor(struct posix_file *f)
 {
   enum { LARGE_BYTES = 1 << 20 };
@@ -280,6 +356,7 @@ static void close_descriptor(struct posix_file *f)
   if (is_known && s.st_nlink > 0 && f->padded > f->length && (uint64_t)s.st_size == f->padded)
     (void)cut(f, f->length);
   if (is_known && s.st_nlink == 0 && s.st_size > LARGE_BYTES &&
+      room(&f->file) > 2 * (uint64_t)s.st_size &&
       spawn(&thread, close_in_thread, (void *)(intptr_t)f->fd) == 0)
     (void)pthread_detach(thread);
   else
@@ -295,6 +372,7 @@ static void close_file(struct file *file)
     (void)pthread_cond_destroy(&f->has_order);
     (void)pthread_mutex_destroy(&f->lock);
   }
+  mapping_free(&f->mapping);
   if (f->fd >= 0)
     close_descriptor(f);
   if (f->folder_fd >= 0)
@@ -342,6 +420,9 @@ static const struct file_vtable vtable = {
   .flush = flush,
   .rename = rename_file,
   .pad = pad,
+  .verify = verify,
+  .room = room,
+  .prefetch = prefetch,
   .noted_synced = noted_synced,
   .close = close_file,
 };
@@ -395,11 +476,53 @@ static int open_node_folder(struct posix_file *f, struct slice node, struct slic
   return f->folder_fd < 0 ? -1 : 0;
 }
 
+/* The path of NAME and then `end`, for a file NAME+anything. Returns whether it is such a file. */
+static int path_of_log(const struct posix_file *f, const char *end, char path[PATH_MAX])
+{
+  const char *plus = strchr(strrchr(f->named, '/'), '+');
+  return plus != NULL &&
+         snprintf(path, PATH_MAX, "%.*s%s", (int)(plus - f->named), f->named, end) < PATH_MAX;
+}
+
+/* A rename cannot cross disks. So if NAME is a symbolic link, NAME+new moves beside its target. */
+static int follow_link(struct posix_file *f, struct error *e)
+{
+  static const char end[] = "+new";
+  char log[PATH_MAX];
+  struct stat s;
+  memcpy(f->named, f->path, sizeof f->named);
+  if (!path_of_log(f, "", log) || strcmp(f->named + strlen(log), end) != 0 || lstat(log, &s) != 0 ||
+      !S_ISLNK(s.st_mode))
+    return 0;
+  if (realpath(log, f->target) == NULL)
+    return error_set(e, "cannot follow the link %s: %s", log, strerror(errno));
+  if (strlen(f->target) + sizeof end > sizeof f->path)
+    return error_set(e, "a path of more than %zu bytes is too long", sizeof f->path);
+  memcpy(stpcpy(f->path, f->target), end, sizeof end);
+  memcpy(log, f->target, sizeof log);
+  strrchr(log, '/')[1] = '\0';
+  const int folder_fd = open(log, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (folder_fd < 0)
+    return error_set(e, "cannot open %s: %s", log, strerror(errno));
+  (void)close(f->folder_fd);
+  f->folder_fd = folder_fd;
+  return 0;
+}
+
+/* Finds the log whose data a file NAME+anything gets. Returns whether there is one. */
+static int find_model(const struct posix_file *f, struct stat *model)
+{
+  char path[PATH_MAX];
+  return (path_of_log(f, "", path) && stat(path, model) == 0) ||
+         (path_of_log(f, "+salvage", path) && stat(path, model) == 0);
+}
+
 /* Opens and locks f->path. Then checks that the previous owner did not replace it meanwhile. */
 static int open_path(struct posix_file *f, struct error *e)
 {
-  struct stat s, named;
-  f->fd = open(f->path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+  struct stat s, named, model;
+  const int has_model = find_model(f, &model);
+  f->fd = open(f->path, O_RDWR | O_CREAT | O_CLOEXEC, has_model ? 0600 : 0666);
   if (f->fd < 0)
     return error_set(e, "cannot open %s: %s", f->path, strerror(errno));
   if (flock(f->fd, LOCK_EX | LOCK_NB) != 0)
@@ -413,6 +536,10 @@ static int open_path(struct posix_file *f, struct error *e)
   if (lseek(f->fd, s.st_size, SEEK_SET) < 0)
     return error_set(e, "cannot open %s: %s", f->path, strerror(errno));
   f->length = (uint64_t)s.st_size;
+  f->device = s.st_dev;
+  f->inode = s.st_ino;
+  if (has_model && s.st_size == 0)
+    imitate(f, &model);
 #ifdef POSIX_FADV_DONTNEED
   /* A failed sync leaves pages in the cache that no later sync writes. Recovery must not trust them. */
   (void)posix_fadvise(f->fd, 0, 0, POSIX_FADV_DONTNEED);
@@ -430,7 +557,7 @@ struct file *storage_open(struct storage *s, struct slice node, struct slice nam
   f->file = (struct file){.vtable = &vtable, .path = f->path, .cache_bytes = CACHE_BYTES};
   f->storage = s;
   f->fd = f->folder_fd = -1;
-  if (open_node_folder(f, node, name, e) == 0 && open_path(f, e) == 0)
+  if (open_node_folder(f, node, name, e) == 0 && follow_link(f, e) == 0 && open_path(f, e) == 0)
     return &f->file;
   close_file(&f->file);
   return NULL;
@@ -459,7 +586,10 @@ int storage_remove(struct storage *s, struct slice node, struct slice name, stru
   struct posix_file f = {.storage = s};
   if (open_node_folder(&f, node, name, e) != 0)
     return -1;
+  const int result = follow_link(&f, e);
   (void)close(f.folder_fd);
+  if (result != 0)
+    return -1;
   if (unlink(f.path) != 0 && errno != ENOENT)
     return error_set(e, "cannot remove %s: %s", f.path, strerror(errno));
   return 0;

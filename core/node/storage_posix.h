@@ -3,7 +3,10 @@
  * A file is locked (flock) while it is open. Appends go to the operating system at once, so they
  * survive the end of the process. The first sync after opening or renaming also syncs the folder.
  * After a failed sync the file refuses all writes, since a second fsync may succeed although pages
- * were lost. */
+ * were lost.
+ *
+ * A new file NAME+anything gets the mode of NAME, and its owner where that is permitted. If NAME is
+ * a symbolic link, NAME+new lies beside the link's target, and renaming it replaces that target. */
 #ifndef HEARSAY_NODE_STORAGE_POSIX_H
 #define HEARSAY_NODE_STORAGE_POSIX_H
 

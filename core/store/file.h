@@ -50,6 +50,17 @@ struct file_vtable {
    * rest; after a crash they count as content. NULL where no other program sees the file. */
   void (*pad)(struct file *f, uint64_t length);
 
+  /* Returns 0; or -1 with `e` filled if another program has deleted, replaced or cut the file. That
+   * counts as a failed sync, and each sync checks it too. NULL where no other program sees the file. */
+  int (*verify)(struct file *f, struct error *e);
+
+  /* The free bytes of the file's disk, or UINT64_MAX if they are unknown. May be NULL. */
+  uint64_t (*room)(struct file *f);
+
+  /* Announces a read. A file that has this function reads a few bytes without a system call. May be
+   * NULL. */
+  void (*prefetch)(struct file *f, uint64_t at, size_t count);
+
   /* The synced length that a log of format 4 has in an extended attribute, or 0. May be NULL. */
   uint64_t (*noted_synced)(struct file *f);
 

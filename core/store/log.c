@@ -28,6 +28,8 @@ struct log {
   void (*changed)(void *ctx); /* or NULL */
   void *ctx;
   struct log_store *store; /* or NULL */
+  size_t offset_count;     /* committed and start offsets */
+  uint64_t live_bytes;     /* with a store: see log_live */
 };
 
 struct log *log_new(void)
@@ -165,7 +167,15 @@ static int add_place(struct log *l, struct key *k, int64_t offset, struct slice 
   if (*place == NULL)
     return LOG_NO_MEMORY;
   (*place)->value_bytes = (uint32_t)value.length;
+  l->live_bytes += k->length + value.length;
   return 1;
+}
+
+/* Counts a key's first committed or start offset. Later ones replace it. */
+static void count_offset(struct log *l, const struct key *k)
+{
+  l->offset_count++;
+  l->live_bytes += k->length;
 }
 
 static void trim(struct log *l, struct key *k, int64_t start)
@@ -173,7 +183,11 @@ static void trim(struct log *l, struct key *k, int64_t start)
   l->bytes -= k->entries.size_bytes + k->places.size_bytes;
   l->total -= count_of(k);
   entries_trim(&k->entries, start);
-  places_trim(&k->places, start);
+  const size_t places = k->places.count;
+  l->live_bytes -= places_trim(&k->places, start);
+  l->live_bytes -= (uint64_t)(places - k->places.count) * k->length;
+  if (k->start == 0)
+    count_offset(l, k);
   l->bytes += k->entries.size_bytes + k->places.size_bytes;
   l->total += count_of(k);
   k->start = start;
@@ -190,6 +204,8 @@ ALWAYS_INLINE int apply(struct log *l, struct key *k, const struct log_record *r
                               : add_place(l, k, r->offset, r->value, place);
     l->total += result == 1;
   } else if (r->kind == LOG_COMMIT && r->offset > k->committed) {
+    if (k->committed < 0)
+      count_offset(l, k);
     k->committed = r->offset;
   } else if (r->kind == LOG_START && r->offset > k->start) {
     trim(l, k, r->offset);
@@ -287,6 +303,11 @@ int log_needs(const struct log *l, const struct log_record *r, struct place **pl
     return r->offset == (r->kind == LOG_COMMIT ? k->committed : k->start);
   *place = places_get(&k->places, r->offset);
   return *place != NULL;
+}
+
+struct log_live log_live(const struct log *l)
+{
+  return (struct log_live){l->total + l->offset_count, l->live_bytes};
 }
 
 /* Finds from the index alone how many entries a query returns, and the length of their text. */

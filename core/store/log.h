@@ -92,6 +92,14 @@ int64_t log_restore(struct log *l, const struct log_record *r, struct place **pl
 /* Whether an earlier change still counts. `place` becomes that of such an entry, or NULL. */
 int log_needs(const struct log *l, const struct log_record *r, struct place **place);
 
+/* All changes that still count. O(1). */
+struct log_live {
+  uint64_t records;
+  uint64_t bytes; /* of their keys and values */
+};
+
+struct log_live log_live(const struct log *l);
+
 /* --- reading ------------------------------------------------------------------- */
 
 /* The state of a key. */

@@ -139,11 +139,24 @@ void places_free(struct places *p)
   *p = (struct places){0};
 }
 
-void places_trim(struct places *p, int64_t start)
+static uint64_t value_bytes_below(const struct places *p, int64_t offset)
 {
+  uint64_t sum = 0;
+  for (size_t b = 0; b < p->block_count; b++)
+    for (size_t i = 0; i < p->blocks[b]->count; i++) {
+      if (p->blocks[b]->all[i].offset >= offset)
+        return sum;
+      sum += p->blocks[b]->all[i].value_bytes;
+    }
+  return sum;
+}
+
+uint64_t places_trim(struct places *p, int64_t start)
+{
+  const uint64_t value_bytes = value_bytes_below(p, start);
   if (is_past_end(p, start)) {
     places_free(p);
-    return;
+    return value_bytes;
   }
   const struct spot s = seek(p, start);
   struct places_block *b = p->blocks[s.block];
@@ -156,6 +169,7 @@ void places_trim(struct places *p, int64_t start)
   if (capacity < b->capacity)
     (void)resize(p, s.block, capacity);
   free_first_blocks(p, s.block);
+  return value_bytes;
 }
 
 struct place *places_from(const struct places *p, int64_t offset, size_t *count)

@@ -42,8 +42,8 @@ void places_free(struct places *p);
 /* Adds a place for an offset that has none. Returns NULL on out of memory. */
 struct place *places_add(struct places *p, int64_t offset);
 
-/* Removes the places below an offset. */
-void places_trim(struct places *p, int64_t start);
+/* Removes the places below an offset. Returns the sum of their value_bytes. */
+uint64_t places_trim(struct places *p, int64_t start);
 
 /* Finds the first place with this offset or a higher one, or returns NULL. It begins an array of
  * `count` places; more may follow in other blocks. O(log n). */

@@ -7,6 +7,12 @@ enum { FIRST_STEP_BYTES = 32 << 10, WRITE_BYTES = 48 << 10 };
 
 enum selection { NEEDED_RECORDS, ALL_RECORDS };
 
+void rewrite_cancel(struct wal *w)
+{
+  wal_file_close(&w->rewrite.next);
+  w->state = WAL_IDLE;
+}
+
 /* Abandons the rewrite, and frees its disk space. Returns -1. */
 static int give_up(struct wal *w, const char *why)
 {
@@ -14,8 +20,7 @@ static int give_up(struct wal *w, const char *why)
   error_set(&w->given_up, "%s", why);
   if (file != NULL)
     (void)file->vtable->truncate(file, 0, NULL);
-  wal_file_close(&w->rewrite.next);
-  w->state = WAL_IDLE;
+  rewrite_cancel(w);
   return -1;
 }
 
@@ -68,27 +73,31 @@ static int seal(struct wal *w, struct error *e)
 static int replace(struct wal *w, struct error *e)
 {
   struct file *file = w->rewrite.next.file;
-  if (copy(w, UINT64_MAX, ALL_RECORDS, e) != 0 || file->vtable->rename(file, w->name, e) != 0)
+  if (copy(w, UINT64_MAX, ALL_RECORDS, e) != 0 || wal_verify(w, e) != 0 ||
+      file->vtable->rename(file, w->name, e) != 0)
     return -1;
   wal_file_close(&w->current);
   reader_reset(&w->reader);
   w->current = w->rewrite.next;
   w->rewrite.next = (struct wal_file){0};
+  w->rewrite.first_end = wal_file_end(&w->current);
   w->side = !w->side;
   w->is_syncing = 0;
   w->synced_bytes = w->current.noted;
   return 0;
 }
 
-/* A step also covers as much as the log has grown since the last one, so the rewrite catches up. */
+/* A step also covers a multiple of what the log has grown since the last one. So the file grows by
+ * about a third at most until the rewrite has caught up. */
 static int step(struct wal *w, struct error *e)
 {
+  enum { PACE = 4 };
   struct rewrite *r = &w->rewrite;
   const uint64_t grown = wal_file_end(&w->current) - r->seen_end;
   const size_t bytes = r->step_bytes < r->max_step_bytes ? r->step_bytes : r->max_step_bytes;
   r->seen_end += grown;
   r->step_bytes = 2 * bytes;
-  if (copy(w, r->copied + bytes + grown, NEEDED_RECORDS, e) != 0)
+  if (copy(w, r->copied + bytes + PACE * grown, NEEDED_RECORDS, e) != 0)
     return -1;
   w->state = has_copied_all(w) ? WAL_SWITCHES : WAL_COPIES;
   if (w->state == WAL_SWITCHES && seal(w, e) != 0)
@@ -122,7 +131,7 @@ static int prepare(struct wal *w, struct file *file, struct error *e)
   w->given_up.text[0] = '\0';
   r->request.done = step_done;
   r->copied = wal_header_bytes(w->current.version);
-  r->seen_end = wal_file_end(&w->current);
+  r->first_end = r->seen_end = wal_file_end(&w->current);
   r->step_bytes = FIRST_STEP_BYTES;
   return wal_file_create(&r->next, file, e);
 }
@@ -140,5 +149,7 @@ int rewrite_now(struct wal *w, struct file *file)
       seal(w, &e) != 0 || file->vtable->flush(file, &e) != 0 || replace(w, &e) != 0 ||
       wal_flush(w, &e) != 0)
     return give_up(w, e.text);
+  w->synced_bytes = w->current.bytes;
+  w->durable = w->last;
   return 0;
 }

@@ -27,17 +27,28 @@ static void write_change(struct log_store *self, const struct log_record *r, str
 /* The bytes to read at once: those of the first place, and of the next ones while they are near. */
 static size_t span_of(const struct wal *w, size_t head, const struct place *places, size_t count)
 {
-  enum { NEAR_BYTES = 2048 }; /* copying them costs about as much as a system call */
+  /* Copying so many bytes costs about as much as another read. */
+  const uint64_t near_bytes = w->current.file->vtable->prefetch != NULL ? 64 : 2048;
   const uint64_t begin = place_position(places, w->side);
   uint64_t end = begin + head + places->value_bytes;
   for (size_t i = 1; i < count; i++) {
     const uint64_t at = place_position(&places[i], w->side);
     const uint64_t further = at + head + places[i].value_bytes;
-    if (at < end || at > end + NEAR_BYTES || further - begin > READER_WINDOW_BYTES)
+    if (at < end || at > end + near_bytes || further - begin > READER_WINDOW_BYTES)
       break;
     end = further;
   }
   return (size_t)(end - begin);
+}
+
+/* The entries of a key lie far apart, so the processor cannot guess the next one. */
+static void prefetch(const struct wal *w, size_t head, const struct place *places, size_t count)
+{
+  enum { AHEAD = 3 };
+  struct file *file = w->current.file;
+  const struct place *later = &places[count > AHEAD ? AHEAD : count - 1];
+  if (file->vtable->prefetch != NULL)
+    file->vtable->prefetch(file, place_position(later, w->side), head + later->value_bytes);
 }
 
 static int read_value(struct log_store *self, struct slice key, const struct place *places,
@@ -48,8 +59,10 @@ static int read_value(struct log_store *self, struct slice key, const struct pla
   const uint64_t position = place_position(places, w->side);
   const size_t head = wal_record_bytes(w->current.version) + key.length;
   if (position < w->current.tail_at &&
-      !reader_has(&w->reader, position, head + places->value_bytes))
+      !reader_has(&w->reader, position, head + places->value_bytes)) {
+    prefetch(w, head, places, count);
     w->reader.ahead_bytes = span_of(w, head, places, count);
+  }
   if (wal_file_get(&w->current, &w->reader, position, &r, &w->unreadable) != 0)
     return -1;
   *value = r.change.value;
@@ -61,6 +74,14 @@ static int read_value(struct log_store *self, struct slice key, const struct pla
 }
 
 /* --- syncs -------------------------------------------------------------------------- */
+
+int wal_verify(struct wal *w, struct error *e)
+{
+  struct file *file = w->current.file;
+  if (file == NULL || file->vtable->verify == NULL || file->vtable->verify(file, &w->failure) == 0)
+    return 0;
+  return error_set(e, "%s", w->failure.text);
+}
 
 int wal_sync(struct wal *w, struct error *e)
 {
@@ -122,6 +143,12 @@ void wal_close(struct wal *w)
 size_t wal_bytes(const struct wal *w)
 {
   return w->current.tail.capacity + w->rewrite.next.tail.capacity + w->reader.window.capacity;
+}
+
+uint64_t wal_live_bytes(const struct wal *w)
+{
+  const struct log_live live = log_live(w->log);
+  return WAL_HEADER_BYTES + live.records * WAL_RECORD_BYTES + live.bytes;
 }
 
 /* Applies a record that is at `position` of the current file. */

@@ -22,8 +22,9 @@ enum wal_state {
 struct rewrite {
   struct wal_file next;
   struct file_sync request;
-  uint64_t copied;   /* the position in the current file */
-  uint64_t seen_end; /* of the current file, at the last step */
+  uint64_t copied;    /* the position in the current file */
+  uint64_t first_end; /* of the current file, when the rewrite began or replaced it */
+  uint64_t seen_end;  /* of the current file, at the last step */
   size_t step_bytes, max_step_bytes;
 };
 
@@ -63,6 +64,12 @@ void wal_close(struct wal *w);
 
 /* The memory in use, without the index. */
 size_t wal_bytes(const struct wal *w);
+
+/* The length that the file would have after a compaction. O(1). */
+uint64_t wal_live_bytes(const struct wal *w);
+
+/* Fails, as all later syncs do, if another program has deleted or replaced the file. */
+int wal_verify(struct wal *w, struct error *e);
 
 /* Starts to sync all changes so far. It may have to wait for another sync, so call it again after
  * `changed` until `durable` is high enough. */

@@ -278,3 +278,79 @@ int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *fou
   reader_reset(&from);
   return result;
 }
+
+/* --- salvage ------------------------------------------------------------------------- */
+
+/* Tells the version from the first valid record; 3 and 4 have the same ones. Returns 0 if there is
+ * none. */
+static int guess_version(struct reader *from)
+{
+  struct wal_record r;
+  for (uint64_t at = WAL_SLOTS_AT; at < from->end && !reader_has_failed(from); at++)
+    for (int version = WAL_VERSION; version >= WAL_MARKED; version--)
+      if (wal_parse(from, version, at, &r))
+        return version;
+  return 0;
+}
+
+/* Fills in the version and the synced length. Returns 0, or -1 with `e` filled. */
+static int salvage_header(struct reader *from, struct wal_found *found, struct error *e)
+{
+  const struct slice start = reader_piece(from, 0, from->end);
+  found->version = read_version(start, e);
+  if (found->version == WAL_SEGMENTED)
+    return error_set(e, "a log of format %d cannot be salvaged", WAL_SEGMENTED);
+  if (found->version < 0 && start.length >= WAL_SLOTS_AT &&
+      wal_integer(start.data + 12, 4) == crc32c(0, start.data, 12))
+    return -1; /* an intact header of an unknown version */
+  if (start.length >= WAL_HEADER_BYTES && (found->version < 0 || found->version == WAL_VERSION))
+    read_slots(start.data + WAL_SLOTS_AT, found);
+  if (found->version >= 0)
+    return 0;
+  found->version = found->synced > 0 ? WAL_VERSION : guess_version(from);
+  return found->version > 0 ? 0 : -1;
+}
+
+static void drop(struct wal_salvage *s, uint64_t at, uint64_t end)
+{
+  if (at >= end)
+    return;
+  s->dropped_bytes += end - at;
+  if (s->drop != NULL)
+    s->drop(s->ctx, at, end);
+}
+
+static int salvage_records(struct reader *from, const struct wal_found *found,
+                           struct wal_salvage *s, struct error *e)
+{
+  struct wal_record r;
+  uint64_t valid_end = wal_header_bytes(found->version);
+  for (uint64_t at = valid_end; at < from->end && !reader_has_failed(from);) {
+    if (!wal_parse(from, found->version, at, &r)) {
+      at++;
+      continue;
+    }
+    drop(s, valid_end, at);
+    if (!r.is_mark && s->take != NULL && s->take(s->ctx, &r.change, e) != 0)
+      return -1;
+    s->records += !r.is_mark;
+    valid_end = at += r.length;
+  }
+  const uint64_t data_end = end_of_data(from, valid_end);
+  drop(s, valid_end, data_end > found->synced ? data_end : found->synced);
+  return 0;
+}
+
+int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e)
+{
+  struct reader from = reader_of(file);
+  struct wal_found found = {0};
+  int result = salvage_header(&from, &found, e);
+  s->knows_end = found.synced > 0;
+  if (result == 0 && found.version > 0)
+    result = salvage_records(&from, &found, s, e);
+  if (reader_has_failed(&from))
+    result = error_set(e, "%s", from.error.text);
+  reader_reset(&from);
+  return result;
+}

@@ -74,6 +74,21 @@ struct wal_found {
 int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *found,
              struct error *e);
 
+/* A pass over a damaged file. */
+struct wal_salvage {
+  wal_take *take;                                     /* gets each valid record; may be NULL */
+  void (*drop)(void *ctx, uint64_t at, uint64_t end); /* hears of each lost range; may be NULL */
+  void *ctx;
+  uint64_t records;       /* that are valid */
+  uint64_t dropped_bytes; /* that are damaged or missing */
+  int knows_end;          /* the header says how long the file was */
+};
+
+/* Finds all valid records, also behind damage and without a header. Their checksums include their
+ * positions, so a copy of a record in a value does not count. Returns 0; or -1 with `e` filled if
+ * the file is unreadable, not a log, or of another version than 3 to 5. O(its length). */
+int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e);
+
 /* Whether invalid bytes look like a write that did not reach the disk, while a later one did. */
 int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 

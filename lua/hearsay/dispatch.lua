@@ -149,7 +149,7 @@ local function init(msg)
       .. "strings that has node_id in it")
   end
   node.id, node.ids, node.peers = id, ids, peers
-  set_id(id, place - 1, #ids)
+  set_id(id, place - 1, #ids, ids)
   active, dispatch.graphs = until_first_message, msg.body.graphs
   if type(msg.body.all_started_in) == "number" then
     dispatch.all_started_at = node.now() + msg.body.all_started_in

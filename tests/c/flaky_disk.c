@@ -65,9 +65,23 @@ static int overwrite(struct file *file, uint64_t at, struct slice data, struct e
   return call_of(f, "overwrite", e) != 0 ? -1 : f->inner->vtable->overwrite(f->inner, at, data, e);
 }
 
+static uint64_t room(struct file *file)
+{
+  const struct flaky_disk *d = flaky_file(file)->disk;
+  uint64_t used = 0;
+  if (d->capacity == 0)
+    return UINT64_MAX;
+  for (const struct disk_file *f = d->disk.files; f != NULL; f = f->next)
+    if (f->name[0] != '\0' || f->is_open)
+      used += f->content.length;
+  return d->capacity - used;
+}
+
 static int append(struct file *file, struct slice data, struct error *e)
 {
   struct flaky_file *f = flaky_file(file);
+  if (data.length > room(file))
+    return error_set(e, "the disk is full");
   return call_of(f, "append", e) != 0 ? -1 : f->inner->vtable->append(f->inner, data, e);
 }
 
@@ -133,6 +147,7 @@ static const struct file_vtable vtable = {
   .sync = begin_sync,
   .flush = flush,
   .rename = rename_file,
+  .room = room,
   .close = close_file,
 };
 

@@ -23,6 +23,7 @@ struct flaky_disk {
   long calls;
   const char *failing; /* the kind of the call that failed, or NULL */
   const char *refused; /* calls of this kind fail too, or NULL */
+  uint64_t capacity;   /* in bytes of all files; 0: any number */
   int open_files;
 };
 

@@ -8,6 +8,7 @@
 #include "temp_file.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -235,4 +236,119 @@ TEST(diagnostics_that_cannot_be_written)
   assert_true(slice_equal(bytes_slice(&got), SLICE("not lost\n")));
   assert_int_equal(close(ends[READ_END]), 0);
   bytes_free(&got);
+}
+
+/* --- a disk that lags ------------------------------------------------------------------ */
+
+enum { STORES = 3000, STORE_BYTES = 4000 };
+
+/* The first sync does not end until the script calls `release`. */
+static const char disk_script[] =
+  "local node, log = require 'hearsay', require 'hearsay.log' "
+  "local logs, waiting, most = nil, 0, 0 "
+  "node.on('ask', function() node.spawn(function() "
+  "  local reply = node.rpc('n2', {type='ping'}, 30) node.log('got %s', reply.type) release() "
+  "end) end) "
+  "node.on('wait', function() node.after(0.3, release) end) "
+  "node.on('store', function(msg) "
+  "  logs = logs or assert(log.open('log')) logs:append('k', 1) "
+  "  waiting = waiting + 1 most = math.max(most, waiting) "
+  "  assert(logs:sync()) waiting = waiting - 1 return {type='store_ok'} end) "
+  "node.on('most', function() node.log('most %d', most) end)";
+
+static int held_fds[2];
+
+/* Passes the address of the synced file on to the storage, and lets later ones go there directly. */
+static int release(lua_State *L)
+{
+  struct storage *s = &((struct posix *)node_of(L)->platform.ctx)->storage;
+  void *file;
+  assert_int_equal(read(held_fds[READ_END], &file, sizeof file), sizeof file);
+  assert_true(dup2(held_fds[WRITE_END], s->signal_fd) >= 0);
+  assert_int_equal(write(s->signal_fd, &file, sizeof file), sizeof file);
+  return 0;
+}
+
+static size_t count_of(struct bytes *text, const char *word)
+{
+  size_t count = 0;
+  for (size_t at = 0; at + strlen(word) <= text->length; at++)
+    count += memcmp(text->data + at, word, strlen(word)) == 0;
+  return count;
+}
+
+static int scratch_file(const char *folder, const char *name)
+{
+  char path[128];
+  (void)snprintf(path, sizeof path, "%s/%s", folder, name);
+  return open(path, O_RDWR | O_CREAT, 0600);
+}
+
+/* Sends `first`, the stores, and the reply to the node's first request. Returns the most handlers
+ * that waited at once. */
+static long flood(struct run *r, const char *first)
+{
+  static const char head[] = "{\"src\":\"c1\",\"dest\":\"n1\",\"body\":{\"type\":";
+  char folder[] = "/tmp/hearsay-loop-XXXXXX", command[64];
+  struct posix world;
+  struct temp_file file;
+  struct state_options options = {.open_modules = bind_modules, .root = "."};
+  int ready[2], held[2];
+  *r = (struct run){0};
+  assert_non_null(mkdtemp(folder));
+  const int in = scratch_file(folder, "in"), out = scratch_file(folder, "out");
+  const int diagnostics = scratch_file(folder, "log");
+  (void)dprintf(in, "%s\"init\",\"node_id\":\"n1\",\"node_ids\":[\"n1\"]}}\n%s\"%s\"}}\n", head,
+                head, first);
+  for (int i = 1; i <= STORES; i++)
+    (void)dprintf(in, "%s\"store\",\"msg_id\":%d,\"n\":\"%0*d\"}}\n", head, i, STORE_BYTES, 0);
+  (void)dprintf(
+    in, "{\"src\":\"n2\",\"dest\":\"n1\",\"body\":{\"type\":\"pong\",\"in_reply_to\":1}}\n");
+  (void)dprintf(in, "{\"src\":\"n1\",\"dest\":\"n1\",\"body\":{\"type\":\"most\"}}\n");
+  assert_int_equal(lseek(in, 0, SEEK_SET) | pipe(ready) | pipe(held), 0);
+  assert_int_equal(fcntl(ready[READ_END], F_SETFL, O_NONBLOCK), 0);
+  posix_init(&world, in, out, diagnostics, folder);
+  world.storage.ready_fd = ready[READ_END];
+  world.storage.signal_fd = held[WRITE_END];
+  held_fds[READ_END] = held[READ_END];
+  held_fds[WRITE_END] = ready[WRITE_END];
+  temp_file_script(&file, disk_script);
+  struct platform platform = posix_platform(&world);
+  struct node *node = node_new(&platform, &options, 0, &r->error);
+  assert_non_null(node);
+  lua_register(node->L, "release", release);
+  assert_int_equal(node_load(node, file.path, 0, NULL, &r->error), 0);
+  temp_file_remove(&file);
+  assert_int_equal(loop_run(node, &world, &r->error), 0);
+  node_free(node);
+  posix_free(&world);
+  assert_int_equal(lseek(out, 0, SEEK_SET) | lseek(diagnostics, 0, SEEK_SET), 0);
+  drain(out, &r->output);
+  drain(diagnostics, &r->log);
+  assert_int_equal(
+    close(in) | close(out) | close(diagnostics) | close(held_fds[0]) | close(held_fds[1]), 0);
+  (void)snprintf(command, sizeof command, "rm -rf '%s'", folder);
+  assert_int_equal(system(command), 0); // NOLINT(cert-env33-c): a path of its own
+  assert_int_equal(bytes_append_byte(&r->log, '\0'), 0);
+  const char *most = strstr(r->log.data, "most ");
+  assert_non_null(most);
+  return strtol(most + strlen("most "), NULL, 10);
+}
+
+TEST(input_pauses_while_the_disk_lags)
+{
+  struct run r;
+  assert_in_range(flood(&r, "wait"), 500, 2000);
+  assert_int_equal(count_of(&r.output, "store_ok"), STORES);
+  run_free(&r);
+}
+
+TEST(a_reply_arrives_while_the_disk_lags)
+{
+  struct run r;
+  assert_in_range(flood(&r, "ask"), 500, 1000);
+  assert_int_equal(count_of(&r.log, "got pong"), 1);
+  assert_int_equal(count_of(&r.log, "the disk lags"), 1);
+  assert_int_equal(count_of(&r.output, "store_ok") + count_of(&r.output, "\"code\":11"), STORES);
+  run_free(&r);
 }

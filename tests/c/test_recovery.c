@@ -255,17 +255,78 @@ TEST_WITH(other_files_are_left_alone, struct fixture *x)
   }
 }
 
-TEST_WITH(the_start_of_a_damaged_log_is_salvaged, struct fixture *x)
+static void ask_for_salvage(struct fixture *x)
+{
+  (void)snprintf(x->files.names[0], sizeof x->files.names[0], "log+salvage");
+}
+
+static int has_logged(const struct fixture *x, const char *text)
+{
+  return slice_contains(bytes_slice(&x->r.node.world.log), text);
+}
+
+TEST_WITH(a_salvage_survives_each_step, struct fixture *x)
 {
   open_log(x);
-  change(x, 1, 8, 4);
-  const size_t good = (size_t)x->r.durable.wal.current.bytes;
-  change(x, 9, COUNT, 4);
+  change(x, 1, COUNT, 4);
   copy_file(x);
-  x->file->data[good] ^= 1;
-  (void)snprintf(x->files.names[0], sizeof x->files.names[0], "log+salvage");
-  assert_survives_each_step(&x->r, &x->files, 8);
+  x->file->data[x->file->length - 1] ^= 1;
+  ask_for_salvage(x);
+  assert_survives_each_step(&x->r, &x->files, COUNT - 1);
   assert_slice_equal(disk_content(&x->r.disk.disk, SLICE("log+damaged1")), bytes_slice(x->file));
+}
+
+TEST_WITH(a_wrong_byte_costs_a_salvage_only_its_record, struct fixture *x)
+{
+  open_log(x);
+  change(x, 1, COUNT, 4);
+  copy_file(x);
+  ask_for_salvage(x);
+  for (size_t at = 0; at < x->file->length; at++) {
+    char text[64];
+    const int is_in_record = at >= WAL_HEADER_BYTES;
+    (void)snprintf(text, sizeof text, "salvage drops bytes %zu to ", record_of(x->file, at));
+    x->file->data[at] ^= 1;
+    recovery_put(&x->r, &x->files, 1);
+    open_log(x);
+    x->file->data[at] ^= 1;
+    assert_int_equal(x->r.durable.found.records, COUNT - is_in_record);
+    assert_true(is_in_record || recovery_has(&x->r, COUNT));
+    assert_int_equal(has_logged(x, text), is_in_record);
+    assert_int_equal(has_logged(x, "offsets will be given out again"), is_in_record);
+  }
+}
+
+TEST_WITH(a_salvage_says_that_an_end_is_missing_or_may_be, struct fixture *x)
+{
+  open_log(x);
+  change(x, 1, COUNT, 4);
+  copy_file(x);
+  ask_for_salvage(x);
+  x->file->length = record_of(x->file, x->file->length - 1);
+  assert_opens(x, COUNT - 1);
+  assert_true(has_logged(x, "salvage drops bytes") && has_logged(x, "given out again"));
+  memset(x->file->data, 0, WAL_HEADER_BYTES);
+  assert_opens(x, COUNT - 1);
+  assert_true(has_logged(x, "whether its end is missing") && has_logged(x, "given out again"));
+}
+
+TEST_WITH(other_files_are_not_salvaged, struct fixture *x)
+{
+  ask_for_salvage(x);
+  assert_int_equal(bytes_append_slice(x->file, SLICE("HEARSAY\n\6\0\0\0\x23\x4a\xdc\xab")), 0);
+  assert_refused(&x->r, &x->files, "its format is version 6");
+  x->file->length = 0;
+  assert_int_equal(bytes_append_slice(x->file, SLICE("my notes, which are longer than a header")),
+                   0);
+  assert_refused(&x->r, &x->files, "it is not a log");
+}
+
+TEST_WITH(an_empty_file_is_a_new_log, struct fixture *x)
+{
+  assert_opens(x, 0);
+  assert_logged(&x->r.node, "log: warning: the file is empty");
+  assert_survives_each_step(&x->r, &x->files, 0);
 }
 
 TEST_WITH(each_torn_tail_gets_its_own_file, struct fixture *x)
@@ -362,6 +423,14 @@ TEST_WITH(format_4_is_converted, struct fixture *x)
   assert_survives_each_step(&x->r, &x->files, COUNT);
   assert_int_equal(x->r.disk.disk.files->content.data[8], WAL_VERSION);
   try_every_byte(x, x->file->length - OLD_RECORD_BYTES, COUNT);
+}
+
+TEST_WITH(format_4_is_salvaged_without_its_header, struct fixture *x)
+{
+  write_format_4(x);
+  memset(x->file->data, 'x', WAL_SLOTS_AT);
+  ask_for_salvage(x);
+  assert_opens(x, COUNT);
 }
 
 /* First a conversion finds no room, and then a torn tail. */
@@ -464,7 +533,7 @@ static void try_every_loss(struct fixture *x)
   recovery_close(&x->r);
   copy_file(x);
   for (int loss = 0; loss < LOSSES; loss++)
-    for (size_t at = 0; at < x->file->length; at++)
+    for (size_t at = loss == LOSS_CUT; at < x->file->length; at++) /* an empty file opens */
       try_loss(x, (enum loss)loss, at);
 }
 

@@ -4,10 +4,12 @@
 #include "failing_alloc.h"
 #include "failing_calls.h"
 #include "file_helpers.h"
+#include "node/mapping.h"
 #include "node/storage_posix.h"
 #include "store/wal_format.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
@@ -93,6 +95,28 @@ TEST_WITH(files_keep_their_content, struct fixture *p)
   char path[128];
   (void)snprintf(path, sizeof path, "%s/n1/a.log", p->folder);
   assert_int_equal(access(path, F_OK), 0);
+}
+
+TEST_WITH(a_mapped_file_that_is_cut_fails_the_read, struct fixture *p)
+{
+  static const char text[200000] = "text";
+  struct mapping m = {0};
+  struct error e;
+  char into[4];
+  struct file *f = open_file(p, "log");
+  assert_int_equal(f->vtable->append(f, (struct slice){text, sizeof text}, &e), 0);
+  const int fd = open(f->path, O_RDWR);
+  mapping_prefetch(&m, fd, 0, sizeof into);
+  f->vtable->prefetch(f, 0, sizeof into);
+  assert_int_equal(mapping_read(&m, 0, into, sizeof into), 0);
+  assert_memory_equal(into, "text", sizeof into);
+  assert_int_equal(ftruncate(fd, 10), 0);
+  assert_int_equal(mapping_read(&m, 100000, into, sizeof into), -1);
+  assert_int_equal(f->vtable->read(f, 100000, into, sizeof into, &e), -1);
+  assert_non_null(strstr(e.text, "it was cut"));
+  mapping_free(&m);
+  assert_int_equal(close(fd), 0);
+  f->vtable->close(f);
 }
 
 TEST_WITH(a_file_takes_the_place_of_another, struct fixture *p)

@@ -156,20 +156,21 @@ describe("./node --data", function()
     return folder:match("[^/]+$") .. "/n1/test.log"
   end
 
-  it("refuses a copy that is cut, empty or damaged, and prints a remedy that works", function()
+  it("refuses a copy that is cut or damaged, and prints a remedy that works", function()
     local original, folder = new_folder(), new_folder() .. " it's"
     ask(node(original), append(1), append(2), append(3))
     ask(node(folder), { type = "open" })
     local whole = sh:read(log_in(original))
     for i, case in ipairs({
       { whole:sub(1, 92), "it ends at byte 92, although 118 bytes were on the disk", 2 },
-      { "", "it ends at byte 0", 0 },
-      { whole:sub(1, 80) .. "X" .. whole:sub(82), "the record at byte 66 is damaged", 1 },
+      { "h" .. whole:sub(2), "its header is damaged at byte 0", 3 },
+      { ("x"):rep(50) .. whole:sub(51), "it is not a log", 2 },
+      { whole:sub(1, 80) .. "X" .. whole:sub(82), "the record at byte 66 is damaged", 2 },
     }) do
       local bytes, why, kept = table.unpack(case)
       sh:write(log_in(folder), bytes)
       local refusal = ask(node(folder), { type = "open" })[2].error
-      assert.matches(why .. ".* keep the first " .. kept .. " changes, lose all later", refusal)
+      assert.matches(why .. ".* keep the " .. kept .. " intact changes, lose any others", refusal)
       assert.equal(0, sh:run(refusal:match(", run: (.*)")).status)
       assert.equal(kept, entries(folder))
       assert.equal(bytes, sh:read(log_in(folder) .. "+damaged" .. i))
@@ -207,6 +208,42 @@ describe("./node --data", function()
     ]]))
     sh:write(log_in(folder), sh:read(log_in(folder) .. ".copy"))
     assert.equal(5, entries(folder))
+  end)
+
+  it("keeps the mode, the owner and a symbolic link in a compaction and a conversion", function()
+    local format_4 = "HEARSAY\n\4\0\0\0\xa2\x69\xbb\x14"
+    for _, content in ipairs({ "", format_4 }) do
+      local folder = new_folder()
+      local link, target = folder .. "/n1/test.log", folder .. "/elsewhere/real"
+      sh:run(("mkdir -p %s/n1 %s/elsewhere"):format(folder, folder))
+      sh:write(folder:match("[^/]+$") .. "/elsewhere/real", content)
+      local describe_file = ("ls -ln %s | awk '{ print $1, $3, $4 }'"):format(target)
+      local before = sh:run(("ln -s ../elsewhere/real %s; chmod 640 %s; chown 12:34 %s; %s")
+        :format(link, target, target, describe_file)).out
+      assert.matches("^%-rw%-r%-%-%-%-%-", before)
+      assert.is_true(run(folder, 'logs:append("k", 1) return logs:compact()'))
+      sh:run(("echo half >%s+new"):format(target)) -- as a kill leaves it
+      assert.equal(1, entries(folder))
+      assert.equal(before, sh:run(describe_file).out)
+      assert.equal("../elsewhere/real\nreal\ntest.log\n",
+        sh:run(("readlink %s; ls %s/elsewhere; ls %s/n1"):format(link, folder, folder)).out)
+    end
+  end)
+
+  it("fails each sync of a file that was deleted, replaced or overwritten", function()
+    for command, why in pairs({ ["rm $f"] = "deleted", ["mv $f.old $f"] = "replaced",
+      ["cp $f.old $f"] = "cut or overwritten", [": >$f"] = "cut or overwritten" }) do
+      for _, next_step in ipairs({ "", 'logs:append("k", 3)', "assert(not logs:compact())" }) do
+        assert.matches("cannot sync .*test.log: it was " .. why, run(new_folder(), ([[
+          logs:append("k", 1) assert(logs:sync())
+          os.execute("f=" .. path .. "; cp $f $f.old")
+          logs:append("k", 2) assert(logs:sync())
+          os.execute("f=" .. path .. "; %s")
+          %s
+          return select(2, logs:sync())
+        ]]):format(command, next_step)))
+      end
+    end
   end)
 
   it("keeps a log that exceeds its memory, and names bytes that are damaged later", function()

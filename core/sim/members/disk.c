@@ -78,6 +78,7 @@ static void end_name(struct volume_name *n, int is_durable)
 }
 
 static const struct volume_host host = {.never_preallocates = 1,
+                                        .is_never_emptied = 1,
                                         .next = next_file,
                                         .path = path_of,
                                         .size = size_of,

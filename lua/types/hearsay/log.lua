@@ -27,11 +27,12 @@ function log.new() end
 ---A log of an earlier release is converted. If a crash has torn the last write, its bytes move to
 ---`<name>+cut1`, `<name>+cut2` and so on, and the node's log says so. You may delete those files.
 ---If the disk has no room for either, the log opens for reading, and syncs fail until there is room.
+---An empty file opens as a new log, with a warning.
 ---
 ---Raises before init, and outside of a node
 ---@param name string up to 200 letters, digits, '_', '.' and '-'
 ---@return hearsay.log.log|nil
----@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged, cut or empty, or it has a newer version. The file is then unchanged
+---@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged or cut, or it has a newer version. The file is then unchanged
 function log.open(name) end
 
 ---@class hearsay.log.log
@@ -126,12 +127,12 @@ function a_log:keys() end
 ---
 ---Raises as node.sleep
 ---@return boolean|nil # true
----@return string|nil # the fault of the disk. After a failed sync, all later ones fail too. After a failed write, such as on a full disk, the next sync tries again
+---@return string|nil # the fault of the disk. After a failed sync, all later ones fail too, as they do once the file is deleted or replaced. After a failed write the next sync tries again. On a full disk, the text says how many bytes to free
 function a_log:sync() end
 
 ---Writes a new file without dropped entries and old offsets, and waits until it is done. Other
 ---handlers, timers and syncs go on meanwhile. The node also does this itself when it needs less than
----half of the file.
+---half of the file's bytes, or when the disk is getting full.
 ---
 ---Raises as node.sleep
 ---@return boolean|nil # true

@@ -1,0 +1,80 @@
+#include "node/mapping.h"
+
+#include <setjmp.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <string.h>
+#include <sys/mman.h>
+
+static _Thread_local sigjmp_buf *volatile escape; /* of the copy under way, or NULL */
+static struct sigaction earlier;
+
+static void on_bus_error(int number)
+{
+  if (escape != NULL)
+    siglongjmp(*escape, 1);
+  (void)sigaction(number, &earlier, NULL);
+  (void)raise(number);
+}
+
+/* SA_NODEFER, since the jump does not restore the signal mask: that would be a system call. */
+static int catch_bus_errors(void)
+{
+  struct sigaction action = {.sa_handler = on_bus_error, .sa_flags = SA_NODEFER}, before;
+  (void)sigemptyset(&action.sa_mask);
+  if (sigaction(SIGBUS, &action, &before) != 0)
+    return -1;
+  if (before.sa_handler != on_bus_error)
+    earlier = before;
+  return 0;
+}
+
+void mapping_free(struct mapping *m)
+{
+  if (m->data != NULL)
+    (void)munmap(m->data, m->length);
+  *m = (struct mapping){0};
+}
+
+static void extend(struct mapping *m, int fd, uint64_t end)
+{
+  enum { SPARE_BYTES = 16 << 20 };
+  const size_t length = (size_t)(2 * end + SPARE_BYTES);
+  void *data = MAP_FAILED;
+  mapping_free(m);
+  if (end < SIZE_MAX / 4 && catch_bus_errors() == 0)
+    data = mmap(NULL, length, PROT_READ, MAP_SHARED, fd, 0);
+  if (data == MAP_FAILED)
+    m->is_refused = 1;
+  else
+    *m = (struct mapping){.data = data, .length = length};
+}
+
+void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
+{
+  enum { LINE_BYTES = 64, MAX_BYTES = 1024 };
+  if (at + count > m->length && !m->is_refused)
+    extend(m, fd, at + count);
+  if (m->data == NULL)
+    return;
+  const uint64_t end = at + (count < MAX_BYTES ? count : MAX_BYTES);
+  for (at -= at % LINE_BYTES; at < end; at += LINE_BYTES)
+    __builtin_prefetch(m->data + at);
+}
+
+int mapping_read(const struct mapping *m, uint64_t at, char *into, size_t count)
+{
+  sigjmp_buf here;
+  if (m->data == NULL || at + count > m->length)
+    return -1;
+  if (sigsetjmp(here, 0) != 0) {
+    escape = NULL;
+    return -1;
+  }
+  escape = &here;
+  atomic_signal_fence(memory_order_seq_cst);
+  memcpy(into, m->data + at, count);
+  atomic_signal_fence(memory_order_seq_cst);
+  escape = NULL;
+  return 0;
+}

@@ -1,0 +1,92 @@
+#include "store/compaction.h"
+
+enum {
+  SLACK_RECORDS = 1000,
+  BLOCK_BYTES = 4096,      /* a disk gives out room in such units */
+  MEASURE_BYTES = 32 << 10 /* of appends between two looks at the disk's room */
+};
+
+static uint64_t room_of(const struct wal *w)
+{
+  struct file *file = w->current.file;
+  return file->vtable->room != NULL ? file->vtable->room(file) : UINT64_MAX;
+}
+
+static uint64_t garbage_of(const struct wal *w, uint64_t live)
+{
+  const uint64_t end = wal_file_end(&w->current);
+  return end > live ? end - live : 0;
+}
+
+/* Even on a full disk, a compaction must not copy much to gain little. */
+static int is_worthwhile(uint64_t garbage, uint64_t live)
+{
+  return garbage > live / 8 + BLOCK_BYTES;
+}
+
+static int is_mostly_garbage(const struct wal *w, uint64_t garbage, uint64_t live)
+{
+  return garbage > live && (garbage > COMPACTION_SLACK_BYTES ||
+                            w->current.records > 2 * log_live(w->log).records + SLACK_RECORDS);
+}
+
+/* The room for a copy, including what the copy under way has taken. */
+static uint64_t room_for_copy(struct compaction *c, const struct wal *w, uint64_t live)
+{
+  const uint64_t end = wal_file_end(&w->current);
+  if (c->measured_end == 0 || w->state == WAL_RENAMES || end - c->measured_end >= MEASURE_BYTES ||
+      c->room_bytes < live + BLOCK_BYTES || w->current.bytes < end) {
+    const uint64_t room = room_of(w);
+    c->room_bytes = room == UINT64_MAX ? room : room + w->rewrite.next.bytes;
+    c->measured_end = end;
+  }
+  return c->room_bytes;
+}
+
+enum compaction_need compaction_need(struct compaction *c, const struct wal *w)
+{
+  const uint64_t end = wal_file_end(&w->current);
+  if (c->seen_end > 0 && end > c->seen_end + c->largest_bytes)
+    c->largest_bytes = end - c->seen_end;
+  c->seen_end = end;
+  const uint64_t live = wal_live_bytes(w), garbage = garbage_of(w, live);
+  if (live > c->peak_bytes)
+    c->peak_bytes = live;
+  if (!is_worthwhile(garbage, live) || w->failure.text[0] != '\0')
+    return COMPACTION_NOT_DUE;
+  const uint64_t room = room_for_copy(c, w, live);
+  const uint64_t margin = 2 * (c->largest_bytes + MEASURE_BYTES);
+  if (room < live + BLOCK_BYTES) {
+    c->retry_end = 0; /* try as soon as there is room */
+    return w->state == WAL_IDLE ? COMPACTION_NO_ROOM : COMPACTION_NOT_DUE;
+  }
+  if (end < c->retry_end && w->current.records < c->retry_records)
+    return COMPACTION_NOT_DUE;
+  if (room < live + live / 16 + margin)
+    return COMPACTION_URGENT;
+  if (w->state != WAL_IDLE) {
+    const int is_outrun = end - w->rewrite.first_end > c->peak_bytes + COMPACTION_SLACK_BYTES;
+    return is_outrun ? COMPACTION_URGENT : COMPACTION_NOT_DUE;
+  }
+  if (is_mostly_garbage(w, garbage, live) || room < live + live / 3 + 4 * margin)
+    return COMPACTION_DUE;
+  return COMPACTION_NOT_DUE;
+}
+
+void compaction_ended(struct compaction *c, const struct wal *w)
+{
+  *c = (struct compaction){.largest_bytes = c->largest_bytes / 2, .peak_bytes = c->peak_bytes / 2};
+  if (w->given_up.text[0] != '\0') {
+    c->retry_end = wal_file_end(&w->current) + COMPACTION_SLACK_BYTES;
+    c->retry_records = w->current.records + SLACK_RECORDS;
+  }
+}
+
+uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes)
+{
+  const uint64_t live = wal_live_bytes(w), room = room_of(w);
+  uint64_t needed = wal_file_end(&w->current) - w->current.bytes + other_bytes + BLOCK_BYTES;
+  if (w->current.version != WAL_VERSION || is_worthwhile(garbage_of(w, live), live))
+    needed += live + BLOCK_BYTES;
+  return room < needed ? (needed - room + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES : 0;
+}

@@ -1,0 +1,41 @@
+/* compaction.h - decides when a write-ahead log is compacted. Live bytes are those of the records
+ * that still count, and garbage is the rest of the file.
+ *
+ * A compaction starts when the garbage exceeds the live bytes, or sooner if the disk would soon have
+ * no room for a copy of them. It runs in the background. If appends outrun it, it blocks them. */
+#ifndef HEARSAY_STORE_COMPACTION_H
+#define HEARSAY_STORE_COMPACTION_H
+
+#include "store/wal.h"
+
+/* So much garbage is tolerated however few bytes are live. */
+enum { COMPACTION_SLACK_BYTES = 4 << 20 };
+
+enum compaction_need {
+  COMPACTION_NOT_DUE,
+  COMPACTION_DUE,    /* start one in the background */
+  COMPACTION_URGENT, /* do one at once, in place of any that is under way */
+  COMPACTION_NO_ROOM /* one is due, but its copy does not fit on the disk */
+};
+
+/* All zeroes is the state of a log that was just opened. Positions are those of the current file. */
+struct compaction {
+  uint64_t seen_end;      /* at the last call of compaction_need */
+  uint64_t largest_bytes; /* of a change. Each compaction halves this and the next */
+  uint64_t peak_bytes;    /* the most live bytes, so that one large trim does not cause blocking */
+  uint64_t room_bytes;    /* of the disk, when the file ended at `measured_end` */
+  uint64_t measured_end;
+  uint64_t retry_end, retry_records; /* after a failure, the file must reach one of these */
+};
+
+/* Call this after each change. O(1). */
+enum compaction_need compaction_need(struct compaction *c, const struct wal *w);
+
+/* Call this when a compaction has ended, also if it has failed. */
+void compaction_ended(struct compaction *c, const struct wal *w);
+
+/* How many more free bytes the disk needs for the waiting changes, `other_bytes`, and a compaction or
+ * conversion that is due. Returns 0 if it has enough, or if its room is unknown. */
+uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes);
+
+#endif
