@@ -43,7 +43,7 @@ enum { LANE_BYTES = 168, LANES_BYTES = 3 * LANE_BYTES };
 
 static uint32_t shifts[4][256]; /* [n][b]: the remainder b << 8n after a lane of zero bytes */
 
-static uint64_t shifted(uint64_t crc)
+static inline uint64_t shifted(uint64_t crc)
 {
   return shifts[0][crc & 255] ^ shifts[1][crc >> 8 & 255] ^ shifts[2][crc >> 16 & 255] ^
          shifts[3][crc >> 24 & 255];

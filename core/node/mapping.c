@@ -59,7 +59,7 @@ void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
     return;
   const uint64_t end = at + (count < MAX_BYTES ? count : MAX_BYTES);
   for (at -= at % LINE_BYTES; at < end; at += LINE_BYTES)
-    __builtin_prefetch(m->data + at);
+    __builtin_prefetch(m->data + at, 0, 2); /* the second cache takes more requests at once */
 }
 
 int mapping_read(const struct mapping *m, uint64_t at, char *into, size_t count)

@@ -313,12 +313,14 @@ struct log_live log_live(const struct log *l)
 /* Finds from the index alone how many entries a query returns, and the length of their text. */
 static size_t count_stored(const struct key *k, struct log_query query, uint64_t *bytes)
 {
-  char digits[NUMBER_INT_MAX];
-  size_t count = 0, left;
+  size_t count = 0, digits = 1, left;
+  uint64_t power = 10; /* the lowest offset with more digits */
   *bytes = 0;
   for (const struct place *p; (p = places_from(&k->places, query.from, &left)) != NULL;)
     for (; left > 0; left--, p++, count++) {
-      const uint64_t more = (count > 0) + number_write_int(digits, p->offset) + p->value_bytes + 3;
+      for (; (uint64_t)p->offset >= power; power *= 10)
+        digits++;
+      const uint64_t more = (count > 0) + digits + p->value_bytes + 3;
       if (count == query.max || p->offset >= query.below ||
           (count > 0 && *bytes + more > query.max_bytes))
         return count;
@@ -331,14 +333,15 @@ static size_t count_stored(const struct key *k, struct log_query query, uint64_t
 /* There must be room in `text`. */
 static void append_pair(struct bytes *text, int64_t offset, struct slice value)
 {
-  char digits[NUMBER_INT_MAX];
+  char *at = text->data + text->length;
   if (text->length > 0)
-    (void)bytes_append_byte(text, ',');
-  (void)bytes_append_byte(text, '[');
-  (void)bytes_append(text, digits, number_write_int(digits, offset));
-  (void)bytes_append_byte(text, ',');
-  (void)bytes_append_slice(text, value);
-  (void)bytes_append_byte(text, ']');
+    *at++ = ',';
+  *at++ = '[';
+  at += number_write_int(at, offset);
+  *at++ = ',';
+  memcpy(at, value.data, value.length);
+  at[value.length] = ']';
+  text->length = (size_t)(at - text->data) + value.length + 1;
 }
 
 static int read_stored(struct log_store *store, const struct key *k, struct log_query query,

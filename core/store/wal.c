@@ -44,7 +44,7 @@ static size_t span_of(const struct wal *w, size_t head, const struct place *plac
 /* The entries of a key lie far apart, so the processor cannot guess the next one. */
 static void prefetch(const struct wal *w, size_t head, const struct place *places, size_t count)
 {
-  enum { AHEAD = 3 };
+  enum { AHEAD = 2 };
   struct file *file = w->current.file;
   const struct place *later = &places[count > AHEAD ? AHEAD : count - 1];
   if (file->vtable->prefetch != NULL)
@@ -58,11 +58,22 @@ static int read_value(struct log_store *self, struct slice key, const struct pla
   struct wal_record r;
   const uint64_t position = place_position(places, w->side);
   const size_t head = wal_record_bytes(w->current.version) + key.length;
-  if (position < w->current.tail_at &&
-      !reader_has(&w->reader, position, head + places->value_bytes)) {
-    prefetch(w, head, places, count);
-    w->reader.ahead_bytes = span_of(w, head, places, count);
+  const size_t length = head + places->value_bytes;
+  if (position < w->current.tail_at) {
+    if (!reader_has(&w->reader, position, length)) {
+      prefetch(w, head, places, count);
+      w->reader.ahead_bytes = span_of(w, head, places, count);
+    }
+    w->reader.file = w->current.file;
+    w->reader.end = w->current.bytes;
+    const char *record = reader_get(&w->reader, position, length);
+    if (record != NULL && w->current.version == WAL_VERSION &&
+        wal_is_entry(record, length, position, key, places->offset)) {
+      *value = (struct slice){record + head, places->value_bytes};
+      return 0;
+    }
   }
+  /* It is in memory, has an older format, or is damaged. */
   if (wal_file_get(&w->current, &w->reader, position, &r, &w->unreadable) != 0)
     return -1;
   *value = r.change.value;

@@ -38,7 +38,7 @@
 
 enum { MAGIC_BYTES = 8, SYNC_MARK = 4 };
 
-static void put(char *at, uint64_t value, int bytes)
+ALWAYS_INLINE void put(char *at, uint64_t value, int bytes)
 {
   const char all[] = {(char)value,         (char)(value >> 8),  (char)(value >> 16),
                       (char)(value >> 24), (char)(value >> 32), (char)(value >> 40),
@@ -46,7 +46,7 @@ static void put(char *at, uint64_t value, int bytes)
   memcpy(at, all, (size_t)bytes);
 }
 
-static uint32_t checksum_of(uint64_t number)
+ALWAYS_INLINE uint32_t checksum_of(uint64_t number)
 {
   char text[8];
   put(text, number, 8);
@@ -173,6 +173,15 @@ int wal_parse(struct reader *from, int version, uint64_t position, struct wal_re
     return 0;
   wal_decode(at, version, r);
   return 1;
+}
+
+int wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
+                 int64_t offset)
+{
+  return wal_integer(record + 4, 4) == length && wal_integer(record + 8, 8) == (uint64_t)offset &&
+         wal_integer(record + 16, 4) == key.length && wal_integer(record + 20, 4) == LOG_ENTRY &&
+         slice_equal((struct slice){record + WAL_RECORD_BYTES, key.length}, key) &&
+         wal_integer(record, 4) == crc32c(checksum_of(position), record + 4, length - 4);
 }
 
 /* --- the end of the log --------------------------------------------------------------- */

@@ -55,6 +55,11 @@ void wal_decode(const char *record, int version, struct wal_record *r);
 /* Reads the record at a position. Returns whether it is valid. */
 int wal_parse(struct reader *from, int version, uint64_t position, struct wal_record *r);
 
+/* Whether the `length` bytes at `record` are a valid entry of today's format, with this position, key
+ * and offset. Faster than wal_parse. */
+int wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
+                 int64_t offset);
+
 /* Takes a record that was read back. Returns 0, or -1 with `e` filled. */
 typedef int wal_take(void *ctx, const struct log_record *r, struct error *e);
 
@@ -93,7 +98,7 @@ int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e);
 int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 
 /* Reads a little-endian integer of up to 8 bytes. */
-static inline uint64_t wal_integer(const char *at, int bytes)
+ALWAYS_INLINE uint64_t wal_integer(const char *at, int bytes)
 {
   unsigned char b[8] = {0};
   memcpy(b, at, (size_t)bytes);
