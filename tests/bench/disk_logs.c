@@ -4,8 +4,8 @@
  *   disk_logs ENGINE FOLDER read COUNT READS     opens it, and reads 100 entries at random offsets
  *   disk_logs log FOLDER compact COUNT PERCENT   drops so much of it, and compacts it
  *
- * Entries have 1,000 bytes, and go to 16 keys in turn. A read builds the JSON text of a poll.
- * Prints its figures as JSON. */
+ * Two more arguments, BYTES and KEYS, give the size of the entries and the number of keys to which
+ * they go in turn. A read builds the JSON text of a poll. Prints its figures as JSON. */
 #include "base/rng.h"
 #include "node/storage_posix.h"
 #include "store/rewrite.h"
@@ -20,7 +20,10 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { KEYS = 16, VALUE_BYTES = 1000, POLL = 100 };
+enum { MAX_KEYS = 256, MAX_VALUE_BYTES = 1000, POLL = 100 };
+
+static int64_t keys;
+static size_t value_bytes;
 
 struct engine {
   const char *name;
@@ -117,7 +120,7 @@ static sqlite3_stmt *begin_row, *insert_row, *commit_row, *select_rows;
 
 static int64_t row_id(char key, int64_t offset)
 {
-  return (int64_t)key << 32 | offset;
+  return (int64_t)(unsigned char)key << 32 | offset;
 }
 
 static sqlite3_stmt *prepare(const char *sql)
@@ -135,6 +138,7 @@ static void execute(sqlite3_stmt *s)
 static void sqlite_open(void)
 {
   static const char setup[] = "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
+                              "PRAGMA mmap_size=2147418112;"
                               "CREATE TABLE IF NOT EXISTS log(id INTEGER PRIMARY KEY, value BLOB)";
   MUST(sqlite3_open("log.db", &db) == SQLITE_OK);
   MUST(sqlite3_exec(db, setup, NULL, NULL, NULL) == SQLITE_OK);
@@ -215,12 +219,12 @@ static void lmdb_read(char key, int64_t from, struct bytes *text)
 
 static double append_all(const struct engine *e, int64_t count, int64_t batch)
 {
-  char value[VALUE_BYTES];
+  char value[MAX_VALUE_BYTES];
   memset(value, '7', sizeof value);
   const double began = seconds(CLOCK_PROCESS_CPUTIME_ID);
   for (int64_t i = 0; i < count; i++) {
     (void)number_write_int(value + 1, i);
-    e->append((char)(i % KEYS), i / KEYS, (struct slice){value, sizeof value});
+    e->append((char)(i % keys), i / keys, (struct slice){value, value_bytes});
     if ((i + 1) % batch == 0 || i + 1 == count)
       e->sync();
   }
@@ -235,8 +239,8 @@ static double read_some(const struct engine *e, int64_t count, int64_t reads)
   const double began = seconds(CLOCK_PROCESS_CPUTIME_ID);
   for (int64_t i = 0; i < reads; i++) {
     text.length = 0;
-    e->read((char)(i % KEYS), (int64_t)rng_below(&r, (uint64_t)(count / KEYS - POLL)), &text);
-    MUST(text.length / VALUE_BYTES == POLL);
+    e->read((char)(i % keys), (int64_t)rng_below(&r, (uint64_t)(count / keys - POLL)), &text);
+    MUST(text.length / POLL > value_bytes && text.length / POLL < value_bytes + 12);
   }
   bytes_free(&text);
   return seconds(CLOCK_PROCESS_CPUTIME_ID) - began;
@@ -246,8 +250,8 @@ static double read_some(const struct engine *e, int64_t count, int64_t reads)
 static double compact(int64_t count, int64_t percent)
 {
   double longest = 0;
-  for (int key = 0; key < KEYS; key++)
-    MUST(log_trim(wal.log, (struct slice){&(char){(char)key}, 1}, count / KEYS * percent / 100) >
+  for (int key = 0; key < keys; key++)
+    MUST(log_trim(wal.log, (struct slice){&(char){(char)key}, 1}, count / keys * percent / 100) >
          0);
   double before = seconds(CLOCK_THREAD_CPUTIME_ID);
   MUST(rewrite_begin(&wal, ours_file("log+new")) == 0);
@@ -268,14 +272,18 @@ int main(int argc, char **argv)
     {"SQLite", sqlite_open, sqlite_append, sqlite_sync, sqlite_read},
     {"LMDB", lmdb_open, lmdb_append, lmdb_sync, lmdb_read},
   };
-  MUST(argc == 6 && chdir(argv[2]) == 0);
+  MUST(argc == 8 && chdir(argv[2]) == 0);
   const struct engine *e = engines;
   for (; strcmp(e->name, argv[1]) != 0; e++)
     MUST(e + 1 < engines + sizeof engines / sizeof *e);
   const int64_t count = strtoll(argv[4], NULL, 10), number = strtoll(argv[5], NULL, 10);
+  value_bytes = (size_t)strtoull(argv[6], NULL, 10);
+  keys = strtoll(argv[7], NULL, 10);
+  MUST(value_bytes >= 10 && value_bytes <= MAX_VALUE_BYTES && keys > 0 && keys <= MAX_KEYS);
   const double began = seconds(CLOCK_PROCESS_CPUTIME_ID);
   e->open();
   const double opening = seconds(CLOCK_PROCESS_CPUTIME_ID) - began;
+  const double job_began = seconds(CLOCK_MONOTONIC);
   double job;
   if (strcmp(argv[3], "append") == 0)
     job = append_all(e, count, number);
@@ -285,6 +293,7 @@ int main(int argc, char **argv)
     job = compact(count, number);
   struct rusage usage;
   MUST(getrusage(RUSAGE_SELF, &usage) == 0);
-  printf("{\"open_s\":%g,\"job_s\":%g,\"peak_kb\":%ld}\n", opening, job, usage.ru_maxrss);
+  printf("{\"open_s\":%g,\"job_s\":%g,\"wall_s\":%g,\"peak_kb\":%ld}\n", opening, job,
+         seconds(CLOCK_MONOTONIC) - job_began, usage.ru_maxrss);
   return 0;
 }
