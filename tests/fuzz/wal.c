@@ -1,7 +1,7 @@
 /* Files of a write-ahead log. Any bytes are opened without harm. A log that was written, synced here
  * and there, and then damaged in up to four places gives the first of its records, or is refused. A
  * log that was opened once opens again with the same records, and has the same entries after a
- * rewrite. All reads reach the file. */
+ * rewrite. A salvage gives only records that were written. All reads reach the file. */
 #include "store/wal.h"
 #include "base/hash.h"
 #include "fuzz.h"
@@ -57,6 +57,16 @@ static int take(void *ctx, const struct log_record *r, struct error *e)
   }
   read_count++;
   return 0;
+}
+
+/* Takes a salvaged record. Records before it may be lost. */
+static int take_later(void *ctx, const struct log_record *r, struct error *e)
+{
+  while (is_known && read_count < written_count &&
+         (written[read_count].kind != r->kind || written[read_count].offset != r->offset ||
+          !slice_equal(written[read_count].key, r->key)))
+    read_count++;
+  return take(ctx, r, e);
 }
 
 static struct file *open_file(const char *name)
@@ -116,6 +126,15 @@ static void read_as_segments(void)
   (void)segments_read(&s, mark, NULL);
   mark->vtable->close(mark);
   bytes_free(&s.cut);
+}
+
+static void salvage(void)
+{
+  struct wal_salvage s = {.take = take_later};
+  struct file *file = open_file("log");
+  read_count = 0;
+  (void)wal_salvage(file, &s, NULL);
+  file->vtable->close(file);
 }
 
 static void write_log(void)
@@ -229,6 +248,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
          "it does not open again as it was", rest);
     rewrite(&w, size % 8);
   } else {
+    salvage();
     must(slice_equal(disk_content(&disk, SLICE("log")), bytes_slice(&file)),
          "a file that was refused has changed", rest);
   }
