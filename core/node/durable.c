@@ -23,10 +23,12 @@ static int remove_obstacle(struct durable *d, struct error *e)
 }
 
 /* Adds to an error how much room is missing, if any is. Returns -1. */
-static int explain(const struct durable *d, const char *why, struct error *e)
+static int explain(const struct durable *d, const char *why, int is_of_compaction, struct error *e)
 {
-  const uint64_t missing =
-    d->wal.failure.text[0] == '\0' ? compaction_missing_bytes(&d->wal, d->found.unsaved_bytes) : 0;
+  const struct wal *w = &d->wal;
+  uint64_t missing = 0;
+  if (w->failure.text[0] == '\0')
+    missing = compaction_missing_bytes(w, d->found.unsaved_bytes, is_of_compaction);
   if (missing == 0)
     return error_set(e, "%s", why);
   return error_set(e, "%s; free %" PRIu64 " more bytes on its disk", why, missing);
@@ -48,10 +50,11 @@ void durable_note_wait(struct durable *d)
 
 static void end_compaction(struct durable *d)
 {
-  struct error e;
-  if (d->compacts_itself && d->wal.given_up.text[0] != '\0') {
-    (void)explain(d, d->wal.given_up.text, &e);
-    node_logf(d->node, "cannot compact: %s", e.text);
+  const struct error why = d->wal.given_up;
+  if (why.text[0] != '\0') {
+    (void)explain(d, why.text, 1, &d->wal.given_up);
+    if (d->compacts_itself)
+      node_logf(d->node, "cannot compact: %s", d->wal.given_up.text);
   }
   d->is_compacting = d->compacts_itself = 0;
   compaction_ended(&d->compaction, &d->wal);
@@ -68,7 +71,10 @@ static int rewrite_with(struct durable *d, int (*rewrite)(struct wal *w, struct 
 int durable_rewrite(struct durable *d)
 {
   d->is_compacting = rewrite_with(d, rewrite_begin) == 0;
-  return d->is_compacting ? 0 : -1;
+  if (d->is_compacting)
+    return 0;
+  end_compaction(d);
+  return -1;
 }
 
 static void compact_now(struct durable *d)
@@ -89,10 +95,9 @@ static void compact_if_due(struct durable *d, int may_block)
     compact_now(d);
   } else if (need == COMPACTION_DUE) {
     d->compacts_itself = 1;
-    if (durable_rewrite(d) != 0)
-      end_compaction(d);
+    (void)durable_rewrite(d);
   } else if (need == COMPACTION_NO_ROOM && !d->lacks_room) {
-    (void)explain(d, "there is no room for a copy", &e);
+    (void)explain(d, "there is no room for a copy", 1, &e);
     node_logf(d->node, "cannot compact %.*s: %s", (int)d->name.length, d->name.data, e.text);
   }
   d->lacks_room = need == COMPACTION_NO_ROOM;
@@ -104,10 +109,10 @@ int durable_sync(struct durable *d, struct error *e)
 {
   struct error why;
   if (remove_obstacle(d, &why) != 0)
-    return explain(d, why.text, e);
+    return explain(d, why.text, 0, e);
   if (d->lacks_room) /* before the waiting changes take the room that somebody has made */
     compact_if_due(d, 0);
-  return wal_sync(&d->wal, &why) == 0 ? 0 : explain(d, why.text, e);
+  return wal_sync(&d->wal, &why) == 0 ? 0 : explain(d, why.text, 0, e);
 }
 
 /* Starts a compaction when one is due, and reports a write that has failed. */
@@ -118,7 +123,7 @@ static void after_change(void *ctx)
   struct error e;
   compact_if_due(d, 0);
   if (w->refusal.text[0] != '\0' && !d->was_refused) {
-    (void)explain(d, w->refusal.text, &e);
+    (void)explain(d, w->refusal.text, 0, &e);
     node_logf(d->node, "%s; what follows waits in memory", e.text);
   }
   d->was_refused = w->refusal.text[0] != '\0';

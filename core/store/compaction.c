@@ -82,11 +82,11 @@ void compaction_ended(struct compaction *c, const struct wal *w)
   }
 }
 
-uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes)
+uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, int has_failed)
 {
   const uint64_t live = wal_live_bytes(w), room = room_of(w);
   uint64_t needed = wal_file_end(&w->current) - w->current.bytes + other_bytes + BLOCK_BYTES;
-  if (w->current.version != WAL_VERSION || is_worthwhile(garbage_of(w, live), live))
+  if (has_failed || w->current.version != WAL_VERSION || is_worthwhile(garbage_of(w, live), live))
     needed += live + BLOCK_BYTES;
   return room < needed ? (needed - room + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES : 0;
 }

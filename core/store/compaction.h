@@ -35,7 +35,7 @@ enum compaction_need compaction_need(struct compaction *c, const struct wal *w);
 void compaction_ended(struct compaction *c, const struct wal *w);
 
 /* How many more free bytes the disk needs for the waiting changes, `other_bytes`, and a compaction or
- * conversion that is due. Returns 0 if it has enough, or if its room is unknown. */
-uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes);
+ * conversion that is due, or that `has_failed`. Returns 0 if it has enough, or if its room is unknown. */
+uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, int has_failed);
 
 #endif

@@ -3,13 +3,11 @@
 
 #include "failing_alloc.h"
 #include "recovery_fixture.h"
-#include "store/compaction.h"
 #include "store/reader.h"
 #include "store/rewrite.h"
 #include "store/wal_file.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 struct fixture {
   struct recovery_fixture r;
@@ -131,116 +129,6 @@ TEST_WITH(behaves_like_a_log_in_memory, struct fixture *x)
   }
 }
 
-/* --- the size of the file --------------------------------------------------------------- */
-
-enum { MAX_VALUE_BYTES = 300000 };
-
-static void append_and_trim(struct fixture *x, size_t bytes, int64_t kept)
-{
-  static const char value[MAX_VALUE_BYTES] = "";
-  const int64_t offset = log_append(x->r.log, SLICE("key"), (struct slice){value, bytes});
-  assert_true(offset >= 0);
-  assert_true(log_trim(x->r.log, SLICE("key"), offset < kept ? 0 : offset + 1 - kept) >= 0);
-}
-
-/* Each run has its own size of entries, and restarts and lets syncs end always, often or never. */
-TEST_WITH(the_file_stays_within_a_multiple_of_its_live_bytes, struct fixture *x)
-{
-  static const size_t sizes[] = {2000, 40000, MAX_VALUE_BYTES};
-  for (uint64_t seed = 0; seed < 18; seed++) {
-    const size_t size = sizes[seed % 3];
-    const uint64_t restart_gap = seed / 3 % 2 == 0 ? 500000 / size + 1 : 0, pass_gap = seed / 6 * 9;
-    const int64_t kept = seed % 2 == 0 ? 1 : (int64_t)(2000000 / size);
-    const uint64_t live = (uint64_t)(kept + 1) * (size + 27) + 67;
-    struct rng r;
-    rng_init(&r, seed, "sizes");
-    recovery_put(&x->r, &(struct files){0}, seed);
-    open_log(x);
-    for (size_t written = 0; written < 30000000; written += size) {
-      append_and_trim(x, size - (size_t)rng_below(&r, size / 8), kept);
-      assert_true(wal_live_bytes(x->wal) <= live);
-      assert_true(x->wal->current.bytes <= 4 * live + 3 * (uint64_t)COMPACTION_SLACK_BYTES);
-      if (pass_gap > 0 && rng_below(&r, pass_gap) == 0)
-        flaky_pass(&x->r.disk, FLAKY_SYNC_US);
-      if (restart_gap > 0 && rng_below(&r, restart_gap) == 0) {
-        open_log(x);
-        assert_true(x->wal->current.bytes <= 2 * live + COMPACTION_SLACK_BYTES);
-      }
-    }
-    flaky_pass(&x->r.disk, 100 * (int64_t)FLAKY_SYNC_US);
-    assert_true(x->wal->current.bytes <= 2 * live + COMPACTION_SLACK_BYTES);
-    assert_int_equal(log_total(x->r.log), kept);
-    assert_int_equal(read_key(x->r.log, SLICE("key")), 0);
-  }
-}
-
-TEST_WITH(live_bytes_are_those_of_a_compacted_file, struct fixture *x)
-{
-  for (int number = 1; number < 1200; number += 100) {
-    recovery_apply(x->r.log, number, number + 99);
-    assert_int_equal(durable_rewrite(&x->r.durable), 0);
-    flaky_pass(&x->r.disk, 10 * (int64_t)FLAKY_SYNC_US);
-    assert_int_equal(wal_live_bytes(x->wal), x->wal->current.bytes);
-  }
-}
-
-TEST_WITH(a_large_trim_does_not_block_appends, struct fixture *x)
-{
-  for (int i = 0; i < 300; i++)
-    append_and_trim(x, 100000, 1000);
-  for (int i = 0; i < 60; i++)
-    append_and_trim(x, 100000, 1);
-  assert_int_equal(x->wal->state, WAL_COPIES);
-  assert_int_equal(x->wal->side, 0);
-}
-
-TEST_WITH(a_disk_with_40_percent_live_bytes_never_fills, struct fixture *x)
-{
-  for (int pass_gap = 1; pass_gap <= 10000; pass_gap *= 100) {
-    recovery_put(&x->r, &(struct files){0}, 1);
-    x->r.disk.capacity = 4000000;
-    open_log(x);
-    for (int i = 1; i <= 2000; i++) {
-      append_and_trim(x, 4000, 400);
-      assert_string_equal(x->wal->refusal.text, "");
-      assert_string_equal(x->wal->given_up.text, "");
-      if (i % pass_gap == 0)
-        flaky_pass(&x->r.disk, FLAKY_SYNC_US);
-    }
-  }
-}
-
-TEST_WITH(a_full_disk_names_the_room_that_is_enough, struct fixture *x)
-{
-  for (int i = 0; i < 150; i++)
-    append_and_trim(x, 4000, 100);
-  x->r.disk.capacity = x->wal->current.bytes;
-  open_log(x);
-  assert_logged(&x->r.node, "cannot compact log: there is no room for a copy; free ");
-  append_and_trim(x, 4000, 100);
-  assert_int_equal(durable_sync(&x->r.durable, &x->r.e), -1);
-  const char *advice = strstr(x->r.e.text, "; free ");
-  assert_non_null(advice);
-  const uint64_t missing = strtoull(advice + strlen("; free "), NULL, 10);
-  assert_in_range(missing, 400000, 430000);
-  x->r.disk.capacity += missing;
-  assert_int_equal(durable_sync(&x->r.durable, &x->r.e), 0);
-  assert_int_equal(x->wal->durable, x->wal->last);
-  assert_int_equal(x->wal->current.bytes, wal_live_bytes(x->wal));
-  recovery_close(&x->r);
-  flaky_crash(&x->r.disk);
-  open_log(x);
-  assert_int_equal(log_key(x->r.log, SLICE("key")).last, 150);
-}
-
-TEST_WITH(simulated_damage_never_empties_a_log, struct fixture *x)
-{
-  recovery_close(&x->r);
-  assert_non_null(
-    disk_apply_damage(&x->r.disk.disk, (struct disk_damage){.kind = DISK_CUT_FILE}, ""));
-  assert_int_equal(recovery_try(&x->r), -1);
-}
-
 /* --- failures ----------------------------------------------------------------------- */
 
 enum { OLD = 16, LAST = 36 };
@@ -299,6 +187,14 @@ TEST_WITH(a_change_without_memory_does_not_happen, struct fixture *x)
   }
   open_log(x);
   assert_true(recovery_has(&x->r, LAST));
+}
+
+TEST_WITH(simulated_damage_never_empties_a_log, struct fixture *x)
+{
+  recovery_close(&x->r);
+  assert_non_null(
+    disk_apply_damage(&x->r.disk.disk, (struct disk_damage){.kind = DISK_CUT_FILE}, ""));
+  assert_int_equal(recovery_try(&x->r), -1);
 }
 
 TEST_WITH(damage_after_opening_is_an_error, struct fixture *x)

@@ -1,6 +1,6 @@
---- Lets Kafka with `keep`, Raft and a durable counter each write a hundred times the size of a small
--- tmpfs, with kills in between. No request may fail, and nothing acknowledged may be lost. It mounts
--- the tmpfs in a mount namespace of its own, and skips where that is not permitted.
+--- Lets Kafka with `keep`, Raft and a durable counter each write a hundred times the size of a
+-- small tmpfs, with kills in between. No request may fail, and nothing acknowledged may be lost. It
+-- mounts the tmpfs in a mount namespace of its own, and skips where that is not permitted.
 --
 --     (trap '' PIPE; ./node --lua tests/crash/small_disk.lua)
 
@@ -67,8 +67,8 @@ local function start(script)
   return node
 end
 
--- `batch(n)` makes the requests that follow n stored changes. `stored(node, n)` reads how many there
--- are, given the acknowledged ones. A change takes at least `change_bytes` in the file.
+-- `batch(n)` makes the requests that follow n stored changes. `stored(node, n)` reads how many
+-- there are, given the acknowledged ones. A change takes at least `change_bytes` in the file.
 local CASES = {
   {
     script = "challenges/kafka_5a.lua durable=true keep=40", -- a third of the disk is live
