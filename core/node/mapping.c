@@ -1,5 +1,6 @@
 #include "node/mapping.h"
 
+#include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -9,22 +10,25 @@
 static _Thread_local sigjmp_buf *volatile escape; /* of the copy under way, or NULL */
 static struct sigaction earlier;
 
-static void on_bus_error(int number)
+/* It restores the signal mask itself. If sigsetjmp saved that, each read would make a system call. */
+static void on_bus_error(int number, siginfo_t *info, void *context)
 {
-  if (escape != NULL)
+  (void)info;
+  if (escape != NULL) {
+    (void)pthread_sigmask(SIG_SETMASK, &((ucontext_t *)context)->uc_sigmask, NULL);
     siglongjmp(*escape, 1);
+  }
   (void)sigaction(number, &earlier, NULL);
   (void)raise(number);
 }
 
-/* SA_NODEFER, since the jump does not restore the signal mask: that would be a system call. */
 static int catch_bus_errors(void)
 {
-  struct sigaction action = {.sa_handler = on_bus_error, .sa_flags = SA_NODEFER}, before;
+  struct sigaction action = {.sa_sigaction = on_bus_error, .sa_flags = SA_SIGINFO}, before;
   (void)sigemptyset(&action.sa_mask);
   if (sigaction(SIGBUS, &action, &before) != 0)
     return -1;
-  if (before.sa_handler != on_bus_error)
+  if (before.sa_sigaction != on_bus_error)
     earlier = before;
   return 0;
 }
