@@ -58,7 +58,8 @@ function lab.command(number, value, floor)
 end
 
 function Lab:init()
-  assert(self.nodes:ask("n0", { type = "init", node_id = "n0", node_ids = self.ids }))
+  assert(self.nodes:ask("n0", { type = "init", node_id = "n0", node_ids = self.ids,
+    all_started_in = 0 }))
 end
 
 function Lab:restart()
