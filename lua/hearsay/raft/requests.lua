@@ -24,12 +24,17 @@ Requests.__index = Requests
 
 local requests = {}
 
+-- A name for this run. The clock is mixed in, since `--seed` repeats the random numbers.
+local function new_session()
+  return node.random(1 << 52) ~ math.floor(node.now() * 1e6)
+end
+
 --- Answers the messages about requests, as a leader and as a follower.
 -- @tparam table server see hearsay.raft
 function requests.start(server)
   local self = setmetatable({
     server = server,
-    session = node.random(1 << 52), -- see hearsay.raft.sessions
+    session = new_session(), -- see hearsay.raft.sessions
     last = 0, -- the number of the last request
     floor = 1, -- no request below this number is open
     open = {}, -- by number

@@ -191,3 +191,13 @@ describe("a group", function()
     assert.equal(1, change(nodes, "n0", "b").place)
   end)
 end)
+
+describe("a server that draws the same random numbers at each start, as with --seed", function()
+  it("takes no change of an earlier run for a new one", function()
+    local nodes = testing.start("tests/lua/fixtures/raft_seeded.lua", { strict = true })
+    for place = 1, 3 do
+      assert.equal(place, assert(nodes:ask("n0", { type = "change" })).place)
+      nodes:restart("n0")
+    end
+  end)
+end)
