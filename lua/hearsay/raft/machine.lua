@@ -23,6 +23,7 @@ local USUAL_ENTRY = 1024 -- bytes; larger entries make a snapshot due sooner
 local STEP_ENTRIES, STEP_BYTES = 5000, 512 << 10 -- the work of a step
 local MIN_PIECE = 4096 -- bytes
 local PAUSE = 0.001 -- seconds between two steps
+local LOAD_RETRY = 1 -- seconds
 
 local Machine = {}
 Machine.__index = Machine
@@ -33,7 +34,7 @@ local machine = {}
 local function whole_state(options)
   return {
     parts = function()
-      local parts = { options.save() }
+      local parts = { (options.save()) }
       return function() return table.remove(parts) end
     end,
     clear = function() end,
@@ -165,11 +166,14 @@ end
 -- Replaces the state by a snapshot. It waits between steps, and gives way to a newer snapshot.
 function Machine:read(snapshot)
   local next_line, bytes = self.server.log.snapshots:lines(snapshot), 0
-  local head = assert(json.decode(next_line()))
+  local first = next_line()
+  local head = assert(json.decode(first))
   self.state:clear()
   if head.origins then -- version 2 has all in one line
     head.sessions = require("hearsay.compat.raft_origins")(head.origins)
     self.state:add(head.state)
+  elseif #first == snapshot.size and not self.server.options.state then
+    self.state:add(nil) -- `save` has returned nil, which is no part
   end
   for line in next_line do
     if bytes >= STEP_BYTES then
@@ -195,15 +199,22 @@ function Machine:load()
   self:read(self.loading)
 end
 
---- The same, in the background.
-function Machine:begin_load()
-  local snapshot = self.server.log.snapshot
-  self.loading = snapshot
-  node.spawn(function()
+-- Reads a snapshot unless a newer one has come. If that raises, it tries again later.
+function Machine:try_to_read(snapshot)
+  local _ <close> = setmetatable({}, { __close = function()
     if self.loading == snapshot then
-      self:read(snapshot)
+      node.after(LOAD_RETRY, function() self:try_to_read(snapshot) end)
     end
-  end)
+  end })
+  if self.loading == snapshot then
+    self:read(snapshot)
+  end
+end
+
+--- As `load`, in the background.
+function Machine:begin_load()
+  self.loading = self.server.log.snapshot
+  node.spawn(self.try_to_read, self, self.loading)
 end
 
 return machine

@@ -157,3 +157,51 @@ describe("a state of many times --max-line", function()
     end)
   end
 end)
+
+describe("a snapshot of save and load", function()
+  local REGISTER = [[
+    local node = require "hearsay"
+    local value, loads = nil, 0
+    local group = require("hearsay.raft").start {
+      apply = function(change) value = change.keeps and value or change.value end,
+      save = function() return %s end,
+      load = function(saved)
+        loads = loads + 1
+        assert(%s)
+        value = saved
+      end,
+      snapshot = 3,
+    }
+    node.on("change", function(msg) return group:change(msg.body) and { type = "change_ok" } end)
+    node.on("read", function()
+      assert(group:read())
+      return { type = "read_ok", value = value }
+    end)
+  ]]
+
+  -- What n2 reads after it has missed a change to `value`, and has got a snapshot.
+  local function read_after(value, saved, condition)
+    local nodes = testing.start(REGISTER:format(saved, condition), { nodes = 3, strict = false })
+    assert(nodes:ask("n2", { type = "change", value = "old" }))
+    nodes:isolate("n2")
+    nodes:run(2)
+    for i = 1, 10 do
+      assert(nodes:ask("n0", { type = "change", value = value, keeps = i > 1 }))
+    end
+    nodes:heal()
+    nodes:run(3)
+    return assert(nodes:ask("n2", { type = "read" })).value
+  end
+
+  it("may be nil", function()
+    assert.is_nil(read_after(nil, "value", "true"))
+  end)
+
+  it("is only the first result of save", function()
+    assert.equal("new", read_after("new", "value, 7", "saved ~= 7"))
+  end)
+
+  it("is loaded again after load has raised", function()
+    assert.equal("new", read_after("new", "value", "loads > 1"))
+  end)
+end)
