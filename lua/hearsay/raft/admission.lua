@@ -2,14 +2,19 @@
 --
 -- A request that began behind `load` bytes and took `seconds` shows how fast the queue moves. The
 -- bound is the load that would take a share of the deadline at that speed (Little's law).
+-- Light traffic cannot raise it again, so it is forgotten after a calm time.
+
+local node = require "hearsay"
 
 local OVERHEAD = 512 -- bytes that a request costs besides its text
 local LIGHT = 32 << 10 -- bytes that are let in however slow the group is
+local CALM = 30 -- seconds without a slow or refused request
 
 ---@class raft.Admission
 ---@field server table see hearsay.raft
 ---@field share number of the deadline, that a request should take at most
 ---@field bound number bytes; the last request may exceed it
+---@field strained_at number when a request was last slow or refused
 ---@field load integer bytes under way
 ---@field count integer requests under way
 local Admission = {}
@@ -21,8 +26,8 @@ local admission = { OVERHEAD = OVERHEAD }
 ---@param share number
 ---@return raft.Admission
 function admission.new(server, share)
-  return setmetatable({ server = server, share = share, bound = math.huge, load = 0, count = 0 },
-    Admission)
+  return setmetatable({ server = server, share = share, bound = math.huge, strained_at = -math.huge,
+    load = 0, count = 0 }, Admission)
 end
 
 --- Lets a request in, if there is room. There is always room for one.
@@ -30,7 +35,11 @@ end
 ---@return integer? load with this request; nil if it is refused
 function Admission:enter(bytes)
   local load = self.load + bytes + OVERHEAD
+  if self.load >= self.bound and node.now() - self.strained_at > CALM then
+    self.bound = math.huge
+  end
   if self.count > 0 and (self.load >= self.bound or load > self.server.options.backlog) then
+    self.strained_at = node.now()
     return nil
   end
   self.load, self.count = load, self.count + 1
@@ -48,6 +57,7 @@ end
 function Admission:adapt(load, seconds)
   local target = self.share * self.server.timing.deadline + self.server.options.window
   if seconds > target then
+    self.strained_at = node.now()
     self.bound = math.max(LIGHT, math.min(self.bound, load * target / seconds))
   elseif seconds > 0 then
     self.bound = math.max(self.bound, load * target / seconds)

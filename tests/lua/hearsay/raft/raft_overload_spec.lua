@@ -1,6 +1,7 @@
 -- What Raft refuses, and what a retry costs.
 
 local lab = dofile("tests/lua/hearsay/raft/raft_lab.lua")
+local testing = require "hearsay.testing"
 
 local function change(one, value)
   return one:ask({ type = "change", value = value })
@@ -137,5 +138,21 @@ describe("a follower", function()
     one:run(0.2)
     change(one, "a")
     assert.near(71100, one:take_last("raft_forward").requests[1][2], 10)
+  end)
+end)
+
+describe("a group", function()
+  it("takes a burst long after a partition has made one request slow", function()
+    local nodes = testing.start(lab.SCRIPT, { nodes = 3, strict = true })
+    nodes:run(1)
+    nodes:isolate("n1")
+    assert.is_nil((nodes:ask("n1", { type = "change", value = 0 })))
+    nodes:heal()
+    nodes:run(35)
+    for value = 1, 200 do
+      nodes:tell("n1", { type = "change", value = value })
+    end
+    nodes:run(1)
+    assert.equal(200, #nodes:ask("n1", { type = "read" }).list)
   end)
 end)
