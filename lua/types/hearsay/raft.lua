@@ -66,7 +66,7 @@
 local raft = {}
 
 ---@class hearsay.raft.start.options
----@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend on the operation and the state only, and must neither wait nor change the operation
+---@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend on the operation and the state only, and must neither wait nor change the operation, not even later: copy a table of it that the state keeps and changes
 ---@field save? fun():any returns the state, which must be JSON
 ---@field load? fun(saved:any) replaces the state by a saved one
 ---@field state? table in place of `save` and `load`: a state that is saved in parts
