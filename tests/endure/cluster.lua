@@ -4,7 +4,7 @@ local lists = require "hearsay.lists"
 local randoms = require "hearsay.random"
 local testing = require "hearsay.testing"
 
-local CLIENT = "c-load"
+local CLIENT, STORE = "c-load", "lin-kv"
 
 local Cluster = {}
 Cluster.__index = Cluster
@@ -66,6 +66,8 @@ function Cluster:set_latency(ms)
     for _, to in ipairs(self:others(from)) do
       self.world:link_latency(from, to, ms / 1000)
     end
+    self.world:link_latency(from, STORE, ms / 1000)
+    self.world:link_latency(STORE, from, ms / 1000)
   end
 end
 

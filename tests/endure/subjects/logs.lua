@@ -24,9 +24,10 @@ local function lacks(cluster, id, acknowledged)
 end
 
 return {
+  -- An append sends the head, of 64 records. Far from the store, one node can starve the others.
   { name = "kafka_5b", script = "challenges/kafka_5b.lua", write = write, lacks = lacks,
     survives = { loss = true, restart = true }, grows = true, acknowledges_copies = true,
-    nodes = { 2, 3 }, max_bytes = 300, copies = 64 }, -- an append sends the head, of 64 records
+    nodes = { 2, 3 }, max_bytes = 300, copies = 64, far = 50 },
   { name = "kafka_5c", script = "challenges/kafka_5c.lua", write = write, lacks = lacks,
     survives = { loss = true }, grows = true },
   { name = "kafka_5c_durable", script = "challenges/variants/kafka_5c_durable.lua", write = write,
