@@ -388,7 +388,7 @@ static int sync_log(lua_State *L)
   if (l->disk == NULL)
     return bind_push_result(L, 1, NULL);
   (void)task_that_may_wait(L, "log:sync");
-  if (l->disk->wal.durable == l->disk->wal.last && wal_verify(&l->disk->wal, &e) != 0)
+  if (l->disk->wal.durable == l->disk->wal.last && wal_verify(&l->disk->wal, &e) < 0)
     return bind_push_result(L, -1, &e);
   return wait_for_sync(L, LUA_OK, (lua_KContext)l->disk->wal.last);
 }

@@ -62,7 +62,7 @@ static void end_compaction(struct durable *d)
 
 static int rewrite_with(struct durable *d, int (*rewrite)(struct wal *w, struct file *file))
 {
-  if (remove_obstacle(d, &d->wal.given_up) != 0)
+  if (wal_verify(&d->wal, &d->wal.given_up) != 0 || remove_obstacle(d, &d->wal.given_up) != 0)
     return -1;
   struct file *f = recovery_file(d->node, bytes_slice(&d->name), "+new", &d->wal.given_up);
   return f == NULL ? -1 : rewrite(&d->wal, f);

@@ -117,6 +117,22 @@ static int has_mark(const struct posix_file *f)
           memcmp(found, f->mark, f->mark_length) == 0);
 }
 
+static int is_same_file(const struct posix_file *f, const struct stat *s)
+{
+  return s->st_dev == f->device && s->st_ino == f->inode;
+}
+
+/* The path has failed with this errno. Returns whether the file is gone, and not just its folder
+ * renamed or closed to us. */
+static int is_gone(const struct posix_file *f, int error)
+{
+  struct stat s;
+  if (fstat(f->fd, &s) != 0 || s.st_nlink == 0)
+    return 1;
+  return (error == ENOENT || error == ENOTDIR) &&
+         (fstatat(f->folder_fd, strrchr(f->path, '/') + 1, &s, 0) != 0 || !is_same_file(f, &s));
+}
+
 static int verify(struct file *file, struct error *e)
 {
   struct posix_file *f = posix_file(file);
@@ -124,15 +140,20 @@ static int verify(struct file *file, struct error *e)
   const char *how = NULL;
   if (check(f, e) != 0)
     return -1;
-  if (stat(f->path, &s) != 0)
-    how = errno == ENOENT ? "it was deleted or moved" : strerror(errno);
-  else if (s.st_dev != f->device || s.st_ino != f->inode)
+  const int error = stat(f->path, &s) != 0 ? errno : 0;
+  if (error != 0 && (is_gone(f, error) || fstat(f->fd, &s) != 0))
+    how = "it was deleted or moved";
+  else if (!is_same_file(f, &s))
     how = "it was replaced";
   else if ((uint64_t)s.st_size < f->length || (uint64_t)s.st_size < f->padded || !has_mark(f))
     how = "it was cut or overwritten";
   if (how != NULL)
     error_set(&f->broken, "cannot sync %s: %s while the node had it open", f->path, how);
-  return check(f, e);
+  if (how != NULL || error == 0)
+    return check(f, e);
+  error_set(e, "cannot reach %s: %s", f->path,
+            error == ENOENT ? "its folder was moved" : strerror(error));
+  return 1;
 }
 
 static int cut(struct posix_file *f, uint64_t length)
@@ -149,7 +170,7 @@ static int cut(struct posix_file *f, uint64_t length)
 static void pad(struct file *file, uint64_t length)
 {
   struct posix_file *f = posix_file(file);
-  if (verify(file, NULL) == 0 && ftruncate(f->fd, (off_t)length) == 0) /* this would hide a cut */
+  if (verify(file, NULL) >= 0 && ftruncate(f->fd, (off_t)length) == 0) /* this would hide a cut */
     f->padded = length;
 }
 
@@ -206,7 +227,7 @@ static int end_sync(struct posix_file *f, int error, const char *what, struct er
     give_up(f, what, error);
   else
     f->name_is_durable = 1;
-  return verify(&f->file, e);
+  return verify(&f->file, e) < 0 ? -1 : 0;
 }
 
 static int truncate_file(struct file *file, uint64_t length, struct error *e)
@@ -531,13 +552,13 @@ static int open_path(struct posix_file *f, struct error *e)
                                           : strerror(errno));
   if (fstat(f->fd, &s) != 0 || !S_ISREG(s.st_mode))
     return error_set(e, "%s is not a file", f->path);
-  if (stat(f->path, &named) != 0 || named.st_dev != s.st_dev || named.st_ino != s.st_ino)
+  f->device = s.st_dev;
+  f->inode = s.st_ino;
+  if (stat(f->path, &named) != 0 || !is_same_file(f, &named))
     return error_set(e, "cannot lock %s: another process has just replaced it", f->path);
   if (lseek(f->fd, s.st_size, SEEK_SET) < 0)
     return error_set(e, "cannot open %s: %s", f->path, strerror(errno));
   f->length = (uint64_t)s.st_size;
-  f->device = s.st_dev;
-  f->inode = s.st_ino;
   if (has_model && s.st_size == 0)
     imitate(f, &model);
 #ifdef POSIX_FADV_DONTNEED

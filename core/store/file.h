@@ -51,7 +51,8 @@ struct file_vtable {
   void (*pad)(struct file *f, uint64_t length);
 
   /* Returns 0; or -1 with `e` filled if another program has deleted, replaced or cut the file. That
-   * counts as a failed sync, and each sync checks it too. NULL where no other program sees the file. */
+   * counts as a failed sync, and each sync checks it too. Returns 1 with `e` filled if the file is
+   * intact, but its path does not lead to it now. NULL where no other program sees the file. */
   int (*verify)(struct file *f, struct error *e);
 
   /* The free bytes of the file's disk, or UINT64_MAX if they are unknown. May be NULL. */

@@ -89,9 +89,15 @@ static int read_value(struct log_store *self, struct slice key, const struct pla
 int wal_verify(struct wal *w, struct error *e)
 {
   struct file *file = w->current.file;
-  if (file == NULL || file->vtable->verify == NULL || file->vtable->verify(file, &w->failure) == 0)
+  struct error why;
+  if (file == NULL || file->vtable->verify == NULL)
     return 0;
-  return error_set(e, "%s", w->failure.text);
+  const int result = file->vtable->verify(file, &why);
+  if (result < 0)
+    w->failure = why;
+  if (result != 0)
+    error_set(e, "%s", why.text);
+  return result;
 }
 
 int wal_sync(struct wal *w, struct error *e)

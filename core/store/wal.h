@@ -68,7 +68,8 @@ size_t wal_bytes(const struct wal *w);
 /* The length that the file would have after a compaction. O(1). */
 uint64_t wal_live_bytes(const struct wal *w);
 
-/* Fails, as all later syncs do, if another program has deleted or replaced the file. */
+/* Fails, as all later syncs do, if another program has deleted or replaced the file. Returns 1
+ * with `e` filled if syncs work, but a rewrite would put the log in another folder. */
 int wal_verify(struct wal *w, struct error *e);
 
 /* Starts to sync all changes so far. It may have to wait for another sync, so call it again after

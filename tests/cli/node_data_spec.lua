@@ -232,6 +232,7 @@ describe("./node --data", function()
 
   it("fails each sync of a file that was deleted, replaced or overwritten", function()
     for command, why in pairs({ ["rm $f"] = "deleted", ["mv $f.old $f"] = "replaced",
+      ["mv $f $f.away"] = "deleted or moved", ["rm -r ${f%/*}"] = "deleted",
       ["cp $f.old $f"] = "cut or overwritten", [": >$f"] = "cut or overwritten" }) do
       for _, next_step in ipairs({ "", 'logs:append("k", 3)', "assert(not logs:compact())" }) do
         assert.matches("cannot sync .*test.log: it was " .. why, run(new_folder(), ([[
@@ -244,6 +245,22 @@ describe("./node --data", function()
         ]]):format(command, next_step)))
       end
     end
+  end)
+
+  it("syncs while its folder has another name, and compacts once that is back", function()
+    local folder = new_folder()
+    assert.matches("cannot reach .*test.log: its folder was moved", run(folder, ([[
+      local folder = %q
+      logs:append("k", 1) assert(logs:sync())
+      assert(os.rename(folder, folder .. ".moved"))
+      assert(logs:sync())
+      logs:append("k", 2) assert(logs:sync())
+      local _, why = logs:compact()
+      assert(os.rename(folder .. ".moved", folder)) -- fails if the node has made it again
+      logs:append("k", 3) assert(logs:compact())
+      return why
+    ]]):format(folder)))
+    assert.equal(3, entries(folder))
   end)
 
   it("keeps a log that exceeds its memory, and names bytes that are damaged later", function()
