@@ -197,11 +197,12 @@ static int append(struct file *file, struct slice data, struct error *e)
 {
   struct posix_file *f = posix_file(file);
   size_t written;
-  if (check(f, e) != 0)
+  /* A write beyond the padding would hide a cut, and so would taking a write back. */
+  if (check(f, e) != 0 || (f->length + data.length >= f->padded && verify(file, e) < 0))
     return -1;
   int error = system_write(f->fd, data, &written);
   if (error != 0) {
-    if (written > 0 && cut(f, f->length) != 0)
+    if (written > 0 && verify(file, NULL) >= 0 && cut(f, f->length) != 0)
       give_up(f, "cannot take a part of a write back", errno);
     return error_set(e, "cannot write to %s: %s", f->path, strerror(error));
   }

@@ -301,6 +301,28 @@ TEST_WITH(a_full_disk, struct fixture *p)
   f->vtable->close(f);
 }
 
+TEST_WITH(a_full_disk_does_not_hide_a_cut, struct fixture *p)
+{
+  struct error e;
+  for (int is_cut_first = 0; is_cut_first <= 1; is_cut_first++) {
+    struct file *f = open_file(p, is_cut_first ? "a" : "b");
+    append_text(f, "first ");
+    f->vtable->pad(f, 100);
+    if (is_cut_first)
+      assert_int_equal(truncate(f->path, 2), 0);
+    failing_calls_shorten(3);
+    failing_calls_set_all(CALL_WRITE, 1, ENOSPC);
+    assert_append_fails(f, "second", "No space left on device");
+    (void)failing_calls_off();
+    if (!is_cut_first)
+      assert_int_equal(truncate(f->path, 2), 0);
+    (void)f->vtable->append(f, SLICE("second"), &e);
+    assert_int_equal(f->vtable->flush(f, &e), -1);
+    assert_non_null(strstr(e.text, "it was cut"));
+    f->vtable->close(f);
+  }
+}
+
 TEST_WITH(a_partial_write_that_cannot_be_removed, struct fixture *p)
 {
   struct error e;

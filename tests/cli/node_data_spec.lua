@@ -263,6 +263,15 @@ describe("./node --data", function()
     assert.equal(3, entries(folder))
   end)
 
+  it("fails the sync of a file that was cut, also if a large entry makes it long again", function()
+    assert.matches("it was cut", run(new_folder(), [[
+      logs:append("k", ("x"):rep(1000)) assert(logs:sync())
+      os.execute(("dd if=/dev/null of=%s bs=1 seek=500 2>/dev/null"):format(path))
+      logs:append("k", ("x"):rep(200000))
+      return select(2, logs:sync())
+    ]]))
+  end)
+
   it("keeps a log that exceeds its memory, and names bytes that are damaged later", function()
     local folder = new_folder()
     assert.is_true(run(folder, [[
