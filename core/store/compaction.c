@@ -2,8 +2,9 @@
 
 enum {
   SLACK_RECORDS = 1000,
-  BLOCK_BYTES = 4096,      /* a disk gives out room in such units */
-  MEASURE_BYTES = 32 << 10 /* of appends between two looks at the disk's room */
+  BLOCK_BYTES = 4096,       /* a disk gives out room in such units */
+  MEASURE_BYTES = 32 << 10, /* of appends between two looks at the disk's room, at most */
+  SHARERS = 1024            /* other logs may fill the disk so many times as fast as this one */
 };
 
 static uint64_t room_of(const struct wal *w)
@@ -34,8 +35,9 @@ static int is_mostly_garbage(const struct wal *w, uint64_t garbage, uint64_t liv
 static uint64_t room_for_copy(struct compaction *c, const struct wal *w, uint64_t live)
 {
   const uint64_t end = wal_file_end(&w->current);
-  if (c->measured_end == 0 || w->state == WAL_RENAMES || end - c->measured_end >= MEASURE_BYTES ||
-      c->room_bytes < live + BLOCK_BYTES || w->current.bytes < end) {
+  const uint64_t grown = end - c->measured_end;
+  if (c->measured_end == 0 || w->state == WAL_RENAMES || grown >= MEASURE_BYTES ||
+      c->room_bytes < live + BLOCK_BYTES + SHARERS * grown || w->current.bytes < end) {
     const uint64_t room = room_of(w);
     c->room_bytes = room == UINT64_MAX ? room : room + w->rewrite.next.bytes;
     c->measured_end = end;

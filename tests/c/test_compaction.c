@@ -116,6 +116,22 @@ TEST_WITH(a_disk_with_40_percent_live_bytes_never_fills, struct fixture *x)
   }
 }
 
+TEST_WITH(a_disk_that_other_logs_fill_too_keeps_room_for_a_copy, struct fixture *x)
+{
+  for (uint64_t others = 20000; others <= 100000; others += 10000) {
+    recovery_put(&x->r, &(struct files){0}, 1);
+    x->r.disk.capacity = 4000000;
+    open_log(x);
+    const int side = x->wal->side;
+    while (x->wal->side == side) {
+      assert_true(x->r.disk.capacity > x->wal->current.bytes + others);
+      x->r.disk.capacity -= others;
+      append_and_trim(x, 1000, 1);
+      flaky_pass(&x->r.disk, 10 * (int64_t)FLAKY_SYNC_US);
+    }
+  }
+}
+
 TEST_WITH(a_full_disk_names_the_room_that_is_enough, struct fixture *x)
 {
   for (int i = 0; i < 150; i++)
