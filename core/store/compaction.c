@@ -31,6 +31,19 @@ static int is_mostly_garbage(const struct wal *w, uint64_t garbage, uint64_t liv
                             w->current.records > 2 * log_live(w->log).records + SLACK_RECORDS);
 }
 
+/* A disk may report no room and still take writes: ext4 has a reserve for root. If the file grows on
+ * such a disk, its room counts as unknown. */
+static uint64_t measure_room(struct compaction *c, const struct wal *w)
+{
+  const uint64_t room = room_of(w);
+  if (room > 0)
+    c->full_at = 0;
+  else if (c->full_at == 0)
+    c->full_at = w->current.bytes;
+  c->has_reserve = room == 0 && (c->has_reserve || w->current.bytes > c->full_at + MEASURE_BYTES);
+  return c->has_reserve ? UINT64_MAX : room;
+}
+
 /* The room for a copy, including what the copy under way has taken. */
 static uint64_t room_for_copy(struct compaction *c, const struct wal *w, uint64_t live)
 {
@@ -38,7 +51,7 @@ static uint64_t room_for_copy(struct compaction *c, const struct wal *w, uint64_
   const uint64_t grown = end - c->measured_end;
   if (c->measured_end == 0 || w->state == WAL_RENAMES || grown >= MEASURE_BYTES ||
       c->room_bytes < live + BLOCK_BYTES + SHARERS * grown || w->current.bytes < end) {
-    const uint64_t room = room_of(w);
+    const uint64_t room = measure_room(c, w);
     c->room_bytes = room == UINT64_MAX ? room : room + w->rewrite.next.bytes;
     c->measured_end = end;
   }
@@ -77,7 +90,9 @@ enum compaction_need compaction_need(struct compaction *c, const struct wal *w)
 
 void compaction_ended(struct compaction *c, const struct wal *w)
 {
-  *c = (struct compaction){.largest_bytes = c->largest_bytes / 2, .peak_bytes = c->peak_bytes / 2};
+  *c = (struct compaction){.largest_bytes = c->largest_bytes / 2,
+                           .peak_bytes = c->peak_bytes / 2,
+                           .has_reserve = c->has_reserve && w->given_up.text[0] == '\0'};
   if (w->given_up.text[0] != '\0') {
     c->retry_end = wal_file_end(&w->current) + COMPACTION_SLACK_BYTES;
     c->retry_records = w->current.records + SLACK_RECORDS;

@@ -25,6 +25,8 @@ struct compaction {
   uint64_t peak_bytes;    /* the most live bytes, so that one large trim does not cause blocking */
   uint64_t room_bytes;    /* of the disk, when the file ended at `measured_end` */
   uint64_t measured_end;
+  uint64_t full_at; /* the written bytes when the disk began to report no room, or 0 */
+  int has_reserve;  /* the file has grown since */
   uint64_t retry_end, retry_records; /* after a failure, the file must reach one of these */
 };
 

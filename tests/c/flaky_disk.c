@@ -65,7 +65,7 @@ static int overwrite(struct file *file, uint64_t at, struct slice data, struct e
   return call_of(f, "overwrite", e) != 0 ? -1 : f->inner->vtable->overwrite(f->inner, at, data, e);
 }
 
-static uint64_t room(struct file *file)
+static uint64_t free_bytes(struct file *file)
 {
   const struct flaky_disk *d = flaky_file(file)->disk;
   uint64_t used = 0;
@@ -77,10 +77,16 @@ static uint64_t room(struct file *file)
   return d->capacity - used;
 }
 
+static uint64_t room(struct file *file)
+{
+  const uint64_t bytes = free_bytes(file), reserve = flaky_file(file)->disk->reserve;
+  return bytes > reserve ? bytes - reserve : 0;
+}
+
 static int append(struct file *file, struct slice data, struct error *e)
 {
   struct flaky_file *f = flaky_file(file);
-  if (data.length > room(file))
+  if (data.length > free_bytes(file))
     return error_set(e, "the disk is full");
   return call_of(f, "append", e) != 0 ? -1 : f->inner->vtable->append(f->inner, data, e);
 }

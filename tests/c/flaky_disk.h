@@ -24,6 +24,7 @@ struct flaky_disk {
   const char *failing; /* the kind of the call that failed, or NULL */
   const char *refused; /* calls of this kind fail too, or NULL */
   uint64_t capacity;   /* in bytes of all files; 0: any number */
+  uint64_t reserve;    /* so many of them are not reported as room */
   int open_files;
 };
 

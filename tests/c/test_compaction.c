@@ -132,6 +132,17 @@ TEST_WITH(a_disk_that_other_logs_fill_too_keeps_room_for_a_copy, struct fixture 
   }
 }
 
+TEST_WITH(a_disk_that_reports_no_room_but_takes_writes_is_compacted, struct fixture *x)
+{
+  x->r.disk.capacity = x->r.disk.reserve = 1000000;
+  for (int i = 0; i < 20000; i++) {
+    append_and_trim(x, 100, 1);
+    assert_string_equal(x->wal->refusal.text, "");
+    flaky_pass(&x->r.disk, FLAKY_SYNC_US);
+    assert_true(i < 1000 || !x->r.durable.lacks_room);
+  }
+}
+
 TEST_WITH(a_full_disk_names_the_room_that_is_enough, struct fixture *x)
 {
   for (int i = 0; i < 150; i++)
