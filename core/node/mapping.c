@@ -6,6 +6,7 @@
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 static _Thread_local sigjmp_buf *volatile escape; /* of the copy under way, or NULL */
 static struct sigaction earlier;
@@ -40,13 +41,20 @@ void mapping_free(struct mapping *m)
   *m = (struct mapping){0};
 }
 
+/* Under `ulimit -v`, a map would take the addresses that the heap and the threads need. */
+static int has_free_addresses(void)
+{
+  struct rlimit limit;
+  return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY;
+}
+
 static void extend(struct mapping *m, int fd, uint64_t end)
 {
   enum { SPARE_BYTES = 16 << 20 };
   const size_t length = (size_t)(2 * end + SPARE_BYTES);
   void *data = MAP_FAILED;
   mapping_free(m);
-  if (end < SIZE_MAX / 4 && catch_bus_errors() == 0)
+  if (end < SIZE_MAX / 4 && has_free_addresses() && catch_bus_errors() == 0)
     data = mmap(NULL, length, PROT_READ, MAP_SHARED, fd, 0);
   if (data == MAP_FAILED)
     m->is_refused = 1;

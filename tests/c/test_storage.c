@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #ifdef __linux__
@@ -115,6 +116,25 @@ TEST_WITH(a_mapped_file_that_is_cut_fails_the_read, struct fixture *p)
   assert_int_equal(f->vtable->read(f, 100000, into, sizeof into, &e), -1);
   assert_non_null(strstr(e.text, "it was cut"));
   mapping_free(&m);
+  assert_int_equal(close(fd), 0);
+  f->vtable->close(f);
+}
+
+TEST_WITH(a_limit_on_addresses_prevents_the_map, struct fixture *p)
+{
+  struct mapping m = {0};
+  struct rlimit before;
+  struct file *f = open_file(p, "log");
+  append_text(f, "text");
+  const int fd = open(f->path, O_RDWR);
+  assert_int_equal(getrlimit(RLIMIT_AS, &before), 0);
+  const struct rlimit limited = {before.rlim_max / 2, before.rlim_max};
+  assert_int_equal(setrlimit(RLIMIT_AS, &limited), 0);
+  mapping_prefetch(&m, fd, 0, 4);
+  f->vtable->prefetch(f, 0, 4);
+  assert_int_equal(setrlimit(RLIMIT_AS, &before), 0);
+  assert_null(m.data);
+  assert_content(f, "text");
   assert_int_equal(close(fd), 0);
   f->vtable->close(f);
 }
