@@ -88,13 +88,21 @@ enum compaction_need compaction_need(struct compaction *c, const struct wal *w)
   return COMPACTION_NOT_DUE;
 }
 
+/* The next try must come while its copy still fits. */
+static uint64_t retry_bytes(const struct wal *w)
+{
+  const uint64_t live = wal_live_bytes(w), room = room_of(w);
+  const uint64_t bytes = room > live ? (room - live) / 4 : 0;
+  return bytes < COMPACTION_SLACK_BYTES ? bytes : COMPACTION_SLACK_BYTES;
+}
+
 void compaction_ended(struct compaction *c, const struct wal *w)
 {
   *c = (struct compaction){.largest_bytes = c->largest_bytes / 2,
                            .peak_bytes = c->peak_bytes / 2,
                            .has_reserve = c->has_reserve && w->given_up.text[0] == '\0'};
   if (w->given_up.text[0] != '\0') {
-    c->retry_end = wal_file_end(&w->current) + COMPACTION_SLACK_BYTES;
+    c->retry_end = wal_file_end(&w->current) + retry_bytes(w);
     c->retry_records = w->current.records + SLACK_RECORDS;
   }
 }

@@ -143,6 +143,26 @@ TEST_WITH(a_disk_that_reports_no_room_but_takes_writes_is_compacted, struct fixt
   }
 }
 
+TEST_WITH(a_failed_compaction_is_tried_again_before_the_disk_is_full, struct fixture *x)
+{
+  for (uint64_t seed = 0; seed < 10; seed++) {
+    struct rng r;
+    rng_init(&r, seed, "sizes");
+    recovery_put(&x->r, &(struct files){0}, seed);
+    x->r.disk.capacity = 2000000;
+    open_log(x);
+    x->r.disk.refused = "rename";
+    for (int i = 0; i < 300; i++) {
+      append_and_trim(x, 1 + (size_t)rng_below(&r, 20000), 10);
+      flaky_pass(&x->r.disk, 10 * (int64_t)FLAKY_SYNC_US);
+      assert_string_equal(x->wal->refusal.text, "");
+      if (x->wal->given_up.text[0] != '\0')
+        x->r.disk.refused = NULL;
+    }
+    assert_logged(&x->r.node, "cannot compact: ");
+  }
+}
+
 TEST_WITH(a_full_disk_names_the_room_that_is_enough, struct fixture *x)
 {
   for (int i = 0; i < 150; i++)
