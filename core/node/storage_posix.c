@@ -28,9 +28,10 @@ struct posix_file {
   struct file file; /* must be first */
   struct storage *storage;
   int fd;
-  int folder_fd;   /* the folder that contains the file */
-  uint64_t length; /* and the position of `fd` */
-  uint64_t padded; /* the length that `pad` has given it, or 0 */
+  int folder_fd;        /* the node's folder */
+  int target_folder_fd; /* the folder that contains the file, if that is a link's target; else -1 */
+  uint64_t length;      /* and the position of `fd` */
+  uint64_t padded;      /* the length that `pad` has given it, or 0 */
   int name_is_durable;
   struct error broken; /* why the file refuses all writes, or empty */
   char path[PATH_MAX];
@@ -213,7 +214,7 @@ static int append(struct file *file, struct slice data, struct error *e)
 /* Syncs the file, and its folder if the name is new. Returns 0, or errno. */
 static int sync_file(const struct posix_file *f)
 {
-  const int fds[] = {f->fd, f->folder_fd};
+  const int fds[] = {f->fd, f->target_folder_fd >= 0 ? f->target_folder_fd : f->folder_fd};
   for (int i = 0; i < (f->name_is_durable ? 1 : 2); i++)
     while (system_sync(fds[i]) != 0)
       if (errno != EINTR)
@@ -399,6 +400,8 @@ static void close_file(struct file *file)
     close_descriptor(f);
   if (f->folder_fd >= 0)
     (void)close(f->folder_fd);
+  if (f->target_folder_fd >= 0)
+    (void)close(f->target_folder_fd);
   if (f->request == NULL)
     free(f);
   else
@@ -523,11 +526,9 @@ static int follow_link(struct posix_file *f, struct error *e)
   memcpy(stpcpy(f->path, f->target), end, sizeof end);
   memcpy(log, f->target, sizeof log);
   strrchr(log, '/')[1] = '\0';
-  const int folder_fd = open(log, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder_fd < 0)
+  f->target_folder_fd = open(log, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (f->target_folder_fd < 0)
     return error_set(e, "cannot open %s: %s", log, strerror(errno));
-  (void)close(f->folder_fd);
-  f->folder_fd = folder_fd;
   return 0;
 }
 
@@ -578,7 +579,7 @@ struct file *storage_open(struct storage *s, struct slice node, struct slice nam
   }
   f->file = (struct file){.vtable = &vtable, .path = f->path, .cache_bytes = CACHE_BYTES};
   f->storage = s;
-  f->fd = f->folder_fd = -1;
+  f->fd = f->folder_fd = f->target_folder_fd = -1;
   if (open_node_folder(f, node, name, e) == 0 && follow_link(f, e) == 0 && open_path(f, e) == 0)
     return &f->file;
   close_file(&f->file);
@@ -605,11 +606,13 @@ int storage_list(struct storage *s, struct slice node, struct bytes *names, stru
 
 int storage_remove(struct storage *s, struct slice node, struct slice name, struct error *e)
 {
-  struct posix_file f = {.storage = s};
+  struct posix_file f = {.storage = s, .target_folder_fd = -1};
   if (open_node_folder(&f, node, name, e) != 0)
     return -1;
   const int result = follow_link(&f, e);
   (void)close(f.folder_fd);
+  if (f.target_folder_fd >= 0)
+    (void)close(f.target_folder_fd);
   if (result != 0)
     return -1;
   if (unlink(f.path) != 0 && errno != ENOENT)

@@ -263,6 +263,17 @@ describe("./node --data", function()
     assert.equal(3, entries(folder))
   end)
 
+  it("syncs a linked log that was compacted, while its folder has another name", function()
+    local folder = new_folder()
+    sh:run(("mkdir -p %s/n1; ln -s %s.real %s/n1/test.log"):format(folder, folder, folder))
+    assert.is_true(run(folder, ([[
+      assert(logs:compact())
+      assert(os.rename(%q, %q))
+      logs:append("k", 1)
+      return logs:sync()
+    ]]):format(folder, folder .. ".moved")))
+  end)
+
   it("fails the sync of a file that was cut, also if a large entry makes it long again", function()
     assert.matches("it was cut", run(new_folder(), [[
       logs:append("k", ("x"):rep(1000)) assert(logs:sync())
