@@ -25,9 +25,10 @@ static int is_worthwhile(uint64_t garbage, uint64_t live)
   return garbage > live / 8 + BLOCK_BYTES;
 }
 
-static int is_mostly_garbage(const struct wal *w, uint64_t garbage, uint64_t live)
+/* The slack shrinks with the disk's room, since other logs need that room too. */
+static int is_mostly_garbage(const struct wal *w, uint64_t garbage, uint64_t live, uint64_t room)
 {
-  return garbage > live && (garbage > COMPACTION_SLACK_BYTES ||
+  return garbage > live && (garbage > COMPACTION_SLACK_BYTES || garbage > room / 4 ||
                             w->current.records > 2 * log_live(w->log).records + SLACK_RECORDS);
 }
 
@@ -83,7 +84,7 @@ enum compaction_need compaction_need(struct compaction *c, const struct wal *w)
     const int is_outrun = end - w->rewrite.first_end > c->peak_bytes + COMPACTION_SLACK_BYTES;
     return is_outrun ? COMPACTION_URGENT : COMPACTION_NOT_DUE;
   }
-  if (is_mostly_garbage(w, garbage, live) || room < live + live / 3 + 4 * margin)
+  if (is_mostly_garbage(w, garbage, live, room) || room < live + live / 3 + 4 * margin)
     return COMPACTION_DUE;
   return COMPACTION_NOT_DUE;
 }

@@ -116,6 +116,16 @@ TEST_WITH(a_disk_with_40_percent_live_bytes_never_fills, struct fixture *x)
   }
 }
 
+TEST_WITH(garbage_leaves_most_of_a_small_disk_to_other_logs, struct fixture *x)
+{
+  x->r.disk.capacity = 4000000;
+  for (int i = 0; i < 1000; i++) {
+    append_and_trim(x, 10000, 1);
+    flaky_pass(&x->r.disk, 10 * (int64_t)FLAKY_SYNC_US);
+    assert_true(x->wal->current.bytes < x->r.disk.capacity / 4);
+  }
+}
+
 TEST_WITH(a_disk_that_other_logs_fill_too_keeps_room_for_a_copy, struct fixture *x)
 {
   for (uint64_t others = 20000; others <= 100000; others += 10000) {
