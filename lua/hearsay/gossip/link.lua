@@ -223,6 +223,7 @@ end
 -- that, many values go to a repair. Returns false if the summaries are malformed.
 function Link:compare(ranges, summaries)
   local sender, open = self.sender, {}
+  self.is_compared = true
   sender.backlog:begin()
   if not sender.backlog:compare(ranges, summaries, open) then
     return false

@@ -6,6 +6,7 @@
 local node = require "hearsay"
 
 local WORTH_REPAIRING = 4096 -- bytes
+local WORTH_COMPARING_AGAIN = 32 << 10 -- the same, if the policy has just compared
 local SILENT = 4 -- seconds without a confirmation
 local SLOW = 10 -- seconds for which old values have waited on a full link
 
@@ -16,6 +17,7 @@ local SLOW = 10 -- seconds for which old values have waited on a full link
 ---@field kind? string nil until the policy has sent something
 ---@field met_at integer the version of the set when the link was made, or noticed a restart
 ---@field has_restarted? boolean
+---@field is_compared? boolean whether the policy compares the sets before it sends
 ---@field lags_since? number since when old values wait
 
 local handover = {}
@@ -52,7 +54,7 @@ function handover.recovered(link, before)
   local group = link.group
   if group.whole ~= group.set then
     handover.range(link, before, #group.whole, true)
-  elseif link.kind then -- or else its first message decides
+  elseif link.kind and not link.is_compared then -- else its first message or the policy decides
     handover.range(link, before, #group.set, true)
     link.sender:drop(before, #group.set)
     link:publish()
@@ -78,7 +80,8 @@ end
 ---@param version integer
 ---@param needs_turn boolean
 function handover.if_many(link, version, needs_turn)
-  if link.sender:exceeds(link.sender.sent, version, WORTH_REPAIRING) then
+  local few = link.is_compared and WORTH_COMPARING_AGAIN or WORTH_REPAIRING
+  if link.sender:exceeds(link.sender.sent, version, few) then
     news(link, version, needs_turn)
   end
 end

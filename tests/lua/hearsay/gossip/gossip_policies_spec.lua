@@ -121,6 +121,15 @@ describe("plumtree", function()
   end)
 end)
 
+it("direct sends a last value that came while its window was full", function()
+  local g = start("direct", "total", 2)
+  g:run(5)
+  for i = 1, 3 do
+    g:add("n0", tostring(i):rep(40000))
+  end
+  g:settle(2)
+end)
+
 it("a script may take the messages of its links itself, and confirm them with receipts", function()
   local nodes = testing.start([[
     local link, node = require "hearsay.gossip.link", require "hearsay"
