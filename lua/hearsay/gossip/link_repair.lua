@@ -55,6 +55,7 @@ local FILL_GAP = 2 -- seconds without a part, after which this node's own repair
 ---@field wanted? hearsay.gossip.Range
 ---@field taken? hearsay.gossip.Range
 ---@field number integer of the latest range that was taken
+---@field flow? hearsay.flow.Flow of the latest range
 ---@field sender? hearsay.gossip.Sender while it sends
 local Repair = {}
 Repair.__index = Repair
@@ -202,7 +203,12 @@ local function run(self, size, known)
     return
   end
   self.state, self.taken, self.wanted = "comparing", range, nil
-  local sender = senders.new(self.set, self, self.link.sender.flow:fork())
+  local flow = self.link.sender.flow -- the wider window has seen more of the link
+  if self.flow and self.flow.window > flow.window then
+    flow = self.flow
+  end
+  self.flow = flow:fork()
+  local sender = senders.new(self.set, self, self.flow)
   if is_worth_comparing(sender, range, reply.size - known)
     and not compare(self, sender.backlog, reply.summaries) then
     return
