@@ -454,7 +454,8 @@ static int memory(lua_State *L)
   const struct node *n = member_node(m);
   if (n == NULL)
     return 0;
-  lua_pushinteger(L, (lua_Integer)(state_live_bytes(n->L) + m->endpoint->pending_bytes));
+  const size_t bytes = state_live_bytes(n->L) + m->endpoint->pending_bytes;
+  lua_pushinteger(L, (lua_Integer)bytes);
   return 1;
 }
 
