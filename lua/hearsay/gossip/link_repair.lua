@@ -203,9 +203,9 @@ local function run(self, size, known)
     return
   end
   self.state, self.taken, self.wanted = "comparing", range, nil
-  local flow = self.link.sender.flow -- the wider window has seen more of the link
-  if self.flow and self.flow.window > flow.window then
-    flow = self.flow
+  local flow, earlier = self.link.sender.flow, self.flow
+  if earlier and earlier.window > flow.window then -- it has seen more of the link
+    flow = earlier
   end
   self.flow = flow:fork()
   local sender = senders.new(self.set, self, self.flow)
