@@ -9,15 +9,22 @@ enum { MILLION = 1000000 };
 
 size_t number_write_int(char *out, int64_t value)
 {
+  static const char pairs[] = "00010203040506070809101112131415161718192021222324"
+                              "25262728293031323334353637383940414243444546474849"
+                              "50515253545556575859606162636465666768697071727374"
+                              "75767778798081828384858687888990919293949596979899";
   uint64_t left = value < 0 ? 0 - (uint64_t)value : (uint64_t)value;
   size_t length = value < 0 ? 2 : 1;
   for (uint64_t power = 10; power <= left; power *= 10)
     length++;
   char *p = out + length;
   *out = '-';
-  do
-    *--p = (char)('0' + left % 10);
-  while ((left /= 10) != 0);
+  for (; left >= 100; left /= 100)
+    memcpy(p -= 2, pairs + left % 100 * 2, 2);
+  if (left >= 10)
+    memcpy(p - 2, pairs + left * 2, 2);
+  else
+    p[-1] = (char)('0' + left);
   return length;
 }
 
