@@ -9,19 +9,20 @@ local randoms = require "hearsay.random"
 local KEYS = 7 -- of the load
 local KEY_SECONDS, OLD_KEYS = 4, 12 -- the clients write to a new key so often, and read older ones
 local FAR = 150 -- ms; a larger jump causes an election, which the control must not have
-local TIMEOUT, TRIES = 15, 3
+local TIMEOUT, TRIES, PAUSE = 15, 3, 0.5
 
 local function serial_of(text)
   return tonumber(text:match("^%d+"))
 end
 
--- A read may be refused while the nodes are busy.
+-- A read may be refused while the nodes are busy. A try at the same instant would be refused too.
 local function ask(cluster, id, body)
   for _ = 1, TRIES do
     local reply = cluster.nodes:ask(id, body, TIMEOUT)
     if reply then
       return reply
     end
+    cluster.nodes:run(PAUSE)
   end
 end
 
