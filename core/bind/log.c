@@ -27,6 +27,7 @@ struct logs {
   struct log *log; /* NULL: it is closed */
   size_t charged;
   struct durable *disk; /* NULL where the logs are in memory only */
+  struct collection collection;
 };
 
 struct logs_on_disk {
@@ -456,19 +457,34 @@ static int recovered(lua_State *L)
 
 /* --- making and closing --------------------------------------------------------- */
 
+static struct collection_size size_of(const struct collection *self)
+{
+  const struct logs *l = (const void *)((const char *)self - offsetof(struct logs, collection));
+  struct collection_size size = {
+    .kind = "log", .items = log_total(l->log), .memory_bytes = bytes_of(l)};
+  if (l->disk != NULL) {
+    size.file = bytes_slice(&l->disk->name);
+    size.file_bytes = l->disk->wal.current.bytes;
+  }
+  return size;
+}
+
 static struct logs *push_logs(lua_State *L, size_t bytes)
 {
   struct logs *l = lua_newuserdatauv(L, bytes, 0);
-  *l = (struct logs){0};
+  *l = (struct logs){.collection = {.size = size_of}};
   luaL_setmetatable(L, LOG_TYPE);
   l->log = log_new();
   if (l->log == NULL)
     (void)luaL_error(L, "out of memory");
+  if (node_of(L) != NULL)
+    collection_add(&node_of(L)->collections, &l->collection);
   return l;
 }
 
 static void release(lua_State *L, struct logs *l)
 {
+  collection_remove(&l->collection);
   if (l->disk != NULL)
     durable_close(l->disk);
   log_free(l->log);

@@ -16,6 +16,7 @@
 #include "store/seen.h"
 
 #include "bind/bind.h"
+#include "node/node_data.h"
 #include "script/lazy.h"
 
 #define SEEN_TYPE "hearsay.seen"
@@ -24,6 +25,7 @@ struct set {
   struct value_splice splice; /* must be first: a set can be part of a message */
   struct seen *seen;          /* NULL: it was collected */
   size_t charged;
+  struct collection collection;
 };
 
 static struct set *check(lua_State *L)
@@ -298,10 +300,18 @@ static int to_string(lua_State *L)
 static int collect(lua_State *L)
 {
   struct set *s = bind_check_self(L, SEEN_TYPE);
+  collection_remove(&s->collection);
   seen_free(s->seen);
   s->seen = NULL;
   state_charge(L, &s->charged, 0);
   return 0;
+}
+
+static struct collection_size size_of(const struct collection *self)
+{
+  const struct set *s = (const void *)((const char *)self - offsetof(struct set, collection));
+  return (struct collection_size){
+    .kind = "set", .items = seen_count(s->seen), .memory_bytes = seen_bytes(s->seen)};
 }
 
 /*** A new set. An empty one takes 2.5 KB.
@@ -311,11 +321,13 @@ static int new_set(lua_State *L)
 {
   lua_settop(L, 1);
   struct set *s = lua_newuserdatauv(L, sizeof *s, 0);
-  *s = (struct set){.splice = {items}};
+  *s = (struct set){.splice = {items}, .collection = {.size = size_of}};
   luaL_setmetatable(L, SEEN_TYPE);
   s->seen = seen_new();
   if (s->seen == NULL)
     return luaL_error(L, "out of memory");
+  if (node_of(L) != NULL)
+    collection_add(&node_of(L)->collections, &s->collection);
   charge(L, s);
   if (!lua_isnil(L, 1))
     (void)add_all(L, s, 1);

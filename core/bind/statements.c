@@ -111,7 +111,7 @@ static int sometimes(lua_State *L)
 }
 
 /*** Records a number of your own. The simulator shows its count, mean and quantiles over all nodes.
- * Elsewhere this does nothing.
+ * A running node shows the last value and the max when it describes itself.
  *
  *     node.measure("detection ms", (node.now() - last_heard) * 1000)
  * @tparam string name
@@ -120,6 +120,7 @@ static int measure(lua_State *L)
 {
   luaL_checktype(L, 1, LUA_TSTRING);
   const lua_Number value = lua_isnone(L, 2) ? 1 : luaL_checknumber(L, 2);
+  figures_measure(&node_of(L)->measures, bind_check_slice(L, 1), value);
   if (!is_checked(L))
     return 0;
   char text[NUMBER_DOUBLE_MAX];

@@ -2,6 +2,7 @@
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "bind/world_box.h"
+#include "node/describe.h"
 #include "node/profile.h"
 #include "node/stacks.h"
 
@@ -45,6 +46,22 @@ static int stacks(lua_State *L)
   push_bytes(L, text);
   push_bytes(L, &m->failed_task);
   return 2;
+}
+
+/*** What a script's node says about itself, as `./node` does at SIGUSR1.
+ * @tparam string id
+ * @treturn ?string lines; nil if the node is no script, or does not run */
+static int description(lua_State *L)
+{
+  struct node *n = member_node(world_check_node(L));
+  struct bytes *text = &world_check(L)->body;
+  if (n == NULL)
+    return 0;
+  text->length = 0;
+  if (describe(n, NULL, n->platform.vtable->monotonic_us(n->platform.ctx), text) != 0)
+    return luaL_error(L, "out of memory");
+  push_bytes(L, text);
+  return 1;
 }
 
 /*** Writes the files of a program in virtual time into a folder, and the core files of a native
@@ -106,5 +123,5 @@ static int profile(lua_State *L)
 }
 
 const luaL_Reg world_dump_methods[] = {
-  {"disk_trace", disk_trace}, {"dump", dump},     {"inspect", inspect}, {"modules", modules},
-  {"profile", profile},       {"stacks", stacks}, {NULL, NULL}};
+  {"describe", description}, {"disk_trace", disk_trace}, {"dump", dump},     {"inspect", inspect},
+  {"modules", modules},      {"profile", profile},       {"stacks", stacks}, {NULL, NULL}};

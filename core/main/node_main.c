@@ -4,6 +4,7 @@
 #include "base/version.h"
 #include "bind/bind.h"
 #include "node/console.h"
+#include "node/describe_signal.h"
 #include "node/loop.h"
 #include "node/options.h"
 #include "node/paths.h"
@@ -114,7 +115,9 @@ static int with_script(const struct options *c, const struct state_options *stat
   struct platform platform = posix_platform(world);
   struct node *n = node_new(&platform, state, 0, e);
   struct trace trace = {.node = n};
-  int result = n == NULL ? -1 : node_load(n, script, c->word_count - 1, c->words + 1, e);
+  int result = n == NULL ? -1 : describe_signal_open(n, world, e);
+  if (result == 0)
+    result = node_load(n, script, c->word_count - 1, c->words + 1, e);
   if (result == 0 && c->mode == MODE_CHECK) {
     int count = 0;
     console_print(stdout, slice_of(c->words[0]));
@@ -131,6 +134,7 @@ static int with_script(const struct options *c, const struct state_options *stat
     if (result == 0)
       result = loop_run(n, world, e);
   }
+  describe_signal_close();
   node_free(n);
   if (trace.L != NULL)
     state_close(trace.L);

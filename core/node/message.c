@@ -22,6 +22,7 @@ static int send_line(struct node *n, struct slice dest)
 {
   if (n->trace != NULL)
     n->trace(n->trace_ctx, 1, bytes_slice(&n->out));
+  n->sent_count++;
   int result = n->platform.vtable->send(n->platform.ctx, dest, bytes_slice(&n->out));
   n->out.length = 0;
   bytes_trim(&n->out, KEPT_BYTES);

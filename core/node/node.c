@@ -59,6 +59,8 @@ void node_free(struct node *n)
     return;
   state_close(n->L);
   map_free(&n->rpcs);
+  figures_free(&n->received);
+  figures_free(&n->measures);
   bytes_free(&n->id);
   bytes_free(&n->head);
   bytes_free(&n->out);
@@ -118,10 +120,19 @@ int node_load(struct node *n, const char *path, int word_count, char *const *wor
 /* The coroutine's stack, above the three parts of the message. */
 enum { ON_ERROR = 4, RESULT };
 
+static void count_error(struct node *n)
+{
+  if (n->current != NULL && n->current->figure != NULL)
+    n->current->figure->errors++;
+  else
+    n->bad_lines++;
+}
+
 void node_refuse(struct node *n, int64_t code, const char *text)
 {
   struct envelope m = {0};
   struct error from = {""}, why;
+  count_error(n);
   (void)envelope_read(&m, n->line, &why);
   error_set(&why, "%s", text);
   error_flatten(&why);
@@ -175,6 +186,7 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
     report_bad_reply(L, src, e.text);
     text = slice_of(e.text);
   }
+  count_error(n);
   if (wants_reply)
     message_send_error(n, bytes_slice(&n->id), src, msg_id, code, text);
   return 0;
@@ -203,11 +215,13 @@ static int refuse_client(lua_State *L, const struct value_message *m)
   src.data = lua_tolstring(L, m->src, &src.length);
   if (m->in_reply_to.is_there || is_from_node(L, m))
     return 0;
-  if (m->msg_id.is_there) /* without a line in the node's log for each */
+  if (m->msg_id.is_there) { /* without a line in the node's log for each */
+    count_error(n);
     message_send_error(n, bytes_slice(&n->id), src, m->msg_id.number, ERROR_TEMPORARILY_UNAVAILABLE,
                        SLICE(why));
-  else
+  } else {
     node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, why);
+  }
   return 1;
 }
 
@@ -221,6 +235,9 @@ static int take_line(lua_State *L)
     node_refuse(n, ERROR_MALFORMED_REQUEST, e.text);
     return 0;
   }
+  struct figure *figure = n->current->figure = figures_find(&n->received, m->type);
+  if (figure != NULL)
+    figure->count++;
   struct task *asker =
     m->in_reply_to.is_there ? map_remove(&n->rpcs, (uint64_t)m->in_reply_to.number) : NULL;
   if (asker != NULL) {

@@ -4,6 +4,7 @@
 
 #include "base/heap.h"
 #include "base/map.h"
+#include "node/figures.h"
 #include "node/platform.h"
 #include "script/state.h"
 
@@ -46,6 +47,12 @@ struct node {
   size_t unfinished;     /* handlers of messages that have not ended */
   size_t timer_count;    /* that are pending */
   struct error run_away; /* why the watchdog ended a task, or empty */
+
+  struct figures received, measures; /* by type, and by name */
+  uint64_t sent_count;               /* of messages */
+  uint64_t bad_lines;                /* that were no messages */
+  uint64_t other_errors;             /* of timers and spawned functions */
+  struct collection *collections;    /* its sets and logs */
 
   /* References in the registry. Addresses as keys would differ from run to run. */
   int tasks;    /* table: coroutine -> task, which keeps both alive */

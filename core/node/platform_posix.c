@@ -112,6 +112,7 @@ void posix_init(struct posix *p, int in, int out, int diagnostics, const char *f
                       .out = out,
                       .diagnostics = diagnostics,
                       .out_flags = -1,
+                      .other = -1,
                       .now_us = system_clock_us(CLOCK_MONOTONIC)};
   storage_init(&p->storage, folder);
   (void)signal(SIGPIPE, SIG_IGN);
@@ -137,13 +138,16 @@ int posix_wait(struct posix *p, int want, int64_t deadline_us)
   struct pollfd fds[] = {/* poll ignores descriptors that are -1 */
                          {.fd = want & POSIX_READABLE ? p->in : -1, .events = POLLIN},
                          {.fd = want & POSIX_WRITABLE ? p->out : -1, .events = POLLOUT},
-                         {.fd = p->storage.ready_fd, .events = POLLIN}};
-  int ready = system_poll(fds, 3, deadline_us - system_clock_us(CLOCK_MONOTONIC));
+                         {.fd = p->storage.ready_fd, .events = POLLIN},
+                         {.fd = p->other, .events = POLLIN}};
+  int ready = system_poll(fds, 4, deadline_us - system_clock_us(CLOCK_MONOTONIC));
   p->now_us = system_clock_us(CLOCK_MONOTONIC);
   if (ready <= 0)
     return 0;
   if (fds[2].revents != 0)
     storage_complete(&p->storage);
+  if (fds[3].revents != 0)
+    p->other_is_readable();
   /* A hang-up counts as ready. The next read or write reports it. */
   return (fds[0].revents != 0 ? POSIX_READABLE : 0) | (fds[1].revents != 0 ? POSIX_WRITABLE : 0);
 }

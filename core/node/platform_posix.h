@@ -15,6 +15,8 @@ struct posix {
   size_t written;      /* of the output */
   int out_flags;       /* the flags of `out` to restore; -1: unchanged */
   int64_t now_us;      /* the monotonic clock, read in posix_wait: once a turn */
+  int other;           /* one more descriptor for posix_wait, or -1 */
+  void (*other_is_readable)(void);
   struct storage storage;
   struct platform_vtable vtable;
 };

@@ -72,7 +72,5 @@ void profile_start(struct node *n, struct tally *stacks)
 void profile_name_handler(lua_State *L)
 {
   struct task *t = node_of(L)->current;
-  lua_getfield(L, t->message.body, "type"); /* unlike lua_pushstring, this never collects */
-  (void)snprintf(t->type, sizeof t->type, "%s", lua_tostring(L, -1));
-  lua_pop(L, 1);
+  (void)snprintf(t->type, sizeof t->type, "%s", t->message.type.data);
 }

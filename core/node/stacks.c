@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { MAX_FRAMES = 40, MAX_DEPTH = 3, MAX_FIELDS = 20, MAX_STRING_BYTES = 200 };
+enum { MAX_CALLS = 10, MAX_FRAMES = 40, MAX_DEPTH = 3, MAX_FIELDS = 20, MAX_STRING_BYTES = 200 };
 
 /* A key and a value for each level of tables, a function and a variable. A task that waits is in
  * a C function, which has LUA_MINSTACK slots, so its stack need not grow. */
@@ -22,21 +22,26 @@ static void put(struct printer *p, const char *text)
   p->result |= bytes_append_slice(p->to, slice_of(text));
 }
 
+int stacks_quote(struct slice text, struct bytes *to)
+{
+  int result = bytes_append_byte(to, '"');
+  for (size_t i = 0; i < text.length && i < MAX_STRING_BYTES; i++) {
+    const unsigned char c = (unsigned char)text.data[i];
+    if (c < ' ' || c > '~')
+      result |= bytes_format(to, "\\x%02X", c);
+    else
+      result |= bytes_format(to, "%s%c", c == '"' || c == '\\' ? "\\" : "", c);
+  }
+  return result | bytes_append_slice(to, slice_of(text.length > MAX_STRING_BYTES ? "\".." : "\""));
+}
+
 /* --- values. These print the one at the top of the stack ---------------- */
 
 static void put_string(struct printer *p)
 {
-  size_t length;
-  const char *text = lua_tolstring(p->L, -1, &length);
-  put(p, "\"");
-  for (size_t i = 0; i < length && i < MAX_STRING_BYTES; i++) {
-    const unsigned char c = (unsigned char)text[i];
-    if (c < ' ' || c > '~')
-      p->result |= bytes_format(p->to, "\\x%02X", c);
-    else
-      p->result |= bytes_format(p->to, "%s%c", c == '"' || c == '\\' ? "\\" : "", c);
-  }
-  put(p, length > MAX_STRING_BYTES ? "\".." : "\"");
+  struct slice text;
+  text.data = lua_tolstring(p->L, -1, &text.length);
+  p->result |= stacks_quote(text, p->to);
 }
 
 static void put_scalar(struct printer *p)
@@ -93,6 +98,15 @@ static void put_value(struct printer *p, int depth)
   put(p, "}");
 }
 
+int stacks_value(lua_State *L, struct bytes *to)
+{
+  struct printer p = {L, to, 0};
+  if (!lua_checkstack(L, SLOTS))
+    return -1;
+  put_value(&p, 0);
+  return p.result;
+}
+
 /* --- frames ------------------------------------------------------------- */
 
 /* Whether the value at the top is a function, or a table with one, as a module is. */
@@ -115,14 +129,34 @@ static void put_variable(struct printer *p, const char *kind, const char *name)
   put(p, "\n");
 }
 
+static int append_call(const char *indent, const lua_Debug *frame, struct bytes *to)
+{
+  return bytes_format(to, "%s%s:%d: in %s\n", indent, frame->short_src, frame->currentline,
+                      frame->name != NULL ? frame->name : "a function");
+}
+
+int stacks_calls(lua_State *co, const char *indent, struct bytes *to)
+{
+  lua_Debug frame;
+  int result = 0, count = 0;
+  for (int level = 0; lua_getstack(co, level, &frame); level++) {
+    (void)lua_getinfo(co, "Sln", &frame);
+    if (frame.currentline < 0)
+      continue;
+    if (count++ == MAX_CALLS)
+      return result | bytes_format(to, "%s..\n", indent);
+    result |= append_call(indent, &frame, to);
+  }
+  return result;
+}
+
 static void put_frame(struct printer *p, lua_Debug *frame)
 {
   const char *name;
   (void)lua_getinfo(p->L, "Slnf", frame); // function
   const int is_lua = frame->currentline >= 0;
   if (is_lua)
-    p->result |= bytes_format(p->to, "  %s:%d: in %s\n", frame->short_src, frame->currentline,
-                              frame->name != NULL ? frame->name : "a function");
+    p->result |= append_call("  ", frame, p->to);
   for (int i = 1; is_lua && (name = lua_getlocal(p->L, frame, i)) != NULL; i++) {
     if (name[0] != '(') /* Lua's own, such as the state of a loop */
       put_variable(p, "local", name);
@@ -152,20 +186,25 @@ static int put_stack(lua_State *co, struct bytes *to)
   return p.result;
 }
 
+struct listing {
+  struct bytes *to;
+  int count;
+  int result;
+};
+
+static void list_task(void *ctx, const struct task *t)
+{
+  struct listing *l = ctx;
+  l->result |= bytes_format(l->to, "task %d%s\n", ++l->count,
+                            t->kind == TASK_MESSAGE ? ", which handles a message" : "");
+  l->result |= put_stack(t->co, l->to);
+}
+
 int stacks_of_waiting(struct node *n, struct bytes *to)
 {
-  int result = 0, count = 0;
-  lua_rawgeti(n->L, LUA_REGISTRYINDEX, n->tasks);                      // tasks
-  for (lua_pushnil(n->L); lua_next(n->L, -2) != 0; lua_pop(n->L, 1)) { // tasks coroutine task
-    const struct task *t = lua_touserdata(n->L, -1);
-    if (lua_status(t->co) != LUA_YIELD)
-      continue;
-    result |= bytes_format(to, "task %d%s\n", ++count,
-                           t->kind == TASK_MESSAGE ? ", which handles a message" : "");
-    result |= put_stack(t->co, to);
-  }
-  lua_pop(n->L, 1);
-  return result;
+  struct listing l = {to, 0, 0};
+  task_each_waiting(n, list_task, &l);
+  return l.result;
 }
 
 int stacks_of_current(struct node *n, struct bytes *to)

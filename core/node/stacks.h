@@ -6,7 +6,16 @@
 
 #include "node/node_data.h"
 
-/* These append lines. They return 0, or -1 on out of memory. */
+/* These append text. They return 0, or -1 on out of memory. */
+
+/* The start of a string, in quotes and in printable ASCII. */
+int stacks_quote(struct slice text, struct bytes *to);
+
+/* The value at the top of the stack, on one line. Large tables are cut. */
+int stacks_value(lua_State *L, struct bytes *to);
+
+/* A line for each of the innermost calls of Lua functions, without variables. */
+int stacks_calls(lua_State *co, const char *indent, struct bytes *to);
 
 /* All tasks that wait. No task may be running. */
 int stacks_of_waiting(struct node *n, struct bytes *to);

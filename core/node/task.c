@@ -109,6 +109,8 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   n->busy_count++;
   n->unfinished += kind == TASK_MESSAGE;
   t->kind = kind;
+  t->figure = NULL;
+  t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
   return t;
 }
@@ -223,6 +225,7 @@ static int end_call(lua_State *L, int status, lua_KContext ctx)
   (void)ctx;
   if (status == LUA_OK || status == LUA_YIELD)
     return 0;
+  node_of(L)->other_errors++;
   if (task_error(L, status, &text) != ERROR_CRASH)
     node_logf(node_of(L), "error with nobody to reply to: %s", text.data);
   return 0;
@@ -241,6 +244,19 @@ void task_resume(struct task *t, int arguments)
   struct error e;
   if (task_run(t, arguments, &e) != 0)
     node_logf(n, "a task has ended: %s", e.text);
+}
+
+void task_each_waiting(struct node *n, void (*fn)(void *ctx, const struct task *t), void *ctx)
+{
+  if (n->busy_count == 0)
+    return;
+  lua_rawgeti(n->L, LUA_REGISTRYINDEX, n->tasks);                      // tasks
+  for (lua_pushnil(n->L); lua_next(n->L, -2) != 0; lua_pop(n->L, 1)) { // tasks coroutine task
+    const struct task *t = lua_touserdata(n->L, -1);
+    if (lua_status(t->co) == LUA_YIELD)
+      fn(ctx, t);
+  }
+  lua_pop(n->L, 1);
 }
 
 /* --- waiting ------------------------------------------------------------------------- */

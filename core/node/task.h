@@ -24,8 +24,10 @@ struct task {
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   struct value_message message; /* the message that it handles */
-  char type[48];                /* of that message, only for a profile */
-  struct task *next;            /* the next idle task */
+  struct figure *figure;        /* of that message's type; may be NULL */
+  int64_t began_us;
+  char type[48];     /* of that message, only for a profile */
+  struct task *next; /* the next idle task */
 };
 
 /* Wraps the coroutine library, so that a script cannot resume or close a task. Raises. */
@@ -58,6 +60,9 @@ int64_t task_error(lua_State *L, int status, struct slice *text);
 /* Moves the whole stack, a function and its arguments, to a new task. The caller starts it with
  * task_sleep or task_wait_in. Raises on out of memory. */
 struct task *task_spawn(lua_State *L);
+
+/* Calls fn for each task that waits. It must leave the stacks as they were. */
+void task_each_waiting(struct node *n, void (*fn)(void *ctx, const struct task *t), void *ctx);
 
 /* --- waiting: the caller yields after each of these ----------------------------------------- */
 

@@ -89,3 +89,20 @@ void timer_cancel(lua_State *L)
   heap_remove(&t->node->waiting, &t->waiter.item);
   release(L, t);
 }
+
+void timer_each(struct node *n, void (*fn)(void *ctx, struct timer_view timer), void *ctx)
+{
+  lua_State *L = n->L;
+  if (n->timer_count == 0)
+    return;
+  for (lua_pushnil(L); lua_next(L, LUA_REGISTRYINDEX) != 0; lua_pop(L, 1)) { // address timer
+    const struct timer *t = lua_islightuserdata(L, -2) ? luaL_testudata(L, -1, TIMER_TYPE) : NULL;
+    if (t == NULL)
+      continue;
+    lua_Debug function;
+    lua_getiuservalue(L, -1, 1);
+    (void)lua_getinfo(L, ">S", &function);
+    fn(ctx, (struct timer_view){t->waiter.item.deadline_us, t->period_us, function.short_src,
+                                function.linedefined});
+  }
+}

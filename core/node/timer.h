@@ -16,4 +16,14 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
 /* Cancels the timer at index 1 if it is pending. Raises if the value is not a timer. */
 void timer_cancel(lua_State *L);
 
+struct timer_view {
+  int64_t due_us;
+  int64_t period_us; /* 0: runs once */
+  const char *file;  /* in which its function begins; valid during the call */
+  int line;
+};
+
+/* Calls fn for each pending timer. Runs no Lua code, and makes no Lua object. */
+void timer_each(struct node *n, void (*fn)(void *ctx, struct timer_view timer), void *ctx);
+
 #endif

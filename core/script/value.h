@@ -53,9 +53,9 @@ struct value_id {
 struct value_message {
   int src, dest, body; /* indices in the stack */
   struct value_id msg_id, in_reply_to;
+  struct slice type; /* valid until the body changes */
 
   /* private */
-  int has_type;
   const char *wrong; /* the name of an id that is not an integer */
 };
 

@@ -97,7 +97,7 @@ ALWAYS_INLINE int push_object(lua_State *L, struct json_reader *r, int flags,
     if (push_value(L, r, kind, flags, &n) != 0) // object key value
       return -1;
     if (is_type) {
-      m->has_type = kind == JSON_STRING;
+      m->type.data = kind == JSON_STRING ? lua_tolstring(L, -1, &m->type.length) : NULL;
     } else if (id != NULL && kind == JSON_NUMBER && !n.is_double) {
       *id = (struct value_id){1, n.integer};
     } else if (id != NULL && kind == JSON_NULL) { /* Maelstrom's services write a missing id so */
@@ -233,7 +233,7 @@ int value_decode_message(lua_State *L, struct slice line, struct value_message *
     return error_set(e, "expected \"src\" and \"dest\", strings");
   if (m->body == 0)
     return error_set(e, "expected \"body\", an object");
-  if (!m->has_type)
+  if (m->type.data == NULL)
     return error_set(e, "expected a string \"type\" in the body");
   return m->wrong == NULL ? 0 : error_set(e, "expected \"%s\" to be an integer", m->wrong);
 }

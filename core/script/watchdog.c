@@ -22,6 +22,7 @@ static _Thread_local struct {
   const struct limits *limits;
   char error[LUA_IDSIZE + 128]; /* why the watchdog stops the code, or empty */
   int has_timer;
+  void (*volatile interjected)(lua_State *L);
 } watch;
 
 /* The innermost line of Lua. Changes nothing in the state. */
@@ -34,6 +35,34 @@ static lua_Debug find_line(lua_State *L)
 }
 
 static void count(lua_State *L, lua_Debug *event);
+
+static void call_interjected(lua_State *L)
+{
+  void (*const fn)(lua_State *) = watch.interjected;
+  lua_State *const running = watch.running;
+  if (fn == NULL)
+    return;
+  watch.interjected = NULL;
+  watch.running = NULL;
+  fn(L);
+  watch.running = running;
+}
+
+/* For code that had no hook. */
+static void call_and_unhook(lua_State *L, lua_Debug *event)
+{
+  (void)event;
+  lua_sethook(L, NULL, 0, 0);
+  call_interjected(L);
+}
+
+void watchdog_interject(void (*fn)(lua_State *L))
+{
+  lua_State *L = watch.running;
+  watch.interjected = fn;
+  if (fn != NULL && L != NULL && lua_gethook(L) == NULL)
+    lua_sethook(L, call_and_unhook, LUA_MASKCOUNT, 1);
+}
 
 /* Counts instructions, and raises at a limit. */
 static void check(lua_State *L, int instructions)
@@ -66,6 +95,7 @@ static void count(lua_State *L, lua_Debug *event)
   }
   if (state_data(L)->sample != NULL)
     state_data(L)->sample(L, lua_gethookcount(L));
+  call_interjected(L);
   check(L, STEP);
   if (lua_gethookcount(L) != STEP)
     watchdog_count(L);
@@ -73,6 +103,7 @@ static void count(lua_State *L, lua_Debug *event)
 
 void watchdog_check(lua_State *L, int instructions)
 {
+  call_interjected(L);
   if (watch.seconds >= 2)
     check(L, instructions);
 }

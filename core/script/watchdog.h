@@ -28,6 +28,10 @@ void watchdog_begin(lua_State *L, const struct limits *limits);
 /* Stops watching. Returns why it stopped the call, valid until the next begin; or NULL. */
 const char *watchdog_end(void);
 
+/* Has a function called once, soon, from a hook of the code that this thread runs or will run. It
+ * must not raise, and its time counts for no limit. NULL takes that back. Safe in a signal handler. */
+void watchdog_interject(void (*fn)(lua_State *L));
+
 /* The state that this thread is running, or NULL. */
 lua_State *watchdog_running(void);
 

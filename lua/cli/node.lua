@@ -37,7 +37,8 @@ local node = {
   about = { "Runs a Lua script as a node of a Maelstrom cluster. It reads and writes JSON "
     .. "messages, one a line, on standard input and output, and logs to standard error. It finds "
     .. "the scripts in challenges/ from any folder. The script gets the arguments after "
-    .. "its name.", "To run a whole cluster of it: " .. program.sim .. " test SCRIPT" },
+    .. "its name. At SIGUSR1 the node logs what it waits for, and goes on.",
+    "To run a whole cluster of it: " .. program.sim .. " test SCRIPT" },
   examples = {
     { "a node that reads messages from the terminal", "challenges/echo_1.lua" },
     { "with an argument of the script", "challenges/unique_ids_2.lua uuid7" },

@@ -177,7 +177,7 @@ function node.always(condition, rule, ...) end
 function node.sometimes(condition, situation) end
 
 ---Records a number of your own. The simulator shows its count, mean and quantiles over all nodes.
----Elsewhere this does nothing.
+---A running node shows the last value and the max when it describes itself.
 ---
 ---    node.measure("detection ms", (node.now() - last_heard) * 1000)
 ---@param name string

@@ -43,6 +43,7 @@ describe("./sim replay --dump", function()
     assert.matches('^task 1, which handles a message\n.*mine.lua:6: in linger\n'
       .. '    local text = "a\\x0Ab"\n    local nested = {list = {1.5, true, ""}}\n'
       .. '.*mine.lua:14: .*    upvalue total = {echoes = 1}\n', sh:read("early/n0/tasks.txt"))
+    assert.matches("^waiting handlers: 1\n.*mine.lua:", sh:read("early/n0/node.txt"))
     assert.matches("asks n0: echo[^\n]*\n$", sh:read("early/steps.txt"))
     local file = sh:read("early/n0/files/" .. sh:run("ls " .. sh:path("early/n0/files")).out
       :match("records%S*"))

@@ -98,6 +98,7 @@ function Dump:take_node(world, id)
     self:take_program(world, id)
     return
   end
+  self:write(id, "node.txt", world:describe(id) or "")
   self:write(id, "tasks.txt", waiting .. (failed ~= "" and "the latest error\n" .. failed or ""))
   for _, name in ipairs(world:files(id)) do
     local path = self:folder_of(id) .. "/files/" .. escape.file_name(name)

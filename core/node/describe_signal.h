@@ -1,0 +1,17 @@
+/* describe_signal.h - SIGUSR1 makes the one node of a process describe itself in its log.
+ *
+ * That happens in posix_wait, or from a hook if Lua code runs. So a long call of a C function
+ * delays it. */
+#ifndef HEARSAY_NODE_DESCRIBE_SIGNAL_H
+#define HEARSAY_NODE_DESCRIBE_SIGNAL_H
+
+#include "node/node_data.h"
+#include "node/platform_posix.h"
+
+/* Call it on the thread that runs the node. Returns 0, or -1 with `e` filled. */
+int describe_signal_open(struct node *n, struct posix *p, struct error *e);
+
+/* Ignores the signal from now on. Call it before the node is freed. */
+void describe_signal_close(void);
+
+#endif
