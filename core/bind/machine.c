@@ -79,6 +79,14 @@ static int pass_time(lua_State *L)
   return 1;
 }
 
+/*** Takes back a ^C, for a prompt.
+ * @treturn boolean false if SIGTERM has come, which stays */
+static int forget_interrupt(lua_State *L)
+{
+  lua_pushboolean(L, interrupt_forget() == 0);
+  return 1;
+}
+
 /*** The time of a clock that never goes back, and that all threads share.
  * @treturn number seconds */
 static int now(lua_State *L)
@@ -182,6 +190,7 @@ int bind_machine(lua_State *L)
   static const luaL_Reg functions[] = {{"columns", columns},
                                        {"deadline", deadline},
                                        {"explain", explain},
+                                       {"forget_interrupt", forget_interrupt},
                                        {"is_terminal", is_terminal},
                                        {"keep_code", keep_code},
                                        {"now", now},

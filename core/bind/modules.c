@@ -19,13 +19,11 @@ static const luaL_Reg for_all[] = {
   {"hearsay.backlog", bind_backlog},
   {NULL, NULL}};
 
-static const luaL_Reg for_bench[] = {{"hearsay.bundle", bind_bundle},
-                                     {"hearsay.command_line", bind_command_line},
-                                     {"hearsay.images", bind_images},
-                                     {"hearsay.machine", bind_machine},
-                                     {"hearsay.random", bind_random},
-                                     {"hearsay.world", bind_world},
-                                     {NULL, NULL}};
+static const luaL_Reg for_bench[] = {
+  {"hearsay.bundle", bind_bundle},   {"hearsay.command_line", bind_command_line},
+  {"hearsay.editor", bind_editor},   {"hearsay.images", bind_images},
+  {"hearsay.machine", bind_machine}, {"hearsay.random", bind_random},
+  {"hearsay.world", bind_world},     {NULL, NULL}};
 
 /* The last searcher of require: modules of the simulator by their names in earlier releases. */
 static int search_old_names(lua_State *L)

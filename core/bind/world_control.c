@@ -559,6 +559,15 @@ static int ending(lua_State *L)
   return 3;
 }
 
+/*** Lets a run go on that an interrupt has ended. */
+static int forget_interrupt(lua_State *L)
+{
+  struct world *w = world_check(L)->world;
+  if (w->ending == ENDING_INTERRUPTED)
+    w->ending = ENDING_NONE;
+  return 0;
+}
+
 static void append_text(void *ctx, struct slice type)
 {
   lua_State *L = ctx;
@@ -609,6 +618,7 @@ const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"start", start_node},
                                           {"counts", counts},
                                           {"ending", ending},
+                                          {"forget_interrupt", forget_interrupt},
                                           {"fingerprint", fingerprint},
                                           {"journal", journal},
                                           {"samples", samples},

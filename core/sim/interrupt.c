@@ -13,6 +13,7 @@
 enum { SAME_US = 200 * 1000, GRACE_US = 1500 * 1000, TICK_US = 50 * 1000, EXIT_INTERRUPTED = 2 };
 
 static _Atomic int64_t first_us; /* when the first one came; 0: none did */
+static volatile sig_atomic_t is_terminated;
 static _Thread_local int64_t thread_deadline_us;
 static _Thread_local const _Atomic int *thread_flag;
 
@@ -41,6 +42,8 @@ static void begin_grace(void)
 static void take_note(int signal_number)
 {
   int64_t none = 0, now_us = system_clock_us(CLOCK_MONOTONIC);
+  if (signal_number == SIGTERM)
+    is_terminated = 1;
   if (atomic_compare_exchange_strong(&first_us, &none, now_us)) {
     begin_grace();
     return;
@@ -57,6 +60,16 @@ void interrupt_watch(void)
   (void)sigemptyset(&action.sa_mask);
   (void)sigaction(SIGINT, &action, NULL);
   (void)sigaction(SIGTERM, &action, NULL);
+}
+
+int interrupt_forget(void)
+{
+  const struct itimerval off = {0};
+  if (is_terminated)
+    return -1;
+  (void)setitimer(ITIMER_PROF, &off, NULL);
+  first_us = 0;
+  return 0;
 }
 
 void interrupt_at(int64_t deadline_us)

@@ -8,6 +8,9 @@
  * ends, with status 2, if it goes on computing for 1.5 s after the first. */
 void interrupt_watch(void);
 
+/* Takes back a ^C, for a prompt. Returns 0; or -1 if SIGTERM has come, which stays. */
+int interrupt_forget(void);
+
 /* Interrupts this thread from a time of CLOCK_MONOTONIC on. 0 takes that back. */
 void interrupt_at(int64_t deadline_us);
 

@@ -254,6 +254,7 @@ function testing.start(script, options)
     cluster = cluster, world = cluster.world, ids = ids, start_us = cluster.world:now_us(),
     askers = {}, -- node id to the client that asks it
     holds = {}, -- by number, the messages that each waits for, in words
+    unread = {}, -- texts of the world's journal
     is_strict = options.strict, has_warned = {}, checked_bytes = {}, -- of each node's log
   }, Nodes)
   self.world:journal() -- turns it on
@@ -288,6 +289,9 @@ end
 -- @treturn[2] nil
 -- @treturn[2] err
 function Nodes:ask(id, body, timeout)
+  if type(body) ~= "table" then
+    error("nodes:ask: expected a node's id, and then a body such as { type = \"read\" }", 2)
+  end
   local client, reply, err = self.cluster:client(), nil, nil
   client:request(id, body, timeout or 5, function(...)
     reply, err = ...
@@ -495,13 +499,23 @@ function Nodes:file(id, name, bytes)
   return self.world:file(id, name, bytes)
 end
 
+-- Empties the world's journal. The console looks at each text too.
+function Nodes:collect_journal()
+  table.insert(self.unread, self.world:journal())
+  if self.on_journal then
+    self.on_journal(self.unread[#self.unread])
+  end
+end
+
 --- Messages sent and received since the last call, without those of clients.
 -- @treturn {table,...} {time (seconds since the start), event ("send" or "recv"), src, dest, body},
 --   in order
 function Nodes:journal(...)
   expect.that("nodes:journal", not ..., "no argument, since it lists all messages", ...)
-  local list = {}
-  for line in self.world:journal():gmatch("[^\n]+") do
+  self:collect_journal()
+  local list, text = {}, table.concat(self.unread)
+  self.unread = {}
+  for line in text:gmatch("[^\n]+") do
     if not line:find('"src":"c', 1, true) and not line:find('"dest":"c', 1, true) then
       local entry = assert(json.decode(line))
       local message = entry.message
@@ -532,6 +546,13 @@ end
 -- @treturn string
 function Nodes:log(id)
   return self.world:log(id)
+end
+
+--- What a node waits for, holds and has counted, as `./node` says it at SIGUSR1.
+-- @tparam string id
+-- @treturn string lines for a person
+function Nodes:describe(id)
+  return self.world:describe(id) or id .. " does not run\n"
 end
 
 return testing

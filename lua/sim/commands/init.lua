@@ -47,8 +47,8 @@ local commands = {
 
 --- The names, in the order of the help.
 commands.names = {
-  "test", "new", "challenge", "watch", "explore", "shrink", "replay", "compare", "topology",
-  "check", "report", "serve", "completion",
+  "test", "new", "console", "challenge", "watch", "explore", "shrink", "replay", "compare",
+  "topology", "check", "report", "serve", "completion",
 }
 
 --- The topic of the manual that explains each command.
@@ -56,7 +56,7 @@ commands.topics = {
   test = "results", new = "install", challenge = "challenges", watch = "policies",
   explore = "exploring", shrink = "exploring", replay = "exploring", compare = "experiments",
   topology = "graphs", check = "results", report = "results", serve = "results",
-  completion = "install",
+  completion = "install", console = "testing",
 }
 
 --- The options that `help COMMAND` shows, for the commands that have many.

@@ -192,4 +192,9 @@ function a_nodes:sent() end
 ---@return string
 function a_nodes:log(id) end
 
+---What a node waits for, holds and has counted, as `hearsay node` says it at SIGUSR1.
+---@param id string
+---@return string # lines for a person
+function a_nodes:describe(id) end
+
 return testing

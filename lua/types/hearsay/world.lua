@@ -253,6 +253,9 @@ function a_world:samples() end
 ---@return table # empty while the run goes on. `code` is "interrupted"; for a fault of the program "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` is the sentence that follows the id. `example` is a message of a storm
 function a_world:ending() end
 
+---Lets a run go on that an interrupt has ended.
+function a_world:forget_interrupt() end
+
 ---The message types that a node handles, in byte order.
 ---@param id string
 ---@return string[]
@@ -491,6 +494,11 @@ function a_world:disk_trace(id) end
 ---@return string|nil # of the tasks that wait; empty if the node does not run; or if the node is no script
 ---@return string|nil # of the latest task that has raised an error since `inspect`, or empty
 function a_world:stacks(id) end
+
+---What a script's node says about itself, as `hearsay node` does at SIGUSR1.
+---@param id string
+---@return string? # lines; nil if the node is no script, or does not run
+function a_world:describe(id) end
 
 ---Writes the files of a program in virtual time into a folder, and the core files of a native
 ---one: see core/supervisor/main/dump.h. Call it before any other event of an instant, or after

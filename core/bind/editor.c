@@ -1,0 +1,91 @@
+/* hearsay.editor: reads a line from a terminal, with the editing and the history of GNU Readline or
+ * libedit. Whichever is installed is loaded at run time, so the build needs neither. Their callback
+ * interface lets ^C end the wait for a key. */
+#include "bind/bind.h"
+#include "sim/interrupt.h"
+
+#include <dlfcn.h>
+#include <locale.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { LOOK_MS = 200 }; /* for a ^C that came just before the wait */
+
+static struct {
+  void (*install)(const char *prompt, void (*take)(char *line));
+  void (*read_char)(void);
+  void (*remove)(void);
+  void (*add_history)(const char *line);
+} library;
+
+static char *typed; /* NULL at the end of the input */
+static int is_done;
+
+/* `function` points to a pointer to a function, into which C allows no cast. */
+static int find(void *handle, const char *name, void *function)
+{
+  void *address = dlsym(handle, name);
+  memcpy(function, (const void *)&address, sizeof address);
+  return address != NULL;
+}
+
+static int load(const char *name)
+{
+  void *handle = dlopen(name, RTLD_NOW);
+  if (handle == NULL || !find(handle, "rl_callback_handler_install", &library.install) ||
+      !find(handle, "rl_callback_read_char", &library.read_char) ||
+      !find(handle, "rl_callback_handler_remove", &library.remove) ||
+      !find(handle, "add_history", &library.add_history))
+    return 0;
+  int *inhibits_completion = dlsym(handle, "rl_inhibit_completion"); /* of names of files */
+  if (inhibits_completion != NULL)
+    *inhibits_completion = 1;
+  (void)setlocale(LC_CTYPE, "");
+  return 1;
+}
+
+static void take(char *line)
+{
+  typed = line;
+  is_done = 1;
+  library.remove();
+}
+
+/* read(prompt): a line; nil at the end of the input, or after an interrupt. */
+static int read_line(lua_State *L)
+{
+  struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
+  typed = NULL;
+  is_done = 0;
+  library.install(luaL_checkstring(L, 1), take);
+  while (!is_done && !interrupt_came())
+    if (poll(&input, 1, LOOK_MS) > 0)
+      library.read_char();
+  if (!is_done)
+    library.remove();
+  if (typed != NULL && typed[0] != '\0')
+    library.add_history(typed);
+  lua_pushstring(L, typed);
+  free(typed);
+  return 1;
+}
+
+/* open(names): the function `read`, with the first of these libraries that loads; or nothing. */
+static int open_editor(lua_State *L)
+{
+  luaL_checktype(L, 1, LUA_TTABLE);
+  for (lua_Integer i = 1; lua_geti(L, 1, i) == LUA_TSTRING; lua_pop(L, 1), i++)
+    if (load(lua_tostring(L, -1))) {
+      lua_pushcfunction(L, read_line);
+      return 1;
+    }
+  return 0;
+}
+
+int bind_editor(lua_State *L)
+{
+  static const luaL_Reg functions[] = {{"open", open_editor}, {NULL, NULL}};
+  luaL_newlib(L, functions);
+  return 1;
+}

@@ -1,0 +1,143 @@
+--- The command console: a Lua prompt on a cluster of hearsay.testing.
+
+local failure = require "sim.base.failure"
+local format = require "sim.base.format"
+local graph = require "sim.graph"
+local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
+local option_table = require "sim.options.table"
+local program = require "cli.program"
+local prompts = require "sim.console.prompt"
+local sessions = require "sim.console.session"
+local terminal = require "cli.terminal"
+local testing = require "hearsay.testing"
+
+local DEFAULT_NODES, HAD_ERROR = 5, 1
+
+local GREETING = [[
+%s of %s: %s. Time passes only in a call. ^D ends.
+  nodes:ask(%q, { type = %q })
+  nodes:run(2)   nodes:isolate(%q)   nodes:describe(%q)   save("my_spec.lua")
+%s help hearsay.testing lists all calls.
+]]
+
+-- An option of a run, with other fields.
+---@param name string
+---@param changes table?
+---@return table
+local function option_of_run(name, changes)
+  local option = {}
+  for _, fields in ipairs({ lists.find(option_table.of({ name = "test", takes_run = true }),
+    function(one) return one.name == name end), changes }) do
+    for key, value in pairs(fields) do
+      option[key] = value
+    end
+  end
+  return option
+end
+
+local console = {
+  summary = "talk to a simulated cluster at a Lua prompt",
+  usage = { "SCRIPT [NAME=VALUE..] [OPTIONS]" },
+  about = {
+    "Starts the nodes, and reads Lua from the terminal or a pipe. The variable nodes is the "
+      .. "cluster of hearsay.testing. After each step it prints the messages between nodes, their "
+      .. "log lines, and the step's values.",
+    "nodes:describe(ID) says what a node waits for. save(PATH) writes the steps as a busted spec, "
+      .. "with their values as assertions. nodes = start() begins again, and reads the script "
+      .. "again.",
+  },
+  examples = {
+    { "five nodes", "console challenges/broadcast_3c.lua --latency 100" },
+  },
+  operand = { name = "SCRIPT" },
+  takes_words = true,
+  options = {
+    option_of_run("node-count", { shown = tostring(DEFAULT_NODES) }),
+    option_of_run("nodes", { default = false, shown = "n0, n1, .." }),
+    option_of_run("topology", { default = false, shown = "grid, if the script handles topology" }),
+    option_of_run("latency"),
+    option_of_run("latency-dist"),
+    option_of_run("sync-time"),
+    option_of_run("seed"),
+    option_of_run("color"),
+  },
+  status = "0 at the end of the input, 1 a step from a pipe raised an error, 2 interrupted, "
+    .. "254 bad options, 255 the script does not load",
+}
+
+-- The options of testing.start.
+---@param opts sim.CommandLine
+---@param types string[] of the messages that the script handles
+---@return table
+local function start_options(opts, types)
+  failure.need(not (opts.nodes and opts.node_count), "give either --nodes or --node-count",
+    failure.BAD_OPTIONS)
+  local options = {
+    args = opts.args[1] and opts.args,
+    nodes = opts.nodes or opts.node_count
+      or opts.topology and graph.is_edge_list(opts.topology) and graph.nodes_in(opts.topology)
+      or DEFAULT_NODES,
+    topology = opts.topology or lists.contains(types, "topology") and "grid" or nil,
+  }
+  for _, name in ipairs({ "latency", "latency-dist", "sync-time", "seed" }) do
+    local key = option_table.key({ name = name })
+    options[key] = opts.given[name] and opts[key]
+  end
+  return options
+end
+
+-- The types of messages that a script handles. Raises a failure if it does not load.
+---@param opts sim.CommandLine
+---@return string[]
+local function types_of(opts)
+  local script = failure.need(opts.operand,
+    ("expected a script, as in %s console challenges/echo_1.lua"):format(program.sim),
+    failure.BAD_OPTIONS)
+  failure.need(script:find("^[^\n]+%.lua$"),
+    ("%s is no Lua script; the console runs only those"):format(script), failure.BAD_OPTIONS)
+  local cluster = failure.need(testing.load(script, { nodes = { "n0" }, args = opts.args }))
+  local world <close> = cluster.world
+  return world:types("n0")
+end
+
+---@param session sim.console.Session
+---@param types string[]
+local function greet(session, types)
+  local ids = session.nodes.ids
+  local kind = lists.contains(types, "read") and "read" or types[1] or "echo"
+  io.stdout:write(GREETING:format(format.count(#ids, "node"), session.script:match("[^/]*$"),
+    ids[2] and ids[1] .. " to " .. ids[#ids] or ids[1], ids[1], kind, ids[#ids], ids[1],
+    program.sim))
+end
+
+---@param opts sim.CommandLine
+---@return integer status
+function console.main(opts)
+  local types = types_of(opts)
+  local ok, session = pcall(sessions.new, opts.operand, start_options(opts, types),
+    terminal.style(opts))
+  if not ok then
+    failure.raise((sessions.text_of_error(session):gsub("^testing%.start: ", "")))
+  end
+  local prompt, status = prompts.open(), 0
+  if prompt.is_terminal then
+    greet(session, types)
+  end
+  session:show_effects()
+  repeat
+    local step, why = prompt:read(session.globals)
+    if why then
+      io.stderr:write("error: ", sessions.text_of_error(why), "\n")
+    end
+    if why or step and not session:run(step) then
+      status = prompt.is_terminal and 0 or HAD_ERROR
+    end
+    if step and step.interrupted_after and not prompt.is_terminal or not machine.wait(0) then
+      return failure.INTERRUPTED
+    end
+  until not step and not why
+  return status
+end
+
+return console

@@ -1,0 +1,83 @@
+--- Reads steps from a terminal or a pipe.
+
+local editor = require "hearsay.editor"
+local machine = require "hearsay.machine"
+local steps = require "sim.console.step"
+local terminal = require "cli.terminal"
+
+local LIBRARIES = { "libreadline.so.8", "libreadline.so.7", "libedit.so.2", "libedit.so.0",
+  "libedit.3.dylib" }
+local FIRST, MORE = "> ", ">> "
+local BYTE_ORDER_MARK = "\xEF\xBB\xBF"
+
+---@class sim.console.Prompt
+---@field is_terminal boolean whether the input is one
+---@field edit (fun(prompt: string): string?)? reads a line with a library
+---@field pasted string[] lines that came with an earlier one
+local Prompt = {}
+Prompt.__index = Prompt
+
+local prompt = {}
+
+---@param libraries string[]? to try for editing lines; for tests
+---@return sim.console.Prompt
+function prompt.open(libraries)
+  local is_terminal = machine.is_terminal(0)
+  return setmetatable({ is_terminal = is_terminal, pasted = {},
+    edit = is_terminal and terminal.is_live(1) and editor.open(libraries or LIBRARIES) or nil,
+  }, Prompt)
+end
+
+-- Returns nil at the end of the input, and after an interrupt. The lines of a pipe are printed, so
+-- that the output reads like a terminal's.
+---@private
+---@param sign string
+---@return string?
+function Prompt:line(sign)
+  if not self.pasted[1] then
+    io.stdout:write(self.is_terminal and not self.edit and sign or ""):flush()
+    local text
+    if self.edit then
+      text = self.edit(sign)
+    elseif machine.wait(0) then
+      text = io.read("l")
+    end
+    for line in (text and text .. "\n" or ""):gmatch("(.-)\r?\n") do
+      table.insert(self.pasted, (line:gsub("^" .. BYTE_ORDER_MARK, "")))
+    end
+  end
+  local line = table.remove(self.pasted, 1)
+  if line and not self.is_terminal then
+    io.stdout:write(sign, line, "\n"):flush()
+  end
+  return line
+end
+
+--- Reads lines until they make a step. On a terminal, ^C drops them.
+---@param globals table of the step
+---@return sim.console.Step? step nil at the end of the input
+---@return string? why the lines do not compile
+function Prompt:read(globals)
+  local text, why = "", nil
+  while true do
+    local line = self:line(text == "" and FIRST or MORE)
+    if line then
+      local step, is_incomplete
+      text = text .. line:gsub(text == "" and "^> " or "^>> ", "") .. "\n" -- from a transcript
+      step, why, is_incomplete = steps.compile(text, globals)
+      if not text:find("%S") then
+        text = ""
+      elseif not is_incomplete then
+        return step, why
+      end
+    elseif self.is_terminal and not machine.wait(0) and machine.forget_interrupt() then
+      io.stdout:write("\n")
+      text, why = "", nil
+    else
+      io.stdout:write(self.is_terminal and "\n" or "")
+      return nil, why
+    end
+  end
+end
+
+return prompt

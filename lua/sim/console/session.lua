@@ -1,0 +1,205 @@
+--- A cluster of hearsay.testing, the variables of the prompt, and the steps so far.
+
+local effects = require "sim.console.effects"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local machine = require "hearsay.machine"
+local spec = require "sim.console.spec"
+local steps = require "sim.console.step"
+local system = require "sim.base.system"
+local terminal = require "cli.terminal"
+local testing = require "hearsay.testing"
+local values = require "sim.console.values"
+
+local WIDTH = 80 -- if the output is no terminal
+local INSTRUCTIONS = 100003 -- between two looks for ^C
+local OWN_PLACES = { "^console:1: ", "[^%s(]*hearsay/testing%.lua:%d+: ",
+  "[^%s(]*sim/[%w_/]+%.lua:%d+: " }
+local ENDED = "The cluster has ended. save() still works, and nodes = start() begins a new one."
+
+---@class sim.console.Session
+---@field script string
+---@field options table of testing.start
+---@field style table see cli.terminal
+---@field globals table of the typed code
+---@field variables table<string, true> those that it has set
+---@field steps sim.console.Step[] that a spec must repeat
+---@field nodes table the latest cluster
+---@field effects sim.console.Effects
+---@field save_to string? where the running step has asked for a spec
+---@field saved table<string, true> the paths of the specs so far
+local Session = {}
+Session.__index = Session
+
+local session = {}
+
+---@private
+---@return table
+function Session:start()
+  self.nodes = testing.start(self.script, self.options)
+  self.effects = effects.watch(self.nodes)
+  return self.nodes
+end
+
+---@package
+---@return table
+function Session:new_globals()
+  local globals = { json = json }
+  function globals.start()
+    return self:start()
+  end
+  function globals.save(path)
+    if type(path) ~= "string" or not path:find("_spec%.lua$") then
+      error('save: expected the path of a spec, such as "my_spec.lua"', 2)
+    elseif system.exists(path) and not self.saved[path] then
+      error(("save: %s exists; remove it, or choose another name"):format(path), 2)
+    end
+    self.save_to = path
+  end
+  function globals.print(...) -- through the guard of the output
+    local words = table.pack(...)
+    for i = 1, words.n do
+      words[i] = tostring(words[i])
+    end
+    io.stdout:write(table.concat(words, "\t"), "\n")
+  end
+  globals.nodes = self:start()
+  return setmetatable(globals, { __index = _G, __newindex = function(_, name, value)
+    if name ~= "nodes" and _G[name] == nil then
+      self.variables[name] = true
+    end
+    rawset(globals, name, value)
+  end })
+end
+
+--- Starts the cluster. Raises if the script does not load.
+---@param script string
+---@param options table of testing.start
+---@param style table see cli.terminal
+---@return sim.console.Session
+function session.new(script, options, style)
+  local self = setmetatable({ script = script, options = options, style = style, variables = {},
+    steps = {}, saved = {} }, Session)
+  self.globals = self:new_globals()
+  return self
+end
+
+--- Prints the messages and log lines since the last call.
+function Session:show_effects()
+  local messages, log = self.effects:take(terminal.columns(1) or WIDTH)
+  for _, line in ipairs(messages) do
+    io.stdout:write(terminal.paint(self.style, "dim", line), "\n")
+  end
+  for _, line in ipairs(log) do
+    io.stdout:write(terminal.paint(self.style, "yellow", line), "\n")
+  end
+end
+
+---@private
+---@param value any
+---@return string
+function Session:text_of(value)
+  if rawequal(value, self.nodes) then
+    return ("<%s at %.3f s>"):format(format.count(#value.ids, "node"), value:now())
+  elseif type(value) == "string" and value:find("\n") then
+    return (value:gsub("\n$", ""))
+  end
+  return (values.write(value, terminal.columns(1) or WIDTH))
+end
+
+-- The library is left alone, since a run of the world ends at ^C by itself.
+local function stop_if_interrupted()
+  if not machine.wait(0) and debug.getinfo(2, "S").source == steps.SOURCE then
+    error("interrupted", 0)
+  end
+end
+
+--- An error's text, without the places that tell the user nothing.
+---@param err any
+---@return string
+function session.text_of_error(err)
+  local ok, text = pcall(tostring, err)
+  text = ok and text or "an error without a text"
+  for _, place in ipairs(OWN_PLACES) do
+    text = text:gsub(place, "")
+  end
+  return text
+end
+
+---@private
+---@return boolean
+function Session:save()
+  local path = self.save_to --[[@as string]]
+  local text, count = spec.write(self.script, self.options, self.steps, self.variables)
+  local ok, why = system.write(path, text)
+  self.save_to, self.saved[path] = nil, true
+  if not ok then
+    io.stderr:write("error: ", why, "\n")
+    return false
+  end
+  io.stdout:write(("%s has %s and %s\n"):format(path, format.count(#self.steps, "step"),
+    format.count(count, "assertion")))
+  return true
+end
+
+-- Runs a step, and notes in it how it ended. Returns its error, and whether that came from a call
+-- in it, which may have changed something.
+---@private
+---@param step sim.console.Step
+---@return any err
+---@return boolean is_from_call
+function Session:call(step)
+  local nodes, began, is_from_call = self.nodes, self.nodes:now(), false
+  debug.sethook(stop_if_interrupted, "", INSTRUCTIONS)
+  local outcome = table.pack(xpcall(step.fn, function(err)
+    local level = 2
+    while debug.getinfo(level, "S").what == "C" do
+      level = level + 1
+    end
+    is_from_call = debug.getinfo(level, "f").func ~= step.fn
+    return machine.explain(err)
+  end))
+  debug.sethook()
+  if outcome[1] then
+    while outcome.n > 2 and outcome[outcome.n] == nil do -- such as the error of a good reply
+      outcome.n = outcome.n - 1
+    end
+    step.results = table.pack(table.unpack(outcome, 2, outcome.n))
+  elseif machine.wait(0) then
+    step.has_raised = true
+  else
+    step.interrupted_after = nodes:now() - began
+  end
+  return outcome[2], is_from_call or nodes:now() ~= began
+end
+
+--- Runs a step, and prints what it caused and returned.
+---@param step sim.console.Step
+---@return boolean ok false after an error
+function Session:run(step)
+  local err, may_have_changed = self:call(step)
+  if step.interrupted_after then
+    if not machine.forget_interrupt() then
+      return false
+    end
+    self.nodes.world:forget_interrupt()
+  end
+  self:show_effects()
+  for i = 1, step.results and step.results.n or 0 do
+    io.stdout:write(self:text_of(step.results[i]), "\n")
+  end
+  local is_idle = step.is_expression
+    and (self.save_to or not step.results and not may_have_changed)
+  if not is_idle then
+    step.assertion = spec.assertion(step) -- now, since later steps may change a table
+    table.insert(self.steps, step)
+  end
+  if not step.results then
+    io.stdout:flush()
+    io.stderr:write("error: ", session.text_of_error(err), "\n",
+      select(3, self.nodes.world:ending()).code and ENDED .. "\n" or "")
+  end
+  return (not self.save_to or self:save()) and step.results ~= nil
+end
+
+return session

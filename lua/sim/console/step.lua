@@ -1,0 +1,49 @@
+--- Compiles what was typed: an expression if it is one, and else statements.
+
+local step = {
+  --- The name of all typed code in errors.
+  SOURCE = "=console",
+}
+
+---@class sim.console.Step
+---@field text string its Lua, in which a leading `local` or `return` is left out
+---@field is_expression boolean
+---@field fn function
+---@field results table? packed, if it ran to its end
+---@field assertion string? of those, for a spec
+---@field has_raised boolean?
+---@field interrupted_after number? the virtual seconds that had passed in it before a ^C
+
+-- Each step is a chunk of its own, so its locals would end with it.
+---@param text string
+---@return string
+local function without_local(text)
+  return text:match("^local%s+(function%s.*)$") or text:match("^local%s+([%a_][%w_%s,]*=.*)$")
+    or text
+end
+
+---@param typed string
+---@param globals table
+---@return sim.console.Step? step
+---@return string? why it does not compile
+---@return boolean? is_incomplete whether more lines could make it compile
+function step.compile(typed, globals)
+  local text = without_local(typed:match("^%s*(.*%S)") or "")
+  local expression = text:gsub("^return%f[^%w_]%s*", ""):gsub("[%s;]*$", "", 1)
+  local fn, why_no_expression = load("return " .. expression, step.SOURCE, "t", globals)
+  if fn and load("return " .. expression .. "\n, nil") then
+    return { text = expression, is_expression = true, fn = fn }
+  end
+  local why
+  fn, why = load(text, step.SOURCE, "t", globals)
+  if fn then
+    return { text = text, is_expression = false, fn = fn }
+  end
+  ---@cast why string
+  if why_no_expression and why_no_expression:find("<eof>$") then -- how lua(1) tells it, too
+    return nil, why_no_expression, true
+  end
+  return nil, why, why:find("<eof>$") ~= nil
+end
+
+return step

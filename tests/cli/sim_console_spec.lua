@@ -1,0 +1,192 @@
+-- The command console, from a pipe and on a terminal.
+
+local running = dofile("tests/cli/running.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+local FLOOD = "challenges/broadcast_3b.lua"
+
+describe("the console", function()
+  local sh = shell.open(teardown)
+
+  local odd = sh:write("odd.lua", [[
+    local node = require "hearsay"
+    local settings = node.parameters({ word = "hi" }, ...)
+    node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)
+    node.on("say", function(msg)
+      for i = 1, msg.body.count do print(settings.word, i) end
+      return { type = "say_ok" }
+    end)
+    node.on("raise", function() error("mine") end)
+    node.on("loop", function() while true do end end)
+  ]])
+
+  local function piped(arguments, input)
+    return sh:run("./sim console " .. arguments, { input = input })
+  end
+
+  -- Saves the steps, runs the spec, and returns its text.
+  local function saved(arguments, input)
+    local path = sh:path("typed_spec.lua")
+    os.remove(path)
+    piped(arguments, input .. ("\nsave(%q)\n"):format(path))
+    local text, ran = shell.read(path), sh:run("./sim test " .. path)
+    assert.equal(0, ran.status, text .. ran.out .. ran.err)
+    return text
+  end
+
+  it("shows the values of each step, and the messages that it caused", function()
+    local ran = piped(FLOOD .. " --node-count 3 --topology line --latency 100", [[
+nodes:ask("n0", { type = "broadcast", message = 7 })
+nodes:isolate("n2"); nodes:run(2)
+nodes:ask("n1", { type = "read" }).messages
+#nodes:sent()
+]])
+    assert.same({ 0, "" }, { ran.status, ran.err })
+    assert.matches('^> nodes:ask[^\n]*\n +0.000 n0 %-> n1 [^\n]*7[^\n]* %(not arrived%)\n'
+      .. '{ type = "broadcast_ok", in_reply_to = 1 }\n> nodes:isolate[^\n]*\n'
+      .. ' +0.100 n0 %-> n1 [^\n]*}\n +0.100 n1 %-> n2 [^\n]* %(not arrived%)\n'
+      .. '> nodes:ask[^\n]*\n{ 7 }\n> #nodes:sent%(%)\n2\n$', ran.out)
+  end)
+
+  it("cuts many messages, log lines and values, and keeps to 80 columns", function()
+    local out = piped(FLOOD .. " --node-count 25", 'nodes:ask("n0", { type = "broadcast", '
+      .. 'message = ("x"):rep(200) })\nnodes:run(1)\n'
+      .. 't = {} for i = 1, 1000 do t[i] = i end\nt').out
+    assert.matches("and %d+ more messages; nodes:sent%(%) returns them\n.* 950 more ", out)
+    assert.not_matches(("[^\n]"):rep(81), out)
+    assert.matches("ho\t12\n  and 88 more log lines",
+      piped(odd .. " word=ho", 'nodes:ask("n1", { type = "say", count = 100 })').out)
+  end)
+
+  it("goes on after mistakes, and tells a pipe by its status", function()
+    local ran = piped(odd, 'x = = 1\nnodes:aks()\nnodes.run(1)\nnodes:ask("n9", { type = "a" })\n'
+      .. 'nodes:ask("n0")\nerror({})\nsave("name")\n'
+      .. 'nodes:ask("n0", { type = "raise" })\n6 * 7\n{ 1,')
+    assert.equal(1, ran.status)
+    assert.matches("odd.lua:8: mine.*code = 13.*\n42\n", ran.out)
+    assert.equal(8, select(2, ran.err:gsub("%f[^\n%z]error: ", "")), ran.err)
+    assert.matches('colon.*\nerror: there is nobody called "n9".*\nerror: nodes:ask: ', ran.err)
+  end)
+
+  it("can begin again after a cluster has ended", function()
+    local steps = 'nodes:ask("n0", { type = "loop" })\nnodes = start()\n'
+      .. 'nodes:ask("n0", { type = "echo", echo = 5 }).echo'
+    local ran = piped(odd, steps)
+    assert.matches("odd.lua:9: .*nodes = start%(%)", ran.err)
+    assert.matches("\n5\n$", ran.out)
+    assert.matches("assert.has_error.*assert.same%(5, ", saved(odd, steps))
+  end)
+
+  it("prints no control character of a script or a step", function()
+    local ran = piped(odd .. " word=" .. shell.quote("\27[2J"), 'print("\\27[2J")\n"\\27[2J\\xff"\n'
+      .. '"a\\n\\27[2J"\nerror("\\27[2J")\nnodes:ask("n0", { type = "say", count = 1 })')
+    assert.not_matches("[\27\255]", ran.out .. ran.err)
+  end)
+
+  it("saves a spec that passes, and fails once the script answers otherwise", function()
+    local copy = sh:write("copy.lua", shell.read(odd))
+    local text = saved(copy .. " --nodes a,b --seed 3", [==[
+> local reply = nodes:ask("a", { type = "echo", echo = { 0.1 + 0.2, json.null, "é\n\0" } })
+reply -- a comment
+reply.echo = 1
+nodes:aks()
+nodes:run(1); oops()
+nodes:now();
+nodes:ask("b", { type = "unknown" })
+local function twice(x)
+  return 2 * x
+end
+long = [[a
+  b]]
+#long, twice(2), nil, { ["end"] = true, [1.5] = false }
+(twice)(1); y = 1
+y = 2; return y
+t = {}; t.t = t
+t
+tostring(t)
+nodes
+nodes:describe("a")
+nodes:ask("b", { type = "echo", echo = 9 }).echo
+math.random(1 << 40)
+]==])
+    assert.not_matches("aks", text)
+    assert.equal(6, select(2, text:gsub("assert%.", "")), text)
+    shell.write(copy, (shell.read(copy):gsub("msg.body.echo", "0")))
+    assert.not_equal(0, sh:run("./sim test " .. sh:path("typed_spec.lua")).status)
+  end)
+
+  it("replaces no file but its own spec", function()
+    local path = sh:write("mine_spec.lua", "mine")
+    assert.matches("mine_spec.lua exists", piped(odd, ("save(%q)"):format(path)).err)
+    assert.equal("mine", shell.read(path))
+    os.remove(path)
+    assert.equal(0, piped(odd, ("save(%q)\n1\nsave(%q)"):format(path, path)).status)
+    assert.matches("assert.same%(1, 1%)", shell.read(path))
+  end)
+
+  it("says why it cannot start", function()
+    for arguments, why in pairs({ [""] = "expected a script", ["a.py"] = "no Lua script",
+      ["missing.lua"] = "missing.lua", [sh:write("bad.lua", "x = = 1")] = "bad.lua:1",
+      [odd .. " wrod=1"] = "wrod", [odd .. " --topology line"] = "topology",
+      [odd .. " --nodes a --node-count 2"] = "either" }) do
+      local ran = piped(arguments, "")
+      assert.is_true(ran.status >= 254, arguments)
+      assert.matches("^hearsay: [^\n]*" .. why .. "[^\n]*\n$", ran.err)
+    end
+  end)
+
+  describe("on a terminal", function()
+    if sh:run("script -qec 'test -t 2' /dev/null").status ~= 0 then
+      return pending("needs script(1) of util-linux")
+    end
+
+    local function open(command, term)
+      local console = running.start(sh, ("env TERM=%s NO_COLOR=1 INPUTRC=/dev/null script -qfec %s "
+        .. "/dev/null"):format(term, shell.quote("stty cols 80; exec " .. command)))
+      console:expect("> ")
+      return console
+    end
+
+    for _, term in ipairs({ "xterm", "dumb" }) do
+      it("drops a line or stops a step at ^C, and ends at ^D: " .. term, function()
+        local console <close> = open("./sim console challenges/lin_kv.lua", term)
+        console:write("for i = 1, 2 do\n")
+        console:expect(">> ")
+        console:write("\3")
+        console:expect("\n[^>]*> ")
+        for _, endless in ipairs({ "while true do end", "while true do nodes:run(1) end" }) do
+          console:write('io.stdout:write(6 * 7, "\\n"):flush(); ' .. endless .. "\n")
+          console:expect("42")
+          console:write("\3")
+          console:expect("error: interrupted.-> ")
+        end
+        console:write('nodes:run(3); return '
+          .. 'nodes:ask("n0", { type = "write", key = 1, value = 2 })\n')
+        console:expect("write_ok.-> ")
+        console:write("\4")
+        assert.equal(0, console:finish())
+        assert.matches("^5 nodes of lin_kv.lua: n0 to n4", console:output())
+      end)
+    end
+
+    local reader = sh:write("reader.lua", [[
+      local prompt = require("sim.console.prompt").open({ ... })
+      for step in function() return prompt:read({}) end do print("is " .. step.fn()) end
+    ]])
+
+    for _, library in ipairs({ "libreadline.so.8", "libedit.so.2" }) do
+      it("edits lines, and has a history, with " .. library, function()
+        if not package.loadlib(library, "*") then
+          return pending("is not installed")
+        end
+        local console <close> = open(("./node --lua %s %s"):format(reader, library), "xterm")
+        console:write("+ 2\00140 \n") -- ^A goes to the start of the line
+        console:expect("is 42.-> ")
+        console:write("\27[A + 1\n")
+        console:expect("is 43.-> ")
+        console:write("\4")
+        assert.equal(0, console:finish())
+      end)
+    end
+  end)
+end)
