@@ -5,7 +5,7 @@ local shell = dofile("tests/cli/shell.lua")
 
 describe("the tutorial", function()
   it("shows what its commands print", function()
-    assert.equal(15, page.run("challenges/TUTORIAL.md"))
+    assert.equal(16, page.run("challenges/TUTORIAL.md"))
   end)
 end)
 
