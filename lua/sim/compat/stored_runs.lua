@@ -1,6 +1,8 @@
---- Brings the run.json of a release up to 0.7.0 into today's form.
+--- Brings the run.json of a release up to 0.8.0 into today's form.
 
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local warnings = require "sim.base.warnings"
 
 local stored_runs = {}
@@ -36,8 +38,25 @@ function stored_runs.events(run)
     table.insert(events, { kind = "disk failed", node = node, time_us = time_us })
   end
   table.insert(events, { kind = "exited", node = node, time_us = time_us, is_restarted = true,
-    signal = warning.cause == "memory" and SIGSEGV or nil })
+    signal = warning.cause == "memory" and SIGSEGV or nil, summary = warning.summary })
   return events
+end
+
+--- The incidents of a run that has none. Up to 0.8.0 they were only warnings.
+---@param run sim.Run
+---@return sim.Incident[]
+function stored_runs.incidents(run)
+  local kinds = {}
+  for kind, label in pairs(incidents.LABELS) do
+    kinds[label] = kind
+  end
+  return lists.map(run.warnings, function(warning)
+    local excuses = warning["our-limit"]
+    local kind = excuses and "limit" or kinds[warning.kind]
+    return kind and { kind = kind, node = warning.node, text = warning.text, time = warning.time,
+      count = warning.count, summary = warning.summary, rule = warning.rule,
+      name = excuses and warning.kind or nil, excuses = excuses }
+  end)
 end
 
 return stored_runs

@@ -4,6 +4,7 @@
 local arguments = require "sim.cli.arguments"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local histories = require "sim.record.history"
 local keys = require "sim.store.keys"
 local option_table = require "sim.options.table"
 local runner = require "sim.run.runner"
@@ -44,6 +45,7 @@ function trial.run(opts, on_start)
   end
   local run, why = runner.run(description.vary(opts.run, changes), on_start)
   if run then
+    rawset(run, "history", histories.copy(run.history))
     run.results, run.details.figures = keys.results(run), keys.figures(run)
   end
   return run, why --[[@as string?]]

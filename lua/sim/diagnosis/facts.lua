@@ -1,7 +1,8 @@
---- Turns what nodes have stated about themselves (node.claim, node.always) into the warnings or
+--- Turns what nodes have stated about themselves (node.claim, node.always) into the incidents or
 -- the problems of a run.
 
 local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.Statement
@@ -80,16 +81,15 @@ local function collect_broken(run, broken)
   local time_us, text = first.time_us - run.start_us, facts.describe_broken(broken, run.start_us)
   local rule = "fact " .. (facts.place(first) or format.clean(first.subject):gsub("%d+", ""))
   if run.opts.strict then -- it has ended the run
-    table.insert(run.problems, 1, { node = first.node, time = time_us * 1000, text = text,
+    table.insert(run.problems, { node = first.node, time = time_us * 1000, text = text,
       summary = summary, code = "broken fact", rule = rule })
   else
-    warnings.add(run.warnings, "broken facts", first.node, time_us, text, broken.count)
-    local warning = run.warnings[#run.warnings]
-    warning.summary, warning.rule = summary, rule
+    incidents.add(run, { kind = "broken fact", node = first.node, time = time_us * 1000,
+      text = text, count = broken.count, summary = summary, rule = rule })
   end
 end
 
---- Adds to the warnings or, with --strict, to the problems of a run that has ended.
+--- Adds to the incidents or, with --strict, to the problems of a run that has ended.
 ---@param run table see sim.run.runner
 function facts.collect(run)
   local broken = run.world:broken()

@@ -2,11 +2,10 @@
 --- cannot deliver. Every later request to such a node times out, so this is a cause.
 
 local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 
 local ignored = {}
-
-ignored.KIND = "ignored nodes"
 
 local LATE = "A client leaves when its request times out, here after %g s. Does a handler wait for "
   .. "other nodes, or for a lock, before it answers?"
@@ -39,26 +38,26 @@ local function find(run)
   end)
 end
 
---- The warning about them; nil if the world reads every node.
+--- Adds an incident, unless the world reads every node.
 ---@param run sim.Run whose world is open
----@return sim.Warning?
-function ignored.warning(run)
+function ignored.collect(run)
   local found = find(run)
   local first = found[1]
   if not first then
-    return nil
+    return
   end
   local is_late, first_us = true, first.time_us
   for _, of in ipairs(found) do
     is_late, first_us = is_late and of.is_late, math.min(first_us, of.time_us)
   end
   local ids = lists.map(found, function(of) return of.node end)
-  return { kind = ignored.KIND, count = #found, node = first.node, time = first.time_us * 1000,
-    text = format.clean(first.text), advice = first.is_late and LATE:format(run.timeout) or nil,
+  incidents.add(run, { kind = "ignored node", count = #found, node = first.node,
+    time = first.time_us * 1000, text = first.text,
+    advice = first.is_late and LATE:format(run.timeout) or nil,
     summary = ("%s %s ignored for %s%s at %s"):format(format.nodes(ids),
       ids[2] and "were" or "was",
       is_late and "answering too late" or "a line that could not be delivered",
-      ids[2] and ", the first" or "", format.seconds(first_us * 1000)) }
+      ids[2] and ", the first" or "", format.seconds(first_us * 1000)) })
 end
 
 return ignored

@@ -24,6 +24,7 @@ local explain_floats = require "sim.diagnosis.floats"
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
+local incidents = require "sim.record.incidents"
 local misreads = require "sim.diagnosis.misreads"
 local our_limits = require "sim.diagnosis.our_limits"
 local refusals = require "sim.diagnosis.refusals"
@@ -66,7 +67,7 @@ end
 ---@param run sim.Run
 local function collect_warnings(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
-  list[#list + 1] = ignored.warning(run)
+  ignored.collect(run)
   for _, id in ipairs(run.opts.nodes) do
     local text, time_us, is_ignored, is_early = world:warning(id)
     if text and not is_ignored and (run.policy == "maelstrom" or not is_early) then
@@ -76,10 +77,10 @@ local function collect_warnings(run)
   for _, id in ipairs(run.opts.nodes) do
     local log = world:log(id)
     local count, first = crashes.find(world:unexcused_log(id))
-    if count > 0 then
-      -- A server logs the errors that it has handled too, so its log proves nothing.
-      local kind = run.opts.engine.server and "logged errors" or "script errors"
-      warnings.add(list, kind, id, nil, first, count)
+    if count > 0 and run.opts.engine.server then -- it logs the errors that it has handled too
+      warnings.add(list, "logged errors", id, nil, first, count)
+    elseif count > 0 then
+      incidents.add(run, { kind = "script error", node = id, text = first, count = count })
     end
     local own = log:find(OWN_WARNING, 1, true) and log:match(OWN_WARNING .. "([^\r\n]+)")
     if own then
@@ -106,7 +107,7 @@ end
 -- A handler may require a module long after the script has loaded.
 ---@param run sim.Run
 local function warn_of_c_modules(run)
-  local errors, _, missing = warnings.find(run.warnings, "script errors"), run.world:modules()
+  local errors, _, missing = incidents.first(run, "script error"), run.world:modules()
   if errors and missing[1] then
     local reason, command = c_modules(missing, run.opts)
     if reason then
@@ -115,7 +116,7 @@ local function warn_of_c_modules(run)
   end
 end
 
---- Adds the problems and the warnings to a run that has ended, while its world is still open.
+--- Adds problems, incidents and warnings to a run that has ended, while its world is still open.
 ---@param run sim.Driver
 ---@param message string? the failure that ended it early
 function diagnosis.conclude(run, message)

@@ -4,10 +4,10 @@
 ---
 --- To add a kind, add an entry to KINDS. If an engine ends the run for it, its `code` is enough
 --- (see world:ending). For other evidence, write `find`. The limits of a run are among its
---- warnings, so they are stored and shown without further work.
+--- incidents, so they are stored and shown without further work.
 
 local crashes = require "sim.program.crashes"
-local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local shared_files = require "sim.diagnosis.shared_files"
 local starvation = require "sim.diagnosis.starvation"
@@ -103,20 +103,18 @@ local function evidence_of(run, kind)
     time_us = run.world:now_us(), is_the_end = true }
 end
 
---- Puts the limits that a run met in front of its warnings.
+--- Adds the limits that a run met to its incidents.
 ---@param run sim.Run it has ended, and has its problems
 function our_limits.collect(run)
-  local count = 0
   for _, kind in ipairs(KINDS) do
     local found = evidence_of(run, kind)
     if found then
       for _, problem in ipairs(found.is_the_end and run.problems or {}) do
         problem["our-limit"] = not problem.rule or nil
       end
-      count = count + 1
-      table.insert(run.warnings, count, { kind = kind.name, count = 1, node = found.node,
+      incidents.add(run, { kind = "limit", name = kind.name, node = found.node,
         time = found.time_us and (found.time_us - run.start_us) * 1000,
-        text = format.clean(found.text), ["our-limit"] = found.excuses or "node" })
+        text = found.text, excuses = found.excuses or "node" })
     end
   end
 end

@@ -3,6 +3,7 @@
 
 local command_line = require "hearsay.command_line"
 local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
@@ -18,8 +19,8 @@ local lists = require "sim.base.lists"
 ---@field count integer
 
 local refusals = {
-  NO_HANDLER = "no handler",
-  BAD_FIELD = "bad field",
+  ---@type sim.IncidentKind[]
+  KINDS = { "no handler", "bad field" },
 }
 
 local SHOWN = 3 -- kinds of messages in a warning
@@ -89,17 +90,17 @@ function refusals.describe(of)
   return format.clean(("%s, the first from %s; %s"):format(refusals.summarize(of), of.src, more))
 end
 
---- Adds a warning for each of the two reasons to a run that has ended.
+--- Adds an incident for each of the two reasons to a run that has ended.
 ---@param run sim.Run
 function refusals.collect(run)
   local by_kind = {}
   for _, of in ipairs(refusals.find(run.world)) do
-    lists.add(by_kind, of.field and refusals.BAD_FIELD or refusals.NO_HANDLER, of)
+    lists.add(by_kind, of.field and "bad field" or "no handler", of)
   end
-  for _, kind in ipairs({ refusals.NO_HANDLER, refusals.BAD_FIELD }) do
+  for _, kind in ipairs(refusals.KINDS) do
     local first = (by_kind[kind] or {})[1]
     if first then
-      table.insert(run.warnings, { kind = kind, count = 1, node = first.node,
+      incidents.add(run, { kind = kind, node = first.node,
         time = (first.time_us - run.start_us) * 1000, summary = refusals.summarize(first),
         text = table.concat(lists.map(by_kind[kind], refusals.describe, SHOWN), ". ") })
     end

@@ -16,6 +16,7 @@
 ---@field color string? that a workload has asked for
 
 local losses = require "sim.diagnosis.losses"
+local records = require "sim.record"
 
 --- What the `words` of a workload write on.
 ---@class sim.EvidencePage
@@ -49,7 +50,7 @@ end
 ---@param run sim.Run
 ---@return sim.EvidencePage
 function rows.page(run)
-  return setmetatable({ run = run, rows = {}, usual = "error",
+  return setmetatable({ run = run and records.for_workload(run), rows = {}, usual = "error",
     why_lost = function(lost) return losses.find(run, lost) end }, Page)
 end
 

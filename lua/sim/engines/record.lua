@@ -3,8 +3,6 @@
 local retries = require "sim.services.retries"
 local services = require "sim.services"
 
----@alias sim.Warn fun(kind: string, node: string, text: string, summary: string?)
-
 ---@class sim.Engine
 ---@field name string as the records of faults name it
 ---@field is_virtual boolean it runs in virtual time, so a run has a fingerprint
@@ -21,7 +19,7 @@ local services = require "sim.services"
 ---@field cost integer of a message, in messages of a script
 ---@field start_time number seconds that Maelstrom needs to start a node
 ---@field first_delay number? seconds at most before the first node starts
----@field set_up fun(world: table, opts: table, warn: sim.Warn): table? prepares a new world. It
+---@field set_up fun(world: table, opts: table, note: sim.Note): table? prepares a new world. It
 --- returns the list of stale answers, see sim.services.stale, or raises a failure
 ---@field target fun(cluster: table): table what the nemesis strikes in place of the cluster
 ---@field why_not fun(fault: sim.Fault, opts: sim.Description): string? why it cannot do a fault,
@@ -35,13 +33,13 @@ local DEFAULTS = {
   is_virtual = true, is_exact = true, is_script = false, is_process = false, is_simulated = true,
   world = {}, max_nodes = 1000, cost = 8, start_time = 0.005,
   launcher = function() return {} end,
-  set_up = function(world, opts, warn)
+  set_up = function(world, opts, note)
     local is_exact = opts.latency_dist == "exact" and opts.latency > 0 -- or time would stand still
     world:pipe_time(is_exact and 0 or PIPE_TIME)
     if opts.engine and opts.engine.is_process and opts.engine.is_virtual then
-      retries.watch_peers(world, warn) -- a script is quick enough without that
+      retries.watch_peers(world, note) -- a script is quick enough without that
     end
-    return services.add_all(world, opts.seed, warn)
+    return services.add_all(world, opts.seed, note)
   end,
   target = function(cluster) return cluster end,
   why_not = function() return nil end,

@@ -5,7 +5,7 @@ local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
-local ignored = require "sim.diagnosis.ignored"
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
@@ -88,7 +88,8 @@ local function collect_notes(run, decision, attempt)
   end
   for _, row in ipairs(verdict.rows) do
     local is_warning = row.severity == "warning" and row.label ~= "" and row.kind ~= "journal"
-    local is_cause = row.about == "nodes" and row.severity == "error" or row.kind == ignored.KIND
+    local is_cause = row.about == "nodes" and row.severity == "error"
+      or row.kind == incidents.LABELS["ignored node"]
     if is_warning or is_cause then
       table.insert(attempt.notes, (row.label ~= "" and row.label .. ": " or "") .. row.text)
     end

@@ -24,6 +24,7 @@ local timeline = require "sim.record.timeline"
 ---@field is_restarted boolean? the supervisor starts the program again after this exit
 ---@field how string? an exit in words, such as "exited with status 1"
 ---@field last_error string? the line of the log that explains an exit
+---@field summary string? of an exit that 0.7.0 has stored, which has no `how`
 
 ---@class sim.EventLog
 ---@field list sim.NodeEvent[]

@@ -1,15 +1,33 @@
 --- Views of a history. None of them changes it.
 
+local frozen = require "sim.record.frozen"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local reads = require "sim.base.reads"
 
 local history = {}
 
+--- A copy that users' code may change or encode. The values inside its operations are shared.
+---@param ops sim.Operation[]
+---@return sim.Operation[]
+function history.copy(ops)
+  local copies = json.array()
+  for at, op in ipairs(frozen.original(ops)) do
+    local copy = {}
+    for key, field in pairs(op) do
+      copy[key] = field
+    end
+    copies[at] = setmetatable(copy, getmetatable(op)) -- see sim.base.reads
+  end
+  return copies
+end
+
 --- The history as a checker gets it. A final read that was repeated because values were late is an
 --- ordinary read there: it may lack a value, and must not show a wrong one.
 ---@param ops sim.Operation[]
----@return sim.Operation[] ops the same list, if no read was repeated
+---@return sim.Operation[] ops the list behind a frozen one, if no read was repeated
 function history.for_checker(ops)
+  ops = frozen.original(ops)
   local last_round = ops[1] and ops[#ops].round
   if not last_round then
     return ops

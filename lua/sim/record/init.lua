@@ -1,12 +1,19 @@
 --- The record of a run: what happened, once nothing more can happen. Checkers, detectors and
---- commands read it. They may add their conclusions, but cannot replace its facts.
+--- commands read it. They may add their conclusions, such as warnings, but cannot replace its facts
+--- or change its operations.
+
+local extension = require "sim.base.extension"
+local frozen = require "sim.record.frozen"
+local histories = require "sim.record.history"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 
 local record = {}
 
 local FACTS = {
   "opts", "layout", "workload", "rules", "workload_opts", "script", "command", "policy", "timeout",
   "world", "cluster", "workers", "client_of", "programs",
-  "history", "events", "faults", "fault_origins", "problems", "warnings", "broken",
+  "history", "events", "incidents", "faults", "fault_origins", "problems", "warnings", "broken",
   "has_recovered", "has_no_read_back", "contents", "census", "views",
   "start_us", "duration_us", "counts", "journal", "fingerprint",
   "spread", "picture", "measures", "measure_pictures", "groups",
@@ -27,7 +34,7 @@ local function add_conclusion(self, name, value)
   rawset(self, name, value)
 end
 
---- Returns the record of a run that has ended. It shares the run's lists, and copies none.
+--- Returns the record of a run that has ended. It shares most of the run's lists.
 ---@param driver sim.Driver
 ---@return sim.Run
 function record.freeze(driver)
@@ -35,9 +42,21 @@ function record.freeze(driver)
   for _, name in ipairs(FACTS) do
     facts[name] = driver[name]
   end
+  facts.history = frozen.new(driver.history)
+  facts.warnings = lists.append(json.array(), driver.warnings)
   -- An interrupt may also come later, while a checker runs.
   return setmetatable({ interrupted = driver.interrupted },
     { __index = facts, __newindex = add_conclusion })
+end
+
+--- The record for the functions of its workload. A user's workload gets a copy of the history.
+---@param run sim.Run
+---@return sim.Run
+function record.for_workload(run)
+  if not extension.is_file(run.workload) then
+    return run
+  end
+  return setmetatable({ history = histories.copy(run.history) }, { __index = run })
 end
 
 return record

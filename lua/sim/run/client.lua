@@ -16,10 +16,10 @@ Client.__index = Client
 
 local client = {}
 
---- Adds a client to a world, with an id such as `c7`. The optional function `warn` gets a kind, a
--- node and a text, see sim.base.warnings.
-function client.new(world, id, warn)
-  local self = setmetatable({ world = world, id = id, last_msg_id = 0, warn = warn,
+--- Adds a client to a world, with an id such as `c7`. The optional function `note` gets incidents,
+-- see sim.record.incidents.
+function client.new(world, id, note)
+  local self = setmetatable({ world = world, id = id, last_msg_id = 0, note = note,
     answer = function() end }, Client)
   world:add(id, "client", function(body, src)
     if math.type(body.in_reply_to) == "integer" and body.in_reply_to == self.last_msg_id then
@@ -55,9 +55,9 @@ function Client:request(dest, body, timeout, done)
       timer:cancel()
       local is_error = reply.type == "error"
       done(not is_error and reply or nil, is_error and errors.from_body(reply) or nil)
-    elseif was_answered and self.warn then
-      self.warn("second replies", src, ("one request was answered again, with type %s"):format(
-        tostring(reply.type)))
+    elseif was_answered and self.note then
+      self.note({ kind = "second reply", node = src,
+        text = ("one request was answered again, with type %s"):format(tostring(reply.type)) })
     end
   end
   self.world:send(self.id, dest, body)

@@ -55,6 +55,7 @@ end
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
 --   - regions: by id, for a script's graph file
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
+--   - note: called with each incident, see sim.record.incidents
 -- @return a cluster with `world`, `nodes`, `opts` and `events`; or nil and why the script does
 --   not load
 function cluster.new(options)
@@ -75,14 +76,14 @@ function cluster.new(options)
   if not ok_world then
     return nil, world
   end
-  local warn = options.warn or function() end
-  local stale_answers, why = failure.catch(engine.set_up, world, options, warn)
+  local warn, note = options.warn or function() end, options.note or function() end
+  local stale_answers, why = failure.catch(engine.set_up, world, options, note)
   if why then
     return nil, why
   end
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
-  self.opts, self.events, self.note_readers = options, events.new(), {}
+  self.opts, self.events, self.note_readers, self.note = options, events.new(), {}, note
   self.stale_answers = stale_answers -- see sim.services.stale
   self.is_large, self.max_line = options.is_large, options.max_line
   self.client_nodes = options.client_nodes or self.nodes
@@ -180,7 +181,7 @@ end
 function Cluster:client(is_for_init)
   local id = self:client_id()
   return self.servers and not is_for_init and self.servers:client(id)
-    or client.new(self.world, id, self.warn)
+    or client.new(self.world, id, self.note)
 end
 
 -- Sends a node a request from a new client. Calls done with nil, or with what is wrong with the

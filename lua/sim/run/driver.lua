@@ -3,8 +3,8 @@
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
-local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
 ---@class sim.Driver: sim.Run
@@ -105,7 +105,8 @@ function Driver:finish(worker, op, result, err)
     worker.is_spent = not self.rules.is_patient
   end
   if err and err.name == workloads.MALFORMED then
-    warnings.add(self.warnings, "malformed replies", worker.node, self:time_us(), err.text)
+    incidents.add(self, { kind = "malformed reply", node = worker.node, text = err.text,
+      time = self:time_us() * 1000 })
   end
   worker.busy = false
   self.busy = self.busy - 1
@@ -132,7 +133,7 @@ function Driver:invoke(worker, f, value, final)
     worker.client, worker.is_spent = self.cluster:client(), false
   end
   if self.client_of then
-    self.client_of[op] = worker.client.id
+    self.client_of[op.invoke_index] = worker.client.id
   end
   local function ask(body, answer)
     worker.client:request(worker.node, body, self.timeout, answer)

@@ -15,22 +15,31 @@ function exit_warnings.quote(event)
   return event.last_error and ": " .. event.last_error or ""
 end
 
+--- An exit in a few words, for the verdict.
+---@param run sim.Run
+---@param exit sim.Exit
+---@return string
+function exit_warnings.summary(run, exit)
+  local event = exit.event
+  local when = event.is_restarted and (WHEN[exit.cause] or "") or " after SIGTERM"
+  return event.summary or ("%s %s%s%s"):format(roles.label(run.opts.roles, event.node), event.how,
+    when, exit_warnings.quote(event))
+end
+
 ---@param run sim.Run
 ---@param group sim.ExitGroup with at least one exit
 ---@return sim.Warning
 local function warning_of(run, group)
   local exit = assert(exits.worst(group.list))
   local event, quote = exit.event, exit_warnings.quote(exit.event)
-  local time_us, when, sequel = event.time_us - run.start_us, " after SIGTERM", " after SIGTERM"
+  local time_us, sequel = event.time_us - run.start_us, " after SIGTERM"
   if event.is_restarted then
-    when = WHEN[exit.cause] or ""
     sequel = (time_us < 0 and " before the load" or "") .. ", and was started again"
   end
   return { kind = group.kind, count = #group.list, node = event.node, cause = exit.cause,
     time = time_us >= 0 and time_us * 1000 or nil,
     text = ("a program %s%s%s"):format(event.how, sequel, quote),
-    summary = ("%s %s%s%s"):format(roles.label(run.opts.roles, event.node), event.how, when,
-      quote) }
+    summary = exit_warnings.summary(run, exit) }
 end
 
 --- Adds the warnings that count the exits, and describe the worst.

@@ -8,17 +8,21 @@ local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local detect = require "sim.verdict.detect"
 local extension = require "sim.base.extension"
+local finding = require "sim.verdict.finding"
+local frozen = require "sim.record.frozen"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local operations = require "sim.checkers.stats"
 local patience = require "sim.checkers.patience"
 local policy = require "sim.verdict.policy"
+local records = require "sim.record"
 local segments = require "sim.server.segments"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.base.stats"
 local strikes = require "sim.nemesis.strikes"
 local value = require "sim.base.value"
+local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
 local results = {}
@@ -78,7 +82,7 @@ local function check(run)
     converged = run.contents and function()
       return convergence.check(run.contents, workload.contents.noun)
     end,
-  }, histories.for_checker(run.history), options)
+  }, histories.for_checker(records.for_workload(run).history), options)
 end
 
 --- Judges a run, and sets its `findings` and its `decision`.
@@ -111,11 +115,16 @@ function results.build(run)
     find()
   end
   run.decision = decide(run.findings, policy.of(run))
+  local failed = finding.first(run.findings, "defects failed")
+  if failed and not warnings.find(run.warnings, "workload") then -- a stored run has it
+    warnings.add(run.warnings, "workload", run.workload, nil,
+      "its function defects failed: " .. failed.evidence.summary)
+  end
   built.net = describe_net(run.counts, #run.history)
   built.spread, built.groups = run.spread, run.groups
   built.measures = measures.with_checker(run.measures,
     extension.is_file(run.workload) and built.workload or nil)
-  built.perf = { ["valid?"] = true, latencies = stats.latencies(run.history) }
+  built.perf = { ["valid?"] = true, latencies = stats.latencies(frozen.original(run.history)) }
   built.warnings, built.interrupted = run.warnings, run.interrupted
   built.seed, built["start-us"] = run.opts.seed, run.start_us
   -- An interrupt comes at a moment that nobody chose, so a fingerprint would mean nothing.

@@ -16,6 +16,7 @@ local driver = require "sim.run.driver"
 local exit_warnings = require "sim.run.exit_warnings"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local laboratory = require "sim.run.laboratory"
 local leader = require "sim.nemesis.leader"
@@ -121,7 +122,7 @@ local function workload_of(opts, layout, world)
   return workloads.infer(world:types(script))
 end
 
-local function new_cluster(opts, folder, layout, warn)
+local function new_cluster(opts, folder, layout, log)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
     or opts.workload and not workloads.is_maelstroms(opts.workload)
@@ -132,7 +133,9 @@ local function new_cluster(opts, folder, layout, warn)
     head_of_line = opts.head_of_line and not layout.has_uneven_links, is_large = layout.is_large,
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),
     first_delay = engine.first_delay, contend = not engine.is_virtual,
-    lenient = is_beyond_maelstrom, warn = warn, regions = layout.net and layout.net.region_of,
+    lenient = is_beyond_maelstrom, regions = layout.net and layout.net.region_of,
+    warn = function(kind, node, text) warnings.add(log.warnings, kind, node, nil, text) end,
+    note = function(incident) incidents.add(log, incident) end,
   }, { __index = opts }))
 end
 
@@ -162,15 +165,9 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if not layout then
     return nil, wrong
   end
-  local told = json.array({})
+  local log = { warnings = json.array(), incidents = json.array() }
   local folder <close> = data_folder.new()
-  local cluster, message = new_cluster(opts, folder, layout, function(kind, node, text, summary)
-    local count = #told
-    warnings.add(told, kind, node, nil, text)
-    if told[count + 1] then
-      told[count + 1].summary = summary
-    end
-  end)
+  local cluster, message = new_cluster(opts, folder, layout, log)
   if not cluster then
     return nil, message
   end
@@ -216,8 +213,8 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
     layout = layout, workload_opts = workload_opts, without_spread = without_spread,
     script = description.title(opts), command = printer.command(opts),
     policy = policy.choose(name, opts.engine.server ~= nil),
-    warnings = told, events = cluster.events.list, start_us = world:now_us(),
-    client_of = cluster.servers and {},
+    warnings = log.warnings, incidents = log.incidents, events = cluster.events.list,
+    start_us = world:now_us(), client_of = cluster.servers and {},
     timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
   })
   drive(run)

@@ -35,7 +35,7 @@
 ---@field log string? the path of its log, below the folder of the run
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits
 
---- A mistake after which the run went on: the first one of its kind.
+--- A remark for people: the first one of its kind. No finding rests on it.
 ---@class sim.Warning
 ---@field kind string
 ---@field count integer
@@ -62,9 +62,10 @@
 ---@field cluster table see sim.run.cluster
 ---@field workers table[] the clients of the load
 ---@field timeout number seconds that a client waits for a reply
----@field client_of table<sim.Operation, string> only with servers: the client of each operation
----@field history sim.Operation[]
+---@field client_of table<integer, string> only with servers: the clients, by `invoke_index`
+---@field history sim.Operation[] see sim.record.frozen
 ---@field events sim.NodeEvent[] what happened to the nodes
+---@field incidents sim.Incident[]
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> see sim.nemesis
 ---@field has_unknown_faults true? it is a history alone, which does not tell them

@@ -129,20 +129,21 @@ end
 --- Adds all services to a world.
 -- @tparam world world
 -- @tparam integer seed of their random streams, one for each
--- @tparam function warn called with the kind, node and text of a warning when a request is of an
+-- @tparam function note gets an incident (see sim.record.incidents) when a request is of an
 --   unknown type. As in Maelstrom, it gets no reply. See also sim.services.retries
 -- @treturn table a list that collects the answers of seq-kv from an old state, see
 --   sim.services.stale
-function services.add_all(world, seed, warn)
+function services.add_all(world, seed, note)
   local watch, stale_answers = stale.recorder(function() return world:now_us() end)
-  local delay_of = retries.watch(world, warn)
+  local delay_of = retries.watch(world, note)
   for _, name in ipairs(services.names) do
     local answer = services.new(name, randoms.stream(seed, "service " .. name), watch)
     world:add(name, "service", function(body, src)
       local reply = answer(body, src)
       if not reply then
         local text = "%s has no request of type %s, and does not answer it"
-        return warn("unknown requests", src, text:format(name, value.text(body.type)))
+        return note({ kind = "unknown request", node = src,
+          text = text:format(name, value.text(body.type)) })
       end
       reply.in_reply_to = body.msg_id or json.null
       local delay = reply.type == "error" and delay_of(name, src, body, reply)

@@ -6,10 +6,7 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local value = require "sim.base.value"
 
-local retries = {
-  --- The kind of the warning.
-  KIND = "endless retries",
-}
+local retries = {}
 
 local MANY = 1000 -- equal errors, at which it looks at their pace
 local WITHIN_US = 2000000 -- for so many; a loop with a pause takes longer
@@ -29,25 +26,26 @@ local function without_id(body)
   return format.cut(value.text(copy), QUOTED)
 end
 
----@param warn fun(kind: string, node: string, text: string, summary: string)
+---@param note sim.Note
 ---@param src string
 ---@param dest string
 ---@param body table of the request
 ---@param reply table
-local function report(warn, src, dest, body, reply)
+local function report(note, src, dest, body, reply)
   local why = format.cut(tostring(reply.text or "no text"), QUOTED)
-  warn(retries.KIND, src, ("it sent %s to %s thousands of times, without a pause, and got error %s "
-    .. "(%s). From then on each such error took up to %g s"):format(without_id(body), dest,
-    value.text(reply.code), why, DELAY),
-    format.clean(("%s retries a failing %s without a pause (%s)"):format(src,
-      format.cut(tostring(body.type), QUOTED), why)))
+  note({ kind = "endless retries", node = src,
+    text = ("it sent %s to %s thousands of times, without a pause, and got error %s (%s). From "
+      .. "then on each such error took up to %g s"):format(without_id(body), dest,
+      value.text(reply.code), why, DELAY),
+    summary = format.clean(("%s retries a failing %s without a pause (%s)"):format(src,
+      format.cut(tostring(body.type), QUOTED), why)) })
 end
 
 --- Returns a function that takes each error of a service, and returns the seconds that it waits.
 ---@param world table
----@param warn fun(kind: string, node: string, text: string, summary: string)
+---@param note sim.Note
 ---@return fun(service: string, src: string, body: table, reply: table): number?
-function retries.watch(world, warn)
+function retries.watch(world, note)
   local streaks, count = {}, 0
   return function(service, src, body, reply)
     local key = ("%s %s %s %s %s"):format(service, src, body.type, value.text(body.key),
@@ -69,7 +67,7 @@ function retries.watch(world, warn)
       and (asked - streak.asked) * PER_REQUEST < MANY
     streak.at_us, streak.asked = now_us, asked
     if streak.is_endless then
-      report(warn, src, service, body, reply)
+      report(note, src, service, body, reply)
     end
     return nil
   end
@@ -110,8 +108,8 @@ end
 
 --- Does the same for requests from node to node, by a sample of the messages.
 ---@param world table
----@param warn fun(kind: string, node: string, text: string, summary: string)
-function retries.watch_peers(world, warn)
+---@param note sim.Note
+function retries.watch_peers(world, note)
   local before, before_us, is_slow = world:counts(), world:now_us(), {}
   local function look()
     local now = world:counts()
@@ -128,7 +126,7 @@ function retries.watch_peers(world, warn)
       is_slow[link] = is_slow[link] or pcall(slow_down, world, err.src, err.dest)
     end
     if request then
-      report(warn, request.src, request.dest, request.body, errors[1].body)
+      report(note, request.src, request.dest, request.body, errors[1].body)
     end
     if sent >= SAMPLED or not is_quick then
       before, before_us = now, world:now_us()

@@ -11,7 +11,9 @@ local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local folders = require "sim.store.folder"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local groups = require "sim.run.groups"
+local incidents = require "sim.record.incidents"
 local jepsen = require "sim.store.jepsen"
 local jepsen_history = require "sim.store.jepsen_history"
 local json = require "hearsay.json"
@@ -92,7 +94,7 @@ local KEPT_IF_THERE = {
   spread = spread_schema.figures, picture = spread_schema.picture,
   measures = measures.schema, measure_pictures = measures.pictures_schema, groups = groups.schema,
   views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
-  provenance = provenance.schema, events = node_events.schema,
+  provenance = provenance.schema, events = node_events.schema, incidents = incidents.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -190,8 +192,8 @@ function store.save(run, root, needs_edn)
   local texts = {
     ["run.json"] = store.encode(run),
     ["results.json"] = results.encode(keys.with_record(run)) .. "\n",
-    ["history.jsonl"] = history_text(run.history, text_of), ["messages.jsonl"] = run.journal,
-    ["screen.txt"] = screen.render(run),
+    ["history.jsonl"] = history_text(frozen.original(run.history), text_of),
+    ["messages.jsonl"] = run.journal, ["screen.txt"] = screen.render(run),
   }
   if run.profile then
     texts["profile.txt"] = profile.tables(run.profile)
@@ -296,6 +298,7 @@ local function read_meta(encoded, folder)
   end
   if not why then
     run.events = run.events or released.events(run)
+    run.incidents = run.incidents or released.incidents(run)
     run.opts, why = arguments.parse(run, read_copies(run, folder),
       function() return live_nodes(run, folder) end)
     why = why and "arguments: " .. why or spread_schema.misfit(run.picture, #run.opts.nodes)

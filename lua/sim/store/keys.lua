@@ -2,6 +2,7 @@
 
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local verdicts = require "sim.show.verdict"
@@ -23,10 +24,10 @@ end
 ---@return sim.Problem[]
 local function exceptions_of(run)
   return lists.map(run.findings, function(found)
-    local raised = found.code == "script error" and found.evidence.warning
+    local raised = found.code == "script error" and found.evidence.incident
     if raised and run.decision.policy[found.code] == "INVALID" then
       return { node = raised.node, time = raised.time or run.duration_us * 1000, text = raised.text,
-        rule = raised.kind, code = found.code, summary = found.evidence.summary }
+        rule = incidents.label(raised), code = found.code, summary = found.evidence.summary }
     end
     return found.evidence.problem
   end)

@@ -36,6 +36,7 @@ local lists = require "sim.base.lists"
 ---| "unclean shutdown"
 ---| "unread node"
 ---| "few answers"
+---| "defects failed"
 
 --- What a limit of ours may have caused: the crashes and hangs of its "node", those of the whole
 --- "run", or "all" findings, since it has changed what the nodes read.
@@ -48,7 +49,9 @@ local lists = require "sim.base.lists"
 ---@class (exact) sim.Evidence
 ---@field summary string? a few words that were recorded with it, or that a workload gave
 ---@field problem sim.Problem?
----@field warning sim.Warning?
+---@field incident sim.Incident?
+---@field exit sim.Exit?
+---@field group string? of that exit, see sim.ExitGroup
 ---@field defect sim.Defect?
 ---@field result table? of a checker
 ---@field symptoms string[]? the kinds of errors in that result
@@ -124,6 +127,7 @@ finding.CODES = {
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),
+  entry("defects failed", "gap", "your workload's `defects` raised an error; a warning quotes it"),
 }
 
 ---@type table<string, sim.Class>

@@ -52,6 +52,7 @@ local MAELSTROM = {
   ["unclean shutdown"] = "DOUBT",
   ["unread node"] = "DOUBT",
   ["few answers"] = "DOUBT",
+  ["defects failed"] = "VALID",
 }
 
 policy.CHANGES = {

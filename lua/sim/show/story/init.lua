@@ -6,6 +6,7 @@ local facts = require "sim.diagnosis.facts"
 local fates = require "sim.show.story.fates"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local journal = require "sim.diagnosis.journal"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
@@ -155,15 +156,21 @@ local function outcome_of(op)
   return outcome .. (is_late and " at " .. format.seconds(op.complete_us * 1000) or "")
 end
 
+-- The kind of the warning that describes a finding, if one does.
+local function warning_kind(found)
+  return found.evidence.incident and incidents.label(found.evidence.incident)
+    or found.evidence.group
+end
+
 -- The rows that say what is wrong with a history; none if a problem has ended the run.
 local function evidence_of(run)
   if problem_of(run) then
     return {}
   end
   local verdict, cause = verdicts.of(run), run.decision.cause
-  local warning = cause and cause.evidence.warning
-  if warning then
-    return lists.filter(verdict.rows, function(row) return row.kind == warning.kind end)
+  local kind = cause and warning_kind(cause)
+  if kind then
+    return lists.filter(verdict.rows, function(row) return row.kind == kind end)
   end
   local rows = lists.filter(verdict.rows, function(row)
     return row.severity == "error" and (verdict.kind == "no success" or row.kind ~= "no success")
@@ -381,7 +388,7 @@ function story.failure_us(run)
   local problem, cause = problem_of(run), run.decision.cause
   if problem then
     return problem.time // 1000
-  elseif cause and cause.evidence.warning then
+  elseif cause and warning_kind(cause) then
     return cause.time and cause.time // 1000
   end
   return cause and witness_of(run, evidence_of(run)).end_us

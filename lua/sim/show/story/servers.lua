@@ -69,7 +69,7 @@ local function tell_clients(story, exchanges, add)
   local host = story.run.cluster.servers.client_host
   for _, op in ipairs(detailed_operations(story)) do
     local sender = host and { id = host, name = "the client program" }
-      or { id = story.run.client_of[op], name = client_name(op, story.operations) }
+      or { id = story.run.client_of[op.invoke_index], name = client_name(op, story.operations) }
     sender.roles = story.run.opts.roles
     requests.tell_of_client(exchanges, op, sender, add)
   end

@@ -2,9 +2,11 @@
 
 local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
+local exit_warnings = require "sim.run.exit_warnings"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local records = require "sim.record"
 local stale = require "sim.services.stale"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
@@ -45,7 +47,7 @@ local PHRASES = {
   ["history"] = refuted, ["inconclusive"] = refuted, ["nothing to judge"] = refuted,
   ["undecided"] = unknown, ["too little"] = unknown,
   ["interrupted"] = function() return "interrupted; these results are incomplete" end,
-  ["cannot judge"] = function(found) return found.node .. ": " .. found.evidence.warning.text end,
+  ["cannot judge"] = function(found) return found.node .. ": " .. found.evidence.incident.text end,
   ["diverged"] = function(found)
     local wrong = {}
     convergence.bad(found.evidence.result, wrong)
@@ -84,6 +86,9 @@ local PHRASES = {
 ---@param run sim.Run
 ---@return string
 function headline.phrase(found, run)
+  if found.evidence.exit then
+    return exit_warnings.summary(run, found.evidence.exit)
+  end
   local phrase = PHRASES[found.code]
   return phrase and phrase(found, run) or found.evidence.summary or "1 problem in the nodes"
 end
@@ -164,7 +169,7 @@ local function good(run, decision)
     text = ("nothing is wrong in %s, which is too little for %s"):format(
       format.count(#run.history, "operation"), checker_of(run))
   else
-    text = words[run.workload].good(run.results.workload, run)
+    text = words[run.workload].good(run.results.workload, records.for_workload(run))
   end
   local failed, unasked = ending.unchecked(run)
   local ids = lists.append(lists.map(failed, function(op) return op.node end), unasked)

@@ -84,12 +84,9 @@ end
 local function add_warnings(run, decision, add)
   local fatal = finding.fatal(run.findings)
   local crash = fatal and fatal.evidence.problem.crash -- the headline has it
-  local limits = lists.map(finding.all(run.findings, "cannot judge"), function(limit)
-    return limit.evidence.warning
-  end)
   for _, warning in ipairs(run.warnings) do
     local is_harmless = warning.kind == misreads.FIELDS and decision.mark == "VALID"
-    if warning.text ~= crash and not lists.contains(limits, warning) and not is_harmless then
+    if warning.text ~= crash and not warning["our-limit"] and not is_harmless then
       local count = warning.count > 1 and format.whole(warning.count) .. ", first: " or ""
       local when = warning.time and " at " .. format.seconds(warning.time) or ""
       local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"

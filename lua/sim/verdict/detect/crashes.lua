@@ -1,7 +1,7 @@
 --- Finds the problems that ended a run, and the errors after which a node went on.
 
 local finding = require "sim.verdict.finding"
-local warnings = require "sim.base.warnings"
+local incidents = require "sim.record.incidents"
 
 local SOURCE_LINE = "[%w_.-]+%.%a+:%d+" -- in the error of a program
 
@@ -34,7 +34,7 @@ end
 ---@param run sim.Run
 ---@param report sim.Report
 return function(run, report)
-  local raised = warnings.find(run.warnings, "script errors") ---@type sim.Warning?
+  local raised = incidents.first(run, "script error")
   for _, problem in ipairs(run.problems) do
     local code = code_of(problem)
     report(code, { node = problem.node, time = problem.time, location = location_of(code, problem),
@@ -47,7 +47,7 @@ return function(run, report)
   if raised then
     local summary = ("script error on %s: %s"):format(raised.node, raised.text)
     report("script error", { node = raised.node, time = raised.time,
-      location = raised.text:match(SOURCE_LINE), evidence = { warning = raised, summary = summary,
-        defect = { kind = raised.kind, summary = summary } } })
+      location = raised.text:match(SOURCE_LINE), evidence = { incident = raised, summary = summary,
+        defect = { kind = incidents.label(raised), summary = summary } } })
   end
 end

@@ -6,11 +6,12 @@ local extension = require "sim.base.extension"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local histories = require "sim.record.history"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
+local records = require "sim.record"
 local replies = require "sim.diagnosis.replies"
 local timeline = require "sim.record.timeline"
-local warnings = require "sim.base.warnings"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
 
@@ -53,28 +54,27 @@ local function had_copies(run)
   end)[1] ~= nil
 end
 
----@alias sim.ProvingWarning "malformed replies"|"second replies"|"unknown requests"
-
--- The kinds of warnings that prove a defect. Each returns its summary, or nil if this run does not.
----@type table<sim.ProvingWarning, fun(warning: sim.Warning, run: sim.Run): string?>
-local OF_WARNINGS = {
-  ["malformed replies"] = function(warning)
-    return format.count(warning.count, "reply is", "replies are") .. " malformed"
+-- The incidents that prove a defect. Each returns its summary, or nil if this run does not.
+---@type table<sim.IncidentKind, fun(incident: sim.Incident, run: sim.Run): string?>
+local OF_INCIDENTS = {
+  ["malformed reply"] = function(incident)
+    return format.count(incident.count, "reply is", "replies are") .. " malformed"
   end,
-  ["second replies"] = function(warning, run)
+  ["second reply"] = function(incident, run)
     if not had_copies(run) then -- else a node may have forwarded the request only once
-      return format.count(warning.count, "request was", "requests were") .. " answered again"
+      return format.count(incident.count, "request was", "requests were") .. " answered again"
     end
   end,
-  ["unknown requests"] = function(warning)
-    return format.count(warning.count, "request has", "requests have")
+  ["unknown request"] = function(incident)
+    return format.count(incident.count, "request has", "requests have")
       .. " a type that the service does not know"
   end,
 }
 
 ---@param proof sim.Proof
 ---@param result table
-local function find_in_history(proof, result)
+---@param report sim.Report
+local function find_in_history(proof, result, report)
   local name, misfit = proof.run.workload, replies.misfit(proof.run)
   if misfit then
     proof:defect("wrong replies", format.count(misfit.count, "reply does not fit its request",
@@ -95,8 +95,7 @@ local function find_in_history(proof, result)
   if prove and extension.is_file(name) then -- it may be a copy of ours, with another checker
     local is_done, why = pcall(prove, result, proof)
     if not is_done then
-      warnings.add(proof.run.warnings, "workload", name, nil,
-        "its function defects failed: " .. tostring(why))
+      report("defects failed", { evidence = { summary = tostring(why) } })
     end
   elseif prove then
     prove(result, proof)
@@ -110,18 +109,20 @@ return function(run, report, checked)
   if run.interrupted then
     return
   end
-  for _, warning in ipairs(run.warnings) do
-    local summary = OF_WARNINGS[warning.kind] and OF_WARNINGS[warning.kind](warning, run)
+  for _, incident in ipairs(run.incidents or {}) do
+    local summary = OF_INCIDENTS[incident.kind] and OF_INCIDENTS[incident.kind](incident, run)
     if summary then
-      report("defect", { node = warning.node, time = warning.time, location = warning.kind,
-        evidence = { warning = warning, summary = summary,
-          defect = { kind = warning.kind, summary = summary } } })
+      local label = incidents.label(incident)
+      report("defect", { node = incident.node, time = incident.time, location = label,
+        evidence = { incident = incident, summary = summary,
+          defect = { kind = label, summary = summary } } })
     end
   end
-  local seen = setmetatable({ history = histories.for_checker(run.history) }, { __index = run })
+  local history = histories.for_checker(records.for_workload(run).history)
+  local seen = setmetatable({ history = history }, { __index = run })
   local proof = setmetatable({ run = seen, details = checked.details, found = {},
     why_lost = function(lost) return losses.find(run, lost) end }, Proof)
-  find_in_history(proof, checked.workload)
+  find_in_history(proof, checked.workload, report)
   for _, defect in ipairs(proof.found) do
     report("defect", { location = defect.kind,
       evidence = { defect = defect, summary = defect.summary } })

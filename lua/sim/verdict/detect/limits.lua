@@ -1,15 +1,15 @@
 --- Finds an interrupt, and the limits of ours that a run met (see sim.diagnosis.our_limits).
 
+local incidents = require "sim.record.incidents"
+
 ---@param run sim.Run
 ---@param report sim.Report
 return function(run, report)
   if run.interrupted then
     report("interrupted", {})
   end
-  for _, warning in ipairs(run.warnings) do
-    if warning["our-limit"] then
-      report("cannot judge", { node = warning.node, time = warning.time, location = warning.kind,
-        evidence = { warning = warning, excuses = warning["our-limit"] } })
-    end
+  for _, limit in ipairs(incidents.all(run, "limit")) do
+    report("cannot judge", { node = limit.node, time = limit.time, location = limit.name,
+      evidence = { incident = limit, excuses = limit.excuses } })
   end
 end

@@ -1,16 +1,16 @@
 --- Finds messages that had no handler, or lacked a field that their handler declares.
 
+local incidents = require "sim.record.incidents"
 local refusals = require "sim.diagnosis.refusals"
-local warnings = require "sim.base.warnings"
 
 ---@param run sim.Run
 ---@param report sim.Report
 return function(run, report)
-  for _, code in ipairs({ refusals.NO_HANDLER, refusals.BAD_FIELD }) do
-    local warning = warnings.find(run.warnings, code) ---@type sim.Warning?
-    if warning then
-      report(code --[[@as sim.Code]], { node = warning.node, time = warning.time,
-        evidence = { warning = warning, summary = warning.summary } })
+  for _, kind in ipairs(refusals.KINDS) do
+    local incident = incidents.first(run, kind)
+    if incident then
+      report(kind --[[@as sim.Code]], { node = incident.node, time = incident.time,
+        evidence = { incident = incident, summary = incident.summary } })
     end
   end
 end

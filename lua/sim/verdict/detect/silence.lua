@@ -2,12 +2,11 @@
 
 local answers = require "sim.record.answers"
 local format = require "sim.base.format"
-local ignored = require "sim.diagnosis.ignored"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local silence = require "sim.diagnosis.silence"
 local sorted = require "hearsay.sorted"
 local timeline = require "sim.record.timeline"
-local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
 local MIN_OPERATIONS = 10 -- of which a share is taken
@@ -105,10 +104,10 @@ return function(run, report)
     report("hung", { node = silences[1].node, time = first_us * 1000,
       evidence = { silences = silences } })
   end
-  local warning = warnings.find(run.warnings, ignored.KIND) ---@type sim.Warning?
-  if warning and warning.summary then
-    report("ignored", { node = warning.node, time = warning.time,
-      evidence = { warning = warning, summary = warning.summary } })
+  local incident = incidents.first(run, "ignored node")
+  if incident and incident.summary then
+    report("ignored", { node = incident.node, time = incident.time,
+      evidence = { incident = incident, summary = incident.summary } })
   end
   if timeline.is_calm(run) then
     judge_failures(run, report)

@@ -1,14 +1,13 @@
 --- Finds a storm of retries that the run outlived. A storm that ends the run is a problem.
 
-local retries = require "sim.services.retries"
-local warnings = require "sim.base.warnings"
+local incidents = require "sim.record.incidents"
 
 ---@param run sim.Run
 ---@param report sim.Report
 return function(run, report)
-  local warning = warnings.find(run.warnings, retries.KIND) ---@type sim.Warning?
-  if warning and warning.summary then
-    report("endless retries", { node = warning.node, time = warning.time,
-      evidence = { warning = warning, summary = warning.summary } })
+  local incident = incidents.first(run, "endless retries")
+  if incident and incident.summary then
+    report("endless retries", { node = incident.node, time = incident.time,
+      evidence = { incident = incident, summary = incident.summary } })
   end
 end

@@ -5,7 +5,10 @@ local dealer = require "sim.explore.dealer"
 local description = require "sim.options.description"
 local exit_warnings = require "sim.run.exit_warnings"
 local faults = require "sim.nemesis.faults"
+local finding = require "sim.verdict.finding"
+local histories = require "sim.record.history"
 local history = dofile("tests/lua/sim/checkers/history.lua")
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
@@ -74,13 +77,14 @@ local function draw_run(seed)
   local workload = pick(random, { "g-set", "g-counter" })
   local run = { opts = OPTS, script = "drawn", workload = workload, policy = "hearsay",
     history = draw_history(random, workload), events = draw_events(random), faults = {},
-    problems = json.array(), warnings = json.array(), start_us = 0, duration_us = 40000000,
+    problems = json.array(), warnings = json.array(), incidents = json.array(), start_us = 0,
+    duration_us = 40000000,
     counts = { clients = none, servers = none }, journal = "" }
   if random:unit() < 0.4 then
     add_fault(run, random, 1)
   end
   if random:unit() < 0.1 then
-    run.warnings[1] = { kind = "second replies", count = 1, node = "n0", text = "" }
+    incidents.add(run, { kind = "second reply", node = "n0", text = "" })
   end
   return run, random
 end
@@ -97,6 +101,46 @@ describe("a record", function()
     local record = judged((draw_run(1)))
     assert.error_matches(function() record.history = {} end, "frozen")
     assert.error_matches(function() record.has_recovered = true end, "frozen")
+  end)
+
+  it("has operations that cannot change", function()
+    local record = judged((draw_run(1)))
+    local before = json.encode(record.history, true)
+    assert.error_matches(function() table.remove(record.history) end, "frozen")
+    assert.error_matches(function() table.insert(record.history, {}) end, "frozen")
+    assert.error_matches(function() record.history[1].outcome = "fail" end, "frozen")
+    histories.copy(record.history)[1].outcome = "fail"
+    assert.equal(before, json.encode(record.history, true))
+  end)
+
+  it("is not changed by its judges, who read none of its warnings", function()
+    for seed = 1, SEEDS do
+      local run, bare = draw_run(seed), draw_run(seed)
+      exit_warnings.collect(run)
+      local before = json.encode({ run.history, run.events, run.incidents, run.warnings }, true)
+      local record = records.freeze(run)
+      results.build(record)
+      assert.equal(before, json.encode({ run.history, record.events, record.incidents,
+        record.warnings }, true))
+      bare.warnings = { { kind = "script errors", count = 1, node = "n0", text = "" } }
+      results.build(bare)
+      assert.same(lists.map(record.findings, finding.outline),
+        lists.map(bare.findings, finding.outline))
+    end
+  end)
+
+  it("has the same verdict with the warnings that 0.8.0 stored for its incidents", function()
+    local count = 0
+    for seed = 1, SEEDS do
+      local live = judged((draw_run(seed)))
+      local old = json.decode(store.encode(live))
+      old.incidents, count = nil, count + #old.incidents
+      local stored = assert(store.meta(json.encode(old)))
+      stored.history, stored.journal = histories.copy(live.history), ""
+      stored.results, stored.details = results.build(stored)
+      assert.same(verdicts.plain(verdicts.of(live)), verdicts.plain(verdicts.of(stored)))
+    end
+    assert.is_true(count > 5)
   end)
 
   it("never gets a better mark by an idle fault", function()

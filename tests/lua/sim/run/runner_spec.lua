@@ -25,7 +25,7 @@ describe("a client", function()
   before_each(function()
     world, got, warned = worlds.new({ seed = 1 }), {}, {}
     world:add("n0", "service", function(body, src) got[#got + 1] = { body = body, src = src } end)
-    client = clients.new(world, "c0", function(...) warned[#warned + 1] = { ... } end)
+    client = clients.new(world, "c0", function(incident) table.insert(warned, incident) end)
   end)
 
   local function reply(request, body)
@@ -66,8 +66,8 @@ describe("a client", function()
     reply(2, { type = "read_ok", n = "new" })
     reply(2, { type = "read_ok", n = "again" })
     assert.same({ 'no reply from n0 within 2.5 s to {"msg_id":1,"type":"read"}', "new" }, answers)
-    assert.same({ { "second replies", "n0", "one request was answered again, with type read_ok" } },
-      warned)
+    assert.same({ { kind = "second reply", node = "n0",
+      text = "one request was answered again, with type read_ok" } }, warned)
   end)
 
   it("has one request at a time, and none after it has left", function()

@@ -1,0 +1,50 @@
+--- A history that cannot be changed: it and its operations are read-only views. The values inside
+--- an operation, such as the list that a read shows, are shared with the original.
+
+local frozen = {}
+
+---@type table<table, sim.Operation[]>
+local originals = setmetatable({}, { __mode = "k" })
+
+---@param key any
+local function refuse(_, key)
+  error(("the history of a run is frozen: cannot set %s"):format(key), 2)
+end
+
+---@param view table
+local function fields_of(view)
+  return next, getmetatable(view).__index, nil
+end
+
+---@param op sim.Operation
+---@return sim.Operation
+local function view_of(op)
+  local meta, kept = { __index = op, __newindex = refuse, __pairs = fields_of }, getmetatable(op)
+  if kept then -- see sim.base.reads
+    meta.count, meta.shared = kept.count, kept.shared
+  end
+  return setmetatable({}, meta)
+end
+
+--- Returns a view of the operations that a list has now.
+---@param ops sim.Operation[]
+---@return sim.Operation[]
+function frozen.new(ops)
+  local own, views = table.move(ops, 1, #ops, 1, {}), {}
+  for at, op in ipairs(own) do
+    views[at] = view_of(op)
+  end
+  local history = setmetatable({}, { __index = views, __newindex = refuse,
+    __len = function() return #views end, __pairs = function() return ipairs(views) end })
+  originals[history] = own
+  return history
+end
+
+--- The operations behind a view, for encoders and for our checkers, which must not change them.
+---@param history sim.Operation[] frozen or not
+---@return sim.Operation[]
+function frozen.original(history)
+  return originals[history] or history
+end
+
+return frozen

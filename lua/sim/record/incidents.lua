@@ -1,0 +1,99 @@
+--- The events of a run from which a finding may follow, apart from those of a node's life
+--- (sim.record.events). A run keeps the first incident of each kind, and counts the others.
+---
+--- Each incident also gets a warning, for people. No detector reads warnings.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local schema = require "sim.base.schema"
+local warnings = require "sim.base.warnings"
+
+---@alias sim.IncidentKind
+---| "script error" # a node logged an uncaught error
+---| "broken fact"
+---| "no handler"
+---| "bad field"
+---| "endless retries"
+---| "ignored node" # the world no longer reads it
+---| "malformed reply"
+---| "second reply"
+---| "unknown request" # of a type that a service does not know
+---| "limit" # of the simulator or the machine, see sim.diagnosis.our_limits
+
+---@class (exact) sim.Incident
+---@field kind sim.IncidentKind
+---@field node string
+---@field text string
+---@field time integer? nanoseconds since the load began
+---@field count integer? default: 1
+---@field summary string? for the verdict
+---@field advice string? a further row
+---@field rule string? of a broken fact, as in sim.Problem
+---@field name string? of a limit
+---@field excuses sim.Excuses? of a limit
+
+---@alias sim.Note fun(incident: sim.Incident)
+
+local incidents = {}
+
+--- The `kind` of each incident's warning. That of a limit is its name.
+---@type table<sim.IncidentKind, string>
+incidents.LABELS = {
+  ["script error"] = "script errors", ["broken fact"] = "broken facts",
+  ["no handler"] = "no handler", ["bad field"] = "bad field",
+  ["endless retries"] = "endless retries", ["ignored node"] = "ignored nodes",
+  ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",
+  ["unknown request"] = "unknown requests", ["limit"] = "limit",
+}
+
+local text, integer = schema.text, schema.integer
+
+--- The schema of a list of incidents in a file.
+incidents.schema = schema.list(schema.object(
+  { kind = text, node = text, text = text, count = integer },
+  { time = integer, summary = text, rule = text, name = text, excuses = text }, schema.any))
+
+--- The `kind` of an incident's warning.
+---@param incident sim.Incident
+---@return string
+function incidents.label(incident)
+  return incident.name or incidents.LABELS[incident.kind]
+end
+
+--- The incidents of a kind. Only limits can be several.
+---@param run sim.Run
+---@param kind sim.IncidentKind
+---@return sim.Incident[]
+function incidents.all(run, kind)
+  assert(incidents.LABELS[kind], "not the kind of an incident")
+  return lists.filter(run.incidents or {}, function(incident) return incident.kind == kind end)
+end
+
+---@param run sim.Run
+---@param kind sim.IncidentKind
+---@return sim.Incident?
+function incidents.first(run, kind)
+  return incidents.all(run, kind)[1]
+end
+
+--- Records an incident and its warning. The warnings of limits come first.
+---@param run {incidents: sim.Incident[], warnings: sim.Warning[]} that still goes on
+---@param incident sim.Incident
+function incidents.add(run, incident)
+  local same_kind = incidents.all(run --[[@as sim.Run]], incident.kind)
+  local label = incidents.label(incident)
+  local earlier = lists.find(same_kind, function(other) return other.name == incident.name end)
+  incident.count, incident.text = incident.count or 1, format.clean(incident.text)
+  if earlier then
+    earlier.count = earlier.count + incident.count
+    warnings.find(run.warnings, label).count = earlier.count
+    return
+  end
+  table.insert(run.incidents, incident)
+  table.insert(run.warnings, 1 + (incident.kind == "limit" and #same_kind or #run.warnings),
+    { kind = label, count = incident.count, node = incident.node, time = incident.time,
+      text = incident.text, summary = incident.summary, advice = incident.advice,
+      rule = incident.rule, ["our-limit"] = incident.excuses })
+end
+
+return incidents
