@@ -149,6 +149,7 @@ function counter.new(only_grows)
     final = workloads.once("read"),
     is_behind = is_behind(only_grows),
     new_work = only_grows and GROWTH or nil,
+    checks_probes = true,
     is_vague = true,
     contents = workloads.one_read("value", function(op) return { { "sum", op.result } } end),
     check = checker.check,

@@ -15,6 +15,7 @@ local echo = {
   },
   at_random = true,
   check = require("sim.checkers.echo").check,
+  checks_probes = true,
 }
 
 function echo.generator(_, random)

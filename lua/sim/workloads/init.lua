@@ -19,6 +19,8 @@
 --                  get more time, see sim.run.settle.final_operations
 --   new_work       for --recovery: a change that the operation "read" must show, see
 --                  sim.run.settle.shows_changes
+--   checks_probes  true if `check` can also judge the probes of --recovery: operations from the
+--                  generator in any order, each by a new process. See sim.run.settle.last_reads
 --   declines       the errors with which a working node says no; a challenge counts them as served
 --   styles         other generators, by the names that --load-style takes. They should let a lost
 --                  or repeated change reach a client; explore draws them in most seeds

@@ -35,6 +35,7 @@ local lin_kv = {
   at_random = true,
   is_patient = true,
   check = linearizable.check,
+  checks_probes = true,
   has_too_little = function() return false end,
 }
 

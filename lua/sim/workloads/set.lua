@@ -141,19 +141,10 @@ local function keys_of(read)
   return has
 end
 
--- Whether a final read lacks an element whose add was acknowledged.
+-- Whether the last reads lack an element that was acknowledged, or that an earlier read has shown.
 local function is_behind(history)
-  for _, read in ipairs(history) do
-    if read.final and read.outcome == "ok" then
-      local has = keys_of(read)
-      for _, op in ipairs(history) do
-        if op.f ~= "read" and op.outcome == "ok" and not has[value.key(op.value)] then
-          return true
-        end
-      end
-    end
-  end
-  return false
+  local result, details = set_full.check(history)
+  return result["lost-count"] > 0 or details.lacking[1] ~= nil
 end
 
 local function shows(element, _, result)
@@ -169,6 +160,7 @@ function set.new(add, noun, operations)
     generator = generator(add),
     final = workloads.once("read"),
     is_behind = is_behind,
+    checks_probes = true,
     new_work = { f = add, shows = shows },
     contents = workloads.one_read(noun),
     check = set_full.check,

@@ -316,6 +316,7 @@ function txn.workload(write)
       end)[1] ~= nil
     end,
     check = function(history, opts) return checker.check(history, opts, is_list) end,
+    checks_probes = true,
     defects = function(result, proof) defects(result, proof, is_list) end,
     has_too_little = function(result) return not anomalies_of(result)[1] end,
     symptoms = anomalies_of,

@@ -10,6 +10,7 @@ local value = require "sim.base.value"
 local unique_ids = {
   operations = { generate = { reply = { id = schema.any } } },
   is_patient = true,
+  checks_probes = true,
   has_too_little = function() return false end,
   check = require("sim.checkers.unique_ids").check,
 }

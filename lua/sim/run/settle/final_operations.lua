@@ -1,6 +1,6 @@
 --- The final operations of a workload, such as a last read at each node. Maelstrom makes them once,
---- and so do the runs that it could make. For real servers that recover from a fault they are
---- repeated, until each node has answered and no value is missing.
+--- and so do the runs that it could make. For real servers they are repeated while a value is
+--- missing, and after a fault also until each node has answered.
 
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
@@ -73,15 +73,15 @@ local function attempt(run, progress)
   perform_all(run)
   progress.is_behind = progress.seconds > 0 and run.rules.is_behind
     and run.rules.is_behind(histories.for_checker(run.history))
-  return are_answered(run, first) and not progress.is_behind
+  local needs_answers = timeline.struck(run)[1] or run.round
+  return not progress.is_behind and (not needs_answers or are_answered(run, first))
 end
 
 ---@type sim.Check
 return {
   applies = function(run) return run.rules.final end,
   seconds = function(run)
-    local may_recover = run.opts.engine.server and timeline.struck(run)[1]
-      and ending.has_majority(run)
+    local may_recover = run.opts.engine.server and ending.has_majority(run)
     return not may_recover and 0 or nil
   end,
   pause = 1,

@@ -7,6 +7,7 @@ local final_operations = require "sim.run.settle.final_operations"
 local lists = require "sim.base.lists"
 local read_back = require "sim.run.load.read_back"
 local requests = require "sim.run.requests"
+local timeline = require "sim.record.timeline"
 local value = require "sim.base.value"
 
 local LAST_READS = 400 -- about so many at the end, but one at least for each thing that was changed
@@ -114,7 +115,10 @@ end
 ---@type sim.Check
 return {
   applies = function(run) return run.opts.read_back and not run.opts.load end,
-  seconds = final_operations.seconds, pause = final_operations.pause,
+  seconds = function(run)
+    return not timeline.struck(run)[1] and 0 or final_operations.seconds(run)
+  end,
+  pause = final_operations.pause,
   attempt = function(run, progress)
     progress.is_unanswered = read_everywhere(run, all_reads(run))
     return not (progress.is_unanswered and read_back.has_room(run))
