@@ -362,6 +362,8 @@ static const char *name_of_note(enum turn_note kind)
     return "unreachable";
   case TURN_NOTE_EXIT:
     return "exit";
+  case TURN_NOTE_CRASH:
+    return "crash";
   case TURN_NOTE_DAEMON:
     return "daemon";
   case TURN_NOTE_DISK:
@@ -408,7 +410,7 @@ static const char *name_of_note(enum turn_note kind)
 /*** What the engine of a program has noted about it, newest first.
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
- *   program ended; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
+ *   program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
  *   "busy", for the last second;
  *   "listens" or "listens locally", a port; "input", of `prepare`; or
  *   for the paths of files "program", "wrote", "sought", "locked", "bytecode"

@@ -55,14 +55,24 @@ enum turn_status {
   TURN_FAILED = -2 /* a note says why */
 };
 
+/* What follows the exit of a program. */
+enum turn_sequel {
+  TURN_STAYS_DOWN,
+  TURN_RESTARTS,
+  TURN_LOOPS /* it restarts, and has ended within a second of its start several times in a row */
+};
+
 enum turn_note {
   TURN_NOTE_FAILURE = 'f',     /* an enum ending, then a sentence that follows the node's name */
   TURN_NOTE_REFUSAL = 'r',     /* what the program did, as in "called mkfifo" */
   TURN_NOTE_UNREACHABLE = 'u', /* an address outside the simulation that a server has tried */
   TURN_NOTE_DAEMON = 'D',      /* a program has succeeded, and left a process behind */
 
-  /* 1 if the program starts again, or 0; its signal, or 0; and words: "1 0 exited with status 3" */
+  /* Three numbers and words, as in "1 0 3 exited with status 3". The first is an enum turn_sequel,
+   * the second the signal or 0, the third the status or 0. */
   TURN_NOTE_EXIT = 'R',
+  TURN_NOTE_CRASH =
+    'K', /* the same, for a child of a program that a signal with a core has ended */
 
   /* These have no text. */
   TURN_NOTE_SHUT_DOWN = 'H', /* all programs have ended after SIGTERM */

@@ -330,7 +330,8 @@ static void take_disk_notes(struct member *m, struct slice rest)
         world_take_disk_call(m, (enum disk_call)call, (enum disk_outcome)outcome, rest.data + 3);
       if (m->disk.has_failed && !had_failed)
         keep_note(m, TURN_NOTE_DISK, rest.data + 3);
-    } else if (rest.data[0] == TURN_NOTE_EXIT && rest.data[1] == '1' && m->disk.was_damaged) {
+    } else if (rest.data[0] == TURN_NOTE_EXIT && rest.data[1] != '0' + TURN_STAYS_DOWN &&
+               m->disk.was_damaged) {
       (void)world_excuse(m); /* a restart does not help: it needs a repair */
     }
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};

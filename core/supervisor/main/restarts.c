@@ -1,7 +1,7 @@
 #include "supervisor/main/restarts.h"
 
-#include "supervisor/main/exits.h"
 #include "supervisor/scheduler/threads.h"
+#include "supervisor/tracee/exits.h"
 
 #include <signal.h>
 
@@ -32,7 +32,7 @@ static int64_t next_pause(const struct process *old)
 void restarts_replace_root(const struct launch *how)
 {
   struct process *old = node.root;
-  exits_report(old->status, 1);
+  exits_report(old->status, next_pause(old) == MAX_PAUSE ? TURN_LOOPS : TURN_RESTARTS);
   for (struct process *p; (p = left_behind(old)) != NULL;)
     threads_signal(p, NULL, &(siginfo_t){.si_signo = SIGKILL});
   old->is_root = 0;

@@ -1,7 +1,7 @@
 #include "supervisor/main/shutdown.h"
 
-#include "supervisor/main/exits.h"
 #include "supervisor/scheduler/threads.h"
+#include "supervisor/tracee/exits.h"
 #include "supervisor/tracee/notes.h"
 
 #include <signal.h>
@@ -65,7 +65,7 @@ int shutdown_take_exit(void)
 {
   if (!has_begun)
     return 0;
-  exits_report(node.root->status, 0);
+  exits_report(node.root->status, TURN_STAYS_DOWN);
   node.root->is_root = 0;
   terminate_orphans(node.root->command);
   struct process *next = next_root();

@@ -8,7 +8,6 @@
 #include "supervisor/files/usage.h"
 #include "supervisor/main/call_table.h"
 #include "supervisor/main/dump.h"
-#include "supervisor/main/exits.h"
 #include "supervisor/main/launch.h"
 #include "supervisor/main/placement.h"
 #include "supervisor/main/rerun.h"
@@ -19,6 +18,7 @@
 #include "supervisor/scheduler/shortcuts.h"
 #include "supervisor/scheduler/threads.h"
 #include "supervisor/tracee/core_file.h"
+#include "supervisor/tracee/exits.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/shared_pages.h"
 #include "wire/turn.h"
@@ -120,7 +120,7 @@ static int status_of_node(void)
   notes_explain_end(bytes_slice(&node.output[1]));
   if (node.root->programs == 0 || server_lacks_command()) /* its stderr says why */
     node_fail(ENDING_NOT_STARTED, "could not be started");
-  exits_report(node.root->status, 0);
+  exits_report(node.root->status, TURN_STAYS_DOWN);
   if (WIFSIGNALED(node.root->status))
     node_fail(ENDING_EXITED, "was killed by signal %d (%s)", WTERMSIG(node.root->status),
               strsignal(WTERMSIG(node.root->status)));

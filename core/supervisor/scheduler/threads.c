@@ -5,6 +5,7 @@
 #include "supervisor/scheduler/signals.h"
 #include "supervisor/scheduler/spinning.h"
 #include "supervisor/tracee/core_file.h"
+#include "supervisor/tracee/exits.h"
 #include "supervisor/tracee/inject.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
@@ -181,6 +182,8 @@ static void take_note(pid_t tid, int status)
       (void)close(p->pidfd);
       leave_memory(p);
       bury(p);
+      if (!p->is_root)
+        exits_report_child(status);
       if (p->is_root && !node.root->has_ended)
         node.root = p;
     }

@@ -121,6 +121,9 @@ local function print_failure(failed, opts, has_command)
     io.stdout:write(("seed %d: %s\n"):format(failed.seed, format.clean(failed.verdict)),
       (has_command or not can_shrink(failed)) and ("  %s\n"):format(format.clean(failed.command))
         or "")
+    for _, remedy in ipairs(verdicts.remedies(failed[verdicts.KEY] or {})) do
+      io.stdout:write(format.clean(remedy), "\n")
+    end
     if failed.parting then
       io.stdout:write(table.concat(repetition.lines(failed.parting), "\n"), "\n")
     elseif failed["may-not-repeat"] then
@@ -155,6 +158,9 @@ local function print_tried(totals, verdict, look)
       format.count(of.seeds, "seed")) or ("In %s, first in seed %d: %s."):format(
       format.count(of.seeds, "seed"), of.seed, format.clean(of.text)), look)
     io.stdout:write("  ", format.clean(of.command), "\n")
+    if of.remedy then
+      print_wrapped(format.clean(of.remedy), look)
+    end
   end
   for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
     print_wrapped(line, look)

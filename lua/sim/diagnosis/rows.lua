@@ -9,7 +9,7 @@
 ---@field label string empty if it continues the row before
 ---@field text string
 ---@field severity sim.Severity
----@field about "nodes"|"history"|"simulator"
+---@field about "nodes"|"history"|"simulator"|"options"
 ---@field kind string? of the warning behind it; or "problem", or "no success"
 ---@field log string? the log of a node that has more, below the folder of the run
 ---@field case any the part of the checker's result that it is about

@@ -37,6 +37,7 @@ local verdicts = require "sim.show.verdict"
 ---@field seed integer the first
 ---@field text string of that one
 ---@field command string
+---@field remedy string? names the option with which a user says that it is by design
 
 ---@class sim.Totals
 ---@field seeds integer
@@ -91,7 +92,7 @@ local PART = schema.object({
   survey = text, largest = schema.object({ nodes = integer, operations = integer }),
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
-    command = text })) }, any)
+    command = text }, { remedy = text })) }, any)
 
 --- Totals of no seeds.
 ---@param situations string[] the names of those that should sometimes happen
@@ -138,6 +139,7 @@ local function add_doubts(sum, more)
       same.seeds = same.seeds + of.seeds
       if of.seed < same.seed then
         same.seed, same.text, same.command = of.seed, of.text, of.command
+        same.remedy = of.remedy
       end
     end
   end
@@ -230,7 +232,7 @@ function totals.add(self, seed, outcome, origin)
     ["checker-error"] = outcome.checker_error
       and ("in seed %d, %s"):format(seed, outcome.checker_error),
     doubts = { outcome.doubt and { kind = verdict.kind, seeds = 1, seed = seed,
-      text = outcome.doubt, command = outcome.command } },
+      text = outcome.doubt, command = outcome.command, remedy = verdicts.remedies(verdict)[1] } },
     doubt = outcome.doubt and ("in seed %d, %s"):format(seed, outcome.doubt),
     ["cannot-judge"] = verdict.kind == "cannot judge" and reason or nil })
   return failed

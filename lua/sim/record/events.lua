@@ -12,7 +12,7 @@ local timeline = require "sim.record.timeline"
 ---| "killed"
 ---| "power lost"
 ---| "started" # again, after a fault
----| "exited" # a program under the supervisor has ended by itself
+---| "exited" # a program under the supervisor has ended by itself, or a child of it has crashed
 ---| "disk failed" # the first failed call since the node started
 ---| "disk damaged"
 
@@ -22,6 +22,9 @@ local timeline = require "sim.record.timeline"
 ---@field time_us integer by the clock of the world
 ---@field signal integer? the signal that caused an exit, also behind a shell
 ---@field is_restarted boolean? the supervisor starts the program again after this exit
+---@field is_looping true? it has ended within a second of its start, several times in a row
+---@field is_clean true? the status of the exit is 0
+---@field is_child true? a program has started this process
 ---@field how string? an exit in words, such as "exited with status 1"
 ---@field last_error string? the line of the log that explains an exit
 ---@field summary string? of an exit that 0.7.0 has stored, which has no `how`

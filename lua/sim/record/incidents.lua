@@ -18,6 +18,7 @@ local warnings = require "sim.base.warnings"
 ---| "malformed reply"
 ---| "second reply"
 ---| "unknown request" # of a type that a service does not know
+---| "degraded" # servers do worse than without the faults, see sim.run.settle.as_control
 ---| "limit" # of the simulator or the machine, see sim.diagnosis.our_limits
 
 ---@class (exact) sim.Incident
@@ -43,7 +44,7 @@ incidents.LABELS = {
   ["no handler"] = "no handler", ["bad field"] = "bad field",
   ["endless retries"] = "endless retries", ["ignored node"] = "ignored nodes",
   ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",
-  ["unknown request"] = "unknown requests", ["limit"] = "limit",
+  ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",
 }
 
 local text, integer = schema.text, schema.integer

@@ -1,8 +1,7 @@
---- Turns what an engine has noted about a node into events: exits, and errors of its disk.
+--- Turns what an engine has noted about a node into events: exits, crashes, and errors of its disk.
 
 local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"
-local lists = require "sim.base.lists"
 
 --- Reads the notes of one node, each of them once.
 ---@class sim.NoteReader
@@ -16,15 +15,18 @@ Reader.__index = Reader
 local engine_notes = {}
 
 local LOG_BYTES, COLUMNS = 64 << 10, 200
+local STAYS_DOWN, LOOPS = "0", "2" -- see enum turn_sequel
 
 --- Parses the note of an exit, see TURN_NOTE_EXIT in core/wire/turn.h.
 ---@param id string
 ---@param note {text: string, time_us: integer}
 ---@return sim.NodeEvent
 function engine_notes.exit(id, note)
-  local restarts, signal, how = note.text:match("^([01]) (%d+) (.*)$")
+  local sequel, signal, status, how = note.text:match("^(%d) (%d+) (%d+) (.*)$")
   return { kind = "exited", node = id, time_us = note.time_us, how = how,
-    is_restarted = restarts == "1", signal = signal ~= "0" and tonumber(signal) or nil }
+    is_restarted = sequel ~= STAYS_DOWN, is_looping = sequel == LOOPS or nil,
+    signal = signal ~= "0" and tonumber(signal) or nil,
+    is_clean = signal == "0" and status == "0" or nil }
 end
 
 ---@param world table
@@ -46,6 +48,17 @@ function Reader:unread(kind)
   return unread
 end
 
+-- Puts an event in front of those that are not earlier.
+---@param events sim.NodeEvent[]
+---@param event sim.NodeEvent
+local function insert_in_order(events, event)
+  local at = #events + 1
+  while at > 1 and events[at - 1].time_us >= event.time_us do
+    at = at - 1
+  end
+  table.insert(events, at, event)
+end
+
 --- The events since the last call, in order.
 ---@return sim.NodeEvent[]
 function Reader:read()
@@ -59,10 +72,13 @@ function Reader:read()
     self.log_bytes = note.log_bytes
     table.insert(events, event)
   end
+  for _, note in ipairs(self:unread("crash")) do
+    local event = engine_notes.exit(self.id, note)
+    event.is_child = true
+    insert_in_order(events, event)
+  end
   for _, note in ipairs(self:unread("disk failed")) do
-    local earlier = lists.filter(events, function(event) return event.time_us < note.time_us end)
-    table.insert(events, #earlier + 1,
-      { kind = "disk failed", node = self.id, time_us = note.time_us })
+    insert_in_order(events, { kind = "disk failed", node = self.id, time_us = note.time_us })
   end
   return events
 end

@@ -21,9 +21,12 @@ end
 ---@return string
 function exit_warnings.summary(run, exit)
   local event = exit.event
+  local node = roles.label(run.opts.roles, event.node)
+  if event.is_child then
+    return ("a child process of %s %s"):format(node, event.how)
+  end
   local when = event.is_restarted and (WHEN[exit.cause] or "") or " after SIGTERM"
-  return event.summary or ("%s %s%s%s"):format(roles.label(run.opts.roles, event.node), event.how,
-    when, exit_warnings.quote(event))
+  return event.summary or ("%s %s%s%s"):format(node, event.how, when, exit_warnings.quote(event))
 end
 
 ---@param run sim.Run
@@ -38,7 +41,8 @@ local function warning_of(run, group)
   end
   return { kind = group.kind, count = #group.list, node = event.node, cause = exit.cause,
     time = time_us >= 0 and time_us * 1000 or nil,
-    text = ("a program %s%s%s"):format(event.how, sequel, quote),
+    text = event.is_child and "a child process " .. event.how
+      or ("a program %s%s%s"):format(event.how, sequel, quote),
     summary = exit_warnings.summary(run, exit) }
 end
 

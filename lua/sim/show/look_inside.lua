@@ -18,7 +18,8 @@ look_inside.HEADING = "To look inside the nodes"
 function look_inside.is_worth(run)
   local mark = verdicts.of(run).mark
   return mark == "INVALID" or mark == "DEFECT"
-    or mark == "DOUBT" and finding.first(run.findings or {}, "restarted", "unclean shutdown") ~= nil
+    or mark == "DOUBT"
+      and finding.first(run.findings or {}, "restarted", "unclean shutdown", "crashed child") ~= nil
 end
 
 --- Returns the command; nil for a run that does not repeat.

@@ -5,10 +5,13 @@ local lists = require "sim.base.lists"
 local timeline = require "sim.record.timeline"
 
 ---@alias sim.ExitCause "disk"|"memory"|"shutdown"|"no restart"|"start"|"fault"|"none"
+---| "child"|"finished"
 
 --- The circumstances of an exit. A rule names only those that matter to it.
 ---@class sim.Circumstances
 ---@field is_restarted boolean? by `restart`
+---@field is_child boolean? a program has started the process
+---@field is_clean boolean? the status is 0
 ---@field is_stopping boolean? the node has had SIGTERM
 ---@field is_set_up boolean? the first start of the servers is over
 ---@field has_bad_disk boolean? a call has failed, or a file is damaged
@@ -31,23 +34,28 @@ local exits = {}
 
 local MEMORY_FAULTS = { 4, 7, 11 } -- SIGILL, SIGBUS, SIGSEGV
 local ABORTS = { 5, 6, 8, 31 } -- SIGTRAP, SIGABRT, SIGFPE, SIGSYS
+local PASSED_ON_US = 100000 -- in which a shell or a launcher ends after its child
 
 -- The first rule that fits decides.
 ---@type sim.ExitRule[]
 local RULES = {
+  { when = { is_child = true, has_bad_disk = true, is_abort = true }, cause = "disk" },
+  { when = { is_child = true }, cause = "child", code = "crashed child" },
   { when = { has_bad_disk = true, is_restarted = false }, cause = "disk" },
   { when = { is_memory_fault = true }, cause = "memory", code = "exited" },
   { when = { is_stopping = true, is_abort = true }, cause = "shutdown", code = "unclean shutdown" },
   { when = { is_stopping = true }, cause = "shutdown" },
   { when = { is_restarted = false }, cause = "no restart", code = "exited" },
   { when = { is_set_up = false }, cause = "start" },
+  { when = { is_clean = true }, cause = "finished" }, -- sim.run.settle.steady looks for a loop
   { when = { has_bad_disk = true }, cause = "disk" },
   { when = { is_calm = false }, cause = "fault", code = "restarted" },
   { when = {}, cause = "none", code = "exited" },
 }
 
 ---@type table<sim.Code, integer>
-local GRAVITY = { ["unclean shutdown"] = 1, ["restarted"] = 1, ["exited"] = 2 }
+local GRAVITY = { ["unclean shutdown"] = 1, ["restarted"] = 1, ["crashed child"] = 1,
+  ["exited"] = 2 }
 
 ---@param rule sim.ExitRule
 ---@param seen sim.Circumstances
@@ -68,15 +76,36 @@ function exits.is_crash(event)
   return lists.contains(MEMORY_FAULTS, event.signal) or lists.contains(ABORTS, event.signal)
 end
 
+-- The exits, without the children that did not crash, or whose program ended by their signal.
+---@param events sim.NodeEvent[]
+---@return {event: sim.NodeEvent, state: sim.NodeState}[]
+local function moments_of(events)
+  local all = timeline.moments(events, "exited")
+  local of_programs = lists.filter(all, function(moment) return not moment.event.is_child end)
+  local function is_passed_on(child)
+    return lists.find(of_programs, function(moment)
+      local exit, later_us = moment.event, moment.event.time_us - child.time_us
+      return exit.node == child.node and exit.signal == child.signal
+        and later_us >= 0 and later_us <= PASSED_ON_US
+    end)
+  end
+  return lists.filter(all, function(moment)
+    local event = moment.event
+    return not event.is_child or exits.is_crash(event) and not is_passed_on(event)
+  end)
+end
+
 --- Judges all exits of a run.
 ---@param run sim.Run
 ---@return sim.Exit[]
 function exits.judge(run)
-  return lists.map(timeline.moments(run.events or {}, "exited"), function(moment)
+  return lists.map(moments_of(run.events or {}), function(moment)
     local event, state = moment.event, moment.state
     ---@type sim.Circumstances
     local seen = {
       is_restarted = event.is_restarted == true,
+      is_child = event.is_child == true,
+      is_clean = event.is_clean == true,
       is_stopping = state.process == "stopping" and not event.is_restarted,
       is_set_up = state.is_set_up,
       has_bad_disk = state.has_disk_error or state.is_damaged,
@@ -86,7 +115,7 @@ function exits.judge(run)
     }
     local rule = assert(lists.find(RULES, function(one) return fits(one, seen) end))
     return { event = event, cause = rule.cause, code = rule.code,
-      is_fatal = rule.code ~= nil and not (seen.is_restarted or seen.is_stopping) }
+      is_fatal = rule.code ~= nil and not (seen.is_restarted or seen.is_stopping or seen.is_child) }
   end)
 end
 
@@ -105,22 +134,25 @@ function exits.worst(list)
 end
 
 ---@class sim.ExitGroup
----@field kind "restarts"|"exits" of the warning that describes it
+---@field kind "restarts"|"exits"|"crashes" of the warning that describes it
 ---@field list sim.Exit[]
 
 --- The exits that a verdict mentions, apart from one that has ended the run: that is a problem.
 ---@param run sim.Run
 ---@return sim.ExitGroup[]
 function exits.groups(run)
-  local restarts, others = {}, {}
+  local restarts, others, crashes = {}, {}, {}
   for _, exit in ipairs(exits.judge(run)) do
     if exit.event.is_restarted then
       table.insert(restarts, exit)
+    elseif exit.code and exit.event.is_child then
+      table.insert(crashes, exit)
     elseif exit.code and not exit.is_fatal then
       table.insert(others, exit)
     end
   end
-  return { { kind = "restarts", list = restarts }, { kind = "exits", list = others } }
+  return { { kind = "restarts", list = restarts }, { kind = "exits", list = others },
+    { kind = "crashes", list = crashes } }
 end
 
 return exits

@@ -34,6 +34,8 @@ local lists = require "sim.base.lists"
 ---| "mostly fails"
 ---| "restarted"
 ---| "unclean shutdown"
+---| "crashed child"
+---| "degraded"
 ---| "unread node"
 ---| "few answers"
 ---| "defects failed"
@@ -95,14 +97,15 @@ finding.CODES = {
   entry("cannot judge", "limit", "a simulator limit; it counts only if it explains a failure"),
   entry("broken fact", "violation", "a node broke a fact that the program states"),
   entry("endless loop", "crash", "a handler or timer never returned"),
-  entry("exited", "crash", "a node ended by itself; with `restart`, only without a fault or by a "
-    .. "segmentation fault"),
+  entry("exited", "crash", "a node ended by itself; with `restart`, only by a segmentation fault, "
+    .. "or by an error without a fault"),
   entry("long line", "crash", "a node wrote a line that is too long"),
   entry("storm", "crash", "a storm of messages ended the run"),
   entry("standstill", "crash", "time stood still"),
   entry("no answer", "hang", "a node did not answer at its start"),
   entry("script error", "crash", "a node logged an uncaught error; a server's log does not count"),
-  entry("stuck", "hang", "a node did not serve within `--recovery`"),
+  entry("stuck", "hang", "a node did not serve within `--recovery`, or servers fail more requests "
+    .. "than without the faults"),
   entry("history", "violation", "the checker refutes the history"),
   entry("diverged", "violation", "the nodes differ under `--converge`"),
   entry("defect", "violation", "the run proves a defect that the checker overlooks"),
@@ -124,6 +127,9 @@ finding.CODES = {
   entry("restarted", "crash",
     "a server's program exited after a fault, and `restart` covered that"),
   entry("unclean shutdown", "crash", "a server's program aborted after SIGTERM"),
+  entry("crashed child", "crash", "a child process of a program died of a signal such as SIGSEGV"),
+  entry("degraded", "hang", "after `--recovery`, servers are slower than without the faults, or "
+    .. "still improving"),
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),

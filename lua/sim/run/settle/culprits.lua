@@ -16,14 +16,16 @@ local culprits = {
 local SECOND_US = 1000000 -- that a note "busy" stands for
 local MIN_SPIN_US = 3 * SECOND_US
 
---- An exit of the last few seconds, after which the program was started again.
+--- An exit of the last few seconds, after which the program was started again. One with
+--- status 0 counts only if the program loops.
 ---@param run sim.Driver
 ---@return sim.NodeEvent?
 function culprits.recent_exit(run)
   run.cluster:take_notes(run.opts.nodes)
   local recent = lists.find(timeline.moments(run.events, "exited"), function(moment)
-    return moment.event.is_restarted and moment.state.is_set_up
-      and run.world:now_us() - moment.event.time_us < culprits.STEADY * 1e6
+    local exit = moment.event
+    return exit.is_restarted and moment.state.is_set_up and (exit.is_looping or not exit.is_clean)
+      and run.world:now_us() - exit.time_us < culprits.STEADY * 1e6
   end)
   return recent and recent.event
 end

@@ -108,8 +108,8 @@ local function tell_exits(run, add)
       local event = all[i]
       local more = i == MAX_RESTARTS and all[i + 1]
         and (" (%s)"):format(format.count(#all - i, "more exit")) or ""
-      add(event.time_us - run.start_us, "message", ("a program of %s %s%s%s%s"):format(
-        roles.name(run.opts.roles, id), event.how,
+      add(event.time_us - run.start_us, "message", ("a %s of %s %s%s%s%s"):format(
+        event.is_child and "child process" or "program", roles.name(run.opts.roles, id), event.how,
         event.is_restarted and ", and starts again" or "", more, exit_warnings.quote(event)), id)
     end
   end

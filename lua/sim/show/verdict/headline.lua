@@ -188,7 +188,8 @@ function headline.reservation(run, decision)
     return nil
   end
   local told = lists.append(stalls_in(decision.findings),
-    finding.all(decision.findings, "restarted", "unclean shutdown", "diverged", "no final read"))
+    finding.all(decision.findings, "restarted", "unclean shutdown", "crashed child", "degraded",
+      "diverged", "no final read"))
   return phrases(told[1] and told or { decision.cause }, run, ", and ")
 end
 

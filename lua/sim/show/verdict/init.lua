@@ -123,6 +123,15 @@ function verdicts.limits(verdict)
   end)
 end
 
+--- The options and fields with which a user says that the finding is by design, as sentences.
+---@param verdict sim.Verdict
+---@return string[]
+function verdicts.remedies(verdict)
+  return lists.map(verdict.rows or {}, function(row)
+    return row.about == "options" and row.text or nil
+  end)
+end
+
 --- The text of a row. With the folder of its run, it names the log that has more.
 ---@param row sim.Row
 ---@param store string?

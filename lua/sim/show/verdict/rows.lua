@@ -8,6 +8,7 @@ local headline = require "sim.show.verdict.headline"
 local lists = require "sim.base.lists"
 local misreads = require "sim.diagnosis.misreads"
 local pages = require "sim.diagnosis.rows"
+local remedies = require "sim.show.verdict.remedies"
 local replies = require "sim.diagnosis.replies"
 local silence = require "sim.diagnosis.silence"
 local stale = require "sim.services.stale"
@@ -23,7 +24,7 @@ local SILENCES = 4 -- that get a row
 -- Kinds of warnings that say nothing against the program.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
   "slow start" }
-local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits" }
+local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes" }
 
 ---@param text string
 ---@return string
@@ -182,5 +183,8 @@ return function(run, decision)
     return limit ~= decision.cause and { label = "Simulator limit", severity = "limit",
       text = headline.phrase(limit, run), about = "simulator" } or nil
   end)
-  return lists.append(lists.append(rows, of_nodes(run, decision)), of_history(run, decision))
+  lists.append(lists.append(rows, of_nodes(run, decision)), of_history(run, decision))
+  return lists.append(rows, lists.map(remedies(run, decision), function(text)
+    return { label = "If intended", severity = "remark", text = text, about = "options" }
+  end))
 end

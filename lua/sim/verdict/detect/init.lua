@@ -25,6 +25,7 @@ local DETECTORS = {
   (require "sim.verdict.detect.storms"),
   (require "sim.verdict.detect.refusals"),
   (require "sim.verdict.detect.silence"),
+  (require "sim.verdict.detect.recovery"),
 }
 
 ---@param run sim.Run

@@ -11,7 +11,8 @@ local ABRT, SEGV, TERM = 6, 11, 15
 
 local function exit(fields)
   return { kind = "exited", node = "n0", time_us = fields.time_us or EXIT_US,
-    signal = fields.signal, is_restarted = fields.restarts }
+    signal = fields.signal, is_restarted = fields.restarts, is_clean = fields.is_clean,
+    is_child = fields.is_child }
 end
 
 -- A run in which n0 has some events, and then exits.
@@ -30,6 +31,16 @@ describe("an exit", function()
   for name, case in pairs({
     ["without a fault"] = { "set up", restarts = true, code = "exited" },
     ["without restart"] = { "set up", fault = STRUCK, code = "exited", is_fatal = true },
+    ["with status 0 and restart"] = { "set up", restarts = true, is_clean = true },
+    ["with status 0 and restart, after a fault"] = { "set up", restarts = true, is_clean = true,
+      fault = STRUCK },
+    ["with status 0 and no restart"] = { "set up", is_clean = true, code = "exited",
+      is_fatal = true },
+    ["of a child by SIGSEGV"] = { "set up", is_child = true, signal = SEGV,
+      code = "crashed child" },
+    ["of a child by SIGABRT"] = { is_child = true, signal = ABRT, code = "crashed child" },
+    ["of a child by SIGABRT after a disk error"] = { "set up", "disk failed", is_child = true,
+      signal = ABRT },
     ["during the first start"] = { restarts = true },
     ["by SIGSEGV during the first start"] = { restarts = true, signal = SEGV, code = "exited" },
     ["after a fault"] = { "set up", restarts = true, fault = STRUCK, code = "restarted" },
@@ -75,10 +86,15 @@ describe("an exit", function()
     local signals = {}
     for signal = 1, 31 do
       local run = run_of({ "set up", "signalled", signal = signal })
-      run.warnings = {}
       detect(run, function(code) lists.add(signals, code, signal) end)
     end
     assert.same({ exited = { 4, 7, 11 }, ["unclean shutdown"] = { 5, 6, 8, 31 } }, signals)
+  end)
+
+  it("counts once if a shell passes on the signal of its child", function()
+    local run = run_of({ "set up", is_child = true, signal = SEGV })
+    table.insert(run.events, exit({ restarts = true, signal = SEGV, time_us = EXIT_US + 50 }))
+    assert.same({ "exited" }, lists.map(exits.judge(run), function(one) return one.code end))
   end)
 
   it("stands for the others if it is the first of the gravest", function()

@@ -1,0 +1,86 @@
+--- Names the options and fields with which a user says that a finding is by design.
+
+local exits = require "sim.verdict.exits"
+local faults = require "sim.nemesis.faults"
+local finding = require "sim.verdict.finding"
+local lists = require "sim.base.lists"
+local segments = require "sim.server.segments"
+local timeline = require "sim.record.timeline"
+
+local MAY_REFUSE = "If only some nodes serve, such as a leader, add --may-refuse."
+
+-- A stored run has no engine.
+---@param run sim.Run
+---@return boolean
+local function has_servers(run)
+  return (run.opts.engine or {}).server ~= nil or segments.are_in(run.journal or "")
+end
+
+---@param found sim.Finding
+---@return string[]
+local function of_recovery(found)
+  local problem = found.evidence.problem
+  if problem and problem.is_refusal then
+    return { MAY_REFUSE }
+  end
+  return { "If the nodes may take longer to recover, raise --recovery." }
+end
+
+---@param run sim.Run
+---@return string[]
+local function of_exit(_, run)
+  local exit = lists.find(exits.judge(run), function(one) return one.is_fatal end)
+  local would_help = exit and exit.cause == "no restart"
+    and (exit.event.is_clean or not timeline.is_calm(run, exit.event.time_us - run.start_us))
+  if would_help and has_servers(run) then
+    return { "If systemd or Kubernetes would start the program again, set restart = true." }
+  end
+  return {}
+end
+
+---@param run sim.Run
+---@return string[]
+local function of_failures(_, run)
+  if not has_servers(run) then
+    return {}
+  end
+  local texts = { "If the servers limit their load, lower --rate." }
+  if (run.opts.client_nodes or run.opts.nodes)[2] and not run.opts.may_refuse then
+    table.insert(texts, MAY_REFUSE)
+  end
+  return texts
+end
+
+-- The final reads have been repeated, so values are missing.
+---@param run sim.Run
+---@return string[]
+local function of_losses(run)
+  local last = run.history[#run.history]
+  if not (last and last.round and last.round > 2) then
+    return {}
+  end
+  local texts = { "If values may show even later, raise --recovery." }
+  local has_restarts = lists.find(timeline.struck(run), function(window)
+    return faults.traits(window.fault).erases_memory
+  end)
+  if has_restarts and (run.opts.roles or {})[2] then
+    table.insert(texts, "If a role may forget its data, as a cache does, set spared = true.")
+  end
+  return texts
+end
+
+---@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string[]>
+local BY_CODE = { ["stuck"] = of_recovery, ["degraded"] = of_recovery, ["exited"] = of_exit,
+  ["mostly fails"] = of_failures }
+
+--- Returns a sentence for each, about the finding that decides a verdict.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string[]
+return function(run, decision)
+  local cause = decision.cause
+  if cause and finding.refutes_history(cause) then
+    return of_losses(run)
+  end
+  return cause and BY_CODE[cause.code] and BY_CODE[cause.code](cause, run) or {}
+end
