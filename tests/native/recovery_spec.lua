@@ -3,6 +3,7 @@
 local json = require "hearsay.json"
 local lab = dofile("tests/native/lab.lua")
 local lists = require "sim.base.lists"
+local verdicts = require "sim.show.verdict"
 
 describe("a service", function()
   if lab.obstacle() then
@@ -45,13 +46,49 @@ describe("a service", function()
     assert.matches("accepts a new add", headline)
   end)
 
-  it("must answer about as many requests as before the faults, in time", function()
+  it("must answer as many requests as without the faults, in time", function()
     local options = " --rate 10 --time-limit 4 --faults kill@2-3 --recovery 30"
     local verdict, headline = test("mode=poisoned" .. options)
     assert.same({ "INVALID", "stuck" }, verdict)
     assert.matches("only %d+ of %d+ requests succeed", headline)
     assert.same({ "VALID", "valid" }, (test("mode=warming" .. options)))
     assert.same({ "VALID", "valid" }, (test("mode=flaky" .. options)))
+  end)
+
+  it("has no fault blamed if it gets stuck without them too", function()
+    local options = " --quiet-time 0 --recovery 5 --time-limit 3 --faults pause@2-2.5"
+    local verdict, headline = test("mode=leak --rate 10" .. options)
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("without faults gets stuck too", headline)
+    verdict, headline = test("mode=no-writes" .. options:gsub("pause", "kill"))
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.not_matches("stuck too", headline)
+  end)
+
+  it("may exit with status 0 under restart, unless it loops", function()
+    local function verdict_of(command)
+      sh:write("job.lua", ([[require "sim.server"
+        return { workload = "echo",
+          operations = { echo = function(_, r) return { echo = r.echo } end },
+          roles = { { name = "app", programs = { "sleep 1000" } },
+            { name = "job", restart = true, clients = false, programs = { %q } } } }]])
+        :format(command))
+      return sh.test("job.lua --no-report --time-limit 5")["verdict-record"]
+    end
+    assert.equal("VALID", verdict_of("sleep 2").mark)
+    assert.matches("never returns: 60 s after the load", verdict_of("true").headline)
+  end)
+
+  it("is told which field or option answers a finding", function()
+    local function remedies(arguments)
+      return table.concat(verdicts.remedies(select(3, test(arguments))["verdict-record"]), " ")
+    end
+    assert.matches("restart = true", remedies("worker=needs-db" .. KILL))
+    assert.matches("raise %-%-recovery", remedies("mode=deaf" .. KILL))
+    assert.matches("lower %-%-rate", remedies("mode=leak --time-limit 4 --rate 10 --seed 2"))
+    assert.equal("", remedies(KILL))
+    assert.matches("\nIf [^\n]*raise %-%-recovery",
+      sh.sim("explore service.lua mode=leak --seeds 1 --no-shrink").out)
   end)
 
   it("has a role that spins named first, if it is stuck", function()

@@ -28,6 +28,10 @@ local function checks_off(traits, opts)
     table.insert(list, { name = "whether every node serves again",
       why = "some refuse requests even without faults; one must serve" })
   end
+  if traits.ignores_probes then
+    table.insert(list, { name = "the values of probes after the load",
+      why = "this workload lacks checks_probes" })
+  end
   if traits.needs_converge and not opts.converge then
     table.insert(list, { name = "whether the nodes agree in the end",
       why = "this workload has no final reads; add --converge" })

@@ -115,7 +115,7 @@ end
 local function healed_us(run)
   local last_us = run.opts.time_limit * 1e6
   for _, op in ipairs(run.history) do
-    last_us = math.max(last_us, not op.final and op.complete_us or 0)
+    last_us = math.max(last_us, not (op.final or op.probe) and op.complete_us or 0)
   end
   return math.min(last_us, scenario.end_us(run) or last_us)
 end
@@ -145,7 +145,7 @@ end
 ---@return sim.Request[]
 function scenario.load_of(run)
   return lists.map(run.history, function(op)
-    return not op.final and { time_us = op.invoke_us, worker = op.worker, f = op.f,
+    return not (op.final or op.probe) and { time_us = op.invoke_us, worker = op.worker, f = op.f,
       value = op.value } or nil
   end)
 end

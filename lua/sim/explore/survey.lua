@@ -123,6 +123,7 @@ local function observe(opts, changes, tick)
   found.needs_outages = wishes.needs_outages or false
   found.load_styles = json.array(sorted.keys(run.rules.styles or {}))
   found.unsupported = drawn_load.unsupported(run)
+  found.ignores_probes = found.has_sockets and not run.rules.checks_probes or nil
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
   found.unused_topology = own_topology.warning(run)

@@ -42,6 +42,7 @@ local json = require "hearsay.json"
 ---@field clock sim.Clock
 ---@field load_styles string[] those of its workload
 ---@field unsupported string? an optional operation that its nodes lack
+---@field ignores_probes boolean? its checker cannot judge the probes of --recovery
 ---@field reads_back boolean its workload takes --read-back
 ---@field needs_converge boolean only --converge would compare the data of its nodes
 ---@field faults string[] those that its workload needs, beyond the usual ones

@@ -5,6 +5,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 ---@class sim.Driver: sim.Run
@@ -15,6 +16,10 @@ local workloads = require "sim.workloads"
 ---@field last_index integer how often an operation has begun or ended
 ---@field round integer? from 2, while the final reads are repeated for late values
 ---@field serving string[]? the nodes that have answered every probe of --recovery
+---@field probes sim.Operation[]? the operations after the history, if the workload can judge them
+---@field has_whole_probes boolean? they have ended, with final reads if the workload needs those
+---@field control sim.Control? of servers: the same run without faults
+---@field is_control boolean? it is such a run
 ---@field has_begun boolean? the load has begun
 ---@field without_spread boolean? nobody needs `spread`, `picture` and `measures`
 local Driver = {}
@@ -89,6 +94,21 @@ local function outcome_of(rules, op, err)
   return is_sure and "fail" or "info"
 end
 
+---@private
+---@param op sim.Operation
+---@param result any
+---@param err table?
+function Driver:complete(op, result, err)
+  op.complete_index, op.complete_us = self:next_index(), self:time_us()
+  op.result = result
+  op.error = err
+  op.outcome = outcome_of(self.rules, op, err)
+  if err and err.name == workloads.MALFORMED then
+    incidents.add(self, { kind = "malformed reply", node = op.node, text = err.text,
+      time = self:time_us() * 1000 })
+  end
+end
+
 -- Ends an operation. If its outcome is unknown, the worker continues as a new process.
 ---@private
 ---@param worker table
@@ -96,17 +116,10 @@ end
 ---@param result any
 ---@param err table?
 function Driver:finish(worker, op, result, err)
-  op.complete_index, op.complete_us = self:next_index(), self:time_us()
-  op.result = result
-  op.error = err
-  op.outcome = outcome_of(self.rules, op, err)
+  self:complete(op, result, err)
   if op.outcome == "info" then
     worker.process = { id = worker.process.id + self.opts.concurrency }
     worker.is_spent = not self.rules.is_patient
-  end
-  if err and err.name == workloads.MALFORMED then
-    incidents.add(self, { kind = "malformed reply", node = worker.node, text = err.text,
-      time = self:time_us() * 1000 })
   end
   worker.busy = false
   self.busy = self.busy - 1
@@ -143,13 +156,38 @@ function Driver:invoke(worker, f, value, final)
   end, worker.process)
 end
 
+--- The first worker that talks to a node, or else any.
+---@param node string
+---@return table
+function Driver:worker_at(node)
+  return lists.find(self.workers, function(worker) return worker.node == node end)
+    or self.workers[1]
+end
+
+--- Records that a probe begins, as an operation of a new process.
+---@param probe {f: string, value: any, node: string, final: true?}
+---@param client string its id
+---@return fun(result: any, err: table?) complete
+function Driver:begin_probe(probe, client)
+  local probes, worker = assert(self.probes), self:worker_at(probe.node).index
+  local op = { process = worker + self.opts.concurrency * (#self.history + #probes + 1),
+    worker = worker, node = probe.node, f = probe.f, value = probe.value, final = probe.final,
+    round = self.round, probe = true, invoke_index = self:next_index(), invoke_us = self:time_us() }
+  table.insert(probes, op)
+  self.client_of[op.invoke_index] = client
+  return function(result, err) self:complete(op, result, err) end
+end
+
 --- Records that a node has not recovered.
 ---@param node string
 ---@param summary string for the verdict
 ---@param text string follows the name of the node
+---@return sim.Problem
 function Driver:add_stuck(node, summary, text)
-  table.insert(self.problems, { node = node, time = self:time_us() * 1000, rule = "stuck",
-    code = "stuck", summary = summary, text = format.clean(text) })
+  local problem = { node = node, time = self:time_us() * 1000, rule = "stuck", code = "stuck",
+    summary = summary, text = format.clean(text) }
+  table.insert(self.problems, problem)
+  return problem
 end
 
 return driver

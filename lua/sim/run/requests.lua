@@ -9,6 +9,7 @@ local workloads = require "sim.workloads"
 ---@field max_pause number? the pause doubles up to this; default: it stays
 ---@field left integer? retries; default: no limit
 ---@field until_us number? by the clock of the world; no attempt begins later
+---@field hurry_us number? by that clock; for a few seconds from then, the pauses are short
 
 --- Makes one attempt. `finish` gets the name of the operation that ended it, and its error.
 ---@alias sim.Question fun(finish: fun(f: string, err: table?))
@@ -17,6 +18,7 @@ local requests = {}
 
 -- The pause doubles, so that a cluster that is only behind can catch up.
 local FIRST_PAUSE, MAX_PAUSE = 0.25, 8 -- seconds
+local HURRY, SHORT_PAUSE = 5, 0.1 -- seconds
 
 --- Returns retries with growing pauses.
 ---@param run sim.Driver
@@ -25,6 +27,18 @@ local FIRST_PAUSE, MAX_PAUSE = 0.25, 8 -- seconds
 function requests.backoff(run, seconds)
   return { pause = FIRST_PAUSE, max_pause = MAX_PAUSE,
     until_us = seconds and run.world:now_us() + seconds * 1e6 }
+end
+
+--- Returns the retries of a probe whose failure makes a node stuck. A server may shed most of its
+--- requests, and so refuse a dozen by chance. So it gets many more in the last seconds.
+---@param run sim.Driver
+---@param seconds number from now to the deadline
+---@return sim.Retries
+function requests.until_deadline(run, seconds)
+  local retries = requests.backoff(run)
+  retries.hurry_us = run.cluster.servers
+    and run.world:now_us() + (seconds - math.min(HURRY, seconds / 4)) * 1e6
+  return retries
 end
 
 --- Repeats a question until it is answered, or no retry is left.
@@ -38,25 +52,34 @@ function requests.until_answered(run, retries, question, done)
       return done(nil)
     end
     local pause = retries.pause
+    if retries.hurry_us and run.world:now_us() < retries.hurry_us + HURRY * 1e6 then
+      pause = math.min(pause, math.max(SHORT_PAUSE, (retries.hurry_us - run.world:now_us()) / 1e6))
+    end
     if retries.left == 0 or run.world:now_us() + pause * 1e6 > (retries.until_us or math.huge) then
       return done(err)
     end
     retries.left = retries.left and retries.left - 1
-    retries.pause = math.min(2 * pause, retries.max_pause or pause)
+    retries.pause = math.min(2 * retries.pause, retries.max_pause or retries.pause)
     run.world:after(pause, function() requests.until_answered(run, retries, question, done) end)
   end)
 end
 
---- Performs an operation that does not go into the history.
+--- Performs an operation after the history: a probe.
 ---@param run sim.Driver
 ---@param client table see sim.run.client
----@param op {f: string, value: any, node: string}
+---@param op {f: string, value: any, node: string, final: true?}
 ---@param process table the state of the client, see sim.workloads
 ---@param done fun(result: any, err: table?)
 function requests.perform(run, client, op, process, done)
+  local complete = run.probes and run:begin_probe(op, client.id)
   workloads.perform(run.rules, op, function(body, answer)
     client:request(op.node, body, run.timeout, answer)
-  end, done, process)
+  end, function(result, err)
+    if complete then
+      complete(result, err)
+    end
+    done(result, err)
+  end, process)
 end
 
 --- Begins to ask several nodes or workers at once.

@@ -7,6 +7,7 @@
 
 local census = require "sim.run.census"
 local clusters = require "sim.run.cluster"
+local controls = require "sim.run.control"
 local data_folder = require "sim.run.data_folder"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
@@ -92,10 +93,14 @@ local function drive(run)
   local _, message = failure.catch(make_history, run)
   run.counts, run.duration_us = world:counts(), run.duration_us or run:time_us()
   laboratory.finish(run) -- like the counts, its figures leave out the operations that follow
+  local control <close> = run.control
   if not message then
     _, message = failure.catch(settle.run, run, settle.AFTER_HISTORY)
   end
-  run.interrupted = message and select(2, world:ending()) or nil
+  if control and not message then
+    control:review(run)
+  end
+  run.interrupted = message and select(2, world:ending()) or control and control.is_interrupted
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)
@@ -109,6 +114,14 @@ local function judge(run)
   local record = records.freeze(run)
   record.results, record.details = results.build(record)
   return record
+end
+
+-- Judges a run once more with its probes. They stay in its history if they show a wrong value.
+local function judge_probes(run, record)
+  local probed = judge(setmetatable({ duration_us = run:time_us(),
+    history = lists.append(lists.append({}, run.history), run.probes) }, { __index = run }))
+  local is_wrong = finding.first({ probed.decision.cause }, "history", "defect")
+  return (is_wrong or probed.interrupted) and probed or record
 end
 
 -- Returns the name of the workload, or nil and a message.
@@ -139,6 +152,41 @@ local function new_cluster(opts, folder, layout, log)
   }, { __index = opts }))
 end
 
+local function new_log()
+  return { warnings = json.array(), incidents = json.array() }
+end
+
+local function new_driver(opts, name, layout, cluster, log)
+  local rules, workload_opts = workloads.get(name), description.for_workload(opts)
+  workload_opts.layout, workload_opts.real_time = layout, not opts.engine.is_virtual
+  return driver.new({
+    opts = opts, workload = name, rules = rules, cluster = cluster, world = cluster.world,
+    layout = layout, workload_opts = workload_opts,
+    script = description.title(opts), command = printer.command(opts),
+    policy = policy.choose(name, opts.engine.server ~= nil),
+    warnings = log.warnings, incidents = log.incidents, events = cluster.events.list,
+    start_us = cluster.world:now_us(), client_of = cluster.servers and {},
+    timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
+  })
+end
+
+local function new_control(run, folder)
+  return controls.new(run.opts, {
+    start = function(opts)
+      local layout, log = options.check(opts), new_log()
+      local cluster = failure.need(new_cluster(opts, folder, layout, log))
+      local calm = new_driver(opts, run.workload, layout, cluster, log)
+      calm.is_control, calm.without_spread = true, true
+      return calm
+    end,
+    drive = function(calm)
+      laboratory.start(calm)
+      make_history(calm)
+      settle.run(calm, settle.AFTER_HISTORY)
+    end,
+  })
+end
+
 -- The kinds of operations that never succeeded, if that is the worst about a judged run.
 local function kinds_without_success(record)
   local cause = decide(record.findings, policy.of(record, "strict")).cause
@@ -165,7 +213,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if not layout then
     return nil, wrong
   end
-  local log = { warnings = json.array(), incidents = json.array() }
+  local log = new_log()
   local folder <close> = data_folder.new()
   local cluster, message = new_cluster(opts, folder, layout, log)
   if not cluster then
@@ -206,17 +254,12 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if on_start then
     on_start(world, opts, function() return run end)
   end
-  local workload_opts = description.for_workload(opts)
-  workload_opts.layout, workload_opts.real_time = layout, not opts.engine.is_virtual
-  run = driver.new({
-    opts = opts, workload = name, rules = rules, cluster = cluster, world = world,
-    layout = layout, workload_opts = workload_opts, without_spread = without_spread,
-    script = description.title(opts), command = printer.command(opts),
-    policy = policy.choose(name, opts.engine.server ~= nil),
-    warnings = log.warnings, incidents = log.incidents, events = cluster.events.list,
-    start_us = world:now_us(), client_of = cluster.servers and {},
-    timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
-  })
+  run = new_driver(opts, name, layout, cluster, log)
+  run.without_spread = without_spread
+  if cluster.servers then
+    run.control = new_control(run, folder)
+    run.probes = opts.recovery and rules.checks_probes and {} or nil
+  end
   drive(run)
   local record = judge(run)
   local kinds = (opts.load or opts.operations) and not without_second_chance
@@ -224,6 +267,9 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if kinds then
     failure.catch(settle.run, run, { second_chance(kinds) })
     record = judge(run)
+  end
+  if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then
+    record = judge_probes(run, record)
   end
   record.stale_reads = stale.blame(cluster.stale_answers or {}, record)
   local mistake = cluster.servers and cluster.servers:review(record)

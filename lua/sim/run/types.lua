@@ -10,6 +10,7 @@
 ---@field value any
 ---@field final boolean?
 ---@field round integer? from 2, if this final read repeats one that lacked values
+---@field probe true? a probe of --recovery. A history has them only if they show a wrong value
 ---@field planned boolean?
 ---@field invoke_us integer
 ---@field invoke_index integer
@@ -33,6 +34,8 @@
 ---@field crash string? the error with which the node ended, as "file:line: message"
 ---@field brief string? `text` without that error
 ---@field log string? the path of its log, below the folder of the run
+---@field is_refusal true? the stuck node refuses an operation that another node answers
+---@field needs_no_fault true? the same run without faults gets stuck too
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits
 
 --- A remark for people: the first one of its kind. No finding rests on it.

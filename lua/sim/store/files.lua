@@ -34,6 +34,7 @@ return {
       { "outcome", "ok; fail: it did not happen; info: it may have happened" },
       { "result", "the content of an ok reply" },
       { "error", "an object with code, name, text and definite; after a time-out also the cause" },
+      { "probe", "true for a probe of --recovery; these are here only if they show a wrong value" },
       { "planned", "true if the workload made it fail on purpose" },
       { "commit", "kafka: the offsets by key that the client committed after a poll" },
     },

@@ -1,6 +1,7 @@
 --- The results of a search's checklist (sim.explore.checklist). A cell has passed only if its fault
 --- struck, and enough was judged afterwards.
 
+local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
@@ -32,6 +33,7 @@ local timeline = require "sim.record.timeline"
 ---@class sim.Aftermath
 ---@field struck string[] the faults that have struck
 ---@field is_cut_short boolean? the first fault ended before it had reached all its nodes
+---@field needs_no_fault boolean? the run fails without its faults too
 ---@field load integer operations of the load that began after the last fault
 ---@field successes integer operations that began after it and succeeded, the final ones too
 
@@ -75,6 +77,13 @@ cells.schema = schema.list(schema.object({ role = schema.text, column = schema.t
 cells.suspects_schema = schema.list(schema.object({ fault = schema.text, role = schema.text }, nil,
   schema.any))
 
+---@param run sim.Run
+---@return boolean?
+local function needs_no_fault(run)
+  local fatal = finding.fatal(run.findings or {})
+  return fatal and fatal.evidence.problem.needs_no_fault
+end
+
 --- What followed the faults of a run.
 ---@param run sim.Run
 ---@return sim.Aftermath
@@ -87,6 +96,7 @@ function cells.aftermath(run)
   local load = lists.filter(later, function(op) return op.invoke_us < run.opts.time_limit * 1e6 end)
   local successes = lists.filter(later, function(op) return op.outcome == "ok" end)
   return { struck = lists.map(timeline.struck(run), function(window) return window.fault end),
+    needs_no_fault = needs_no_fault(run),
     is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
 end
 
@@ -112,7 +122,9 @@ end
 ---@return sim.Suspect[]
 function cells.suspects(run, causes)
   local struck, suspects, is_listed = timeline.struck(run), json.array(), {}
-  if causes then
+  if needs_no_fault(run) then
+    return suspects
+  elseif causes then
     struck = lists.filter(struck, function(window) return lists.contains(causes, window.fault) end)
   elseif lists.find(struck, function(window) return window.fault ~= struck[1].fault end) then
     return suspects
@@ -139,7 +151,7 @@ end
 ---@return sim.CellMark
 function cells.mark_of(verdict, aftermath, fault)
   if verdict.mark == "INVALID" then
-    return "failed"
+    return aftermath and aftermath.needs_no_fault and "unknown" or "failed"
   elseif verdict.mark == "DOUBT" or verdict.mark == "DEFECT" then
     return "doubt"
   elseif verdict.mark == "UNKNOWN" or not aftermath or aftermath.is_cut_short

@@ -37,7 +37,8 @@ settle.AFTER_HISTORY = {
   (require "sim.run.settle.serves"),
   (require "sim.run.settle.shows_changes"),
   (require "sim.run.settle.steady"),
-  (require "sim.run.settle.as_healthy"),
+  (require "sim.run.settle.as_control"),
+  (require "sim.run.settle.last_reads"),
 }
 
 ---@param run sim.Driver

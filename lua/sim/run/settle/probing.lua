@@ -61,8 +61,9 @@ end
 -- Sends operations until one is answered, and calls `on_attempt` after each.
 ---@param run sim.Driver
 ---@param probe sim.Probe
+---@param seconds number to the deadline
 ---@param on_attempt fun()
-local function repeat_probe(run, probe, on_attempt)
+local function repeat_probe(run, probe, seconds, on_attempt)
   local client = run.cluster:client()
   local function question(finish)
     local steps = probe.draw()
@@ -76,7 +77,7 @@ local function repeat_probe(run, probe, on_attempt)
       on_attempt()
     end)
   end
-  requests.until_answered(run, requests.backoff(run), question, function()
+  requests.until_answered(run, requests.until_deadline(run, seconds), question, function()
     probe.is_answered = true
   end)
 end
@@ -137,7 +138,7 @@ function probing.run(run, samples, seconds, is_enough)
       end
     end
     for _, probe in ipairs(probes) do
-      repeat_probe(run, probe, check)
+      repeat_probe(run, probe, seconds, check)
     end
     check()
   end)
@@ -145,7 +146,7 @@ function probing.run(run, samples, seconds, is_enough)
 end
 
 --- Whether some node has answered each kind.
----@param samples sim.Operation[]
+---@param samples {f: string}[]
 ---@param probes sim.Probe[]
 ---@return boolean
 function probing.are_all_served(samples, probes)
@@ -162,6 +163,7 @@ end
 ---@param node string
 ---@param summary string
 ---@param text string
+---@return sim.Problem
 function probing.add_stuck(run, node, summary, text)
   local warning, culprit = run.world:warning(node), culprits.find(run)
   summary = node .. " is stuck: " .. summary
@@ -170,7 +172,7 @@ function probing.add_stuck(run, node, summary, text)
     summary = ("%s %s; %s"):format(roles.label(run.opts.roles, culprit.node), culprit.text, summary)
     text = ("%s; %s %s"):format(culprit.text, roles.name(run.opts.roles, node), text)
   end
-  run:add_stuck(culprit and culprit.node or node, summary, text)
+  return run:add_stuck(culprit and culprit.node or node, summary, text)
 end
 
 return probing

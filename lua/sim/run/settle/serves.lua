@@ -70,10 +70,12 @@ local function attempt(run, progress)
   end)
   local stuck = first_stuck(run, probes)
   if stuck then
-    probing.add_stuck(run, stuck.node,
+    local problem = probing.add_stuck(run, stuck.node,
       ("no %s succeeds there, %g s after the last fault"):format(stuck.f, seconds),
       ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
         stuck.err and tostring(stuck.err) or "no reply"))
+    local is_served = probing.are_all_served({ stuck }, probes)
+    problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
     return false
   end
   run.has_recovered = probing.are_all_served(samples, probes) or nil

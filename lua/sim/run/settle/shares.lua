@@ -1,27 +1,27 @@
---- Compares the shares of requests that were answered at two times.
+--- Compares the shares of good replies in two sets of requests.
 
 ---@class sim.Share
----@field answered integer
+---@field good integer
 ---@field count integer
 
 local shares = {}
 
-local TOLERATED = 0.75 -- of the earlier share
-local CHANCE = 1e-5
-
----@param a sim.Share
----@param b sim.Share
+---@param list sim.Share[]
 ---@return sim.Share
-function shares.sum(a, b)
-  return { answered = a.answered + b.answered, count = a.count + b.count }
+function shares.sum(list)
+  local sum = { good = 0, count = 0 }
+  for _, share in ipairs(list) do
+    sum.good, sum.count = sum.good + share.good, sum.count + share.count
+  end
+  return sum
 end
 
---- Whether a share is clearly smaller than an earlier one. A share of no requests is not.
----@param after sim.Share
----@param before sim.Share
+--- Whether a share is smaller than another. A share of no requests is neither smaller nor larger.
+---@param a sim.Share
+---@param b sim.Share
 ---@return boolean
-function shares.is_worse(after, before)
-  return after.answered * before.count < TOLERATED * before.answered * after.count
+function shares.is_smaller(a, b)
+  return a.good * b.count < b.good * a.count
 end
 
 -- The logarithm of the binomial coefficient.
@@ -36,18 +36,18 @@ local function log_choose(n, k)
   return sum
 end
 
---- Whether chance cannot explain so few answers, by Fisher's exact test.
----@param after sim.Share
----@param before sim.Share
----@return boolean
-function shares.is_beyond_chance(after, before)
-  local all, chance = shares.sum(after, before), 0
-  local failed, log_ways = all.count - all.answered, log_choose(all.count, after.count)
-  for answered = math.max(0, after.count - failed), after.answered do
-    chance = chance + math.exp(log_choose(all.answered, answered)
-      + log_choose(failed, after.count - answered) - log_ways)
+--- The chance that `a` has so few good replies if both sets are alike, by Fisher's exact test.
+---@param a sim.Share
+---@param b sim.Share
+---@return number
+function shares.chance(a, b)
+  local all, chance = shares.sum({ a, b }), 0
+  local bad, log_ways = all.count - all.good, log_choose(all.count, a.count)
+  for good = math.max(0, a.count - bad), a.good do
+    chance = chance + math.exp(log_choose(all.good, good) + log_choose(bad, a.count - good)
+      - log_ways)
   end
-  return chance < CHANCE
+  return chance
 end
 
 return shares

@@ -22,7 +22,7 @@ local NOT_YET = { name = "not_visible" } -- makes sim.run.requests repeat a read
 ---@param done fun()
 local function try_node(run, id, draw, on_read, done)
   local work, client = run.rules.new_work, run.cluster:client()
-  local before, value
+  local end_us, before, value = run:time_us() + run.opts.recovery * 1e6, nil, nil
   local function ask(f, argument, finish)
     requests.perform(run, client, { f = f, value = argument, node = id }, {}, finish)
   end
@@ -53,7 +53,8 @@ local function try_node(run, id, draw, on_read, done)
   }
   local function take(at)
     if steps[at] then
-      requests.until_answered(run, requests.backoff(run), steps[at], function() take(at + 1) end)
+      local retries = requests.until_deadline(run, (end_us - run:time_us()) / 1e6)
+      requests.until_answered(run, retries, steps[at], function() take(at + 1) end)
     else
       done()
     end
@@ -88,7 +89,9 @@ end
 
 ---@type sim.Check
 return {
-  applies = function(run) return run.serving and run.rules.new_work and run.faults[1] end,
+  applies = function(run)
+    return run.serving and run.rules.new_work and (run.faults[1] or run.is_control)
+  end,
   seconds = function(run) return run.opts.recovery end,
   attempt = attempt,
 }

@@ -1,0 +1,68 @@
+--- The control of a run of servers: the same options and seed, without faults. It runs only when a
+--- check asks for it, in a world of its own, while the run stands still.
+
+local description = require "sim.options.description"
+local failure = require "sim.base.failure"
+local sources = require "sim.nemesis.sources"
+local timeline = require "sim.record.timeline"
+
+---@class sim.Control
+---@field is_interrupted boolean?
+---@field private opts sim.Description
+---@field private steps sim.ControlSteps
+---@field private run sim.Driver?
+---@field private has_ended boolean?
+local Control = {}
+Control.__index = Control
+
+--- Both may raise a failure.
+---@class sim.ControlSteps
+---@field start fun(opts: sim.Description): sim.Driver makes its world
+---@field drive fun(run: sim.Driver) makes its history, and the checks after that
+
+local control = {}
+
+---@param opts sim.Description of the run with faults
+---@param steps sim.ControlSteps
+---@return sim.Control
+function control.new(opts, steps)
+  return setmetatable({ opts = opts, steps = steps }, Control)
+end
+
+--- Calls a function with the control, which has made the checks after its load.
+---@generic T
+---@param fn fun(run: sim.Driver): T
+---@return T? result nil if the control has ended early, for example because a node died
+function Control:try(fn)
+  if self.has_ended then
+    return nil
+  end
+  local result, why = failure.catch(function()
+    if not self.run then
+      self.run = self.steps.start(description.vary(self.opts,
+        sources.none({ ["nemesis-interval"] = false })))
+      self.steps.drive(self.run)
+    end
+    return fn(self.run)
+  end)
+  self.has_ended = why ~= nil
+  self.is_interrupted = why and self.run and select(2, self.run.world:ending()) or nil
+  return result
+end
+
+--- If servers are stuck after faults, finds out whether they are without them too.
+---@param run sim.Driver that has made its checks
+function Control:review(run)
+  local problem = run.problems[1]
+  if problem and problem.code == "stuck" and timeline.struck(run)[1]
+    and self:try(function(calm) return calm.problems[1] end) then
+    problem.needs_no_fault = true
+    problem.summary = problem.summary .. "; the same run without faults gets stuck too"
+  end
+end
+
+function Control:__close()
+  local _ <close> = self.run and self.run.world
+end
+
+return control
