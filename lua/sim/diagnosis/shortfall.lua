@@ -46,8 +46,9 @@ local function check_faults(run)
   if idle[1] then
     local others = lists.map({ table.unpack(idle, 2) }, function(of) return of.fault end)
     local more = others[1] and ". Also idle: " .. table.concat(others, ", ") or ""
+    local stop = effects.stop_only(idle[1])
     warnings.add(run.warnings, "idle faults", idle[1].fault, nil,
-      "no effect, since " .. why_idle(run, idle[1]) .. more, #idle)
+      (stop and "it " .. stop or "no effect, since " .. why_idle(run, idle[1])) .. more, #idle)
   end
 end
 

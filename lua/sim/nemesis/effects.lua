@@ -23,6 +23,18 @@ function effects.has_any(of)
   return of.windows > 0 and of.effects ~= 0
 end
 
+--- Says what a fault did that has stopped nodes without its own effect; nil for any other.
+---@param of sim.Effects
+---@return string?
+function effects.stop_only(of)
+  local fault = faults.traits(of.fault)
+  local effect = fault.strikes == "nodes" and fault.erases_memory and fault.effect
+  if of.windows > 0 and of.effects == 0 and effect and effect.idle then
+    return ("stopped nodes, but %s no %s, since %s"):format(effect.verb, effect.noun, effect.idle)
+  end
+  return nil
+end
+
 --- Adds up the windows of a run.
 ---@param names string[] the faults that its options ask for
 ---@param windows sim.Window[]

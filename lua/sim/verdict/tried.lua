@@ -2,7 +2,6 @@
 --- that were off, and why seeds were unknown. A result without a failure means little without it.
 
 local effects = require "sim.nemesis.effects"
-local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -118,31 +117,26 @@ function tried.add_run(self, verdict, seed, command)
   end
 end
 
----@param list sim.Effects[]
----@return string
-local function names_of(list)
-  return table.concat(lists.map(list, function(of)
-    local fault = faults.traits(of.fault)
-    local has_stopped_nodes = of.windows > 0 and fault.strikes == "nodes" and fault.erases_memory
-    local why = has_stopped_nodes and fault.effect and fault.effect.idle
-    return why and ("%s (%s)"):format(of.fault, why) or of.fault
-  end), ", ")
-end
-
 ---@param self sim.Tried
 ---@return string[]
 local function fault_lines(self)
   local struck = lists.filter(self.faults, effects.has_any)
-  local idle = lists.filter(self.faults, function(of) return not effects.has_any(of) end)
+  local idle = lists.map(self.faults, function(of)
+    return not (effects.has_any(of) or effects.stop_only(of)) and of.fault or nil
+  end)
+  local stops = lists.map(self.faults, function(of)
+    return effects.stop_only(of) and ("The fault %s %s."):format(of.fault, effects.stop_only(of))
+  end)
   local texts = lists.map(struck, function(of)
     return ("%s in %s"):format(#struck <= FEW and effects.describe(of) or of.fault,
       (of == struck[1] or #struck <= FEW) and format.count(of.seeds, "seed")
         or format.whole(of.seeds))
   end)
   local lines = { struck[1] and "Faults with an effect: " .. table.concat(texts, ", ") .. "."
-    or idle[1] and "No fault had an effect." or nil }
+    or idle[1] and not stops[1] and "No fault had an effect." or nil }
+  lists.append(lines, stops)
   if idle[1] then
-    table.insert(lines, "Idle or never tried: " .. names_of(idle) .. ".")
+    table.insert(lines, "Idle or never tried: " .. table.concat(idle, ", ") .. ".")
   end
   return lines
 end
