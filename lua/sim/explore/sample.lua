@@ -13,7 +13,7 @@ local load = require "sim.options.load"
 
 local sample = {}
 
-local CHANGES, MAX_DRAWS = 30, 600
+local CHANGES, MAX_DRAWS = 80, 600
 
 ---@param run sim.Run
 ---@param f string

@@ -1,4 +1,4 @@
---- Learns the traits of a program from short runs without faults, before the search begins.
+--- Learns the traits of a program from short runs, before the search begins.
 
 local bytecode = require "sim.run.servers.bytecode"
 local clocks = require "sim.explore.clock"
@@ -19,6 +19,7 @@ local sample = require "sim.explore.sample"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
+local timeouts = require "sim.explore.timeouts"
 local traffic = require "sim.explore.traffic"
 local traits_of = require "sim.explore.traits"
 
@@ -42,17 +43,20 @@ local function plain_with(changes)
   return all
 end
 
+---@param world table
+---@param tick fun()
+local function keep_ticking(world, tick)
+  tick()
+  world:after(TICK, function() keep_ticking(world, tick) end)
+end
+
 -- Returns a run without faults, with some more options and arguments, and its traffic. The caller
 -- closes its world.
 local function run_plain(opts, changes, args, tick)
   local all, seen = plain_with(changes), nil
   all.args = lists.append(lists.append({}, opts.args), args)
   local function watch(world)
-    local function step()
-      tick()
-      world:after(TICK, step)
-    end
-    step()
+    keep_ticking(world, tick)
     seen = traffic.watch(world, opts.nodes)
   end
   local run = failure.need(runner.run(description.vary(opts, all), watch, not opts.given.topology))
@@ -152,6 +156,24 @@ local function has_leader(opts, found)
     and (is_expected or (found.clock.failover or 0) >= MIN_FAILOVER) and true or false
 end
 
+-- The time-outs of the other roles for one role.
+---@param opts sim.Description
+---@param role sim.RoleTraits
+---@param found sim.Traits
+---@param tick fun()
+---@return number[]?
+local function measure_timeouts(opts, role, found, tick)
+  local changes, segments = timeouts.options(role), {}
+  changes["warm-up"] = found.clock.warm_up > 0 and opts.warm_up + found.clock.warm_up or nil
+  local run = runner.run(description.vary(opts, plain_with(changes)), function(world, _, get_run)
+    keep_ticking(world, tick)
+    segments = timeouts.watch(world, role)
+    world:after(0, function() get_run().timeout = timeouts.PATIENCE end)
+  end, true, true)
+  local _ <close> = run and run.world
+  return run and timeouts.of(run, segments)
+end
+
 -- Calls `keep` with each better record, since the time may end at any step.
 local function learn(opts, tick, keep)
   local function calm(changes)
@@ -189,6 +211,12 @@ local function learn(opts, tick, keep)
   if opts.engine.is_simulated and not finding.fatal(run.findings) and not run.interrupted then
     clocks.add_failover(clock, run, seen.sent, calm)
     found.has_leader = has_leader(opts, found)
+    for _, role in ipairs(found.roles) do
+      local caller = lists.find(role.callers or {}, function(name) return name ~= role.name end)
+      if caller and not role.is_spared then
+        role.timeouts = measure_timeouts(opts, role, found, tick)
+      end
+    end
   end
 end
 

@@ -6,6 +6,7 @@ local lists = require "sim.base.lists"
 ---@field sent table<string, integer> by node, its messages to the others
 ---@field talked_us table<string, integer> by node, when it last sent or got such a message
 ---@field is_connected table<string, true> the nodes that have had a connection to another
+---@field calls table<string, table<string, true>> by node, the others to which it has connected
 ---@field replied_us table<string, integer> by node, when it last sent data on any connection
 ---@field data_us integer[] when a node sent data to another on a connection
 
@@ -18,7 +19,8 @@ local MAX_STEPS = 6
 ---@param ids string[]
 ---@return sim.Traffic seen it fills while the world runs
 function traffic.watch(world, ids)
-  local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {} }
+  local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {},
+    calls = {} }
   local function count()
     for _, message in ipairs(world:tapped()) do
       local src, dest, now_us = message.src, message.dest, world:now_us()
@@ -27,6 +29,8 @@ function traffic.watch(world, ids)
         seen.talked_us[src], seen.talked_us[dest] = now_us, now_us
         if message.kind == "tcp_accept" then
           seen.is_connected[src], seen.is_connected[dest] = true, true
+          seen.calls[dest] = seen.calls[dest] or {}
+          seen.calls[dest][src] = true
         elseif message.kind == "tcp_data" then
           table.insert(seen.data_us, now_us)
         end
@@ -39,6 +43,16 @@ function traffic.watch(world, ids)
   end
   count()
   return seen
+end
+
+---@param seen sim.Traffic
+---@param callers string[]
+---@param ids string[]
+---@return boolean
+local function has_called(seen, callers, ids)
+  return lists.find(callers, function(caller)
+    return lists.find(ids, function(id) return (seen.calls[caller] or {})[id] end)
+  end) ~= nil
 end
 
 --- Sets the traits that follow from the traffic.
@@ -54,6 +68,9 @@ function traffic.describe(seen, start_us, traits)
     role.has_connections = lists.find(role.nodes, function(id)
       return seen.is_connected[id] or (seen.replied_us[id] or -1) >= start_us
     end) ~= nil
+    role.callers = lists.map(traits.roles, function(other)
+      return has_called(seen, other.nodes, role.nodes) and other.name or nil
+    end)
   end
 end
 

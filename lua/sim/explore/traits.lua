@@ -15,6 +15,8 @@ local json = require "hearsay.json"
 ---@field is_spared boolean? from faults of nodes
 ---@field has_traffic boolean it talks to other nodes during a load
 ---@field has_connections boolean of TCP
+---@field callers string[]? the roles that connect to it, also during their start
+---@field timeouts number[]? seconds after which they give up on it, see sim.explore.timeouts
 ---@field synced_files string[]? a pattern for each kind of file that it syncs during a load
 
 ---@class sim.Choice

@@ -12,6 +12,7 @@ local lists = require "sim.base.lists"
 
 ---@class sim.RequiredVariation: sim.Variation
 ---@field needs "replicas"|"data"|nil of a role
+---@field spares_services boolean? a service of several roles gets a fault inside a fault instead
 ---@field or_else string? the fault if a search lacks the first
 
 local dimensions = {}
@@ -34,18 +35,19 @@ dimensions.REQUIRED = {
   { fault = "pause", who = "all at once", when = "idle", length = "a few seconds",
     load = "sparse load" },
   { fault = "reset", who = "each replica", when = "at each step", length = "brief",
-    load = "sparse load" },
-  { fault = "kill", who = "each replica", when = "twice", length = "brief", load = "steady load" },
+    load = "sparse load", spares_services = true },
+  { fault = "kill", who = "each replica", when = "twice", length = "brief", load = "steady load",
+    spares_services = true },
   { fault = "kill", who = "all at once", when = "while starting", length = "a few seconds",
     load = "steady load", needs = "data" },
   { fault = "skew", who = "each replica", when = "twice", length = "brief", load = "steady load",
     needs = "replicas" },
   { fault = "partition", who = "each replica", when = "under load", length = "a few seconds",
-    load = "steady load", needs = "replicas" },
+    load = "steady load", needs = "replicas", spares_services = true },
   { fault = "kill", or_else = "pause", who = "all at once", when = "under load", length = "brief",
     load = "long load", needs = "data" },
   { fault = "power", who = "all at once", when = "under load", length = "brief",
-    load = "dense load", needs = "data" },
+    load = "dense load", needs = "data", spares_services = true },
   { fault = "pause", who = "each replica", when = "under load", length = "brief",
     load = "large cluster" },
 }

@@ -1,6 +1,7 @@
 --- Lays out the faults of a variation in time. An episode is one strike, and the rest after it.
 
 local lists = require "sim.base.lists"
+local timeouts = require "sim.explore.timeouts"
 
 ---@class sim.Episode
 ---@field window sim.Scheduled
@@ -16,6 +17,7 @@ local LONG_LOAD = { cheap = 30, moderate = 5, costly = 5 } -- seconds before the
 local LENGTHS = { brief = 1, ["a few seconds"] = 4, long = 12 } -- seconds
 local REST, IDLE_REST = 3, 15 -- seconds; in the second, pools close their idle connections
 local DOWN = 0.2 -- seconds before a start that is struck
+local REQUEST_AFTER = 0.25 -- seconds from the start of a fault to the request that it blocks
 local MAX_REPLICAS = 5 -- that are struck
 
 -- A stop at a disk call meets the steps of a recovery, however fast they are.
@@ -49,6 +51,15 @@ local function targets_of(variation, role, traits)
   return targets
 end
 
+-- Each target gets each length. A sparse load lets a fault end just after a request has given up.
+---@param variation sim.Variation
+---@param role sim.RoleTraits
+---@return number[] seconds
+local function lengths_of(variation, role)
+  local is_aimed = variation.length == "a few seconds" and variation.load == "sparse load"
+  return is_aimed and timeouts.lengths(role, REQUEST_AFTER) or { LENGTHS[variation.length] }
+end
+
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
 ---@param traits sim.Traits
@@ -56,10 +67,13 @@ end
 function episodes.of(variation, role, traits)
   local list, name, when = {}, episodes.fault_of(variation), variation.when
   local from = variation.load == "long load" and LONG_LOAD[traits.cost] or START
-  for i, nodes in ipairs(targets_of(variation, role, traits)) do
+  local targets, lengths = targets_of(variation, role, traits), lengths_of(variation, role)
+  for at = 1, #lengths * #targets do
+    local i = (at - 1) % #targets + 1
+    local nodes = targets[i]
     local window = { name = name, nodes = nodes, from = from,
-      to = from + LENGTHS[variation.length] }
-    local episode = { window = window, request_at = from + 0.25 }
+      to = from + lengths[(at - 1) // #targets + 1] }
+    local episode = { window = window, request_at = from + REQUEST_AFTER }
     if when == "at each step" then -- the request of that round trip is half way
       local step = (i - 1) % traits.steps
       episode.request_at = from - (2 * step + 0.5) * episodes.LATENCY / 1000
@@ -68,7 +82,7 @@ function episodes.of(variation, role, traits)
         to = from + DOWN / 2 }
       window.kind = AT_DISK_CALL[variation.fault] and CALLS[(i - 1) % #CALLS + 1]
     end
-    list[i] = episode
+    list[at] = episode
     from = window.to + (when == "idle" and IDLE_REST or REST)
       + math.floor(traits.clock.failover or 0)
   end

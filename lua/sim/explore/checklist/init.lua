@@ -1,13 +1,16 @@
 --- The checklist: each role is struck alone by each everyday fault that it must survive, briefly
 --- and for long. An item is one such run, and a cell (sim.verdict.cells) has the items of one role
---- and one column. Its variations (sim.explore.checklist.dimensions) add more items.
+--- and one column. Its variations (sim.explore.checklist.dimensions) add more items, and so
+--- does a fault inside a fault (sim.explore.checklist.nested).
 
 local cells_of = require "sim.verdict.cells"
 local columns = require "sim.explore.checklist.columns"
 local faults = require "sim.nemesis.faults"
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
+local nested = require "sim.explore.checklist.nested"
 local plans = require "sim.explore.plan"
+local timeouts = require "sim.explore.timeouts"
 local variations = require "sim.explore.checklist.variations"
 
 ---@class sim.Item
@@ -73,7 +76,8 @@ local function item_of(plan, role, column, run, allowed)
   end
   local nodes, any_of = target_of(role, name, traits)
   local from = math.min(run.start or START, (plan.time_limit or math.huge) / 4)
-  local length = run.is_long and math.max(LONG, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
+  local long = (name == "pause" or name == "partition") and timeouts.outlast(role, LONG) or LONG
+  local length = run.is_long and math.max(long, math.ceil(FAILOVERS * (traits.clock.failover or 0)))
     or run.seconds_each and run.seconds_each * #role.nodes or BRIEF
   local item = { role = role.name or cells_of.ONLY_ROLE, column = column.name,
     is_long = run.is_long == true,
@@ -145,7 +149,8 @@ end
 ---@return sim.Cell[]
 function checklist.cells(plan)
   local cells = {}
-  for _, item in ipairs(lists.append(checklist.all_items(plan), variations.required(plan))) do
+  local items = lists.append(checklist.all_items(plan), variations.required(plan))
+  for _, item in ipairs(lists.append(items, nested.required(plan))) do
     local ends = checklist.end_of(item)
     local fits = ends < (plan.time_limit or math.huge)
       and (not item.variation or variations.fits(plan, item))

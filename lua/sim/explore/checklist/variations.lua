@@ -27,11 +27,12 @@ local NEEDS_FREE = {
   ["dense load"] = { "rate", "operations" }, ["long load"] = { "rate", "operations" },
 }
 
+--- Whether a search may aim a fault at a role.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param name string of a fault
 ---@return boolean
-local function may_strike(plan, role, name)
+function variations.may_strike(plan, role, name)
   return lists.contains(plans.names(plans.faults(plan), "mixed", "disks"), name)
     and not (role.is_spared and faults.get(name).strikes ~= "links")
     and (name ~= "partition" or role.has_traffic) and (name ~= "reset" or role.has_connections)
@@ -55,10 +56,10 @@ local function is_possible(plan, role, variation)
     and not traits.roles[2] then
     return false
   elseif when == "while starting"
-    and (variation.fault == "pause" or not may_strike(plan, role, "kill")) then
+    and (variation.fault == "pause" or not variations.may_strike(plan, role, "kill")) then
     return false -- a node that is down cannot be paused
   end
-  return may_strike(plan, role, episodes.fault_of(variation))
+  return variations.may_strike(plan, role, episodes.fault_of(variation))
 end
 
 ---@param plan sim.Plan
@@ -145,7 +146,10 @@ end
 ---@return sim.VariedItem[]
 function variations.required(plan)
   local items = {}
-  for _, wanted in ipairs(dimensions.REQUIRED) do
+  local required = lists.filter(dimensions.REQUIRED, function(wanted)
+    return not (wanted.spares_services and plan.traits.roles[2])
+  end)
+  for _, wanted in ipairs(required) do
     lists.append(items, lists.map(plan.traits.roles, function(role)
       return has(plan.traits, role, wanted.needs) and nearest_item(plan, role, wanted) or nil
     end))

@@ -37,6 +37,7 @@ return {
   (require "sim.explore.styles.checklist"),
   (require "sim.explore.styles.small"),
   (require "sim.explore.styles.each_fault"),
+  (require "sim.explore.styles.nested"),
   (require "sim.explore.styles.variations"),
   (require "sim.explore.styles.stale_leader"),
   (require "sim.explore.styles.in_turn"),

@@ -102,6 +102,27 @@ local function assert_keeps_promises(plan, opts, seeds)
 end
 
 describe("the dealer", function()
+  it("nests faults for the roles that talk to each other, and counts them for a cell", function()
+    local function nestings(callers, wanted)
+      local plan, opts = plan_of(PROGRAMS[#PROGRAMS], wanted)
+      plan.traits.roles[2].callers = callers
+      local texts = {}
+      for seed = 1, 50 do
+        if dealer.deal(plan, seed).style.name == "nested faults" then
+          table.insert(texts, schedule.format(draw(opts, seed, plan).faults))
+        end
+      end
+      return texts, lists.map(checklist.cells(plan), function(cell)
+        return cell.column == "nested" and cell.role or nil
+      end)
+    end
+    assert.same({ { "kill:db@2-16.5,kill:app@4-4.5", "pause:db@2-16.5,power:app@4-4.5",
+      "partition:db@2-16.5,kill:app@4-4.5", "pause:app@2-6.5,kill:db@4-4.5",
+      "pause:db@2-4.25,kill:db@4-4.5" }, { "db", "app" } }, { nestings({ "app" }, {}) })
+    assert.same({ {}, {} }, { nestings({}, {}) })
+    assert.same({ {}, {} }, { nestings({ "app" }, { without = { "kill" } }) })
+  end)
+
   it("fails the sync of each kind of file on request, and then restarts its role", function()
     local function failed_syncs(wanted, changes)
       local plan, opts = plan_of(PROGRAMS[#PROGRAMS], wanted, changes)

@@ -1,0 +1,138 @@
+--- A fault inside a fault, for a service of several roles. While one role is down, paused or cut
+--- off, a role that talks to it restarts, or the same role does. The survey has seen who talks to
+--- whom.
+
+local episodes = require "sim.explore.checklist.episodes"
+local lists = require "sim.base.lists"
+local loads = require "sim.explore.loads"
+local plans = require "sim.explore.plan"
+local timeouts = require "sim.explore.timeouts"
+local variations = require "sim.explore.checklist.variations"
+
+--- Whom the inner fault strikes, as seen from the role of the outer one.
+---@alias sim.Relation "caller"|"callee"|"itself"
+
+---@class sim.Nesting
+---@field outer string a fault
+---@field inner string
+---@field relation sim.Relation
+
+local nested = {}
+
+local COLUMN = "nested"
+local OUTER, INNER = { "kill", "pause", "partition" }, { "kill", "power" }
+local RELATIONS = { "caller", "callee", "itself" }
+
+local START, DOWN, AFTER = 2, 0.5, 5 -- seconds
+local INSIDE, REST = 2, 12 -- seconds of the outer fault before the inner one, and after it at least
+local RATE = 5 -- operations a second
+
+--- Those that a search must try for its ✔.
+---@type sim.Nesting[]
+local REQUIRED = {
+  { outer = "kill", inner = "kill", relation = "caller" },
+  { outer = "pause", inner = "power", relation = "caller" },
+  { outer = "partition", inner = "kill", relation = "caller" },
+  { outer = "pause", inner = "kill", relation = "callee" },
+  { outer = "pause", inner = "kill", relation = "itself" },
+}
+
+-- Only a role that others call has requests to answer.
+---@param role sim.RoleTraits
+---@param other sim.RoleTraits
+---@param relation sim.Relation
+---@return boolean
+local function is_related(role, other, relation)
+  if relation == "itself" then
+    return role == other and (role.callers or {})[1] ~= nil
+  elseif relation == "caller" then
+    return lists.contains(role.callers or {}, other.name)
+  end
+  return role ~= other and lists.contains(other.callers or {}, role.name)
+end
+
+-- A restarted role must find the other one gone until its own time-outs have passed. A role that is
+-- hit again comes back with the end of both faults, so its callers still wait for their answers.
+---@param nesting sim.Nesting
+---@param role sim.RoleTraits
+---@param other sim.RoleTraits
+---@return sim.Scheduled outer
+---@return sim.Scheduled inner
+local function windows_of(nesting, role, other)
+  local outer = { name = nesting.outer, nodes = { role.name }, from = START }
+  local inner = { name = nesting.inner, nodes = { other.name }, from = START + INSIDE }
+  inner.to = inner.from + DOWN
+  if nesting.relation == "itself" then
+    outer.to = inner.to - DOWN / 2
+  else
+    outer.to = inner.to + (nesting.relation == "caller" and timeouts.outlast(role, REST) or INSIDE)
+  end
+  if role == other and nesting.relation ~= "itself" then -- its replicas call each other
+    outer.nodes, inner.nodes = { role.nodes[1] }, { role.nodes[2] }
+  end
+  return outer, inner
+end
+
+---@param plan sim.Plan
+---@param nesting sim.Nesting
+---@param role sim.RoleTraits
+---@param other sim.RoleTraits
+---@return sim.VariedItem?
+local function item_of(plan, nesting, role, other)
+  if not (is_related(role, other, nesting.relation)
+    and variations.may_strike(plan, role, nesting.outer)
+    and variations.may_strike(plan, other, nesting.inner)) then
+    return nil
+  end
+  local outer, inner = windows_of(nesting, role, other)
+  local changes = loads.steady(plan, nesting.inner, RATE)
+  changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
+  changes.faults = { outer, inner }
+  changes["time-limit"] = math.ceil(math.max(outer.to, inner.to)
+    + AFTER * math.max(1, plan.traits.clock.scale / 2))
+  return { role = role.name, column = COLUMN, window = outer, is_long = false,
+    after = changes["time-limit"] - outer.to, changes = changes,
+    variation = ("%s, and meanwhile %s of %s"):format(nesting.outer, nesting.inner, other.name) }
+end
+
+---@param plan sim.Plan
+---@param nestings sim.Nesting[]
+---@return sim.VariedItem[]
+local function items_of(plan, nestings)
+  local items, roles = {}, plan.traits.roles
+  if not roles[2] or plan.traits.needs_outages then
+    return items
+  end
+  for _, nesting in ipairs(nestings) do
+    for _, role in ipairs(roles) do
+      lists.append(items, lists.map(roles, function(other)
+        return item_of(plan, nesting, role, other)
+      end))
+    end
+  end
+  return items
+end
+
+--- The runs that a search must try for its ✔.
+---@param plan sim.Plan
+---@return sim.VariedItem[]
+function nested.required(plan)
+  return items_of(plan, REQUIRED)
+end
+
+--- The runs of all pairs of faults, for all pairs of roles.
+---@param plan sim.Plan
+---@return sim.VariedItem[]
+function nested.all(plan)
+  local nestings = {}
+  for _, relation in ipairs(RELATIONS) do
+    for _, inner in ipairs(INNER) do
+      for _, outer in ipairs(OUTER) do
+        table.insert(nestings, { outer = outer, inner = inner, relation = relation })
+      end
+    end
+  end
+  return items_of(plan, nestings)
+end
+
+return nested

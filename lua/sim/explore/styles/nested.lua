@@ -1,0 +1,48 @@
+--- The style of a fault inside a fault (sim.explore.checklist.nested). The required runs come
+--- first, and count for their cells. Later seeds go through all pairs of faults.
+
+local lists = require "sim.base.lists"
+local nested = require "sim.explore.checklist.nested"
+local variations = require "sim.explore.checklist.variations"
+
+---@param plan sim.Plan
+---@param items sim.VariedItem[]
+---@return sim.VariedItem[]
+local function fitting(plan, items)
+  return lists.filter(items, function(item) return variations.fits(plan, item) end)
+end
+
+---@param hand sim.Hand
+---@return sim.Changes
+local function draw(hand)
+  local plan, drawn = hand.plan, {}
+  local first, later = fitting(plan, nested.required(plan)), fitting(plan, nested.all(plan))
+  local item = first[hand.turn + 1] or later[(hand.turn - #first) % #later + 1]
+  for name, value in pairs(item.changes) do
+    drawn[name] = value
+  end
+  return drawn
+end
+
+---@type sim.Style
+return {
+  name = "nested faults",
+  help = "[a role restarts](#a-fault-inside-a-fault) while one that it talks to is down, paused or "
+    .. "cut off",
+  needs = "several roles",
+  opening = function(plan) return #fitting(plan, nested.required(plan)) end,
+  weight = { costly = 4 }, is_late = true,
+  is_scheduled = true,
+  min_seconds = function(_, plan)
+    local limits = lists.map(nested.required(plan), function(item)
+      return item.changes["time-limit"]
+    end)
+    return limits[1] and math.min(table.unpack(limits)) or 0
+  end,
+  faults = function(_, plan)
+    return lists.map(nested.required(plan), function(item) return item.window.name end)
+  end,
+  why_not = function(_, names) return not names[1] and "no role calls another" or nil end,
+  item = function(plan, turn) return fitting(plan, nested.required(plan))[turn + 1] end,
+  draw = draw,
+}
