@@ -107,6 +107,11 @@ return {
     control = { explore = application("kysely", "no-timeout") },
     direct = [=[--time-limit 6 --concurrency 3 --load '[[1,0,"add",0], [5,1,"add",1]]'
       --faults pause:db@0.5-3.5 --quiet-time 15]=] },
+  { name = "TypeORM open transaction", source = "tests/published/native/typeorm.js",
+    version = "1.1.4", explore = application("typeorm"), shows = "lost", native = "typeorm",
+    control = { explore = application("typeorm", "no-timeout") },
+    direct = [=[--time-limit 8 --concurrency 3 --load '[[1,0,"add",0], [6.5,1,"add",1]]'
+      --faults pause:db@0.5-5.5 --quiet-time 15]=] },
   { name = "postgres.js unseen changes", source = "tests/published/native/outbox.js",
     version = "4.4.0", explore = application("outbox"), shows = "stuck", native = "outbox",
     control = { explore = application("outbox", "exit") },

@@ -3,7 +3,7 @@ local server = require "sim.server"
 
 local settings = server.parameters({ with = "default",
   app = { "bank", "ioredis", "atomic", "bullmq", "pg_boss", "node_redis", "kysely", "outbox",
-    "bee_queue" } }, ...)
+    "bee_queue", "typeorm" } }, ...)
 
 local LIBRARIES = "{dir}/../../../vendor/local/applications/node_modules" -- see ../servers.lua
 
@@ -17,6 +17,7 @@ local APPS = {
   pg_boss = { workload = "g-set", db = POSTGRES },
   node_redis = { workload = "g-set", db = REDIS },
   kysely = { workload = "g-set", db = POSTGRES },
+  typeorm = { workload = "g-set", db = POSTGRES, restart = true }, -- it exits without a database
   outbox = { workload = "g-set", has_worker = true,
     setup = function() server.sleep(6) end, -- the worker's first try comes before the database
     db = server.postgres({ schema = "outbox.sql", settings = { wal_level = "logical" } }) },
@@ -33,7 +34,7 @@ local command = ("node {dir}/%s.js %s"):format(settings.app, settings.with)
 local env = { IP = "{ip}", PGHOST = "db", PGUSER = "postgres", NODE_PATH = LIBRARIES }
 
 local roles = {
-  { name = "app", env = env, programs = { command }, restart = app.has_worker,
+  { name = "app", env = env, programs = { command }, restart = app.restart or app.has_worker,
     ready = function(node) return call(node, "/read") end },
   app.db,
 }
