@@ -301,6 +301,13 @@ survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync
 	@$(MAKE) -s all
 	for name in redis postgres; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
 
+survive-habits: ## explore finds no failure in a correct service with any of its habits (SEEDS=60)
+	@scripts/deps build
+	@scripts/deps servers
+	@$(MAKE) -s all
+	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
+	  ./sim explore tests/servers/services/shop.lua habit=$$habit --seeds $(or $(SEEDS),60) || exit; done
+
 test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
