@@ -12,8 +12,10 @@ local function refuse(_, key)
 end
 
 ---@param view table
+---@return function
+---@return table
 local function fields_of(view)
-  return next, getmetatable(view).__index, nil
+  return next, getmetatable(view).__index
 end
 
 ---@param op sim.Operation

@@ -5,7 +5,8 @@ local lists = require "sim.base.lists"
 local timeline = require "sim.record.timeline"
 
 ---@alias sim.ExitCause "disk"|"memory"|"shutdown"|"no restart"|"start"|"fault"|"none"
----| "child"|"finished"
+---| "child"
+---| "finished" # with status 0
 
 --- The circumstances of an exit. A rule names only those that matter to it.
 ---@class sim.Circumstances

@@ -11,7 +11,7 @@ local lists = require "sim.base.lists"
 ---@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"
 
 ---@class sim.RequiredVariation: sim.Variation
----@field needs "replicas"|"data"|nil of a role
+---@field needs "replicas"|"data"|"callers"|nil of a role
 ---@field spares_services boolean? a service of several roles gets a fault inside a fault instead
 ---@field or_else string? the fault if a search lacks the first
 
@@ -33,7 +33,7 @@ dimensions.REQUIRED = {
   { fault = "pause", who = "each replica", when = "at each step", length = "a few seconds",
     load = "sparse load" },
   { fault = "pause", who = "all at once", when = "idle", length = "a few seconds",
-    load = "sparse load" },
+    load = "sparse load", needs = "callers" },
   { fault = "reset", who = "each replica", when = "at each step", length = "brief",
     load = "sparse load", spares_services = true },
   { fault = "kill", who = "each replica", when = "twice", length = "brief", load = "steady load",
@@ -47,7 +47,7 @@ dimensions.REQUIRED = {
   { fault = "kill", or_else = "pause", who = "all at once", when = "under load", length = "brief",
     load = "long load", needs = "data" },
   { fault = "power", who = "all at once", when = "under load", length = "brief",
-    load = "dense load", needs = "data", spares_services = true },
+    load = "dense load", needs = "data" },
   { fault = "pause", who = "each replica", when = "under load", length = "brief",
     load = "large cluster" },
 }

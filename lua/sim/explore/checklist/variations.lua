@@ -110,7 +110,7 @@ local function item_of(plan, role, variation)
     variation = dimensions.describe(variation), changes = changes }
 end
 
--- If no role syncs a file, any may have the data.
+-- If no role syncs a file, any may have the data. Only a service tells who has callers.
 ---@param traits sim.Traits
 ---@param role sim.RoleTraits
 ---@param needs string?
@@ -119,6 +119,8 @@ local function has(traits, role, needs)
   local function syncs(one) return (one.synced_files or {})[1] ~= nil end
   if needs == "data" then
     return syncs(role) or not lists.find(traits.roles, syncs)
+  elseif needs == "callers" then
+    return not (traits.roles[2] and role.callers) or role.callers[1] ~= nil
   end
   return needs ~= "replicas" or role.nodes[2] ~= nil
 end

@@ -123,6 +123,7 @@ local function ask_control(run, progress, began_us)
       control:wait(math.max(0, began_us - control:time_us()) / 1e6)
       return progress.send_control()
     end
+    return nil
   end)
 end
 

@@ -61,7 +61,7 @@ local function attempt(run, progress)
   run.has_whole_probes = is_answered and not is_disturbed
   local is_behind = run.rules.is_behind
     and run.rules.is_behind(histories.for_checker(all_operations(run)))
-  return run.has_whole_probes and not is_behind
+  return is_answered and not (is_disturbed or is_behind)
 end
 
 ---@type sim.Check
