@@ -112,6 +112,7 @@ static int sometimes(lua_State *L)
 
 /*** Records a number of your own. The simulator shows its count, mean and quantiles over all nodes.
  * A running node shows the last value and the max when it describes itself.
+ * `./live status` shows the last value too.
  *
  *     node.measure("detection ms", (node.now() - last_heard) * 1000)
  * @tparam string name
@@ -121,12 +122,20 @@ static int measure(lua_State *L)
   luaL_checktype(L, 1, LUA_TSTRING);
   const lua_Number value = lua_isnone(L, 2) ? 1 : luaL_checknumber(L, 2);
   figures_measure(&node_of(L)->measures, bind_check_slice(L, 1), value);
-  if (!is_checked(L))
+  const struct platform *p = &node_of(L)->platform;
+  if (p->vtable->state == NULL && p->vtable->measure == NULL)
     return 0;
   char text[NUMBER_DOUBLE_MAX];
-  const struct slice number = {text, number_write_double(text, value)};
-  return state(L, STATEMENT_MEASURE, bind_check_slice(L, 1),
-               number.length > 0 ? number : slice_of(isnan(value) ? "nan" : "inf"));
+  struct slice number = {text, number_write_double(text, value)};
+  if (number.length == 0)
+    number = slice_of(isnan(value) ? "nan" : "inf");
+  if (p->vtable->state != NULL)
+    return state(L, STATEMENT_MEASURE, bind_check_slice(L, 1), number);
+  p->vtable->measure(p->ctx, &(struct statement){.kind = STATEMENT_MEASURE,
+                                                 .subject = bind_check_slice(L, 1),
+                                                 .value = number,
+                                                 .file = SLICE("")});
+  return 0;
 }
 
 /* suggest(name, values): for node.worth_trying. The values have commas between them. */

@@ -44,6 +44,9 @@ struct platform_vtable {
   /* Takes a statement of the script. NULL where nobody checks them. */
   void (*state)(void *ctx, const struct statement *s);
 
+  /* Takes the script's measures where `state` is NULL. May be NULL too. */
+  void (*measure)(void *ctx, const struct statement *s);
+
   /* Hears of an error that the script has not caught. May be NULL. */
   void (*uncaught)(void *ctx);
 };

@@ -103,6 +103,8 @@ struct platform posix_platform(struct posix *p)
   p->vtable = vtable;
   if (getenv(STATEMENT_VARIABLE) != NULL)
     p->vtable.state = state;
+  else if (getenv(MEASURES_VARIABLE) != NULL)
+    p->vtable.measure = state;
   return (struct platform){&p->vtable, p};
 }
 

@@ -18,6 +18,9 @@
 /* The simulator sets this environment variable for the processes that it starts. */
 #define STATEMENT_VARIABLE "HEARSAY_FACTS"
 
+/* ./live sets this one. It reads only the measures. */
+#define MEASURES_VARIABLE "HEARSAY_MEASURES"
+
 enum statement_kind {
   STATEMENT_CLAIM,
   STATEMENT_ALWAYS,
