@@ -1,120 +1,12 @@
-/*** The C half of ./live: a connection to NATS, and programs that read and write lines.
+/*** The C half of ./live: a connection to NATS, programs, and the lines that pass between them.
  * @module live.core */
 #include "bind/bind.h"
 #include "live/live.h"
-#include "sim/members/process.h"
+#include "node/statement.h"
 #include "wire/envelope.h"
+#include "wire/json_read.h"
 
-#include <unistd.h>
-
-/* --- processes ---------------------------------------------------------- */
-
-static struct process *new_process(lua_State *L)
-{
-  struct process *p = lua_newuserdatauv(L, sizeof *p, 0);
-  *p = (struct process){.in = -1, .from = {-1, -1}};
-  luaL_setmetatable(L, PROCESS_TYPE);
-  return p;
-}
-
-/*** Starts a program.
- * @tparam {string,...} words its name and its arguments
- * @treturn[1] process
- * @treturn[2] nil
- * @treturn[2] string why it could not be started */
-static int start(lua_State *L)
-{
-  luaL_checktype(L, 1, LUA_TTABLE);
-  int count = (int)luaL_len(L, 1);
-  char **words = lua_newuserdatauv(L, sizeof *words * ((size_t)count + 1), 0);
-  luaL_checkstack(L, count + 4, NULL);
-  for (int i = 0; i < count; i++) {
-    lua_geti(L, 1, i + 1);
-    words[i] = (char *)(uintptr_t)luaL_checkstring(L, -1);
-  }
-  words[count] = NULL;
-  struct error e;
-  struct process *p = new_process(L);
-  return process_start(p, words, &e) == 0 ? 1 : bind_push_result(L, -1, &e);
-}
-
-/*** Our own standard input and output, as if the program that started this one were a process.
- * @treturn process */
-static int parent(lua_State *L)
-{
-  struct process *p = new_process(L);
-  p->in = dup(STDOUT_FILENO);
-  p->from[PROCESS_OUT] = dup(STDIN_FILENO);
-  for (int i = 0; i < PROCESS_STREAMS; i++)
-    lines_init(&p->lines[i], PROCESS_LINE_BYTES);
-  return 1;
-}
-
-/*** Writes a line to the program's input.
- * @tparam string line without newline */
-static int feed(lua_State *L)
-{
-  struct process *p = bind_check_self(L, PROCESS_TYPE);
-  if (process_feed(p, bind_check_slice(L, 2)) != 0)
-    return luaL_error(L, "out of memory");
-  (void)process_flush(p); /* a program that has closed its input ends soon */
-  return 0;
-}
-
-static int push_line(lua_State *L, enum process_stream stream)
-{
-  struct process *p = bind_check_self(L, PROCESS_TYPE);
-  struct slice text;
-  if (process_next(p, stream, &text) == LINES_MORE)
-    return 0;
-  lua_pushlstring(L, text.data, text.length);
-  return 1;
-}
-
-/*** The next line of its output.
- * @treturn string without newline; or nil when there is none now */
-static int out(lua_State *L)
-{
-  return push_line(L, PROCESS_OUT);
-}
-
-/*** The next line of its diagnostics.
- * @treturn string without newline; or nil when there is none now */
-static int err(lua_State *L)
-{
-  return push_line(L, PROCESS_ERR);
-}
-
-/*** Pauses or resumes the program.
- * @tparam boolean is_paused */
-static int set_paused(lua_State *L)
-{
-  process_pause(bind_check_self(L, PROCESS_TYPE), lua_toboolean(L, 2));
-  return 0;
-}
-
-/*** Kills the program. */
-static int kill_process(lua_State *L)
-{
-  process_kill(bind_check_self(L, PROCESS_TYPE));
-  return 0;
-}
-
-/*** How it ended.
- * @treturn string such as "exited with status 1"; or nil while its output is open */
-static int ended(lua_State *L)
-{
-  struct process *p = bind_check_self(L, PROCESS_TYPE);
-  struct error how;
-  if (p->from[PROCESS_OUT] >= 0)
-    return 0;
-  if (p->pid == 0 || process_ended(p, &how) != 0)
-    (void)error_set(&how, "closed its standard output");
-  lua_pushstring(L, how.text);
-  return 1;
-}
-
-/* --- lines -------------------------------------------------------------- */
+enum { SUBJECT_BYTES = 900 }; /* a server hangs up after a longer line than its max_control_line */
 
 /*** Splits a message into sender, receiver and body.
  * @tparam string line
@@ -135,16 +27,116 @@ static int envelope(lua_State *L)
   return 3;
 }
 
+static int begins_with(struct slice s, struct slice start)
+{
+  return s.length >= start.length && memcmp(s.data, start.data, start.length) == 0;
+}
+
+/*** Whether NATS can have a subject: it is not too long, and has no space and no empty part.
+ * @tparam string subject
+ * @treturn boolean */
+static int is_subject(lua_State *L)
+{
+  const struct slice s = bind_check_slice(L, 1);
+  int is_good = s.length <= SUBJECT_BYTES;
+  unsigned char last = '.';
+  for (size_t i = 0; i < s.length && is_good; i++) {
+    const unsigned char c = (unsigned char)s.data[i];
+    is_good = c > ' ' && c != 0x7f && !(c == '.' && last == '.');
+    last = c;
+  }
+  lua_pushboolean(L, is_good && last != '.');
+  return 1;
+}
+
+/* Whether an inbox is the usual kind, and stands in a JSON string as it is. */
+static int is_plain_inbox(struct slice inbox)
+{
+  for (size_t i = 0; i < inbox.length; i++)
+    if (inbox.data[i] <= ' ' || inbox.data[i] > '~' || inbox.data[i] == '"' ||
+        inbox.data[i] == '\\')
+      return 0;
+  return begins_with(inbox, SLICE("_INBOX."));
+}
+
+/* Reads a body. Returns whether it has a type that is not the host's, and no msg_id. */
+static int is_plain_request(struct json_reader *r)
+{
+  struct slice key, type;
+  int has_type = 0, more = -1;
+  if (json_peek(r) != JSON_OBJECT || json_enter(r) != 0)
+    return 0;
+  while ((more = json_next_key(r, &key)) == 1) {
+    if (slice_equal(key, SLICE("type"))) {
+      if (json_peek(r) != JSON_STRING || json_read_string(r, &type) != 0 ||
+          begins_with(type, SLICE("live_")))
+        return 0;
+      has_type = 1;
+    } else if (slice_equal(key, SLICE("msg_id")) || json_skip(r) != 0) {
+      return 0;
+    }
+  }
+  return more == 0 && has_type;
+}
+
+/*** Makes the usual request of a NATS client a message with the msg_id 1, without decoding it.
+ * @tparam string body
+ * @tparam string inbox the sender
+ * @tparam string id the receiver, which needs no escapes
+ * @treturn ?string the message; nil if the request is malformed or unusual */
+static int wrap(lua_State *L)
+{
+  const struct slice body = bind_check_slice(L, 1), inbox = bind_check_slice(L, 2),
+                     id = bind_check_slice(L, 3);
+  struct bytes scratch = {0};
+  struct json_reader r;
+  json_reader_init(&r, body, JSON_MAX_DEPTH - 1, &scratch);
+  int is_plain = is_plain_inbox(inbox) && is_plain_request(&r);
+  const size_t end = json_position(&r);
+  is_plain = is_plain && json_end(&r) == 0;
+  bytes_free(&scratch);
+  if (!is_plain)
+    return 0;
+  const struct slice parts[] = {SLICE("{\"src\":\""),    inbox,
+                                SLICE("\",\"dest\":\""), id,
+                                SLICE("\",\"body\":"),   {body.data, end - 1},
+                                SLICE(",\"msg_id\":1}}")};
+  luaL_Buffer line;
+  luaL_buffinit(L, &line);
+  for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+    luaL_addlstring(&line, parts[i].data, parts[i].length);
+  luaL_pushresult(&line);
+  return 1;
+}
+
+/*** Finds a measure in a line of a program's diagnostics.
+ * @tparam string line
+ * @treturn ?string its name; nil if the line has none
+ * @treturn ?string its value */
+static int measure(lua_State *L)
+{
+  struct statement s;
+  if (!statement_read(&s, bind_check_slice(L, 1)) || s.kind != STATEMENT_MEASURE)
+    return 0;
+  lua_pushlstring(L, s.subject.data, s.subject.length);
+  lua_pushlstring(L, s.value.data, s.value.length);
+  return 2;
+}
+
 int bind_live(lua_State *L)
 {
-  static const luaL_Reg functions[] = {
-    {"envelope", envelope}, {"parent", parent}, {"start", start}, {NULL, NULL}};
-  static const luaL_Reg methods[] = {
-    {"ended", ended}, {"err", err},          {"feed", feed}, {"kill", kill_process},
-    {"out", out},     {"pause", set_paused}, {NULL, NULL}};
-  static const luaL_Reg meta[] = {{"__gc", kill_process}, {NULL, NULL}};
-  bind_new_type(L, PROCESS_TYPE, meta, methods);
+  static const luaL_Reg functions[] = {{"envelope", envelope},
+                                       {"is_subject", is_subject},
+                                       {"measure", measure},
+                                       {"wrap", wrap},
+                                       {NULL, NULL}};
   luaL_newlib(L, functions);
+  lua_pushinteger(L, SUBJECT_BYTES);
+  lua_setfield(L, -2, "SUBJECT_BYTES");
+  lua_pushliteral(L, MEASURES_VARIABLE);
+  lua_setfield(L, -2, "MEASURES_VARIABLE");
+  bind_os(L);
+  bind_processes(L);
   bind_connection(L);
   lua_setfield(L, -2, "connect");
   return 1;

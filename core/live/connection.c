@@ -75,6 +75,7 @@ static natsStatus attach(void **self, void *loop, natsConnection *nats, natsSock
   (void)nats;
   *self = c;
   c->wants_to_write = 1;
+  c->socket = fd;
   c->fd = fd;
   return NATS_OK;
 }
@@ -181,12 +182,27 @@ static natsStatus listen_to(struct connection *c, struct subscription *s)
            : natsConnection_QueueSubscribeSync(&s->current, c->messages, s->subject, s->group);
 }
 
+/* Does an event loop's part in closing a connection, which earlier libraries did themselves. */
+static void finish_detaching(struct connection *c)
+{
+#if NATS_VERSION_NUMBER >= 0x030902
+  natsConnection_ProcessCloseEvent(&c->socket);
+#endif
+#if NATS_VERSION_NUMBER >= 0x030B00
+  natsConnection_ProcessDetachedEvent(c->messages);
+#endif
+  c->socket = -1;
+}
+
 static void close_messages(struct connection *c)
 {
   for (int i = 0; i < c->subscription_count; i++) {
     natsSubscription_Destroy(c->subscriptions[i].current);
     c->subscriptions[i].current = NULL;
   }
+  natsConnection_Close(c->messages);
+  if (c->is_detached && c->messages != NULL)
+    finish_detaching(c);
   natsConnection_Destroy(c->messages);
   c->messages = NULL;
   c->fd = -1;
@@ -215,6 +231,7 @@ static natsStatus open_messages(struct connection *c)
     s = listen_to(c, &c->subscriptions[i]);
   if (s != NATS_OK)
     close_messages(c);
+  c->openings++;
   return s;
 }
 
@@ -254,13 +271,35 @@ static void restore(struct connection *c)
   c->next_try_us = system_clock_us(CLOCK_MONOTONIC) + RETRY_US;
 }
 
+static void close_halves(struct connection *c)
+{
+  close_messages(c);
+  jsCtx_Destroy(c->values);
+  natsConnection_Destroy(c->requests);
+  *c = (struct connection){.fd = -1};
+}
+
+static int close_connection(lua_State *L)
+{
+  close_halves(check(L));
+  return 0;
+}
+
+/* NATS_SYS_ERROR is a name that does not resolve, as early in a boot. */
+static int is_unreachable(natsStatus s)
+{
+  return s == NATS_NO_SERVER || s == NATS_TIMEOUT || s == NATS_IO_ERROR || s == NATS_SYS_ERROR ||
+         s == NATS_CONNECTION_CLOSED || s == NATS_CONNECTION_DISCONNECTED;
+}
+
 /*** Connects to NATS. The connection finds a server again when it loses one.
  * @tparam {string,...} urls of the servers
  * @tparam[opt] string creds file with credentials
  * @tparam[opt] string ca file with the certificates of trusted authorities
  * @treturn[1] connection
  * @treturn[2] nil
- * @treturn[2] string why not */
+ * @treturn[2] string why not
+ * @treturn[2] boolean true if no server answers, so that a later try may succeed */
 static int connect_to(lua_State *L)
 {
   struct error e;
@@ -286,17 +325,12 @@ static int connect_to(lua_State *L)
   if (s == NATS_OK)
     s = open_messages(c);
   lua_settop(L, 1);
-  return s == NATS_OK ? 1 : bind_push_result(L, error_set(&e, "%s", reason(s)), &e);
-}
-
-static int close_connection(lua_State *L)
-{
-  struct connection *c = check(L);
-  close_messages(c);
-  jsCtx_Destroy(c->values);
-  natsConnection_Destroy(c->requests);
-  *c = (struct connection){.fd = -1};
-  return 0;
+  if (s == NATS_OK)
+    return 1;
+  (void)bind_push_result(L, error_set(&e, "%s", reason(s)), &e);
+  close_halves(c);
+  lua_pushboolean(L, is_unreachable(s));
+  return 3;
 }
 
 /*** The server that it is connected to.
@@ -334,11 +368,22 @@ static int max_payload(lua_State *L)
 
 /* --- messages ----------------------------------------------------------- */
 
-/*** Waits for a message, a line or the time-out. Then reads and writes as much as it can.
+/*** The bytes that wait for the server.
+ * @treturn integer */
+static int unsent(lua_State *L)
+{
+  const struct connection *c = check(L);
+  const int count = c->messages == NULL ? 0 : natsConnection_Buffered(c->messages);
+  lua_pushinteger(L, count < 0 ? 0 : count);
+  return 1;
+}
+
+/*** Writes what is queued, waits for a message, a line or the time-out, and reads.
  * It first connects again, if that is due.
  * @tparam number seconds
  * @tparam process|nil ... at most two
- * @treturn boolean false when this program was asked to end */
+ * @treturn boolean false when this program was asked to end
+ * @treturn ?integer the number of this connection to a server; nil while there is none */
 static int wait(lua_State *L)
 {
   struct connection *c = check(L);
@@ -350,24 +395,26 @@ static int wait(lua_State *L)
   for (int i = 3; i <= lua_gettop(L); i++)
     if (!lua_isnil(L, i)) {
       processes[count] = luaL_checkudata(L, i, PROCESS_TYPE);
+      (void)process_flush(processes[count]); /* a program that has closed its input ends soon */
       process_list(processes[count], fds + 1 + PROCESS_FDS * count);
       count++;
     }
   restore(c);
+  if (c->wants_to_write && c->fd >= 0)
+    natsConnection_ProcessWriteEvent(c->messages);
   fds[0] = (struct pollfd){.fd = c->fd, .events = c->wants_to_write ? POLLIN | POLLOUT : POLLIN};
   (void)system_poll(fds, 1 + PROCESS_FDS * (nfds_t)count, wait_us < LOOK_US ? wait_us : LOOK_US);
-  for (int i = 0; i < count; i++) {
+  for (int i = 0; i < count; i++)
     for (int stream = 0; stream < PROCESS_STREAMS; stream++)
       if (fds[1 + PROCESS_FDS * i + stream].revents != 0)
         (void)process_read(processes[i], (enum process_stream)stream);
-    (void)process_flush(processes[i]);
-  }
   if (fds[0].revents & (POLLIN | POLLERR | POLLHUP))
     natsConnection_ProcessReadEvent(c->messages);
-  if (c->wants_to_write && c->fd >= 0)
-    natsConnection_ProcessWriteEvent(c->messages);
   lua_pushboolean(L, !interrupt_came());
-  return 1;
+  if (c->fd < 0)
+    return 1;
+  lua_pushinteger(L, c->openings);
+  return 2;
 }
 
 /*** Subscribes to a subject, at this server and at all later ones.
@@ -396,7 +443,20 @@ static void push_text(lua_State *L, natsMsg *message)
   natsMsg_Destroy(message);
 }
 
-/*** The next message that has come.
+/* Takes a message that has come, or returns NULL. Skips the server's notices that a request had no
+ * receiver. An empty subscription is not asked, since the library would format an error. */
+static natsMsg *take_message(natsSubscription *subscription)
+{
+  natsMsg *message = NULL;
+  natsStatus s = NATS_NO_RESPONDERS;
+  int count = 0;
+  while ((s == NATS_NO_RESPONDERS || s == NATS_SLOW_CONSUMER) &&
+         natsSubscription_GetPending(subscription, &count, NULL) == NATS_OK && count > 0)
+    s = natsSubscription_NextMsg(&message, subscription, 0);
+  return message;
+}
+
+/*** The next message that has come. Earlier subscriptions go first.
  * @treturn[1] string text
  * @treturn[1] string the subject for the reply; or nil
  * @treturn[1] string its own subject
@@ -407,7 +467,7 @@ static int next(lua_State *L)
   natsMsg *message = NULL;
   for (int i = 0; i < c->subscription_count && message == NULL; i++)
     if (c->subscriptions[i].current != NULL)
-      (void)natsSubscription_NextMsg(&message, c->subscriptions[i].current, 0);
+      message = take_message(c->subscriptions[i].current);
   if (message == NULL)
     return 0;
   lua_pushstring(L, natsMsg_GetReply(message));   // reply
@@ -420,6 +480,7 @@ static int next(lua_State *L)
 /*** Sends a message, or drops it.
  * @tparam string subject
  * @tparam string text
+ * @tparam[opt] string inbox the subject for replies
  * @treturn[1] boolean true
  * @treturn[2] nil
  * @treturn[2] string why it is dropped
@@ -429,12 +490,16 @@ static int send(lua_State *L)
   struct connection *c = check(L);
   const char *subject = luaL_checkstring(L, 2);
   struct slice text = bind_check_slice(L, 3);
+  const char *inbox = luaL_optstring(L, 4, NULL);
   struct error e;
   if (c->fd < 0 || c->messages == NULL)
     return bind_push_result(L, error_set(&e, "there is no server"), &e);
   if (natsConnection_Buffered(c->messages) > UNSENT_BYTES)
     return bind_push_result(L, error_set(&e, "the server takes messages too slowly"), &e);
-  natsStatus s = natsConnection_Publish(c->messages, subject, text.data, (int)text.length);
+  const int length = (int)text.length;
+  natsStatus s = inbox == NULL
+                   ? natsConnection_Publish(c->messages, subject, text.data, length)
+                   : natsConnection_PublishRequest(c->messages, subject, inbox, text.data, length);
   if (s == NATS_OK)
     return bind_push_result(L, 1, NULL);
   if (s != NATS_MAX_PAYLOAD)
@@ -485,6 +550,7 @@ void bind_connection(lua_State *L)
                                      {"send", send},
                                      {"server", server},
                                      {"subscribe", subscribe},
+                                     {"unsent", unsent},
                                      {"wait", wait},
                                      {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", close_connection}, {NULL, NULL}};

@@ -30,10 +30,12 @@ struct connection {
   natsConnection *messages; /* NULL while there is no server */
   struct subscription subscriptions[SUBSCRIPTIONS_MAX];
   int subscription_count;
-  _Atomic int fd; /* -1: there is no server now */
+  natsSock socket; /* of `messages`; -1 once it is closed */
+  _Atomic int fd;  /* the socket while it is polled; -1: there is no server now */
   _Atomic int wants_to_write;
   _Atomic int is_detached; /* the library has closed `messages` */
 
+  int64_t openings; /* of `messages` */
   int64_t next_try_us;
   struct error trouble; /* why the server last closed or refused a connection, or empty */
 };

@@ -4,9 +4,16 @@
 
 #include <lua.h>
 
-#define PROCESS_TYPE "live.process" /* a struct process (sim/members/process.h) */
+#define PROCESS_TYPE "live.process" /* begins with a struct process (sim/members/process.h) */
 
 int bind_live(lua_State *L); /* live.core */
+
+/* These add their functions to the table at the top. */
+void bind_os(lua_State *L);
+void bind_processes(lua_State *L);
+
+/* Keeps SIGUSR1 from ending this process, and notes it for live.core.signals. */
+void os_catch_usr1(void);
 
 /* Makes the type of connections. Pushes the function that opens one. */
 void bind_connection(lua_State *L);

@@ -69,7 +69,8 @@ int values_find(lua_State *L)
   if (is_there || (s != NATS_NO_RESPONDERS && s != NATS_TIMEOUT))
     return connection_push_result(L, name, s);
   lua_pushnil(L);
-  lua_pushliteral(L, "the server keeps no values: start it with JetStream, as in nats-server -js");
+  lua_pushliteral(L, "the server keeps no values: start it with JetStream, as in nats-server -js, "
+                     "and a majority of the servers if there are several");
   return 2;
 }
 

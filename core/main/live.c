@@ -13,6 +13,7 @@ static void open_modules(lua_State *L)
 
 int main(int argc, char **argv)
 {
+  os_catch_usr1();
   bundle_use(embedded_files);
   return program_run("live.main", argc, argv, open_modules);
 }

@@ -61,7 +61,7 @@ function bridge.main(opts)
       return
     elseif src == id and (is_server[dest] or clients[dest]) or dest == id and is_server[src]
       and not src:find("^n%d") then
-      bench:feed((text:gsub("[\r\n]", " ")))
+      bench:feed(text)
     end
   end
 

@@ -2,6 +2,7 @@
 --
 --     format             {"format": 2, "id": ..}. The id differs in each new bucket
 --     seat.ID            the process that has a node's id, see live.seat
+--     formed             the number of nodes, once all have met; see live.peers
 --     SERVICE.HEX        a value as JSON; HEX is the JSON of its key
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
 --     lin-tso.ts         empty; its revision is the timestamp
@@ -15,6 +16,7 @@
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local token = require "live.token"
 
 local FORMAT = 2
 local NONE = ""
@@ -24,6 +26,7 @@ local FIRST_TRIES = 10 -- new servers must elect a leader first
 local MOST_CONFLICTS, MOST_SECONDS = 200, 4 -- for one request
 
 ---@class live.Bucket
+---@field cluster table see live.cluster
 ---@field connection table see live.connection
 ---@field name string
 ---@field say fun(text: string)
@@ -45,7 +48,7 @@ function Bucket:read_format()
     if text or why then
       return text, why
     end
-    text = json.encode({ format = FORMAT, id = ("%d-%x"):format(os.time(), math.random(0)) }, true)
+    text = json.encode({ format = FORMAT, id = ("%d-%s"):format(os.time(), token()) }, true)
     local done, reason = self.connection:put("format", text, 0)
     if done ~= false then
       return done and text, reason
@@ -58,6 +61,7 @@ end
 ---@param tries integer
 ---@return boolean? is_same false if the server has lost the bucket that we knew
 ---@return string? why
+---@return boolean? may_pass whether a later try may succeed
 function Bucket:find(tries)
   local reconnects = self.connection:reconnects()
   local text, why = self.connection:find_values(self.name, tries)
@@ -65,7 +69,7 @@ function Bucket:find(tries)
     text, why = self:read_format()
   end
   if not text then
-    return nil, why
+    return nil, why, true
   end
   local found = json.decode(text)
   if type(found) ~= "table" or found.format ~= FORMAT then
@@ -79,14 +83,21 @@ function Bucket:find(tries)
   return is_same
 end
 
---- Opens the bucket of a cluster, or creates it.
+--- Makes the bucket of a cluster, which is usable once `find` has succeeded.
 ---@param cluster table see live.cluster
 ---@param say? fun(text: string) prints what happens to the bucket later
+---@return live.Bucket
+function buckets.new(cluster, say)
+  return setmetatable({ cluster = cluster, connection = cluster.connection,
+    name = "hearsay-" .. cluster.name, say = say or function() end, next_check = 0 }, Bucket)
+end
+
+--- Opens the bucket of a cluster, or creates it.
+---@param cluster table see live.cluster
 ---@return live.Bucket?
 ---@return string? why
-function buckets.open(cluster, say)
-  local bucket = setmetatable({ connection = cluster.connection, name = "hearsay-" .. cluster.name,
-    say = say or function() end, next_check = 0 }, Bucket)
+function buckets.open(cluster)
+  local bucket = buckets.new(cluster)
   local ok, why = bucket:find(FIRST_TRIES)
   return ok and bucket or nil, why
 end
@@ -142,13 +153,18 @@ function Bucket:place(service, key)
   return service .. "." .. key:gsub(".", function(char) return ("%02x"):format(char:byte()) end), ""
 end
 
+--- Makes the next check look at the server again.
+function Bucket:doubt()
+  self.reconnects = nil
+end
+
 --- Returns the error of a call that failed. The next request checks the bucket.
 ---@param kind string the name of the error
 ---@param why string
 ---@return nil
 ---@return table error
 function Bucket:fail(kind, why)
-  self.reconnects = nil
+  self:doubt()
   return nil, errors.new(kind, why)
 end
 

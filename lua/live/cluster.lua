@@ -11,12 +11,12 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local live = require "live.core"
 local program = require("sim.engines.live").program
+local system = require "sim.base.system"
 local urls = require "sim.base.urls"
 
 local INBOX = "^_INBOX%." -- where clients of NATS expect an answer
 local OTHER_INBOX = "_INBOX:" -- marks the name of a client that expects it somewhere else
 local NAME_BYTES = 244 -- the bucket's stream, KV_hearsay-NAME, may have 255
-local SUBJECT_BYTES = 900 -- a server hangs up after a longer line than its max_control_line
 
 local Cluster = {}
 Cluster.__index = Cluster
@@ -74,22 +74,27 @@ end
 -- @treturn[2] nil
 -- @treturn[2] string why not
 function cluster.join(opts)
+  local joined, why = cluster.try_to_join(opts)
+  return joined, why
+end
+
+--- The same, with a third result: whether a later try may succeed.
+function cluster.try_to_join(opts)
   local servers, why = urls.split(opts.nats)
-  local connection = servers
+  local connection, may_pass = servers, false
   if servers then
-    connection, why = live.connect(servers, opts.creds, opts.ca)
+    connection, why, may_pass = live.connect(servers, opts.creds, opts.ca)
   end
   if not connection then
-    return nil, ("%s: %s"):format(urls.hide(opts.nats), why)
+    return nil, ("%s: %s"):format(urls.hide(opts.nats), why),
+      may_pass and (not opts.creds or system.is_file(opts.creds))
   end
-  return setmetatable({ connection = connection, name = opts.cluster }, Cluster)
+  return setmetatable({ connection = connection, name = opts.cluster, subjects = {} }, Cluster)
 end
 
 -- Returns the subject; or nil if it would break the protocol, or has an empty part.
 local function checked(subject)
-  local is_good = #subject <= SUBJECT_BYTES and not subject:find("[%c ]")
-    and not ("." .. subject .. "."):find("..", 1, true)
-  return is_good and subject or nil
+  return live.is_subject(subject) and subject or nil
 end
 
 --- The subject of a node, service or client.
@@ -97,6 +102,21 @@ end
 -- @treturn string; or nil when NATS can have no such subject
 function Cluster:subject(id)
   return id:find("^[%w_.*-]+$") and checked(("hearsay.%s.%s"):format(self.name, id)) or nil
+end
+
+--- Computes the subjects of these ids in advance, since most messages go to them.
+-- @tparam {string,...} ids
+function Cluster:remember(ids)
+  for _, id in ipairs(ids) do
+    self.subjects[id] = self:subject(id)
+  end
+end
+
+--- Whether a receiver is a client of NATS.
+-- @tparam string dest
+-- @treturn boolean
+function cluster.is_client(dest)
+  return dest:find("^_INBOX[.:]") ~= nil
 end
 
 --- The name of a client of NATS, for `src` and `dest`.
@@ -107,10 +127,13 @@ function cluster.client(inbox)
 end
 
 local NO_SUBJECT = ("a name in NATS has letters, digits, -, _ and ., and its subject at most %d "
-  .. "bytes"):format(SUBJECT_BYTES)
+  .. "bytes"):format(live.SUBJECT_BYTES)
 
 -- Returns as connection:send.
 local function publish(self, dest, line, body)
+  if self.subjects[dest] then
+    return self.connection:send(self.subjects[dest], line)
+  end
   local inbox = dest:find(INBOX) and dest or dest:match("^" .. OTHER_INBOX .. "(.*)")
   local subject = inbox and checked(inbox) or not inbox and self:subject(dest)
   if not subject then

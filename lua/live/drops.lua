@@ -13,6 +13,7 @@ local QUIET = 5 -- seconds between two lines about one reason
 
 ---@class live.Drops
 ---@field reasons live.Reason[]
+---@field total integer of messages
 ---@field by_kind table<string, live.Reason>
 local Drops = {}
 Drops.__index = Drops
@@ -21,20 +22,23 @@ local drops = {}
 
 ---@return live.Drops
 function drops.new()
-  return setmetatable({ reasons = {}, by_kind = {} }, Drops)
+  return setmetatable({ reasons = {}, by_kind = {}, total = 0 }, Drops)
 end
 
 --- Notes a dropped message. Reasons that differ only in numbers count as one.
 ---@param dest string
 ---@param why string
-function Drops:add(dest, why)
+---@param detail? string which does not make it another reason
+function Drops:add(dest, why, detail)
   local kind = why:gsub("%d+", "")
   local reason = self.by_kind[kind]
   if not reason then
     reason = { why = why, dest = dest, count = 0, quiet_until = 0 }
     self.by_kind[kind], self.reasons[#self.reasons + 1] = reason, reason
   end
-  reason.why, reason.dest, reason.count = why, dest, reason.count + 1
+  reason.why = detail and ("%s (%s)"):format(why, detail) or why
+  reason.dest, reason.count = dest, reason.count + 1
+  self.total = self.total + 1
 end
 
 --- Returns the lines that are due.

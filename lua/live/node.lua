@@ -1,14 +1,15 @@
 --- `./live node`: runs a program as a node of a cluster on several machines.
 -- @module live.node
 
-local buckets = require "live.bucket"
+local choice = require "live.choice"
 local clusters = require "live.cluster"
 local hosts = require "live.host"
 local kinds = require "sim.base.kinds"
-local live = require "live.core"
-local machine = require "hearsay.machine"
+local lists = require "sim.base.lists"
+local logs = require "live.log"
 local program = require "cli.program"
-local seat = require "live.seat"
+local seats = require "live.seat"
+local waiting = require "live.waiting"
 
 local ENDED = 1
 
@@ -17,9 +18,10 @@ local node = {
   usage = { "[OPTIONS] -- PROGRAM [ARGUMENTS]" },
   about = {
     "Runs any program that speaks Maelstrom's protocol. Give the same command on each machine. "
-      .. "Each takes a free node id, and the programs start when all nodes are here. They also "
-      .. "reach lin-kv, seq-kv, lww-kv and lin-tso.",
+      .. "Each takes a free node id and keeps it. The first start waits for all nodes. The "
+      .. "programs also reach lin-kv, seq-kv, lww-kv and lin-tso.",
     "In the arguments {data} stands for a folder of the node's own, such as store/live/demo/n0.",
+    "SIGTERM drains the node, ^C ends it at once, and SIGUSR1 goes to the program.",
   },
   examples = {
     { "one of three", "node --nodes 3 -- " .. program.node .. " challenges/broadcast_3e.lua" },
@@ -29,23 +31,17 @@ local node = {
   options = clusters.with_options({
     { name = "nodes", takes = "N", parse = kinds.integer(1, 10000), default = 3,
       help = "Number of nodes in the cluster, called n0, n1, .." },
-    { name = "id", takes = "ID", shown = "a free one",
+    { name = "id", takes = "ID", shown = "that of its folder, or a free one",
       help = "The id of this node" },
     { name = "restart", help = "Start the program again when it ends" },
+    { name = "drain", takes = "S", parse = kinds.seconds, default = 9,
+      help = "After SIGTERM, the most seconds in which the node still talks to the others" },
     { name = "allow-faults", help = "Let " .. program.sim
       .. " test --live empty, stop and kill this node" },
   }),
-  status = "0 it was asked to end, 1 the program ended, 254 bad options, 255 could not start",
+  status = "0 it was asked to end, 1 the program ended or the node was replaced, 254 bad options, "
+    .. "255 could not start",
 }
-
-local function contains(list, word)
-  for _, item in ipairs(list) do
-    if item == word then
-      return true
-    end
-  end
-  return false
-end
 
 function node.main(opts)
   local ids, command = {}, {}
@@ -55,36 +51,32 @@ function node.main(opts)
   if not opts.args[1] then
     return nil, "expected a program after --, as in " .. program.live .. " node -- "
       .. program.node .. " mine.lua", 254
-  elseif opts.id and not contains(ids, opts.id) then
+  elseif opts.id and not lists.contains(ids, opts.id) then
     return nil, ("--id %s: expected one from n0 to %s"):format(opts.id, ids[#ids]), 254
   end
-  local cluster, why = clusters.join(opts)
-  local ok = cluster
-  if ok then
-    ok, why = buckets.open(cluster)
+  local log = logs.new(opts.id)
+  local function say(text)
+    log:say(text)
   end
-  local id = ok
-  if ok then
-    id, why = seat.take(cluster, ids, opts.id)
+  local bucket, why = waiting.for_bucket(opts, say)
+  if not bucket then
+    return not why and 0 or nil, why
   end
-  if id then
-    ok, why = cluster.connection:subscribe(cluster:subject(id))
+  local seat = seats.new(bucket)
+  local folder
+  folder, why = waiting.retry(bucket.connection, say, function()
+    return choice.take(seat, ids, opts)
+  end)
+  if not folder then
+    return not why and 0 or nil, why
   end
-  if not id or not ok then
-    return nil, why
-  end
-  local data = ("store/live/%s/%s"):format(opts.cluster, id)
-  os.execute("mkdir -p " .. data)
+  log.id = folder.id
   for i, word in ipairs(opts.args) do
-    command[i] = word:gsub("{data}", data)
+    command[i] = word:gsub("{data}", folder.path)
   end
-  local given_url = os.getenv("NATS_URL")
-  machine.setenv("NATS_URL", opts.nats)
-  local services = assert(live.start(clusters.command("services", opts)))
-  machine.setenv("NATS_URL", given_url)
-  local host = hosts.new(cluster, { id = id, ids = ids, command = command, data = data,
-    restart = opts.restart, allow_faults = opts.allow_faults })
-  ok, why = host:run(services)
+  local ok
+  ok, why = hosts.new({ seat = seat, folder = folder, log = log, ids = ids, command = command,
+    opts = opts }):run()
   return ok and 0, why, ENDED
 end
 

@@ -1,68 +1,168 @@
---- Finds a free node id.
+--- Claims a node's id in the bucket, so that it has one holder.
 --
--- The key-value store maps each id to the name of the process that holds it. A process subscribes
--- to its name first. So an id is free if it has no name, or if that name has no subscriber. The
--- write is conditional, so only one of two competing processes gets the id. A server may have lost
--- its values, so an id that answers is not free either.
+-- `seat.ID` names the process that holds the id, as MACHINE-PID-RANDOM.DISK; see live.folders for
+-- the disk. Up to 0.8.0 it was MACHINE-PID. A process subscribes to its name first. So a holder is
+-- gone if its name has no subscriber. Writes are conditional, so only one of two rivals wins. A
+-- server may have lost its values, so an id that answers is not free either.
+--
+-- A holder that has a subscription and does not answer may be frozen, or cut off without the server
+-- knowing. A rival waits longer than the holder's lease (live.lease) before it takes that id.
 -- @module live.seat
 
+local live = require "live.core"
+local machine = require "hearsay.machine"
+local token = require "live.token"
+
+local LEASE = 2 -- seconds
 local WAIT = 0.5 -- seconds; the servers answer at once when nobody listens
 local ECHO_TIMEOUT = 10 -- seconds
+local STATUS = { type = "live_status" }
 
-local seat = {}
+---@class live.Holder
+---@field name? string nil if the id was never held
+---@field revision integer
+---@field machine? string
+---@field disk? string nil up to 0.8.0
 
--- The name of this process: host name and process id.
-local function own_name()
-  local pipe <close> = assert(io.popen("echo $(uname -n)-$PPID"))
-  return (pipe:read("l"):gsub("[^%w-]", "-"))
+---@class live.Seat
+---@field bucket live.Bucket
+---@field cluster table see live.cluster
+---@field machine string the name of ours, as it stands in a seat
+---@field process string our name, without the disk
+---@field is_subscribed? boolean
+---@field id? string once we hold one
+---@field name? string
+---@field disk? string
+---@field revision? integer of our last write
+---@field bucket_id? string of the bucket that has that write
+local Seat = {}
+Seat.__index = Seat
+
+local seats = { LEASE = LEASE }
+
+---@param bucket live.Bucket
+---@return live.Seat
+function seats.new(bucket)
+  local name, pid = live.whoami()
+  name = name:gsub("[^%w-]", "-")
+  return setmetatable({ bucket = bucket, cluster = bucket.cluster, machine = name,
+    process = ("%s-%d-%s"):format(name, pid, token()) }, Seat)
 end
 
--- Returns whether the id is ours now, or who has it; or nil and what went wrong.
-local function take(cluster, id, name)
-  local key = "seat." .. id
-  local holder, revision = cluster.connection:get(key)
-  if not holder and revision then
-    return nil, revision
-  elseif holder and not select(3, cluster:ask(holder, { type = "live_status" }, WAIT)) then
-    return false, holder
-  elseif cluster:ask(id, { type = "live_status" }, WAIT) then
-    return false, "a process that the server has forgotten"
+--- Subscribes to our name, and waits until the servers know that.
+---@return boolean? ok
+---@return string? why
+---@return boolean? may_pass
+function Seat:listen()
+  local connection = self.cluster.connection
+  if not self.is_subscribed then
+    local ok, why = connection:subscribe(self.cluster:subject(self.process .. ".*"))
+    if not ok then
+      return nil, "NATS: " .. why, true
+    end
+    self.is_subscribed = true
   end
-  local done, why = cluster.connection:put(key, name, revision or 0)
-  return done and true, why or "another process"
-end
-
---- Claims an id.
--- @tparam cluster cluster see live.cluster
--- @tparam {string,...} ids all of the cluster
--- @tparam[opt] string wanted the only one to take
--- @treturn[1] string the id
--- @treturn[2] nil
--- @treturn[2] string why there is none
-function seat.take(cluster, ids, wanted)
-  local connection, name = cluster.connection, own_name()
-  local ok, why = connection:subscribe(cluster:subject(name))
-  connection:send(cluster:subject(name), "") -- when it comes back, the servers know that we listen
-  local deadline = os.time() + ECHO_TIMEOUT
+  local ok, why = connection:send(self.cluster:subject(self.process .. ".echo"), "")
+  local deadline = machine.now() + ECHO_TIMEOUT
   while ok and not connection:next() do
-    ok, why = connection:wait(1) or nil, "interrupted"
-    local _, trouble = connection:server()
-    if trouble or os.time() > deadline then
-      ok, why = nil, "the server does not carry messages of the cluster: "
-        .. (trouble or ("none came back in %d s"):format(ECHO_TIMEOUT))
+    ok, why = connection:wait(1), "interrupted"
+    local server, trouble = connection:server()
+    if trouble and server then
+      return nil, "the server does not carry messages of the cluster: " .. trouble
+    elseif not server or machine.now() > deadline then
+      ok, why = false, "a message to this process did not come back"
     end
   end
-  for _, id in ipairs(wanted and { wanted } or ids) do
-    if ok ~= nil then
-      ok, why = take(cluster, id, name)
-    end
-    if ok then
-      return id
-    end
-  end
-  return nil, ok == nil and why
-    or wanted and ("%s is taken, by %s"):format(wanted, why)
-    or ("the cluster %s has its %d nodes"):format(cluster.name, #ids)
+  return ok or nil, not ok and "NATS: " .. why or nil, true
 end
 
-return seat
+--- Reads who held an id last.
+---@param id string
+---@return live.Holder?
+---@return string? why
+function Seat:holder(id)
+  local name, revision = self.cluster.connection:get("seat." .. id)
+  if not name and revision then
+    return nil, revision
+  elseif not name then
+    return { revision = 0 }
+  end
+  local on, disk = name:match("^(.*)%-%d+%-%x+%.(%x+)$")
+  return { name = name, revision = revision, disk = disk, machine = on or name:match("^(.*)%-") }
+end
+
+---@alias live.Presence "gone"|"silent"|"draining"|"here"
+
+--- Asks whether a process or a node is there.
+---@param name string?
+---@param seconds? number
+---@return live.Presence
+function Seat:probe(name, seconds)
+  if not name then
+    return "gone"
+  end
+  local status, _, is_nobody = self.cluster:ask(name, STATUS, seconds or WAIT)
+  if status then
+    return status.state == "draining" and "draining" or "here"
+  end
+  return is_nobody and "gone" or "silent"
+end
+
+---@alias live.Outcome "ours"|"taken"|"draining"|"silent"|"failed"
+
+--- Takes an id, unless its holder is there.
+---@param id string
+---@param holder live.Holder
+---@param disk string? ours, if the folder has one
+---@param may_evict boolean whether to take it from a silent holder
+---@return live.Outcome
+---@return string? detail who has it, or what failed
+function Seat:take(id, holder, disk, may_evict)
+  may_evict = may_evict and holder.disk ~= nil -- earlier releases would not notice
+  local presence = self:probe(holder.name, may_evict and LEASE + 1 or nil)
+  if presence == "here" then
+    return "taken", holder.machine
+  elseif presence == "draining" or presence == "silent" and not may_evict then
+    return presence --[[@as live.Outcome]], holder.machine
+  elseif self.cluster:ask(id, STATUS, WAIT) then
+    return "taken", "a process that the server has forgotten"
+  end
+  disk = disk or token()
+  local name = self.process .. "." .. disk
+  local revision, why = self.cluster.connection:put("seat." .. id, name, holder.revision)
+  if not revision then
+    return revision == false and "taken" or "failed", why or "another process"
+  end
+  self.id, self.name, self.disk = id, name, disk
+  self.revision, self.bucket_id = revision, self.bucket.id
+  return "ours"
+end
+
+--- Checks that the id is still ours. A read may be stale, so this writes what it has read. It takes
+--- the id again if the servers have lost our write.
+---@return boolean? is_ours nil if that is unknown
+---@return string? detail the machine that has it, or why it is unknown
+function Seat:confirm()
+  local why, holder = self.bucket:check(), nil
+  if not why then
+    holder, why = self:holder(self.id)
+  end
+  if not holder then
+    self.bucket:doubt()
+    return nil, why
+  end
+  local is_ours = holder.name == nil or holder.name == self.name
+    or self.bucket_id == self.bucket.id and holder.revision < self.revision
+    and self:probe(holder.name) ~= "here"
+  local revision, reason = self.cluster.connection:put("seat." .. self.id,
+    is_ours and self.name or holder.name, holder.revision)
+  if not revision then
+    self.bucket:doubt()
+    return nil, reason or "another process writes it"
+  elseif is_ours then
+    self.revision, self.bucket_id = revision, self.bucket.id
+  end
+  return is_ours, holder.machine
+end
+
+return seats

@@ -4,7 +4,6 @@
 -- JetStream stores the values, see live.bucket. All stores are linearizable, seq-kv and lww-kv too.
 -- @module live.services
 
-local buckets = require "live.bucket"
 local clusters = require "live.cluster"
 local drops = require "live.drops"
 local errors = require "hearsay.errors"
@@ -14,6 +13,7 @@ local live = require "live.core"
 local names = require("sim.services").names
 local program = require "cli.program"
 local value = require "sim.base.value"
+local waiting = require "live.waiting"
 
 local services = {
   summary = "answer as lin-kv, seq-kv, lww-kv and lin-tso",
@@ -68,12 +68,11 @@ local function say(text)
 end
 
 function services.main(opts)
-  local cluster, why = clusters.join(opts)
-  local connection, bucket = cluster and cluster.connection, nil
-  if cluster then
-    bucket, why = buckets.open(cluster, say)
+  local bucket, why = waiting.for_bucket(opts, say, say)
+  if not bucket then
+    return not why and 0 or nil, why
   end
-  local ok = bucket
+  local cluster, connection, ok = bucket.cluster, bucket.connection, true
   for _, name in ipairs(names) do
     if ok then
       ok, why = connection:subscribe(cluster:subject(name), "services")

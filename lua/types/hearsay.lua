@@ -178,6 +178,7 @@ function node.sometimes(condition, situation) end
 
 ---Records a number of your own. The simulator shows its count, mean and quantiles over all nodes.
 ---A running node shows the last value and the max when it describes itself.
+---`hearsay live status` shows the last value too.
 ---
 ---    node.measure("detection ms", (node.now() - last_heard) * 1000)
 ---@param name string

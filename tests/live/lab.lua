@@ -18,7 +18,7 @@ return function(sh)
 
   -- Waits until a function returns a true value, and returns that.
   function lab.await(what, look)
-    local deadline = os.time() + 300
+    local deadline = os.time() + (tonumber(os.getenv("PATIENCE")) or 300)
     while os.time() < deadline do
       local found = look()
       if found then
@@ -51,7 +51,8 @@ return function(sh)
   end
 
   function lab.close()
-    sh:run("kill $(cat " .. started .. "); kill -CONT $(cat " .. started .. ")")
+    sh:run(("for signal in INT TERM CONT; do kill -$signal $(cat %s); done"):format(started))
+    os.remove(started)
   end
 
   return lab

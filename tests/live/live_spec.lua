@@ -109,12 +109,9 @@ describe("./live", function()
 
   it("says in one line what is wrong", function()
     local alone = "--nodes 1 --cluster wrong --nats " .. url
-    local plain = serve("plain")
-    assert.same({ "nats://127.0.0.1:1: No server available for connection", 255 },
-      { ending("--nats nats://127.0.0.1:1", "cat") })
-    assert.same({ 255, "the server keeps no values: start it with JetStream, as in "
-      .. "nats-server -js" }, { select(2, ending("--nats " .. plain, "cat")),
-      (ending("--nats " .. plain, "cat")) })
+    local locked = serve("locked", "--user me --pass secret")
+    assert.same({ locked .. ": Authorization Violation", 255 },
+      { ending("--nats " .. locked, "cat") })
     assert.same({ "n0 nothing could not be started: No such file or directory", 1 },
       { ending(alone, "nothing") })
     assert.same({ "n0 exited with status 3", 1 }, { ending(alone, "sh -c 'exit 3'") })

@@ -11,7 +11,7 @@ local releases = dofile("tests/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "policies",
-  "shrunk", "disks", "runs", "links", "buckets" }
+  "shrunk", "disks", "runs", "links", "buckets", "hosts" }
 
 local only, one_commit = arg[1] or "", arg[2]
 

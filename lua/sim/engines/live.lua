@@ -66,7 +66,7 @@ function live.find(place)
   place = urls.hide(place)
   local text, why = run(live.words(place, "ask", "n0", '{"type": "live_status"}'))
   local status = text and json.decode(text)
-  if status and not status.is_ready then
+  if status and not (status.is_ready or status.has_run) then
     return nil, "its programs do not run yet; " .. program.live .. " node says what it waits for"
   end
   return status and { place = place, nodes = status.node_ids }, why

@@ -1,0 +1,109 @@
+/*** What a host needs of its machine: signals, locks and names.
+ * @module live.os */
+#include "bind/bind.h"
+#include "live/live.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+static _Atomic int has_term, has_int, has_usr1;
+
+static void take_note(int number)
+{
+  *(number == SIGTERM ? &has_term : number == SIGINT ? &has_int : &has_usr1) = 1;
+}
+
+static void catch_signal(int number)
+{
+  struct sigaction action = {.sa_handler = take_note, .sa_flags = SA_RESTART};
+  (void)sigemptyset(&action.sa_mask);
+  (void)sigaction(number, &action, NULL);
+}
+
+void os_catch_usr1(void)
+{
+  catch_signal(SIGUSR1);
+}
+
+/*** From now on SIGTERM and SIGINT interrupt nothing, and only `signals` reports them. */
+static int catch_signals(lua_State *L)
+{
+  (void)L;
+  catch_signal(SIGTERM);
+  catch_signal(SIGINT);
+  return 0;
+}
+
+/*** The signals that have come since the last call.
+ * @treturn boolean SIGTERM
+ * @treturn boolean SIGINT
+ * @treturn boolean SIGUSR1 */
+static int signals(lua_State *L)
+{
+  lua_pushboolean(L, atomic_exchange(&has_term, 0));
+  lua_pushboolean(L, atomic_exchange(&has_int, 0));
+  lua_pushboolean(L, atomic_exchange(&has_usr1, 0));
+  return 3;
+}
+
+static FILE *check_file(lua_State *L)
+{
+  const luaL_Stream *stream = luaL_checkudata(L, 1, LUA_FILEHANDLE);
+  luaL_argcheck(L, stream->closef != NULL, 1, "the file is closed");
+  return stream->f;
+}
+
+/*** Locks a file until it is closed. Programs that start later do not inherit it.
+ * @tparam file file
+ * @treturn boolean false if another process has the lock. A file system without locks gives true */
+static int lock(lua_State *L)
+{
+  const int fd = fileno(check_file(L));
+  (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
+  lua_pushboolean(L, flock(fd, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK);
+  return 1;
+}
+
+/*** Replaces the text of a file that is open for appending, and syncs it.
+ * @tparam file file
+ * @tparam string text
+ * @treturn[1] boolean true
+ * @treturn[2] nil
+ * @treturn[2] string why not */
+static int rewrite(lua_State *L)
+{
+  FILE *file = check_file(L);
+  const struct slice text = bind_check_slice(L, 2);
+  const int is_done = ftruncate(fileno(file), 0) == 0 &&
+                      fwrite(text.data, 1, text.length, file) == text.length && fflush(file) == 0 &&
+                      fsync(fileno(file)) == 0;
+  return luaL_fileresult(L, is_done, NULL);
+}
+
+/*** Names this process.
+ * @treturn string the name of the machine
+ * @treturn integer the process id */
+static int whoami(lua_State *L)
+{
+  struct utsname names;
+  lua_pushstring(L, uname(&names) >= 0 ? names.nodename : "unknown");
+  lua_pushinteger(L, getpid());
+  return 2;
+}
+
+void bind_os(lua_State *L)
+{
+  static const luaL_Reg functions[] = {{"catch_signals", catch_signals},
+                                       {"lock", lock},
+                                       {"rewrite", rewrite},
+                                       {"signals", signals},
+                                       {"whoami", whoami},
+                                       {NULL, NULL}};
+  luaL_setfuncs(L, functions, 0);
+}

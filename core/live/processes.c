@@ -1,0 +1,222 @@
+/*** Programs that read and write lines.
+ * @module live.processes */
+#include "bind/bind.h"
+#include "live/live.h"
+#include "sim/members/process.h"
+
+#include <signal.h>
+#include <unistd.h>
+
+enum { END_BYTES = 4096 }; /* what is kept of each end of a line that is too long */
+
+struct program {
+  struct process process;
+  char head[END_BYTES]; /* of the line of output that is being skipped */
+  size_t skipped;       /* bytes of that line; 0: there is none */
+};
+
+static struct process *new_process(lua_State *L)
+{
+  struct program *p = lua_newuserdatauv(L, sizeof *p, 0);
+  *p = (struct program){.process = {.in = -1, .from = {-1, -1}}};
+  luaL_setmetatable(L, PROCESS_TYPE);
+  return &p->process;
+}
+
+/*** Starts a program.
+ * @tparam {string,...} words its name and its arguments
+ * @treturn[1] process
+ * @treturn[2] nil
+ * @treturn[2] string why it could not be started */
+static int start(lua_State *L)
+{
+  luaL_checktype(L, 1, LUA_TTABLE);
+  int count = (int)luaL_len(L, 1);
+  char **words = lua_newuserdatauv(L, sizeof *words * ((size_t)count + 1), 0);
+  luaL_checkstack(L, count + 4, NULL);
+  for (int i = 0; i < count; i++) {
+    lua_geti(L, 1, i + 1);
+    words[i] = (char *)(uintptr_t)luaL_checkstring(L, -1);
+  }
+  words[count] = NULL;
+  struct error e;
+  struct process *p = new_process(L);
+  if (process_start(p, words, &e) != 0)
+    return bind_push_result(L, -1, &e);
+  lines_init(&p->lines[PROCESS_OUT], SIZE_MAX); /* `out` bounds them */
+  return 1;
+}
+
+/*** Our own standard input and output, as if the program that started this one were a process.
+ * @treturn process */
+static int parent(lua_State *L)
+{
+  struct process *p = new_process(L);
+  p->in = dup(STDOUT_FILENO);
+  p->from[PROCESS_OUT] = dup(STDIN_FILENO);
+  for (int i = 0; i < PROCESS_STREAMS; i++)
+    lines_init(&p->lines[i], SIZE_MAX);
+  return 1;
+}
+
+static void replace_with_spaces(char *at, const char *end, char c)
+{
+  while ((at = memchr(at, c, (size_t)(end - at))) != NULL)
+    *at = ' ';
+}
+
+/*** Queues JSON for the program's input, as one line. `connection:wait` writes it.
+ * @tparam string text
+ * @treturn integer the bytes that are queued now */
+static int feed(lua_State *L)
+{
+  struct process *p = bind_check_self(L, PROCESS_TYPE);
+  const struct slice text = bind_check_slice(L, 2);
+  if (p->in >= 0) {
+    if (process_feed(p, text) != 0)
+      return luaL_error(L, "out of memory");
+    char *end = p->input.data + p->input.length - 1;
+    replace_with_spaces(end - text.length, end, '\n');
+    replace_with_spaces(end - text.length, end, '\r');
+  }
+  lua_pushinteger(L, (lua_Integer)process_backlog(p));
+  return 1;
+}
+
+/*** How far the program has read its input.
+ * @treturn integer the bytes that it has read
+ * @treturn integer the bytes that it has not read */
+static int progress(lua_State *L)
+{
+  const struct process *p = bind_check_self(L, PROCESS_TYPE);
+  const size_t unread = process_unread(p);
+  lua_pushinteger(L, (lua_Integer)(p->taken + process_backlog(p) - unread));
+  lua_pushinteger(L, (lua_Integer)unread);
+  return 2;
+}
+
+/*** Ends the program's input. */
+static int close_input(lua_State *L)
+{
+  struct process *p = bind_check_self(L, PROCESS_TYPE);
+  (void)process_flush(p);
+  if (p->in >= 0)
+    (void)close(p->in);
+  p->in = -1;
+  return 0;
+}
+
+/* Drops the middle of an unfinished line that is too long. */
+static void skip_if_too_long(struct program *p)
+{
+  struct lines *lines = &p->process.lines[PROCESS_OUT];
+  struct slice rest = lines_rest(lines);
+  if (rest.length <= (p->skipped > 0 ? END_BYTES : PROCESS_LINE_BYTES))
+    return;
+  if (p->skipped == 0)
+    memcpy(p->head, rest.data, END_BYTES);
+  p->skipped += rest.length - END_BYTES;
+  (void)lines_take(lines, rest.length - END_BYTES, &rest);
+}
+
+/*** The next line of its output.
+ * @treturn[1] string without newline; or nil when there is none now
+ * @treturn[2] string the beginning of a line of more than 64 MiB
+ * @treturn[2] string its end
+ * @treturn[2] integer its length */
+static int out(lua_State *L)
+{
+  struct program *p = bind_check_self(L, PROCESS_TYPE);
+  struct slice text;
+  if (process_next(&p->process, PROCESS_OUT, &text) == LINES_MORE) {
+    skip_if_too_long(p);
+    return 0;
+  }
+  if (p->skipped == 0) {
+    lua_pushlstring(L, text.data, text.length);
+    return 1;
+  }
+  const size_t length = p->skipped + text.length;
+  p->skipped = 0;
+  lua_pushlstring(L, p->head, END_BYTES);
+  lua_pushlstring(L, text.data + text.length - END_BYTES, END_BYTES);
+  lua_pushinteger(L, (lua_Integer)length);
+  return 3;
+}
+
+/*** The next line of its diagnostics.
+ * @treturn string without newline; or nil when there is none now */
+static int err(lua_State *L)
+{
+  struct slice text;
+  if (process_next(bind_check_self(L, PROCESS_TYPE), PROCESS_ERR, &text) == LINES_MORE)
+    return 0;
+  lua_pushlstring(L, text.data, text.length);
+  return 1;
+}
+
+/*** Its process id.
+ * @treturn integer 0 once it has ended */
+static int pid(lua_State *L)
+{
+  const struct process *p = bind_check_self(L, PROCESS_TYPE);
+  lua_pushinteger(L, p->pid);
+  return 1;
+}
+
+/*** Sends SIGUSR1 to the program, but not to its children. */
+static int send_usr1(lua_State *L)
+{
+  const struct process *p = bind_check_self(L, PROCESS_TYPE);
+  if (p->pid > 0)
+    (void)kill(p->pid, SIGUSR1);
+  return 0;
+}
+
+/*** Pauses or resumes the program.
+ * @tparam boolean is_paused */
+static int set_paused(lua_State *L)
+{
+  process_pause(bind_check_self(L, PROCESS_TYPE), lua_toboolean(L, 2));
+  return 0;
+}
+
+/*** Kills the program. */
+static int kill_process(lua_State *L)
+{
+  process_kill(bind_check_self(L, PROCESS_TYPE));
+  return 0;
+}
+
+/*** How it ended.
+ * @treturn string such as "exited with status 1"; or nil while its output is open */
+static int ended(lua_State *L)
+{
+  struct process *p = bind_check_self(L, PROCESS_TYPE);
+  struct error how;
+  if (p->from[PROCESS_OUT] >= 0)
+    return 0;
+  if (p->pid == 0 || process_ended(p, &how) != 0)
+    (void)error_set(&how, "closed its standard output");
+  lua_pushstring(L, how.text);
+  return 1;
+}
+
+void bind_processes(lua_State *L)
+{
+  static const luaL_Reg functions[] = {{"parent", parent}, {"start", start}, {NULL, NULL}};
+  static const luaL_Reg methods[] = {{"close_input", close_input},
+                                     {"ended", ended},
+                                     {"err", err},
+                                     {"feed", feed},
+                                     {"kill", kill_process},
+                                     {"out", out},
+                                     {"pause", set_paused},
+                                     {"pid", pid},
+                                     {"progress", progress},
+                                     {"send_usr1", send_usr1},
+                                     {NULL, NULL}};
+  static const luaL_Reg meta[] = {{"__gc", kill_process}, {NULL, NULL}};
+  bind_new_type(L, PROCESS_TYPE, meta, methods);
+  luaL_setfuncs(L, functions, 0);
+}

@@ -1,0 +1,240 @@
+--- Chooses the id of a host: the one that it was given, that of a folder on this machine, or a free
+--- one. A program that keeps data never gets an id that would hide data, or revive old data.
+-- @module live.choice
+
+local folders = require "live.folders"
+local lists = require "sim.base.lists"
+local peers = require "live.peers"
+
+---@class live.Place
+---@field folder live.Folder
+---@field holder live.Holder
+
+---@class live.Refusal
+---@field text string
+---@field may_pass? boolean
+---@field is_final? boolean whether other ids would fail in the same way
+
+---@class live.Choice
+---@field seat live.Seat
+---@field places live.Place[] one for each id
+---@field keeps_data boolean
+local Choice = {}
+Choice.__index = Choice
+
+local choice = {}
+
+-- Whether another copy of the node's data has held the id since this one.
+---@param place live.Place
+---@return boolean
+function Choice:is_replaced(place)
+  local folder, disk = place.folder, place.holder.disk
+  return disk ~= nil and disk ~= folder.disk
+    and (folder.disk == nil or folder.bucket == self.seat.bucket.id)
+end
+
+---@param place live.Place
+---@return live.Refusal
+local function out_of_date(place)
+  local folder = place.folder
+  return { text = ("%s was replaced, by %s, so %s is out of date. To take the id back, empty that "
+    .. "folder and give --id %s%s"):format(folder.id, place.holder.machine, folder.path, folder.id,
+    folder.disk and "; to use its data anyway, delete " .. folder.claim_path .. " instead" or "") }
+end
+
+---@param id string
+---@param outcome live.Outcome
+---@param detail string?
+---@return live.Refusal
+local function refusal_for(id, outcome, detail)
+  if outcome == "taken" then
+    return { text = ("%s is taken, by %s"):format(id, detail) }
+  elseif outcome == "failed" then
+    return { text = "JetStream: " .. detail, may_pass = true }
+  end
+  return { text = ("%s on %s, which %s"):format(id, detail,
+    outcome == "draining" and "drains" or "does not answer"), may_pass = true }
+end
+
+-- Explains a folder that another host has locked.
+---@param place live.Place
+---@return live.Refusal
+function Choice:in_use(place)
+  local presence = self.seat:probe(place.holder.name)
+  if presence == "gone" then
+    return { text = place.folder.path .. " is in use by another host on this machine" }
+  end
+  return refusal_for(place.folder.id, presence == "here" and "taken" or presence,
+    place.holder.machine)
+end
+
+-- Locks the folder of an id, and takes the id.
+---@param place live.Place
+---@param is_named? boolean whether --id names it
+---@return live.Folder?
+---@return live.Refusal?
+function Choice:try(place, is_named)
+  local folder, holder = place.folder, place.holder
+  local is_locked, why = folder:lock()
+  if self.keeps_data and not is_locked then
+    return nil, why and { text = why, is_final = true } or self:in_use(place)
+  elseif self.keeps_data and self:is_replaced(place) and folder:has_data()
+    and (folder.disk or not is_named) then
+    folder:unlock()
+    return nil, out_of_date(place)
+  end
+  local disk = is_locked and not self:is_replaced(place) and folder.disk or nil
+  local outcome, detail = self.seat:take(folder.id, holder, disk,
+    is_named or disk ~= nil and disk == holder.disk)
+  if outcome ~= "ours" then
+    folder:unlock()
+    return nil, refusal_for(folder.id, outcome, detail)
+  end
+  local ok, reason = folder:claim(self.seat.disk, self.seat.bucket.id)
+  if self.keeps_data and not ok then
+    return nil, { text = reason, is_final = true }
+  end
+  folder:make()
+  return folder
+end
+
+-- Up to 0.8.0 a machine could take another id at each start, and got a folder for each. Several
+-- such folders are unambiguous only if the whole cluster has run here.
+---@param unclaimed live.Place[]
+---@return live.Refusal?
+function Choice:ambiguity(unclaimed)
+  local is_spread = lists.find(self.places, function(place)
+    return not place.folder:exists()
+      or (place.holder.machine or self.seat.machine) ~= self.seat.machine
+  end)
+  if #unclaimed < 2 or not self.keeps_data or not is_spread then
+    return nil
+  end
+  local paths = lists.map(unclaimed, function(place) return place.folder.path end)
+  return { text = ("this machine has the folders %s; say with --id which node this is")
+    :format(table.concat(paths, ", ")) }
+end
+
+-- Takes the id of a folder on this machine. Returns nothing if none binds this host.
+---@return live.Folder?
+---@return live.Refusal?
+function Choice:take_own()
+  local claimed, filled, empty, replaced = {}, {}, {}, {}
+  for _, place in ipairs(self.places) do
+    local folder = place.folder
+    if folder:exists() and not self:is_replaced(place) then
+      table.insert(folder.disk and claimed or folder:has_data() and filled or empty, place)
+    elseif self.keeps_data and folder:has_data() then
+      table.insert(replaced, place)
+    end
+  end
+  local ambiguity = self:ambiguity(filled[1] and filled or empty)
+  local binding
+  for _, group in ipairs({ claimed, filled, empty, replaced }) do
+    if group == filled and ambiguity then
+      return nil, binding or ambiguity
+    end
+    for _, place in ipairs(group) do
+      if place.folder:lock() ~= false then -- or another node of this machine has it
+        local folder, refusal = self:try(place)
+        if folder or self.keeps_data and refusal and (refusal.may_pass or refusal.is_final) then
+          return folder, refusal
+        elseif self.keeps_data and place.folder:has_data() then
+          binding = binding or refusal
+        end
+      end
+    end
+  end
+  return nil, binding
+end
+
+-- Takes an id that was never held. Without data to lose, one whose holder is gone will do.
+---@param is_formed boolean
+---@return live.Folder?
+---@return live.Refusal?
+function Choice:take_free(is_formed)
+  local passing, vacant = nil, {}
+  for _, was_held in ipairs({ false, true }) do
+    for _, place in ipairs(self.places) do
+      if (place.holder.name ~= nil) == was_held then
+        local folder, refusal
+        if was_held and self.keeps_data and is_formed then
+          local presence = self.seat:probe(place.holder.name)
+          if presence == "draining" then
+            refusal = refusal_for(place.folder.id, "draining", place.holder.machine)
+          elseif presence ~= "here" then
+            table.insert(vacant, place.folder.id)
+          end
+        else
+          folder, refusal = self:try(place)
+        end
+        if folder or refusal and refusal.is_final then
+          return folder, refusal
+        elseif refusal and refusal.may_pass then
+          passing = refusal
+        end
+      end
+    end
+  end
+  if not passing and vacant[1] then
+    return nil, { text = ("the cluster %s has run before, and there is no folder of it in %s. "
+      .. "Start in the directory that has it; or, to replace a machine and its data, give --id "
+      .. "with one of: %s"):format(self.seat.cluster.name,
+      self.places[1].folder.path:match("^(.*)/"), table.concat(vacant, " ")) }
+  end
+  return nil, passing or { text = ("the cluster %s has its %d nodes"):format(
+    self.seat.cluster.name, #self.places) }
+end
+
+---@param wanted string?
+---@return live.Folder?
+---@return live.Refusal?
+function Choice:take(wanted)
+  if wanted then
+    return self:try(self.places[1], true)
+  end
+  local folder, refusal = self:take_own()
+  if folder or refusal then
+    return folder, refusal
+  end
+  local size, why = peers.formed_size(self.seat, #self.places)
+  if not size then
+    return nil, { text = "JetStream: " .. why, may_pass = true }
+  end
+  return self:take_free(size > 0)
+end
+
+--- Claims an id, for waiting.retry.
+---@param seat live.Seat
+---@param ids string[] of all nodes
+---@param opts {id: string?, args: string[]}
+---@return live.Folder? folder of the id, locked
+---@return string? why
+---@return boolean? may_pass
+function choice.take(seat, ids, opts)
+  local ok, why, may_pass = seat:listen()
+  if not ok then
+    return nil, why, may_pass
+  end
+  local self = setmetatable({ seat = seat, places = {}, keeps_data = false }, Choice)
+  for _, word in ipairs(opts.args) do
+    self.keeps_data = self.keeps_data or word:find("{data}", 1, true) ~= nil
+      or word == "--data" or word:find("^%-%-data=") ~= nil
+  end
+  for i, id in ipairs(opts.id and { opts.id } or ids) do
+    local holder
+    why = seat.bucket:check()
+    if not why then
+      holder, why = seat:holder(id)
+    end
+    if not holder then
+      seat.bucket:doubt()
+      return nil, "JetStream: " .. why, true
+    end
+    self.places[i] = { folder = folders.of(seat.cluster.name, id), holder = holder }
+  end
+  local folder, refusal = self:take(opts.id)
+  return folder, refusal and refusal.text, refusal and refusal.may_pass
+end
+
+return choice

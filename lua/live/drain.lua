@@ -1,0 +1,50 @@
+--- Decides when a node that got SIGTERM has handed over what it has.
+--
+-- The host cannot see what a program holds back for its next round. So it waits until the program
+-- has had no message for a third of the limit. Then it closes the program's input.
+-- @module live.drain
+
+local LAST_SECONDS = 1 -- for a program to end after its input has
+local SAME = 0.2 -- seconds; timeout(1) sends one signal twice
+
+---@class live.Drain
+---@field began number
+---@field ends_at number
+---@field quiet number seconds
+---@field kill_at? number once the input is closed
+local Drain = {}
+Drain.__index = Drain
+
+local drains = {}
+
+---@param now number
+---@param limit number seconds
+---@return live.Drain
+function drains.new(now, limit)
+  return setmetatable({ began = now, ends_at = now + limit, quiet = limit / 3 }, Drain)
+end
+
+--- Takes a further SIGTERM, which ends the wait.
+---@param now number
+function Drain:hurry(now)
+  if now > self.began + SAME then
+    self.ends_at = now
+  end
+end
+
+--- Closes the program's input when that is due.
+---@param now number
+---@param process table? the program, if it runs
+---@param active_at number when it last got or sent a message
+---@return boolean is_over
+function Drain:advance(now, process, active_at)
+  if not process then
+    return true
+  elseif not self.kill_at and now >= math.min(self.ends_at, active_at + self.quiet) then
+    process:close_input()
+    self.kill_at = now + LAST_SECONDS
+  end
+  return self.kill_at ~= nil and now >= self.kill_at
+end
+
+return drains

@@ -1,0 +1,170 @@
+--- The other hosts of a cluster: whether all have met, and which releases they run.
+--
+-- Hosts greet each other with `live_here`. The first start waits until all have answered, and then
+-- writes the number of nodes to `formed` in the bucket. Later starts wait for nobody.
+-- @module live.peers
+
+local command_line = require "hearsay.command_line"
+
+local CALL = 1 -- seconds between two calls of a missing node
+
+local peers = {
+  RELEASE = command_line.node().version,
+  UNNAMED_RELEASE = "0.8.0 or earlier", -- those do not say theirs
+}
+
+---@class live.Peers
+---@field seat live.Seat
+---@field ids string[]
+---@field log live.Log
+---@field tell fun(dest: string, body: table)
+---@field releases table<string, string|false> by id; false until the node has greeted us
+---@field is_formed boolean
+---@field recorded_in? string the id of the bucket that is known to have `formed`
+---@field is_looked_up? boolean
+---@field greeted_on? integer the connection on which we greeted all
+---@field next_call number
+---@field said? string
+local Peers = {}
+Peers.__index = Peers
+
+--- The number of nodes with which the cluster has formed; 0 if it has not.
+---@param seat live.Seat
+---@param count integer of nodes. Releases without `formed` have left a seat for each
+---@return integer?
+---@return string? why
+function peers.formed_size(seat, count)
+  local text, why = seat.cluster.connection:get("formed")
+  if text then
+    return math.tointeger(tonumber(text)) or 0
+  elseif why then
+    return nil, why
+  end
+  local has_old_seat = false
+  for i = 0, count - 1 do
+    local holder, reason = seat:holder("n" .. i)
+    if not holder or not holder.name then
+      return holder and 0, reason
+    end
+    has_old_seat = has_old_seat or not holder.disk
+  end
+  return has_old_seat and count or 0
+end
+
+---@param seat live.Seat
+---@param ids string[] of all nodes
+---@param log live.Log
+---@param tell fun(dest: string, body: table)
+---@return live.Peers
+function peers.new(seat, ids, log, tell)
+  local self = setmetatable({ seat = seat, ids = ids, log = log, tell = tell, releases = {},
+    is_formed = false, next_call = 0 }, Peers)
+  for _, id in ipairs(ids) do
+    self.releases[id] = id == seat.id and peers.RELEASE
+  end
+  return self
+end
+
+---@param id string
+---@param is_answer? boolean
+function Peers:call(id, is_answer)
+  self.tell(id, { type = "live_here", is_answer = is_answer or false, release = peers.RELEASE,
+    formed = self.is_formed and #self.ids or nil })
+end
+
+--- Takes a `live_here`.
+---@param src string
+---@param body table
+function Peers:hear(src, body)
+  if self.releases[src] == nil then
+    return
+  end
+  local release = type(body.release) == "string" and body.release:sub(1, 40)
+    or peers.UNNAMED_RELEASE
+  if release ~= peers.RELEASE and release ~= self.releases[src] then
+    self.log:say(("warning: mixed releases may lose data: %s runs %s, and this node %s"):format(src,
+      release, peers.RELEASE))
+  end
+  self.releases[src] = release
+  if body.formed == #self.ids and self:missing()[1] then
+    self:form("the cluster has formed")
+  end
+  if not body.is_answer then
+    self:call(src, true)
+  end
+end
+
+---@return string[] ids of the nodes that have not greeted us
+function Peers:missing()
+  local list = {}
+  for _, id in ipairs(self.ids) do
+    if not self.releases[id] then
+      list[#list + 1] = id
+    end
+  end
+  return list
+end
+
+---@param why string
+function Peers:form(why)
+  if not self.is_formed then
+    self.is_formed = true
+    self.log:say("starts: " .. why)
+  end
+end
+
+-- Looks for an earlier start. Data shows one even if NATS has lost its values.
+---@param folder live.Folder
+function Peers:look_up(folder)
+  local size = peers.formed_size(self.seat, #self.ids)
+  self.is_looked_up = size ~= nil
+  if size == #self.ids or size == 0 and folder:has_data() then
+    self:form("the cluster has run before")
+  end
+end
+
+-- Calls the missing nodes, or forms the cluster.
+---@param now number
+function Peers:gather(now)
+  local missing = self:missing()
+  if not missing[1] then
+    return self:form("all nodes are here")
+  elseif now >= self.next_call then
+    self.next_call = now + CALL
+    for _, id in ipairs(missing) do
+      self:call(id)
+    end
+    local text = "waits for " .. table.concat(missing, " ")
+    if text ~= self.said then
+      self.log:say(text)
+      self.said = text
+    end
+  end
+end
+
+--- Does what is due. Call it only while the lease is valid.
+---@param now number
+---@param link integer? the number of the connection
+---@param folder live.Folder
+function Peers:tend(now, link, folder)
+  if not self.is_looked_up then
+    self:look_up(folder)
+  end
+  if not self.is_formed then
+    self:gather(now)
+  elseif link ~= self.greeted_on then
+    self.greeted_on = link
+    for _, id in ipairs(self.ids) do
+      if id ~= self.seat.id then
+        self:call(id)
+      end
+    end
+  end
+  local bucket = self.seat.bucket
+  if self.is_formed and self.recorded_in ~= bucket.id then
+    self.recorded_in = bucket.id -- one try: it blocks, and every node writes it
+    bucket.connection:put("formed", tostring(#self.ids))
+  end
+end
+
+return peers

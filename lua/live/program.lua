@@ -1,0 +1,149 @@
+--- The program of a node: its init, its input and its diagnostics.
+-- @module live.program
+
+local children = require "live.child"
+local json = require "hearsay.json"
+local live = require "live.core"
+local machine = require "hearsay.machine"
+local measures = require "live.measures"
+local proc = require "live.proc"
+
+local INIT_TIMEOUT = 10 -- seconds
+local STALL = 5 -- seconds without reading, after which a program is not ready
+local FULL_BYTES = 16 << 20 -- of unread input. Then clients are refused
+local MOST_BYTES = 32 << 20 -- then the messages of other nodes are dropped too
+
+local programs = { INIT = "live" } -- who sends init
+
+---@class live.Program
+---@field child live.Child
+---@field id string
+---@field ids string[]
+---@field connection table
+---@field log live.Log
+---@field measures live.Measures of its current run
+---@field has_answered boolean whether this run has answered init
+---@field has_run boolean whether any has
+---@field unread integer bytes
+---@field read integer bytes
+---@field read_at number when it last read, or had nothing to read
+local Program = {}
+Program.__index = Program
+
+---@param command string[]
+---@param seat live.Seat
+---@param ids string[] of all nodes
+---@param log live.Log
+---@return live.Program
+function programs.new(command, seat, ids, log)
+  return setmetatable({ id = seat.id, ids = ids, connection = seat.cluster.connection, log = log,
+    child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
+    measures = measures.new(log), has_answered = false, has_run = false, unread = 0, read = 0,
+    read_at = 0 }, Program)
+end
+
+--- The longest message, for hearsay.flow. Only a script is told: another program may refuse an
+--- unknown field of init.
+---@return integer?
+function Program:max_line()
+  for _, word in ipairs(self.child.command) do
+    if word:find("%.lua$") then
+      return self.connection:max_payload()
+    end
+  end
+  return nil
+end
+
+--- Starts the program and sends it init.
+---@return boolean? ok
+---@return string? why
+function Program:start()
+  local ok, why = self.child:start()
+  if ok then
+    self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
+    self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
+      node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
+      all_started_in = self:max_line() and 0 } })) -- NATS does not mind a node that is not there
+  end
+  return ok, why
+end
+
+--- Queues a message. The program must run.
+---@param text string
+function Program:feed(text)
+  self.unread = self.child.process:feed(text)
+end
+
+--- Says why the program cannot take a message now.
+---@param is_from_client boolean
+---@return string?
+function Program:why_not(is_from_client)
+  if not self.child.process then
+    return self.id .. " does not run"
+  elseif self.unread >= (is_from_client and FULL_BYTES or MOST_BYTES) then
+    return ("%s has not read %d MiB of its input"):format(self.id, self.unread >> 20)
+  end
+  return nil
+end
+
+--- Takes the reply to init.
+---@param body string
+---@return boolean? ok
+---@return string? why
+function Program:take_answer(body)
+  if (json.decode(body, false, true) or {}).type ~= "init_ok" then
+    return nil, "did not answer init with init_ok: " .. body
+  end
+  self.log:say("runs")
+  self.has_answered, self.has_run = true, true
+  return true
+end
+
+function Program:take_diagnostics()
+  local process = self.child.process
+  for line in process.err, process do
+    if not self.measures:take(line) then
+      self.log:say(line)
+    end
+  end
+end
+
+--- Notes how far the running program has read.
+---@param now number
+---@return string? why it must end
+function Program:watch(now)
+  local read, unread = self.child.process:progress()
+  if read ~= self.read or unread == 0 then
+    self.read_at = now
+  end
+  self.read, self.unread = read, unread
+  if not self.has_answered and now > self.child.started_at + INIT_TIMEOUT then
+    return ("did not answer init within %d s"):format(INIT_TIMEOUT)
+  end
+  return nil
+end
+
+---@return "down"|"starting"|"stalled"|"overloaded"|"ready"
+function Program:state()
+  if not self.child.process then
+    return "down"
+  elseif not self.has_answered then
+    return "starting"
+  elseif self.unread > 0 and machine.now() > self.read_at + STALL then
+    return "stalled"
+  end
+  return self.unread >= FULL_BYTES and "overloaded" or "ready"
+end
+
+function Program:pass_on_usr1()
+  local process = self.child.process
+  if not process then
+    self.log:say("got SIGUSR1, but its program does not run")
+  elseif proc.dies_of_usr1(process:pid()) then
+    self.log:say("does not pass on SIGUSR1: its program has no handler, and would die of it")
+  else
+    process:send_usr1()
+  end
+end
+
+return programs

@@ -1,0 +1,290 @@
+--- Carries messages between NATS and a host's program, or says why it cannot.
+--
+-- A request whose type begins with `live_` is for the host and not for its program: `live_status`,
+-- and those of live.faults.
+-- @module live.relay
+
+local clusters = require "live.cluster"
+local drops = require "live.drops"
+local errors = require "hearsay.errors"
+local faults = require "live.faults"
+local json = require "hearsay.json"
+local live = require "live.core"
+local programs = require "live.program"
+local report = require "live.report"
+local services = require "sim.services"
+
+local UNSENT_BYTES = 32 << 20 -- that wait for the server. Then clients are refused
+local NOT_CHECKED = "the node has not yet checked that it still has its id"
+
+---@class live.Relay
+---@field host table see live.host
+---@field cluster table see live.cluster
+---@field is_server table<string, boolean> the nodes and services; all others are clients
+---@field drops live.Drops
+---@field counts table<string, integer> messages and bytes of the program, and refused requests
+---@field unanswered integer requests of clients
+---@field is_congested boolean whether too much waits for the server
+local Relay = {}
+Relay.__index = Relay
+
+local relays = {}
+
+---@param host table
+---@return live.Relay
+function relays.new(host)
+  local self = setmetatable({ host = host, cluster = host.cluster, is_server = {},
+    drops = drops.new(), unanswered = 0, is_congested = false, counts = { received = 0,
+      received_bytes = 0, sent = 0, sent_bytes = 0, refused = 0 } }, Relay)
+  for _, names in ipairs({ host.ids, services.names }) do
+    self.cluster:remember(names)
+    for _, name in ipairs(names) do
+      self.is_server[name] = true
+    end
+  end
+  return self
+end
+
+function Relay:watch()
+  self.is_congested = self.cluster.connection:unsent() > UNSENT_BYTES
+end
+
+-- Sends a line. As on any network, a message may be dropped, and the node goes on.
+---@param dest string
+---@param line string
+---@param body string
+---@return boolean? ok
+function Relay:send(dest, line, body)
+  local ok, why = self.cluster:send(dest, line, body)
+  if not ok then
+    self.drops:add(dest, why)
+  end
+  return ok
+end
+
+--- Sends a message of the host's own.
+---@param dest string
+---@param body table
+function Relay:tell(dest, body)
+  self:send(dest, json.encode({ src = self.host.id, dest = dest, body = body }), json.encode(body))
+end
+
+-- The error for a client, if the program cannot take its request. Error 11 promises that a request
+-- has no effect. A host that may have been replaced cannot, since its successor got it too.
+---@return table?
+function Relay:refusal()
+  local host = self.host
+  if not host.lease.is_valid then
+    return errors.new("timeout", NOT_CHECKED)
+  end
+  local why = host.drain and host.id .. " is stopping"
+    or self.is_congested and "the server takes the messages of " .. host.id .. " too slowly"
+    or host.program:why_not(true)
+  return why and errors.new("temporarily_unavailable", why) or nil
+end
+
+---@param line string
+function Relay:feed(line)
+  local counts = self.counts
+  counts.received, counts.received_bytes = counts.received + 1, counts.received_bytes + #line
+  self.host.program:feed(line)
+end
+
+-- Hands the program a client's request, or refuses it.
+---@param line string
+---@param client string
+---@param body string? its text, if the client has chosen the msg_id
+function Relay:admit(line, client, body)
+  local err = self:refusal()
+  if not err then
+    self.unanswered = self.unanswered + 1
+    return self:feed(line)
+  end
+  self.counts.refused = self.counts.refused + 1
+  local answer = errors.body(err)
+  local msg_id = body and (json.decode(body, false, true) or {}).msg_id
+  answer.in_reply_to = math.type(msg_id) == "integer" and msg_id or nil
+  if answer.in_reply_to or not body then
+    self:tell(client, answer)
+  end
+end
+
+-- Handles a request to the host itself.
+---@param body table
+---@param client string?
+---@return table? answer nil if it comes later
+function Relay:obey(body, client)
+  if body.type == "live_status" then
+    return report.of(self.host)
+  elseif not self.host.lease.is_valid then
+    return errors.body(errors.new("timeout", NOT_CHECKED))
+  end
+  return faults.obey(self.host, body, client)
+end
+
+-- Handles a NATS request that live.wrap does not. It has a body and no envelope.
+---@param text string
+---@param client string
+function Relay:take_request(text, client)
+  local body = json.decode(text)
+  local answer
+  if type(body) ~= "table" or type(body.type) ~= "string" then
+    answer = errors.body(errors.new("malformed_request",
+      'expected the body of a message, as in {"type": "read"}'))
+  elseif body.type:find("^live_") then
+    answer = self:obey(body, client)
+  else
+    body.msg_id = 1
+    local ok, line = pcall(json.encode, { src = client, dest = self.host.id, body = body })
+    if ok then
+      return self:admit(line, client)
+    end
+    answer = errors.body(errors.new("malformed_request", line))
+  end
+  if answer then
+    self:tell(client, answer)
+  end
+end
+
+-- Handles a whole message.
+---@param text string
+function Relay:take_envelope(text)
+  local host = self.host
+  local src, _, body = live.envelope(text)
+  if not src then
+    if text ~= "" and not host.lease:hear(text) then
+      self.drops:add(host.id, "it is not a message, and has no inbox for a reply")
+    end
+    return
+  elseif host.cuts[src] then
+    return
+  elseif body:find('"live_', 1, true) then
+    local request = json.decode(body, false, true) or {}
+    if request.type == "live_here" then
+      return host.peers:hear(src, request)
+    elseif type(request.type) == "string" and request.type:find("^live_") then
+      self:obey(request)
+      return
+    end
+  end
+  if not self.is_server[src] then
+    return self:admit(text, src, body)
+  end
+  local why = not host.lease.is_valid and NOT_CHECKED or host.program:why_not(false)
+  if why then
+    return self.drops:add(host.id, why)
+  end
+  self:feed(text)
+end
+
+--- Handles the messages that have come from NATS.
+function Relay:take_messages()
+  local connection, id = self.cluster.connection, self.host.id
+  for text, inbox in connection.next, connection do
+    local line = inbox and live.wrap(text, inbox, id)
+    if self.host.lease.successor then
+      return
+    elseif line then
+      self:admit(line, inbox)
+    elseif not inbox then
+      self:take_envelope(text)
+    elseif inbox:find("[^!-~]") then
+      self.drops:add(inbox, "an inbox has printable ASCII characters only")
+    else
+      self:take_request(text, clusters.client(inbox))
+    end
+  end
+end
+
+-- Finds a field in the ends of a line. Programs write it before or after their large value.
+---@param first string the part of the line in which its first match is the field
+---@param last string otherwise its last match here is
+---@param pattern string
+---@return string?
+local function find_field(first, last, pattern)
+  local found = first:match(pattern)
+  if not found then
+    for match in last:gmatch(pattern) do
+      found = match
+    end
+  end
+  return found
+end
+
+-- Drops a line that is too long to keep. If it is a reply, its receiver gets an error.
+---@param head string
+---@param tail string
+---@param length integer
+function Relay:take_long_line(head, tail, length)
+  local dest = find_field(head:match('^(.-)"body"') or "", tail,
+    '"dest"%s*:%s*"([^"\\\x80-\xff]+)"')
+  local request = find_field(head:match('"body"%s*:%s*{([^{[]*)') or "", tail,
+    '"in_reply_to"%s*:%s*(%-?%d+)')
+  local why = ("%d bytes are more than the server allows: max_payload is %d"):format(length,
+    self.cluster.connection:max_payload())
+  self.drops:add(dest or "an unknown receiver", why)
+  if dest and self.host.lease.is_valid and (request or clusters.is_client(dest)) then
+    local answer = errors.body(errors.new("crash", "the reply is too long: " .. why))
+    answer.in_reply_to = math.tointeger(tonumber(request or "1"))
+    self:tell(dest, answer)
+  end
+end
+
+-- Handles a line before the program has answered init.
+---@param line string
+---@return string? why the program must end
+function Relay:take_early_line(line)
+  local host = self.host
+  local src, dest, body = live.envelope(line)
+  if not src then
+    return ("wrote a line that is not a message (%s): %s"):format(dest, line:sub(1, 200))
+  elseif dest ~= programs.INIT then
+    return self:take_line(line)
+  end
+  local ok, why = host.program:take_answer(body)
+  if ok and host.reset_reply then
+    self:tell(host.reset_reply, { type = "live_reset_ok" })
+    host.reset_reply = nil
+  end
+  return why
+end
+
+---@param line string
+function Relay:take_line(line)
+  local src, dest, body = live.envelope(line)
+  local lease, counts = self.host.lease, self.counts
+  if not src then
+    return self.drops:add("an unknown receiver", "the program wrote a line that is not a message",
+      ("%s: %s"):format(dest, line:sub(1, 200)))
+  elseif not self.is_server[dest] and self.unanswered > 0 then
+    self.unanswered = self.unanswered - 1
+  end
+  if not lease.is_valid then
+    self.drops:add(dest, lease.link and NOT_CHECKED or "there is no server")
+  elseif self:send(dest, line, body) then
+    counts.sent, counts.sent_bytes = counts.sent + 1, counts.sent_bytes + #line
+  end
+end
+
+--- Handles the output of the running program.
+---@return string? why it has ended, or must
+function Relay:take_output()
+  local program = self.host.program
+  local process = program.child.process
+  program:take_diagnostics()
+  for line, tail, length in process.out, process do
+    if tail then
+      self:take_long_line(line, tail, length)
+    elseif program.has_answered then
+      self:take_line(line)
+    else
+      local why = self:take_early_line(line)
+      if why then
+        return why
+      end
+    end
+  end
+  return process:ended()
+end
+
+return relays

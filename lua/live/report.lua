@@ -1,0 +1,48 @@
+--- A host's answer to `live_status`.
+-- @module live.report
+
+local live = require "live.core"
+local machine = require "hearsay.machine"
+local peers = require "live.peers"
+local proc = require "live.proc"
+
+local report = {}
+
+---@param host table see live.host
+---@return string
+local function state_of(host)
+  if host.drain then
+    return "draining"
+  elseif not host.lease.is_valid then
+    return "unconfirmed"
+  elseif not host.peers.is_formed then
+    return "waiting"
+  end
+  local state = host.program:state()
+  return state == "ready" and host.relay.is_congested and "overloaded" or state
+end
+
+---@param host table
+---@return table body
+function report.of(host)
+  local name, pid = live.whoami()
+  local program, counts, state = host.program, host.relay.counts, state_of(host)
+  local process = program.child.process
+  return {
+    type = "live_status_ok", node_id = host.id, node_ids = host.ids,
+    allows_faults = host.opts.allow_faults, has_run = program.has_run,
+    state = state, is_ready = state == "ready",
+    machine = utf8.len(name) and name or host.seat.machine, pid = pid, release = peers.RELEASE,
+    uptime_seconds = math.floor(machine.now() - host.started_at),
+    restarts = math.max(0, program.child.starts - 1),
+    received = counts.received, received_bytes = counts.received_bytes,
+    sent = counts.sent, sent_bytes = counts.sent_bytes,
+    refused = counts.refused, dropped = host.relay.drops.total,
+    unread_bytes = process and program.unread or 0,
+    memory_bytes = process and proc.tree_memory(process:pid()),
+    host_memory_bytes = proc.memory(pid),
+    measures = program.measures:list(),
+  }
+end
+
+return report

@@ -1,0 +1,144 @@
+--- `./live status`: lists the nodes of a cluster, and says whether it is healthy.
+-- @module live.status
+
+local clusters = require "live.cluster"
+local json = require "hearsay.json"
+local kinds = require "sim.base.kinds"
+local machine = require "hearsay.machine"
+local peers = require "live.peers"
+local token = require "live.token"
+local views = require "live.status_views"
+
+local FIRST_ASKED = 100 -- nodes. Any of them names all the others
+local REQUEST = '{"type":"live_status"}'
+
+local status = {
+  summary = "list the nodes, and check the cluster's health",
+  usage = { "[OPTIONS]" },
+  about = { "Shows each node's state, machine, release, uptime, restarts, traffic, drops and "
+    .. "memory, and the measures of its program. The cluster is healthy if all nodes are ready "
+    .. "and run one release." },
+  examples = { { "how is the cluster?", "status" }, { "for Prometheus", "status --prometheus" } },
+  options = clusters.with_options({
+    { name = "json", help = "Print JSON" },
+    { name = "prometheus", help = "Print Prometheus's text format" },
+    { name = "timeout", takes = "S", parse = kinds.above_zero, default = 2,
+      help = "Seconds to wait for the nodes" },
+  }),
+  status = "0 healthy, 1 not healthy, 254 bad options, 255 NATS is not there",
+}
+
+---@class live.Survey
+---@field cluster string its name
+---@field is_healthy boolean
+---@field problems string[]
+---@field nodes table[] see live.report
+
+---@param text string
+---@return table? answer nil unless it is a host's
+local function read_answer(text)
+  local answer = json.decode(text)
+  return type(answer) == "table" and answer.type == "live_status_ok"
+    and type(answer.node_id) == "string" and json.is_array(answer.node_ids) and answer or nil
+end
+
+-- Asks all nodes at once. It needs no JetStream, and creates nothing.
+---@param cluster table see live.cluster
+---@param seconds number
+---@return table<string, table> answers by id
+---@return integer count of the cluster's nodes
+local function ask_all(cluster, seconds)
+  local connection, inbox = cluster.connection, "_INBOX." .. token()
+  local answers, answered, asked, count = {}, 0, 0, 0
+  local deadline = machine.now() + seconds
+  connection:subscribe(inbox)
+  repeat
+    while asked < math.max(count, FIRST_ASKED) do
+      connection:send(cluster:subject("n" .. asked), REQUEST, inbox)
+      asked = asked + 1
+    end
+    local goes_on = connection:wait(1)
+    for text in connection.next, connection do
+      local answer = read_answer(text)
+      if answer and not answers[answer.node_id] then
+        answers[answer.node_id], answered = answer, answered + 1
+        count = math.max(count, #answer.node_ids)
+      end
+    end
+  until not goes_on or count > 0 and answered >= count or machine.now() > deadline
+  return answers, count
+end
+
+-- Names the nodes for each value of a field, if they differ in it.
+---@param nodes table[]
+---@param field string
+---@return string?
+local function differences(nodes, field)
+  local values, ids = {}, {}
+  for _, node in ipairs(nodes) do
+    local value = node[field]
+    if value and not ids[value] then
+      values[#values + 1], ids[value] = value, {}
+    end
+    if value then
+      table.insert(ids[value], node.node_id)
+    end
+  end
+  for i, value in ipairs(values) do
+    values[i] = ("%s on %s"):format(value, table.concat(ids[value], " "))
+  end
+  return values[2] and table.concat(values, "; ")
+end
+
+---@param cluster table
+---@param seconds number
+---@return live.Survey
+local function survey(cluster, seconds)
+  local answers, count = ask_all(cluster, seconds)
+  local nodes, problems = json.array(), json.array()
+  for i = 1, count do
+    local id = "n" .. i - 1
+    local node = answers[id] or { node_id = id, state = "unreachable", is_ready = false }
+    if answers[id] then
+      node.state = node.state or node.is_ready and "ready" or "starting"
+      node.release, node.cluster_size = node.release or peers.UNNAMED_RELEASE, #node.node_ids
+      node.type, node.node_ids, node.has_run = nil, nil, nil
+    end
+    if not node.is_ready then
+      table.insert(problems, ("%s is %s"):format(id, node.state))
+    end
+    nodes[i] = node
+  end
+  local releases, sizes = differences(nodes, "release"), differences(nodes, "cluster_size")
+  if releases then
+    table.insert(problems, "mixed releases may lose data: " .. releases)
+  end
+  if sizes then
+    table.insert(problems, "--nodes differs: " .. sizes)
+  end
+  if count == 0 then
+    table.insert(problems, ("no node of the cluster %s answers"):format(cluster.name))
+  end
+  return { cluster = cluster.name, is_healthy = not problems[1], problems = problems,
+    nodes = nodes }
+end
+
+---@param opts table
+---@return integer? status
+---@return string? why
+---@return integer? status_of_failure
+function status.main(opts)
+  if opts.json and opts.prometheus then
+    return nil, "expected only one of --json and --prometheus", 254
+  end
+  local cluster, why = clusters.join(opts)
+  if not cluster then
+    return nil, why
+  end
+  local found = survey(cluster, opts.timeout)
+  io.stdout:write(opts.json and json.encode(found, true) .. "\n"
+    or opts.prometheus and views.prometheus(found) or views.screen(found))
+  return found.is_healthy and 0 or 1
+end
+
+return status

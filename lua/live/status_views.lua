@@ -1,0 +1,151 @@
+--- The status of a cluster as a table, and in Prometheus's text format.
+-- @module live.status_views
+
+local layout = require "cli.layout"
+
+local STALE = 10 -- seconds after which the table gives a measure's age
+
+local views = {}
+
+---@param seconds integer
+---@return string
+local function duration(seconds)
+  if seconds < 120 then
+    return seconds .. " s"
+  elseif seconds < 7200 then
+    return seconds // 60 .. " min"
+  end
+  return seconds < 172800 and seconds // 3600 .. " h" or seconds // 86400 .. " d"
+end
+
+---@param bytes integer
+---@return string
+local function size(bytes)
+  return ("%.1f MiB"):format(bytes / 2 ^ 20)
+end
+
+local COLUMNS = {
+  { "node", "node_id" }, { "state", "state" }, { "machine", "machine" }, { "release", "release" },
+  { "uptime", "uptime_seconds", duration }, { "restarts", "restarts", tostring },
+  { "received", "received", tostring }, { "sent", "sent", tostring },
+  { "refused", "refused", tostring }, { "dropped", "dropped", tostring },
+  { "memory", "memory_bytes", size },
+}
+
+---@param nodes table[]
+---@return string[] lines
+local function table_of(nodes)
+  local lines = {}
+  for _, column in ipairs(COLUMNS) do
+    local title, field, show = table.unpack(column)
+    local cells, width = { title }, #title
+    for i, node in ipairs(nodes) do
+      cells[i + 1] = node[field] and layout.clean((show or tostring)(node[field])) or "-"
+      width = math.max(width, layout.columns(cells[i + 1]))
+    end
+    for i, cell in ipairs(cells) do
+      lines[i] = (lines[i] and lines[i] .. "  " or "")
+        .. (show and layout.pad_left or layout.pad)(cell, width)
+    end
+  end
+  return lines
+end
+
+---@param measure table
+---@return string
+local function describe(measure)
+  return ("%s = %s%s"):format(layout.clean(measure.name), measure.last,
+    measure.age_seconds > STALE and (" (%s ago)"):format(duration(measure.age_seconds)) or "")
+end
+
+---@param survey live.Survey
+---@return string
+function views.screen(survey)
+  local lines = survey.nodes[1] and table_of(survey.nodes) or {}
+  local gap = "\n"
+  for _, node in ipairs(survey.nodes) do
+    local parts = {}
+    for i, measure in ipairs(node.measures or {}) do
+      parts[i] = describe(measure)
+    end
+    if parts[1] then
+      lines[#lines + 1], gap = ("%s%s: %s"):format(gap, node.node_id, table.concat(parts, ", ")), ""
+    end
+  end
+  lines[#lines + 1] = (lines[1] and "\n" or "") .. (survey.is_healthy and "healthy"
+    or "not healthy:\n  " .. table.concat(survey.problems, "\n  "))
+  return table.concat(lines, "\n") .. "\n"
+end
+
+-- The name after hearsay_, the field, and the help. A name that ends in _total is a counter.
+local NODE_METRICS = {
+  { "node_uptime_seconds", "uptime_seconds", "Time since the host started." },
+  { "node_restarts_total", "restarts", "Restarts of the program." },
+  { "node_received_messages_total", "received", "Messages that the program got." },
+  { "node_received_bytes_total", "received_bytes", "Bytes that the program got." },
+  { "node_sent_messages_total", "sent", "Messages that the program sent." },
+  { "node_sent_bytes_total", "sent_bytes", "Bytes that the program sent." },
+  { "node_refused_requests_total", "refused", "Requests of clients that the host refused." },
+  { "node_dropped_messages_total", "dropped", "Messages that the host dropped." },
+  { "node_unread_bytes", "unread_bytes", "Input that the program has not read." },
+  { "node_memory_bytes", "memory_bytes", "Resident memory of the program." },
+  { "host_memory_bytes", "host_memory_bytes", "Resident memory of the host." },
+}
+
+local MEASURE_METRICS = {
+  { "measure", "last", "The latest value of a program's measure." },
+  { "measure_records_total", "count", "How often the program has recorded it." },
+  { "measure_accumulated", "sum", "The sum of its values." },
+  { "measure_age_seconds", "age_seconds", "Time since the latest value." },
+}
+
+---@param name string
+---@param value string?
+---@return string
+local function label(name, value)
+  return (',%s="%s"'):format(name, (value or ""):gsub('[\\"]', "\\%0"):gsub("%c", " "))
+end
+
+---@param survey live.Survey
+---@return string
+function views.prometheus(survey)
+  local lines = {}
+  local function family(name, help)
+    lines[#lines + 1] = ("# HELP hearsay_%s %s\n# TYPE hearsay_%s %s"):format(name, help, name,
+      name:find("_total$") and "counter" or "gauge")
+    return function(labels, value)
+      if value then
+        lines[#lines + 1] = ('hearsay_%s{cluster="%s"%s} %s'):format(name, survey.cluster, labels,
+          value)
+      end
+    end
+  end
+  local function of_nodes(name, help, sample)
+    local add = family(name, help)
+    for _, node in ipairs(survey.nodes) do
+      sample(node, function(labels, value) add(label("node", node.node_id) .. labels, value) end)
+    end
+  end
+  family("healthy", "Whether all nodes are ready, and run one release.")("",
+    survey.is_healthy and 1 or 0)
+  of_nodes("node_ready", "Whether the node serves clients.", function(node, add)
+    add("", node.is_ready and 1 or 0)
+  end)
+  of_nodes("node_info", "The node's state, machine and release.", function(node, add)
+    add(label("state", node.state) .. label("machine", node.machine)
+      .. label("release", node.release), 1)
+  end)
+  for _, metric in ipairs(NODE_METRICS) do
+    of_nodes(metric[1], metric[3], function(node, add) add("", node[metric[2]]) end)
+  end
+  for _, metric in ipairs(MEASURE_METRICS) do
+    of_nodes(metric[1], metric[3], function(node, add)
+      for _, measure in ipairs(node.measures or {}) do
+        add(label("name", measure.name), measure[metric[2]])
+      end
+    end)
+  end
+  return table.concat(lines, "\n") .. "\n"
+end
+
+return views

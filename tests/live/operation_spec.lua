@@ -1,0 +1,278 @@
+-- Stopping a host, watching it, and what it outlasts.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+
+describe("a host of ./live", function()
+  if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
+    pending("skipped: there is no ./live or no nats-server")
+    return
+  end
+
+  local sh = shell.open(teardown)
+  local lab = dofile("tests/live/lab.lua")(sh)
+  local machines = dofile("tests/live/machines.lua")(sh, lab)
+  local has_proc = os.execute("[ -e /proc/self/status ]")
+  after_each(lab.close)
+
+  local SCRIPT = machines.NODE .. " " .. sh:write("node.lua", [[
+    local node = require "hearsay"
+    node.on("ping", function() return { type = "ping_ok" } end)
+    node.on("exit", function() os.exit(3) end)
+    node.on("slow", function()
+      node.log("began")
+      node.sleep(1)
+      return { type = "slow_ok" }
+    end)
+    node.on("chatter", function()
+      node.every(0.1, function() node.send("n9", { type = "g" }) end)
+      return { type = "chatter_ok" }
+    end)
+    node.on("measure", function(msg)
+      node.measure(msg.body.name, msg.body.value)
+      return { type = "measure_ok", is_checked = node.is_checked }
+    end)]])
+
+  -- A program in the shell, which answers init and then runs `each` for each `$line`.
+  local function in_shell(name, first, each)
+    return "bash " .. sh:write(name, first .. [[
+
+      read -r line
+      echo '{"src":"n0","dest":"live","body":{"type":"init_ok","in_reply_to":1}}'
+      while read -r line; do
+        src=${line#*\"src\":\"} src=${src%%\"*}
+        ]] .. each .. "\ndone")
+  end
+
+  it("loses no fresh value in a rolling restart", function()
+    local cluster = machines.cluster("rolling", {
+      program = machines.NODE .. " " .. sh.root .. "/challenges/broadcast_3e.lua" })
+    local hosts, count = cluster:boot_all({ "a", "b", "c" }), 0
+    for _, id in ipairs({ "n2", "n0" }) do
+      for _ = 1, 5 do
+        count = count + 1
+        cluster:insist(id, { type = "broadcast", message = count })
+      end
+      hosts[id]:signal("TERM"):said("drains")
+      assert.equal(11, cluster:ask(id, { type = "broadcast", message = 0 }).code)
+      local successor = cluster:boot(hosts[id].machine) -- it waits for the drain
+      assert.equal(0, (hosts[id]:ended()))
+      assert.equal(count, #cluster:ask("n1", { type = "read" }).messages)
+      assert.equal(id, successor:id())
+    end
+  end)
+
+  it("finishes requests while it drains, and ends in time", function()
+    local cluster = machines.cluster("bounded", { nodes = 1, program = SCRIPT })
+    local host = cluster:boot_all({ "a" })[1]
+    lab.spawn(([[./live ask --timeout 300 --nats %s n0 '{"type":"slow"}']]):format(
+      cluster.server.url), "slow.out")
+    assert.equal(0, (host:said("began"):signal("TERM"):ended()))
+    assert.matches("slow_ok", lab.await("a reply", function()
+      return sh:read("slow.out"):match(".+")
+    end))
+
+    cluster = machines.cluster("busy", { nodes = 2, program = SCRIPT })
+    local hosts = { cluster:boot("a", "--id n0 --drain 1"),
+      cluster:boot("b", "--drain 9999 --id n1") }
+    for _, each in ipairs(hosts) do
+      cluster:insist(each:id(), { type = "chatter" })
+      each:signal("TERM"):said("drains")
+    end
+    assert.equal(0, (hosts[1]:ended()))
+    assert.matches('"code":11', cluster:raw("SUB hearsay.demo.c1 1\r\nPUB hearsay.demo.n1 58\r\n"
+      .. '{"src":"c1","dest":"n1","body":{"type":"ping","msg_id":7}}\r\n', "in_reply_to.:7"))
+    assert.equal(0, (hosts[2]:signal("TERM"):ended()))
+  end)
+
+  it("waits for NATS, and for JetStream", function()
+    local cluster = machines.cluster("early", { nodes = 1, program = SCRIPT, server = "" })
+    lab.stop(cluster.server)
+    local host = cluster:boot("a"):said("waits for NATS at " .. cluster.server.url)
+    assert.equal(0, (cluster:boot("b"):said("waits for NATS"):signal("TERM"):ended()))
+    cluster:serve("")
+    host:said("waits for JetStream: the server keeps no values")
+    lab.stop(cluster.server)
+    cluster:serve()
+    cluster:insist(host:id(), { type = "ping" })
+    cluster:insist("lin-kv", { type = "write", key = 1, value = 1 })
+  end)
+
+  it("waits while JetStream has no quorum", function()
+    local ports = {}
+    for i = 1, 2 do -- free ones, for the routes
+      local server = lab.serve("port" .. i)
+      ports[i] = server.port
+      lab.stop(server)
+    end
+    local function options(i)
+      return ("-js -sd %s -n s%d --cluster_name c --cluster nats://127.0.0.1:%s --routes "
+        .. "nats://127.0.0.1:%s"):format(sh:path("js" .. i), i, ports[i], ports[3 - i])
+    end
+    local cluster = machines.cluster("quorum", { nodes = 1, program = SCRIPT, server = options(1) })
+    local host = cluster:boot("a"):said("waits for JetStream")
+    lab.serve("second", options(2))
+    cluster:insist(host:id(), { type = "ping" })
+  end)
+
+  it("keeps no socket of a server that is gone", function()
+    local cluster = machines.cluster("sockets", { nodes = 1, program = SCRIPT })
+    local host = cluster:boot_all({ "a" })[1]
+    for _ = 1, 3 do
+      lab.stop(cluster.server)
+      cluster:serve()
+      cluster:insist("n0", { type = "ping" })
+    end
+    if has_proc then
+      assert.equal("2\n", sh:run(("ls -l /proc/%s/fd | grep -c socket:"):format(host.pid)).out)
+    end
+  end)
+
+  it("bounds the input of a program that does not read, and tells clients", function()
+    local cluster = machines.cluster("buffer", { nodes = 1, program = SCRIPT })
+    local pid = cluster:boot_all({ "a" })[1]:program_pid()
+    sh:run("kill -STOP " .. pid)
+    local body = json.encode({ type = "ping", x = ("x"):rep(1000000) })
+    cluster:raw(("PUB hearsay.demo.n0 _INBOX.1 %d\r\n%s\r\n"):format(#body, body):rep(20))
+    local message = ('{"src":"n0","dest":"n0","body":%s}'):format(body)
+    cluster:raw(("PUB hearsay.demo.n0 %d\r\n%s\r\n"):format(#message, message):rep(20))
+    assert.equal(11, cluster:ask("n0", { type = "ping" }).code)
+    local status = cluster:ask("n0", { type = "live_status" })
+    assert.same({ false, 4, 3 }, { status.is_ready, status.refused, status.dropped })
+    assert.is_true(status.unread_bytes < 33 << 20)
+    sh:run("kill -CONT " .. pid)
+    cluster:insist("n0", { type = "ping" })
+    assert.equal(0, cluster:live("status").status)
+  end)
+
+  it("answers with error 13 for a reply of over 64 MiB, and drops a line that is none", function()
+    local cluster = machines.cluster("long", { nodes = 1, program = in_shell("long.sh", "", [[
+      echo "not a message"
+      printf '{"src":"n0","dest":"%s","body":{"type":"read_ok","x":"' "$src"
+      case $line in *big*) head -c 68000000 /dev/zero | tr '\0' x ;; esac
+      echo '","in_reply_to":1}}']]) })
+    local host = cluster:boot_all({ "a" })[1]
+    local reply = json.decode(cluster:live("ask", [[--timeout 60 n0 '{"type":"big"}']]).out)
+    assert.equal(13, reply.code)
+    assert.matches("^the reply is too long: 68000%d%d%d bytes", reply.text)
+    assert.equal("read_ok", cluster:ask("n0", { type = "read" }).type)
+    host:said("the program wrote a line that is not a message")
+  end)
+
+  it("outlasts odd messages, and the end of its services", function()
+    local cluster = machines.cluster("odd", { nodes = 1, program = SCRIPT })
+    local host = cluster:boot_all({ "a" })[1]
+    for _, text in ipairs({ "", "\xff", "7", '{"holder":"x","at":1e308}', '{"type":"live_\\u0000"}',
+      '{"src":"live","dest":"n0","body":{"type":"ping","msg_id":1}}',
+      '{"src":"n0","dest":"n0","body":{"type":"live_here","release":{},"formed":[]}}',
+      '{"src":"c1","dest":"n0","body":{"type":"live_status","msg_id":1e999}}',
+      '{"type":"ping","msg_id":"x"}', '{"type":"ping"} x' }) do
+      cluster:publish("hearsay.demo.n0", text)
+      assert.matches('"type"', cluster:publish("hearsay.demo.n0", text, '_INBOX."\\'))
+      assert.matches('"type"', cluster:publish("hearsay.demo.n0", text, "_INBOX.1"))
+    end
+    sh:run("kill -9 " .. sh:run(("ps -A -o ppid= -o pid= -o args= | grep '^ *%s .* services '")
+      :format(host.pid)).out:match("%d+ +(%d+)"))
+    host:said("they start again")
+    cluster:insist("lin-kv", { type = "write", key = 1, value = 1 })
+    assert.equal(0, cluster:insist("n0", { type = "live_status" }).restarts)
+    assert.not_matches("cannot handle", host:log())
+  end)
+
+  it("passes SIGUSR1 on, unless its program would die of it", function()
+    local cluster = machines.cluster("usr1", { nodes = 1,
+      program = in_shell("trap.sh", "trap 'echo trapped >&2' USR1", ":") })
+    local host = cluster:boot_all({ "a" })[1]
+    host:signal("USR1"):said("n0 trapped")
+    assert.equal("ready", cluster:ask("n0", { type = "live_status" }).state)
+    machines.stop({ host }, "INT")
+    if has_proc then
+      cluster.program = in_shell("plain.sh", "", ":")
+      cluster:boot_all({ "a" })[1]:signal("USR1"):said("does not pass on SIGUSR1")
+      assert.equal("ready", cluster:ask("n0", { type = "live_status" }).state)
+    end
+  end)
+
+  it("is listed by status, with its measures", function()
+    local cluster = machines.cluster("status", { nodes = 2, program = SCRIPT })
+    local ran = cluster:live("status", "--timeout 0.2")
+    assert.same({ 1, "not healthy:\n  no node of the cluster demo answers\n" },
+      { ran.status, ran.out })
+    local hosts = cluster:boot_all({ "a", "b" }, "--restart")
+    cluster:live("ask", [[--timeout 0.1 n1 '{"type":"exit"}']])
+    hosts.n1:said("starts again")
+    for _, value in ipairs({ 5, 2.5 }) do
+      assert.is_false(cluster:insist("n1", { type = "measure", name = 'a "b"', value = value })
+        .is_checked)
+    end
+    ran = cluster:live("status", "--json --timeout 300")
+    local node = json.decode(ran.out).nodes[2]
+    node.measures[1].age_seconds = nil
+    assert.same({ 0, "ready", 1, 3, 2, { { name = 'a "b"', last = 2.5, count = 2, sum = 7.5 } } },
+      { ran.status, node.state, node.restarts, node.received, node.sent, node.measures })
+    assert.equal(shell.output("uname -n"), node.machine)
+    assert.equal(shell.output("./live --version"), "hearsay " .. node.release)
+    assert.is_true(not has_proc or node.memory_bytes > 1 << 19)
+    assert.not_matches("measure", hosts.n1:log())
+    assert.matches('\nn1 +ready .*\nn1: a "b" = 2.5.*\nhealthy\n$',
+      cluster:live("status", "--timeout 300").out)
+
+    machines.stop({ hosts.n0 }, "KILL")
+    ran = cluster:live("status", "--prometheus")
+    assert.equal(1, ran.status)
+    for _, line in ipairs({ 'hearsay_healthy{cluster="demo"} 0',
+      'hearsay_node_ready{cluster="demo",node="n0"} 0',
+      "# TYPE hearsay_node_restarts_total counter",
+      'hearsay_measure{cluster="demo",node="n1",name="a \\"b\\""} 2.5' }) do
+      assert.truthy(ran.out:find("\n" .. line .. "\n", 1, true), line)
+    end
+  end)
+
+  it("shows Raft's leader, and the lag of the others", function()
+    local cluster = machines.cluster("raft", { program = machines.durable("lin_kv") })
+    cluster:boot_all({ "a", "b", "c" })
+    assert.matches("raft lag of n%d = %d+", lab.await("a leader", function()
+      return cluster:live("status").out:match("[^\n]*raft role = 2")
+    end))
+  end)
+
+  it("goes back to a backup, on new machines", function()
+    local cluster = machines.cluster("backup", { program = machines.durable("lin_kv") })
+    local function write_and_stop(value)
+      local hosts = cluster:boot_all({ "a", "b", "c" }, "--drain 0.1")
+      cluster:insist("n0", { type = "write", key = 1, value = value })
+      cluster:insist("lin-kv", { type = "write", key = 1, value = value })
+      machines.stop(hosts, "TERM")
+      lab.stop(cluster.server)
+    end
+    local inside = { cwd = sh:path("backup") }
+    write_and_stop("kept")
+    sh:run("tar -cf ../backup.tar js ?/store", inside)
+    cluster:serve()
+    write_and_stop("later")
+    sh:run("rm -r js a b c; tar -xf ../backup.tar; mv a z; mv b y; mv c x", inside)
+    cluster:serve()
+    cluster:boot_all({ "x", "y", "z" })
+    for _, id in ipairs({ "n1", "lin-kv" }) do
+      assert.equal("kept", cluster:insist(id, { type = "read", key = 1 }).value)
+    end
+  end)
+
+  it("has a unit in the manual that systemd accepts", function()
+    if not os.execute("command -v systemd-analyze >/dev/null") then
+      return pending("skipped: there is no systemd-analyze")
+    end
+    local unit = shell.read("lua/live/README.md"):match("```ini\n(.-)```")
+      :gsub("/usr/local/bin/hearsay", function() return sh.root .. "/live" end) -- it must exist
+    local ran = sh:run("systemd-analyze verify " .. sh:write("hearsay.service", unit))
+    assert.equal(0, ran.status, ran.err)
+    assert.not_matches("hearsay", ran.out .. ran.err)
+  end)
+
+  it("names another release in its log", function()
+    local cluster = machines.cluster("mixed", { nodes = 2, program = SCRIPT })
+    local host = cluster:boot("a"):said("waits for n1")
+    cluster:publish("hearsay.demo.n0", '{"src":"n1","dest":"n0","body":{"type":"live_here"}}')
+    host:said("mixed releases may lose data: n1 runs 0.8.0 or earlier")
+  end)
+end)
