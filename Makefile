@@ -87,7 +87,7 @@ endif
 .DELETE_ON_ERROR:
 .PHONY: all FORCE help deps docs demo test test-slow test-c test-lua test-core test-posix test-threads test-checked \
   test-page test-programs executables check fuzz fuzz-programs playground atlas published planted survive survive-long \
-  libraries planted-libraries endure combinations canaries saboteurs typos crash soak hosts twice valgrind \
+  libraries planted-libraries endure combinations canaries saboteurs typos crash soak hosts reboots twice valgrind \
   test-arm64 test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
@@ -466,6 +466,13 @@ soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2
 	@scripts/deps build
 	@$(MAKE) -s all
 	@trap '' PIPE; ./node --lua tests/soak/main.lua $(MB)
+
+reboots: ## reboot, stop, cut and replace the machines of live clusters: nothing is lost (SECONDS=60 SEED=1)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@. scripts/env && if [ -x live ] && command -v nats-server >/dev/null && command -v node >/dev/null; \
+	  then node tests/live/reboots.mjs $(SECONDS) $(or $(SEED),1); \
+	  else echo "no ./live, nats-server or Node.js: skipped"; fi
 
 hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text; 15 minutes)
 	@scripts/deps build live wasm
