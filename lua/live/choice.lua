@@ -62,10 +62,12 @@ end
 function Choice:in_use(place)
   local presence = self.seat:probe(place.holder.name)
   if presence == "gone" then
-    return { text = place.folder.path .. " is in use by another host on this machine" }
+    return { text = place.folder.path .. ", which another host on this machine has locked",
+      may_pass = true }
+  elseif presence == "here" then
+    return refusal_for(place.folder.id, "taken", place.holder.machine)
   end
-  return refusal_for(place.folder.id, presence == "here" and "taken" or presence,
-    place.holder.machine)
+  return refusal_for(place.folder.id, presence --[[@as live.Outcome]], place.holder.machine)
 end
 
 -- Locks the folder of an id, and takes the id.
@@ -148,6 +150,19 @@ function Choice:take_own()
   return nil, binding
 end
 
+-- Looks at an id that only --id may take, and lists it if its holder is away.
+---@param place live.Place
+---@param vacant string[]
+---@return live.Refusal? refusal if the host of our own folder is about to leave it
+function Choice:look_at(place, vacant)
+  if place.folder:exists() and not self:is_replaced(place) then
+    return self:in_use(place)
+  elseif self.seat:probe(place.holder.name) ~= "here" then
+    table.insert(vacant, place.folder.id)
+  end
+  return nil
+end
+
 -- Takes an id that was never held. Without data to lose, one whose holder is gone will do.
 ---@param is_formed boolean
 ---@return live.Folder?
@@ -159,12 +174,7 @@ function Choice:take_free(is_formed)
       if (place.holder.name ~= nil) == was_held then
         local folder, refusal
         if was_held and self.keeps_data and is_formed then
-          local presence = self.seat:probe(place.holder.name)
-          if presence == "draining" then
-            refusal = refusal_for(place.folder.id, "draining", place.holder.machine)
-          elseif presence ~= "here" then
-            table.insert(vacant, place.folder.id)
-          end
+          refusal = self:look_at(place, vacant)
         else
           folder, refusal = self:try(place)
         end

@@ -27,6 +27,7 @@ function actions.live_reset(host, _, reply)
 end
 
 ---@param is_paused boolean
+---@return fun(host: table)
 local function pauser(is_paused)
   return function(host)
     if host.program.child.process then

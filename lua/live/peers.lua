@@ -128,7 +128,7 @@ end
 function Peers:gather(now)
   local missing = self:missing()
   if not missing[1] then
-    return self:form("all nodes are here")
+    self:form("all nodes are here")
   elseif now >= self.next_call then
     self.next_call = now + CALL
     for _, id in ipairs(missing) do

@@ -100,7 +100,7 @@ function Program:take_answer(body)
 end
 
 function Program:take_diagnostics()
-  local process = self.child.process
+  local process = assert(self.child.process)
   for line in process.err, process do
     if not self.measures:take(line) then
       self.log:say(line)

@@ -98,7 +98,8 @@ function Relay:admit(line, client, body)
   local err = self:refusal()
   if not err then
     self.unanswered = self.unanswered + 1
-    return self:feed(line)
+    self:feed(line)
+    return
   end
   self.counts.refused = self.counts.refused + 1
   local answer = errors.body(err)
@@ -137,7 +138,8 @@ function Relay:take_request(text, client)
     body.msg_id = 1
     local ok, line = pcall(json.encode, { src = client, dest = self.host.id, body = body })
     if ok then
-      return self:admit(line, client)
+      self:admit(line, client)
+      return
     end
     answer = errors.body(errors.new("malformed_request", line))
   end
@@ -161,20 +163,23 @@ function Relay:take_envelope(text)
   elseif body:find('"live_', 1, true) then
     local request = json.decode(body, false, true) or {}
     if request.type == "live_here" then
-      return host.peers:hear(src, request)
+      host.peers:hear(src, request)
+      return
     elseif type(request.type) == "string" and request.type:find("^live_") then
       self:obey(request)
       return
     end
   end
   if not self.is_server[src] then
-    return self:admit(text, src, body)
+    self:admit(text, src, body)
+    return
   end
   local why = not host.lease.is_valid and NOT_CHECKED or host.program:why_not(false)
   if why then
-    return self.drops:add(host.id, why)
+    self.drops:add(host.id, why)
+  else
+    self:feed(text)
   end
-  self:feed(text)
 end
 
 --- Handles the messages that have come from NATS.
@@ -254,8 +259,9 @@ function Relay:take_line(line)
   local src, dest, body = live.envelope(line)
   local lease, counts = self.host.lease, self.counts
   if not src then
-    return self.drops:add("an unknown receiver", "the program wrote a line that is not a message",
+    self.drops:add("an unknown receiver", "the program wrote a line that is not a message",
       ("%s: %s"):format(dest, line:sub(1, 200)))
+    return
   elseif not self.is_server[dest] and self.unanswered > 0 then
     self.unanswered = self.unanswered - 1
   end

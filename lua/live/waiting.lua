@@ -57,7 +57,7 @@ end
 function waiting.for_bucket(opts, say, say_later)
   local cluster, reason = waiting.retry(nil, say, function()
     local joined, why, may_pass = clusters.try_to_join(opts)
-    return joined, may_pass and "NATS at " .. why or why, may_pass
+    return joined, may_pass and "NATS at " .. why or why, may_pass == true
   end)
   if not cluster then
     return nil, reason

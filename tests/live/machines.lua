@@ -102,11 +102,13 @@ return function(sh, lab)
     end)
   end
 
-  -- Speaks the protocol of NATS itself, and returns what the server sends up to a pattern.
-  function Cluster:raw(text, last)
+  -- Speaks the protocol of NATS itself, and returns what the server sends up to a pattern,
+  -- or up to its `count`th match.
+  function Cluster:raw(text, last, count)
     sh:write("raw", 'CONNECT {"verbose":false}\r\n' .. text .. "PING\r\n")
     return sh:run(("timeout 120 bash -c 'exec 3<>/dev/tcp/127.0.0.1/%s; cat %s >&3; "
-      .. "sed /%s/q <&3'"):format(self.server.port, sh:path("raw"), last or "PONG")).out
+      .. "grep -a -m %d -B 99999 %s <&3'"):format(self.server.port, sh:path("raw"), count or 1,
+      last or "PONG")).out
   end
 
   -- Publishes a message; with an inbox, returns the reply.
