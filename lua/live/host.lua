@@ -18,7 +18,7 @@ local programs = require "live.program"
 local relays = require "live.relay"
 local urls = require "sim.base.urls"
 
-local TICK = 0.02 -- seconds between two looks at all that is not a message
+local TICK = 0.05 -- seconds between two looks at all that is not a message
 local FLUSH = 1 -- seconds for the last messages to leave
 
 local Host = {}

@@ -34,7 +34,7 @@ local node = {
     { name = "id", takes = "ID", shown = "that of its folder, or a free one",
       help = "The id of this node" },
     { name = "restart", help = "Start the program again when it ends" },
-    { name = "drain", takes = "S", parse = kinds.seconds, default = 9,
+    { name = "drain", takes = "S", parse = kinds.number(0, 1000000), default = 9,
       help = "After SIGTERM, the most seconds in which the node still talks to the others" },
     { name = "allow-faults", help = "Let " .. program.sim
       .. " test --live empty, stop and kill this node" },

@@ -12,6 +12,7 @@ local kv = require "sim.services.kv"
 local live = require "live.core"
 local names = require("sim.services").names
 local program = require "cli.program"
+local requests = require "live.requests"
 local value = require "sim.base.value"
 local waiting = require "live.waiting"
 
@@ -25,13 +26,14 @@ local services = {
 }
 
 -- As in Maelstrom, a request of an unknown type gets no reply.
-local function answer(bucket, name, body)
-  if name == "lin-tso" then
+local function answer(bucket, name, body, is_too_much)
+  local request = name ~= "lin-tso" and kv.parse(body)
+  if is_too_much and (request or name == "lin-tso") then
+    return nil, errors.new("temporarily_unavailable", "too many requests wait for the services")
+  elseif name == "lin-tso" then
     local ts, err = bucket:next_number(name)
     return ts and { type = "ts_ok", ts = ts }, err
-  end
-  local request = kv.parse(body)
-  if request then
+  elseif request then
     return bucket:update(name, request.key, function(text)
       local reply, cell = kv.apply(request, text and { text = text, value = value.decode(text) })
       return reply, cell and cell.text
@@ -41,7 +43,8 @@ end
 
 -- Answers a node's message, or the request of a NATS client, which has an inbox and no envelope.
 -- Returns nil; or the sender, and why its reply was dropped.
-local function serve(cluster, bucket, name, text, inbox)
+local function serve(cluster, bucket, request, is_too_much)
+  local name, text, inbox = request.subject:match("[^.]*$"), request.text, request.inbox
   local src, _ = inbox and clusters.client(inbox)
   if not inbox then
     src, _, text = live.envelope(text)
@@ -50,7 +53,7 @@ local function serve(cluster, bucket, name, text, inbox)
   if type(body) ~= "table" then
     return
   end
-  local reply, err = answer(bucket, name, body)
+  local reply, err = answer(bucket, name, body, is_too_much)
   reply = reply or err and errors.body(err)
   if not reply then
     return
@@ -81,12 +84,15 @@ function services.main(opts)
   if not ok then
     return nil, why
   end
-  local dropped = drops.new()
-  while connection:wait(1) do
-    for text, inbox, subject in connection.next, connection do
-      local dest, reason = serve(cluster, bucket, subject:match("[^.]*$"), text, inbox)
+  local dropped, queue = drops.new(), requests.new(connection)
+  while queue:read() do
+    for request, is_too_much in queue.take, queue do
+      local dest, reason = serve(cluster, bucket, request, is_too_much)
       if dest then
         dropped:add(dest, reason)
+      end
+      if not is_too_much then
+        break
       end
     end
     for _, line in ipairs(dropped:take(os.time())) do

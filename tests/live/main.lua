@@ -67,8 +67,8 @@ local function commands(i, row)
       program, folder, i, host)
   end
   lines[#lines + 1] = ([[
-    until ./live ask n0 '{"type": "live_status"}' --nats %s --cluster t%d 2>&1 |
-      grep -q '"is_ready":true'; do sleep 1; done]]):format(SERVERS, i)
+    until ./live status --nats %s --cluster t%d >/dev/null 2>&1; do sleep 1; done]])
+    :format(SERVERS, i)
   for run, nemesis in ipairs({ "", faults }) do
     lines[#lines + 1] = meanwhile
     lines[#lines + 1] = ("./sim test --live %s/t%d -w %s --rate 100 --time-limit 15 "
@@ -76,7 +76,7 @@ local function commands(i, row)
       :format(SERVERS, i, workload, folder, i, options or "", nemesis, folder, i, run, folder, i,
         run)
   end
-  lines[#lines + 1] = "kill $pids"
+  lines[#lines + 1] = "kill -INT $pids"
   local script = program:match("^%./node .*(challenges/.*)$")
   if script then
     lines[#lines + 1] = ("./sim test %s -w %s --rate 100 --time-limit 15 --concurrency 2n "

@@ -145,6 +145,17 @@ describe("a host of ./live", function()
     assert.equal(0, cluster:live("status").status)
   end)
 
+  it("tells clients when too much waits for the services", function()
+    local cluster = machines.cluster("queue", { nodes = 1, program = SCRIPT })
+    cluster:boot_all({ "a" })
+    cluster:insist("lin-kv", { type = "write", key = 1, value = 1 })
+    local body = json.encode({ type = "write", key = 1, value = ("x"):rep(10000) })
+    local request = ("PUB hearsay.demo.lin-kv _INBOX.1 %d\r\n%s\r\n"):format(#body, body)
+    local replies = cluster:raw("SUB _INBOX.1 1\r\n" .. request:rep(4000), "code.:11")
+    assert.matches("too many requests wait for the services", replies)
+    cluster:insist("lin-kv", { type = "write", key = 1, value = 2 })
+  end)
+
   it("answers with error 13 for a reply of over 64 MiB, and drops a line that is none", function()
     local cluster = machines.cluster("long", { nodes = 1, program = in_shell("long.sh", "", [[
       echo "not a message"
