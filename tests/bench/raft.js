@@ -183,7 +183,7 @@ async function refill(cluster, megabytes) {
     }
     return true;
   }, () => next * LARGE_VALUE.length < megabytes * 1e6).ended;
-  cluster.hosts[2].kill();
+  cluster.hosts[2].kill("SIGINT");
   await cluster.hosts[2].ended;
   fs.rmSync(path.join(folder, "n2"), { recursive: true });
   await sleep(3000); // for an election, if it has led
@@ -215,7 +215,7 @@ async function stop(error) {
     console.error(error);
   }
   for (const server of [...servers].reverse()) {
-    server.kill(mode === "etcd" ? "SIGKILL" : "SIGTERM");
+    server.kill(mode === "etcd" ? "SIGKILL" : "SIGINT");
     await server.ended;
   }
   process.exit(error ? 1 : 0);

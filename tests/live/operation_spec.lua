@@ -47,7 +47,7 @@ describe("a host of ./live", function()
   it("loses no fresh value in a rolling restart", function()
     local cluster = machines.cluster("rolling", {
       program = machines.NODE .. " " .. sh.root .. "/challenges/broadcast_3e.lua" })
-    local hosts, count = cluster:boot_all({ "a", "b", "c" }), 0
+    local hosts, count = cluster:boot_all({ "a", "b", "c" }, "--drain 15"), 0
     for _, id in ipairs({ "n2", "n0" }) do
       for _ = 1, 5 do
         count = count + 1
@@ -82,6 +82,7 @@ describe("a host of ./live", function()
     assert.equal(0, (hosts[1]:ended()))
     assert.matches('"code":11', cluster:raw("SUB hearsay.demo.c1 1\r\nPUB hearsay.demo.n1 58\r\n"
       .. '{"src":"c1","dest":"n1","body":{"type":"ping","msg_id":7}}\r\n', "in_reply_to.:7"))
+    sh:run("sleep 0.3") -- a signal right after the first counts as the same
     assert.equal(0, (hosts[2]:signal("TERM"):ended()))
   end)
 
