@@ -115,6 +115,50 @@ math.random(1 << 40)
     assert.not_equal(0, sh:run("./sim test " .. sh:path("typed_spec.lua")).status)
   end)
 
+  it("saves a spec that runs on after a step with return", function()
+    local copy = sh:write("returns.lua", shell.read(odd))
+    saved(copy, 'nodes:run(1); return 1\nif nodes then return end\n'
+      .. 'nodes:ask("n0", { type = "echo", echo = 9 }).echo')
+    shell.write(copy, (shell.read(copy):gsub("msg.body.echo", "0")))
+    assert.not_equal(0, sh:run("./sim test " .. sh:path("typed_spec.lua")).status)
+  end)
+
+  it("saves a spec that passes after a refused save, and after many steps", function()
+    local lines = { 'save("name")', 'x = 1; save("name")' }
+    for i = 1, 210 do
+      table.insert(lines, ("v%d = print\nv%d"):format(i, i))
+    end
+    saved(odd .. " --node-count 1", table.concat(lines, "\n"))
+  end)
+
+  it("asserts only the steps that ran with the present script", function()
+    local copy = sh:write("edited.lua", shell.read(odd))
+    local edited = sh:write("second.lua", (shell.read(odd):gsub("msg.body.echo", "0")))
+    local text = saved(copy, ([[
+      function echo() return nodes:ask("n0", { type = "echo", echo = 9 }).echo end
+      echo()
+      require("os").rename(%q, %q)
+      echo()
+      nodes = start()
+      echo()]]):format(edited, copy))
+    assert.matches("assert.same%(0, echo", text)
+    assert.equal(1, select(2, text:gsub("assert%.", "")), text)
+  end)
+
+  it("writes each spec that a step asks for", function()
+    local first, second = sh:path("first_spec.lua"), sh:path("second_spec.lua")
+    piped(odd, ("save(%q) save(%q)"):format(first, second))
+    assert.equal(shell.read(first), shell.read(second))
+  end)
+
+  it("takes what a learner types", function()
+    local ran = piped(odd, 'help\nprint({ 1 }, 2)\nlocal c <const> = 3\nc\nlocal c\nc\n'
+      .. 'start({ nodes = 2 })\nquit = 4\nquit\nexit()\n"late"')
+    assert.matches("lists all calls.*\n{ 1 }\t2\n.*\n3\n.*\nnil\n.*\n4\n> exit%(%)\n$", ran.out)
+    assert.not_matches(("[^\n]"):rep(81), ran.out)
+    assert.matches("^error: start: expected no arguments[^\n]*\n$", ran.err)
+  end)
+
   it("replaces no file but its own spec", function()
     local path = sh:write("mine_spec.lua", "mine")
     assert.matches("mine_spec.lua exists", piped(odd, ("save(%q)"):format(path)).err)
@@ -168,6 +212,22 @@ math.random(1 << 40)
         assert.matches("^5 nodes of lin_kv.lua: n0 to n4", console:output())
       end)
     end
+
+    -- The shell's parent is the console.
+    local function kill(name)
+      return ('io.popen("kill -%s $PPID"):close()'):format(name)
+    end
+
+    it("goes on after a ^C that comes while it reports a step", function()
+      local console <close> = open("./sim console " .. odd, "dumb")
+      console:write(("nodes.collect_journal = function() nodes.collect_journal = nil; %s end\n")
+        :format(kill("INT")))
+      console:expect("interrupted; nodes:sent.-> ")
+      console:write(kill("INT") .. "\n")
+      console:expect("error: interrupted.-> ")
+      console:write("\4")
+      assert.equal(0, console:finish())
+    end)
 
     local reader = sh:write("reader.lua", [[
       local prompt = require("sim.console.prompt").open({ ... })

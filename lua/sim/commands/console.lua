@@ -14,10 +14,14 @@ local testing = require "hearsay.testing"
 
 local DEFAULT_NODES, HAD_ERROR = 5, 1
 
+-- Words that people try at any prompt. A variable of that name comes first.
+local WORDS = { help = "help", exit = "leave", quit = "leave" }
+
 local GREETING = [[
 %s of %s: %s. Time passes only in a call. ^D ends.
   nodes:ask(%q, { type = %q })
-  nodes:run(2)   nodes:isolate(%q)   nodes:describe(%q)   save("my_spec.lua")
+  nodes:run(2)   nodes:isolate(%q)   nodes:describe(%q)
+  save("my_spec.lua")
 %s help hearsay.testing lists all calls.
 ]]
 
@@ -111,6 +115,14 @@ local function greet(session, types)
     program.sim))
 end
 
+---@param step sim.console.Step?
+---@param globals table
+---@return "help"|"leave"|nil
+local function word_of(step, globals)
+  local name = step and step.text:gsub("%(%)$", "")
+  return name and globals[name] == nil and WORDS[name] or nil
+end
+
 ---@param opts sim.CommandLine
 ---@return integer status
 function console.main(opts)
@@ -127,16 +139,22 @@ function console.main(opts)
   session:show_effects()
   repeat
     local step, why = prompt:read(session.globals)
+    local word = word_of(step, session.globals)
     if why then
       io.stderr:write("error: ", sessions.text_of_error(why), "\n")
     end
-    if why or step and not session:run(step) then
+    if word == "help" then
+      greet(session, types)
+    elseif why or step and not word and not session:run(step) then
       status = prompt.is_terminal and 0 or HAD_ERROR
     end
-    if step and step.interrupted_after and not prompt.is_terminal or not machine.wait(0) then
-      return failure.INTERRUPTED
+    if step and step.interrupted_after or not machine.wait(0) then
+      if not (prompt.is_terminal and machine.forget_interrupt()) then
+        return failure.INTERRUPTED
+      end
+      prompt:drop_pasted()
     end
-  until not step and not why
+  until word == "leave" or not step and not why
   return status
 end
 

@@ -3,9 +3,11 @@
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local layout = require "cli.layout"
+local machine = require "hearsay.machine"
 
 local MAX_MESSAGES, MAX_LOG_LINES = 12, 12
 local ENTRY = '{"time":(%d+),"event":"(%a+)","id":(%d+),[^{]*()[^\n]*()}\n'
+local ENTRIES_PER_LOOK = 1000 -- for ^C
 local NOT_ARRIVED = " (not arrived)"
 
 ---@class sim.console.Effects
@@ -53,6 +55,19 @@ local function message_line(seconds, line, note, width)
   return layout.cut(layout.clean(("%9.3f %s"):format(seconds, text)), width - #note) .. note
 end
 
+-- Iterates over a journal until its end, or until ^C: a long step leaves seconds of work.
+---@param text string
+---@return fun(): ...
+local function entries(text)
+  local next_entry, count = text:gmatch(ENTRY), 0
+  return function()
+    count = count + 1
+    if count % ENTRIES_PER_LOOK ~= 0 or machine.wait(0) then
+      return next_entry()
+    end
+  end
+end
+
 -- A message has one line: at its arrival, or else when it was sent.
 ---@private
 ---@param width integer
@@ -60,17 +75,19 @@ end
 function Effects:message_lines(width)
   local text, arrived, lines, count = table.concat(self.journal), {}, {}, 0
   self.journal = {}
-  for _, event, id in text:gmatch(ENTRY) do
+  for _, event, id in entries(text) do
     arrived[id] = arrived[id] or event == "recv"
   end
-  for time_us, event, id, from, after in text:gmatch(ENTRY) do
+  for time_us, event, id, from, after in entries(text) do
     if (event == "recv" or not arrived[id]) and not is_of_client(text, from) then
       count = count + 1
       lines[count] = count <= MAX_MESSAGES and message_line((time_us - self.nodes.start_us) / 1e6,
         text:sub(from, after - 1), arrived[id] and "" or NOT_ARRIVED, width) or nil
     end
   end
-  if count > MAX_MESSAGES then
+  if not machine.wait(0) then
+    return { "  interrupted; nodes:sent() returns the messages" }
+  elseif count > MAX_MESSAGES then
     local is_all = (self.nodes.world:counts().journal_full_us or 0) == 0
     table.insert(lines, ("  and %s%s; nodes:sent() returns them"):format(
       is_all and "" or "at least ", format.count(count - MAX_MESSAGES, "more message")))

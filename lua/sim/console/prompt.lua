@@ -53,6 +53,11 @@ function Prompt:line(sign)
   return line
 end
 
+--- Forgets the pasted lines that have not run yet.
+function Prompt:drop_pasted()
+  self.pasted = {}
+end
+
 --- Reads lines until they make a step. On a terminal, ^C drops them.
 ---@param globals table of the step
 ---@return sim.console.Step? step nil at the end of the input

@@ -3,6 +3,7 @@
 local effects = require "sim.console.effects"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local spec = require "sim.console.spec"
 local steps = require "sim.console.step"
@@ -26,17 +27,26 @@ local ENDED = "The cluster has ended. save() still works, and nodes = start() be
 ---@field steps sim.console.Step[] that a spec must repeat
 ---@field nodes table the latest cluster
 ---@field effects sim.console.Effects
----@field save_to string? where the running step has asked for a spec
+---@field source string|false the script's text at that cluster's start; false once it has changed
+---@field save_to string[] where the running step has asked for a spec
 ---@field saved table<string, true> the paths of the specs so far
 local Session = {}
 Session.__index = Session
 
 local session = {}
 
+-- A script inside the executable has no file, and cannot change.
+---@private
+---@return string
+function Session:read_source()
+  return system.read(self.script) or ""
+end
+
 ---@private
 ---@return table
 function Session:start()
   self.nodes = testing.start(self.script, self.options)
+  self.source = self:read_source()
   self.effects = effects.watch(self.nodes)
   return self.nodes
 end
@@ -45,21 +55,26 @@ end
 ---@return table
 function Session:new_globals()
   local globals = { json = json }
-  function globals.start()
+  function globals.start(...)
+    if select("#", ...) > 0 then
+      error("start: expected no arguments; it uses the options of the command line", 2)
+    end
     return self:start()
   end
   function globals.save(path)
     if type(path) ~= "string" or not path:find("_spec%.lua$") then
-      error('save: expected the path of a spec, such as "my_spec.lua"', 2)
+      error('save: expected a path that ends with _spec.lua, such as "my_spec.lua"', 2)
     elseif system.exists(path) and not self.saved[path] then
       error(("save: %s exists; remove it, or choose another name"):format(path), 2)
     end
-    self.save_to = path
+    table.insert(self.save_to, path)
   end
   function globals.print(...) -- through the guard of the output
     local words = table.pack(...)
     for i = 1, words.n do
-      words[i] = tostring(words[i])
+      local is_plain_table = type(words[i]) == "table" and not (debug.getmetatable(words[i])
+        or {}).__tostring
+      words[i] = is_plain_table and self:text_of(words[i]) or tostring(words[i])
     end
     io.stdout:write(table.concat(words, "\t"), "\n")
   end
@@ -79,7 +94,7 @@ end
 ---@return sim.console.Session
 function session.new(script, options, style)
   local self = setmetatable({ script = script, options = options, style = style, variables = {},
-    steps = {}, saved = {} }, Session)
+    steps = {}, save_to = {}, saved = {} }, Session)
   self.globals = self:new_globals()
   return self
 end
@@ -95,7 +110,7 @@ function Session:show_effects()
   end
 end
 
----@private
+---@package
 ---@param value any
 ---@return string
 function Session:text_of(value)
@@ -127,18 +142,22 @@ function session.text_of_error(err)
 end
 
 ---@private
+---@param path string
 ---@return boolean
-function Session:save()
-  local path = self.save_to --[[@as string]]
-  local text, count = spec.write(self.script, self.options, self.steps, self.variables)
+function Session:save(path)
+  local source = self:read_source()
+  local text, count = spec.write(self.script, source, self.options, self.steps, self.variables)
   local ok, why = system.write(path, text)
-  self.save_to, self.saved[path] = nil, true
+  self.saved[path] = true
   if not ok then
     io.stderr:write("error: ", why, "\n")
     return false
   end
   io.stdout:write(("%s has %s and %s\n"):format(path, format.count(#self.steps, "step"),
     format.count(count, "assertion")))
+  if lists.find(self.steps, function(step) return step.source ~= source end) then
+    io.stdout:write("It asserts nothing of the steps that ran with an earlier script.\n")
+  end
   return true
 end
 
@@ -160,16 +179,19 @@ function Session:call(step)
     return machine.explain(err)
   end))
   debug.sethook()
-  if outcome[1] then
+  if not machine.wait(0) then -- also if the step has caught the error
+    step.interrupted_after = nodes:now() - began
+    outcome[2] = outcome[1] and "interrupted" or outcome[2]
+  elseif outcome[1] then
     while outcome.n > 2 and outcome[outcome.n] == nil do -- such as the error of a good reply
       outcome.n = outcome.n - 1
     end
     step.results = table.pack(table.unpack(outcome, 2, outcome.n))
-  elseif machine.wait(0) then
-    step.has_raised = true
   else
-    step.interrupted_after = nodes:now() - began
+    step.has_raised = true
   end
+  self.source = self.source == self:read_source() and self.source
+  step.source = self.source
   return outcome[2], is_from_call or nodes:now() ~= began
 end
 
@@ -189,7 +211,8 @@ function Session:run(step)
     io.stdout:write(self:text_of(step.results[i]), "\n")
   end
   local is_idle = step.is_expression
-    and (self.save_to or not step.results and not may_have_changed)
+    and (self.save_to[1] or step.text:find("^save%f[^%w_]")
+      or not step.results and not may_have_changed)
   if not is_idle then
     step.assertion = spec.assertion(step) -- now, since later steps may change a table
     table.insert(self.steps, step)
@@ -199,7 +222,11 @@ function Session:run(step)
     io.stderr:write("error: ", session.text_of_error(err), "\n",
       select(3, self.nodes.world:ending()).code and ENDED .. "\n" or "")
   end
-  return (not self.save_to or self:save()) and step.results ~= nil
+  local ok = step.results ~= nil
+  while self.save_to[1] do
+    ok = self:save(table.remove(self.save_to, 1)) and ok
+  end
+  return ok
 end
 
 return session

@@ -13,13 +13,17 @@ local step = {
 ---@field assertion string? of those, for a spec
 ---@field has_raised boolean?
 ---@field interrupted_after number? the virtual seconds that had passed in it before a ^C
+---@field source string|false|nil the text of the script that it ran with; false if that had changed
 
 -- Each step is a chunk of its own, so its locals would end with it.
 ---@param text string
 ---@return string
 local function without_local(text)
-  return text:match("^local%s+(function%s.*)$") or text:match("^local%s+([%a_][%w_%s,]*=.*)$")
-    or text
+  local assignment = text:gsub("^(local%s+[%w_]+)%s*<const>", "%1")
+    :match("^local%s+([%a_][%w_%s,]*=.*)$")
+  local names = text:match("^local%s+([%a_][%w_%s,]*)$")
+  return text:match("^local%s+(function%s.*)$") or assignment
+    or names and load(names .. " = nil") and names .. " = nil" or text
 end
 
 ---@param typed string
