@@ -36,9 +36,10 @@ static void describe_memory(struct description *d)
 {
   const struct state_data *state = state_data(d->node->L);
   struct collection_size largest[MAX_COLLECTIONS + 1]; /* the last place is for those left out */
-  uint64_t count = 0;
+  uint64_t count = 0, total_bytes = 0;
   for (const struct collection *c = d->node->collections; c != NULL; c = c->next, count++) {
     const struct collection_size size = c->size(c);
+    total_bytes += size.memory_bytes;
     size_t at = count < MAX_COLLECTIONS ? (size_t)count : MAX_COLLECTIONS;
     for (; at > 0 && weight_of(largest[at - 1]) < weight_of(size); at--)
       largest[at] = largest[at - 1];
@@ -47,7 +48,7 @@ static void describe_memory(struct description *d)
   say(d, "memory, with garbage: ");
   say_bytes(d, state->memory.used_bytes);
   say(d, " of Lua, ");
-  say_bytes(d, state->charged_bytes);
+  say_bytes(d, total_bytes);
   say(d, " of sets and logs\n");
   for (size_t i = 0; i < count && i < MAX_COLLECTIONS; i++)
     say_collection(d, largest[i]);

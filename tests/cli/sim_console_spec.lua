@@ -159,6 +159,16 @@ math.random(1 << 40)
     assert.matches("^error: start: expected no arguments[^\n]*\n$", ran.err)
   end)
 
+  it("counts the memory of each log in the total", function()
+    local script = sh:write("logs.lua", [[
+      local kept = require("hearsay.log").new()
+      kept:append("k", 1)
+      require("hearsay").on("read", function() return kept end)
+    ]])
+    assert.matches("Lua, (%d+) bytes of sets and logs\n  log: 1 value, %1 bytes",
+      piped(script, 'nodes:describe("n0")').out)
+  end)
+
   it("replaces no file but its own spec", function()
     local path = sh:write("mine_spec.lua", "mine")
     assert.matches("mine_spec.lua exists", piped(odd, ("save(%q)"):format(path)).err)
