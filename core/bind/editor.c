@@ -7,7 +7,9 @@
 #include <dlfcn.h>
 #include <locale.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdlib.h>
+#include <termios.h>
 #include <unistd.h>
 
 enum { LOOK_MS = 200 }; /* for a ^C that came just before the wait */
@@ -19,8 +21,20 @@ static struct {
   void (*add_history)(const char *line);
 } library;
 
+/* With these, Readline 8 handles signals while we wait for a key: it follows a resize, restores the
+ * terminal around ^Z, and ends a search at ^C. */
+static struct {
+  int is_loaded;
+  void (*check)(void);
+  void (*leave_terminal)(void);
+  void (*enter_terminal)(void);
+  void (*reset_screen_size)(void);
+  int (*redraw)(void);
+} signals;
+
 static char *typed; /* NULL at the end of the input */
 static int is_done;
+static volatile sig_atomic_t must_stop;
 
 /* `function` points to a pointer to a function, into which C allows no cast. */
 static int find(void *handle, const char *name, void *function)
@@ -28,6 +42,56 @@ static int find(void *handle, const char *name, void *function)
   void *address = dlsym(handle, name);
   memcpy(function, (const void *)&address, sizeof address);
   return address != NULL;
+}
+
+static void load_signals(void *handle)
+{
+  int *persists = dlsym(handle, "rl_persistent_signal_handlers");
+  signals.is_loaded = persists != NULL && find(handle, "rl_check_signals", &signals.check) &&
+                      find(handle, "rl_cleanup_after_signal", &signals.leave_terminal) &&
+                      find(handle, "rl_reset_after_signal", &signals.enter_terminal) &&
+                      find(handle, "rl_reset_screen_size", &signals.reset_screen_size) &&
+                      find(handle, "rl_forced_update_display", &signals.redraw);
+  if (signals.is_loaded)
+    *persists = 1;
+}
+
+/* The library saves the terminal's settings, and in the background those would be the shell's.
+ * There this call stops the process until `fg`. */
+static void wait_for_foreground(void)
+{
+  (void)tcdrain(STDIN_FILENO);
+}
+
+static void note_stop(int signal_number)
+{
+  (void)signal_number;
+  must_stop = 1;
+}
+
+/* Readline's own handler of ^Z would take the terminal back after `bg`. This one lasts until
+ * Readline removes its handlers. */
+static void catch_stop(void)
+{
+  struct sigaction action = {.sa_handler = note_stop};
+  (void)sigemptyset(&action.sa_mask);
+  (void)sigaction(SIGTSTP, &action, NULL);
+}
+
+static void handle_signals(void)
+{
+  if (!signals.is_loaded)
+    return;
+  signals.check();
+  if (!must_stop)
+    return;
+  signals.leave_terminal();
+  (void)raise(SIGTSTP);
+  must_stop = 0;
+  wait_for_foreground();
+  signals.enter_terminal();
+  catch_stop();
+  (void)signals.redraw();
 }
 
 static int load(const char *name)
@@ -41,6 +105,7 @@ static int load(const char *name)
   int *inhibits_completion = dlsym(handle, "rl_inhibit_completion"); /* of names of files */
   if (inhibits_completion != NULL)
     *inhibits_completion = 1;
+  load_signals(handle);
   (void)setlocale(LC_CTYPE, "");
   return 1;
 }
@@ -58,10 +123,18 @@ static int read_line(lua_State *L)
   struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
   typed = NULL;
   is_done = 0;
+  wait_for_foreground();
   library.install(luaL_checkstring(L, 1), take);
-  while (!is_done && !interrupt_came())
+  if (signals.is_loaded) {
+    signals.reset_screen_size(); /* for a resize during a step */
+    catch_stop();
+  }
+  while (!is_done && !interrupt_came()) {
     if (poll(&input, 1, LOOK_MS) > 0)
       library.read_char();
+    else
+      handle_signals();
+  }
   if (!is_done)
     library.remove();
   if (typed != NULL && typed[0] != '\0')

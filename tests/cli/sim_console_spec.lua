@@ -239,6 +239,39 @@ math.random(1 << 40)
       assert.equal(0, console:finish())
     end)
 
+    describe("with Readline", function()
+      if not package.loadlib("libreadline.so.8", "*") then
+        return pending("is not installed")
+      end
+
+      it("drops the rest of a paste, and ends a search, at ^C", function()
+        local console <close> = open("./sim console " .. odd, "xterm")
+        console:write("\27[200~" .. kill("INT") .. "\nprint(6 * 7)\27[201~\n")
+        console:expect("error: interrupted.-> ")
+        console:write("\18pri")
+        console:expect("search")
+        console:write("\3")
+        console:expect("\n[^>]*> ")
+        console:write("6 * 8\n")
+        console:expect("48.-> ")
+        console:write("\4")
+        assert.equal(0, console:finish())
+        assert.not_matches("42", console:output())
+      end)
+
+      it("draws the line again after ^Z", function() -- which stops no orphaned process group
+        local console <close> = open("./sim console " .. odd, "xterm")
+        console:write("6 * 7")
+        console:expect("6 %* 7")
+        console:write("\26")
+        console:expect("> 6 %* 7")
+        console:write("\n")
+        console:expect("42.-> ")
+        console:write("\4")
+        assert.equal(0, console:finish())
+      end)
+    end)
+
     local reader = sh:write("reader.lua", [[
       local prompt = require("sim.console.prompt").open({ ... })
       for step in function() return prompt:read({}) end do print("is " .. step.fn()) end
