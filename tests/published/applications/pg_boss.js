@@ -1,4 +1,5 @@
 // A job queue on pg-boss. Each job puts its number into a table. The argument names the version.
+const { setTimeout: sleep } = require("timers/promises");
 const { Pool } = require("pg");
 const serve = require("./serve");
 
@@ -16,6 +17,7 @@ function record(jobs) {
 }
 
 async function start() {
+  while (!await pool.query("select 1").catch(serve.log)) await sleep(500); // boss.start tries once
   await boss.start();
   await boss.work("jobs", { batchSize: 100 }, record);
   serve({
