@@ -6,8 +6,8 @@
 #ifndef HEARSAY_DISK_DAMAGE_H
 #define HEARSAY_DISK_DAMAGE_H
 
+#include "disk/disk_rules.h"
 #include "disk/volume.h"
-#include "wire/disk_rules.h"
 
 /* Strikes a file that matches a pattern. Returns the path of the file that it has changed, or NULL.
  * After a change the program must not run on. */

@@ -1,4 +1,4 @@
-#include "wire/disk_rules.h"
+#include "disk/disk_rules.h"
 
 enum { DIGITS = 2 };
 

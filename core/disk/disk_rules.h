@@ -6,8 +6,8 @@
  *
  * A rule is two digits, an enum disk_call and an enum disk_outcome, then a pattern of files and a zero
  * byte. A report has the same form, with the path of the file. */
-#ifndef HEARSAY_WIRE_DISK_RULES_H
-#define HEARSAY_WIRE_DISK_RULES_H
+#ifndef HEARSAY_DISK_DISK_RULES_H
+#define HEARSAY_DISK_DISK_RULES_H
 
 #include "base/bytes.h"
 

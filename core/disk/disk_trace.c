@@ -1,4 +1,4 @@
-#include "wire/disk_trace.h"
+#include "disk/disk_trace.h"
 
 #include <inttypes.h>
 

@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "sim/network/network.h"
 #include "sim/observers/disk_calls.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 #define VIRTUAL_EPOCH_US INT64_C(1767225600000000) /* virtual time starts on 2026-01-01 UTC */
 
@@ -79,7 +79,7 @@ struct log_mark {
 
 /* The faults of a member's disk, and what they have done. */
 struct disk_faults {
-  struct bytes rules; /* see wire/disk_rules.h */
+  struct bytes rules; /* see disk/disk_rules.h */
   struct disk_calls calls;
   struct bytes trace; /* of a run that is inspected: see world_take_disk_step */
   int leaves_zeros;   /* in its next kill */

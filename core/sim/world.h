@@ -18,7 +18,7 @@
 #include "sim/observers/growth.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
-#include "wire/ending.h"
+#include "turn/ending.h"
 #include "wire/envelope.h"
 
 struct world_options {
@@ -136,7 +136,7 @@ int world_send(struct member *m, struct slice dest, struct slice line);
 void world_take_disk_call(struct member *m, enum disk_call call, enum disk_outcome outcome,
                           const char *path);
 
-/* Keeps the text of such a call: see wire/disk_trace.h. */
+/* Keeps the text of such a call: see disk/disk_trace.h. */
 void world_take_disk_step(struct member *m, const char *text);
 
 /* A program has exited, or a script has raised an error. Returns whether an error or damage of its

@@ -1,8 +1,8 @@
 /* ending.h - why a run ended early. The world and the engines give one of these codes with each
  * failure, so that nobody has to read its sentence. The codes are letters, since a note of the turn
  * protocol carries them. */
-#ifndef HEARSAY_WIRE_ENDING_H
-#define HEARSAY_WIRE_ENDING_H
+#ifndef HEARSAY_TURN_ENDING_H
+#define HEARSAY_TURN_ENDING_H
 
 enum ending {
   ENDING_NONE = 0,

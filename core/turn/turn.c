@@ -1,6 +1,6 @@
-#include "wire/turn.h"
+#include "turn/turn.h"
 
-#include "wire/ending.h"
+#include "turn/ending.h"
 
 #include <stddef.h>
 

@@ -14,11 +14,11 @@
  *
  * If an engine cannot go on, it writes the reason as the first line of its stderr, and exits. If
  * the program is at fault, that line begins with TURN_CODE_FOLLOWS and an enum ending. */
-#ifndef HEARSAY_WIRE_TURN_H
-#define HEARSAY_WIRE_TURN_H
+#ifndef HEARSAY_TURN_TURN_H
+#define HEARSAY_TURN_TURN_H
 
 #include "base/bytes.h"
-#include "wire/disk_rules.h"
+#include "disk/disk_rules.h"
 
 #include <stdint.h>
 

@@ -54,9 +54,9 @@ local function files_of(name)
   if name == "" then
     return { "lua/hearsay/init.lua", "core/bind/core.c", "core/bind/statements.c" }
   elseif name == "world" then
-    return { "core/bind/world.c", "core/bind/world_control.c", "core/bind/world_measures.c",
-      "core/bind/world_network.c", "core/bind/world_search.c", "core/bind/world_servers.c",
-      "core/bind/world_disks.c", "core/bind/world_dump.c" }
+    return { "core/sim/bind/world.c", "core/sim/bind/world_control.c", "core/sim/bind/world_measures.c",
+      "core/sim/bind/world_network.c", "core/sim/bind/world_search.c", "core/sim/bind/world_servers.c",
+      "core/sim/bind/world_disks.c", "core/sim/bind/world_dump.c" }
   end
   local path = name:gsub("%.", "/")
   for _, candidate in ipairs({ "lua/hearsay/" .. path .. ".lua",

@@ -24,6 +24,6 @@ return function()
     table.insert(lines, ("| %s | %s | %s | %s |"):format(style.name, style.help, style.needs or "",
       weights(style)))
   end
-  -- Styles link to the pages of lua/sim/docs by their names alone.
+  -- Styles link to the pages of lua/docs by their names alone.
   return (table.concat(lines, "\n"):gsub("%]%((%l)", "](../docs/%1"))
 end

@@ -41,8 +41,8 @@ describe("the page", function()
   end)
 
   it("of limits has every limit of the node, that of commands every command", function()
-    local limits, count = shell.read("lua/sim/docs/limits.md"), 0
-    local listed = shell.read("lua/sim/docs/commands.md")
+    local limits, count = shell.read("lua/docs/limits.md"), 0
+    local listed = shell.read("lua/docs/commands.md")
     for limit in shell.output("./node --help"):gmatch("\n +(%-%-max%-%l+)") do
       assert(limits:find("| `" .. limit .. "` |", 1, true), limit)
       count = count + 1
@@ -50,7 +50,7 @@ describe("the page", function()
     assert(count >= 7)
     for _, name in ipairs(commands.names) do
       assert(listed:find("\n| [`" .. name .. "`](", 1, true),
-        "lua/sim/docs/commands.md does not list the command " .. name)
+        "lua/docs/commands.md does not list the command " .. name)
     end
   end)
 

@@ -5,7 +5,7 @@ local parser = require "sim.options.parser"
 local shell = dofile("tests/cli/shell.lua")
 local watch = require "sim.commands.watch"
 
-local text = shell.read("lua/sim/docs/policies.md")
+local text = shell.read("lua/docs/policies.md")
 
 describe("the page on policies", function()
   -- The run before and after the edit, as watch shows them.

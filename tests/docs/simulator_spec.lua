@@ -1,4 +1,4 @@
--- The simulator's pages: the examples of each page in lua/sim/docs print what it shows.
+-- The simulator's pages: the examples of each page in lua/docs print what it shows.
 
 local faults = require "sim.nemesis.faults"
 local page = dofile("tests/docs/page.lua")
@@ -16,7 +16,7 @@ local function shows_output(path)
 end
 
 describe("the simulator's page", function()
-  for _, path in ipairs(shell.lines(shell.output("ls lua/sim/docs/*.md"))) do
+  for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md"))) do
     if shows_output(path) and not page.needs_servers(path) then
       it(path .. " shows what its commands print", function()
         assert.is_true(page.run(path) > 0)
@@ -25,18 +25,18 @@ describe("the simulator's page", function()
   end
 
   it("of faults lists them all", function()
-    local text = shell.read("lua/sim/docs/faults.md")
+    local text = shell.read("lua/docs/faults.md")
     for _, name in ipairs(faults.names) do
       assert(text:find("| `" .. name .. "` |", 1, true),
-        "lua/sim/docs/faults.md does not list the fault " .. name)
+        "lua/docs/faults.md does not list the fault " .. name)
     end
   end)
 
   it("of workloads lists them all", function()
-    local text = shell.read("lua/sim/docs/messages.md")
+    local text = shell.read("lua/docs/messages.md")
     for _, name in ipairs(require("sim.workloads").names) do
       assert(text:find("\n### [^\n]*`" .. name:gsub("%-", "%%-") .. "`"),
-        "lua/sim/docs/messages.md does not list the workload " .. name)
+        "lua/docs/messages.md does not list the workload " .. name)
     end
   end)
 end)

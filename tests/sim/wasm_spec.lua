@@ -45,8 +45,8 @@ describe("programs in WebAssembly", function()
   end)
 
   it("have a bug that the manual finds", function()
-    local file <close> = assert(io.open("lua/sim/docs/explore.md"))
-    local prefix = reader.move_in("lua/sim/docs/explore.md", sh:path("page"))
+    local file <close> = assert(io.open("lua/docs/explore.md"))
+    local prefix = reader.move_in("lua/docs/explore.md", sh:path("page"))
     local compared = 0
     for command, shown in file:read("a"):gmatch("```sh\n([^`]+)```\n\n```text\n(.-)```") do
       local out, at = sh:run(prefix .. command:gsub("\n$", "")).out, 1

@@ -1,7 +1,7 @@
 // A node of the broadcast workload that keeps to the limits of challenge 3e. The first node is the
 // hub. A ticker sends what is new: each batch in a goroutine of its own, again and again until there
 // is a reply. Each node stores its values in a file, and sends them all again after a restart. It has a
-// bug that stays: lua/sim/docs/explore.md shows how the simulator finds it.
+// bug that stays: lua/docs/explore.md shows how the simulator finds it.
 package main
 
 import (

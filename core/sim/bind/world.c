@@ -3,9 +3,9 @@
  * the run, and world:run raises it.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
 #include "node/paths.h"
 #include "script/coverage.h"
+#include "sim/bind/world_box.h"
 #include "wire/envelope.h"
 
 #define WORLD_TYPE "hearsay.world"

@@ -1,6 +1,6 @@
 /* world_box.h - the userdata that the files of hearsay.world share. */
-#ifndef HEARSAY_BIND_WORLD_BOX_H
-#define HEARSAY_BIND_WORLD_BOX_H
+#ifndef HEARSAY_SIM_BIND_WORLD_BOX_H
+#define HEARSAY_SIM_BIND_WORLD_BOX_H
 
 #include "base/bytes.h"
 #include "sim/world.h"

@@ -1,7 +1,7 @@
 /*** The methods of hearsay.world that cause faults and return what happened.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
+#include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
 
 #include <inttypes.h>

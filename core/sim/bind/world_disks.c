@@ -1,7 +1,7 @@
-/*** The methods of hearsay.world that make disks fail. core/wire/disk_rules.h has their rules.
+/*** The methods of hearsay.world that make disks fail. core/disk/disk_rules.h has their rules.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
+#include "sim/bind/world_box.h"
 
 static const char *const calls[] = {"overwrite", "append", "truncate", "sync", "rename", NULL};
 static const char *const outcomes[] = {"works", "watched", "full", "fails", "hangs", NULL};

@@ -1,10 +1,10 @@
 /*** The methods of hearsay.world that look inside the nodes. None of them changes the run.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
 #include "node/describe.h"
 #include "node/profile.h"
 #include "node/stacks.h"
+#include "sim/bind/world_box.h"
 
 static void push_bytes(lua_State *L, const struct bytes *b)
 {
@@ -22,7 +22,7 @@ static int inspect(lua_State *L)
 
 /*** The calls to a node's disk since `inspect`.
  * @tparam string id
- * @treturn string for each its time, a space, the text of core/wire/disk_trace.h and a zero byte */
+ * @treturn string for each its time, a space, the text of core/disk/disk_trace.h and a zero byte */
 static int disk_trace(lua_State *L)
 {
   push_bytes(L, &world_check_node(L)->disk.trace);

@@ -1,7 +1,7 @@
 /*** The method of hearsay.world that returns what nodes have measured.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
+#include "sim/bind/world_box.h"
 
 /* Sets a field of the table at the top. */
 static void set_number(lua_State *L, const char *field, double value)

@@ -2,7 +2,7 @@
  * @module hearsay.world */
 #include "base/hash.h"
 #include "bind/bind.h"
-#include "bind/world_box.h"
+#include "sim/bind/world_box.h"
 #include "sim/observers/traffic.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /*** The methods of hearsay.world that aim faults at messages, and return what nodes have stated.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
+#include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
 
 /* Sets a field of the table at the top. */

@@ -1,7 +1,7 @@
 /*** The methods of hearsay.world that only clusters of real servers need.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "bind/world_box.h"
+#include "sim/bind/world_box.h"
 
 /* The server whose id is argument 2. Raises. */
 static struct member *check_server(lua_State *L)

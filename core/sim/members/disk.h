@@ -5,9 +5,9 @@
 
 #include "base/bytes.h"
 #include "disk/crash.h"
+#include "disk/disk_trace.h"
 #include "node/platform.h"
 #include "sim/schedule.h"
-#include "wire/disk_trace.h"
 
 enum { DISK_NAME_BYTES = 255 };
 

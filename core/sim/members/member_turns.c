@@ -2,7 +2,7 @@
  * (lua/sim/engines/wasm), or the supervisor for a native program (core/supervisor).
  *
  * Each of our threads has an engine for each group of nodes, with a worker for each node. A worker
- * sleeps until its next turn. wire/turn.h describes the protocol.
+ * sleeps until its next turn. turn/turn.h describes the protocol.
  *
  * A message or a timer begins a turn. We collect its output at the same virtual instant, after all
  * other due events. So programs may run in parallel, and runs still repeat. */
@@ -11,7 +11,7 @@
 #include "sim/interrupt.h"
 #include "sim/members/process.h"
 #include "sim/world.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 #include <errno.h>
 #include <fcntl.h>

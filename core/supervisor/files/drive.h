@@ -2,8 +2,8 @@
 #ifndef HEARSAY_SUPERVISOR_FILES_DRIVE_H
 #define HEARSAY_SUPERVISOR_FILES_DRIVE_H
 
+#include "disk/disk_rules.h"
 #include "supervisor/files/tree.h"
-#include "wire/disk_rules.h"
 
 /* Call this once, before any file is made. */
 void drive_install(void);

@@ -8,7 +8,7 @@
 #include "supervisor/requests/copying.h"
 #include "supervisor/requests/transfer.h"
 #include "supervisor/scheduler/descriptors.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 /* --- io.c: reads and writes --------------------------------------------- */
 

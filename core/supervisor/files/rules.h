@@ -1,9 +1,9 @@
-/* rules.h - the faults of the node's disk in this turn: see wire/disk_rules.h. */
+/* rules.h - the faults of the node's disk in this turn: see disk/disk_rules.h. */
 #ifndef HEARSAY_SUPERVISOR_FILES_RULES_H
 #define HEARSAY_SUPERVISOR_FILES_RULES_H
 
+#include "disk/disk_trace.h"
 #include "supervisor/files/tree.h"
-#include "wire/disk_trace.h"
 
 void rules_begin_turn(struct slice rules);
 

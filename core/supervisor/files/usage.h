@@ -5,7 +5,7 @@
 #define HEARSAY_SUPERVISOR_FILES_USAGE_H
 
 #include "supervisor/files/tree.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 /* Prepares a start of the program. */
 void usage_restart(void);

@@ -2,7 +2,7 @@
 
 #include "base/hash.h"
 #include "supervisor/scheduler/spinning.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 enum { MAX_RECORDED_BYTES = 32 << 20 };
 

@@ -21,7 +21,7 @@
 #include "supervisor/tracee/exits.h"
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/shared_pages.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,4 +1,4 @@
-/* turns.h - a supervisor's side of the turn protocol (wire/turn.h). */
+/* turns.h - a supervisor's side of the turn protocol (turn/turn.h). */
 #ifndef HEARSAY_SUPERVISOR_MAIN_TURNS_H
 #define HEARSAY_SUPERVISOR_MAIN_TURNS_H
 

@@ -2,7 +2,7 @@
 #ifndef HEARSAY_SUPERVISOR_TRACEE_EXITS_H
 #define HEARSAY_SUPERVISOR_TRACEE_EXITS_H
 
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 /* Adds a TURN_NOTE_EXIT for a program that we have started. `status` is that of waitpid. */
 void exits_report(int status, enum turn_sequel sequel);

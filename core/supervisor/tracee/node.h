@@ -10,7 +10,7 @@
 #include "base/map.h"
 #include "base/rng.h"
 #include "disk/volume.h"
-#include "wire/ending.h"
+#include "turn/ending.h"
 
 #include <poll.h>
 #include <setjmp.h>

@@ -1,4 +1,4 @@
-/* notes.h - what the next answer tells the simulator beside the program's output (wire/turn.h). Most
+/* notes.h - what the next answer tells the simulator beside the program's output (turn/turn.h). Most
  * notes are about refusals, of which there are two kinds:
  *
  * - Runtimes try some calls and files, and do without them. We decline those silently. The user
@@ -8,7 +8,7 @@
 #define HEARSAY_SUPERVISOR_TRACEE_NOTES_H
 
 #include "supervisor/tracee/node.h"
-#include "wire/turn.h"
+#include "turn/turn.h"
 
 /* These prepare a run, and another start of the program in it. */
 void notes_reset(void);

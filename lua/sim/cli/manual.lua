@@ -10,7 +10,7 @@ local lists = require "sim.base.lists"
 ---@field about string
 ---@field part string the heading above it in the index
 
-local manual = { INDEX = "lua/sim/README.md", API = "lua/README.md" }
+local manual = { INDEX = "lua/docs/README.md", API = "lua/README.md" }
 
 -- In this page, the section of each workload and service is a topic too.
 local MESSAGES = "messages"

@@ -1,5 +1,5 @@
 --- Decides what the disks of a cluster do. The engines only look up the outcome of each call, see
---- core/wire/disk_rules.h.
+--- core/disk/disk_rules.h.
 ---
 --- A node may give up after an error or damage of its disk: a program exits, or a script raises an
 --- error. It is restarted once no such fault is on, after a repair of the damage. A script runs on

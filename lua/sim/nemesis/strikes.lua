@@ -1,5 +1,5 @@
 --- The faults of a run as a workload gets them: what struck which nodes, and when. The page
---- docs/extending.md describes the fields.
+--- lua/docs/extending.md describes the fields.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"

@@ -1,5 +1,5 @@
 --- The network that --network names: a preset, or a file of Lua or JSON in the same form. The page
--- docs/faults.md describes its fields.
+-- lua/docs/faults.md describes its fields.
 -- @module sim.network
 
 local failure = require "sim.base.failure"

@@ -17,7 +17,7 @@ local engine_notes = {}
 local LOG_BYTES, COLUMNS = 64 << 10, 200
 local STAYS_DOWN, LOOPS = "0", "2" -- see enum turn_sequel
 
---- Parses the note of an exit, see TURN_NOTE_EXIT in core/wire/turn.h.
+--- Parses the note of an exit, see TURN_NOTE_EXIT in core/turn/turn.h.
 ---@param id string
 ---@param note {text: string, time_us: integer}
 ---@return sim.NodeEvent

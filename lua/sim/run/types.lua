@@ -1,7 +1,7 @@
 ---@meta
 --- The result of a run, which everything that judges, shows or stores it takes.
 
---- An operation of the history. docs/extending.md explains the fields.
+--- An operation of the history. lua/docs/extending.md explains the fields.
 ---@class sim.Operation
 ---@field process integer
 ---@field worker integer

@@ -1,4 +1,4 @@
---- What a server file gets from `require "sim.server"`. docs/server-files.md describes it.
+--- What a server file gets from `require "sim.server"`. lua/docs/server-files.md describes it.
 
 local base64 = require "sim.server.protocols.base64"
 local databases = require "sim.server.databases"

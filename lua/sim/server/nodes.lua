@@ -1,5 +1,5 @@
 --- The nodes as a server file sees them, with the methods by which a client reaches them.
---- docs/server-files.md describes these.
+--- lua/docs/server-files.md describes these.
 
 local http = require "sim.server.protocols.http"
 local msgpack = require "sim.server.protocols.msgpack"

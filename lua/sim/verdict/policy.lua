@@ -1,4 +1,4 @@
---- What each code of a finding means for the mark of a run. docs/results.md is made from this.
+--- What each code of a finding means for the mark of a run. lua/docs/results.md is made from this.
 
 local workloads = require "sim.workloads"
 

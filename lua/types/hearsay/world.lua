@@ -486,7 +486,7 @@ function a_world:inspect() end
 
 ---The calls to a node's disk since `inspect`.
 ---@param id string
----@return string # for each its time, a space, the text of core/wire/disk_trace.h and a zero byte
+---@return string # for each its time, a space, the text of core/disk/disk_trace.h and a zero byte
 function a_world:disk_trace(id) end
 
 ---The stacks and variables of a script's tasks.

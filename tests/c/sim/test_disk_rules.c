@@ -1,8 +1,8 @@
 /* The rules of a faulty disk, and the counts of its reports. */
 #include "unit.h"
 
+#include "disk/disk_rules.h"
 #include "sim/observers/disk_calls.h"
-#include "wire/disk_rules.h"
 
 TEST(a_pattern_matches_the_last_names)
 {

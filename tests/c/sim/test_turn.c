@@ -1,7 +1,7 @@
 #include "unit.h"
 
+#include "turn/turn.h"
 #include "wire/json_read.h"
-#include "wire/turn.h"
 
 #include <stdio.h>
 #include <string.h>

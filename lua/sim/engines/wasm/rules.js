@@ -1,4 +1,4 @@
-// rules.js - the faults of the node's disk in this turn: see core/wire/disk_rules.h.
+// rules.js - the faults of the node's disk in this turn: see core/disk/disk_rules.h.
 "use strict";
 
 /**

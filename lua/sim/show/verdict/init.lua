@@ -13,7 +13,7 @@ local sources = require "sim.nemesis.sources"
 ---@class sim.Verdict
 ---@field mark sim.Mark
 ---@field valid sim.Validity
----@field kind string a code for the reason; docs/results.md lists them
+---@field kind string a code for the reason; lua/docs/results.md lists them
 ---@field policy sim.PolicyName? of a single run
 ---@field findings sim.Detected[]? of a single run, each with its `code` and without evidence
 ---@field headline string the reason, in one line
