@@ -1,4 +1,4 @@
-# Builds ./node and ./sim; everything longer than a few lines is in scripts/.
+# Builds ./node and ./sim, and has the everyday targets. scripts/tasks.mk has the others.
 #
 #   make help                    the everyday targets; ALL=1 adds the others
 #   make CC=clang SAN=address    another compiler, a sanitizer (address, undefined, thread,
@@ -43,16 +43,21 @@ else
   PROGRESS = $(if $(filter $<,$(firstword $(sort $(wildcard $(<D)/*.c)))),echo "  compile $(<D)")
 endif
 
-LIBRARY = $(BUILD)/libhearsay.a
+# The host needs only its own layers. In a tree without core/sim, it is all that is built.
+HOST_LAYERS = base wire store script node bind
+HAS_SIM := $(wildcard core/sim)
+HOST_LIBRARY = $(BUILD)/libhost.a
+LIBRARY = $(if $(HAS_SIM),$(BUILD)/libsim.a) $(HOST_LIBRARY)
 SOURCES := $(sort $(wildcard core/*/*.c core/*/*/*.c))
-OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter-out core/main/% core/live/% core/supervisor/%,$(SOURCES)))
+HOST_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter $(foreach layer,$(HOST_LAYERS),core/$(layer)/%),$(SOURCES)))
+SIM_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/disk/% core/turn/% core/sim/%,$(SOURCES)))
 LIVE_OBJECTS = $(patsubst %.c,$(BUILD)/%.o,$(filter core/live/%,$(SOURCES)))
-LIVE := $(shell scripts/libs has nats && echo live)
+LIVE := $(if $(HAS_SIM),$(shell scripts/libs has nats && echo live))
 # The supervisor runs native programs in virtual time. It exists for Linux on these processors, each
 # of which has a file in core/supervisor/tracee.
 PROCESSORS = x86_64 aarch64
 PROCESSOR := $(filter $(PROCESSORS),$(shell $(CC) -dumpmachine 2>/dev/null | sed -n 's/-.*linux.*//p'))
-SUPERVISOR = $(if $(PROCESSOR),build/native/supervisor)
+SUPERVISOR = $(if $(and $(HAS_SIM),$(PROCESSOR)),build/native/supervisor)
 SOURCES := $(filter-out $(patsubst %,core/supervisor/tracee/%.c,$(filter-out $(PROCESSOR),$(PROCESSORS))),$(SOURCES))
 # All builds with one compiler share its objects. They have no sanitizers, since those read the
 # processor's clock, which the supervisor traps.
@@ -60,12 +65,14 @@ NATIVE = build/$(subst /,-,$(subst $(space),-,$(CC)))/native
 NATIVE_COMPILE = $(CC) -std=c11 -D_GNU_SOURCE -Icore $(WARNINGS) $(WERROR) $(CFLAGS) $(CPPFLAGS) -MMD -MP
 SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/disk/% core/supervisor/%,$(SOURCES)) \
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
-  $(addprefix core/wire/,disk_rules.c disk_trace.c json_read.c json_write.c number.c utf8.c))
+  $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
 # The unit tests replace functions when they are linked, which Apple's linker cannot do.
-TESTS := $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard tests/c/test_*.c)))
-TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(TESTS))
-TEST_HELPERS = $(patsubst %.c,$(BUILD)/%.o,$(filter-out tests/c/test_%,$(wildcard tests/c/*.c)))
+tests_in = $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard $1/test_*.c)))
+helpers_in = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $1/test_%,$(wildcard $1/*.c)))
+HOST_TESTS := $(call tests_in,tests/c)
+SIM_TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(call tests_in,tests/c/sim))
+TESTS = $(HOST_TESTS) $(SIM_TESTS)
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
 SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/servers/*' 2>/dev/null))
 SLOW_SPECS = $(shell grep '^tests/' tests/slow.txt 2>/dev/null)
@@ -80,7 +87,7 @@ TEST_LINK = $(addprefix -Wl$(comma)--wrap=,$(FAILING_ALLOC) $(FAILING_CALLS))
 ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS)),0)
   MAKEFLAGS += -j$(shell getconf _NPROCESSORS_ONLN || echo 2)
 endif
-ifneq ($(filter demo test test-slow test-c test-lua test-page test-core test-posix test-threads test-checked check lint,$(MAKECMDGOALS)),)
+ifneq ($(filter demo test test-host test-slow test-c test-lua test-page test-core test-posix test-threads test-checked check lint,$(MAKECMDGOALS)),)
 .NOTPARALLEL:
 endif
 
@@ -91,7 +98,7 @@ endif
   test-arm64 test-ext4 test-native test-suites releases bench bench-guard bench-steady bench-large lint format install dist rockspec \
   cross site test-site test-dist uninstall clean
 
-all: node sim $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
+all: node $(if $(HAS_SIM),sim) $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
 	@[ -L "node challenges" ] || ln -s challenges "node challenges"
 
 help: ## this list (ALL=1: with the other targets)
@@ -128,7 +135,9 @@ $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
 	@$(PROGRESS)
 	@$(CC) -Icore -c -o $@ $<
 
-$(BUILD)/node $(BUILD)/sim $(BUILD)/hearsay: $(BUILD)/%: $(BUILD)/core/main/%.o $(LIBRARY) $(BUILD)/lua.libs
+$(BUILD)/node: $(BUILD)/core/main/$(if $(HAS_SIM),node,host).o
+$(BUILD)/sim $(BUILD)/hearsay: $(BUILD)/%: $(BUILD)/core/main/%.o
+$(BUILD)/node $(BUILD)/sim $(BUILD)/hearsay: $(LIBRARY) $(BUILD)/lua.libs
 	@echo "  link    $@"
 	@$(LINK) $(NO_DEBUG_INFO) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
 
@@ -164,9 +173,11 @@ $(BUILD)/core/live/%.o: core/live/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUI
 	@$(PROGRESS)
 	@$(COMPILE) @$(BUILD)/lua.cflags @$(BUILD)/nats.cflags -c -o $@ $<
 
-$(LIBRARY): $(OBJECTS) $(BUILD)/objects
+$(HOST_LIBRARY): $(HOST_OBJECTS)
+$(BUILD)/libsim.a: $(SIM_OBJECTS)
+$(LIBRARY): $(BUILD)/objects
 	@rm -f $@
-	@$(AR) rcs $@ $(OBJECTS)
+	@$(AR) rcs $@ $(filter %.o,$^)
 
 $(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
 	@mkdir -p $(@D)
@@ -178,12 +189,13 @@ $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmoc
 	@$(PROGRESS)
 	@$(COMPILE) -D_GNU_SOURCE -Itests/c @$(BUILD)/lua.cflags @$(BUILD)/cmocka.cflags -c -o $@ $<
 
-$(BUILD)/tests/c/test_sockets: $(filter-out $(NATIVE)/core/supervisor/main/%, \
+$(BUILD)/tests/c/sim/test_sockets: $(filter-out $(NATIVE)/core/supervisor/main/%, \
   $(filter $(NATIVE)/core/supervisor/%,$(SUPERVISOR_OBJECTS)))
 
-$(TESTS): %: %.o $(TEST_HELPERS) $(LIBRARY) $(BUILD)/lua.libs $(BUILD)/cmocka.libs
-	@$(LINK) $(TEST_LINK) -o $@ $(filter %.o,$^) $(LIBRARY) @$(BUILD)/lua-test.libs \
-	  @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
+$(SIM_TESTS): $(call helpers_in,tests/c/sim) $(BUILD)/libsim.a
+$(TESTS): %: %.o $(call helpers_in,tests/c) $(HOST_LIBRARY) $(BUILD)/lua.libs $(BUILD)/cmocka.libs
+	@$(LINK) $(TEST_LINK) -o $@ $(filter %.o,$^) $(filter %/libsim.a,$^) $(HOST_LIBRARY) \
+	  @$(BUILD)/lua-test.libs @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
 
 $(FUZZERS): %: %.o $(BUILD)/tests/c/fake_platform.o $(LIBRARY) $(BUILD)/lua.libs
 	@$(LINK) -fsanitize=fuzzer -o $@ $< $(BUILD)/tests/c/fake_platform.o $(LIBRARY) \
@@ -200,7 +212,7 @@ $(BUILD)/lua.libs $(BUILD)/cmocka.libs $(BUILD)/nats.libs: %.libs: %.cflags ;
 # Files that change when what they say changes: the options, the list of objects.
 $(BUILD)/options: SAYS = $(COMPILE) $(LINK)
 $(NATIVE)/options: SAYS = $(NATIVE_COMPILE) $(LDFLAGS)
-$(BUILD)/objects: SAYS = $(OBJECTS)
+$(BUILD)/objects: SAYS = $(HOST_OBJECTS) $(SIM_OBJECTS)
 $(BUILD)/bundled: SAYS = $(BUNDLED)
 $(BUILD)/options $(NATIVE)/options $(BUILD)/objects $(BUILD)/bundled: FORCE
 	@mkdir -p $(@D)
@@ -258,7 +270,8 @@ THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_ tests/cli/sim_compare_ t
 
 # The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from
 # code that calls nothing, as the loops that the watchdog is to end.
-THREADED_TESTS = $(addprefix $(BUILD)/tests/c/test_,bind_memory ids memory_watch storage sweep world)
+THREADED_TESTS = $(addprefix $(BUILD)/tests/c/test_,ids storage) \
+  $(addprefix $(BUILD)/tests/c/sim/test_,bind_memory memory_watch sweep world)
 
 test-native: ## run a program of each installed language in virtual time, and in real time
 	@scripts/deps build test
@@ -337,7 +350,7 @@ lint: ## check style, layers, types and common faults
 	@scripts/lint $(BUILD)
 
 format: ## bring the C code into style
-	clang-format -i $(wildcard core/*/*.[ch] core/*/*/*.[ch] tests/c/*.[ch])
+	clang-format -i $(wildcard core/*/*.[ch] core/*/*/*.[ch] tests/c/*.[ch] tests/c/*/*.[ch])
 
 check: lint test ## lint and test
 
@@ -533,4 +546,5 @@ uninstall: ## remove what install put there
 clean: ## remove everything the build made
 	rm -rf build node sim live hearsay "node challenges"
 
--include $(wildcard $(SOURCES:%.c=$(BUILD)/%.d) $(SUPERVISOR_OBJECTS:.o=.d) $(BUILD)/tests/*/*.d)
+-include $(wildcard $(SOURCES:%.c=$(BUILD)/%.d) $(SUPERVISOR_OBJECTS:.o=.d) $(BUILD)/tests/*/*.d \
+  $(BUILD)/tests/*/*/*.d)

@@ -5,5 +5,7 @@
 local exit = os.exit
 rawset(os, "exit", function(status) exit(status) end)
 
-require("sim.program.coverage").stand_in()
+if package.preload["hearsay.world"] then -- not in a build of the host alone
+  require("sim.program.coverage").stand_in()
+end
 require "busted.runner"({ standalone = false })

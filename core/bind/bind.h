@@ -13,20 +13,17 @@ int bind_backlog(lua_State *L);      /* hearsay.backlog: the values that a peer 
 int bind_bundle(lua_State *L);       /* hearsay.bundle: the program's own files */
 int bind_command_line(lua_State *L); /* hearsay.command_line: the options of ./node */
 int bind_core(lua_State *L);         /* hearsay.core: the C half of lua/hearsay/init.lua */
-int bind_editor(lua_State *L);       /* hearsay.editor: a line from a terminal, for the console */
 int bind_ids(lua_State *L);          /* hearsay.ids */
 int bind_json(lua_State *L);         /* hearsay.json */
 int bind_log(lua_State *L);          /* hearsay.log */
-int bind_images(lua_State *L);       /* hearsay.images: temporary files that all threads share */
-int bind_machine(lua_State *L); /* hearsay.machine: terminals, files and threads, for the bench */
-int bind_random(lua_State *L);  /* hearsay.random: seeded streams, for the bench */
-int bind_seen(lua_State *L);    /* hearsay.seen */
-int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
+int bind_random(lua_State *L);       /* hearsay.random: seeded streams, for the bench */
+int bind_seen(lua_State *L);         /* hearsay.seen */
+int bind_terminal(lua_State *L);     /* hearsay.terminal: whether a stream is one, and its size */
 
 /* Adds node.claim and its relatives to the table at the top. Raises. */
 void bind_statements(lua_State *L);
 
-/* Registers the modules with require. A node does not get the bench's modules. Raises. */
+/* Registers the host's modules with require. A node gets only those for scripts. Raises. */
 void bind_modules(lua_State *L);
 
 /* Registers a userdata type with a hidden metatable. `meta` may be NULL. Raises. */

@@ -1,7 +1,7 @@
 /* The bench in a browser, see lua/playground. Each call of main is the command line of one run. The
  * Lua state stays, so the bench loads once. */
-#include "bind/bind.h"
 #include "main/program.h"
+#include "sim/bind/modules.h"
 
 #include <stdio.h>
 
@@ -9,7 +9,7 @@ int main(int argc, char **argv)
 {
   static lua_State *L;
   struct error e;
-  const struct state_options options = {.open_modules = bind_modules, .root = "."};
+  const struct state_options options = {.open_modules = bind_all_modules, .root = "."};
   if (L == NULL && (L = state_new(&options, &e)) == NULL) {
     fprintf(stderr, "%s\n", e.text);
     return 1;

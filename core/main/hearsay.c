@@ -1,10 +1,10 @@
 /* hearsay: ./node, ./sim and the files that they read, in one executable. */
-#include "bind/bind.h"
 #include "main/embedded.h"
 #include "main/node_main.h"
 #include "main/program.h"
 #include "main/supervise.h"
 #include "node/paths.h"
+#include "sim/bind/modules.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -54,9 +54,10 @@ int main(int argc, char **argv)
   if (strcmp(command, "--supervise") == 0)
     return supervise(argc, argv);
   if (strcmp(slash == NULL ? argv[0] : slash + 1, "node") == 0) /* by a link of that name */
-    return node_main(argc, argv);
+    return node_main(argc, argv, bind_all_modules);
   if (strcmp(command, "node") != 0 && strcmp(command, "live") != 0)
-    return program_run("sim.main", argc, argv, bind_modules);
+    return program_run("sim.main", argc, argv, bind_all_modules);
   argv[1] = argv[0]; /* drops the command */
-  return strcmp(command, "node") == 0 ? node_main(argc - 1, argv + 1) : run_live(argv + 1);
+  return strcmp(command, "node") == 0 ? node_main(argc - 1, argv + 1, bind_all_modules)
+                                      : run_live(argv + 1);
 }

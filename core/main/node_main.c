@@ -2,7 +2,6 @@
 
 #include "base/hash.h"
 #include "base/version.h"
-#include "bind/bind.h"
 #include "node/console.h"
 #include "node/describe_signal.h"
 #include "node/loop.h"
@@ -142,7 +141,7 @@ static int with_script(const struct options *c, const struct state_options *stat
   return result;
 }
 
-int node_main(int argc, char **argv)
+int node_main(int argc, char **argv, void (*open_modules)(lua_State *L))
 {
   struct options o;
   struct error e;
@@ -168,7 +167,7 @@ int node_main(int argc, char **argv)
   struct posix world;
   const struct platform platform = posix_platform(&world);
   struct state_options state = {
-    .open_modules = bind_modules,
+    .open_modules = open_modules,
     .root = root,
     .hash_seed = platform.vtable->random(platform.ctx),
     .is_sandboxed = o.is_sandboxed,

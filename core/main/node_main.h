@@ -2,7 +2,9 @@
 #ifndef HEARSAY_MAIN_NODE_MAIN_H
 #define HEARSAY_MAIN_NODE_MAIN_H
 
-/* Returns the exit status. */
-int node_main(int argc, char **argv);
+#include <lua.h>
+
+/* `open_modules` registers the C modules, as bind_modules does. Returns the exit status. */
+int node_main(int argc, char **argv, void (*open_modules)(lua_State *L));
 
 #endif

@@ -1,6 +1,6 @@
 --- Shows a long text through the user's pager: $PAGER, or else less.
 
-local machine = require "hearsay.machine"
+local screen = require "hearsay.terminal"
 local terminal = require "cli.terminal"
 
 local pager = {}
@@ -12,7 +12,7 @@ local CANNOT_RUN = { [126] = true, [127] = true } -- exit statuses of the shell
 ---@param text string
 ---@return boolean
 local function is_long(text)
-  local rows = terminal.is_live(1) and machine.is_terminal(0) and machine.rows(1)
+  local rows = terminal.is_live(1) and screen.is_terminal(0) and screen.rows(1)
   return rows and select(2, text:gsub("\n", "")) >= rows or false
 end
 

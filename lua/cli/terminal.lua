@@ -1,7 +1,7 @@
 --- The width, colours and characters of the terminal.
 -- @module cli.terminal
 
-local screen = require "hearsay.machine"
+local screen = require "hearsay.terminal"
 
 local terminal = {
   --- The columns of a descriptor (1 is standard output, 2 standard error); nil if it is not a

@@ -25,5 +25,5 @@ return function()
       weights(style)))
   end
   -- Styles link to the pages of lua/docs by their names alone.
-  return (table.concat(lines, "\n"):gsub("%]%((%l)", "](../docs/%1"))
+  return (table.concat(lines, "\n"):gsub("%]%((%l)", "](../../docs/%1"))
 end

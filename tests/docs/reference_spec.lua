@@ -79,7 +79,7 @@ describe("the reference", function()
       local name = path:gsub("^lua/", ""):gsub("%.lua$", ""):gsub("/init$", ""):gsub("/", ".")
       assert(known[name], name .. " is in no group of scripts/docs/files.lua, nor internal")
     end
-    for _, path in ipairs(lines_of("ls core/bind/*.c")) do
+    for _, path in ipairs(lines_of("ls core/bind/*.c core/sim/bind/*.c")) do
       local name = comments.read(path).module
       assert(not name or known[name] or name == "hearsay.core", (name or "")
         .. " is in no group of scripts/docs/files.lua")

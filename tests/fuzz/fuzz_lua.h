@@ -2,9 +2,9 @@
 #ifndef HEARSAY_TESTS_FUZZ_LUA_H
 #define HEARSAY_TESTS_FUZZ_LUA_H
 
-#include "bind/bind.h"
 #include "fuzz.h"
 #include "script/state.h"
+#include "sim/bind/modules.h"
 
 #include <lauxlib.h>
 
@@ -22,7 +22,7 @@ static inline void check_in_lua(const char *chunk, const uint8_t *data, size_t s
   static lua_State *L;
   struct error e = {""};
   if (L == NULL) {
-    struct state_options options = {.open_modules = bind_modules, .root = "."};
+    struct state_options options = {.open_modules = bind_all_modules, .root = "."};
     L = state_new(&options, &e);
     must(L != NULL, "no state", slice_of(e.text));
     int loaded = luaL_dostring(L, chunk); // check

@@ -5,7 +5,7 @@ local outcomes = dofile("tests/releases/outcomes.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
-local PAGES = "README.md challenges/*.md lua/sim/README.md lua/sim/docs/*.md"
+local PAGES = "README.md challenges/*.md lua/sim/README.md lua/sim/docs/*.md lua/docs/*.md"
 local SEEDS = 6 -- that are tried when two verdicts differ
 local FEW, SHORT = 3, 2 -- seeds of a sweep, and seconds of a load, at first
 local NODES = 400 -- at most, at first; enough to count as a large cluster

@@ -1,7 +1,7 @@
 /* hearsay.editor: reads a line from a terminal, with the editing and the history of GNU Readline or
  * libedit. Whichever is installed is loaded at run time, so the build needs neither. Their callback
  * interface lets ^C end the wait for a key. */
-#include "bind/bind.h"
+#include "sim/bind/modules.h"
 #include "sim/interrupt.h"
 
 #include <dlfcn.h>

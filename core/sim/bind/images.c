@@ -2,7 +2,7 @@
 #include "sim/images.h"
 
 #include "base/stamp.h"
-#include "bind/bind.h"
+#include "sim/bind/modules.h"
 
 #include <stdio.h>
 #include <unistd.h>

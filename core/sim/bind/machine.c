@@ -1,25 +1,16 @@
-/* hearsay.machine: terminals, file changes and threads, for the bench. */
+/* hearsay.machine: file changes and threads, for the bench. It also has all of hearsay.terminal. */
 #include "base/stamp.h"
 #include "base/system.h"
-#include "bind/bind.h"
 #include "script/chunks.h"
 #include "script/slips.h"
+#include "sim/bind/modules.h"
 #include "sim/interrupt.h"
 #include "sim/observers/memory_watch.h"
 #include "sim/sweep.h"
 
 #include <stdlib.h>
-#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-/*** Whether a descriptor is a terminal.
- * @tparam integer descriptor 1 for standard output, 2 for standard error */
-static int is_terminal(lua_State *L)
-{
-  lua_pushboolean(L, isatty((int)luaL_checkinteger(L, 1)));
-  return 1;
-}
 
 /*** Sets a variable of the environment, for the programs that start later. No other thread may run.
  * @tparam string name
@@ -30,30 +21,6 @@ static int set_variable(lua_State *L)
   if ((value != NULL ? setenv(name, value, 1) : unsetenv(name)) != 0)
     return luaL_error(L, "cannot set %s", name);
   return 0;
-}
-
-/*** How wide a terminal is.
- * @tparam integer descriptor
- * @treturn integer columns; nil if it is not a terminal, or the width is unknown */
-static int columns(lua_State *L)
-{
-  struct winsize size = {0};
-  if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
-    return 0;
-  lua_pushinteger(L, size.ws_col);
-  return 1;
-}
-
-/*** How high a terminal is.
- * @tparam integer descriptor
- * @treturn integer rows; nil if it is not a terminal, or the height is unknown */
-static int rows(lua_State *L)
-{
-  struct winsize size = {0};
-  if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_row == 0)
-    return 0;
-  lua_pushinteger(L, size.ws_row);
-  return 1;
 }
 
 /*** A number that changes when a file is written, replaced or removed.
@@ -187,21 +154,19 @@ static int explain(lua_State *L)
 
 int bind_machine(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"columns", columns},
-                                       {"deadline", deadline},
+  static const luaL_Reg functions[] = {{"deadline", deadline},
                                        {"explain", explain},
                                        {"forget_interrupt", forget_interrupt},
-                                       {"is_terminal", is_terminal},
                                        {"keep_code", keep_code},
                                        {"now", now},
                                        {"processors", processors},
-                                       {"rows", rows},
                                        {"setenv", set_variable},
                                        {"stamp", stamp},
                                        {"sweep", sweep},
                                        {"wait", pass_time},
                                        {"watch_memory", watch_memory},
                                        {NULL, NULL}};
-  luaL_newlib(L, functions);
+  bind_terminal(L);
+  luaL_setfuncs(L, functions, 0);
   return 1;
 }

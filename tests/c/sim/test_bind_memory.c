@@ -3,10 +3,10 @@
  * and succeed when it is repeated. */
 #include "unit.h"
 
-#include "bind/bind.h"
 #include "failing_alloc.h"
 #include "script/state.h"
 #include "script/state_data.h"
+#include "sim/bind/modules.h"
 #include "temp_file.h"
 
 #include <lauxlib.h>
@@ -105,7 +105,8 @@ static int call(lua_State *L, const char *name, int is_done)
 
 static lua_State *open_scene(const struct scene *s, const char *path)
 {
-  struct state_options o = {.root = ".", .open_modules = bind_modules, .limits = &limits_default};
+  struct state_options o = {
+    .root = ".", .open_modules = bind_all_modules, .limits = &limits_default};
   struct error e;
   lua_State *L = state_new(&o, &e);
   assert_non_null(L);

@@ -1,7 +1,7 @@
 #include "unit.h"
 
-#include "bind/bind.h"
 #include "script_helpers.h"
+#include "sim/bind/modules.h"
 #include "sim/interrupt.h"
 
 #include <lauxlib.h>
@@ -26,7 +26,7 @@ static int interrupt(lua_State *L)
 static void assert_runs(const char *code, const char *error)
 {
   char text[1024];
-  lua_State *L = make_state(&(struct state_options){.root = ".", .open_modules = bind_modules});
+  lua_State *L = make_state(&(struct state_options){.root = ".", .open_modules = bind_all_modules});
   lua_register(L, "interrupt", interrupt);
   assert_in_range(snprintf(text, sizeof text, "%s%s", prelude, code), 1, sizeof text - 1);
   assert_run_has(L, text, error);

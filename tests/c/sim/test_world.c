@@ -1,10 +1,10 @@
 /* Clusters in virtual time. */
 #include "unit.h"
 
-#include "bind/bind.h"
 #include "failing_alloc.h"
 #include "node/node_data.h"
 #include "node_fixture.h"
+#include "sim/bind/modules.h"
 #include "sim/member.h"
 #include "sim/world.h"
 #include "temp_file.h"
@@ -39,7 +39,7 @@ static void world_fixture_open(struct world_fixture *b, uint64_t seed, const cha
     .limits = limits_default,
     .root = ".",
     .kind = {.vtable = &member_of_node},
-    .open_modules = bind_modules};
+    .open_modules = bind_all_modules};
   *b = (struct world_fixture){.world = world_new(&options, &e)};
   assert_non_null(b->world);
   b->client = network_add(&b->world->network, ENDPOINT_CLIENT, SLICE("c"), keep, b);
@@ -317,7 +317,7 @@ static int run_without_memory(const struct temp_file *script, long n)
                                   .limits = limits_default,
                                   .root = ".",
                                   .kind = {.vtable = &member_of_node},
-                                  .open_modules = bind_modules};
+                                  .open_modules = bind_all_modules};
   failing_alloc_after(n);
   struct world *w = world_new(&options, &e);
   int result = w == NULL ? -1 : world_add_node(w, SLICE("n1"), w->options.kind, 1, words, &e);

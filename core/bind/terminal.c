@@ -1,0 +1,45 @@
+/* hearsay.terminal: what lua/cli needs to know of the standard streams. */
+#include "bind/bind.h"
+
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+/*** Whether a descriptor is a terminal.
+ * @tparam integer descriptor 1 for standard output, 2 for standard error */
+static int is_terminal(lua_State *L)
+{
+  lua_pushboolean(L, isatty((int)luaL_checkinteger(L, 1)));
+  return 1;
+}
+
+/*** How wide a terminal is.
+ * @tparam integer descriptor
+ * @treturn integer columns; nil if it is not a terminal, or the width is unknown */
+static int columns(lua_State *L)
+{
+  struct winsize size = {0};
+  if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
+    return 0;
+  lua_pushinteger(L, size.ws_col);
+  return 1;
+}
+
+/*** How high a terminal is.
+ * @tparam integer descriptor
+ * @treturn integer rows; nil if it is not a terminal, or the height is unknown */
+static int rows(lua_State *L)
+{
+  struct winsize size = {0};
+  if (ioctl((int)luaL_checkinteger(L, 1), TIOCGWINSZ, &size) != 0 || size.ws_row == 0)
+    return 0;
+  lua_pushinteger(L, size.ws_row);
+  return 1;
+}
+
+int bind_terminal(lua_State *L)
+{
+  static const luaL_Reg functions[] = {
+    {"columns", columns}, {"is_terminal", is_terminal}, {"rows", rows}, {NULL, NULL}};
+  luaL_newlib(L, functions);
+  return 1;
+}

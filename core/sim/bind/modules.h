@@ -1,0 +1,16 @@
+/* modules.h - the C modules of the simulator. */
+#ifndef HEARSAY_SIM_BIND_MODULES_H
+#define HEARSAY_SIM_BIND_MODULES_H
+
+#include "bind/bind.h"
+
+/* Module openers, as require calls them. */
+int bind_editor(lua_State *L);  /* hearsay.editor: a line from a terminal, for the console */
+int bind_images(lua_State *L);  /* hearsay.images: temporary files that all threads share */
+int bind_machine(lua_State *L); /* hearsay.machine: files, time and threads */
+int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
+
+/* As bind_modules. Plain Lua gets the simulator's modules too. Raises. */
+void bind_all_modules(lua_State *L);
+
+#endif
