@@ -62,7 +62,7 @@ local function check_options(command, line, complain)
 end
 
 local function check_make(line, complain)
-  local makefile = read("Makefile") .. read("scripts/deps")
+  local makefile = read("Makefile") .. read("scripts/tasks.mk") .. read("scripts/deps")
   for word in line:gmatch(" (%S+)") do
     local variable = word:match("^([%u_]+)=")
     if variable and not makefile:find("%f[%w]" .. variable .. "%f[%W]") then

@@ -68,7 +68,8 @@ local function try(sh, prefix, text)
   local program = command:match("%S+")
   if program == "make" then
     for _, word in ipairs(lists.matches(command:sub(6), "%S+")) do
-      assert(word:find("=") or shell.read("Makefile"):find("\n" .. word .. ":", 1, true), text)
+      local rules = shell.read("Makefile") .. shell.read("scripts/tasks.mk")
+      assert(word:find("=") or rules:find("\n" .. word .. ":", 1, true), text)
     end
   elseif program == "hearsay" then
     if command:find("^hearsay new") then

@@ -1,0 +1,296 @@
+# The targets for longer tests, searches, benchmarks, pages and releases. The Makefile includes this
+# file, and has the build. `make help ALL=1` lists all targets.
+
+.PHONY: docs test-slow test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
+  fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
+  combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
+  test-native test-suites releases bench bench-guard bench-steady bench-large dist rockspec cross site \
+  test-site test-dist survive-servers
+
+test-slow: ## run the other specs, which tests/slow.txt lists
+	@scripts/deps build test
+	@$(MAKE) -s all executables
+	@scripts/test $(BUILD) $(SLOW_SPECS)
+
+test-c: ## run the unit tests of the C code
+	@scripts/deps build test
+	@$(MAKE) -s test-programs
+	@scripts/test $(BUILD) $(TESTS)
+
+test-lua: ## run the busted specs: Lua modules, challenges, command lines, simulations
+	@scripts/deps build test
+	@$(MAKE) -s all executables
+	@scripts/test $(BUILD) $(SPECS)
+
+test-page: ## look at the pages in a headless Chromium (ONLY=text); with emcc, at the playground too
+	@scripts/deps build page
+	@$(MAKE) -s all
+	+@! command -v emcc >/dev/null || scripts/playground
+	@python3 tests/page/main.py "$(ONLY)"
+
+# $(call specs_at,START..): the specs whose paths begin so. A start without a spec is an error.
+specs_at = $(foreach start,$1,$(or $(filter $(start)%,$(SPECS)),$(error no spec begins with $(start))))
+
+# Another build changes only the C code, so it repeats only the tests that drive that code.
+CORE_SPECS = $(call specs_at,$(shell grep '^tests/' tests/core.txt))
+POSIX_SPECS = $(call specs_at,tests/cli/node_ tests/sim/real_time_)
+
+# Specs of what runs threads: sweeps over seeds, logs that a thread syncs, worlds of processes.
+THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_ tests/cli/sim_compare_ tests/cli/node_data_ \
+  tests/lua/sim/explore/lookahead_ \
+  tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ tests/sim/real_time_)
+
+# The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from
+# code that calls nothing, as the loops that the watchdog is to end.
+THREADED_TESTS = $(addprefix $(BUILD)/tests/c/test_,ids storage) \
+  $(addprefix $(BUILD)/tests/c/sim/test_,bind_memory memory_watch sweep world)
+
+test-native: ## run a program of each installed language in virtual time, and in real time
+	@scripts/deps build test
+	@$(MAKE) -s all executables
+	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) ./node --lua scripts/busted.lua \
+	  -o plainTerminal tests/native/languages_spec.lua tests/native/explore_spec.lua
+
+test-servers: ## run real servers and applications in virtual time; it unpacks them into vendor/local
+	@scripts/deps build test drivers
+	@scripts/deps servers
+	@$(MAKE) -s all executables
+	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
+	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
+
+test-suites: ## run tests of CPython and Go natively and in a node, and compare (ONLY=text; QUICK=1)
+	@scripts/deps build go
+	@scripts/deps suites
+	@$(MAKE) -s all
+	@. scripts/env && python3 -B tests/suites/main.py
+
+test-arm64: ## run the supervisor's specs and real servers under emulated arm64 kernels (ONLY=text; QUICK=1)
+	@scripts/deps build arm64 $(if $(QUICK),,go)
+	@$(MAKE) -s $(BUILD)/embed
+	+@tests/arm64/run $(BUILD)
+
+test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEEDS=30; ONLY=kind)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/ext4/main.lua
+
+published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
+	@scripts/deps build test
+	@scripts/deps servers
+	@$(MAKE) -s all $(BUILD)/tests/bench/measure
+	@./node --lua tests/published/main.lua $(BUILD)
+
+survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync=always (SEEDS=200)
+	@scripts/deps build
+	@scripts/deps servers
+	@$(MAKE) -s all
+	for name in redis postgres; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
+
+survive-habits: ## explore finds no failure in a correct service with any of its habits (SEEDS=60)
+	@scripts/deps build
+	@scripts/deps servers
+	@$(MAKE) -s all
+	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
+	  ./sim explore tests/servers/services/shop.lua habit=$$habit --seeds $(or $(SEEDS),60) || exit; done
+
+test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
+	@scripts/deps build test
+	@$(MAKE) -s all test-programs
+	@scripts/test $(BUILD) $(TESTS) $(CORE_SPECS)
+
+test-posix: ## run the unit tests and the specs of what calls the system (for POSIX=1)
+	@scripts/deps build test
+	@$(MAKE) -s all test-programs
+	@scripts/test $(BUILD) $(TESTS) $(POSIX_SPECS)
+
+test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
+	@scripts/deps build test
+	@$(MAKE) -s all $(THREADED_TESTS)
+	@scripts/test $(BUILD) $(THREADED_TESTS) $(THREADED_SPECS)
+
+test-checked: ## run the unit tests and the specs of C modules with a Lua that checks itself
+	@[ -e build/checked-lua/lib/liblua5.4.a ] || scripts/checked-lua build/checked-lua
+	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked EXCEPT='^tests/(cli|live|native|sim)/' test-core
+
+SECONDS = 60
+
+fuzz: ## feed each parser and the challenges hostile input (SECONDS=60 for each fuzzer; ONLY=text)
+	@scripts/deps build test ci
+	@$(MAKE) -s CC=clang SAN=fuzzer-no-link,address,undefined fuzz-programs
+	@scripts/fuzz build/clang-fuzzer-no-link-address-undefined $(SECONDS)
+
+fuzz-programs: $(FUZZERS)
+
+playground: ## write build/playground.html, the simulator in a browser
+	@scripts/deps build playground
+	@$(MAKE) -s all
+	+@scripts/playground
+
+site: playground ## write build/site: the manual with search, and the playground
+	@scripts/deps site
+	@. scripts/env && scripts/site/build
+
+test-site: site ## try the search of the site in a headless Chromium
+	@scripts/deps page
+	@FILES=site_check.py python3 tests/page/main.py
+
+docs: all ## write the reference pages and lua/types from the code
+	@./node --lua scripts/docs.lua
+
+BENCH_PROGRAMS = $(BUILD)/tests/bench/measure $(if $(LIVE),$(BUILD)/tests/bench/nats)
+
+$(BENCH_PROGRAMS): %: %.o $(LIBRARY)
+	@$(LINK) -o $@ $< $(LIBRARY) -lm $(if $(LIVE),@$(BUILD)/nats.libs)
+
+$(BUILD)/tests/bench/disk_logs: %: %.o $(LIBRARY)
+	@$(LINK) -o $@ $< $(LIBRARY) -lsqlite3 -llmdb $(SYSTEM_LIBS)
+
+bench: ## run the benchmarks, each beside its baseline (ONLY=text); 10 minutes
+	@scripts/deps build test
+	@scripts/deps bench || true
+	@scripts/deps servers || true
+	@$(MAKE) -s all $(BENCH_PROGRAMS)
+	@$(MAKE) -s $(BUILD)/tests/bench/disk_logs || true
+	@./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
+
+bench-guard: ## count instructions a message, beside the committed figures (UPDATE=1: commit new)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/bench/guard.lua $(BUILD) "$(CC)" $(if $(UPDATE),update)
+
+bench-steady: ## see that memory stays the same over ten million messages
+	@scripts/deps build
+	@$(MAKE) -s all $(BENCH_PROGRAMS)
+	@./node --lua tests/bench/steady.lua $(BUILD)
+
+bench-large: ## flood 100,000 nodes, and check that all get every value; 12 GB and 7 minutes
+	@scripts/deps build
+	@$(MAKE) -s all
+	./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
+	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
+
+atlas: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 15 minutes)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"
+
+planted: ## plant known bugs, and see whether explore finds each (SEEDS=1000; ONLY=text; FACTS=without; QUICK=1)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/planted/main.lua
+
+libraries: ## build lin-kv nodes on three Raft libraries into build/libraries, and try each
+	@scripts/deps build
+	@scripts/deps libraries || echo "deps: the adapters that need these are skipped"
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/libraries/main.lua
+
+planted-libraries: ## as planted, with the bugs in those nodes
+	@scripts/deps build libraries
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/planted/main.lua libraries
+
+survive-long: ## survive with over 20,000 seeds in all: explore must find nothing
+	@$(MAKE) -s survive SEEDS=700
+
+survive: ## explore every right node with the faults it survives (SEEDS=100; TOGETHER=1: all at once)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/sim/survive.lua $(SEEDS)
+
+endure: ## disturb loaded clusters, and see each get back to normal (SEEDS=200 FROM=1 ONLY=text)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/endure/main.lua
+
+combinations: ## correct nodes under any command, fault, network and engine: nothing is found (COUNT=300 SEED=1)
+	@scripts/deps build test
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/verdicts/main.lua combinations
+
+canaries: ## a program that only one fault breaks: it dies, or the result calls the fault idle (COUNT=300 SEED=1)
+	@scripts/deps build test
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/verdicts/main.lua canaries
+
+saboteurs: ## spoil one kind of reply of each correct node, and see it caught (COUNT=300 SEED=1 ONLY=text)
+	@scripts/deps build test
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/verdicts/main.lua saboteurs
+
+typos: ## misspell each name of some scripts, and score how often the screen names the typo
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/typos/main.lua
+
+ROUNDS = 100
+
+crash: ## kill -9 real nodes under load, and see that they keep what they acknowledged (ROUNDS=100)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@trap '' PIPE; ./node --lua tests/crash/small_disk.lua
+	@trap '' PIPE; ./node --lua tests/crash/main.lua $(ROUNDS)
+
+MB = 2000
+
+soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2000)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@trap '' PIPE; ./node --lua tests/soak/main.lua $(MB)
+
+reboots: ## reboot, stop, cut and replace the machines of live clusters: nothing is lost (SECONDS=60 SEED=1)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@. scripts/env && if [ -x live ] && command -v nats-server >/dev/null && command -v node >/dev/null; \
+	  then node tests/live/reboots.mjs $(SECONDS) $(or $(SEED),1); \
+	  else echo "no ./live, nats-server or Node.js: skipped"; fi
+
+hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text; 15 minutes)
+	@scripts/deps build live wasm
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/live/main.lua "$(ONLY)"
+
+releases: ## check that programs and data of earlier releases still work (ONLY=text; UPDATE=1: record theirs)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@. scripts/env && ./node --lua tests/releases/main.lua "$(ONLY)"
+
+twice: ## run the same seeds in other processes, address layouts, threads and builds, and compare
+	@scripts/deps build
+	@$(MAKE) -s all
+	+@scripts/twice $(BUILD)
+
+valgrind: ## run a selection of tests, nodes and runs of the simulator under memcheck
+	@scripts/deps build test lint
+	@$(MAKE) -s all test-programs
+	@scripts/valgrind $(BUILD)
+
+# For the tarball: it needs nothing of the machine but the kernel.
+$(BUILD)/hearsay-static: $(addprefix $(BUILD)/core/main/,hearsay.o node_main.o program.o no_dlopen.o) \
+  $(BUILD)/embedded.o $(LIBRARY) $(BUILD)/lua.libs
+	@echo "  link    $@"
+	@$(LINK) -static -s -Wl,--gc-sections,--wrap=dlopen,--wrap=dlerror -o $@ $(filter %.o,$^) \
+	  $(LIBRARY) @$(BUILD)/lua-test.libs $(SYSTEM_LIBS)
+
+PORTABLE = $(BUILD)/hearsay$(if $(filter Linux,$(shell uname)),-static)
+
+dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/dist
+	@scripts/deps build dist
+	@$(MAKE) -s $(PORTABLE) $(BUILD)/hearsay rockspec
+	@scripts/package/tarball $(PORTABLE)
+	@scripts/package/formula "$(GIT_URL)"
+	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(BUILD)/hearsay
+
+rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by default, origin's)
+	@scripts/package/rockspec "$(GIT_URL)"
+
+cross: ## build the one executable for macOS and for Linux on arm64, and run the last under qemu
+	@scripts/deps build
+	@scripts/deps cross || echo "deps: the runs on arm64 are skipped"
+	@$(MAKE) -s all $(BUILD)/embed
+	+@scripts/cross $(BUILD)
+
+test-dist: dist ## install each package, and pass a challenge with it (ROOT: a bare Debian for chroot)
+	@scripts/deps packages test
+	@$(MAKE) -s all
+	@. scripts/env && scripts/package/try "$(ROOT)"
