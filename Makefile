@@ -92,7 +92,7 @@ ifneq ($(filter demo test test-host test-slow test-c test-lua test-page test-cor
 endif
 
 .DELETE_ON_ERROR:
-.PHONY: all FORCE help deps demo test test-programs executables lint format check install uninstall clean
+.PHONY: all FORCE help deps demo test test-host test-programs executables lint format check install uninstall clean
 
 all: node $(if $(HAS_SIM),sim) $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
 	@[ -L "node challenges" ] || ln -s challenges "node challenges"
@@ -230,6 +230,15 @@ test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
 	@scripts/test $(BUILD) $(TESTS) $(filter-out $(if $(ONLY),,$(SLOW_SPECS)),$(SPECS))
+
+test-host: ## build the host without the simulator, and run its C tests and specs
+	@scripts/deps build test
+ifeq ($(HAS_SIM),)
+	@$(MAKE) -s all $(HOST_TESTS)
+	@scripts/test $(BUILD) $(HOST_TESTS) $(shell grep '^tests/' tests/host.txt)
+else
+	+@scripts/test-host
+endif
 
 test-programs: $(TESTS) executables
 

@@ -5,7 +5,9 @@
 local exit = os.exit
 rawset(os, "exit", function(status) exit(status) end)
 
-if package.preload["hearsay.world"] then -- not in a build of the host alone
+if package.preload["hearsay.world"] then
   require("sim.program.coverage").stand_in()
+else -- a build of the host alone
+  table.insert(arg, 1, "--exclude-tags=simulator")
 end
 require "busted.runner"({ standalone = false })

@@ -1,7 +1,6 @@
 -- Real nodes with logs in real files.
 
 local shell = dofile("tests/cli/shell.lua")
-local testing = require "hearsay.testing"
 
 local quote = shell.quote
 local SCRIPT = "tests/lua/fixtures/durable.lua"
@@ -136,7 +135,8 @@ describe("./node --data", function()
     assert.same({ { 0, "small" } }, ask(node(folder), { type = "read" })[2].keys.k)
   end)
 
-  it("refuses what it cannot use, and leaves it as it is", function()
+  it("refuses what it cannot use, and leaves it as it is #simulator", function()
+    local testing = require "hearsay.testing"
     local folder = new_folder()
     ask(node(folder), { type = "open" })
     local name = folder:match("[^/]+$") .. "/n1/test.log"

@@ -76,6 +76,10 @@ describe("./node", function()
       { input = "\xEF\xBB\xBF" .. init .. "\r\n\r\n \n\n" .. good .. "\r\njunk" })
     assert.matches('^[^\n]*"init_ok"[^\n]*\n[^\n]*"echo_ok"[^\n]*\n$', ran.out)
     assert.matches("^[^\n]* line 6: byte 0: expected a value\n$", ran.err)
+  end)
+
+  it("takes a script with a BOM in the #simulator too", function()
+    local script = sh:write("saved.lua", "\xEF\xBB\xBF" .. shell.read("challenges/echo_1.lua"))
     assert.equal(0, sh:run(("./sim test --time-limit 1 %s --store %s"):format(script,
       sh:path("store"))).status)
   end)

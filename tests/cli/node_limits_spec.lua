@@ -187,7 +187,7 @@ describe("limits of ./node:", function()
   end)
 end)
 
-describe("limits of nodes in the bench", function()
+describe("limits of nodes in the #simulator", function()
   local sh = shell.open(teardown)
 
   local function test(command)

@@ -30,16 +30,20 @@ describe("./node --lua", function()
       values:add(3)
       print(json.encode({ 9007199254740993, json.array {}, {}, 1.0 }), json.encode(values:values()))
       print(require("hearsay.errors").new(20), #require("hearsay.topology").names > 3)
-      print(require("cjson").encode({ true }), type(require("hearsay.world").new))
+      print(require("cjson").encode({ true }))
       print(pcall(require, "hearsay"))
     ]], "[9007199254740993,[],{},1.0]\t[3]\nkey_does_not_exist (20): the key does not exist\ttrue\n"
-      .. "[true]\tfunction\nfalse\tthere is no node here: run the script as a node, or in the "
+      .. "[true]\nfalse\tthere is no node here: run the script as a node, or in the "
       .. "simulator\n" },
   }) do
     it(case[1], function()
       assert.same({ out = case[3], err = "", status = 0 }, run(case[2], case[4]))
     end)
   end
+
+  it("has the modules of the #simulator", function()
+    assert.equal("function\n", run('print(type(require("hearsay.world").new))').out)
+  end)
 
   it("exits as the script says", function()
     assert.same({ out = "", err = "there\n", status = 3 },

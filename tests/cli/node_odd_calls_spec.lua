@@ -24,7 +24,7 @@ describe("odd calls", function()
     end)
   end
 
-  it("cannot close a world within its run, or overflow its clock", function()
+  it("cannot close a world within its run, or overflow its clock #simulator", function()
     local world <close> = require("hearsay.world").new({ seed = 1 })
     world:after(0, function()
       local _ <close> = world
@@ -37,7 +37,7 @@ describe("odd calls", function()
     end, "the clock has reached its end")
   end)
 
-  it("cannot ask a sweep for any number of threads", function()
+  it("cannot ask a sweep for any number of threads #simulator", function()
     assert.error_matches(function()
       require("hearsay.machine").sweep({ first = 1, count = 1, threads = 1 << 31 }, print)
     end, "expected at most 4096")

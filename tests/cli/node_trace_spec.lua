@@ -98,7 +98,7 @@ describe("./node --trace", function()
     assert.is_false(colored("export TERM=dumb; "))
   end)
 
-  it("goes to the logs of nodes that the bench starts, and changes nothing in virtual time",
+  it("goes to the logs of nodes in the #simulator, and changes nothing in virtual time",
     function()
       local command = "./sim test -w echo --time-limit 1 --rate 20 --store " .. sh:path("store")
         .. " --json --bin './node %s challenges/echo_1.lua' "

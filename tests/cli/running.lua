@@ -5,7 +5,6 @@
 --     program:write(line .. "\n")
 --     program:expect("init_ok")
 
-local machine = require "hearsay.machine"
 local shell = dofile("tests/cli/shell.lua")
 
 local PATIENCE_S = 120
@@ -38,7 +37,7 @@ end
 
 --- Waits for a pattern, and returns the output from the last match to the end of this one.
 function Running:expect(pattern)
-  local deadline = machine.now() + PATIENCE_S
+  local deadline = os.time() + PATIENCE_S
   repeat
     local output = self:output()
     local _, last = output:find(pattern, self.read_bytes + 1)
@@ -47,8 +46,8 @@ function Running:expect(pattern)
       self.read_bytes = last
       return output:sub(first, last)
     end
-    machine.wait(0.01)
-  until machine.now() > deadline
+    os.execute("sleep 0.01")
+  until os.time() > deadline
   error(("no %q after:\n%s"):format(pattern, self:output():sub(-2000)), 2)
 end
 

@@ -1,8 +1,8 @@
 -- Graphs in text files: edge lists, matrices and adjacency lists.
 
-local failure = require "sim.base.failure"
+local failure = require "hearsay.failure"
 local file = require "hearsay.graph_file"
-local lists = require "sim.base.lists"
+local lists = require "hearsay.lists"
 
 local function parse(text)
   return failure.catch(file.parse, text, function(name) return name:find("^n?%d$") end)
