@@ -36,8 +36,20 @@ describe("the page", function()
       assert(tests:find("\n| `" .. path:match("[^/]+$") .. "` |", 1, true), path)
     end
     for _, path in ipairs(folders("core")) do
-      assert(core:find("\n" .. path .. " ", 1, true), path)
+      assert(core:find("`" .. path .. "`", 1, true), path)
     end
+  end)
+
+  it("of the core has a map whose sizes are within a quarter of the truth", function()
+    local rows = 0
+    for folders, said in shell.read("core/README.md"):gmatch(" | (`[^|\n]*`) | ([%d,]+) | ") do
+      local lines = tonumber(shell.output(("find %s -type f ! -path '*/node_modules/*' | grep -E "
+        .. "'[.](c|h|lua|m?js|py|go)$' | xargs cat | wc -l"):format((folders:gsub("`", "")))))
+      assert(math.abs(said:gsub(",", "") / lines - 1) <= 0.25,
+        ("%s have %d lines, not %s"):format(folders, lines, said))
+      rows = rows + 1
+    end
+    assert.equal(8, rows)
   end)
 
   it("of limits has every limit of the node, that of commands every command", function()
