@@ -39,7 +39,7 @@ local function each_command(text, visit)
       visit((line:gsub("%s#.*$", "")))
     end
   end
-  local prose = text:gsub("```.-\n```", "")
+  local prose = text:gsub("```.-\n *```", "")
   for line in prose:gmatch("%f[^\n%z]    (%S[^\n]*)") do
     visit(line)
   end
@@ -112,7 +112,7 @@ end
 
 -- The anchor of a heading, as GitHub makes it.
 local function has_anchor(text, anchor)
-  for heading in ("\n" .. text:gsub("```.-\n```", "")):gmatch("\n#+ ([^\n]+)") do
+  for heading in ("\n" .. text:gsub("```.-\n *```", "")):gmatch("\n#+ ([^\n]+)") do
     if heading:lower():gsub("`", ""):gsub("[^%w%s_-]", ""):gsub("%s", "-") == anchor then
       return true
     end
@@ -121,7 +121,7 @@ local function has_anchor(text, anchor)
 end
 
 local function check_links(text, folder, complain)
-  for target in text:gsub("```.-\n```", ""):gmatch("%]%(([^)%s]+)%)") do
+  for target in text:gsub("```.-\n *```", ""):gmatch("%]%(([^)%s]+)%)") do
     local file, anchor = target:match("^([^#]*)#?(.*)$")
     local there = file == "" and text or exists(folder .. file) and read(folder .. file)
     if not target:find("^https?://") and (there == false
