@@ -35,7 +35,7 @@ end
 --- Closes the program's input when that is due.
 ---@param now number
 ---@param process table? the program, if it runs
----@param active_at number when it last got or sent a message
+---@param active_at number when it last got or sent a message, or could not
 ---@return boolean is_over
 function Drain:advance(now, process, active_at)
   if not process then

@@ -120,7 +120,8 @@ end
 
 function Host:tend_drain(now)
   local counts = self.relay.counts
-  if counts.received + counts.sent ~= self.traffic then
+  -- Without a lease no message passes, so silence does not show that all is handed over.
+  if counts.received + counts.sent ~= self.traffic or not self.lease.is_valid then
     self.traffic, self.active_at = counts.received + counts.sent, now
   end
   if self.drain then

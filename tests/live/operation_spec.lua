@@ -86,6 +86,16 @@ describe("a host of ./live", function()
     assert.equal(0, (hosts[2]:signal("TERM"):ended()))
   end)
 
+  it("drains to the limit while NATS is gone", function()
+    local cluster = machines.cluster("outage", { nodes = 2, program = SCRIPT })
+    local host = cluster:boot_all({ "a", "b" }, "--drain 5")[1]
+    lab.stop(cluster.server)
+    host:said("the server is gone")
+    local began = os.time()
+    assert.equal(0, (host:signal("TERM"):ended()))
+    assert.is_true(os.time() - began >= 4) -- a slow machine only makes it longer
+  end)
+
   it("waits for NATS, and for JetStream", function()
     local cluster = machines.cluster("early", { nodes = 1, program = SCRIPT, server = "" })
     lab.stop(cluster.server)
