@@ -181,6 +181,15 @@ describe("a host of ./live", function()
     host:said("the program wrote a line that is not a message")
   end)
 
+  it("cuts a very long line of the log", function()
+    local cluster = machines.cluster("log", { nodes = 1,
+      program = in_shell("log.sh", "printf '%0100000d\\n' 0 >&2", ":") })
+    local host = cluster:boot("a")
+    assert.equal(".. and 34464 more bytes", lab.await("the line", function()
+      return host:log():match("n0 0+([^\n]*)\n")
+    end))
+  end)
+
   it("outlasts odd messages, and the end of its services", function()
     local cluster = machines.cluster("odd", { nodes = 1, program = SCRIPT })
     local host = cluster:boot_all({ "a" })[1]
