@@ -37,9 +37,14 @@ end
 ---@return live.Refusal
 local function out_of_date(place)
   local folder = place.folder
+  if not folder.disk then
+    return { text = ("%s is missing or damaged, so %s may be out of date: %s last ran on %s. "
+      .. "If that folder has its latest data, give --id %s"):format(folder.claim_path, folder.path,
+      folder.id, place.holder.machine, folder.id) }
+  end
   return { text = ("%s was replaced, by %s, so %s is out of date. To take the id back, empty that "
-    .. "folder and give --id %s%s"):format(folder.id, place.holder.machine, folder.path, folder.id,
-    folder.disk and "; to use its data anyway, delete " .. folder.claim_path .. " instead" or "") }
+    .. "folder and give --id %s; to use its data anyway, delete %s and give --id %s"):format(
+    folder.id, place.holder.machine, folder.path, folder.id, folder.claim_path, folder.id) }
 end
 
 ---@param id string

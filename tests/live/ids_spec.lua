@@ -65,6 +65,15 @@ describe("a host of ./live", function()
     assert.equal("n1", cluster:boot("b"):id())
   end)
 
+  it("does not tell the operator to empty a folder whose claim is damaged", function()
+    local cluster = machines.cluster("damaged", { nodes = 1, program = COUNTER })
+    machines.stop(cluster:boot_all({ "a" }), "KILL")
+    sh:run(": >n0.claim; touch n0/data", { cwd = sh:path("damaged/a/store/live/demo") })
+    assert.matches("n0.claim is missing or damaged.* latest data, give %-%-id n0$",
+      (select(2, cluster:boot("a"):ended())))
+    assert.equal("n0", cluster:boot("a", "--id n0"):id())
+  end)
+
   it("takes a free id if its program keeps no data", function()
     local cluster = machines.cluster("stateless", { nodes = 1,
       program = machines.NODE .. " " .. sh.root .. "/challenges/echo_1.lua" })
