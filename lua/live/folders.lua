@@ -42,10 +42,13 @@ function Folder:read_claim()
   end
 end
 
---- Whether the node has run here.
+--- Whether the node has run here. Another host may just have claimed the folder and then made it,
+--- so this reads the claim again, after it has looked for the folder.
 ---@return boolean
 function Folder:exists()
-  return self.disk ~= nil or system.is_folder(self.path)
+  local is_made = system.is_folder(self.path)
+  self:read_claim()
+  return self.disk ~= nil or is_made
 end
 
 ---@return boolean

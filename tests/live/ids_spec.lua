@@ -50,6 +50,15 @@ describe("a host of ./live", function()
     assert.equal(255, (cluster:boot("a"):ended()))
   end)
 
+  it("sees the claim of a folder that another host has just made", function()
+    local ran = sh:run(machines.NODE .. " --lua " .. sh:write("race.lua", [[
+      package.loaded["live.core"] = {}
+      local ours = require("live.folders").of("race", "n0")
+      os.execute([=[mkdir -p store/live/race/n0; echo '{"disk":"ab"}' >store/live/race/n0.claim]=])
+      print(ours:exists(), ours.disk)]]), { cwd = sh.folder })
+    assert.equal("true\tab\n", ran.out, ran.err)
+  end)
+
   it("takes the id of a folder without a claim, and refuses to choose among several", function()
     local cluster = machines.cluster("old", { program = COUNTER })
     for _, path in ipairs({ "a/store/live/demo/n2", "b/store/live/demo/n0",
