@@ -169,19 +169,21 @@ function Choice:look_at(place, vacant)
 end
 
 -- Takes an id that was never held. Without data to lose, one whose holder is gone will do.
----@param is_formed boolean
+-- If the cluster has formed with these ids, all were held, even if NATS has forgotten by whom.
+---@param size integer with which the cluster has formed, or 0
 ---@return live.Folder?
 ---@return live.Refusal?
-function Choice:take_free(is_formed)
+function Choice:take_free(size)
   local passing, vacant = nil, {}
   for _, was_held in ipairs({ false, true }) do
     for _, place in ipairs(self.places) do
       if (place.holder.name ~= nil) == was_held then
         local folder, refusal
-        if was_held and self.keeps_data and is_formed then
+        if self.keeps_data and (was_held and size > 0 or size == #self.places) then
           refusal = self:look_at(place, vacant)
         else
           folder, refusal = self:try(place)
+          place.folder.is_guess = self.keeps_data
         end
         if folder or refusal and refusal.is_final then
           return folder, refusal
@@ -216,7 +218,7 @@ function Choice:take(wanted)
   if not size then
     return nil, { text = "JetStream: " .. why, may_pass = true }
   end
-  return self:take_free(size > 0)
+  return self:take_free(size)
 end
 
 --- Claims an id, for waiting.retry.

@@ -18,6 +18,7 @@ local system = require "sim.base.system"
 ---@field claim_path string
 ---@field disk? string
 ---@field bucket? string
+---@field is_guess? boolean whether it is new, for data, and has its id only because that was free
 ---@field file? file* the claim, while we have its lock
 local Folder = {}
 Folder.__index = Folder
@@ -102,6 +103,12 @@ end
 
 function Folder:make()
   system.run("mkdir -p " .. kinds.quote(self.path))
+end
+
+--- Removes the claim, and the folder if it is empty.
+function Folder:give_up()
+  os.remove(self.path)
+  os.remove(self.claim_path)
 end
 
 function Folder:empty()

@@ -90,9 +90,20 @@ function Host:lose_program(why)
   end
 end
 
+-- Ends a host that took a free id for a first start, which it was not. The id may have data
+-- elsewhere.
+function Host:give_up_id()
+  self.folder:give_up()
+  self.failure = ("the cluster %s has run before, as the data of %s shows, and this machine has no "
+    .. "folder of it. To replace a machine and its data, give --id"):format(self.cluster.name,
+    self.peers.witness)
+end
+
 function Host:tend_program(now)
   local program, why = self.program, nil
-  if program.child.process then
+  if self.peers.witness and self.folder.is_guess then
+    self:give_up_id()
+  elseif program.child.process then
     why = program:watch(now)
   elseif self.peers.is_formed and self.lease.is_valid and not self.drain
     and program.child:is_due(now) then

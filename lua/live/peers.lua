@@ -20,6 +20,8 @@ local peers = {
 ---@field tell fun(dest: string, body: table)
 ---@field releases table<string, string|false> by id; false until the node has greeted us
 ---@field is_formed boolean
+---@field is_forgotten? boolean whether our data shows an earlier start, and the bucket does not
+---@field witness? string a node that said so of its data while we waited
 ---@field recorded_in? string the id of the bucket that is known to have `formed`
 ---@field is_looked_up? boolean
 ---@field greeted_on? integer the connection on which we greeted all
@@ -69,7 +71,7 @@ end
 ---@param is_answer? boolean
 function Peers:call(id, is_answer)
   self.tell(id, { type = "live_here", is_answer = is_answer or false, release = peers.RELEASE,
-    formed = self.is_formed and #self.ids or nil })
+    formed = self.is_formed and #self.ids or nil, is_forgotten = self.is_forgotten })
 end
 
 --- Takes a `live_here`.
@@ -86,6 +88,9 @@ function Peers:hear(src, body)
       release, peers.RELEASE))
   end
   self.releases[src] = release
+  if body.is_forgotten == true and not self.is_formed then
+    self.witness = src
+  end
   if body.formed == #self.ids and self:missing()[1] then
     self:form("the cluster has formed")
   end
@@ -119,6 +124,7 @@ function Peers:look_up(folder)
   local size = peers.formed_size(self.seat, #self.ids)
   self.is_looked_up = size ~= nil
   if size == #self.ids or size == 0 and folder:has_data() then
+    self.is_forgotten = size == 0 or nil
     self:form("the cluster has run before")
   end
 end

@@ -41,6 +41,17 @@ describe("a host of ./live", function()
     assert.equal(42, cluster:insist("n0", { type = "read", key = "k" }).value)
   end)
 
+  it("takes no id without a folder after NATS has lost its values", function()
+    local cluster = machines.cluster("forgotten", { program = COUNTER })
+    sh:run([[for id in n0 n1; do path=$id/store/live/demo/$id; mkdir -p $path; touch $path/data
+      echo '{"disk":"ab","bucket":"lost"}' >$path.claim; done]], { cwd = sh:path("forgotten") })
+    local early = cluster:boot("new"):said("n0 waits for n1 n2")
+    assert.equal("n1", cluster:boot("n1"):id())
+    assert.matches("has run before, as the data of n1 shows", (select(2, early:ended())))
+    assert.matches("give %-%-id with one of: n2 n0$", (select(2, cluster:boot("new"):ended())))
+    assert.equal("n0", cluster:boot("n0"):id())
+  end)
+
   it("shares a machine with other nodes", function()
     local cluster = machines.cluster("shared", { program = COUNTER })
     local hosts = cluster:boot_all({ "a", "a", "b" })
