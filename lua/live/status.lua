@@ -133,6 +133,10 @@ function status.main(opts)
   end
   local cluster, why = clusters.join(opts)
   if not cluster then
+    if opts.prometheus then -- an alert on 0 would not fire without the sample
+      io.stdout:write(views.prometheus({ cluster = opts.cluster, is_healthy = false, nodes = {},
+        problems = { why } }))
+    end
     return nil, why
   end
   local found = survey(cluster, opts.timeout)

@@ -4,6 +4,7 @@
 local layout = require "cli.layout"
 
 local STALE = 10 -- seconds after which the table gives a measure's age
+local WIDTH = 80 -- columns of a line, where its parts allow
 
 local views = {}
 
@@ -33,8 +34,9 @@ local COLUMNS = {
 }
 
 ---@param nodes table[]
+---@param gap string between two columns
 ---@return string[] lines
-local function table_of(nodes)
+local function table_of(nodes, gap)
   local lines = {}
   for _, column in ipairs(COLUMNS) do
     local title, field, show = table.unpack(column)
@@ -44,7 +46,7 @@ local function table_of(nodes)
       width = math.max(width, layout.columns(cells[i + 1]))
     end
     for i, cell in ipairs(cells) do
-      lines[i] = (lines[i] and lines[i] .. "  " or "")
+      lines[i] = (lines[i] and lines[i] .. gap or "")
         .. (show and layout.pad_left or layout.pad)(cell, width)
     end
   end
@@ -58,18 +60,34 @@ local function describe(measure)
     measure.age_seconds > STALE and (" (%s ago)"):format(duration(measure.age_seconds)) or "")
 end
 
+-- Each line begins with the node, so that grep finds whose measure it is.
+---@param node table
+---@return string[] lines
+local function measures_of(node)
+  local lines = {}
+  for _, measure in ipairs(node.measures or {}) do
+    local text = describe(measure)
+    local longer = lines[1] and lines[#lines] .. ", " .. text
+    if longer and layout.columns(longer) <= WIDTH then
+      lines[#lines] = longer
+    else
+      lines[#lines + 1] = node.node_id .. ": " .. text
+    end
+  end
+  return lines
+end
+
 ---@param survey live.Survey
 ---@return string
 function views.screen(survey)
-  local lines = survey.nodes[1] and table_of(survey.nodes) or {}
+  local lines = survey.nodes[1] and table_of(survey.nodes, "  ") or {}
+  if lines[1] and layout.columns(lines[1]) > WIDTH then
+    lines = table_of(survey.nodes, " ")
+  end
   local gap = "\n"
   for _, node in ipairs(survey.nodes) do
-    local parts = {}
-    for i, measure in ipairs(node.measures or {}) do
-      parts[i] = describe(measure)
-    end
-    if parts[1] then
-      lines[#lines + 1], gap = ("%s%s: %s"):format(gap, node.node_id, table.concat(parts, ", ")), ""
+    for _, line in ipairs(measures_of(node)) do
+      lines[#lines + 1], gap = gap .. line, ""
     end
   end
   lines[#lines + 1] = (lines[1] and "\n" or "") .. (survey.is_healthy and "healthy"
