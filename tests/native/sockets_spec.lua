@@ -140,4 +140,33 @@ describe("the sockets of a server", function()
     end
     assert.is_true(cut > 20)
   end)
+
+  it("leave valid JSON in the journal, wherever a segment ends", function()
+    sh:write("sizes.py", [[if True:
+      import socket
+      link = socket.create_server(("0.0.0.0", 7)).accept()[0]
+      for size in link.makefile():
+        link.sendall(b"a" * int(size))]])
+    sh:write("sizes.lua", ([[require "sim.server"
+      return { workload = "echo", programs = { "%s -S {dir}/sizes.py" },
+        operations = { echo = function(node, request)
+          for size = 1800, 1900 do
+            node:connect(7):send(size .. "\n")
+            node:connect(7):read(size)
+          end
+          return { echo = request.echo }
+        end } }]]):format(lab.python))
+    sh.test([=[sizes.lua --no-report --time-limit 1 --load '[[0,0,"echo","a"]]']=])
+    local journal, was_cut = sh:read("store/latest/messages.jsonl"), {}
+    for line in journal:gmatch("[^\n]+") do
+      was_cut[#line > 2000 and assert(json.decode(line)).message.body.is_cut == true] = true
+    end
+    assert.same({ [true] = true, [false] = true }, was_cut)
+
+    local as_in_0_8_0 = journal:gsub('a"}}}\n', 'a"","is_cut":true}}}\n', 1)
+      :gsub('a"}}}\n', 'a"}","is_cut":true}}}\n', 1)
+    assert.not_equal(journal, as_in_0_8_0)
+    sh:write("store/latest/messages.jsonl", as_in_0_8_0)
+    assert.matches("^VALID", sh.sim("check").out)
+  end)
 end)

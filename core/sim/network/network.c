@@ -215,8 +215,10 @@ static int is_long_request(const struct endpoint *src, struct slice line)
 /* Writes a line to the journal. A server's segment ends with its data: see supervisor/net/segment.h. */
 static void record_line(struct network *n, const struct endpoint *src, struct slice line)
 {
+  const struct slice after_data = SLICE("\"}}"); /* the cut must come before it */
   const int is_cut = n->options.has_servers && !n->has_whole_journal &&
-                     src->kind == ENDPOINT_NODE && line.length > LONG_LINE_BYTES;
+                     src->kind == ENDPOINT_NODE &&
+                     line.length > LONG_LINE_BYTES + after_data.length;
   if (is_cut)
     line.length = LONG_LINE_BYTES;
   while (is_cut && line.data[line.length - 1] == '\\')

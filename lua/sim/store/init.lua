@@ -372,6 +372,10 @@ local function check_messages(journal)
     number = number + 1
     if line:find("%S") then
       local event, why = value.decode(line)
+      if event == nil then -- up to 0.8.0, a segment could be cut behind the end of its data
+        line = line:gsub('"}?","is_cut":true}}}$', '"}}}')
+        event = value.decode(line)
+      end
       if event == nil then
         return nil, ("messages.jsonl, line %d: not JSON: %s"):format(number, why)
       end
