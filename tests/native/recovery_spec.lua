@@ -55,6 +55,24 @@ describe("a service", function()
     assert.same({ "VALID", "valid" }, (test("mode=flaky" .. options)))
   end)
 
+  it("keeps the state of an own workload apart from that of the run without faults", function()
+    sh:write("tally.lua", "return { count = 0 }")
+    sh:write("model.lua", [[local tally, count = require "tally", 0
+      local any = require("sim.base.schema").any
+      COUNT = 0
+      return { operations = { read = { is_read = true, reply = { value = any } } },
+        generator = function()
+          return function() return "read" end,
+            function() count, COUNT, tally.count = count + 1, COUNT + 1, tally.count + 1 end
+        end,
+        check = function(history)
+          return { ["valid?"] = true, extra = { count - #history, COUNT - count,
+            tally.count - count } }
+        end }]])
+    local results = select(3, test("mode=flaky -w model.lua --rate 10 --recovery 10" .. KILL))
+    assert.same({ 0, 0, 0 }, results.workload.extra)
+  end)
+
   it("has no fault blamed if it gets stuck without them too", function()
     local options = " --quiet-time 0 --recovery 5 --time-limit 3 --faults pause@2-2.5"
     local verdict, headline = test("mode=leak --rate 10" .. options)

@@ -15,13 +15,11 @@ local loaded = {} -- by path, so that a run and its report use the same table
 
 --- Returns a function that loads a file, which must return a table with these fields: {name, type}.
 -- That function returns the table, or nil and what is wrong. `convert` gets the table first, and
--- returns the one to use, or raises.
+-- returns the one to use, or raises. The second result is a function that loads the file once more,
+-- with variables of its own.
 function extension.loader(what, fields, convert)
-  return function(path)
-    if loaded[path] then
-      return loaded[path]
-    end
-    local ok, found = pcall(sources.run, path)
+  local function load_by(run, path)
+    local ok, found = pcall(run, path)
     if not ok then
       return nil, tostring(found)
     elseif type(found) ~= "table" then
@@ -37,9 +35,19 @@ function extension.loader(what, fields, convert)
         return nil, ("%s: expected a %s with %s, a %s"):format(path, what, table.unpack(field))
       end
     end
-    loaded[path] = found
     return found
   end
+  local function load_once(path)
+    if not loaded[path] then
+      local found, why = load_by(sources.run, path)
+      if not found then
+        return nil, why
+      end
+      loaded[path] = found
+    end
+    return loaded[path]
+  end
+  return load_once, function(path) return load_by(sources.run_apart, path) end
 end
 
 --- Reads all files again when they are next asked for.

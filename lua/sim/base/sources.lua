@@ -18,8 +18,6 @@ local copies = {}
 ---@type table<string, any>
 local modules = {}
 
-local environment = setmetatable({}, { __index = _G, __newindex = _G })
-
 --- Reads a file, as system.read does.
 ---@param path string
 ---@param name? string its key in `texts`, if that is not its path
@@ -40,7 +38,7 @@ end
 
 ---@param name string
 ---@param path string
----@param env? table
+---@param env table
 ---@return function? chunk
 ---@return string? why
 local function compile(name, path, env)
@@ -49,35 +47,57 @@ local function compile(name, path, env)
     return nil, "cannot open " .. why
   end
   local code = text:gsub("^\xEF\xBB\xBF", ""):gsub("^#[^\n]*", "") -- as loadfile does
-  return load(code, "@" .. path, "bt", env or environment)
+  return load(code, "@" .. path, "bt", env)
 end
+
+-- Returns an environment whose `dofile`, `loadfile` and `require` read through this module.
+---@param globals table? takes the globals that the files set; nil: the environment itself
+---@param required table<string, any> takes the user's modules
+---@return table
+local function new_environment(globals, required)
+  local environment = {}
+
+  function environment.dofile(path)
+    local chunk, why = compile(path, path, environment)
+    return (chunk or error(why, 0))()
+  end
+
+  function environment.loadfile(path, _, env)
+    return compile(path, path, env or environment)
+  end
+
+  function environment.require(module)
+    local name = "require " .. module
+    local path = not OURS[module:match("^[^.]*")]
+      and (package.searchpath(module, package.path) or copies[name] and module)
+    if not path then
+      return require(module)
+    elseif required[module] == nil then
+      local chunk, why = compile(name, path, environment)
+      required[module] = (chunk or error(why, 0))(module, path) or true
+    end
+    return required[module]
+  end
+
+  return setmetatable(environment, { __index = _G, __newindex = globals })
+end
+
+local shared = new_environment(_G, modules)
 
 --- Runs a file, as `dofile` does.
 ---@param path string
 ---@return any ...
 function sources.run(path)
-  local chunk, why = compile(path, path)
-  return (chunk or error(why, 0))()
+  return shared.dofile(path)
 end
 
-rawset(environment, "dofile", sources.run)
-
-rawset(environment, "loadfile", function(path, _, env)
-  return compile(path, path, env)
-end)
-
-rawset(environment, "require", function(module)
-  local name = "require " .. module
-  local path = not OURS[module:match("^[^.]*")]
-    and (package.searchpath(module, package.path) or copies[name] and module)
-  if not path then
-    return require(module)
-  elseif modules[module] == nil then
-    local chunk, why = compile(name, path)
-    modules[module] = (chunk or error(why, 0))(module, path) or true
-  end
-  return modules[module]
-end)
+--- Runs a file with new globals and new instances of the user's modules, so that it does not
+--- disturb the state of an earlier call.
+---@param path string
+---@return any ...
+function sources.run_apart(path)
+  return new_environment(nil, {}).dofile(path)
+end
 
 --- Whether there is such a file, or a copy of it.
 ---@param path string
@@ -95,7 +115,10 @@ end
 --- Forgets all texts. From now on it takes these copies in place of files.
 ---@param stored? table<string, string> as sources.all returned them
 function sources.reset(stored)
-  texts, copies, modules = {}, stored or {}, {}
+  texts, copies = {}, stored or {}
+  for module in pairs(modules) do
+    modules[module] = nil
+  end
 end
 
 return sources

@@ -156,8 +156,8 @@ local function new_log()
   return { warnings = json.array(), incidents = json.array() }
 end
 
-local function new_driver(opts, name, layout, cluster, log)
-  local rules, workload_opts = workloads.get(name), description.for_workload(opts)
+local function new_driver(opts, name, rules, layout, cluster, log)
+  local workload_opts = description.for_workload(opts)
   workload_opts.layout, workload_opts.real_time = layout, not opts.engine.is_virtual
   return driver.new({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = cluster.world,
@@ -175,7 +175,8 @@ local function new_control(run, folder)
     start = function(opts)
       local layout, log = options.check(opts), new_log()
       local cluster = failure.need(new_cluster(opts, folder, layout, log))
-      local calm = new_driver(opts, run.workload, layout, cluster, log)
+      local rules = workloads.get_apart(run.workload)
+      local calm = new_driver(opts, run.workload, rules, layout, cluster, log)
       calm.is_control, calm.without_spread = true, true
       return calm
     end,
@@ -254,7 +255,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if on_start then
     on_start(world, opts, function() return run end)
   end
-  run = new_driver(opts, name, layout, cluster, log)
+  run = new_driver(opts, name, rules, layout, cluster, log)
   run.without_spread = without_spread
   if cluster.servers then
     run.control = new_control(run, folder)

@@ -90,6 +90,7 @@
 
 local command_line = require "hearsay.command_line"
 local extension = require "sim.base.extension"
+local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -140,15 +141,31 @@ local function from_any_release(found)
   return is_old and require("sim.workloads.old_form").convert(found) or found
 end
 
---- Loads a workload from a file. Returns its table, or nil and what is wrong with the file.
-workloads.load = extension.loader("workload",
+local load_once, load_apart = extension.loader("workload",
   { { "operations", "table" }, { "generator", "function" }, { "check", "function" } },
   from_any_release)
+
+--- Loads a workload from a file. Returns its table, or nil and what is wrong with the file.
+workloads.load = load_once
 
 --- The workload of a name, or of a file.
 function workloads.get(name)
   local workload = extension.is_file(name) and assert(workloads.load(name))
     or require("sim.workloads." .. name:gsub("-", "_"))
+  return workload.checks and workload or prepare(workload)
+end
+
+--- The workload for a second run that is made in the middle of a first one. A user's file is loaded
+-- again, since its variables may hold the state of the first run. If it has changed one of our
+-- modules in place, that must not happen twice.
+function workloads.get_apart(name)
+  local workload = workloads.get(name)
+  for _, module in pairs(package.loaded) do
+    if module == workload then -- also each of our own workloads
+      return workload
+    end
+  end
+  workload = failure.need(load_apart(name))
   return workload.checks and workload or prepare(workload)
 end
 
