@@ -55,6 +55,21 @@ describe("a service", function()
     assert.same({ "VALID", "valid" }, (test("mode=flaky" .. options)))
   end)
 
+  it("may have a standby take over, if as many requests succeed in all", function()
+    sh:write("reads.lua", [[local any = require("sim.base.schema").any
+      return { operations = { read = { is_read = true, reply = { value = any } } },
+        generator = function() return function() return "read" end end,
+        check = function() return { ["valid?"] = true } end }]])
+    local options = " count=2 -w reads.lua --time-limit 4 --faults kill:db@2-3 --recovery 10"
+    assert.same({ "VALID", "valid" }, (test("mode=swaps" .. options)))
+    assert.same({ "INVALID", "stuck" }, (test("mode=both-standby" .. options)))
+  end)
+
+  it("is told why the run without faults could not be compared", function()
+    local results = select(3, test("mode=tires --rate 10 --recovery 10" .. KILL))
+    assert.matches("without faults fails: n0 exited with status 3", results.warnings[1].text)
+  end)
+
   it("keeps the state of an own workload apart from that of the run without faults", function()
     sh:write("tally.lua", "return { count = 0 }")
     sh:write("model.lua", [[local tally, count = require "tally", 0

@@ -11,7 +11,7 @@ local timeline = require "sim.record.timeline"
 ---@field private opts sim.Description
 ---@field private steps sim.ControlSteps
 ---@field private run sim.Driver?
----@field private has_ended boolean?
+---@field private ending string? why it has ended early
 local Control = {}
 Control.__index = Control
 
@@ -34,7 +34,7 @@ end
 ---@param fn fun(run: sim.Driver): T
 ---@return T? result nil if the control has ended early, for example because a node died
 function Control:try(fn)
-  if self.has_ended then
+  if self.ending then
     return nil
   end
   local result, why = failure.catch(function()
@@ -45,9 +45,16 @@ function Control:try(fn)
     end
     return fn(self.run)
   end)
-  self.has_ended = why ~= nil
+  self.ending = why
   self.is_interrupted = why and self.run and select(2, self.run.world:ending()) or nil
   return result
+end
+
+--- Says why the control cannot answer requests, if that is known.
+---@return string?
+function Control:why_failed()
+  local problem = self.run and self.run.problems[1]
+  return problem and problem.summary or self.ending
 end
 
 --- If servers are stuck after faults, finds out whether they are without them too.

@@ -33,11 +33,19 @@ adds, requests, started = 0, 0, time.time()
 
 
 def is_unlucky():
-    """Some requests fail: after a restart for ever, or for 20 s, or at all times."""
+    """Some requests fail: after a restart for ever or for 20 s, at a standby, or at all times."""
     global requests
     requests += 1
     if mode == "poisoned" or mode == "warming" and time.time() < started + 20:
         return is_restart and requests % 5 != 0
+    if mode == "tires" and not is_restart and time.time() > started + 8:
+        os._exit(3)
+    if mode == "tires":
+        return is_restart and requests % 2 == 0
+    if mode in ("swaps", "both-standby"):  # a standby takes few requests; a restart swaps the two
+        is_first = address.endswith(".1")
+        is_active = is_first != is_restart and (is_first or mode == "swaps")
+        return not is_active and requests % 5 > 1
     return mode == "flaky" and requests % 5 < 2
 
 

@@ -25,7 +25,7 @@ local warnings = require "sim.base.warnings"
 local SLOW_US = 200000 -- a reply is slow if it takes this much more than twice the usual time
 local ROUND_TRIPS = 10 -- that an operation of the load may take
 local ENOUGH, LATEST = 8, 20 -- operations after the faults: at least, and those that count
-local CHANCE, CHANCE_OF_TREND = 1e-5, 0.05
+local CHANCE, CHANCE_OF_SWAP, CHANCE_OF_TREND = 1e-5, 1e-3, 0.05
 
 -- Whether the history shows that all is well again, so that no probe is needed.
 ---@param run sim.Driver
@@ -137,6 +137,7 @@ local function attempt(run, progress)
       return true
     end
     progress.groups, progress.send = groups_of(progress.plan), rounds.sender(run, progress.plan)
+    progress.all_own, progress.all_of_control = {}, {}
   end
   local began_us = run:time_us()
   local own = progress.send()
@@ -148,11 +149,14 @@ local function attempt(run, progress)
   end
   local of_control = ask_control(run, progress, began_us)
   if not of_control then
+    local why = run.control:why_failed()
     warnings.add(run.warnings, "checks off", "whether the servers recover fully", nil,
-      "the same run without faults fails")
+      "the same run without faults fails" .. (why and ": " .. why or ""))
     return true
   end
   progress.own, progress.of_control = own, of_control
+  lists.append(progress.all_own, own)
+  lists.append(progress.all_of_control, of_control)
   progress.groups = lists.filter(groups, function(group)
     table.insert(group.own, share_of(group, own, of_control))
     table.insert(group.control, share_of(group, of_control, of_control))
@@ -168,6 +172,20 @@ local function is_improving(group)
   local early = shares.sum({ table.unpack(group.own, 1, count // 2) })
   local late = shares.sum({ table.unpack(group.own, count // 2 + 1) })
   return group.measure == "success" and shares.chance(early, late) < CHANCE_OF_TREND
+end
+
+-- Whether another node does better than in the control, as when a standby has taken over. Then only
+-- the groups of all nodes can be compared.
+---@param group sim.RequestGroup
+---@param progress sim.Progress
+---@return boolean
+local function has_swapped(group, progress)
+  local own, of_control = progress.all_own, progress.all_of_control
+  return group.node ~= nil and lists.find(groups_of(progress.plan), function(other)
+    return other.node and other.node ~= group.node and other.measure == group.measure
+      and shares.chance(share_of(other, of_control, own), share_of(other, own, own))
+        < CHANCE_OF_SWAP
+  end) ~= nil
 end
 
 ---@param group sim.RequestGroup
@@ -192,6 +210,7 @@ end
 local function finish(run, progress, has_settled)
   local group = not has_settled and lists.find(progress.groups, function(one)
     return shares.chance(shares.sum(one.own), shares.sum(one.control)) < CHANCE
+      and not has_swapped(one, progress)
   end)
   if not group then
     return
