@@ -45,6 +45,7 @@ describe("in a terminal", function()
     { "compare", RUN .. " --latency 0,10 --seeds 2" }, { "new", "3b $$.lua" },
     { "explore", BROKEN .. " --seeds 10" }, { "topology", "random:4 --node-count 200" },
     { "shrink", BROKEN .. " --node-count 2 --time-limit 3 --faults partition:n0@0-3" },
+    { "console", "challenges/broadcast_3c.lua", "echo 'nodes:run(3)' | ./sim " },
     { "serve", "--no-open" }, { "watch", RUN, "timeout --foreground -s INT 1 ./sim " },
   }
 

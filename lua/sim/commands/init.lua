@@ -41,8 +41,8 @@ local commands = {
     { "", SIM .. " watch broadcast_3e.lua --challenge 3e" },
     { "Find a bug", SIM .. " explore PROGRAM, or in a server: " .. SIM .. " new etcd" },
   },
-  more = program.sim .. " help COMMAND explains a command, and help alone lists the manual.\n"
-    .. program.node .. " SCRIPT runs a single node, which reads and writes messages.",
+  more = program.sim .. " help [COMMAND] has more. " .. program.node
+    .. " SCRIPT runs a single node.",
 }
 
 --- The names, in the order of the help.
