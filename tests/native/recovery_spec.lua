@@ -66,7 +66,8 @@ describe("a service", function()
   end)
 
   it("is told why the run without faults could not be compared", function()
-    local results = select(3, test("mode=tires --rate 10 --recovery 10" .. KILL))
+    local verdict, _, results = test("mode=tires --rate 10 --recovery 10" .. KILL)
+    assert.same({ "DOUBT", "degraded" }, verdict)
     assert.matches("without faults fails: n0 exited with status 3", results.warnings[1].text)
   end)
 

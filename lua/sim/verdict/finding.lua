@@ -129,7 +129,7 @@ finding.CODES = {
   entry("unclean shutdown", "crash", "a server's program aborted after SIGTERM"),
   entry("crashed child", "crash", "a child process of a program died of a signal such as SIGSEGV"),
   entry("degraded", "hang", "after `--recovery`, servers are slower than without the faults, or "
-    .. "still improving"),
+    .. "still improving; or some requests fail, and so does the run without faults"),
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),

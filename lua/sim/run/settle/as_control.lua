@@ -128,6 +128,15 @@ local function ask_control(run, progress, began_us)
 end
 
 ---@param run sim.Driver
+---@param node string
+---@param state string
+---@param text string
+local function add_degraded(run, node, state, text)
+  incidents.add(run, { kind = "degraded", node = node, time = run:time_us() * 1000, text = text,
+    summary = ("%s is %s: %s"):format(node, state, text) })
+end
+
+---@param run sim.Driver
 ---@param progress sim.Progress
 ---@return boolean
 local function attempt(run, progress)
@@ -152,6 +161,8 @@ local function attempt(run, progress)
     local why = run.control:why_failed()
     warnings.add(run.warnings, "checks off", "whether the servers recover fully", nil,
       "the same run without faults fails" .. (why and ": " .. why or ""))
+    add_degraded(run, bad_replies(groups[1], own, {})[1].node, "in doubt",
+      "some requests fail or are slow after the faults, and there is no run to compare with")
     return true
   end
   progress.own, progress.of_control = own, of_control
@@ -222,9 +233,7 @@ local function finish(run, progress, has_settled)
       ("%s; one of the last got %s"):format(summary, tostring(bad.error)))
     return
   end
-  local state = group.measure == "speed" and "slow" or "still recovering"
-  incidents.add(run, { kind = "degraded", node = bad.node, time = run:time_us() * 1000,
-    text = summary, summary = ("%s is %s: %s"):format(bad.node, state, summary) })
+  add_degraded(run, bad.node, group.measure == "speed" and "slow" or "still recovering", summary)
 end
 
 ---@type sim.Check
