@@ -2,6 +2,7 @@
 
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
@@ -73,12 +74,12 @@ end
 ---@return string[] unasked the nodes without a client
 function ending.unchecked(run)
   local last_of_worker, best_of_node, failed, unasked = {}, {}, {}, {}
-  for _, op in ipairs(run.history) do
+  for _, op in ipairs(frozen.original(run.history)) do
     if op.final and not op.planned then
       last_of_worker[op.worker] = op
     end
   end
-  for _, op in ipairs(run.history) do
+  for _, op in ipairs(frozen.original(run.history)) do
     if op == last_of_worker[op.worker] and (op.outcome == "ok" or not best_of_node[op.node]) then
       best_of_node[op.node] = op
     end

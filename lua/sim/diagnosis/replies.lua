@@ -5,6 +5,7 @@ local crashes = require "sim.program.crashes"
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local timeline = require "sim.record.timeline"
@@ -239,7 +240,7 @@ end
 ---@return {count: integer, op: table, text: string}? first
 function replies.misfit(run)
   local operations = workloads.get(run.workload).operations
-  return first_of(run.history, function(op)
+  return first_of(frozen.original(run.history), function(op)
     local misfit = op.outcome == "ok" and operations[op.f].misfit
     return misfit and misfit(op.value, op.result)
   end)
@@ -259,7 +260,7 @@ function replies.mistakes(run)
           format.seconds(op.invoke_us * 1000), found.text) }
     end
   end
-  add("Unmatched replies", first_of(run.history, function(op)
+  add("Unmatched replies", first_of(frozen.original(run.history), function(op)
     local cause = op.error and op.error.cause
     return cause and cause.kind == "reply" and not by_f[op.f]["first-error"] and cause.text
   end))

@@ -3,6 +3,7 @@
 
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
+local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 local timeline = require "sim.record.timeline"
 local workloads = require "sim.workloads"
@@ -37,7 +38,7 @@ end
 ---@return sim.Silence[]
 local function search(run)
   local operations, last_us = workloads.get(run.workload).operations, {}
-  local asked = lists.filter(run.history, function(op)
+  local asked = lists.filter(frozen.original(run.history), function(op)
     local is_local = (operations[op.f] or {}).is_local
     return op.outcome ~= nil and not op.planned and not (is_local and is_local(op))
   end)

@@ -32,17 +32,21 @@ end
 ---@param ops sim.Operation[]
 ---@return sim.Operation[]
 function frozen.new(ops)
-  local own, views = table.move(ops, 1, #ops, 1, {}), {}
-  for at, op in ipairs(own) do
-    views[at] = view_of(op)
-  end
+  local own = table.move(ops, 1, #ops, 1, {})
+  local views = setmetatable({}, { __index = function(made, at) -- most runs need none
+    if own[at] then
+      made[at] = view_of(own[at])
+    end
+    return rawget(made, at)
+  end })
   local history = setmetatable({}, { __index = views, __newindex = refuse,
-    __len = function() return #views end, __pairs = function() return ipairs(views) end })
+    __len = function() return #own end, __pairs = function() return ipairs(views) end })
   originals[history] = own
   return history
 end
 
---- The operations behind a view, for encoders and for our checkers, which must not change them.
+--- The operations behind a view, for encoders, our checkers, and other loops that every run takes.
+--- They must not change them.
 ---@param history sim.Operation[] frozen or not
 ---@return sim.Operation[]
 function frozen.original(history)

@@ -2,6 +2,7 @@
 
 local answers = require "sim.record.answers"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local silence = require "sim.diagnosis.silence"
@@ -33,7 +34,7 @@ local function expected(run)
       has_served[op.node .. " " .. op.f] = true
     end
   end
-  return lists.filter(run.history, function(op)
+  return lists.filter(frozen.original(run.history), function(op)
     local is_by_design = run.opts.may_refuse and op.error and op.error.definite
       and not has_served[op.node .. " " .. op.f]
     return op.outcome and not (op.planned or op.final or is_by_design)
