@@ -54,8 +54,9 @@ local function files_of(name)
   if name == "" then
     return { "lua/hearsay/init.lua", "core/bind/core.c", "core/bind/statements.c" }
   elseif name == "world" then
-    return { "core/sim/bind/world.c", "core/sim/bind/world_control.c", "core/sim/bind/world_measures.c",
-      "core/sim/bind/world_network.c", "core/sim/bind/world_search.c", "core/sim/bind/world_servers.c",
+    return { "core/sim/bind/world.c", "core/sim/bind/world_control.c",
+      "core/sim/bind/world_measures.c", "core/sim/bind/world_network.c",
+      "core/sim/bind/world_search.c", "core/sim/bind/world_servers.c",
       "core/sim/bind/world_disks.c", "core/sim/bind/world_dump.c" }
   end
   local path = name:gsub("%.", "/")
