@@ -110,16 +110,19 @@ local INTERRUPT = [[
 %s &
 pid=$!
 if [ -e /proc/self/stat ]; then
-  while [ "$(awk '$3 != "Z" { print $14 + $15 }' /proc/$pid/stat)" -lt 50 ]; do sleep 0.02; done
+  while [ "$(awk '$3 != "Z" { print $14 + $15 }' /proc/$pid/stat)" -lt %d ]; do sleep 0.02; done
 else
   sleep 5
 fi 2>/dev/null
-kill -INT $pid
+kill -%s $pid
 wait $pid]]
 
 --- Runs one program as Shell:run does, and interrupts it after half a second of computing.
+-- The options may have `after`, in seconds, and another `signal`.
 function Shell:interrupt(command, options)
-  return self:run(INTERRUPT:format(command), options)
+  options = options or {}
+  local ticks = math.floor(100 * (options.after or 0.5))
+  return self:run(INTERRUPT:format(command, ticks, options.signal or "INT"), options)
 end
 
 return shell

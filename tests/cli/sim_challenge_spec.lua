@@ -122,6 +122,26 @@ describe("./sim challenge", function()
     assert.is_true((results.challenges[1] or { ["seed-count"] = 0 })["seed-count"] < 500)
   end)
 
+  it("prints what is known after an interrupt, however many seeds are left", function()
+    local ran = sh:interrupt(("%s/sim challenge 3 %s/challenges --seeds 10000 --json")
+      :format(sh.root, sh.root), { cwd = sh:path("work"), after = 3 })
+    assert.equal(2, ran.status)
+    assert.not_matches("would have taken too long", ran.err)
+    assert.is_true(json.decode(ran.out).interrupted)
+  end)
+
+  it("runs each of many seeds once", function()
+    local ran = challenge("1 challenges/echo_1.lua --seeds 203 --json")
+    local runs, is_run = json.decode(ran.out).challenges[1].runs, {}
+    for _, run in ipairs(runs) do
+      is_run[run.seed] = true
+    end
+    assert.equal(203, #runs)
+    for seed = 1, 203 do
+      assert.is_true(is_run[seed], seed)
+    end
+  end)
+
   it("asks a program whose name has two readings", function()
     sh:run("mkdir -p two", { cwd = sh:path("work") })
     sh:write("work/two/kafka-echo.lua", shell.read("challenges/echo_1.lua"))

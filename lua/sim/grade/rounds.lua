@@ -14,6 +14,7 @@ local sweep = require "sim.batch.sweep"
 local MINUTE = 60 -- seconds, without --for and --seeds
 local EARLY_SEEDS = 3 -- of a cheap challenge; they run however little time there is
 local HEAVY = 40000 -- the weight of a run that waits until all programs have had their turn
+local PORTION = 200 -- seeds of a sheet that are described at a time; an interrupt waits for that
 
 ---@class sim.Wanted
 ---@field seed integer the first
@@ -34,14 +35,26 @@ local HEAVY = 40000 -- the weight of a run that waits until all programs have ha
 ---@field take fun(outcome: table)
 ---@field place integer? among the first seeds
 
+---@class sim.RunCount the progress of steps, perhaps over several calls
+---@field shown table see sim.base.progress
+---@field done integer
+
 local rounds = {}
+
+---@param all integer
+---@return sim.RunCount
+local function new_count(all)
+  return { shown = progress.new("runs", all), done = 0 }
+end
 
 -- Runs steps. Equal ones run once, as do those of 3d and 3e with one program. Runs in real time
 -- take turns, since they would slow each other down.
 ---@param steps sim.RunJob[]
 ---@param wanted sim.Wanted
 ---@param deadline number?
-local function run(steps, wanted, deadline)
+---@param count sim.RunCount? by default of these steps alone
+local function run(steps, wanted, deadline, count)
+  count = count or new_count(#steps)
   for _, is_virtual in ipairs({ true, false }) do
     local runs, takers, places = {}, {}, {}
     for _, step in ipairs(steps) do
@@ -53,7 +66,7 @@ local function run(steps, wanted, deadline)
       end
     end
     if runs[1] and machine.wait(0) then
-      local shown <close> = progress.new("runs", #runs)
+      local shown <close> = count.shown
       local range = { first = 1, count = #runs, threads = not is_virtual and 1 or wanted.threads,
         deadline = deadline, is_eager = true }
       sweep.run({ task = "sim.grade.task", runs = runs, seeds = 1 }, range, function(place, outcome)
@@ -61,7 +74,8 @@ local function run(steps, wanted, deadline)
         for _, take in ipairs(takers[place]) do
           take(outcome)
         end
-      end, function(done) shown:step(done) end)
+        count.done = count.done + #takers[place]
+      end, function() shown:step(count.done) end)
     end
   end
 end
@@ -187,10 +201,11 @@ end
 -- The later seeds: the second of each sheet, then the third, and so on.
 ---@param sheets sim.Sheet[]
 ---@param listener sim.Listener
----@param most number seeds of a sheet, with those that it has
+---@param from integer seeds of a sheet that come before these
+---@param most integer seeds of a sheet, with those that it has
 ---@return sim.RunJob[]
-local function later_steps(sheets, listener, most)
-  local steps, offset = {}, 1
+local function later_steps(sheets, listener, from, most)
+  local steps, offset = {}, from
   repeat
     local has_more = false
     for _, sheet in ipairs(sheets) do
@@ -235,10 +250,35 @@ local function run_first(sheets, wanted, listener)
     end
   end
   run_ready()
-  run(later_steps(sheets, listener, EARLY_SEEDS), wanted)
+  run(later_steps(sheets, listener, 1, EARLY_SEEDS), wanted)
   table.sort(round.later, is_lighter)
   run(lists.append(round.later, round.ours), wanted)
   return round.limited
+end
+
+-- Runs the seeds that are left, until the deadline or an interrupt.
+---@param sheets sim.Sheet[]
+---@param wanted sim.Wanted
+---@param listener sim.Listener
+---@param deadline number?
+local function run_rest(sheets, wanted, listener, deadline)
+  local function has_time()
+    return machine.wait(0) and (not deadline or machine.now() < deadline)
+  end
+  local left, most = 0, 0
+  for _, sheet in ipairs(sheets) do
+    left = left + math.max(0, (sheet.seeds or 0) - #sheet.attempts)
+    most = math.max(most, sheet.seeds or 0)
+  end
+  if left == 0 or not has_time() then
+    return
+  end
+  listener.more(deadline and deadline - machine.now())
+  local count, from = new_count(left), 1
+  while from < most and has_time() do
+    run(later_steps(sheets, listener, from, from + PORTION), wanted, deadline, count)
+    from = from + PORTION
+  end
 end
 
 --- Fills sheets. After an interrupt, some may have no attempt.
@@ -249,12 +289,7 @@ function rounds.run(sheets, wanted, listener)
   local seconds = wanted.duration or not wanted.seeds and MINUTE or nil
   local deadline = seconds and machine.now() + seconds
   run_first(run_first(sheets, wanted, listener), wanted, listener)
-  local steps = later_steps(sheets, listener, math.huge)
-  local left = deadline and deadline - machine.now()
-  if steps[1] and machine.wait(0) and (not left or left > 0) then
-    listener.more(left)
-    run(steps, wanted, deadline)
-  end
+  run_rest(sheets, wanted, listener, deadline)
 end
 
 return rounds
