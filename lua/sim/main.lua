@@ -74,7 +74,12 @@ local function run(guard, parsed, name, ...)
   if status then
     return status
   end
-  local opts = arguments.read({ ... }, name, function(line) parsed.opts = line end)
+  local opts = arguments.read({ ... }, name, function(line)
+    parsed.opts = line
+    if (line.junit or line.markdown) and not line.help then
+      require("sim.ci").write_unfinished(line, name)
+    end
+  end)
   for _, note in ipairs(opts.notes) do
     io.stderr:write("hearsay: ", note, "\n")
   end

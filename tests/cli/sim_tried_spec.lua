@@ -218,4 +218,17 @@ describe("what was tried", function()
         assert.matches('<error message="[^"]*broken.lua:1', at.sh:read("j.xml"))
       end
     end)
+
+  it("leaves no older result in the files of a command that is killed", function()
+    local program = " challenges/broadcast_3c.lua --junit k.xml --markdown k.md --seeds "
+    for _, command in ipairs({ "challenge 3c", "explore" }) do
+      assert.equal(0, sim(command .. program .. 1).status)
+      at.sh:interrupt(at.sh.root .. "/sim " .. command .. program .. 10000,
+        { cwd = at.sh.folder, signal = "KILL" })
+      assert.matches('<error message="[^"]*did not reach its end', at.sh:read("k.xml"))
+      assert.not_matches("✔", at.sh:read("k.md"))
+    end
+    local piped = sim("explore challenges/echo_1.lua --seeds 1 --junit /dev/stdout")
+    assert.equal(1, select(2, piped.out:gsub("<testsuites>", "")))
+  end)
 end)

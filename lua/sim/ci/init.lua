@@ -1,5 +1,6 @@
 --- Writes the results of a command for a user's CI: as JUnit XML, and as a table in Markdown.
 
+local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local junit = require "sim.ci.junit"
 local markdown = require "sim.ci.markdown"
@@ -61,6 +62,19 @@ function ci.write_problem(opts, command, problem)
   local verdict = verdicts.new("UNKNOWN", "could not run", problem:match("[^\n]*"))
   ci.write(opts, { name = "hearsay " .. command,
     cases = { { name = command, verdict = verdict, seeds = "", details = problem } } })
+end
+
+--- Replaces older results in the files, which a command that is killed would leave as its own.
+--- A pipe or a device is left alone, since it must get one result only.
+---@param opts {junit: string?, markdown: string?}
+---@param command string its name
+function ci.write_unfinished(opts, command)
+  local function if_filled(path)
+    local quoted = path and escape.shell(path)
+    return path and system.run(("test -f %s && test -s %s"):format(quoted, quoted)) and path or nil
+  end
+  ci.write_problem({ junit = if_filled(opts.junit), markdown = if_filled(opts.markdown) }, command,
+    "the command did not reach its end")
 end
 
 return ci
