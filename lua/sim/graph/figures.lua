@@ -80,7 +80,8 @@ end
 ---@param rows sim.graph.Rows
 ---@param first integer
 ---@param pairs_at integer[] by distance: the pairs of nodes so far
-local function search(rows, first, pairs_at)
+---@param tick? fun(done: integer) called now and then, since long paths make one search long
+local function search(rows, first, pairs_at, tick)
   local reached, fresh = {}, {}
   for node = 1, #rows do
     reached[node] = 0
@@ -90,6 +91,9 @@ local function search(rows, first, pairs_at)
     fresh[node] = reached[node]
   end
   for distance = 1, #rows do
+    if tick and distance % 256 == 1 then
+      tick(first - 1)
+    end
     local found, count = {}, 0
     for node, bits in pairs(fresh) do -- the order does not change the sums
       local row = rows[node]
@@ -120,10 +124,7 @@ end
 function figures.distances(rows, tick)
   local pairs_at, sum, count = {}, 0, 0
   for first = 1, #rows, 64 do
-    if tick then
-      tick(first - 1)
-    end
-    search(rows, first, pairs_at)
+    search(rows, first, pairs_at, tick)
   end
   for distance, found in ipairs(pairs_at) do
     sum, count = sum + distance * found, count + found
