@@ -31,5 +31,8 @@ describe("the build", function()
     assert.equal("", run("ls got").out)
     sh:write("vendor/sources.txt", "lua5.4 file:///x.tar.gz " .. sum .. "\n")
     assert.equal("lapi.c\n", run(script .. " got && ls got").out)
+    -- A second name stands for a compiler that has the file open.
+    assert.equal("older\n", run("echo older >got/lapi.c && ln got/lapi.c open && " .. script
+      .. " got && cat got/lapi.c open").out)
   end)
 end)
