@@ -8,6 +8,8 @@ case $1 in
 test) echo "3 passed, 2 failed" && exit 2 ;;
 soak) exit 2 ;;
 cross) sleep 100 ;;
+libraries) until [ -e linted ]; do sleep 0.05; done; echo "1 passed, 0 failed" ;;
+lint) touch linted && echo "5 passed, 0 failed" ;;
 -s) ;;
 *) echo "5 passed, 0 failed" ;;
 esac
@@ -54,6 +56,13 @@ describe(".ci/run", function()
     local out = run("early").out
     assert.matches("\nok   saboteurs .*\nok   planted ", out)
     assert.not_matches("\nok   lint ", out)
+  end)
+
+  it("lets a lane that is done take a spare step, which runs once", function()
+    os.remove(sh:path("linted"))
+    local out = run("libraries lint").out -- the first waits for the second
+    assert.equal(1, select(2, out:gsub("== lint begins", "")))
+    assert.matches("\n6 passed, 0 failed\n$", out)
   end)
 
   it("ends a step at its time limit, and fails", function()
