@@ -118,8 +118,8 @@ Single points of failure  n0
     end)
 
     it("ends at the first ^C, while it builds and while it measures", function()
-      for name, after in pairs({ ["random:8"] = 0.5, ring = 2 }) do
-        local ran = sh:interrupt("./sim topology --node-count 100000 " .. name, { after = after })
+      for _, words in ipairs({ "random:8 --node-count 100000", "ring --node-count 20000" }) do
+        local ran = sh:interrupt("./sim topology " .. words)
         assert.same({ 2, "" }, { ran.status, ran.out })
         assert.matches("hearsay: interrupted\n$", ran.err)
       end

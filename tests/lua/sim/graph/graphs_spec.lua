@@ -105,6 +105,16 @@ describe("the figures of a graph", function()
     end
   end)
 
+  it("let their caller stop within the first search of a long line", function()
+    local calls = 0
+    assert.error_matches(function()
+      figures.distances(rows_of("line", 1000), function(done)
+        calls = calls + 1
+        assert(calls < 3, "stopped after " .. done .. " nodes")
+      end)
+    end, "stopped after 0 nodes")
+  end)
+
   it("follow a line of 10,000 nodes", function()
     assert.equal(9998, #figures.cut_nodes(rows_of("line", 10000)))
   end)
