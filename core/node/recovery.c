@@ -271,7 +271,7 @@ static int replace_mark(struct recovery *r, struct error *e)
     node_logf(
       r->node,
       "%.*s: warning: the file is empty, so a new log begins. If it had data, stop the node "
-      "and restore a backup",
+      "and see hearsay help backups",
       (int)r->name.length, r->name.data);
   else if (result == 0)
     report_conversion(r, WAL_SEGMENTED);

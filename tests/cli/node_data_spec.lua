@@ -177,6 +177,19 @@ describe("./node --data", function()
     end
   end)
 
+  it("advises neither a backup nor salvage for the log of Raft", function()
+    local folder = new_folder()
+    local raft = ("./node --data %s challenges/lin_kv.lua durable=true"):format(quote(folder))
+    ask(raft)
+    local path = folder .. "/n1/raft.log"
+    shell.write(path, "h" .. shell.read(path):sub(2))
+    local bodies, errors = ask(raft)
+    assert.matches("raft.log: its header is damaged at byte 0%. Do not restore or salvage it",
+      bodies[1].text)
+    assert.not_matches("Restore a backup", errors)
+    assert.not_matches("+salvage", errors, 1, true)
+  end)
+
   it("opens a shorter log that was copied over its own", function()
     local long, short = new_folder(), new_folder()
     ask(node(long), append(1), append(2))

@@ -122,6 +122,18 @@ local function convert_snapshot(self)
   self:compact(draft)
 end
 
+-- The remedies for other logs are wrong for this one: a server that has forgotten entries, and does
+-- not know it, can elect a leader who lacks them.
+local function open_journal()
+  local journal, why = journals.open(FILE)
+  if not journal then
+    error((why:gsub("%. Restore a backup%..*", ". Do not restore or salvage it, since that can "
+      .. "lose acknowledged changes. Move it away, and the node rejoins if a majority has its "
+      .. "data: see hearsay help live")), 0)
+  end
+  return journal
+end
+
 --- Reads what an earlier start of this server has written.
 -- @tparam boolean is_durable whether to use the disk
 -- @treturn log
@@ -136,7 +148,7 @@ function log.open(is_durable)
     is_rewriting = false,
   }, Log)
   if is_durable then
-    local journal = assert(journals.open(FILE))
+    local journal = open_journal()
     read_records(self, journal)
     self.journal = journal
   end

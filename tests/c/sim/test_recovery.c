@@ -325,7 +325,8 @@ TEST_WITH(other_files_are_not_salvaged, struct fixture *x)
 TEST_WITH(an_empty_file_is_a_new_log, struct fixture *x)
 {
   assert_opens(x, 0);
-  assert_logged(&x->r.node, "log: warning: the file is empty");
+  assert_logged(&x->r.node, "log: warning: the file is empty, so a new log begins. If it had data, "
+                            "stop the node and see hearsay help backups");
   assert_survives_each_step(&x->r, &x->files, 0);
 }
 
