@@ -1,4 +1,4 @@
--- The check that holds the layers of lua/sim.
+-- The checks that hold the layers of lua/sim and of core.
 
 local shell = dofile("tests/cli/shell.lua")
 
@@ -24,5 +24,42 @@ describe("scripts/lua-layers", function()
       "lua/sim/extra/c.lua: lua/sim/extra is not in the list of layers",
       "lua/sim/run/b.lua:2: sim.lists is not a layer; is it an old name?",
     }, shell.lines(sh:run(shell.quote(sh.root) .. "/scripts/lua-layers", here).out))
+  end)
+end)
+
+describe("the check of layers", function()
+  local sh = shell.open(teardown)
+  local here = { cwd = sh.folder }
+
+  before_each(function()
+    sh:run("rm -rf core lua scripts; mkdir -p core/main core/sim core/store lua/sim lua/hearsay "
+      .. "lua/cli; ln -s " .. shell.quote(sh.root .. "/scripts") .. " scripts", here)
+  end)
+
+  it("refuses each way in which the library could load the simulator", function()
+    local refused = { 'pcall(require, "sim.base.a")', "require [[sim.base.a]]",
+      'require "sim/base/a"', 'require("sim." .. name)', 'require "sim.compat.faults"',
+      'require "playground"', 'pcall(require, "hearsay.world")' }
+    sh:write("lua/hearsay/a.lua", table.concat(refused, "\n")
+      .. '\nrequire "hearsay.machines"\nrequire "simple"\n')
+    local expected = {}
+    for line = 1, #refused do
+      expected[line] = ("lua/hearsay/a.lua:%d: lua/hearsay must not require the simulator")
+        :format(line)
+    end
+    assert.same(expected, shell.lines(sh:run("scripts/lua-layers", here).out))
+  end)
+
+  it("refuses each way in which the host could include it", function()
+    sh:write("core/main/host.c", '#include "bind/bind.h"\n#include "main/node_main.h"\n'
+      .. '#include "main/program.h"\n#include "sim/world.h"\n')
+    sh:write("core/store/a.c", '#include <sys/stat.h>\n#include <sim/world.h>\n'
+      .. '#include "../sim/world.h"\n')
+    assert.same({
+      "core/main/host.c:3: includes main/program.h: the host must not use core/main/program",
+      "core/main/host.c:4: includes sim/world.h: the host must not use core/sim/world",
+      "core/store/a.c:2: includes sim/world.h: core/store must not use core/sim",
+      "core/store/a.c:3: includes ../sim/world.h: write its path from core, as layer/file.h",
+    }, shell.lines(sh:run("scripts/layers build", here).out))
   end)
 end)
