@@ -40,9 +40,11 @@ describe("help", function()
 
   it("prints every topic without the marks of Markdown", function()
     for _, name in ipairs(topics.names()) do
-      local text = topics.show(name):gsub("\n    [^\n]*", ""):gsub("`[^`]*`", "")
+      local prose = topics.show(name):gsub("\n    [^\n]*", "")
+      assert(not prose:find("```", 1, true), name .. " has a fence")
+      local text = prose:gsub("`[^`]*`", "")
       assert(#text > 100, name)
-      for _, mark in ipairs({ "](", "```", "<!--", "| ---", "\1" }) do
+      for _, mark in ipairs({ "](", "<!--", "| ---", "\1" }) do
         assert(not text:find(mark, 1, true), name .. " has " .. mark)
       end
     end
@@ -195,6 +197,12 @@ describe("help", function()
     end
     assert.equal("  a      b                     c\n  `x|y`  a long cell of words  z\n", render(80))
     assert.equal("  `x|y`\n      b: a long cell of words\n      c: z\n", render(40))
+  end)
+
+  it("keeps the lines of code in an item of a list", function()
+    local page = "1. a\n\n   ```c\n   /* b\n    * c */\n\n   d;\n   ```\n\n2. e"
+    assert.equal("1. a\n\n    /* b\n     * c */\n\n    d;\n\n2. e\n",
+      markdown.render(page, { width = 80, link = function(words) return words end }))
   end)
 
   it("is what messages point to, and never a page of a clone", function()

@@ -106,17 +106,20 @@ end
 ---@return table[]
 local function blocks_of(text)
   local blocks, open = {}, nil
+  local indent = "" -- of the open fence, which may be in an item of a list
   local function begin(kind, line)
     open = { line, kind = kind }
     blocks[#blocks + 1] = open
   end
   for line in (text .. "\n"):gmatch("(.-)\n") do
     if open and open.kind == "code" then
+      line = line:gsub("^" .. indent, "")
       open[#open + 1] = not line:find("^```") and line or nil
       open = not line:find("^```") and open or nil
-    elseif line:find("^```") then
+    elseif line:find("^ *```") then
       begin("code")
-      blocks[#blocks].name = line:match("^```%S+ (%S+)")
+      indent = line:match("^ *")
+      blocks[#blocks].name = line:match("^ *```%S+ (%S+)")
     elseif not line:find("%S") or line:find("^<!%-%-.*%-%->$") then
       open = nil
     elseif line:find("^#+ ") then
