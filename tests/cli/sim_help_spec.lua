@@ -205,6 +205,17 @@ describe("help", function()
       markdown.render(page, { width = 80, link = function(words) return words end }))
   end)
 
+  it("opens the sections of 0.8.0 that have another heading now", function()
+    for address, title in pairs({
+      ["contributing#adding-a-c-function"] = "A C function",
+      ["core#the-core"] = "The host",
+      ["readme#a-first-node"] = "Hearsay",
+      ["server-bugs#three-bugs-without-a-known-report"] = "Four bugs without a known report",
+    }) do
+      assert.equal(title, (topics.show(address) or ""):match("[^\n]*"))
+    end
+  end)
+
   it("is what messages point to, and never a page of a clone", function()
     local lines = shell.lines(shell.output([[grep -rnE '"[^"]*[a-zA-Z]\.md' --include='*.lua' ]]
       .. "--include='*.c' lua/sim lua/cli lua/live lua/hearsay core"))

@@ -51,6 +51,15 @@ topics.MOVED = {
   workloads = "messages#workloads",
 }
 
+-- The sections whose address an earlier release printed, and their address now.
+local RENAMED = {
+  ["contributing#adding-a-c-function"] = "core#a-c-function",
+  ["core#the-core"] = "core#the-host",
+  ["readme#a-first-node"] = "readme",
+  ["server-bugs#three-bugs-without-a-known-report"] =
+    "server-bugs#four-bugs-without-a-known-report",
+}
+
 --- The names of all topics, with those of earlier releases.
 ---@return string[]
 function topics.names()
@@ -128,7 +137,7 @@ local function section_at(address)
   local topic, anchor = address:match("^([^#]*)(.*)$")
   local moved = topics.MOVED[topic]
   if not moved then
-    return sections.at(address)
+    return sections.at(RENAMED[address] or address)
   end
   return anchor ~= "" and sections.at(moved:match("^[^#]*") .. anchor) or sections.at(moved)
 end
