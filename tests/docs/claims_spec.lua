@@ -52,6 +52,25 @@ describe("the page", function()
     assert.equal(8, rows)
   end)
 
+  it("of the core has a command that links a program with the host", function()
+    local sh = shell.open(finally)
+    sh:write("mine.c", '#include "bind/bind.h"\n#include "node/node.h"\n'
+      .. "struct state_options o = {.open_modules = bind_modules};\n"
+      .. "int main(int argc, char **argv) { return argc > 1 && node_new(0, &o, 0, 0); }\n")
+    local command = assert(shell.read("core/README.md"):match("`(cc [^`]*libhost[^`]*)`"))
+      :gsub("build/cc", os.getenv("HEARSAY_BUILD") or "build/cc")
+      :gsub("mine%.c", function() return sh:path("mine.c") .. " -o " .. sh:path("mine") end)
+    local ran = sh:run(command)
+    assert.equal(0, ran.status, ran.err)
+  end)
+
+  it("of gossip has a row for each policy", function()
+    local text = shell.read("lua/api/hearsay.gossip.md")
+    for _, name in ipairs(require("hearsay.gossip.policies").names) do
+      assert(text:find("\n" .. name .. "  "), "lua/hearsay/gossip/init.lua does not list " .. name)
+    end
+  end)
+
   it("of limits has every limit of the node, that of commands every command", function()
     local limits, count = shell.read("lua/docs/limits.md"), 0
     local listed = shell.read("lua/docs/commands.md")
