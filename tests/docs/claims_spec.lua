@@ -106,6 +106,16 @@ describe("the page", function()
   end)
 end)
 
+describe("the code", function()
+  it("names only files of core that exist", function()
+    local named = shell.output("grep -rhoE --include='*.[ch]' --include='*.lua' --include='*.js' "
+      .. "--exclude-dir=node_modules 'core/[a-z0-9_/]+[.][ch]' core lua scripts | sort -u")
+    for _, path in ipairs(shell.lines(named)) do
+      assert(io.open(path)):close()
+    end
+  end)
+end)
+
 -- Each of these is a page of one claim.
 describe("a claim is found to be false", function()
   for claim, expected in pairs({

@@ -1,9 +1,9 @@
 --- Ambushes: short faults that messages set off.
 --
--- The world sights messages that are unusual for their sender (core/sim/lookout.h), such as a vote
--- or the first word of a new leader. An ambush strikes the sender, the receiver or their link right
--- then. It knows no protocol. Each seed draws its own parameters: which shapes of messages it
--- spares, how often it strikes, and for how long.
+-- The world sights messages that are unusual for their sender (core/sim/network/lookout.h), such
+-- as a vote or the first word of a new leader. An ambush strikes the sender, the receiver or their
+-- link right then. It knows no protocol. Each seed draws its own parameters: which shapes of
+-- messages it spares, how often it strikes, and for how long.
 --
 -- An ambush is an ordinary fault with a time and nodes, so --faults can repeat it.
 

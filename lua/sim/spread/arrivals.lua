@@ -1,8 +1,8 @@
 --- Finds out when each value reached each node, from the messages of a program in any language.
 --
--- The core rules out the fields of messages that cannot be values (core/sim/carriers.h). This
--- module chooses among the rest, and accepts a choice only if it agrees with every read: a read
--- shows no more values than had arrived when it ended, and no fewer than when it began.
+-- The core rules out the fields that cannot be values (core/sim/observers/carriers.h).
+-- This module chooses among the rest, and accepts a choice only if it agrees with every read: a
+-- read shows no more values than had arrived when it ended, and no fewer than when it began.
 -- @module sim.spread.arrivals
 
 local add = require("sim.base.lists").add
