@@ -221,7 +221,7 @@ deps: ## install what building, tests and lint need
 	@scripts/deps wasm || echo "deps: except for programs in WebAssembly, whose tests are skipped"
 	@scripts/deps live || echo "deps: except for ./live, which needs the library of NATS"
 
-demo: ## pass the hardest broadcast challenge, and then survive partitions
+demo: ## pass the hardest broadcast challenge; survive partitions
 	@scripts/deps build
 	@$(MAKE) -s node sim
 	@scripts/demo
@@ -231,7 +231,7 @@ test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@$(MAKE) -s all test-programs
 	@scripts/test $(BUILD) $(TESTS) $(filter-out $(if $(ONLY),,$(SLOW_SPECS)),$(SPECS))
 
-test-host: ## build the host without the simulator, and run its C tests and specs
+test-host: ## build and test the host without the simulator
 	@scripts/deps build test
 ifeq ($(HAS_SIM),)
 	@$(MAKE) -s all $(HOST_TESTS)

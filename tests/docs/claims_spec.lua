@@ -116,6 +116,14 @@ describe("the code", function()
   end)
 end)
 
+describe("make help", function()
+  it("fits into 80 columns", function()
+    for _, line in ipairs(shell.lines(shell.output("scripts/help"))) do
+      assert(#line <= 80, line)
+    end
+  end)
+end)
+
 -- Each of these is a page of one claim.
 describe("a claim is found to be false", function()
   for claim, expected in pairs({
