@@ -529,6 +529,8 @@ static struct slice check_name(lua_State *L)
  * @treturn[2] nil
  * @treturn[2] string the reason: there is no folder, it cannot be written, it is in use, it is
  *   damaged or cut, or it has a newer version. The file is then unchanged
+ * @treturn[2] string if the reason advises a backup or salvage: the damage alone, for callers with
+ *   another remedy
  * @raise before init, and outside of a node */
 static int open_logs(lua_State *L)
 {
@@ -543,8 +545,13 @@ static int open_logs(lua_State *L)
   struct logs *l = push_logs(L, sizeof(struct logs_on_disk));
   l->disk = &((struct logs_on_disk *)l)->disk;
   if (durable_open(l->disk, n, l->log, name, &e) != 0) {
+    const size_t damage_length = l->disk->found.damage_length;
     release(L, l); /* the collector does not know how large the index has become */
-    return bind_push_result(L, -1, &e);
+    const int count = bind_push_result(L, -1, &e);
+    if (damage_length == 0)
+      return count;
+    lua_pushlstring(L, e.text, damage_length);
+    return count + 1;
   }
   charge(L, l);
   return 1;

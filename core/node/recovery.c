@@ -281,11 +281,12 @@ static int replace_mark(struct recovery *r, struct error *e)
 /* --- damaged files --------------------------------------------------------------------- */
 
 /* Adds the remedy to an error, if the file can be salvaged. */
-static void advise(struct file *f, struct error *e)
+static void advise(struct file *f, struct recovered *found, struct error *e)
 {
   struct wal_salvage trial = {0};
   if (wal_salvage(f, &trial, NULL) != 0)
     return;
+  found->damage_length = strlen(e->text);
   const char *path = f->path, *name = strrchr(path, '/') + 1;
   struct error advice;
   struct bytes text = {0};
@@ -446,7 +447,7 @@ static int open_files(struct recovery *r, struct error *e)
     return 0;
   error_set(e, "cannot use %.*s%s: %s", (int)r->name.length, r->name.data, r->end, why.text);
   if (e != NULL && (r->loaded.is_damaged || r->loaded.version < 0) && f->path != NULL)
-    advise(f, e);
+    advise(f, r->found, e);
   return -1;
 }
 

@@ -23,6 +23,7 @@ struct recovered {
   uint64_t records;       /* that were read back */
   uint64_t cut_bytes;     /* of a torn tail */
   uint64_t unsaved_bytes; /* of a torn tail that has no file of its own yet */
+  size_t damage_length;   /* if an error advises salvage: the length of its text before that */
 };
 
 /* Loads or creates the file of `w`, which has none yet. Returns 0, or -1 with `e` filled. Damaged

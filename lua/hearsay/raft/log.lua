@@ -125,13 +125,12 @@ end
 -- The remedies for other logs are wrong for this one: a server that has forgotten entries, and does
 -- not know it, can elect a leader who lacks them.
 local function open_journal()
-  local journal, why = journals.open(FILE)
-  if not journal then
-    error((why:gsub("%. Restore a backup%..*", ". Do not restore or salvage it, since that can "
-      .. "lose acknowledged changes. Move it away, and the node rejoins if a majority has its "
-      .. "data: see hearsay help live")), 0)
+  local journal, why, damage = journals.open(FILE)
+  if damage then
+    why = damage .. ". Do not restore or salvage it, since that can lose acknowledged changes. "
+      .. "Move it away, and the node rejoins if a majority has its data: see hearsay help live"
   end
-  return journal
+  return journal or error(why, 0)
 end
 
 --- Reads what an earlier start of this server has written.

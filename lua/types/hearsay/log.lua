@@ -33,6 +33,7 @@ function log.new() end
 ---@param name string up to 200 letters, digits, '_', '.' and '-'
 ---@return hearsay.log.log|nil
 ---@return string|nil # the reason: there is no folder, it cannot be written, it is in use, it is damaged or cut, or it has a newer version. The file is then unchanged
+---@return string|nil # if the reason advises a backup or salvage: the damage alone, for callers with another remedy
 function log.open(name) end
 
 ---@class hearsay.log.log
