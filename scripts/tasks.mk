@@ -169,7 +169,7 @@ bench-large: ## flood 100,000 nodes, and check that all get every value; 12 GB a
 	./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
 	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
 
-atlas: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 15 minutes)
+atlas: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 25 minutes)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"
