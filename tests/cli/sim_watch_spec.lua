@@ -42,14 +42,14 @@ describe("./sim watch", function()
   local sh = shell.open(teardown)
 
   before_each(function()
-    sh:write("kept.lua", SCRIPT)
+    sh:write("ours.lua", SCRIPT)
     sh:write("text.lua", "return { of = function() return '' end }\n")
   end)
 
   -- Runs with steps in between; returns what it printed, a text a run.
   local function watch(steps, arguments)
     local script = TOOLS:gsub("%$SIM", quote(sh.root)):gsub("%$STEPS", (steps:gsub("%%", "%%%%")))
-      :gsub("%$ARGUMENTS", arguments or "kept.lua --time-limit 2")
+      :gsub("%$ARGUMENTS", arguments or "ours.lua --time-limit 2")
     local ran = sh:run("sh " .. sh:write("steps.sh", script), { cwd = sh.folder })
     assert.same({ "status 0\n", "", "" }, { ran.out, ran.err, sh:read("err") })
     local runs = {}
@@ -61,18 +61,18 @@ describe("./sim watch", function()
 
   it("runs again when the script is saved, in place or by another file in its place", function()
     local runs = watch([[
-      sed 's/msg.body.echo/1/' kept.lua >new
-      cat new >kept.lua
+      sed 's/msg.body.echo/1/' ours.lua >new
+      cat new >ours.lua
       await 2
-      printf '%s\n' "$(sed 's/1 [.][.]/msg.body.echo ../' kept.lua)" >new && mv new kept.lua
+      printf '%s\n' "$(sed 's/1 [.][.]/msg.body.echo ../' ours.lua)" >new && mv new ours.lua
       await 3
     ]])
     assert.equal(3, #runs)
-    assert.matches("^ %d%d:%d%d:%d%d  kept.lua, in %d", runs[1])
+    assert.matches("^ %d%d:%d%d:%d%d  ours.lua, in %d", runs[1])
     assert.matches("\n [^ ]+ VALID  every echo came back", runs[1])
-    assert.matches("^ [%d:]+  kept.lua saved, in ", runs[2])
+    assert.matches("^ [%d:]+  ours.lua saved, in ", runs[2])
     assert.matches(" INVALID %(was VALID%)  ", runs[2])
-    assert.matches("\n to see more: ./sim test kept.lua %-%-time%-limit 2 %-%-seed 1\n",
+    assert.matches("\n to see more: ./sim test ours.lua %-%-time%-limit 2 %-%-seed 1\n",
       runs[2])
     assert.matches(" VALID %(was INVALID%)  ", runs[3])
   end)
@@ -84,7 +84,7 @@ describe("./sim watch", function()
       await 2
       echo "n1 n2 5" >edges.txt
       await 3
-    ]], "kept.lua --time-limit 2 --nodes n1,n2 --topology edges.txt")
+    ]], "ours.lua --time-limit 2 --nodes n1,n2 --topology edges.txt")
     assert.matches("edges.txt saved.*line 1: the latency fast", runs[2])
     assert.matches("edges.txt saved.* VALID", runs[3])
   end)
@@ -106,34 +106,34 @@ describe("./sim watch", function()
   it("lives on through errors in the script and in a module, and compares with the last run that "
     .. "was one", function()
     local runs = watch([[
-      echo "x = = 1" >>kept.lua
+      echo "x = = 1" >>ours.lua
       await 2
-      sed '$d' kept.lua >new && mv new kept.lua
+      sed '$d' ours.lua >new && mv new ours.lua
       echo "return {" >text.lua
       await 3
       rm text.lua
       await 4
       echo "return { of = function() return '' end }" >text.lua
       await 5
-      rm kept.lua
+      rm ours.lua
       await 6
     ]])
-    assert.matches("\n [^ ]+ kept.lua:6: unexpected symbol near '='\n", runs[2])
+    assert.matches("\n [^ ]+ ours.lua:6: unexpected symbol near '='\n", runs[2])
     assert.matches("\n [^ ]+ [^\n]*text.lua:2: [^\n]*near <eof>\n", runs[3])
-    assert.matches("\n [^ ]+ kept.lua:2: module 'text' not found: ", runs[4])
+    assert.matches("\n [^ ]+ ours.lua:2: module 'text' not found: ", runs[4])
     assert.matches("\n the same run, to the last message\n", runs[5])
-    assert.matches("\n [^ ]+ no such script: kept.lua ", runs[6])
+    assert.matches("\n [^ ]+ no such script: ours.lua ", runs[6])
     assert.equal(6, #runs)
   end)
 
   it("says what a handler raised, and with --log-stderr what nodes wrote", function()
     local runs = watch([[
-      sed 's/^  return/  error("boom") return/' kept.lua >new && mv new kept.lua
+      sed 's/^  return/  error("boom") return/' ours.lua >new && mv new ours.lua
       await 2
-      sed 's/error("boom")/print("here")/' kept.lua >new && mv new kept.lua
+      sed 's/error("boom")/print("here")/' ours.lua >new && mv new ours.lua
       await 3
-    ]], "kept.lua --time-limit 2 --log-stderr")
-    assert.matches("\n Script errors: %d+, first: n%d: kept.lua:4: boom\n", runs[2])
+    ]], "ours.lua --time-limit 2 --log-stderr")
+    assert.matches("\n Script errors: %d+, first: n%d: ours.lua:4: boom\n", runs[2])
     assert.matches("\n *[%d.]+ n1 here\n", runs[3])
   end)
 
@@ -142,7 +142,7 @@ describe("./sim watch", function()
       sed 's/check = .*/check = function() return { ["valid?"] = false } end }/' work.lua >new
       cat new >work.lua
       await 2
-    ]], "kept.lua --time-limit 2 -w " .. sh:write("work.lua", [[
+    ]], "ours.lua --time-limit 2 -w " .. sh:write("work.lua", [[
       local echo = require("sim.workloads").get("echo")
       return { operations = echo.operations, generator = echo.generator, check = echo.check }
     ]]))
