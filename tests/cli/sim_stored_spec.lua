@@ -68,6 +68,17 @@ describe("a stored run", function()
     }, "ROOT/challenges/broadcast_3b.lua --node-count 3 --topology line.edges --network net.lua"))
   end)
 
+  it("opens in each command if its values left the script's graph", function()
+    local folder = run("detours", {}, "ROOT/challenges/broadcast_3e.lua --node-count 5 --rate 20 "
+      .. "--time-limit 10 --faults partition:n0@0.5-9")
+    assert.is_true(json.decode(sh:read(folder .. "/run.json")).spread.graph["leaves-chosen"])
+    assert_opens(folder)
+    for _, command in ipairs({ "replay ", "topology " }) do
+      local ran = sim(".", command .. folder)
+      assert.same({ 0, "" }, { ran.status, ran.err })
+    end
+  end)
+
   it("without copies opens although its faults are gone, and with numbers of its day", function()
     local folder = run("faults", { ["calm.lua"] = FAULT },
       "ROOT/challenges/echo_1.lua --nemesis calm.lua --faults calm.lua@1-2")

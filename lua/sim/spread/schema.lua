@@ -25,7 +25,8 @@ local FIGURES = schema.object({
   redundancy = number, ["redundancy-by-value"] = QUANTILES, ["bytes-per-value"] = number,
   ["messages-per-value"] = number, ["mean-ms"] = number, ["shown-fraction"] = number,
   ["reached-fraction"] = number, ["incomplete-count"] = integer,
-  graph = schema.object({ name = text, links = integer }, { ["is-given"] = schema.exactly(true) }),
+  graph = schema.object({ name = text, links = integer },
+    { ["is-given"] = schema.exactly(true), ["leaves-chosen"] = schema.exactly(true) }),
   policy = schema.object({ name = text }, { asked = text, unused = schema.list(text) }),
 }, schema.any)
 
