@@ -79,6 +79,12 @@ describe("a stored run", function()
     end
   end)
 
+  it("opens with the caveat of its policy", function()
+    local folder = run("rumor", {}, "ROOT/challenges/broadcast_3d.lua policy=rumor --node-count 2")
+    assert.is_string(json.decode(sh:read(folder .. "/run.json")).spread.policy.caveat)
+    assert_opens(folder)
+  end)
+
   it("without copies opens although its faults are gone, and with numbers of its day", function()
     local folder = run("faults", { ["calm.lua"] = FAULT },
       "ROOT/challenges/echo_1.lua --nemesis calm.lua --faults calm.lua@1-2")

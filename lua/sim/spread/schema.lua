@@ -27,7 +27,7 @@ local FIGURES = schema.object({
   ["reached-fraction"] = number, ["incomplete-count"] = integer,
   graph = schema.object({ name = text, links = integer },
     { ["is-given"] = schema.exactly(true), ["leaves-chosen"] = schema.exactly(true) }),
-  policy = schema.object({ name = text }, { asked = text, unused = schema.list(text) }),
+  policy = schema.object({ name = text }, { asked = text, unused = list(text), caveat = text }),
 }, schema.any)
 
 ---@param v any
