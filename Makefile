@@ -118,14 +118,14 @@ BUNDLED = $(shell find lua challenges -type f ! -name '.*' ! -name Cargo.lock \
 OTHER_PAGES = README.md .github/CONTRIBUTING.md lua/playground/README.md vendor/README.md \
   $(sort $(wildcard core/README.md core/*/README.md tests/README.md tests/*/README.md))
 
-# A build for another system names one that runs here.
+# A build for another system names one that runs here. Its Lua may differ, so it makes no bytecode.
 EMBED = $(BUILD)/embed
 
 $(BUILD)/embedded.c: $(BUNDLED) $(BUILD)/bundled $(EMBED)
-	@$(EMBED) $(BUNDLED) >$@
+	@$(EMBED) $(if $(filter $(BUILD)/embed,$(EMBED)),--compile) $(BUNDLED) >$@
 
-$(BUILD)/embed: $(addprefix $(BUILD)/core/,main/embed.o base/bytes.o base/hash.o base/lz.o)
-	@$(LINK) -o $@ $^
+$(BUILD)/embed: $(BUILD)/core/main/embed.o $(HOST_LIBRARY) $(BUILD)/lua.libs
+	@$(LINK) -o $@ $< $(HOST_LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
 
 $(BUILD)/embedded.o: $(BUILD)/embedded.c core/main/embedded.h core/base/bundle.h
 	@$(PROGRESS)

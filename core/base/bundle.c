@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct bundle_file none[] = {{NULL, NULL, 0}};
+static const struct bundle_file none[] = {{0}};
 static const struct bundle_file *used = none;
 
 void bundle_use(const struct bundle_file *files)

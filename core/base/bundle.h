@@ -13,6 +13,9 @@ struct bundle_file {
   const char *path;   /* NULL ends a list */
   const char *packed; /* see lz.h */
   size_t size_bytes;  /* unpacked; never 0 */
+  /* A module may also have the bytecode that this build's Lua made of it, with its lines. */
+  const char *packed_code; /* or NULL */
+  size_t code_bytes;       /* unpacked */
 };
 
 /* Sets the files of this process, or none for NULL. Call it before there are threads. */

@@ -1,7 +1,11 @@
-/* A tool of the build: embed FILE.. prints the C source of the files inside the executable, see
- * embedded.h. One more file, `id`, has a hash of them all. */
+/* A tool of the build: embed [--compile] FILE.. prints the C source of the files inside the
+ * executable, see embedded.h. One more file, `id`, has a hash of them all. --compile adds the
+ * bytecode of the modules, which fits only an executable with the same Lua as this tool. */
+#include "base/bundle.h"
 #include "base/hash.h"
 #include "base/lz.h"
+
+#include <lauxlib.h>
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -30,38 +34,91 @@ static void print_string(struct slice s)
   putchar('"');
 }
 
-static int print_entry(const char *name, struct slice content)
+/* Prints the packed bytes and their size, as two fields of an entry. */
+static int print_packed(struct slice content)
 {
   struct bytes packed = {0};
   int result = lz_pack(content, &packed);
+  print_string((struct slice){packed.data, packed.length});
+  printf(", %zu", content.length);
+  bytes_free(&packed);
+  return result;
+}
+
+static int print_entry(const char *name, struct slice content, struct slice code)
+{
   printf("{BUNDLE_ROOT \"/\" ");
   print_string(slice_of(name));
   printf(",\n");
-  print_string((struct slice){packed.data, packed.length});
-  printf(", %zu},\n", content.length);
-  bytes_free(&packed);
+  int result = print_packed(content);
+  printf(",\n");
+  if (code.length == 0)
+    printf("NULL, 0");
+  else if (result == 0)
+    result = print_packed(code);
+  printf("},\n");
+  return result;
+}
+
+/* The files of lua/types are only for editors. */
+static int is_module(const char *path)
+{
+  const char *extension = strrchr(path, '.');
+  return strncmp(path, "lua/", strlen("lua/")) == 0 &&
+         strncmp(path, "lua/types/", strlen("lua/types/")) != 0 && extension != NULL &&
+         strcmp(extension, ".lua") == 0;
+}
+
+static int append_code(lua_State *L, const void *data, size_t length, void *code)
+{
+  (void)L;
+  return bytes_append(code, data, length);
+}
+
+/* Compiles a module under the name that it has in the executable. One with a syntax error gets no
+ * code, so that `require` reports the error as it does in a clone. */
+static int compile(const char *path, struct slice source, struct bytes *code)
+{
+  lua_State *L = luaL_newstate();
+  if (L == NULL)
+    return -1;
+  const char *name = lua_pushfstring(L, "@" BUNDLE_ROOT "/%s", path);
+  int status = luaL_loadbufferx(L, source.data, source.length, name, "t");
+  if (status == LUA_OK && lua_dump(L, append_code, code, 0) != 0)
+    status = LUA_ERRMEM;
+  lua_close(L);
+  return status == LUA_ERRMEM ? -1 : 0;
+}
+
+static int embed_file(const char *path, int compiles, uint64_t *hash)
+{
+  struct bytes content = {0}, code = {0};
+  int result = read_file(path, &content);
+  struct slice source = {content.data, content.length};
+  if (result == 0 && compiles && is_module(path))
+    result = compile(path, source, &code);
+  if (result == 0 && source.length > 0) { /* some systems cannot open an empty one */
+    result = print_entry(path, source, (struct slice){code.data, code.length});
+    *hash = hash_bytes(source.data, source.length, hash_bytes(path, strlen(path), *hash));
+  }
+  bytes_free(&content);
+  bytes_free(&code);
   return result;
 }
 
 int main(int argc, char **argv)
 {
   uint64_t hash = 0;
+  int compiles = argc > 1 && strcmp(argv[1], "--compile") == 0;
   puts("#include \"main/embedded.h\"\nconst struct bundle_file embedded_files[] = {");
-  for (int i = 1; i < argc; i++) {
-    struct bytes content = {0};
-    int result = read_file(argv[i], &content);
-    if (result == 0 && content.length > 0) { /* some systems cannot open an empty one */
-      result = print_entry(argv[i], (struct slice){content.data, content.length});
-      hash = hash_bytes(content.data, content.length, hash_bytes(argv[i], strlen(argv[i]), hash));
-    }
-    bytes_free(&content);
-    if (result != 0) {
+  for (int i = 1 + compiles; i < argc; i++) {
+    if (embed_file(argv[i], compiles, &hash) != 0) {
       perror(argv[i]);
       return 1;
     }
   }
   char id[17];
   (void)snprintf(id, sizeof id, "%016" PRIx64, hash);
-  return print_entry("id", slice_of(id)) != 0 || puts("{NULL, NULL, 0}};") < 0 ||
+  return print_entry("id", slice_of(id), (struct slice){0}) != 0 || puts("{0}};") < 0 ||
          fflush(stdout) != 0;
 }

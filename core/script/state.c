@@ -36,13 +36,15 @@ static int load_source(lua_State *L, const char *path)
   if (file == NULL)
     return luaL_loadfilex(L, path, "t");
   const char *name = lua_pushfstring(L, "@%s", path); // name
-  char *source = calloc(1, file->size_bytes + 1);
-  if (source == NULL)
+  int has_code = file->packed_code != NULL;
+  size_t size = has_code ? file->code_bytes : file->size_bytes;
+  char *chunk = calloc(1, size + 1);
+  if (chunk == NULL)
     return LUA_ERRMEM;
-  lz_unpack(file->packed, source, file->size_bytes);
-  size_t skipped = source[0] == '#' ? strcspn(source, "\n") : 0; /* a #! line */
-  int status = luaL_loadbufferx(L, source + skipped, file->size_bytes - skipped, name, "t");
-  free(source);
+  lz_unpack(has_code ? file->packed_code : file->packed, chunk, size);
+  size_t skipped = chunk[0] == '#' ? strcspn(chunk, "\n") : 0; /* a #! line */
+  int status = luaL_loadbufferx(L, chunk + skipped, size - skipped, name, has_code ? "b" : "t");
+  free(chunk);
   lua_remove(L, -2);
   return status;
 }

@@ -13,7 +13,7 @@ TEST(a_file_of_the_bundle_is_read_whole_and_others_are_missing)
   struct bytes packed = {0};
   char back[100];
   assert_int_equal(lz_pack(plain, &packed), 0);
-  const struct bundle_file files[] = {{INSIDE, packed.data, plain.length}, {NULL, NULL, 0}};
+  const struct bundle_file files[] = {{INSIDE, packed.data, plain.length, NULL, 0}, {0}};
   bundle_use(files);
   FILE *stream = bundle_open(INSIDE);
   assert_non_null(stream);

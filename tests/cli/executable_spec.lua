@@ -69,6 +69,13 @@ describe("hearsay, alone in a folder,", function()
       .. "--time-limit 1")
   end)
 
+  it("names the same lines of its modules in an error as a clone does", function()
+    sh:write("raises.lua", 'require("hearsay.sorted").keys(nil)')
+    local place = "lua/hearsay/sorted.lua:%d+:"
+    assert.equal(assert(sh:run("./node --lua " .. sh:path("raises.lua")).err:match(place)),
+      hearsay("node --lua raises.lua").err:match(place))
+  end)
+
   it("finds the script that was meant among its own", function()
     assert.equal("hearsay: no such script: challenges/echo_2.lua; did you mean "
       .. "challenges/echo_1.lua?\n", hearsay("node challenges/echo_2.lua").err)
