@@ -5,7 +5,6 @@ local arguments = require "sim.cli.arguments"
 local command_line = require "hearsay.command_line"
 local commands = require "sim.commands"
 local failure = require "sim.base.failure"
-local help = require "sim.cli.help"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local memory = require "sim.cli.memory"
@@ -15,6 +14,11 @@ local program = require "cli.program"
 local terminal = require "cli.terminal"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
+
+-- Most command lines need no help, so they do not load it.
+local function help()
+  return require "sim.cli.help"
+end
 
 local function print_help(guard, text)
   if not pager.show(guard.stdout:escaped(text)) then
@@ -26,9 +30,10 @@ end
 -- The text of `./sim help`, on a command, the files of a run, a topic of the manual or any words.
 local function help_on(topic, ...)
   local topics = require "sim.cli.topics"
-  local text = topic == nil and help.overview() .. (commands.topics and "\n" .. topics.list() or "")
-    or topic == "format" and help.format()
-    or (topic == "node" or commands.find(topic)) and help.brief(topic)
+  local text = topic == nil
+    and help().overview() .. (commands.topics and "\n" .. topics.list() or "")
+    or topic == "format" and help().format()
+    or (topic == "node" or commands.find(topic)) and help().brief(topic)
     or topics.show(topic)
     or topics.look_up(table.concat({ topic, ... }, " "))
   if not text then
@@ -58,10 +63,10 @@ end
 local function run(guard, parsed, name, ...)
   guard.stdout.has_color = terminal.has_color(1) -- until the options are known
   if not name then
-    io.stderr:write(help.overview())
+    io.stderr:write(help().overview())
     return BAD_OPTIONS
   elseif (name == "--help" or name == "-h") and not ... then
-    io.stdout:write(help.overview())
+    io.stdout:write(help().overview())
     return 0
   elseif name == "help" or name == "--help" or name == "-h" then
     return print_help(guard, help_on(...))
@@ -85,7 +90,7 @@ local function run(guard, parsed, name, ...)
   end
   guard.stdout.has_color = terminal.has_color(1, opts.color)
   if opts.help then
-    return print_help(guard, help.command(name))
+    return print_help(guard, help().command(name))
   end
   return failure.need(memory.call(command.main, opts, command.memory))
 end

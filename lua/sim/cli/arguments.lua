@@ -8,7 +8,6 @@ local lists = require "sim.base.lists"
 local option_table = require "sim.options.table"
 local options = require "sim.options"
 local ours = require "cli.program"
-local own_build = require "sim.program.own_build"
 local parser = require "sim.options.parser"
 local program = require "sim.program"
 
@@ -26,6 +25,7 @@ local function build_project(opts, words)
       at = at + 1
     end
     table.insert(words, at, "--build")
+    local own_build = require "sim.program.own_build"
     lists.append(opts.notes,
       own_build.prepare(folder, opts.build == true, ours.sim .. " " .. escape.command(words)))
   elseif opts.build then

@@ -14,8 +14,7 @@ local own = require "cli.program"
 local parameters = require "hearsay.parameters"
 local printer = require "sim.options.printer"
 local program = require "sim.program"
-local server_engine = require "sim.engines.server"
-local server_files = require "sim.server.file"
+local server_source = require "sim.server.source"
 local system = require "sim.base.system"
 local workloads = require "sim.workloads"
 local worlds = require "hearsay.world"
@@ -159,6 +158,7 @@ end
 
 -- The file chooses the workload and the number of nodes, unless the user has.
 local function with_server(opts, located, args)
+  local server_engine = require "sim.engines.server"
   local engine, other = server_engine(located.words[1], args), nil
   for _, name in ipairs({ "mix", "real-time", "wasm" }) do
     other = other or opts.given[name] and name
@@ -246,7 +246,7 @@ return function(opts, command, notes)
   local last = math.max(place, #opts.bin)
   local located = { name = table.concat(words, " ", place, last), taken = last - #opts.bin }
   local file = words[place]:find("%.lua$") and worlds.find_script(words[place])
-  if file and server_files.is_one(file) then
+  if file and server_source.is_server_file(file) then
     located.words = { file, table.unpack(words, place + 1, last) }
     return with_server(opts, located, { table.unpack(words, place + 1) })
   elseif opts.real_time or not opts.sandbox or not words[place]:find("%.lua$") then

@@ -7,7 +7,6 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
-local search = require "sim.program.search"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
@@ -62,7 +61,8 @@ local function specs_in(folder)
     return busted.is_spec(path, {})
   end)
   table.sort(specs)
-  local is_meant = specs[1] and (tree.name(folder) == "spec" or not search.programs(folder)[1])
+  local is_meant = specs[1]
+    and (tree.name(folder) == "spec" or not require("sim.program.search").programs(folder)[1])
   return is_meant and specs or {}
 end
 

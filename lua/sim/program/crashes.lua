@@ -1,7 +1,6 @@
 --- Finds the errors that a program has written to its log.
 
 local format = require "sim.base.format"
-local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
 local traces = require "sim.program.traces"
 
@@ -13,7 +12,10 @@ local TAIL_LINES, TAIL_COLUMNS, TAIL_BYTES = 4, 200, 256 << 10
 -- "here" is that line, "before" the line above it, "after" the next line that is not indented, and
 -- "error" the line above it if that names an error. A third item reads its frames, see
 -- sim.program.traces; or `caller` finds the user's line, where the reason may have another.
-local REPORTS = languages.collect("crashes")
+---@return table[]
+local function report_forms()
+  return require("sim.program.languages").collect("crashes")
+end
 
 -- Lines that name an error in any language. They count only near the end of a dead program's log.
 local ERRORS = { "^[Ee]rror[:%[]", "^[%w.]*Error[: ]", "^[%w.]*Exception[: ]", "^%*%* %(",
@@ -47,21 +49,21 @@ local function sentence(line)
 end
 
 ---@class sim.CrashReport
----@field form table one of REPORTS
+---@field form table see report_forms
 ---@field at integer the line that matches it
 ---@field reason_at integer the line with the reason
 
 ---@param lines string[]
 ---@return sim.CrashReport[]
 local function reports_in(lines)
-  local found, awaited = {}, nil
+  local found, awaited, forms = {}, nil, lines[1] and report_forms() or {}
   for at, line in ipairs(lines) do
     local before = lines[at - 1] or ""
     if awaited and not line:find("^%s") then
       table.insert(found, { form = awaited.form, at = awaited.at, reason_at = at })
       awaited = nil
     end
-    for _, form in ipairs(awaited and {} or REPORTS) do
+    for _, form in ipairs(awaited and {} or forms) do
       if line:find(form[1]) then
         if form[2] == "here" then
           table.insert(found, { form = form, at = at, reason_at = at })

@@ -1,14 +1,10 @@
 -- Turns what the user named into a command that starts a node. The user may name a program, a
 -- script, source code, or a repository with many programs.
 
-local build = require "sim.program.build"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
-local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
-local projects = require "sim.program.projects"
-local search = require "sim.program.search"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
@@ -58,13 +54,14 @@ function program.is_repository(path)
   if not program.is_folder(path) then
     return false
   end
+  local build, projects = require "sim.program.build", require "sim.program.projects"
   return not build.is_source(path) or build.is_guess(path) and projects.has_built(path)
 end
 
 -- Lists the candidates that come closest, as commands.
 local function choices(folder, wanted, all, best, command_for)
   local goal = wanted.challenge and "challenge " .. wanted.challenge or wanted.workload
-  local related = search.best(all, wanted.workload)
+  local related = require("sim.program.search").best(all, wanted.workload)
   local listed = best[1] and best or related[1] and related or all
   local lines = lists.map(listed, function(found)
     return format.clean(command_for(found))
@@ -83,6 +80,7 @@ end
 ---@param command_for fun(candidate: sim.Candidate): string
 ---@return string path
 function program.choose(folder, wanted, command_for)
+  local search = require "sim.program.search"
   local all = search.programs(folder)
   failure.need(all[1], search.advice(folder), failure.BAD_OPTIONS)
   local best = search.best(all, wanted.workload, wanted.challenge)
@@ -99,6 +97,7 @@ end
 ---@param target sim.Target of source code
 ---@return sim.Program
 function program.prepare(words, target)
+  local build, launch = require "sim.program.build", require "sim.program.launch"
   local path, arguments = words[1], { table.unpack(words, 2) }
   if not is_path(path) then
     return { words = words, is_wasm = false }

@@ -13,7 +13,6 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local progress = require "sim.base.progress"
 local randoms = require "hearsay.random"
-local servers = require "sim.run.servers"
 local worlds = require "hearsay.world"
 
 local INIT_TIMEOUT = 10 -- seconds, as Maelstrom's
@@ -90,7 +89,7 @@ function cluster.new(options)
   local words = lists.append({ table.unpack(engine.launcher()) }, options.command)
   if engine.server then
     self.next_client = engine.server.fields.client and 1 or 0 -- c0 is the host of that program
-    self.servers, why = failure.catch(servers.new, world, options, words)
+    self.servers, why = failure.catch(require("sim.run.servers").new, world, options, words)
     if why then
       return nil, why
     end

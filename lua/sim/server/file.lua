@@ -1,6 +1,5 @@
 --- A server file: how to start the programs of a node, and how a client talks to them.
 
-local bundle = require "hearsay.bundle"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local folders = require "sim.server.folder"
@@ -10,7 +9,7 @@ local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
 local sandboxes = require "sim.server.sandbox"
 local server_fields = require "sim.server.fields"
-local system = require "sim.base.system"
+local server_source = require "sim.server.source"
 
 --- One run of the file. Each test has its own, so that nothing carries over.
 ---@class sim.ServerFile
@@ -27,8 +26,6 @@ File.__index = File
 
 local file = { MAX_NODES = server_fields.MAX_NODES }
 
-local MODULE = "sim.server"
-
 -- The fields that have texts for each node: the type of their keys, and what they must be.
 local TEXTS = {
   files = { key = "string", expected = "a table from paths to texts" },
@@ -36,28 +33,6 @@ local TEXTS = {
   programs = { key = "number", expected = "a list of commands" },
   prepare = { key = "number", expected = "a list of commands" },
 }
-
----@param path string
----@return string?
-local function read(path)
-  return bundle.read(path) or system.read(path)
-end
-
---- Whether a Lua file is a server file: it requires sim.server when it runs in their sandbox.
----@param path string
----@return boolean
-function file.is_one(path)
-  local source, has_asked = read(path) or "", false
-  local sandbox = sandboxes.new(0, function(name)
-    has_asked = name == MODULE
-    error("this is enough", 0)
-  end)
-  local chunk = source:find(MODULE, 1, true) and sandbox:load(source, path)
-  if chunk then
-    sandbox:call(chunk)
-  end
-  return has_asked
-end
 
 --- A text about a field, after the file's name and the line that sets the field, if one does.
 ---@param name string
@@ -87,7 +62,8 @@ end
 ---@return string
 function File:locate(name)
   local beside = (self.path:match("^.*/") or "") .. name:gsub("^{dir}/", "")
-  return extension.is_file(name) and not name:find("^/") and read(beside) and beside or name
+  return extension.is_file(name) and not name:find("^/") and server_source.read(beside) and beside
+    or name
 end
 
 -- Finds a module, for the sandbox.
@@ -97,10 +73,10 @@ end
 function File:find_beside(name)
   local path = type(name) == "string" and name:find("^[%w_][%w_.-]*$")
     and (self.path:match("^.*/") or "") .. name:gsub("%.", "/") .. ".lua"
-  local source = path and read(path)
+  local source = path and server_source.read(path)
   if not path or not source then
     error(("no module %s: a server file can require %s, hearsay.json and the Lua files beside it")
-      :format(tostring(name), MODULE), 0)
+      :format(tostring(name), server_source.MODULE), 0)
   end
   table.insert(self.modules, path)
   return nil, source, path
@@ -113,10 +89,10 @@ end
 ---@return sim.ServerFile
 function file.run(path, args, seed)
   local self = setmetatable({ path = path, args = args, modules = {}, folder = folders.of(path),
-    source = failure.need(read(path), "cannot read " .. path) }, File)
+    source = failure.need(server_source.read(path), "cannot read " .. path) }, File)
   local has_parameters = false
   self.sandbox = sandboxes.new(seed, function(name)
-    if name == MODULE then
+    if name == server_source.MODULE then
       return library.new(function() has_parameters = true end)
     end
     return self:find_beside(name)

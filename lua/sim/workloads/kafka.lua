@@ -38,7 +38,7 @@ local kafka = {
     crash = {},
   },
   replies = { commit_offsets = {}, list_committed_offsets = { offsets = offsets } },
-  check = require("sim.checkers.kafka").check,
+  check = function(...) return require("sim.checkers.kafka").check(...) end,
 }
 
 -- The client's position in each log is `process.positions`: the offset that it asks for next. As in

@@ -12,7 +12,6 @@
 -- @module sim.workloads.lin_kv
 
 local format = require "sim.base.format"
-local linearizable = require "sim.checkers.linearizable"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 local styles = require "sim.workloads.lin_kv_styles"
@@ -34,7 +33,7 @@ local lin_kv = {
   styles = styles,
   at_random = true,
   is_patient = true,
-  check = linearizable.check,
+  check = function(...) return require("sim.checkers.linearizable").check(...) end,
   checks_probes = true,
   has_too_little = function() return false end,
 }
@@ -255,7 +254,7 @@ local function claim_of(case)
 end
 
 function lin_kv.defects(result, proof)
-  local cases = linearizable.contradictions(proof.run.history, result)
+  local cases = require("sim.checkers.linearizable").contradictions(proof.run.history, result)
   if cases[1] then
     proof:defect("observations", claim_of(cases[1])
       .. (cases[2] and (" (%s in all)"):format(format.count(#cases, "wrong key")) or ""))

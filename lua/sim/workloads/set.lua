@@ -5,7 +5,6 @@
 local examples = require "sim.base.examples"
 local format = require "sim.base.format"
 local reads = require "sim.base.reads"
-local set_full = require "sim.checkers.set_full"
 local value = require "sim.base.value"
 local workloads = require "sim.workloads"
 
@@ -143,7 +142,7 @@ end
 
 -- Whether the last reads lack an element that was acknowledged, or that an earlier read has shown.
 local function is_behind(history)
-  local result, details = set_full.check(history)
+  local result, details = require("sim.checkers.set_full").check(history)
   return result["lost-count"] > 0 or details.lacking[1] ~= nil
 end
 
@@ -163,7 +162,7 @@ function set.new(add, noun, operations)
     checks_probes = true,
     new_work = { f = add, shows = shows },
     contents = workloads.one_read(noun),
-    check = set_full.check,
+    check = function(...) return require("sim.checkers.set_full").check(...) end,
     defects = defects,
     words = words,
   }

@@ -5,11 +5,9 @@
 -- they read and write is up to sim.workloads.key_pool.
 -- @module sim.workloads.txn
 
-local checker = require "sim.checkers.txn"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local key_pool = require "sim.workloads.key_pool"
-local lasting = require "sim.checkers.txn.lasting"
 local lists = require "sim.base.lists"
 local models = require "sim.checkers.txn.models"
 local schema = require "sim.base.schema"
@@ -98,7 +96,8 @@ end
 local function prove_dropped(result, proof, is_list)
   local dropped = result["dropped-writes"]
   if not dropped or may_be_stale(dropped.first, result, proof.run) then
-    dropped = not anomalies_of(result)[1] and lasting.lost(proof.run, is_list)
+    dropped = not anomalies_of(result)[1]
+      and require("sim.checkers.txn.lasting").lost(proof.run, is_list)
   end
   if dropped then
     proof:defect("dropped writes", count_dropped(dropped))
@@ -315,7 +314,9 @@ function txn.workload(write)
         return value.key(micro[2]) == value.key(key)
       end)[1] ~= nil
     end,
-    check = function(history, opts) return checker.check(history, opts, is_list) end,
+    check = function(history, opts)
+      return require("sim.checkers.txn").check(history, opts, is_list)
+    end,
     checks_probes = true,
     defects = function(result, proof) defects(result, proof, is_list) end,
     has_too_little = function(result) return not anomalies_of(result)[1] end,

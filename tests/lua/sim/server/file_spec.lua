@@ -2,6 +2,7 @@
 
 local failure = require "sim.base.failure"
 local files = require "sim.server.file"
+local source = require "sim.server.source"
 local shell = dofile("tests/cli/shell.lua")
 
 describe("a server file", function()
@@ -17,9 +18,10 @@ describe("a server file", function()
   end
 
   it("is one that requires sim.server when it runs", function()
-    assert.is_true(files.is_one(sh:write("a.lua", "local s = require('sim.server') error()")))
-    assert.is_false(files.is_one(sh:write("b.lua", '-- require "sim.server"\nrequire "hearsay"')))
-    assert.is_false(files.is_one(sh:path("missing.lua")))
+    local is_one = source.is_server_file
+    assert.is_true(is_one(sh:write("a.lua", "local s = require('sim.server') error()")))
+    assert.is_false(is_one(sh:write("b.lua", '-- require "sim.server"\nrequire "hearsay"')))
+    assert.is_false(is_one(sh:path("missing.lua")))
     for _, name in ipairs({ "etcd", "redis", "sentinel", "serf" }) do
       assert.is_table(files.run("challenges/servers/" .. name .. ".lua", {}, 1).fields.packages)
     end
