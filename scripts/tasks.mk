@@ -7,6 +7,9 @@
   test-native test-suites releases bench bench-guard bench-steady bench-large dist rockspec cross site \
   test-site test-dist survive-servers
 
+# These store runs, and do not go through scripts/env, which says why this is set.
+test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
+
 test-slow: ## run the other specs, which tests/slow.txt lists
 	@scripts/deps build test
 	@$(MAKE) -s all executables

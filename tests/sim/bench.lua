@@ -6,6 +6,7 @@
 
 local kinds = require "sim.base.kinds"
 local shell = dofile("tests/cli/shell.lua")
+local store = require "sim.store"
 local trial = require "sim.run.trial"
 local verdicts = require "sim.show.verdict"
 
@@ -33,7 +34,12 @@ function bench.try(script, text, on_start)
     end)
   end
   local words = kinds.command_words(('--bin "./node %s" %s'):format(script, text or ""))
-  return trial.run(assert(trial.options(words, "test")), on_start)
+  local run, why = trial.run(assert(trial.options(words, "test")), on_start)
+  if run then
+    local misfit = store.misfit(run)
+    assert(not misfit, misfit and ("%s would not open once stored: %s"):format(run.command, misfit))
+  end
+  return run, why
 end
 
 -- The same, for a run that must be possible.

@@ -175,6 +175,15 @@ local function add_maelstroms_files(run, texts, needs_edn, text_of)
   texts["jepsen.log"] = jepsen.log(run, texts["screen.txt"], texts["results.edn"], has_history)
 end
 
+-- Under test, each stored run is read back, so that no key is written that its readers refuse.
+-- This raises an error and not a failure, so that no test can overlook it.
+local function check_under_test(folder)
+  if os.getenv("HEARSAY_CHECK_STORE") then
+    local _, why = store.open(folder)
+    assert(not why, why and "a stored run does not open: " .. why)
+  end
+end
+
 --- Writes a run into a new folder, to which `latest` then points. The folder is named after the
 -- time of day, with a suffix if that name is taken. Sets `run.store` to its path, and `run.date`.
 -- Raises a failure if it cannot write, and then leaves no half-written folder.
@@ -216,6 +225,7 @@ function store.save(run, root, needs_edn)
   local _, message = failure.catch(folders.fill, root, place, texts)
   run.store = system.exists(run.store) and run.store or nil
   need(not message, message)
+  check_under_test(run.store)
 end
 
 local OPERATION = object({
@@ -307,6 +317,11 @@ local function read_meta(encoded, folder)
     window.cut, window.walls = window.walls and partition.of_walls(window.walls) or window.cut, nil
   end
   return need(not why and run, why and "run.json: " .. format.clean(why))
+end
+
+--- Says what the readers of run.json would refuse in a run; nil if nothing.
+function store.misfit(run)
+  return select(2, decode(store.encode(run), object(KEPT, KEPT_IF_THERE)))
 end
 
 --- Reads run.json: a run without its history and journal. It may need other files of the folder.

@@ -62,6 +62,16 @@ describe("the store", function()
     assert.same({ 7, { "x=1" } }, { again.seed, again.args })
   end)
 
+  it("raises under test if a run has a key that its readers refuse", function()
+    local ran = run("--bin challenges/broadcast_3b.lua")
+    assert.is_nil(store.misfit(ran))
+    ran.spread.graph.novel = true
+    assert.equal("spread.graph.novel does not belong there", store.misfit(ran))
+    stub(os, "getenv", function(name) return name == "HEARSAY_CHECK_STORE" and "1" or nil end)
+    finally(function() os.getenv:revert() end)
+    assert.error_matches(function() store.save(ran, root) end, "does not open.*novel does not")
+  end)
+
   it("says what cannot be written, and what is no run", function()
     assert.equal("cannot write /nowhere/x: No such file or directory",
       select(2, system.write("/nowhere/x", "x")))
