@@ -1,0 +1,57 @@
+-- Each command that Hearsay prints as a next step runs. tests/servers has those for real servers.
+
+local next_steps = dofile("tests/cli/next_steps.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+local BROKEN = "tests/sim/broken/broadcast_fire_and_forget.lua"
+
+describe("the next steps", function()
+  it("are found on lines of their own, also if they are wrapped or described", function()
+    assert.same({ "./sim report --open", "hearsay test a.lua --seed 1" }, next_steps.find(
+      "Next:\n  ./sim report --open    watch it\nhearsay says\n hearsay test a.lua \\\n  --seed 1"))
+  end)
+
+  it("of make demo run", function()
+    assert.matches("\n./sim report %-%-open\n./sim new 3b\n./sim help tutorial\n./sim challenge 3b",
+      next_steps.follow("scripts/demo"))
+  end)
+
+  -- The first command, and steps that must be among those that follow.
+  local CHAINS = {
+    { "test challenges/broadcast_3e.lua --challenge 3e --nemesis partition", "test" },
+    { "test " .. BROKEN .. " -w broadcast --nemesis partition --time-limit 20", "test", "replay" },
+    { "test challenges/kafka_5a.lua --node-count 2 --time-limit 5 --rate 50", "test", "replay" },
+    { "challenge 3b challenges/broadcast_3b.lua --seeds 1", "explore" },
+    { "challenge 3c " .. BROKEN .. " --seeds 1", "test", "replay" },
+    { "explore " .. BROKEN .. " -w broadcast", "test", "replay" },
+  }
+  for _, chain in ipairs(CHAINS) do
+    it("of " .. chain[1] .. " run #slow", function()
+      local ran = next_steps.follow("hearsay " .. chain[1])
+      for i = 2, #chain do
+        assert.matches("\nhearsay " .. chain[i] .. " ", ran)
+      end
+    end)
+  end
+
+  local listed = shell.output("./sim new"):gsub("Real servers:.-\n\n", "")
+  for _, line in ipairs(shell.lines(listed)) do
+    local name = line:match("^  (policy %S+)") or line:match("^  (%S+)")
+    if name then
+      it("of new " .. name .. " run #slow", function()
+        assert.matches("\nhearsay %l+ ", next_steps.follow("hearsay new " .. name, 2))
+      end)
+    end
+  end
+
+  for _, language in ipairs({ { "python", "python3" }, { "js", "node" }, { "go", "go" },
+    { "rust", "cargo" } }) do
+    it("of a starter in " .. language[1] .. " run #slow", function()
+      if not os.execute("command -v " .. language[2] .. " >/dev/null") then
+        return pending(language[2] .. " is not installed")
+      end
+      assert.matches("\nhearsay challenge 1 ",
+        next_steps.follow("hearsay new 1 --lang " .. language[1], 1))
+    end)
+  end
+end)

@@ -1,0 +1,12 @@
+-- The next steps that `new` prints for real servers run, see tests/cli/sim_next_steps_spec.lua.
+
+local next_steps = dofile("tests/cli/next_steps.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+describe("the next steps", function()
+  for name in shell.output("./sim new"):match("Real servers:(.-\n)\n"):gmatch("%S+") do
+    it("of new " .. name .. " run", function()
+      assert.matches("\nhearsay explore ", next_steps.follow("hearsay new " .. name, 2))
+    end)
+  end
+end)
