@@ -253,7 +253,7 @@ hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/live/main.lua "$(ONLY)"
 
-releases: ## check that programs and data of earlier releases still work (ONLY=text; UPDATE=1: record theirs)
+releases: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/releases/main.lua "$(ONLY)"

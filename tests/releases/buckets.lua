@@ -15,8 +15,14 @@ local function start(release, side, command)
   end })
 end
 
--- Runs a side's services, and calls `use` with a function that asks them.
-local function with_services(release, side, url, use)
+-- Runs a server on the old folder's values and a side's services. Calls `use` with a function that
+-- asks them.
+local function with_services(release, side, use)
+  release:output("old", "rm -f *.ports")
+  local _ <close> = start(release, "old",
+    "nats-server -a 127.0.0.1 -p -1 --ports_file_dir . -js -sd values")
+  local url = json.decode(release:output("old",
+    "until grep -qs nats *.ports; do sleep 0.02; done; cat *.ports")).nats[1]
   local _ <close> = start(release, side, "./live services --nats " .. url)
   local function try(service, body)
     local ran = release:run(side, ("./live ask --nats %s %s %s"):format(url, service,
@@ -42,30 +48,38 @@ local function each_key(visit)
   return found
 end
 
-return function(release)
-  if not release:read("lua/live/services.lua") then
-    return "skipped: the release has no ./live"
+local buckets = {}
+
+function buckets.lacks(release)
+  if release.tree and not release:read("lua/live/services.lua") then
+    return "the release has no ./live"
   end
-  for _, side in ipairs({ "old", "new" }) do
+  for _, side in ipairs({ "new", release.tree and "old" }) do
     if release:run(side, "[ -x live ] && command -v nats-server").status ~= 0 then
-      return "skipped: there is no ./live or no nats-server"
+      return "there is no ./live or no nats-server"
     end
   end
-  local _ <close> = start(release, "old",
-    "nats-server -a 127.0.0.1 -p -1 --ports_file_dir . -js -sd values")
-  local url = json.decode(release:output("old",
-    "until grep -qs nats *.ports; do sleep 0.02; done; cat *.ports")).nats[1]
-  local written, ts = with_services(release, "old", url, function(ask)
-    return each_key(function(service, key, value)
+end
+
+function buckets.write(release)
+  with_services(release, "old", function(ask)
+    release:note("values", each_key(function(service, key, value)
       ask(service, { type = "write", key = key, value = value })
       return { value }
-    end), ask("lin-tso", { type = "ts" }).ts
+    end))
+    release:note("ts", ask("lin-tso", { type = "ts" }).ts)
   end)
-  with_services(release, "new", url, function(ask)
+end
+
+function buckets.read(release)
+  local written = release:noted("values")
+  with_services(release, "new", function(ask)
     release:same(written, each_key(function(service, key)
       return { ask(service, { type = "read", key = key }).value }
     end), "values")
-    release:expect(ask("lin-tso", { type = "ts" }).ts > ts, "lin-tso went back")
+    release:expect(ask("lin-tso", { type = "ts" }).ts > release:noted("ts"), "lin-tso went back")
   end)
   return ("%d values of the services, and lin-tso's counter"):format(#written)
 end
+
+return buckets

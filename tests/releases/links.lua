@@ -5,22 +5,40 @@ local shell = dofile("tests/cli/shell.lua")
 
 local LINK = "lua/playground/link.js"
 
-return function(release)
-  if not release:read(LINK) then
-    return "skipped: the release has no playground"
+local links = {}
+
+local function run(release, side, mode, source)
+  shell.write(release.folders[side] .. "/link.mjs", source)
+  return json.decode(release:output(side, ("node %s %s %s && rm link.mjs"):format(
+    release:fixture("links.mjs"), mode, shell.quote(release.folders.old))))
+end
+
+function links.lacks(release)
+  if release.tree and not release:read(LINK) then
+    return "the release has no playground"
   elseif release:run("new", "command -v node").status ~= 0 then
-    return "skipped: there is no Node.js"
+    return "there is no Node.js"
   end
-  local folder, scripts = release.folders.new, json.array()
-  shell.write(folder .. "/old.mjs", release:read(LINK))
-  shell.write(folder .. "/new.mjs", shell.read(LINK))
-  for i, path in ipairs(release:files("challenges/*.lua challenges/variants/*.lua")) do
+end
+
+function links.write(release)
+  local scripts, paths = json.array(), release:files("challenges/*.lua challenges/variants/*.lua")
+  for i, path in ipairs(paths) do
     scripts[i] = { name = path:match("([^/]*)%.lua$"), script = release:read(path) .. "-- é ✔\n",
       options = "--seed " .. i }
+  end
+  release:note("paths", paths)
+  release:note("scripts", scripts)
+  release:note("links", run(release, "old", "make", release:read(LINK)))
+end
+
+function links.read(release)
+  for _, path in ipairs(release:noted("paths")) do
     release:expect(io.open(path), "the example %s is gone, and links name it", path)
   end
-  shell.write(folder .. "/scripts.json", json.encode(scripts))
-  local opened = release:output("new", "node " .. release:fixture("links.mjs"))
-  release:same(scripts, json.decode(opened), "links")
+  local scripts = release:noted("scripts")
+  release:same(scripts, run(release, "new", "open", shell.read(LINK)), "links")
   return ("%d links"):format(#scripts)
 end
+
+return links

@@ -58,6 +58,12 @@ function releases.open(commit)
   return setmetatable({ commit = commit, tree = tree, root = sh.root, sh = sh }, Release)
 end
 
+--- A release that is not built, and so has no `tree`: a check can only read the data that it wrote.
+function releases.open_unbuilt(commit)
+  local sh = shell.open()
+  return setmetatable({ commit = commit, root = sh.root, sh = sh }, Release)
+end
+
 function Release:close()
   self.sh:close()
 end
@@ -82,7 +88,7 @@ end
 --- Begins a check, with new folders and no faults.
 function Release:begin(name)
   self.faults, self.folders = {}, {}
-  for side, top in pairs({ old = self.tree, new = self.root }) do
+  for side, top in pairs({ old = self.tree or "/nonexistent", new = self.root }) do
     local folder = self.sh:path(name .. "/" .. side)
     self.folders[side] = folder
     assert(os.execute(("mkdir -p %s && for f in node sim live scripts; do ln -s %s/$f %s; done")
@@ -110,6 +116,17 @@ function Release:output(side, command, input)
     error(("%s (%s): exit status %d\n%s"):format(command, side, ran.status, ran.err), 0)
   end
   return ran.out
+end
+
+--- Keeps a value in the old folder, beside the data that the release wrote.
+function Release:note(name, value)
+  shell.write(("%s/%s.expected"):format(self.folders.old, name), json.encode(value))
+end
+
+--- A value that Release:note kept; nil if there is none.
+function Release:noted(name)
+  local file <close> = io.open(("%s/%s.expected"):format(self.folders.old, name), "rb")
+  return file and assert(json.decode(file:read("a")))
 end
 
 --- The first script error in each log of a side's latest run; empty if there are none.

@@ -17,6 +17,19 @@ local RUNS = {
   "txn_list_append.lua -w txn-list-append",
 }
 
+-- Runs with keys that few others have. A release that cannot make one leaves it out.
+local RARE_RUNS = {
+  "broadcast_3e.lua --node-count 5 --rate 5 --time-limit 10 --faults partition:n0@0.5-9",
+  "broadcast_3d.lua policy=rumor --node-count 2 --time-limit 2",
+}
+
+local MERGED = {
+  explore = "challenges/broadcast_3b.lua --seeds 10 --collect",
+  compare = "challenges/broadcast_3c.lua challenges/broadcast_3d.lua --time-limit 3",
+}
+
+local runs = {}
+
 local function decode_lines(text)
   local values = {}
   for i, line in ipairs(shell.lines(text)) do
@@ -31,10 +44,41 @@ local function faults_of(folder)
   return json.decode(text).faults
 end
 
-local function check_run(release, arguments)
-  local status = release:run("old", ("./sim test challenges/%s %s"):format(arguments, LOAD)).status
-  assert(status <= 2, "the release cannot run " .. arguments)
-  local folder = release.folders.old .. "/store/latest"
+local function merge(release, side, command)
+  local parts = shell.quote(release.folders.old .. "/" .. command)
+  return release:run(side, ("./sim %s --json --merge %s-1.json %s-2.json"):format(command, parts,
+    parts))
+end
+
+function runs.write(release)
+  local written = json.array()
+  local function write(arguments, options)
+    local status = release:run("old", ("./sim test challenges/%s %s"):format(arguments, options))
+      .status
+    if status <= 2 then
+      table.insert(written, { arguments = arguments, status = status })
+      release:output("old", ("cp -RL store/latest run-%d && rm -r store"):format(#written))
+    end
+    return status <= 2
+  end
+  for _, arguments in ipairs(RUNS) do
+    assert(write(arguments, LOAD), "the release cannot run " .. arguments)
+  end
+  for _, arguments in ipairs(RARE_RUNS) do
+    write(arguments, "--no-report")
+  end
+  release:note("runs", written)
+  for command, arguments in pairs(MERGED) do
+    for i, seed in ipairs({ 1, 11 }) do
+      release:run("old", ("./sim %s %s --seed %d --json >%s-%d.json"):format(command, arguments,
+        seed, command, i))
+    end
+    local merged = merge(release, "old", command)
+    release:note(command, { status = merged.status, out = merged.out })
+  end
+end
+
+local function read_run(release, folder, arguments, status)
   local checked = release:run("new", "./sim check " .. shell.quote(folder))
   release:expect(checked.status == status, "check of %s: exit status %d, and today %d\n%s",
     arguments, status, checked.status, checked.err .. checked.out)
@@ -53,15 +97,8 @@ local function check_run(release, arguments)
 end
 
 -- A release without --merge has no sum to compare. Today's may then refuse its files by name.
-local function check_parts(release, command, arguments)
-  local parts = {}
-  for i, seed in ipairs({ 1, 11 }) do
-    parts[i] = shell.quote(("%s/%s-%d.json"):format(release.folders.old, command, i))
-    release:run("old", ("./sim %s %s --seed %d --json >%s"):format(command, arguments, seed,
-      parts[i]))
-  end
-  local merge = ("./sim %s --json --merge %s"):format(command, table.concat(parts, " "))
-  local old, new = release:run("old", merge), release:run("new", merge)
+local function read_parts(release, command)
+  local old, new = release:noted(command), merge(release, "new", command)
   if old.status > 2 then
     release:expect(json.decode(new.out) or new.err:find(command .. "-1.json", 1, true),
       "%s --merge neither reads the parts nor refuses them: %s", command, new.err)
@@ -72,13 +109,14 @@ local function check_parts(release, command, arguments)
   return release:same(json.decode(old.out), json.decode(new.out), command .. " --merge")
 end
 
-return function(release)
-  local values = 0
-  for _, arguments in ipairs(RUNS) do
-    values = values + check_run(release, arguments)
+function runs.read(release)
+  local written, values = release:noted("runs"), 0
+  for i, run in ipairs(written) do
+    values = values + read_run(release, release.folders.old .. "/run-" .. i, run.arguments,
+      run.status)
   end
-  local merged = check_parts(release, "explore", "challenges/broadcast_3b.lua --seeds 10 --collect")
-    + check_parts(release, "compare", "challenges/broadcast_3c.lua challenges/broadcast_3d.lua "
-      .. "--time-limit 3")
-  return ("%d values in %d stored runs, %d in merged files"):format(values, #RUNS, merged)
+  local merged = read_parts(release, "explore") + read_parts(release, "compare")
+  return ("%d values in %d stored runs, %d in merged files"):format(values, #written, merged)
 end
+
+return runs
