@@ -244,7 +244,7 @@ test-programs: $(TESTS) executables
 
 executables: $(EXECUTABLES)
 
-lint: ## check style, layers, types and common faults
+lint: ## check style, layers, types and common faults (QUICK=1)
 	@scripts/deps build test lint
 	@$(MAKE) -s all $(BUILD)/cmocka.cflags
 	@scripts/lint $(BUILD)
