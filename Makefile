@@ -76,6 +76,7 @@ TESTS = $(HOST_TESTS) $(SIM_TESTS)
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
 SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/servers/*' 2>/dev/null))
 SLOW_SPECS = $(shell grep '^tests/' tests/slow.txt 2>/dev/null)
+QUICK_SPECS = $(filter-out $(SLOW_SPECS),$(SPECS))
 
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
 FAILING_ALLOC = malloc calloc realloc strdup
@@ -229,7 +230,7 @@ demo: ## pass the hardest broadcast challenge; survive partitions
 test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(TESTS) $(filter-out $(if $(ONLY),,$(SLOW_SPECS)),$(SPECS))
+	@scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(QUICK_SPECS:%=%:quick))
 
 test-host: ## build and test the host without the simulator
 	@scripts/deps build test

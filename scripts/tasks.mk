@@ -1,7 +1,7 @@
 # The targets for longer tests, searches, benchmarks, pages and releases. The Makefile includes this
 # file, and has the build. `make help ALL=1` lists all targets.
 
-.PHONY: docs test-slow test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
+.PHONY: docs test-slow test-times test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
   combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
   test-native test-suites releases bench bench-guard bench-steady bench-large dist rockspec cross site \
@@ -10,10 +10,19 @@
 # These store runs, and do not go through scripts/env, which says why this is set.
 test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
 
-test-slow: ## run the other specs, which tests/slow.txt lists
+HASH := \#
+PARTLY_SLOW_SPECS = $(shell grep -l '$(HASH)slow' $(QUICK_SPECS))
+
+test-slow: ## run the specs of tests/slow.txt, and the tests with the tag slow (PART=1/4)
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@scripts/test $(BUILD) $(SLOW_SPECS)
+	@scripts/test $(BUILD) $(SLOW_SPECS) $(PARTLY_SLOW_SPECS:%=%:slow)
+
+test-times: ## list the tests that are too slow for make test, on Linux
+	@scripts/deps build test
+	@$(MAKE) -s all executables
+	@. scripts/env && for spec in $(QUICK_SPECS); do HEARSAY_BUILD=$(BUILD) LC_ALL=C.UTF-8 ./node --lua \
+	  scripts/busted.lua --helper scripts/test_times.lua --exclude-tags=slow $$spec; done | grep ' s tests/' | sort -rn
 
 test-c: ## run the unit tests of the C code
 	@scripts/deps build test

@@ -243,7 +243,7 @@ describe("./node --data", function()
     end
   end)
 
-  it("fails each sync of a file that was deleted, replaced or overwritten", function()
+  it("fails each sync of a file that was deleted, replaced or overwritten #slow", function()
     for command, why in pairs({ ["rm $f"] = "deleted", ["mv $f.old $f"] = "replaced",
       ["mv $f $f.away"] = "deleted or moved", ["rm -r ${f%/*}"] = "deleted",
       ["cp $f.old $f"] = "cut or overwritten", [": >$f"] = "cut or overwritten" }) do

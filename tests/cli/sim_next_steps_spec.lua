@@ -11,7 +11,7 @@ describe("the next steps", function()
       "Next:\n  ./sim report --open    watch it\nhearsay says\n hearsay test a.lua \\\n  --seed 1"))
   end)
 
-  it("of make demo run", function()
+  it("of make demo run #slow", function()
     assert.matches("\n./sim report %-%-open\n./sim new 3b\n./sim help tutorial\n./sim challenge 3b",
       next_steps.follow("scripts/demo"))
   end)

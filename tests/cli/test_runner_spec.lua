@@ -8,7 +8,7 @@ describe("scripts/test", function()
   ---@param name string of a program in the folder
   ---@return string command
   local function command_for(name)
-    return ("ONLY= EXCEPT= scripts/test %s %s"):format(sh.folder, sh:path(name))
+    return ("ONLY= EXCEPT= PART= scripts/test %s %s"):format(sh.folder, sh:path(name))
   end
 
   it("counts only its own tests, while another run uses the same build", function()
@@ -21,5 +21,28 @@ describe("scripts/test", function()
     assert.matches("\n0 passed, 1 failed\n$", ran.out)
     assert.equal(1, ran.status)
     assert.equal("results\n", sh:run("ls -d results*", { cwd = sh.folder }).out)
+  end)
+
+  it("runs the quick or the slow tests of a spec", function()
+    sh:write("mixed_spec.lua", ('it("a", function() end) it("b #%s", function() error() end)')
+      :format("slow"))
+    assert.matches("\n1 passed, 0 failed\n$", sh:run(command_for("mixed_spec.lua:quick")).out)
+    assert.matches("\n0 passed, 1 failed\n$", sh:run(command_for("mixed_spec.lua:slow")).out)
+    assert.matches("\n1 passed, 1 failed\n$", sh:run(command_for("mixed_spec.lua")).out)
+  end)
+
+  it("runs each program in just one part", function()
+    local paths = {}
+    for i = 1, 5 do
+      paths[i] = sh:write("program" .. i, "#!/bin/sh\necho 1..1; echo ok 1 - a\n")
+    end
+    sh:run("chmod +x program*", { cwd = sh.folder })
+    local function run(part)
+      return sh:run(("ONLY= EXCEPT= PART=%s scripts/test %s %s | grep -o 'program[0-9]' | sort")
+        :format(part, sh.folder, table.concat(paths, " ")))
+    end
+    assert.equal("program1\nprogram3\nprogram5\n", run("1/2").out)
+    assert.equal("program2\nprogram4\n", run("2/2").out)
+    assert.matches("PART is '3/2'", run("3/2").err)
   end)
 end)

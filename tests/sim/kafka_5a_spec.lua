@@ -8,7 +8,7 @@ local SCRIPT = "challenges/kafka_5a.lua"
 
 describe("kafka_5a", function()
   for seed = 1, 3 do
-    it("keeps logs on one node, seed " .. seed, function()
+    it("keeps logs on one node, seed " .. seed .. (seed > 1 and " #slow" or ""), function()
       local run = bench.valid(SCRIPT, "--node-count 1 --rate 1000 --concurrency 4 --time-limit 10 "
         .. "--seed " .. seed)
       assert.equal(0, run.results.net.servers["msg-count"])

@@ -19,7 +19,7 @@ end
 
 describe("a poll", function()
   for _, script in ipairs({ "kafka_5a", "kafka_5b", "kafka_5c", "variants/kafka_5c_durable" }) do
-    it("of " .. script .. " shares its bytes among the keys, and skips nothing", function()
+    it("of " .. script .. " shares its bytes among the keys, and skips nothing #slow", function()
       local poll, offsets = filled(script, { 72000, 72000, 10 }, 10)
       local first, counts = poll().msgs, { k1 = 0, k2 = 0, k3 = 0 }
       assert(first.k1 and first.k2 and #first.k3 == 10)

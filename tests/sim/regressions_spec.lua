@@ -68,7 +68,7 @@ describe("once", function()
       .. "--time-limit 20 --latency 10 --faults pause:n2+n1+n4@0-19.583128 --seed 3")
   end)
 
-  it("a client gave up on a poll that reads each message by a request", function()
+  it("a client gave up on a poll that reads each message by a request #slow", function()
     -- Maelstrom takes 3 s for it, and a request took twice as long here.
     bench.valid("tests/sim/long_reader.lua", "-w echo --node-count 2 --concurrency 2n --rate 4 "
       .. "--time-limit 1")

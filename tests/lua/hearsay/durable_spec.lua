@@ -26,7 +26,7 @@ end
 
 describe("logs on disk", function()
   -- A prefix of the changes survives, and it includes all synced ones.
-  it("lose a suffix to a kill, never what was synced nor anything in the middle", function()
+  it("lose a suffix to a kill, never what was synced nor anything in the middle #slow", function()
     local lost, torn, kept = 0, 0, 0
     for seed = 1, 150 do
       local random = randoms.stream(seed, "changes")

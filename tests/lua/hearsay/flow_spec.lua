@@ -115,7 +115,8 @@ describe("a flow", function()
   end)
 
   for _, count in ipairs({ 1, 8 }) do
-    it(("keeps the queue short for an hour, when %d share a full link"):format(count), function()
+    it(("keeps the queue short for an hour, when %d share a full link #slow"):format(count),
+      function()
       local peers, under_way, free_at, worst, carried = {}, {}, now, 0, 0
       local function fill(peer)
         while peer:room() > 0 do

@@ -31,7 +31,7 @@ local function make(nodes, id, kind, count)
 end
 
 describe("ids", function()
-  it("differ, of every kind, on all nodes, in a burst and over time", function()
+  it("differ, of every kind, on all nodes, in a burst and over time #slow", function()
     local nodes = lab.start(SCRIPT, { nodes = 7 })
     for _, kind in ipairs(KINDS) do
       local given, count = {}, 0
@@ -58,7 +58,7 @@ describe("ids", function()
     assert.not_equal(start, make(nodes, "a", "counter")[1]:match("^a%-(%w+)%-"))
   end)
 
-  it("of a flake are positive integers that go up with time, node for node", function()
+  it("of a flake are positive integers that go up with time, node for node #slow", function()
     local nodes = lab.start(SCRIPT, { nodes = 3 })
     local last = 0
     for _ = 1, 5 do

@@ -120,7 +120,8 @@ for _, script in ipairs({ "challenges/txn_6b.lua", "challenges/txn_6c.lua" }) do
   end)
 end
 
-it("a snapshot replaces the backlog of a peer that is slow, and still arrives whole", function()
+it("a snapshot replaces the backlog of a peer that is slow, and still arrives whole #slow",
+  function()
   local nodes = start("challenges/txn_6b.lua", {})
   nodes.world:uplink("n0", 0, 50000)
   for i = 1, 1200 do -- eight times what the link carries

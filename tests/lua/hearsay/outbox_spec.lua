@@ -75,7 +75,7 @@ describe("an outbox", function()
     assert.is_true(nodes:is_quiet())
   end)
 
-  it("brings each entry once, in order, whatever the network does", function()
+  it("brings each entry once, in order, whatever the network does #slow", function()
     for seed = 1, 6 do
       local nodes = start(3, { seed = seed, latency_dist = "exponential" })
       local random = randoms.stream(seed, "load")
@@ -215,7 +215,7 @@ describe("an outbox after a restart", function()
     nodes:check("after a later session")
   end)
 
-  it("loses nothing where all restart again and again", function()
+  it("loses nothing where all restart again and again #slow", function()
     for seed = 1, 20 do
       local nodes, added = start(3, { seed = seed, latency_dist = "exponential" })
       local random = randoms.stream(seed, "load")

@@ -26,7 +26,8 @@ describe("topology", function()
     end
   end)
 
-  it("is connected and symmetric for every size, with neighbours in the order of ids", function()
+  it("is connected and symmetric for every size, with neighbours in the order of ids #slow",
+    function()
     for _, name in ipairs(topology.names) do
       assert.same({}, topology.build(name, {}))
       for n = 1, 20 do

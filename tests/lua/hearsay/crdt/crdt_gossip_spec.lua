@@ -34,7 +34,7 @@ function Nodes:settle(bound)
 end
 
 describe("crdt.gossip", function()
-  it("brings everything to everybody in log2(n) windows, and then falls silent", function()
+  it("brings everything to everybody in log2(n) windows, and then falls silent #slow", function()
     for n, windows in pairs({ 0, 1, 2, 2, 3, [9] = 4, [16] = 4, [25] = 5 }) do
       local nodes = start(n)
       nodes:run(0.5)

@@ -88,7 +88,7 @@ describe("a graph", function()
       { part.vertices, part.targets, part.labels })
   end)
 
-  it("may be one path of 200,000 vertices", function()
+  it("may be one path of 200,000 vertices #slow", function()
     local g = graph.new()
     for i = 1, 200000 do
       g:edge(i, i % 200000 + 1, "next")

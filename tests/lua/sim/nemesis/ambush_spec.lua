@@ -86,7 +86,7 @@ describe("a scenario", function()
     ["random faults"] = "challenges/kafka_5c.lua --nemesis-interval 0.4 "
       .. "--nemesis partition,one-way,pause,skew,loss",
   }) do
-    it("repeats a run with " .. name .. " to the last message", function()
+    it("repeats a run with " .. name .. " to the last message #slow", function()
       for _, seed in ipairs({ 1, 3, 4 }) do -- which draw a fault
         local words = lists.matches(text .. " --time-limit 3 --rate 20 --seed " .. seed, "%S+")
         local run, messages = run_of(words)

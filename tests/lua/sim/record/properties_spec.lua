@@ -209,7 +209,7 @@ describe("a search of runs that all pass", function()
     return plan, opts
   end
 
-  it("gets no ✔ for less than the whole checklist, with any budget and first seed", function()
+  it("gets no ✔ for less than the whole checklist, with any budget and first seed #slow", function()
     local counts = { VALID = 0, DOUBT = 0 }
     for seed = 1, 60 do
       local random = randoms.stream(seed, "budget")

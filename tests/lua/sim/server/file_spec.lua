@@ -89,7 +89,7 @@ describe("a server file", function()
     assert.same({ run(code)[1], true, 1, "a", "b" }, (run(code)))
   end)
 
-  it("is stopped in an endless loop, even inside pcall", function()
+  it("is stopped in an endless loop, even inside pcall #slow", function()
     assert.matches("^mine.lua:2: .* endless loop",
       (select(2, run("while true do pcall(function() while true do end end) end"))))
   end)
