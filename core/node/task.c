@@ -185,15 +185,9 @@ static int is_answer(lua_State *L, int index)
 
 int task_handle_error(lua_State *L)
 {
-  if (is_answer(L, 1)) {
-    (void)value_field(L, 1, "text"); // answer text
-    if (!slips_explain_call(L)) {
-      lua_settop(L, 1);
-      return 1;
-    }
-  } else {
-    slips_explain(L);
-  }
+  if (is_answer(L, 1))
+    return 1;
+  slips_explain(L);
   luaL_traceback(L, L, state_error_text(L, LUA_ERRRUN), 1); // text traceback
   node_log(node_of(L), slice_of(lua_tostring(L, -1)));
   lua_pop(L, 1);

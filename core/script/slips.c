@@ -28,6 +28,13 @@ static int is_users(const lua_Debug *frame)
   return frame->currentline > 0 && !is_library(frame);
 }
 
+int slips_is_users_function(lua_State *L)
+{
+  lua_Debug info;
+  lua_pushvalue(L, -1);
+  return lua_getinfo(L, ">S", &info) && strcmp(info.what, "C") != 0 && !is_library(&info);
+}
+
 /* Whether the value at the top lacks a field. It calls no metamethod, and says no if in doubt. */
 static int lacks(lua_State *L, const char *name)
 {
@@ -104,8 +111,17 @@ static void push_place(lua_State *L, int level)
     lua_pushliteral(L, "");
 }
 
-/* The outermost slip counts, since it has caused the others. */
-int slips_explain_call(lua_State *L)
+/* Whether the user's code has called `error`. */
+static int is_deliberate(lua_State *L)
+{
+  lua_Debug raiser, caller;
+  return get_frame(L, 1, &raiser) && strcmp(raiser.what, "C") == 0 && raiser.name != NULL &&
+         strcmp(raiser.name, "error") == 0 && get_frame(L, 2, &caller) && is_users(&caller);
+}
+
+/* Explains a dot or a colon, and returns whether it found such a slip. The outermost one counts,
+ * since it has caused the others. */
+static int explain_call(lua_State *L)
 {
   lua_Debug callee, caller;
   enum slip slip = NO_SLIP;
@@ -167,7 +183,7 @@ static void explain_name(lua_State *L)
 
 int slips_explain(lua_State *L)
 {
-  if (lua_type(L, -1) == LUA_TSTRING && !slips_explain_call(L))
+  if (lua_type(L, -1) == LUA_TSTRING && !is_deliberate(L) && !explain_call(L))
     explain_name(L);
   return 1;
 }

@@ -1,7 +1,8 @@
 /* slips.h - explains errors that come from common slips: a dot in place of a colon, a colon in
  * place of a dot, and names that a script does not have here.
  *
- * It looks at the stack only after an error, so correct calls cost nothing. */
+ * It looks at the stack only after an error, so correct calls cost nothing. It only adds words to
+ * an error that is a string, and none to one that the user's code has raised on purpose. */
 #ifndef HEARSAY_SCRIPT_SLIPS_H
 #define HEARSAY_SCRIPT_SLIPS_H
 
@@ -12,9 +13,8 @@
  * memory. */
 int slips_explain(lua_State *L);
 
-/* The same for a string at the top, and only for dots and colons. Returns whether it found a slip.
- */
-int slips_explain_call(lua_State *L);
+/* Whether the function at the top is in Lua, and not the library's. Needs one free slot. */
+int slips_is_users_function(lua_State *L);
 
 /* For a method in C: as luaL_checkudata of argument 1, but the error explains a missing colon. */
 void *slips_check_self(lua_State *L, const char *type);

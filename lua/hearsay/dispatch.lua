@@ -27,19 +27,26 @@ node.load_file, node.max_line = nil, nil
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are
 
--- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads. The
--- sandbox hides this metatable from scripts.
+-- Only the sandbox hides the metatable of a watched table from scripts.
+local may_watch = node.is_checked and not getmetatable(setmetatable({}, { __hearsay_watch = true }))
+
+local function call_module(name, ...)
+  return require(name)(...)
+end
+
+-- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads. Like all
+-- hints it runs in a pcall, since a script may be at its memory limit or have replaced a global.
 function dispatch.watcher(owner)
-  if node.is_checked and not watchers[owner] then
+  if may_watch and not watchers[owner] then
     watchers[owner] = { __hearsay_watch = true, __index = function(t, name)
-      return require("hearsay.misreads")(t, name, owner)
+      pcall(call_module, "hearsay.misreads", t, name, owner)
     end }
   end
   return watchers[owner]
 end
 
 function dispatch.watch(fields, owner)
-  if node.is_checked and not getmetatable(fields) then
+  if may_watch and not getmetatable(fields) then
     setmetatable(fields, dispatch.watcher(owner))
   end
   return fields
@@ -157,15 +164,15 @@ local function init(msg)
   if math.type(msg.body.max_line) == "integer" and msg.body.max_line > 0 then
     dispatch.max_line = math.min(dispatch.max_line, msg.body.max_line)
   end
-  watched = node.is_checked and place <= WATCHED_NODES and {} or nil
-  warn_of_arguments()
+  watched = may_watch and place <= WATCHED_NODES and {} or nil
+  pcall(warn_of_arguments)
   start(msg)
 end
 
 -- `field` is the declared one that the message lacks, if it has a handler.
 function dispatch.report_refusal(msg, field)
   if node.is_checked then
-    require("hearsay.refusals")(msg, field)
+    pcall(call_module, "hearsay.refusals", msg, field)
   end
 end
 
@@ -202,6 +209,6 @@ local function watch_and_handle(src, dest, body)
   return (active[body.type] or without_handler)(msg)
 end
 
-serve(node.is_checked and watch_and_handle or handle, dispatch.types)
+serve(may_watch and watch_and_handle or handle, dispatch.types)
 
 return dispatch

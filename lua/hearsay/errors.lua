@@ -108,7 +108,8 @@ function errors.define(code, name, options)
     error("errors.define: options must be a table, got " .. type(options), 2)
   end
   options = options or {}
-  expect.that("errors.define", not options[1], "options with names", options)
+  expect.that("errors.define", type(options) ~= "table" or rawget(options, 1) == nil,
+    "options with names", options)
   expect.that("errors.define", not options.definite or options.definite == true,
     "true or false for definite", options.definite)
   local integer = type(code) == "number" and math.tointeger(code)

@@ -5,12 +5,13 @@ local json = require "hearsay.json"
 
 local expect = {}
 
+local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 local has_warned = {}
 
 ---@return string? # the innermost line outside the library
 local function caller()
   for level = 3, math.huge do
-    local at = debug.getinfo(level, "Sl")
+    local at = getinfo(level, "Sl")
     if not at then
       return nil
     elseif at.currentline > 0
@@ -23,7 +24,7 @@ end
 ---@param where string the function
 ---@param what string
 ---@param got any
-local function warn(where, what, got)
+local function say(where, what, got)
   local place = caller()
   if has_warned[place or where] then
     return
@@ -38,6 +39,11 @@ local function warn(where, what, got)
   else
     io.stderr:write(text, "\n")
   end
+end
+
+-- A warning that fails, as at the memory limit, must not fail the call.
+local function warn(...)
+  pcall(say, ...)
 end
 
 ---@param where string
@@ -57,13 +63,13 @@ function expect.is_list(value)
   return json.is_array(value) or type(value) == "table" and (value[1] ~= nil or next(value) == nil)
 end
 
---- Raises if a method has got no object, as after a dot in place of a colon. That also shifts its
+--- Warns if a method has got no object, as after a dot in place of a colon. That also shifts its
 --- arguments, so call this where a method would only return an error for a missing one.
 ---@param self any
 ---@param method string
 function expect.object(self, method)
-  if type(self) ~= "table" or self[method] == nil then
-    error(("%s: expected its object, got %s"):format(method, type(self)), 0)
+  if type(self) ~= "table" or getmetatable(self) == nil then
+    warn(method, "its object, so call it with a colon", self)
   end
 end
 

@@ -78,8 +78,8 @@ end
 -- @tparam[opt] fun(keys:{string,...}):table script.committed_all in place of committed: returns key
 --   to offset
 function kafka.serve(script)
-  expect.that("kafka.serve", type(script) == "table" and not script[1], "a table of functions",
-    script)
+  expect.that("kafka.serve", type(script) == "table" and rawget(script, 1) == nil,
+    "a table of functions", script)
   local function given(name)
     return script[name] or error(("kafka.serve: the script has no function %s; it has %s"):format(
       name, table.concat(require("hearsay.sorted").keys(script), ", ")), 0)

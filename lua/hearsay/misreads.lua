@@ -7,6 +7,9 @@ local json = require "hearsay.json"
 local MAX_NAMES = 200 -- that a node examines; a script may make up a name for each read
 local MAX_FIELDS = 100 -- that are compared with one
 
+local READER = 4 -- the level of the stack: above this module, pcall and `__index`
+
+local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 local is_examined, count = {}, 0
 
 -- Whether one letter more or less, or two swapped ones, make the difference. In names of four
@@ -41,8 +44,7 @@ local function near_field(fields, name)
   return found
 end
 
---- Examines a read that has found nothing. Call it from `__index` as a tail call, so that its
---- caller is the reader.
+--- Examines a read that has found nothing. `__index` calls it through pcall.
 ---@param fields table
 ---@param name any
 ---@param owner "node"|"parameters"|"graph"|"envelope"|"message"
@@ -54,7 +56,7 @@ return function(fields, name, owner)
   local subject = ("misread %s %s %s"):format(owner, type(kind) == "string" and kind or "", name)
   if not is_examined[subject] then
     is_examined[subject], count = true, count + 1
-    local near, reader = near_field(fields, name), debug.getinfo(2, "Sl")
+    local near, reader = near_field(fields, name), getinfo(READER, "Sl")
     if near and reader.currentline > 0 then
       dispatch.declare(subject, json.encode({ owner = owner, name = name, near = near,
         file = reader.source:match("^@(.*)") or reader.short_src, line = reader.currentline }))

@@ -85,6 +85,7 @@ end
 function Registers:merge(unit)
   for _, write in ipairs(json.is_array(unit) and unit or { unit or false }) do
     if not is_write(write) then
+      expect.object(self, "merge")
       error(errors.new("malformed_request",
         "expected writes [key, value, [time, writer]], got " .. brief(write)), 0)
     end

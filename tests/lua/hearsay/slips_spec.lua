@@ -40,23 +40,28 @@ local function start(object)
     load("local it, node = ...\n" .. msg.body.code, "@mine.lua")(it, node)
     return { type = "go_ok" }
   end)]], { nodes = 3, strict = false })
+  local warnings = {} -- that of the last request
   return function(code)
+    local logged = #nodes:log("n0")
     local _, err = nodes:ask("n0", { type = "go", code = code })
+    warnings[1] = nodes:log("n0"):match("hearsay: warning (.*)", logged) or ""
     return err and err.text or "no error"
-  end
+  end, warnings
 end
 
 describe("a dot in place of a colon", function()
   for _, object in ipairs(OBJECTS) do
     it("is explained for each method of " .. object[2], function()
-      local try, count = start(object[2]), 0
+      local try, warnings = start(object[2])
+      local count = 0
       local types = shell.read("lua/types/hearsay/" .. object[1] .. ".lua")
       local method, missed = "\nfunction " .. (object[3] or "[%w_]+") .. ":([%w_]+)(%b())", {}
       for name, parameters in types:gmatch(method) do
         for _, argument in ipairs({ "7", '"text"', "{ 1 }" }) do
           local call = "it." .. name .. parameters:gsub("[%w_.]+", argument)
-          local text = try(call)
-          if not text:find("^mine.lua:2: .*call it with a colon") then
+          local text = try(("\n"):rep(count) .. call) -- a line gets only one warning
+          local hint = ("^mine.lua:%d: .*call it with a colon"):format(2 + count)
+          if not text:find(hint) and not warnings[1]:find(hint) then
             table.insert(missed, call .. ": " .. text)
           end
           count = count + 1
@@ -72,6 +77,14 @@ describe("a dot in place of a colon", function()
       node_lab.load_error('require("hearsay.kv").seq.read("total", 0)'), 1, true)
     assert.matches("^mine.lua:3: add is a method",
       start("{}")("function it:add(n) self.sum = n end\nit.add(1)"))
+  end)
+
+  it("never changes an error that a function raises or returns on purpose", function()
+    local try = start('require("hearsay.crdt.g_counter").new()')
+    assert.equal("mine.lua:2: no", try("local M = {} function M.f(self) error('no') end M.f('n0')"))
+    assert.equal("no", try([[local M = {}
+      function M.f(self) error(require("hearsay.errors").new(11, "no")) end M.f("n0")]]))
+    assert.matches("^add: expected a delta", try("error(select(2, it.add('n0', 1)))"))
   end)
 
   it("is not blamed for another error in a function that gets its object", function()
@@ -90,6 +103,15 @@ describe("a colon in place of a dot", function()
       try('node:send("n1", { type = "x" })'))
     assert.matches("^mine.lua:2: on is no method", try('node:on("x", print)'))
     assert.matches("^mine.lua:2: decode is no method", try('it:decode("1")'))
+  end)
+end)
+
+describe("a hint", function()
+  it("does not fail a script that has replaced what the hint uses", function()
+    local try = start('require("hearsay.crdt.g_counter")')
+    assert.equal("no error", (try([[debug, node.log = false, {}
+      it.new("unused")
+      assert(node.idd == nil)]])))
   end)
 end)
 
