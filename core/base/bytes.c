@@ -5,6 +5,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+size_t slice_find(struct slice text, struct slice word)
+{
+  for (size_t at = 0; at + word.length <= text.length; at++)
+    if (text.data[at] == word.data[0] && memcmp(text.data + at, word.data, word.length) == 0)
+      return at;
+  return text.length;
+}
+
 int slice_compare(const void *left, const void *right)
 {
   const struct slice *a = left, *b = right;

@@ -44,6 +44,9 @@ ALWAYS_INLINE uint64_t slice_word(struct slice s)
 /* Byte order, for qsort: both point to a struct slice. */
 int slice_compare(const void *left, const void *right);
 
+/* Returns where a word, which is not empty, first is in a text; or the text's length. */
+size_t slice_find(struct slice text, struct slice word);
+
 /* A buffer that owns its memory. All zeroes is a valid empty buffer. The data
  * is not zero-terminated, and moves when the buffer grows. */
 struct bytes {

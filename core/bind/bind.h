@@ -23,6 +23,10 @@ int bind_terminal(lua_State *L);     /* hearsay.terminal: whether a stream is on
 /* Adds node.claim and its relatives to the table at the top. Raises. */
 void bind_statements(lua_State *L);
 
+/* Writes a script's text to its log, and takes the statements that the script has printed on
+ * purpose. Raises. */
+void bind_print(lua_State *L, struct slice text);
+
 /* Registers the host's modules with require. A node gets only those for scripts. Raises. */
 void bind_modules(lua_State *L);
 

@@ -243,7 +243,7 @@ static int print(lua_State *L)
     luaL_addvalue(&b);
   }
   luaL_pushresult(&b);
-  node_log(node_of(L), bind_check_slice(L, -1));
+  bind_print(L, bind_check_slice(L, -1));
   return 0;
 }
 

@@ -51,6 +51,23 @@ static int state(lua_State *L, enum statement_kind kind, struct slice subject, s
   return 0;
 }
 
+static int is_monitored(lua_State *L)
+{
+  return is_checked(L) || node_of(L)->platform.vtable->monitor != NULL;
+}
+
+/* Hands a measure or the readiness to a platform that takes them. */
+static int report(lua_State *L, enum statement_kind kind, struct slice subject, struct slice value)
+{
+  if (is_checked(L))
+    return state(L, kind, subject, value);
+  const struct platform *p = &node_of(L)->platform;
+  p->vtable->monitor(
+    p->ctx,
+    &(struct statement){.kind = kind, .subject = subject, .value = value, .file = SLICE("")});
+  return 0;
+}
+
 /*** States a fact that no node may ever contradict, also after a restart. The last argument is the
  * value, and the others name the subject. The simulator compares the claims of all nodes. Elsewhere
  * this does nothing.
@@ -122,20 +139,20 @@ static int measure(lua_State *L)
   luaL_checktype(L, 1, LUA_TSTRING);
   const lua_Number value = lua_isnone(L, 2) ? 1 : luaL_checknumber(L, 2);
   figures_measure(&node_of(L)->measures, bind_check_slice(L, 1), value);
-  const struct platform *p = &node_of(L)->platform;
-  if (p->vtable->state == NULL && p->vtable->measure == NULL)
+  if (!is_monitored(L))
     return 0;
   char text[NUMBER_DOUBLE_MAX];
   struct slice number = {text, number_write_double(text, value)};
   if (number.length == 0)
     number = slice_of(isnan(value) ? "nan" : "inf");
-  if (p->vtable->state != NULL)
-    return state(L, STATEMENT_MEASURE, bind_check_slice(L, 1), number);
-  p->vtable->measure(p->ctx, &(struct statement){.kind = STATEMENT_MEASURE,
-                                                 .subject = bind_check_slice(L, 1),
-                                                 .value = number,
-                                                 .file = SLICE("")});
-  return 0;
+  return report(L, STATEMENT_MEASURE, bind_check_slice(L, 1), number);
+}
+
+/* report_serving(part, value): for node.set_serving. The value is "true", or "false" and why. */
+static int report_serving(lua_State *L)
+{
+  const struct slice part = bind_check_slice(L, 1), value = bind_check_slice(L, 2);
+  return is_monitored(L) ? report(L, STATEMENT_SERVING, part, value) : 0;
 }
 
 /* suggest(name, values): for node.worth_trying. The values have commas between them. */
@@ -154,9 +171,14 @@ static int declare(lua_State *L)
 
 void bind_statements(lua_State *L)
 {
-  static const luaL_Reg functions[] = {
-    {"always", always},   {"claim", claim},     {"measure", measure}, {"sometimes", sometimes},
-    {"suggest", suggest}, {"declare", declare}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"always", always},
+                                       {"claim", claim},
+                                       {"measure", measure},
+                                       {"sometimes", sometimes},
+                                       {"suggest", suggest},
+                                       {"declare", declare},
+                                       {"report_serving", report_serving},
+                                       {NULL, NULL}};
   luaL_setfuncs(L, functions, 0);
   lua_pushboolean(L, is_checked(L));
   lua_setfield(L, -2, "is_checked");

@@ -109,25 +109,35 @@ static int wrap(lua_State *L)
   return 1;
 }
 
-/*** Finds a measure in a line of a program's diagnostics.
+/*** Reads a line of a program's diagnostics.
  * @tparam string line
- * @treturn ?string its name; nil if the line has none
- * @treturn ?string its value */
-static int measure(lua_State *L)
+ * @treturn ?string its text for the log; nil if it is only a statement
+ * @treturn ?string the kind of its statement, such as "measure"; nil if it has none
+ * @treturn ?string the subject
+ * @treturn ?string the value */
+static int diagnostic(lua_State *L)
 {
-  struct statement s;
-  if (!statement_read(&s, bind_check_slice(L, 1)) || s.kind != STATEMENT_MEASURE)
-    return 0;
-  lua_pushlstring(L, s.subject.data, s.subject.length);
-  lua_pushlstring(L, s.value.data, s.value.length);
-  return 2;
+  const struct diagnostic d = statement_receive(bind_check_slice(L, 1));
+  if (d.has_text) {
+    lua_pushlstring(L, d.text[0].data, d.text[0].length);
+    lua_pushlstring(L, d.text[1].data, d.text[1].length);
+    lua_concat(L, 2);
+  } else {
+    lua_pushnil(L);
+  }
+  if (!d.has_statement)
+    return 1;
+  lua_pushstring(L, statement_names[d.statement.kind]);
+  lua_pushlstring(L, d.statement.subject.data, d.statement.subject.length);
+  lua_pushlstring(L, d.statement.value.data, d.statement.value.length);
+  return 4;
 }
 
 int bind_live(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"envelope", envelope},
                                        {"is_subject", is_subject},
-                                       {"measure", measure},
+                                       {"diagnostic", diagnostic},
                                        {"wrap", wrap},
                                        {NULL, NULL}};
   luaL_newlib(L, functions);

@@ -26,7 +26,7 @@ struct platform_vtable {
   /* The number of bytes that were sent and are not delivered yet. */
   size_t (*pending)(void *ctx);
 
-  /* Writes one line of diagnostics, given without newline. */
+  /* Writes one line of diagnostics, given without newline. It is never a statement. */
   void (*log)(void *ctx, struct slice line);
 
   /* Opens or creates a file of the node with this id, and locks it. The name may have letters,
@@ -44,8 +44,8 @@ struct platform_vtable {
   /* Takes a statement of the script. NULL where nobody checks them. */
   void (*state)(void *ctx, const struct statement *s);
 
-  /* Takes the script's measures where `state` is NULL. May be NULL too. */
-  void (*measure)(void *ctx, const struct statement *s);
+  /* Takes the script's measures and readiness where `state` is NULL. May be NULL too. */
+  void (*monitor)(void *ctx, const struct statement *s);
 
   /* Hears of an error that the script has not caught. May be NULL. */
   void (*uncaught)(void *ctx);

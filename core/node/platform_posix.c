@@ -44,27 +44,34 @@ static size_t pending(void *ctx)
   return posix_pending(ctx);
 }
 
-/* The descriptor is non-blocking if it shares a pipe with the output. Drops the line if nobody
- * reads for a second: diagnostics must not stop the node. */
-static void log_line(void *ctx, struct slice line)
+/* Ends a line and writes it. The descriptor is non-blocking if it shares a pipe with the output.
+ * Drops the line if nobody reads for a second: diagnostics must not stop the node. */
+static void write_diagnostics(const struct posix *p, struct bytes *line)
 {
   enum { PATIENCE_US = 1000000 };
-  struct posix *p = ctx;
   struct pollfd f = {.fd = p->diagnostics, .events = POLLOUT};
-  struct bytes whole = {0};
   size_t n;
-  if (bytes_append_slice(&whole, line) == 0 && bytes_append_byte(&whole, '\n') == 0)
-    while (system_write(f.fd, bytes_slice(&whole), &n) == EAGAIN &&
+  if (bytes_append_byte(line, '\n') == 0)
+    while (system_write(f.fd, bytes_slice(line), &n) == EAGAIN &&
            system_poll(&f, 1, PATIENCE_US) > 0)
-      bytes_consume(&whole, n);
-  bytes_free(&whole);
+      bytes_consume(line, n);
+}
+
+static void log_line(void *ctx, struct slice text)
+{
+  const struct posix *p = ctx;
+  const int is_parsed = p->vtable.state != NULL || p->vtable.monitor != NULL;
+  struct bytes line = {0};
+  if ((is_parsed ? statement_write_text(text, &line) : bytes_append_slice(&line, text)) == 0)
+    write_diagnostics(p, &line);
+  bytes_free(&line);
 }
 
 static void state(void *ctx, const struct statement *s)
 {
   struct bytes line = {0};
   if (statement_write(s, &line) == 0)
-    log_line(ctx, bytes_slice(&line));
+    write_diagnostics(ctx, &line);
   bytes_free(&line);
 }
 
@@ -104,7 +111,7 @@ struct platform posix_platform(struct posix *p)
   if (getenv(STATEMENT_VARIABLE) != NULL)
     p->vtable.state = state;
   else if (getenv(MEASURES_VARIABLE) != NULL)
-    p->vtable.measure = state;
+    p->vtable.monitor = state;
   return (struct platform){&p->vtable, p};
 }
 

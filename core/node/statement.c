@@ -1,7 +1,12 @@
 #include "node/statement.h"
 
-const char *const statement_names[STATEMENT_KINDS] = {"claim", "always", "sometimes",
-                                                      "try",   "has",    "measure"};
+const char *const statement_names[STATEMENT_KINDS] = {"claim", "always",  "sometimes", "try",
+                                                      "has",   "measure", "serving"};
+
+#define MARKER STATEMENT_MARKER
+#define EQUALS " = "
+#define RECORD "\036"
+#define SEPARATOR "\037"
 
 static struct slice after(struct slice s, size_t count)
 {
@@ -11,15 +16,6 @@ static struct slice after(struct slice s, size_t count)
 static int begins_with(struct slice s, struct slice start)
 {
   return s.length >= start.length && memcmp(s.data, start.data, start.length) == 0;
-}
-
-/* Returns where a word first is, or the length if it is not there. */
-static size_t find(struct slice s, struct slice word)
-{
-  size_t at = 0;
-  while (at < s.length && !(s.data[at] == word.data[0] && begins_with(after(s, at), word)))
-    at++;
-  return at;
 }
 
 static struct slice trim(struct slice s)
@@ -53,7 +49,7 @@ static void read_place(struct statement *s, struct slice prefix)
   while (start > 0 && prefix.data[start - 1] != ' ')
     start--;
   const struct slice file = {prefix.data + start, digits - 1 - start};
-  if (find(file, SLICE(".")) == file.length)
+  if (slice_find(file, SLICE(".")) == file.length)
     return;
   s->file = file;
   for (; digits < end; digits++)
@@ -71,19 +67,15 @@ static struct slice without_zero_fraction(struct slice s)
   return is_whole ? (struct slice){s.data, dot} : s;
 }
 
-int statement_read(struct statement *s, struct slice line)
+/* Reads "KIND SUBJECT", `equals` and "VALUE". Returns whether the text has that form. */
+static int read_parts(struct statement *s, struct slice text, struct slice equals)
 {
-  const struct slice marker = SLICE("hearsay: "), equals = SLICE(" = ");
-  const size_t at = find(line, marker);
-  if (at == line.length)
-    return 0;
-  struct slice rest = after(line, at + marker.length);
-  const struct slice name = {rest.data, find(rest, SLICE(" "))};
+  const struct slice name = {text.data, slice_find(text, SLICE(" "))};
   int kind = 0;
   while (kind < STATEMENT_KINDS && !slice_equal(name, slice_of(statement_names[kind])))
     kind++;
-  rest = after(rest, name.length);
-  const size_t split = find(rest, equals);
+  const struct slice rest = after(text, name.length);
+  const size_t split = slice_find(rest, equals);
   if (kind == STATEMENT_KINDS || split == rest.length)
     return 0;
   *s = (struct statement){.kind = (enum statement_kind)kind,
@@ -92,30 +84,68 @@ int statement_read(struct statement *s, struct slice line)
                           .file = SLICE("")};
   if (kind == STATEMENT_CLAIM)
     s->value = without_zero_fraction(s->value);
-  read_place(s, (struct slice){line.data, at});
   return 1;
 }
 
-/* Appends text without control characters. Doubles each "=" of a subject, so that the first " = "
- * of a line is the one before the value. */
-static int append_flat(struct bytes *to, struct slice text, int is_subject)
+int statement_read(struct statement *s, struct slice line)
 {
-  if (bytes_reserve(to, 2 * text.length) != 0)
-    return -1;
-  for (size_t i = 0; i < text.length; i++) {
-    to->data[to->length++] = (char)((unsigned char)text.data[i] < ' ' ? ' ' : text.data[i]);
-    if (is_subject && text.data[i] == '=')
-      to->data[to->length++] = '=';
+  const size_t at = slice_find(line, SLICE(MARKER));
+  if (at == line.length || !read_parts(s, after(line, at + strlen(MARKER)), SLICE(EQUALS)))
+    return 0;
+  read_place(s, (struct slice){line.data, at});
+  return s->kind != STATEMENT_SERVING;
+}
+
+struct diagnostic statement_receive(struct slice line)
+{
+  struct diagnostic d = {.has_text = 1, .text = {line, SLICE("")}};
+  if (slice_find(line, SLICE(MARKER)) == line.length)
+    return d;
+  const size_t text = slice_find(line, SLICE(SEPARATOR MARKER));
+  const size_t record = slice_find(line, SLICE(RECORD MARKER));
+  if (text < record) {
+    d.text[0].length = text;
+    d.text[1] = after(line, text + strlen(SEPARATOR));
+  } else if (record < text) {
+    d.has_statement = read_parts(&d.statement, after(line, record + strlen(RECORD MARKER)),
+                                 SLICE(SEPARATOR EQUALS));
+    d.has_text = !d.has_statement;
+    read_place(&d.statement, (struct slice){line.data, record});
+  } else {
+    d.has_statement = statement_read(&d.statement, line);
   }
+  return d;
+}
+
+/* Appends text with spaces in place of control characters. */
+static int append_flat(struct bytes *to, struct slice text)
+{
+  if (bytes_reserve(to, text.length) != 0)
+    return -1;
+  for (size_t i = 0; i < text.length; i++)
+    to->data[to->length++] = (char)((unsigned char)text.data[i] < ' ' ? ' ' : text.data[i]);
   return 0;
 }
 
 int statement_write(const struct statement *s, struct bytes *to)
 {
   const int has_failed =
-    append_flat(to, s->file, 0) != 0 ||
-    bytes_format(to, ":%d: hearsay: %s ", s->line, statement_names[s->kind]) != 0 ||
-    append_flat(to, s->subject, 1) != 0 || bytes_append_slice(to, SLICE(" = ")) != 0 ||
-    append_flat(to, s->value, 0) != 0;
+    append_flat(to, s->file) != 0 ||
+    bytes_format(to, ":%d: " RECORD MARKER "%s ", s->line, statement_names[s->kind]) != 0 ||
+    append_flat(to, s->subject) != 0 || bytes_append_slice(to, SLICE(SEPARATOR EQUALS)) != 0 ||
+    append_flat(to, s->value) != 0;
   return has_failed ? -1 : 0;
+}
+
+int statement_write_text(struct slice text, struct bytes *to)
+{
+  for (size_t at; (at = slice_find(text, SLICE(MARKER))) < text.length;) {
+    const struct slice rest = after(text, at);
+    const struct slice to_end_of_line = {rest.data, slice_find(rest, SLICE("\n"))};
+    if (bytes_append(to, text.data, at) != 0 || bytes_append_slice(to, SLICE(SEPARATOR)) != 0 ||
+        bytes_append_slice(to, to_end_of_line) != 0)
+      return -1;
+    text = after(rest, to_end_of_line.length);
+  }
+  return bytes_append_slice(to, text);
 }

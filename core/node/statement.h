@@ -9,16 +9,24 @@
  *     hearsay: try SUBJECT = A,B,C       these values of a parameter are worth trying
  *     hearsay: has disk = true           the node keeps its state on disk, and survives a kill
  *     hearsay: has topology = NAME       the node sends along this built-in graph
- *     hearsay: measure SUBJECT = 12.5    one more number of this measure */
+ *     hearsay: measure SUBJECT = 12.5    one more number of this measure
+ *
+ * A script in a process of its own has one pipe for its statements and its log, since that passes
+ * through wrappers and engines. Control bytes keep the two apart:
+ *
+ *     FILE:LINE: <RS>hearsay: KIND SUBJECT<US> = VALUE    a record: a statement, never in the log
+ *     ..<US>hearsay: ..                                   text of the log, never a statement */
 #ifndef HEARSAY_NODE_STATEMENT_H
 #define HEARSAY_NODE_STATEMENT_H
 
 #include "base/bytes.h"
 
+#define STATEMENT_MARKER "hearsay: "
+
 /* The simulator sets this environment variable for the processes that it starts. */
 #define STATEMENT_VARIABLE "HEARSAY_FACTS"
 
-/* ./live sets this one. It reads only the measures. */
+/* ./live sets this one. It reads only the measures and the readiness. */
 #define MEASURES_VARIABLE "HEARSAY_MEASURES"
 
 enum statement_kind {
@@ -28,6 +36,7 @@ enum statement_kind {
   STATEMENT_TRY,
   STATEMENT_HAS,
   STATEMENT_MEASURE,
+  STATEMENT_SERVING, /* only in records. The subject is a part of the script */
   STATEMENT_KINDS
 };
 
@@ -36,18 +45,33 @@ extern const char *const statement_names[STATEMENT_KINDS];
 struct statement {
   enum statement_kind kind;
   struct slice subject;
-  struct slice value; /* of always and sometimes: "true" or "false", and then any details */
-  struct slice file;  /* of the source code; may be empty */
+  struct slice
+    value;           /* of always, sometimes and serving: "true" or "false", and then any details */
+  struct slice file; /* of the source code; may be empty */
   int line;
 };
 
-/* Whether the condition of an always or a sometimes is true. */
+/* Whether the condition of an always, a sometimes or a serving is true. */
 int statement_holds(const struct statement *s);
 
-/* Finds a statement in a line. Returns 1 with `s` pointing into the line, or 0 if it has none. */
+/* Finds a statement in a plain line. Returns 1 with `s` pointing into the line, or 0 if it has
+ * none. */
 int statement_read(struct statement *s, struct slice line);
 
-/* Appends the line of a statement, without newline. Returns 0, or -1 on out of memory. */
+/* A line of a process's diagnostics. It points into that line. */
+struct diagnostic {
+  int has_statement, has_text; /* a plain line may have both */
+  struct statement statement;
+  struct slice text[2]; /* for the log: the line, without the byte that marks it as text */
+};
+
+struct diagnostic statement_receive(struct slice line);
+
+/* Appends the record of a statement, without newline. Returns 0, or -1 on out of memory. */
 int statement_write(const struct statement *s, struct bytes *to);
+
+/* Appends lines of a log so that statement_receive finds no statement in them. Returns 0, or -1 on
+ * out of memory. */
+int statement_write_text(struct slice text, struct bytes *to);
 
 #endif

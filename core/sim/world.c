@@ -460,20 +460,16 @@ static void shorten_log(struct member *m)
       borders[i] = borders[i] > from ? borders[i] - (from - to) : to;
 }
 
-void world_take_diagnostics(struct member *m, struct slice line)
+/* Stores a line that comes in two parts. */
+static void take_log(struct member *m, struct slice head, struct slice tail)
 {
-  struct statement s;
-  if (statement_read(&s, line)) {
-    world_take_statement(m, &s);
-    if (s.kind == STATEMENT_HAS) /* an engine may have written it, and not the program */
-      return;
-  }
   const int was_excused = m->disk.log_borders.length / sizeof m->log.length % 2 == 1;
   if (has_excuse(m) != was_excused &&
       bytes_append(&m->disk.log_borders, &m->log.length, sizeof m->log.length) != 0)
     return;
-  const struct log_mark mark = {m->world->schedule.now_us, m->log.length, line.length};
-  if (bytes_append_slice(&m->log, line) != 0)
+  const struct log_mark mark = {m->world->schedule.now_us, m->log.length,
+                                head.length + tail.length};
+  if (bytes_append_slice(&m->log, head) != 0 || bytes_append_slice(&m->log, tail) != 0)
     return;
   (void)bytes_append_byte(&m->log, '\n');
   if (m->log_head >= LOG_HEAD_BYTES) {
@@ -483,6 +479,21 @@ void world_take_diagnostics(struct member *m, struct slice line)
   m->log_head = m->log.length;
   if (m->world->network.journal != NULL && m->log_marks.length < LOG_HEAD_BYTES)
     (void)bytes_append(&m->log_marks, &mark, sizeof mark);
+}
+
+void world_take_log(struct member *m, struct slice line)
+{
+  take_log(m, line, SLICE(""));
+}
+
+void world_take_diagnostics(struct member *m, struct slice line)
+{
+  const struct diagnostic d = statement_receive(line);
+  if (d.has_statement)
+    world_take_statement(m, &d.statement);
+  /* An engine may have written a "has", and not the program. */
+  if (d.has_text && !(d.has_statement && d.statement.kind == STATEMENT_HAS))
+    take_log(m, d.text[0], d.text[1]);
 }
 
 /* Many programs read lines into a buffer of a fixed size, and fail on a longer one. */

@@ -116,8 +116,11 @@ int world_run(struct world *w, int64_t until_us, const int *stop, struct error *
 /* Checks a statement of a member against those of all members, or records its number. */
 void world_take_statement(struct member *m, const struct statement *s);
 
-/* Stores a line of a member's diagnostics, given without newline, and takes the statement in it.
- * Keeps the first 32 MiB, and at least the last MiB. */
+/* Stores a line of a member's log, given without newline. Keeps the first 32 MiB, and at least the
+ * last MiB. */
+void world_take_log(struct member *m, struct slice line);
+
+/* Takes a line of a program's standard error: a statement, a line of its log, or both. */
 void world_take_diagnostics(struct member *m, struct slice line);
 
 /* Appends the line that is being delivered, as Maelstrom writes it: with its id in front. Returns

@@ -23,8 +23,8 @@ local node = require "hearsay.core"
 local parameters = require "hearsay.parameters"
 
 local core_rpc, core_log, suggest = node.rpc, node.log, node.suggest
-local is_checked = node.is_checked
-dispatch.declare, node.declare, node.suggest = node.declare, nil, nil
+local is_checked, report_serving = node.is_checked, node.report_serving
+dispatch.declare, node.declare, node.suggest, node.report_serving = node.declare, nil, nil, nil
 
 rawset(_G, "print", core_log) -- standard output is the network
 
@@ -196,6 +196,34 @@ function node.log(format, ...)
   local _, used = tostring(format):gsub("%%%%", ""):gsub("%%", "")
   local text = results("log", pcall(string.format, format, ...))
   core_log(text, select(used + 1, ...))
+end
+
+local outages = {} -- by part: why it does not serve
+
+--- Says whether this node can serve its clients. While it cannot, `./live status` shows it as
+-- unavailable, with the reason. Its handlers still get all requests. Each change is logged, and a
+-- call that changes nothing is cheap.
+--
+--     node.set_serving(false, "the index is being rebuilt")
+-- @tparam boolean is_serving
+-- @tparam[opt] string why it does not serve
+-- @tparam[opt="script"] string part who says so. The node serves while all its parts do
+function node.set_serving(is_serving, why, part)
+  part = part or "script"
+  if type(is_serving) ~= "boolean" or type(why or "") ~= "string" or type(part) ~= "string" then
+    error("node.set_serving: expected true or false, and then strings", 2)
+  end
+  local outage = not is_serving and (why or "no reason given") or nil
+  if outages[part] == outage then
+    return
+  end
+  outages[part] = outage
+  report_serving(part, outage and "false " .. outage or "true")
+  if outage then
+    core_log("does not serve: " .. outage)
+  elseif not next(outages) then
+    core_log("serves again")
+  end
 end
 
 --- Random numbers, as math.random. In the simulator the same seed gives the same numbers.

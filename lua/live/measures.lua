@@ -2,7 +2,6 @@
 -- @module live.measures
 
 local json = require "hearsay.json"
-local live = require "live.core"
 local machine = require "hearsay.machine"
 
 local MOST_NAMES, NAME_BYTES = 200, 100 -- so that a status fits a message
@@ -43,12 +42,11 @@ function Measures:add_name(name)
   return self.by_name[name]
 end
 
---- Takes a line of the program's diagnostics.
----@param line string
----@return boolean is_measure
-function Measures:take(line)
-  local name, text = live.measure(line)
-  local value = name and tonumber(text)
+---@param name string
+---@param text string its value
+---@return boolean is_number
+function Measures:take(name, text)
+  local value = tonumber(text)
   if not value or math.abs(value) == math.huge then
     return text == "inf" or text == "nan"
   end

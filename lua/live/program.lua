@@ -3,15 +3,18 @@
 
 local children = require "live.child"
 local json = require "hearsay.json"
+local layout = require "cli.layout"
 local live = require "live.core"
 local machine = require "hearsay.machine"
 local measures = require "live.measures"
 local proc = require "live.proc"
+local sorted = require "hearsay.sorted"
 
 local INIT_TIMEOUT = 10 -- seconds
 local STALL = 5 -- seconds without reading, after which a program is not ready
 local FULL_BYTES = 16 << 20 -- of unread input. Then clients are refused
 local MOST_BYTES = 32 << 20 -- then the messages of other nodes are dropped too
+local OUTAGE_COLUMNS = 1000 -- so that a status fits a message
 
 local programs = { INIT = "live" } -- who sends init
 
@@ -22,6 +25,7 @@ local programs = { INIT = "live" } -- who sends init
 ---@field connection table
 ---@field log live.Log
 ---@field measures live.Measures of its current run
+---@field outages table<string, string> why each part of its script does not serve
 ---@field has_answered boolean whether this run has answered init
 ---@field has_run boolean whether any has
 ---@field unread integer bytes
@@ -38,8 +42,8 @@ Program.__index = Program
 function programs.new(command, seat, ids, log)
   return setmetatable({ id = seat.id, ids = ids, connection = seat.cluster.connection, log = log,
     child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
-    measures = measures.new(log), has_answered = false, has_run = false, unread = 0, read = 0,
-    read_at = 0 }, Program)
+    measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
+    read = 0, read_at = 0 }, Program)
 end
 
 --- The longest message, for hearsay.flow. Only a script is told: another program may refuse an
@@ -61,6 +65,7 @@ function Program:start()
   local ok, why = self.child:start()
   if ok then
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
+    self.outages = {}
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       all_started_in = self:max_line() and 0 } })) -- NATS does not mind a node that is not there
@@ -102,10 +107,23 @@ end
 function Program:take_diagnostics()
   local process = assert(self.child.process)
   for line in process.err, process do
-    if not self.measures:take(line) then
-      self.log:say(line)
+    local text, kind, subject, value = live.diagnostic(line)
+    if kind == "serving" then
+      self.outages[subject] = value:match("^false ?(.*)")
+    elseif not (kind == "measure" and self.measures:take(subject, value)) and text then
+      self.log:say(text)
     end
   end
+end
+
+--- Why the script does not serve, as it has told `node.set_serving`.
+---@return string? why nil if it serves
+function Program:outage()
+  local reasons = {}
+  for i, part in ipairs(sorted.keys(self.outages)) do
+    reasons[i] = self.outages[part]
+  end
+  return reasons[1] and layout.cut(layout.clean(table.concat(reasons, "; ")), OUTAGE_COLUMNS)
 end
 
 --- Notes how far the running program has read.
@@ -123,7 +141,7 @@ function Program:watch(now)
   return nil
 end
 
----@return "down"|"starting"|"stalled"|"overloaded"|"ready"
+---@return "down"|"starting"|"stalled"|"unavailable"|"overloaded"|"ready"
 function Program:state()
   if not self.child.process then
     return "down"
@@ -131,6 +149,8 @@ function Program:state()
     return "starting"
   elseif self.unread > 0 and machine.now() > self.read_at + STALL then
     return "stalled"
+  elseif next(self.outages) then
+    return "unavailable"
   end
   return self.unread >= FULL_BYTES and "overloaded" or "ready"
 end

@@ -105,7 +105,8 @@ local function survey(cluster, seconds)
       node.type, node.node_ids, node.has_run = nil, nil, nil
     end
     if not node.is_ready then
-      table.insert(problems, ("%s is %s"):format(id, node.state))
+      table.insert(problems, ("%s is %s%s"):format(id, node.state,
+        node.why and ": " .. node.why or ""))
     end
     nodes[i] = node
   end

@@ -121,7 +121,25 @@ local MEASURE_METRICS = {
 ---@param value string?
 ---@return string
 local function label(name, value)
-  return (',%s="%s"'):format(name, (value or ""):gsub('[\\"]', "\\%0"):gsub("%c", " "))
+  local text = layout.clean((value or ""):gsub("%c", " "))
+  return (',%s="%s"'):format(name, text:gsub('[\\"]', "\\%0"))
+end
+
+-- Two names may differ only in characters that a label leaves out, and a collector refuses a file
+-- that has a series twice. So later ones get a number.
+---@param list table[] measures
+---@return string[] labels
+local function name_labels(list)
+  local labels, is_taken = {}, {}
+  for i, measure in ipairs(list) do
+    local text, number = label("name", measure.name), 1
+    while is_taken[text] do
+      number = number + 1
+      text = label("name", ("%s (%d)"):format(measure.name, number))
+    end
+    labels[i], is_taken[text] = text, true
+  end
+  return labels
 end
 
 ---@param survey live.Survey
@@ -158,8 +176,8 @@ function views.prometheus(survey)
   end
   for _, metric in ipairs(MEASURE_METRICS) do
     of_nodes(metric[1], metric[3], function(node, add)
-      for _, measure in ipairs(node.measures or {}) do
-        add(label("name", measure.name), measure[metric[2]])
+      for i, name in ipairs(name_labels(node.measures or {})) do
+        add(name, node.measures[i][metric[2]])
       end
     end)
   end

@@ -65,6 +65,16 @@ function node.rpc(dest, body, timeout) end
 ---@param ... any values for the format; any further ones follow, as with print
 function node.log(format, ...) end
 
+---Says whether this node can serve its clients. While it cannot, `hearsay live status` shows it as
+---unavailable, with the reason. Its handlers still get all requests. Each change is logged, and a
+---call that changes nothing is cheap.
+---
+---    node.set_serving(false, "the index is being rebuilt")
+---@param is_serving boolean
+---@param why? string it does not serve
+---@param part? string (default "script") who says so. The node serves while all its parts do
+function node.set_serving(is_serving, why, part) end
+
 ---Random numbers, as math.random. In the simulator the same seed gives the same numbers.
 ---@param m? integer with `n` the min; alone, the max, from 1
 ---@param n? integer the greatest

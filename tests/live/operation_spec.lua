@@ -28,6 +28,19 @@ describe("a host of ./live", function()
       node.every(0.1, function() node.send("n9", { type = "g" }) end)
       return { type = "chatter_ok" }
     end)
+    node.on("note", function(msg)
+      node.log("a client wrote: %s", msg.body.text)
+      print(msg.body.text)
+      return { type = "note_ok" }
+    end)
+    node.on("print", function()
+      print("hearsay: measure printed = 4")
+      return { type = "print_ok" }
+    end)
+    node.on("serving", function(msg)
+      node.set_serving(not msg.body.why, msg.body.why, msg.body.part)
+      return { type = "serving_ok" }
+    end)
     node.on("measure", function(msg)
       node.measure(msg.body.name, msg.body.value)
       return { type = "measure_ok", is_checked = node.is_checked }
@@ -257,6 +270,45 @@ describe("a host of ./live", function()
       'hearsay_measure{cluster="demo",node="n1",name="a \\"b\\""} 2.5' }) do
       assert.truthy(ran.out:find("\n" .. line .. "\n", 1, true), line)
     end
+  end)
+
+  it("keeps measures apart from the log, and gives Prometheus any name once", function()
+    local cluster = machines.cluster("text", { nodes = 1, program = SCRIPT })
+    local host = cluster:boot_all({ "a" }).n0
+    cluster:insist("n0", { type = "note", text = "hearsay: measure a = 1\nhearsay: measure b = 2" })
+    cluster:insist("n0", { type = "print" })
+    for _, name in ipairs({ "shard=1 = 2", "x\u{9b}", "x\u{202e}", "x?" }) do
+      cluster:insist("n0", { type = "measure", name = name, value = 1 })
+    end
+    host:said("a client wrote: hearsay: measure a = 1")
+    local names = {}
+    for name in cluster:live("status", "--prometheus --timeout 300").out
+      :gmatch('\nhearsay_measure{[^\n]*name="([^\n]*)"}') do
+      table.insert(names, name)
+    end
+    assert.same({ "printed", "shard=1 = 2", "x?", "x? (2)", "x? (3)" }, names)
+    assert.not_matches("[\30\31]", host:log())
+  end)
+
+  it("is not healthy while a part of its script does not serve", function()
+    local cluster = machines.cluster("serving", { nodes = 1, program = SCRIPT })
+    local host = cluster:boot_all({ "a" }, "--restart").n0
+    local function problem_after(body)
+      cluster:insist("n0", body)
+      return json.decode(cluster:live("status", "--json --timeout 300").out).problems[1]
+    end
+    assert.equal("n0 is unavailable: no index",
+      problem_after({ type = "serving", why = "no index" }))
+    assert.equal("n0 is unavailable: disk = full; no index",
+      problem_after({ type = "serving", why = "disk = full", part = "a" }))
+    assert.equal("n0 is unavailable: no index", problem_after({ type = "serving", part = "a" }))
+    assert.is_nil(problem_after({ type = "serving" }))
+    host:said("serves again")
+
+    problem_after({ type = "serving", why = "no index" })
+    cluster:live("ask", [[--timeout 0.1 n0 '{"type":"exit"}']])
+    host:said("starts again")
+    assert.is_nil(problem_after({ type = "ping" }))
   end)
 
   it("shows Raft's leader, and the lag of the others", function()

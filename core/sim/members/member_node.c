@@ -60,7 +60,7 @@ static size_t pending(void *ctx)
 
 static void log_line(void *ctx, struct slice line)
 {
-  world_take_diagnostics(&((struct virtual_node *)ctx)->member, line);
+  world_take_log(&((struct virtual_node *)ctx)->member, line);
 }
 
 static void state(void *ctx, const struct statement *s)

@@ -50,12 +50,39 @@ TEST(a_written_statement_is_one_line_with_the_same_value)
 {
   const struct statement s = {STATEMENT_CLAIM, SLICE("a = b"), SLICE("1\n2"), SLICE("x.lua"), 5};
   struct bytes line = {0};
-  struct statement again;
   assert_int_equal(statement_write(&s, &line), 0);
-  assert_int_equal(statement_read(&again, bytes_slice(&line)), 1);
-  assert_slice(again.value, "1 2");
-  assert_slice(again.file, "x.lua");
+  const struct diagnostic again = statement_receive(bytes_slice(&line));
+  assert_true(again.has_statement && !again.has_text);
+  assert_slice(again.statement.subject, "a = b");
+  assert_slice(again.statement.value, "1 2");
+  assert_slice(again.statement.file, "x.lua");
   bytes_free(&line);
+}
+
+TEST(text_of_a_log_is_never_a_statement_and_arrives_unchanged)
+{
+  static const char *const texts[] = {"",
+                                      "plain",
+                                      "hearsay: claim a = 1",
+                                      "hearsay: hearsay: has a = 1",
+                                      "x \036hearsay: claim a\037 = 1",
+                                      "\037hearsay: claim a = 1"};
+  for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+    struct bytes sent = {0}, got = {0};
+    assert_int_equal(statement_write_text(slice_of(texts[i]), &sent), 0);
+    const struct diagnostic d = statement_receive(bytes_slice(&sent));
+    assert_true(d.has_text && !d.has_statement);
+    assert_int_equal(bytes_append_slice(&got, d.text[0]) | bytes_append_slice(&got, d.text[1]), 0);
+    assert_slice(bytes_slice(&got), texts[i]);
+    bytes_free(&sent);
+    bytes_free(&got);
+  }
+}
+
+TEST(only_a_record_says_that_a_node_does_not_serve)
+{
+  assert_false(statement_receive(SLICE("hearsay: serving a = false")).has_statement);
+  assert_true(statement_receive(SLICE("\036hearsay: serving a\037 = false")).has_statement);
 }
 
 TEST(facts_keep_the_first_contradiction)

@@ -67,9 +67,38 @@ describe("a fact", function()
     assert.matches("the owner is n1, at main.go:9; but n0", run.problems[1].text)
   end)
 
+  for _, mode in ipairs({ "", "--real-time --rate 50 --time-limit 0.3" }) do
+    local options = (mode == "" and SHORT or "-w echo --node-count 2 ") .. "--strict " .. mode
+    local tag = mode == "" and "" or ", in real time #slow"
+
+    it("is never text that the script only passes on" .. tag, function()
+      local text = '("HEARSAY: ALWAYS NO = FALSE"):lower()'
+      bench.valid(echoing(([[local text = %s
+        print(text) node.log(text) node.log("got %%s", text) print("one\n" .. text)
+        pcall(error, text) node.sometimes(true, "a\n" .. text)]]):format(text)), options)
+      bench.valid(echoing(([[print("hearsay: always yes = true")
+        node.log("got %%s", %s) print("one\n" .. %s)]]):format(text, text)), options)
+    end)
+
+    it("is a line that the script's code spells out" .. tag, function()
+      for _, code in ipairs({ 'print("hearsay: always no = false")',
+        'node.log("hearsay: %s %s = %s", "always", "no", false)',
+        'node.log("[%s] hearsay: always no = false", node.id)',
+        'local function line(s) return "hearsay: " .. s end print(line("always no = false"))',
+        'io.stderr:write("hearsay: always yes = true\\n", "hearsay: always no = false\\n")' }) do
+        assert.matches('^breaks the rule "no"', bench.run(echoing(code), options).problems[1].text)
+      end
+    end)
+  end
+
   it("is checked in real time, too", function()
     local run = bench.run(RIVALS, SHORT .. "--strict --real-time --rate 50")
     assert.matches("^the leader of term 1 is n%d for", run.problems[1].summary)
+  end)
+
+  it("gives no message a metatable that the script could see #slow", function()
+    bench.valid(echoing("assert(not getmetatable(msg.body) and not getmetatable(node))"),
+      "-w echo --node-count 1 --strict --real-time --rate 50 --time-limit 0.3")
   end)
 
   it("costs a node outside the simulator no output", function()
