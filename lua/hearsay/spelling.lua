@@ -1,50 +1,56 @@
---- Lets scripts write `neighbors` for an object's field `neighbours`.
+--- Lets scripts write `neighbors` for the field `neighbours` of an object that the library has
+--- made. Never use it on a user's table.
+
+local dispatch = require "hearsay.dispatch"
+local node = require "hearsay"
 
 local spelling = {}
 
----@param fields table
----@return table
-local function copy(fields)
-  local result = {}
-  for key, value in next, fields do
-    result[key] = value
+-- Before init, any string may be a node's id.
+---@param value any
+---@return boolean
+local function is_list_of_nodes(value)
+  if type(value) ~= "table" or rawget(value, 1) == nil then
+    return false
   end
-  return result
+  for key, id in next, value do
+    if math.type(key) ~= "integer" or type(id) ~= "string"
+      or node.ids and not dispatch.place_of(id) then
+      return false
+    end
+  end
+  return true
 end
 
---- Makes `object.neighbors` read and write `object.neighbours`. It leaves an object alone that has
---- its own `neighbors`, or a protected metatable.
+--- Makes `object.neighbors` read `object.neighbours`, until the script stores something under that
+--- name: then the field is the script's own.
 ---@generic T: table
 ---@param object T
----@param class? table a metatable in place of the object's own
+---@param is_settable? boolean whether a list of nodes in `neighbors` sets `neighbours` instead
+---@param watcher? table the metatable for other reads, from dispatch.watcher; else the object's
 ---@return T object
-function spelling.alias(object, class)
-  class = class or getmetatable(object) or {}
-  if type(class) ~= "table" or class.__metatable or rawget(object, "neighbors") ~= nil then
-    return object
-  end
-  local own, index, new_index = copy(class), class.__index, class.__newindex
-  local methods = type(index) == "table" and copy(index) or {} -- so that a call finds them at once
-  own.__index = setmetatable(methods, { __index = function(_, key)
-    if key == "neighbors" then
-      return object.neighbours
-    elseif type(index) == "function" then
-      return index(object, key)
-    end
-    return index and index[key]
-  end })
-  function own.__newindex(_, key, value)
-    if key == "neighbors" then
-      object.neighbours = value
-    elseif type(new_index) == "function" then
-      new_index(object, key, value)
-    elseif new_index then
-      new_index[key] = value
-    else
-      rawset(object, key, value)
-    end
-  end
-  return setmetatable(object, own)
+function spelling.alias(object, is_settable, watcher)
+  local index = (watcher or getmetatable(object) or {}).__index
+  local is_own = false
+  return setmetatable(object, {
+    __hearsay_watch = watcher and true,
+    __index = function(_, key)
+      if key == "neighbors" and not is_own then
+        return object.neighbours
+      elseif type(index) == "function" then
+        return index(object, key)
+      end
+      return index and index[key]
+    end,
+    __newindex = function(_, key, value)
+      if key == "neighbors" and not is_own and is_settable and is_list_of_nodes(value) then
+        object.neighbours = value
+      else
+        is_own = is_own or key == "neighbors"
+        rawset(object, key, value)
+      end
+    end,
+  })
 end
 
 return spelling

@@ -251,13 +251,17 @@ function topology.build(name, ids, ...)
   return builder(ids, ...)
 end
 
+local function given_neighbours(message, id)
+  expect.that("topology.neighbours", type(id) == "string", "a node's id", id)
+  return require("hearsay.given_neighbours")(message, id)
+end
+
 --- Returns the neighbours that a topology message suggests for a node.
 -- @tparam table message the message, its body, or the topology in it
 -- @tparam string id a node id
 -- @treturn {string,...} neighbour ids; empty if the message names none
 function topology.neighbours(message, id)
-  expect.that("topology.neighbours", type(id) == "string", "a node's id", id)
-  return require("hearsay.given_neighbours")(message, id)
+  return given_neighbours(message, id)
 end
 
 --- The same as `neighbours`.
@@ -265,7 +269,7 @@ end
 -- @tparam string id
 -- @treturn {string,...}
 function topology.neighbors(message, id)
-  return topology.neighbours(message, id)
+  return given_neighbours(message, id)
 end
 
 --- The number of hops from one node to each node.

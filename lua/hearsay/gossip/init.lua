@@ -56,7 +56,8 @@ local gossip = {}
 -- @tfield seen values all values that this node has
 -- @tfield {string,...} neighbours node ids, for all policies but hub and direct; may be set at any
 --   time, and until then all other nodes are neighbours. The option `topology` sets them first,
---   so what the handler of the topology message sets wins. `neighbors` is the same field
+--   so what the handler of the topology message sets wins. With a built-in policy, `neighbors`
+--   is a second name for it, until you store something there that is no list of nodes
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
@@ -136,7 +137,7 @@ function gossip.start(options)
   if spread.policy_without_star then
     dispatch.declare("policy without a star", spread.policy_without_star)
   end
-  graph.follow(spelling.alias(spread), wanted)
+  graph.follow(name and spelling.alias(spread, true) or spread, wanted)
   return is_durable and make_durable(spread, policy) or spread
 end
 
@@ -154,7 +155,7 @@ function gossip.graph(topology)
   if wrong then
     error("gossip.graph: " .. wrong, 2)
   end
-  local found = spelling.alias({ neighbours = {} }, dispatch.watcher("graph"))
+  local found = spelling.alias({ neighbours = {} }, true, dispatch.watcher("graph"))
   node.on_init(function() found.neighbours = node.peers end)
   graph.follow(found, wanted)
   return found

@@ -119,8 +119,16 @@ describe("neighbors", function()
     'require("hearsay.gossip").start { policy = "flood", topology = "line" }',
     'require("hearsay.gossip").start { policy = "batch", topology = "line", durable = true }',
     'require("hearsay.gossip").graph("line")',
-    'require("hearsay.membership").start()',
   }) do
+    it("is the script's own field once it holds no list of nodes, in " .. start, function()
+      local nodes = node_lab.start("local it = " .. start .. [[ node.on("go", function()
+        it.neighbors = {}
+        it.neighbors = { "n0" }
+        return { type = "go_ok", lists = { it.neighbours, it.neighbors } }
+      end)]], { nodes = 2, strict = true })
+      assert.same({ { "n1" }, { "n0" } }, nodes:ask("n0", { type = "go" }).lists)
+    end)
+
     it("is the same field as neighbours, in " .. start, function()
       local nodes = node_lab.start("local it = " .. start .. [[ node.on("go", function()
         local before = it.neighbors
@@ -131,6 +139,17 @@ describe("neighbors", function()
       assert.same({ { "n1" }, { "n0" }, { "n0" } }, nodes:ask("n0", { type = "go" }).lists)
     end)
   end
+
+  it("reads a partial view, and never replaces it", function()
+    local nodes = node_lab.start([[local it = require("hearsay.membership").start()
+      node.on("go", function()
+        local before = it.neighbors
+        it.neighbors = { "n0" }
+        return { type = "go_ok", lists = { before, it.neighbours, it.neighbors } }
+      end)]], { nodes = 2, strict = true })
+    nodes:run(3)
+    assert.same({ { "n1" }, { "n1" }, { "n0" } }, nodes:ask("n0", { type = "go" }).lists)
+  end)
 
   it("is the same function as neighbours, in hearsay.topology", function()
     local topology = require "hearsay.topology"
