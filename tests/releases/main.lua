@@ -14,7 +14,7 @@ local shell = dofile("tests/cli/shell.lua")
 local stored = dofile("tests/releases/stored.lua")
 
 local CHECKS = { "names", "options", "topics", "scripts", "examples", "copies", "policies",
-  "shrunk", "disks", "runs", "links", "buckets", "hosts" }
+  "shrunk", "disks", "runs", "links", "buckets", "hosts", "styles" }
 
 local only, one_commit = arg[1] or "", arg[2]
 

@@ -1,0 +1,17 @@
+-- Has a global `debug` of its own, and returns the error of a call without its colon.
+--: nodes 1
+--: n0 put {"value":1}
+--: n0 slip
+--: process
+-- luacheck: globals debug
+local g_counter = require "hearsay.crdt.g_counter"
+local node = require "hearsay"
+
+debug = false
+
+node.on("put", function(msg)
+  local counter = g_counter.new()
+  counter:add(node.id, msg.body.value)
+  return { type = "put_ok", total = counter:value(), plain = getmetatable(msg.body) == nil }
+end)
+node.on("slip", function() return g_counter.new().add(node.id, 1) end)
