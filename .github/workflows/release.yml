@@ -5,6 +5,8 @@ on:
 permissions:
   contents: read
 jobs:
+  full:
+    uses: ./.github/workflows/full.yml
   linux:
     strategy:
       matrix:
@@ -39,7 +41,7 @@ jobs:
           name: macos
           path: build/dist/*.tar.gz
   publish:
-    needs: [linux, macos]
+    needs: [full, linux, macos]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

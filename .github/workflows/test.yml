@@ -2,15 +2,11 @@ name: test
 on: [push, pull_request]
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        lane: [early, specs, waits, spare, alone] # see .ci/run
     runs-on: ubuntu-latest
     container:
       image: debian:12
       options: --security-opt seccomp=unconfined # for the supervisor
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
       - uses: actions/checkout@v4
@@ -21,7 +17,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ matrix.lane }}
+      - run: .ci/run
   arm64:
     runs-on: ubuntu-24.04-arm
     container:

@@ -1,15 +1,17 @@
--- .ci/run, in a folder where make and the installers are stand-ins.
+-- .ci/run, in a repository where make and the installers are stand-ins.
 
 local shell = dofile("tests/cli/shell.lua")
 
 local MAKE = [[
 #!/bin/sh
+echo "$1" >>build/made
 case $1 in
-test) echo "3 passed, 2 failed" && exit 2 ;;
-soak) exit 2 ;;
-cross) sleep 100 ;;
-libraries) until [ -e linted ]; do sleep 0.05; done; echo "1 passed, 0 failed" ;;
-lint) touch linted && echo "5 passed, 0 failed" ;;
+counted) echo "3 passed, 2 failed" && exit 2 ;;
+broken) exit 2 ;;
+flaky) [ -e build/mended ] || exit 2 ;;
+endless) sleep 100 ;;
+waiting) until [ -e build/awaited ]; do sleep 0.05; done; echo "1 passed, 0 failed" ;;
+awaited) touch build/awaited && echo "5 passed, 0 failed" ;;
 -s) ;;
 *) echo "5 passed, 0 failed" ;;
 esac
@@ -21,59 +23,151 @@ describe(".ci/run", function()
     return
   end
   local sh = shell.open(teardown)
-  assert.equal(0, sh:run(("mkdir -p .ci bin scripts/checkers && cp %s/.ci/run .ci")
-    :format(shell.quote(sh.root)), { cwd = sh.folder }).status)
+  local COMMIT = "git add -A && git -c user.name=a -c user.email=a@example.org commit -q "
+    .. "--allow-empty -m a"
+
+  local function run(command)
+    return sh:run('PATH="$PWD/bin:$PATH"; ' .. command, { cwd = sh.folder })
+  end
+
+  -- Replaces the table of steps, and forgets earlier runs. `more` sets variables.
+  local function use(steps, more)
+    sh:write(".ci/steps", ("%s\nsteps() { cat <<'END'\n%s\nEND\n}\n%s\n"):format(
+      shell.read(".ci/steps"), steps:gsub("\n +", "\n"):match("^%s*(.-)%s*$"), more or ""))
+    assert.equal(0, run("rm -rf build && mkdir build && " .. COMMIT).status)
+  end
+
+  -- The targets that make got since the last call, sorted.
+  local function made()
+    return run("grep -v '^-s' build/made | sort | xargs; : >build/made").out:match("[^\n]*")
+  end
+
+  assert.equal(0, run(("git init -q . && mkdir -p .ci bin scripts/checkers && cp %s/.ci/run .ci")
+    :format(shell.quote(sh.root))).status)
+  sh:write(".gitignore", "build\n.out\n.err\n.status\n")
   sh:write("bin/make", MAKE)
   sh:write("scripts/deps", "#!/bin/sh\n")
   sh:write("scripts/checkers/install", "#!/bin/sh\n")
-  sh:run("chmod -R +x bin scripts", { cwd = sh.folder })
+  run("chmod -R +x bin scripts")
 
-  local function run(names)
-    return sh:run('PATH="$PWD/bin:$PATH" .ci/run ' .. names, { cwd = sh.folder })
-  end
+  local TIERS = [[
+    a both specs 1 make a
+    b landing early 1 make b
+    c full spare 1 make c
+    r1 rotates early 1 make r1
+    r2 rotates specs 1 make r2
+    r3 rotates waits 1 make r3
+    r4 rotates alone 1 make r4]]
 
-  it("runs the named steps of any lane, and no others", function()
-    local ran = run("survive test-slow crash lint")
-    assert.equal(0, ran.status)
-    assert.matches("\nok   crash +%d+ s, +%d+ s of CPU\n", ran.out)
-    assert.matches("\n20 passed, 0 failed\n$", ran.out)
+  describe("without arguments", function()
+    it("runs the fixed steps and some that rotate, and says how to repeat them", function()
+      use(TIERS, "ROTATING_STEPS=2")
+      local ran, first = run(".ci/run"), made()
+      assert.equal(0, ran.status)
+      assert.matches("^a b r%d r%d$", first)
+      assert.matches("\nok   b +%d+ s, +%d+ s of CPU\n", ran.out)
+      local again = ran.out:match("To repeat: ([^\n]*)\n20 passed, 0 failed\n$")
+      assert.equal(0, run(COMMIT .. " && " .. again).status)
+      assert.equal(first, made())
+    end)
+
+    it("comes to each rotating step for some hash", function()
+      use(TIERS, "ROTATING_STEPS=1")
+      run("for hash in 0 1 2 3 4 5 6 7 8 9 10 11; do .ci/run --rotate x$hash; done")
+      assert.matches("r1.*r2.*r3.*r4", made())
+    end)
+
+    it("names the rotating steps that the deadline ends or leaves out, but no fixed one", function()
+      use([[
+        cut rotates early 1 make endless
+        fixed both alone 1 make fixed
+        never rotates alone 1 make never]], "DEADLINE_SECONDS=2")
+      local ran = run(".ci/run")
+      assert.matches("\nNot reached before the deadline: cut never\n", ran.out)
+      assert.matches("\n5 passed, 0 failed, 2 skipped\n$", ran.out)
+      assert.not_matches("never", made())
+    end)
+
+    it("fails if a fixed step cannot run, and does not count a skipped one as passed", function()
+      use([[
+        fixed landing waits 1 given no-such-program make a
+        other rotates waits 1 given no-such-program make b]])
+      local ran = run(".ci/run")
+      assert.matches("\nFAIL fixed .*\nskip other .*\n0 passed, 1 failed, 1 skipped\n$", ran.out)
+      assert.equal(1, ran.status)
+    end)
+  end)
+
+  describe("full", function()
+    it("runs all steps but the short forms", function()
+      use(TIERS)
+      assert.matches("has passed[^\n]*\n30 passed, 0 failed\n$", run(".ci/run full").out)
+      assert.equal("a c r1 r2 r3 r4", made())
+    end)
+
+    it("goes on with the steps that have not passed, and counts the others too", function()
+      use(TIERS .. "\nflaky full waits 1 make flaky")
+      assert.matches("Not passed yet: c r1 r3 r4 flaky%.", run(".ci/run full specs").out)
+      assert.equal("a r2", made())
+      assert.equal(1, run(".ci/run full").status)
+      assert.equal("c flaky r1 r3 r4", made())
+      assert.matches("\n30 passed, 0 failed\n$", run("touch build/mended; .ci/run full").out)
+      assert.equal("flaky", made())
+    end)
+
+    it("begins again after a commit, an edit or a new file", function()
+      use("a both specs 1 make a")
+      for _, change in ipairs({ ":", COMMIT, "echo >>scripts/deps", "echo >new", "echo >>new" }) do
+        run(change .. "; .ci/run full; .ci/run full")
+        assert.equal("a", made(), change)
+      end
+    end)
+  end)
+
+  it("runs the named steps of any tier, and a lane's steps of the full tier", function()
+    use(TIERS)
+    assert.matches("\n10 passed, 0 failed\n$", run(".ci/run b c").out)
+    assert.equal("b c", made())
+    run(".ci/run early")
+    assert.equal("r1", made())
   end)
 
   it("goes on after a failed step, and counts one that gives no count", function()
-    local ran = run("test test-slow soak twice")
+    use("a both specs 1 make counted\nb both specs 1 make broken\nc both specs 1 make c")
+    local ran = run(".ci/run")
     assert.equal(1, ran.status)
-    assert.matches("\nFAIL soak ", ran.out)
-    assert.matches("\n13 passed, 3 failed\n$", ran.out)
+    assert.matches("\nFAIL b .*\n8 passed, 3 failed\n$", ran.out)
   end)
 
   it("fails if a step names a lane that does not exist", function()
-    sh:write(".ci/typo", (sh:read(".ci/run"):gsub("\nsoak +%a+", "\nsoak sprae")))
-    local ran = sh:run('PATH="$PWD/bin:$PATH" bash .ci/typo soak', { cwd = sh.folder })
-    assert.matches("\nFAIL soak did not run\n0 passed, 1 failed\n$", ran.out)
-  end)
-
-  it("runs all steps of a lane", function()
-    local out = run("early").out
-    assert.matches("\nok   saboteurs .*\nok   planted ", out)
-    assert.not_matches("\nok   lint ", out)
+    use("a both sprae 1 make a")
+    assert.matches("\nFAIL a did not run\n0 passed, 1 failed\n$", run(".ci/run a").out)
   end)
 
   it("lets a lane that is done take a spare step, which runs once", function()
-    os.remove(sh:path("linted"))
-    local out = run("libraries lint").out -- the first waits for the second
-    assert.equal(1, select(2, out:gsub("== lint begins", "")))
-    assert.matches("\n6 passed, 0 failed\n$", out)
+    use("a full spare 1 make waiting\nb full spare 1 make awaited")
+    assert.matches("\n6 passed, 0 failed\n$", run(".ci/run a b").out)
+    assert.equal("awaited waiting", made())
   end)
 
   it("ends a step at its time limit, and fails", function()
-    sh:write(".ci/brief", (sh:read(".ci/run"):gsub("\ncross +%a+ +%d+", "\ncross spare 0.002")))
-    local ran = sh:run('PATH="$PWD/bin:$PATH" bash .ci/brief cross', { cwd = sh.folder })
-    assert.matches("ended at its time limit.*\nFAIL cross .*\n0 passed, 1 failed\n$", ran.out)
+    use("a rotates spare 0.002 make endless")
+    assert.matches("ended at its time limit.*\nFAIL a .*\n0 passed, 1 failed\n$",
+      run(".ci/run").out)
   end)
 
   it("lists the steps for an unknown name", function()
-    local ran = run("lnit")
+    local ran = sh:run(".ci/run lnit")
     assert.equal(2, ran.status)
     assert.matches("no step 'lnit'.* lint ", ran.err)
+  end)
+
+  it("has only known tiers and lanes, and no step with the name of a lane", function()
+    local TIER = { both = true, landing = true, rotates = true, full = true }
+    local LANE = { early = true, specs = true, waits = true, spare = true, alone = true }
+    for _, line in ipairs(shell.lines(shell.output(".ci/run --list"))) do
+      local name, tier, lane = line:match("^(%S+) +(%S+) +(%S+) +%d+ +%S")
+      assert(TIER[tier] and LANE[lane] and not LANE[name], line)
+    end
   end)
 end)
