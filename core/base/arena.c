@@ -161,6 +161,7 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
   void *moved = NULL;
   if (to > from && a->used_bytes + to - from > a->most_bytes) {
     a->was_refused = 1;
+    a->failures++;
     return NULL;
   }
   if (a->space->base == NULL && to == 0) {
@@ -175,10 +176,12 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
     memcpy(moved, block, from < to ? from : to);
     give(a, block, from);
   }
-  if (moved != NULL || to == 0)
+  if (moved != NULL || to == 0) {
     a->used_bytes += to - from;
-  else
+  } else {
     a->was_refused = 0;
+    a->failures++;
+  }
   return moved;
 }
 

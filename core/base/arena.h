@@ -22,6 +22,7 @@ struct arena_space {
 struct arena {
   size_t used_bytes;
   size_t most_bytes; /* a request that would go beyond this is refused */
+  uint64_t failures; /* requests that got no memory */
   int was_refused;   /* the last failure was at this limit; 0: the system had no memory */
 
   /* private */

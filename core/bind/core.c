@@ -60,6 +60,13 @@ static int load_file(lua_State *L)
   return sandbox_load_file(L, luaL_checkstring(L, 1));
 }
 
+/* shortages(): how often the node has lacked memory, a coroutine or a timer. */
+static int shortages(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)(state_data(L)->memory.failures + node_of(L)->limits_reached));
+  return 1;
+}
+
 /* --- for scripts ---------------------------------------------------------------- */
 
 /*** Sends a message, and does not wait.
@@ -130,8 +137,10 @@ static int spawn(lua_State *L)
 {
   struct error e;
   luaL_checktype(L, 1, LUA_TFUNCTION);
-  if (task_check_limit(node_of(L), 1, &e) != 0)
+  if (task_check_limit(node_of(L), 1, &e) != 0) {
+    node_of(L)->limits_reached++;
     return luaL_error(L, "node.spawn: %s", e.text);
+  }
   task_sleep(task_spawn(L), 0);
   return 0;
 }
@@ -259,6 +268,7 @@ int bind_core(lua_State *L)
                                        {"serve", serve},
                                        {"find_shared", find_shared},
                                        {"set_id", set_id},
+                                       {"shortages", shortages},
                                        {"reply", reply},
                                        {"rpc", rpc},
                                        {"send", send},

@@ -21,8 +21,9 @@ local dispatch = {
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
+  shortages = node.shortages, -- counts how often the node has lacked memory, a coroutine or a timer
 }
-node.load_file, node.max_line = nil, nil
+node.load_file, node.max_line, node.shortages = nil, nil, nil
 
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are

@@ -30,20 +30,27 @@ function admission.new(server, share)
     load = 0, count = 0 }, Admission)
 end
 
---- Lets a request in, if there is room. There is always room for one.
+--- Whether a request may come in. There is always room for one.
 ---@param bytes integer
----@return integer? load with this request; nil if it is refused
-function Admission:enter(bytes)
+---@return boolean
+function Admission:has_room(bytes)
   local load = self.load + bytes + OVERHEAD
   if self.load >= self.bound and node.now() - self.strained_at > CALM then
     self.bound = math.huge
   end
   if self.count > 0 and (self.load >= self.bound or load > self.server.options.backlog) then
     self.strained_at = node.now()
-    return nil
+    return false
   end
-  self.load, self.count = load, self.count + 1
-  return load
+  return true
+end
+
+--- Lets a request in. Call it after all that may raise, or that room is never free again.
+---@param bytes integer
+---@return integer load with this request
+function Admission:enter(bytes)
+  self.load, self.count = self.load + bytes + OVERHEAD, self.count + 1
+  return self.load
 end
 
 ---@param bytes integer as for `enter`

@@ -29,7 +29,7 @@ function election.start(server)
   if server.term == 0 and server.ids[1] == server.id then
     self.deadline = node.now() -- the group has never had a leader
   end
-  node.spawn(function() self:run() end)
+  node.spawn(self.keep_running, self)
   return self
 end
 
@@ -55,10 +55,16 @@ function Election:run()
     end
     self:postpone(0.2, 0.5) -- until the next try, which does not wait for the votes of this one
     self.server:follow(nil)
-    local ok, why = pcall(node.spawn, function() self:stand() end)
-    if not ok then -- too many tasks just now; this loop must go on
-      node.log("raft: cannot stand for election: %s", why)
-    end
+    node.spawn(self.stand, self)
+  end
+end
+
+-- The timer must outlast a lack of tasks or of memory.
+function Election:keep_running()
+  while true do
+    local _, why = pcall(self.run, self)
+    pcall(node.log, "raft: cannot stand for election: %s", why)
+    node.sleep(START_POLL)
   end
 end
 
@@ -66,7 +72,8 @@ function Election:stand()
   local server = self.server
   server.rejoin:wait()
   local term = server.term + 1
-  if server.rejoin:is_whole() and self:wins(term, true) and server.term == term - 1 then
+  if server.rejoin:is_whole() and server:may_lead() and self:wins(term, true)
+    and server.term == term - 1 then
     local rounds = 3 + 4 * node.random() -- for the votes; random, or rivals would stay in step
     self.deadline = math.max(self.deadline, node.now() + rounds * server.timing.round)
     server:set_term(term, server.id)
@@ -100,7 +107,9 @@ function Election:wins(term, is_trial)
     end)
   end
   while votes < server.quorum and votes + missing >= server.quorum do
-    answered:wait()
+    if not answered:wait(2 * server.timing:patience()) then
+      return false -- an error has ended the task that asked
+    end
   end
   return votes >= server.quorum and not server.leader
 end

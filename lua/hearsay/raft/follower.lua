@@ -53,10 +53,10 @@ function Follower:take_part(body)
       self.draft = snapshots:begin(body.prev_index, body.prev_term)
     end
     snapshots:add(part.offset == size and part.text or part.text:sub(size - part.offset + 1))
-    if self.draft.size == part.total then
-      self.server:restore(self.draft)
-      self.match = body.prev_index
-    end
+  end
+  if part.total > 0 and self:received(body) == part.total then
+    self.server:restore(self.draft)
+    self.match = body.prev_index
   end
   return true
 end

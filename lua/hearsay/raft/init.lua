@@ -54,8 +54,9 @@
 --     follower     the followers' part
 --     requests     the requests of this server's clients, with admission for their bound
 --     rejoin       a server with an empty disk
---     log          term, vote and entries, in memory and on disk, with snapshots for their text
+--     log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 --     machine      applies the log to the state, with sessions against duplicates
+--     state        the script's state as text, with snapshot_text for its way to and from the log
 --     timing       the time-outs
 --     status       the node's log and measures
 --     messages     what servers send each other
@@ -75,6 +76,8 @@ local requests = require "hearsay.raft.requests"
 local status = require "hearsay.raft.status"
 local take_options = require "hearsay.take_options"
 local timing = require "hearsay.raft.timing"
+
+local LOOK = 1 -- seconds between two looks whether the machine must be resumed
 
 local Server = {}
 Server.__index = Server
@@ -168,6 +171,7 @@ function Server:open()
   self.election = election.start(self)
   self.follower = follower.start(self)
   self.status = status.start(self)
+  node.every(LOOK, function() self.machine:look() end)
   if self.commit > 0 then
     self.machine:load()
   end
@@ -196,19 +200,25 @@ end
 -- A newer term in any message ends the one here (section 5.1).
 function Server:see_term(term)
   if term > self.term then
+    self:follow(nil) -- first, so that no error can leave a leader in another's term
     self:set_term(term, false)
-    self:follow(nil)
   end
 end
 
 -- Follows a leader, or nobody until one is heard.
 function Server:follow(leader)
-  if self.replication then
+  local ended = self.replication
+  if ended then
+    self.replication, self.leader = nil, nil
+    ended:stop()
     node.log("raft: no longer leads")
-    self.replication:stop()
-    self.replication = nil
   end
   self:set_leader(leader)
+end
+
+-- A leader whose state is in doubt would make no snapshots, and its log would grow without end.
+function Server:may_lead()
+  return not self.machine.failure or not node.peers[1]
 end
 
 function Server:lead()
@@ -252,9 +262,13 @@ function Server:restore(snapshot)
   node.always(snapshot.index >= self.commit, "raft: the commit index never goes back", self.commit,
     snapshot.index)
   node.log("raft: installs a snapshot of %d bytes, up to entry %d", snapshot.size, snapshot.index)
+  local _ <close> = setmetatable({}, { __close = function()
+    if self.log.snapshot.index == snapshot.index then -- also if a later step has failed
+      self.commit = snapshot.index
+      self.machine:begin_load()
+    end
+  end })
   self.log:compact(snapshot)
-  self.commit = snapshot.index
-  self.machine:begin_load()
 end
 
 -- An operation as the other servers will get it, four levels deep in an append, and its bytes; or

@@ -20,11 +20,16 @@ local SHARE = 0.5 -- of the deadline, for the commit
 ---@field expires number
 ---@field round integer confirms it, once a majority has answered
 
+---@class raft.Appended
+---@field bytes integer
+---@field load integer of the admission with this entry; 0 until it has entered
+---@field at? number when it was appended, if that was in this term
+
 ---@class raft.Intake
 ---@field server table see hearsay.raft
 ---@field decided raft.Sessions marks each change with whether it was appended
 ---@field changes raft.Admission of the uncommitted entries
----@field appended table<integer, {bytes: integer, load?: integer, at: number}> those, by index
+---@field appended table<integer, raft.Appended> those, by index
 ---@field reads table<integer, raft.Read> a queue
 ---@field first_read integer
 ---@field last_read integer
@@ -42,10 +47,10 @@ function intake.new(server)
   }, Intake)
   for index = server.log:last(), server.commit + 1, -1 do -- of earlier terms
     local bytes = server.log:size_at(index)
-    if not self.changes:enter(bytes) then
+    if not self.changes:has_room(bytes) then
       break
     end
-    self.appended[index] = { bytes = bytes, at = node.now() }
+    self.appended[index] = { bytes = bytes, load = self.changes:enter(bytes) }
   end
   return self
 end
@@ -64,28 +69,27 @@ function Intake:take_change(origin, sender, number, expires, operation)
   elseif session.marks[number] ~= nil then
     return session.marks[number]
   end
-  local load
-  if node.now() <= expires then
-    local entry = { self.server.term, { origin, number, sender.floor, operation, sender.session } }
-    local bytes = #json.encode(entry) + 1
-    load = self.changes:enter(bytes)
-    if load then
-      self.appended[log:last() + 1] = { bytes = bytes, load = load, at = node.now() }
-      log:append(entry, bytes)
-    end
+  local entry = { self.server.term, { origin, number, sender.floor, operation, sender.session } }
+  local bytes = node.now() <= expires and #json.encode(entry) + 1
+  local is_taken = bytes and self.changes:has_room(bytes)
+  session:mark(number, is_taken) -- first: an error below must not let a retry be refused
+  if bytes and is_taken then
+    local appended = { bytes = bytes, load = 0, at = node.now() }
+    self.appended[log:last() + 1] = appended
+    log:append(entry, bytes)
+    appended.load = self.changes:enter(bytes)
   end
-  session:mark(number, load ~= nil)
-  return load ~= nil
+  return is_taken
 end
 
 --- Notes that the entry at an index is committed.
 ---@param index integer
 function Intake:committed(index)
   local entry = self.appended[index]
-  if entry then
-    self.appended[index] = nil
+  self.appended[index] = nil
+  if entry and entry.load > 0 then
     self.changes:leave(entry.bytes)
-    if entry.load then
+    if entry.at then
       self.changes:adapt(entry.load, node.now() - entry.at)
     end
   end
@@ -99,8 +103,8 @@ function Intake:take_read(read)
   if node.now() > read.expires or count * admission.OVERHEAD > self.server.options.backlog then
     return false
   end
+  self.reads[self.last_read + 1] = read
   self.last_read = self.last_read + 1
-  self.reads[self.last_read] = read
   return true
 end
 

@@ -60,18 +60,25 @@ function replay.promise(self, promise)
   self.promise = promise
 end
 
+-- Drops the entries from an index on.
+local function truncate(self, first)
+  for index = self.top, math.max(first, self.base + 1), -1 do
+    self.entries[index], self.sizes[index] = nil, nil
+    self.top, self.written = index - 1, math.min(self.written, index - 1)
+  end
+end
+
+-- The log is whole after each entry, since memory may run out at any of them. For the same reason
+-- a journal may have entries that an earlier snapshot record has replaced.
 function replay.entries(self, first, entries)
-  if entries[1] then -- logs that share an entry agree before it (figure 3, Log Matching)
+  if entries[1] and first > self.base then -- logs that share an entry agree before it (figure 3)
     node.claim("the term before entry", first, "of term", entries[1][1], self:term_at(first - 1))
   end
-  node.sometimes(first <= self.top and self:term_at(first) ~= (entries[1] or {})[1],
-    "raft: a leader overwrites entries of a follower")
-  for index = first, self.top do
-    self.entries[index], self.sizes[index] = nil, nil
+  truncate(self, first)
+  for index = math.max(first, self.base + 1), first + #entries - 1 do
+    self.entries[index] = entries[index - first + 1]
+    self.top, self.written = index, index
   end
-  table.move(entries, 1, #entries, first, self.entries)
-  self.top = first + #entries - 1
-  self.written = self.top
 end
 
 function replay.kept(self, first, entries)
@@ -82,12 +89,13 @@ end
 
 -- Entries after the snapshot stay only if the log agrees with the snapshot (figure 13, step 6).
 function replay.snapshot(self, index, term, place)
+  local snapshot = type(place) == "string" and { index = index, term = term, text = place }
+    or { index = index, term = term, offset = place.offset, size = place.size }
   if self:term_at(index) ~= term then
     self.entries, self.sizes, self.base_term = {}, {}, term
     self.base, self.top, self.written = index, index, index
   end
-  self.snapshot = type(place) == "string" and { index = index, term = term, text = place }
-    or { index = index, term = term, offset = place.offset, size = place.size }
+  self.snapshot = snapshot
 end
 
 -- Replays the records of a journal, in today's form.
@@ -258,7 +266,8 @@ function Log:append(entry, size)
     self:record("entries", index, json.array({ entry }))
   else
     node.claim("the term before entry", index, "of term", entry[1], self:term_at(index - 1))
-    self.entries[index], self.top = entry, index
+    self.entries[index] = entry
+    self.top = index
   end
   self.sizes[index] = size
 end
@@ -270,6 +279,8 @@ function Log:merge(prev, entries)
   for i, entry in ipairs(entries) do
     local index = prev + i
     if index > self.snapshot.index and self:term_at(index) ~= entry[1] then
+      node.sometimes(index <= self.top, "raft: a leader overwrites entries of a follower")
+      truncate(self, index) -- first, so that memory never has an entry that the journal has lost
       self:record("entries", index, table.move(entries, i, #entries, 1, json.array()))
       return index
     end
@@ -304,13 +315,16 @@ end
 function Log:reclaim(needed_bytes)
   if not self.is_rewriting and self.journal:size() > 2 * needed_bytes + SPARE_BYTES then
     node.spawn(function()
+      if self.is_rewriting then
+        return
+      end
+      local _ <close> = setmetatable({}, { __close = function() self.is_rewriting = false end })
+      self.is_rewriting = true
       local ok, why = self.journal:compact()
-      self.is_rewriting = false
       if not ok then
         node.log("raft: cannot compact %s: %s", FILE, why)
       end
     end)
-    self.is_rewriting = true
   end
 end
 

@@ -5,66 +5,100 @@
 --
 --     {origin, number, floor, operation, session}
 --
--- The text of a snapshot has one JSON value a line: first {sessions}, then each part of the state.
--- Long work is done in steps, between which the server answers its messages.
+-- An error of `apply` is the same at every server, and is the result of that change. A shortage is
+-- not: this node's memory or another of its limits may end `apply` at any line. Then the state is
+-- in doubt, so the machine stops, loads the last snapshot, and applies the entries after it again.
+--
+--     ready      the state has exactly the entries up to `applied`
+--     applying   a step is under way
+--     loading    a snapshot replaces the state
+--     stopped    the state must be replaced before anybody uses it
 -- @module hearsay.raft.machine
 
+local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
-local flow = require "hearsay.flow"
-local json = require "hearsay.json"
-local long_json = require "hearsay.raft.long_json"
 local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
-local text_parts = require "hearsay.text_parts"
+local snapshot_text = require "hearsay.raft.snapshot_text"
+local state = require "hearsay.raft.state"
 
 local SMALL_SNAPSHOT = 65536 -- bytes
+local MAX_FIRST_STATE = 1 << 20 -- bytes of the state before any change, that are kept for a retry
 local ENTRY_OVERHEAD = 200 -- bytes of memory that an entry takes besides its text, roughly
 local USUAL_ENTRY = 1024 -- bytes; larger entries make a snapshot due sooner
-local STEP_ENTRIES, STEP_BYTES = 5000, 512 << 10 -- the work of a step
-local MIN_PIECE = 4096 -- bytes
+local STEP_ENTRIES = 5000
 local PAUSE = 0.001 -- seconds between two steps
-local LOAD_RETRY = 1 -- seconds
+local FIRST_RETRY, MAX_RETRY = 0.5, 16 -- seconds
+local MAX_IDLE_LOOKS = 3 -- without progress, until a step counts as ended by the watchdog
 
 local Machine = {}
 Machine.__index = Machine
 
 local machine = {}
 
--- The options `save` and `load` as a state of one part.
-local function whole_state(options)
-  return {
-    parts = function()
-      local parts = { (options.save()) }
-      return function() return table.remove(parts) end
-    end,
-    clear = function() end,
-    add = function(_, saved) options.load(saved) end,
-  }
-end
-
 --- @tparam table server see hearsay.raft
 function machine.new(server)
   return setmetatable({
     server = server,
-    state = server.options.state or whole_state(server.options),
+    state = state.new(server.options),
     sessions = sessions.new(),
+    phase = "ready",
     applied = 0, -- the index of the last entry that the state has
-    loading = nil, -- the snapshot that replaces the state; nobody may read that meanwhile
-    is_saving = false,
+    first_state = nil, -- its lines before any change; false if there is no such copy
+    step = STEP_ENTRIES,
+    timer = false, -- of the next step
+    idle_looks = 0,
+    loads = 0, -- how many have begun. An earlier one gives way
+    failure = false, -- why it has stopped. It stays until the entry `failed_at` is applied
+    failed_at = 0,
+    retry_at = 0,
+    retry_after = FIRST_RETRY,
+    draft = false, -- of the snapshot that is being written
     saved = 0, -- the index of the last snapshot that was begun or loaded
     applied_bytes = 0, -- of the entries since then
-    timer = nil, -- of the next step of `advance`
   }, Machine)
 end
 
+-- Stops the machine until a retry. It needs no memory, since that may be what is missing.
+function Machine:stop(why, index)
+  local snapshots = self.server.log.snapshots
+  self.phase, self.failure, self.failed_at = "stopped", why or "an error", index
+  self.retry_at = node.now() + self.retry_after
+  self.retry_after = math.min(2 * self.retry_after, MAX_RETRY)
+  self.step = math.max(1, self.step // 8) -- the watchdog counts the instructions of a whole step
+  if snapshots.draft == self.draft then
+    snapshots.draft = nil
+  end
+end
+
+-- Whether a stopped machine has something to start from again.
+function Machine:can_retry()
+  return self.server.log.snapshot.index > 0 or self.first_state ~= false
+end
+
+--- Why this server cannot serve, if it cannot.
+-- @treturn ?string
+function Machine:trouble()
+  if self.failure then
+    local why = tostring(self.failure):match("[^\n]*")
+    return ("cannot apply entry %d: %s; %s"):format(self.failed_at,
+      why == "not enough memory" and why .. " (the limit is set by --max-memory)" or why,
+      self:can_retry() and "it tries again" or "restart the node")
+  end
+end
+
 -- Returns what the script's `apply` returned, or true if that was nothing; or nil and what it
--- raised or returned instead. That is the same at every server.
+-- raised or returned instead. That is the same at every server. Raises after a shortage.
 function Machine:run(operation)
+  local shortages = dispatch.shortages()
   local ok, result, err = pcall(self.server.options.apply, operation)
   if not ok then
     result, err = nil, result
   end
   if err ~= nil and not errors.is(err) then
+    if dispatch.shortages() > shortages then
+      error(err, 0)
+    end
     node.log("raft: a change could not be applied: %s", tostring(err))
     err = errors.new("crash", "the change could not be applied")
   end
@@ -72,6 +106,16 @@ function Machine:run(operation)
     result = true
   end
   return result, err
+end
+
+-- Copies the state before its first change, for a retry before the first snapshot.
+function Machine:keep_first_state()
+  local shortages = dispatch.shortages()
+  local ok, lines = pcall(self.state.copy, self.state, MAX_FIRST_STATE)
+  if not ok and dispatch.shortages() > shortages then
+    error(lines, 0)
+  end
+  self.first_state = ok and lines or false
 end
 
 function Machine:apply(index)
@@ -87,7 +131,29 @@ function Machine:apply(index)
     end
   end
   if is_new then
+    if self.first_state == nil and not self.draft then
+      self:keep_first_state()
+    end
+    self.first_state = self.first_state or false
     self.server.requests:applied(command, self:run(command[4]))
+  end
+end
+
+function Machine:apply_step()
+  local log, loads = self.server.log, self.loads
+  for index = self.applied + 1, math.min(self.server.commit, self.applied + self.step) do
+    self.applied_bytes = self.applied_bytes + log:size_at(index) + ENTRY_OVERHEAD
+    self:apply(index)
+    if self.loads ~= loads or self.phase ~= "applying" then
+      return -- `apply` has waited, although it must not
+    end
+    self.applied, self.idle_looks = index, 0
+  end
+  self.phase = "ready"
+  if self.failure and self.applied >= self.failed_at then
+    self.failure, self.retry_after = false, FIRST_RETRY
+  elseif not self.failure then
+    self.step = math.min(self.step + 1, STEP_ENTRIES)
   end
 end
 
@@ -97,124 +163,99 @@ function Machine:is_snapshot_due()
   local count, size = self.server.options.snapshot, self.server.log.snapshot.size
   return (self.applied - self.saved >= count or self.applied_bytes >= count * USUAL_ENTRY)
     and (size <= SMALL_SNAPSHOT or self.applied_bytes >= size)
+    and self.phase == "ready" and not self.draft
 end
 
 --- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
 function Machine:advance()
-  if self.loading then
+  if self.phase ~= "ready" then
     return
   end
-  local server, log = self.server, self.server.log
-  for index = self.applied + 1, math.min(server.commit, self.applied + STEP_ENTRIES) do
-    self.applied = index
-    self.applied_bytes = self.applied_bytes + log:size_at(index) + ENTRY_OVERHEAD
-    self:apply(index)
+  local server = self.server
+  self.phase, self.idle_looks = "applying", 0
+  local ok, why = pcall(self.apply_step, self)
+  if not ok then
+    return self:stop(why, math.max(self.failed_at, self.applied + 1))
   end
   server.requests:answer_reads()
   if self.applied < server.commit and not self.timer then
     self.timer = node.after(PAUSE, function()
-      self.timer = nil
+      self.timer = false
       self:advance()
     end)
   end
-  if not self.is_saving and self:is_snapshot_due() then
-    node.spawn(function() self:save() end)
-    self.is_saving = true
+  if self:is_snapshot_due() then
+    node.spawn(self.save, self)
   end
-end
-
--- Adds a line to the draft. Returns false if a snapshot of the leader has replaced the draft.
-function Machine:write(draft, line)
-  local server, snapshots = self.server, self.server.log.snapshots
-  local limit, offset = math.max(server:limit(), math.min(MIN_PIECE, flow.limit())), 0
-  while offset < #line and snapshots.draft == draft do
-    local piece, steps = text_parts.at(line, offset, limit), draft.size // STEP_BYTES
-    snapshots:add(piece)
-    offset = offset + #piece
-    if draft.size // STEP_BYTES > steps then
-      server.log:sync() -- so that the sync of an entry never has much else to write
-      node.sleep(PAUSE)
-    end
-  end
-  return snapshots.draft == draft
 end
 
 -- Writes a snapshot of the state as it is now. After a failure, the next one is due as usual.
 function Machine:save()
-  local _ <close> = setmetatable({}, { __close = function() self.is_saving = false end })
   local server, log = self.server, self.server.log
-  if self.loading or self.applied <= log.snapshot.index then
+  if not self:is_snapshot_due() or self.applied <= log.snapshot.index then
     return
   end
+  local _ <close> = setmetatable({}, { __close = function() self.draft = false end })
   self.saved, self.applied_bytes = self.applied, 0
-  local draft = log.snapshots:begin(self.applied, log:term_at(self.applied))
-  local line, next_part = long_json({ sessions = self.sessions:save() }), self.state:parts()
-  local part = next_part()
-  if part ~= nil then -- before the first wait, since `save` returns the state and not a copy
-    line = line .. long_json(part)
-    server.status:note_part(#line)
-  end
-  while self:write(draft, line) do
-    part = next_part()
-    if part == nil then
-      return server:compact(draft)
-    end
-    line = long_json(part)
+  self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied))
+  if snapshot_text.write(server, self.draft, self.sessions, self.state) then
+    server:compact(self.draft)
+    self.first_state = false
   end
 end
 
--- Replaces the state by a snapshot. It waits between steps, and gives way to a newer snapshot.
-function Machine:read(snapshot)
-  local next_line, bytes = self.server.log.snapshots:lines(snapshot), 0
-  local first = next_line()
-  local head = assert(json.decode(first))
-  self.state:clear()
-  if head.origins then -- version 2 has all in one line
-    head.sessions = require("hearsay.compat.raft_origins")(head.origins)
-    self.state:add(head.state)
-  elseif #first == snapshot.size and not self.server.options.state then
-    self.state:add(nil) -- `save` has returned nil, which is no part
+-- Replaces the state by the snapshot of the log. Gives way to a later load.
+function Machine:read(load)
+  local log, rows = self.server.log, {}
+  local snapshot = log.snapshot
+  local function goes_on()
+    self.idle_looks = 0
+    return self.loads == load and self.phase == "loading"
   end
-  for line in next_line do
-    if bytes >= STEP_BYTES then
-      bytes = 0
-      node.sleep(PAUSE)
-    end
-    if self.loading ~= snapshot then
-      return
-    end
-    local part, why = json.decode(line)
-    assert(part ~= nil, why)
-    self.state:add(part)
-    bytes = bytes + #line
+  if snapshot.index > 0 then
+    self.first_state = false
+    rows = snapshot_text.read(log.snapshots, snapshot, self.state, goes_on)
+  elseif self.first_state then
+    self.state:restore(self.first_state)
   end
-  self.sessions, self.loading = sessions.new(head.sessions), nil
-  self.applied, self.saved, self.applied_bytes = snapshot.index, snapshot.index, 0
-  self:advance()
+  if goes_on() then
+    self.sessions = sessions.new(rows)
+    self.applied, self.saved, self.applied_bytes = snapshot.index, snapshot.index, 0
+    self.phase = "ready"
+  end
 end
 
 --- Replaces the state by the snapshot of the log, and waits until that is done.
+-- @raise if that fails. The machine then tries again later
 function Machine:load()
-  self.loading = self.server.log.snapshot
-  self:read(self.loading)
-end
-
--- Reads a snapshot unless a newer one has come. If that raises, it tries again later.
-function Machine:try_to_read(snapshot)
-  local _ <close> = setmetatable({}, { __close = function()
-    if self.loading == snapshot then
-      node.after(LOAD_RETRY, function() self:try_to_read(snapshot) end)
+  local load = self.loads + 1
+  self.phase, self.loads, self.idle_looks = "loading", load, 0
+  local _ <close> = setmetatable({}, { __close = function(_, why)
+    if self.loads == load and self.phase == "loading" then
+      self:stop(why, math.max(self.failed_at, self.server.log.snapshot.index))
     end
   end })
-  if self.loading == snapshot then
-    self:read(snapshot)
-  end
+  self:read(load)
+  self:advance()
 end
 
 --- As `load`, in the background.
 function Machine:begin_load()
-  self.loading = self.server.log.snapshot
-  node.spawn(self.try_to_read, self, self.loading)
+  self.phase, self.loads, self.idle_looks = "loading", self.loads + 1, 0
+  node.spawn(self.load, self)
+end
+
+--- Call this periodically. It resumes the work of a task that an error has ended.
+function Machine:look()
+  self.idle_looks = self.idle_looks + 1
+  if self.phase == "ready" then
+    self.timer = false
+    self:advance()
+  elseif self.phase ~= "stopped" and self.idle_looks > MAX_IDLE_LOOKS then
+    self:stop("it did not come to an end", math.max(self.failed_at, self.applied + 1))
+  elseif self.phase == "stopped" and node.now() >= self.retry_at and self:can_retry() then
+    self:begin_load()
+  end
 end
 
 return machine

@@ -78,7 +78,8 @@ local function ask_all(server)
   local function ask(id)
     local reply = node.rpc(id, { type = own.types.raft_survey }, server.timing:patience())
     if reply and not replies[id] then
-      replies[id], count = reply, count + 1
+      replies[id] = reply
+      count = count + 1
       if count == #node.peers then
         answered:notify()
       end
@@ -131,7 +132,11 @@ end
 
 ---@param self raft.Rejoin
 local function join(self)
+  if self.is_asking or self.server.log.promise then
+    return
+  end
   local _ <close> = setmetatable({}, { __close = function() self.is_asking = false end })
+  self.is_asking = true
   local server, began = self.server, node.now()
   local found = survey(server)
   if found.term > 0 then
@@ -163,7 +168,6 @@ end
 function Rejoin:begin()
   if not self.server.log.promise and not self.is_asking then
     node.spawn(join, self)
-    self.is_asking = true
   end
 end
 

@@ -90,6 +90,8 @@ function Replication:run_round()
   if self:reached("counted_at", node.now()) < node.now() - server.timing.election then
     node.log("raft: no majority has answered for %.2g s", server.timing.election)
     return server:follow(nil) -- dissertation, section 6.2
+  elseif not server:may_lead() then
+    return server:follow(nil)
   end
   server.election:hear()
   local last = server.log:last()

@@ -41,7 +41,7 @@ function requests.start(server)
     admission = admission.new(server, SHARE), -- of the open ones
     confirmed = {}, -- a list of the reads that wait for the state
     clock = { term = -1 }, -- {term, stamp, echo, at}: the leader's newest append, and its arrival
-    gathered = nil, -- {term, list, bytes} of the requests for the next message
+    gathered = nil, -- {term, list, bytes, due} of the requests for the next message
   }, Requests)
   messages.on("raft_forward", function(id, body) self:take(id, body) end)
   messages.on("raft_refused", function(_, body)
@@ -118,7 +118,7 @@ end
 -- Whether a read may look at the state now.
 function Requests:is_readable(request)
   local machine = self.server.machine
-  return request.index and request.index <= machine.applied and not machine.loading
+  return request.index and request.index <= machine.applied and machine.phase == "ready"
 end
 
 -- Forwards a request until it is done or its deadline has passed.
@@ -147,8 +147,10 @@ end
 -- @tparam integer bytes of the operation
 -- @return the result; or nil and an error
 function Requests:ask(operation, bytes)
-  local server, began, load = self.server, node.now(), self.admission:enter(bytes)
-  if not load then
+  local server, began, trouble = self.server, node.now(), self.server.machine:trouble()
+  if trouble then
+    return nil, errors.new("temporarily_unavailable", "this node " .. trouble)
+  elseif not self.admission:has_room(bytes) then
     server.status:note_refusal()
     return nil, overloaded()
   end
@@ -157,7 +159,9 @@ function Requests:ask(operation, bytes)
     owner = self, number = number, operation = operation, bytes = bytes,
     deadline = began + server.timing.deadline, changed = node.condition(),
   }, Request)
-  self.last, self.open[number] = number, request
+  local load = self.admission:enter(bytes)
+  self.last = number
+  self.open[number] = request
   self:await(request)
   if not request.is_refused then
     self.admission:adapt(load, node.now() - began)
@@ -217,9 +221,10 @@ end
 -- Adds a request to the next message. If the leader changes meanwhile, `restart` sees to it.
 function Requests:gather(item, bytes)
   local server, batch = self.server, self.gathered
-  if not batch or batch.term ~= server.term or batch.bytes + bytes > server:limit() then
+  if not batch or batch.term ~= server.term or batch.bytes + bytes > server:limit()
+    or node.now() > batch.due + server.options.retry then -- an error has ended its timer's task
     local leader = server.leader
-    batch = { term = server.term, list = {}, bytes = 0 }
+    batch = { term = server.term, list = {}, bytes = 0, due = node.now() + server.options.gather }
     node.after(server.options.gather, function()
       if self.gathered == batch then
         self.gathered = nil

@@ -59,7 +59,7 @@ end
 ---@param mark boolean
 function Session:mark(number, mark)
   self.marks[number], self.until_sweep = mark, self.until_sweep - 1
-  if self.until_sweep == 0 then
+  if self.until_sweep <= 0 then
     local kept, count = {}, 0
     for other, value in pairs(self.marks) do
       if other >= self.floor then

@@ -17,6 +17,7 @@ local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 ---@field election number the time-out that the log has named last
 ---@field is_too_slow boolean whether rounds take longer than the time-outs can follow
 ---@field has_large_part boolean
+---@field trouble? string why it does not serve, as the log has said last
 local Status = {}
 Status.__index = Status
 
@@ -122,8 +123,18 @@ local function sum_up(self)
   self.refused, self.expired, self.summed_at = 0, 0, node.now()
 end
 
+---@param self raft.Status
+local function look_at_trouble(self)
+  local trouble = self.server.machine:trouble()
+  if trouble ~= self.trouble then
+    node.log(trouble and "raft: stops serving, since this node " .. trouble or "raft: serves again")
+    self.trouble = trouble
+  end
+end
+
 function Status:look()
   local server = self.server
+  look_at_trouble(self)
   local commit, applied = math.max(server.commit, server.follower.committed), server.machine.applied
   node.measure("raft role", server.replication and LEADS or server.leader and FOLLOWS or SEEKS)
   node.measure("raft term", server.term)

@@ -1,0 +1,87 @@
+-- Writes a state into a snapshot, and reads it back. Both work in steps, between which the server
+-- answers its messages.
+--
+-- The text of a snapshot has one JSON value a line: first {sessions}, then each part of the state.
+
+local flow = require "hearsay.flow"
+local json = require "hearsay.json"
+local long_json = require "hearsay.raft.long_json"
+local node = require "hearsay"
+local text_parts = require "hearsay.text_parts"
+
+local STEP_BYTES = 512 << 10
+local MIN_PIECE = 4096 -- bytes
+local PAUSE = 0.001 -- seconds between two steps
+
+local snapshot_text = {}
+
+-- Adds a line to a draft. Returns false if that draft was abandoned.
+---@param server table
+---@param draft raft.Snapshot
+---@param line string
+---@return boolean
+local function add_line(server, draft, line)
+  local snapshots = server.log.snapshots
+  local limit, offset = math.max(server:limit(), math.min(MIN_PIECE, flow.limit())), 0
+  while offset < #line and snapshots.draft == draft do
+    local piece, steps = text_parts.at(line, offset, limit), draft.size // STEP_BYTES
+    snapshots:add(piece)
+    offset = offset + #piece
+    if draft.size // STEP_BYTES > steps then
+      server.log:sync() -- so that the sync of an entry never has much else to write
+      node.sleep(PAUSE)
+    end
+  end
+  return snapshots.draft == draft
+end
+
+--- Writes the sessions and the state as they are now.
+---@param server table see hearsay.raft
+---@param draft raft.Snapshot
+---@param sessions raft.Sessions
+---@param state raft.State
+---@return boolean is_whole false if the draft was abandoned
+function snapshot_text.write(server, draft, sessions, state)
+  local next_line = state:lines()
+  local first = next_line()
+  local line = long_json({ sessions = sessions:save() }) .. (first or "") ---@type string?
+  server.status:note_part(#line)
+  while line do
+    if not add_line(server, draft, line) then
+      return false
+    end
+    line = first and next_line()
+  end
+  return true
+end
+
+--- Replaces a state by that of a snapshot.
+---@param snapshots raft.Snapshots
+---@param snapshot raft.Snapshot
+---@param state raft.State
+---@param goes_on fun(): boolean is asked after each wait
+---@return any[][]? sessions as from Sessions:save; nil if it did not go on
+function snapshot_text.read(snapshots, snapshot, state, goes_on)
+  local next_line, bytes = snapshots:lines(snapshot), 0
+  local first = assert(next_line())
+  local head = assert(json.decode(first))
+  state:clear(head.origins ~= nil or #first < snapshot.size)
+  if head.origins then -- version 2 has all in one line
+    head.sessions = require("hearsay.compat.raft_origins")(head.origins)
+    state.own:add(head.state)
+  end
+  for line in next_line do
+    state:add(line)
+    bytes = bytes + #line
+    if bytes >= STEP_BYTES then
+      bytes = 0
+      node.sleep(PAUSE)
+      if not goes_on() then
+        return nil
+      end
+    end
+  end
+  return head.sessions
+end
+
+return snapshot_text
