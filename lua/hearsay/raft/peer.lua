@@ -26,7 +26,9 @@ local text_parts = require "hearsay.text_parts"
 ---@field echo? number the stamp of the newest append that it has answered
 ---@field stored integer its disk has the log up to here
 ---@field is_joining boolean whether it must not be counted: see hearsay.raft.rejoin
----@field match integer `stored`, as far as it counts toward a majority
+---@field joining_at number the stamp of the moment at which it last said so. Answers come in any
+--- order, and only an append that is sent later is sure to meet that disk or a newer one
+---@field match integer the last entry that it has confirmed while it counted toward a majority
 ---@field answered integer the highest round that it has answered, and that counts
 ---@field counted_at number when it was last heard, and counted
 local Peer = {}
@@ -41,7 +43,7 @@ function peer.new(replication, id)
   local self = setmetatable({
     id = id, replication = replication, server = replication.server, flow = flow.new(),
     since = -math.huge, sent_at = -math.huge, heard_at = node.now(), stored = 0,
-    is_joining = false, match = 0, answered = 0, counted_at = node.now(),
+    is_joining = false, joining_at = -math.huge, match = 0, answered = 0, counted_at = node.now(),
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
@@ -76,6 +78,7 @@ local function note_progress(self, stamp, reply)
   local log = self.server.log
   if reply.match then
     self.stored = math.max(self.stored, reply.match)
+    self.match = math.max(self.match, reply.is_joining and 0 or reply.match)
     if not self.snapshot then
       self.flow:confirm(reply.match, stamp)
     elseif reply.match >= self.snapshot.index then
@@ -86,8 +89,15 @@ local function note_progress(self, stamp, reply)
   elseif reply.conflict and not self.snapshot then
     local position = math.max(0, math.min(reply.conflict - 1, log:last()))
     self.stored = math.min(self.stored, position) -- less only if its disk was replaced
+    self.match = math.min(self.match, position)
     change_course(self, nil, position)
   end
+end
+
+---@param self raft.Peer
+local function note_new_disk(self)
+  self.stored = self.is_joining and self.stored or 0
+  self.is_joining, self.joining_at, self.match = true, self.flow:stamp(), 0
 end
 
 -- Sends an append, and takes the answer.
@@ -108,13 +118,15 @@ local function exchange(self, body, round)
     return
   end
   self.echo = math.max(self.echo or body.stamp, body.stamp)
-  if body.stamp > self.since then
-    self.is_joining = reply.is_joining == true
-    note_progress(self, body.stamp, reply)
-    self.match = self.is_joining and 0 or self.stored
+  if reply.is_joining then
+    note_new_disk(self)
+  elseif body.stamp < self.joining_at then
+    return -- perhaps the answer of the disk before
+  else
+    self.is_joining, self.answered = false, math.max(self.answered, round)
   end
-  if not reply.is_joining then
-    self.answered = math.max(self.answered, round)
+  if body.stamp > self.since then
+    note_progress(self, body.stamp, reply)
   end
   self:hear()
   replication:count()
