@@ -120,8 +120,7 @@ end
 -- @tparam table options
 -- @tparam fun(operation:any):any,any options.apply makes a change. Returns its result; or nil and
 --   an error of hearsay.errors, or raises one. It must depend on the operation and the state only,
---   and must neither wait nor change the operation, not even later: copy a table of it that the
---   state keeps and changes
+--   and must not wait. It gets a copy of the operation, which it may keep and change
 -- @tparam[opt] fun():any options.save returns the state, which must be JSON
 -- @tparam[opt] fun(saved:any) options.load replaces the state by a saved one
 -- @tparam[opt] table options.state in place of `save` and `load`: a state that is saved in parts

@@ -17,6 +17,7 @@
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
+local json = require "hearsay.json"
 local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
 local snapshot_text = require "hearsay.raft.snapshot_text"
@@ -57,6 +58,18 @@ function machine.new(server)
     saved = 0, -- the index of the last snapshot that was begun or loaded
     applied_bytes = 0, -- of the entries since then
   }, Machine)
+end
+
+-- The log's own entry is still written and sent after `apply`, which may keep and change a copy.
+local function copy(value)
+  if type(value) ~= "table" then
+    return value
+  end
+  local same = json.is_array(value) and json.array() or {}
+  for key, item in pairs(value) do
+    same[key] = copy(item)
+  end
+  return same
 end
 
 -- Stops the machine until a retry. It needs no memory, since that may be what is missing.
@@ -135,7 +148,7 @@ function Machine:apply(index)
       self:keep_first_state()
     end
     self.first_state = self.first_state or false
-    self.server.requests:applied(command, self:run(command[4]))
+    self.server.requests:applied(command, self:run(copy(command[4])))
   end
 end
 

@@ -71,6 +71,26 @@ describe("a server that was killed", function()
   end)
 end)
 
+describe("an operation that `apply` keeps and changes", function()
+  it("reaches a late server as it was", function()
+    local nodes = testing.start([[
+      local node, list = require "hearsay", nil
+      local group = require("hearsay.raft").start {
+        apply = function(op) list = op.list or list table.insert(list, op.item) end,
+        save = function() return list end, load = function(saved) list = saved end }
+      node.on("change", function(msg) return group:change(msg.body.op) and { type = "ok" } end)
+      node.on("read", function() return group:read() and { type = "ok", list = list } end)
+    ]], { nodes = 3, strict = true })
+    nodes:run(1)
+    nodes:isolate("n2")
+    assert(nodes:ask("n0", { type = "change", op = { list = { "a" }, item = "b" } }))
+    assert(nodes:ask("n0", { type = "change", op = { item = "c" } }))
+    nodes:heal()
+    nodes:run(1)
+    assert.same({ "a", "b", "c" }, nodes:ask("n2", { type = "read" }).list)
+  end)
+end)
+
 describe("the sessions of a server", function()
   it("are kept for as long as a retry of theirs can follow", function()
     local all = require("hearsay.raft.sessions").new()
