@@ -142,7 +142,7 @@ local function send(self, room)
   local last, bytes = from, 0
   local body = { type = own.types.raft_append, term = server.term, commit = server.commit,
     stored = self.stored, echo = self.echo,
-    round_ms = math.floor(1000 * math.max(timing.round, timing:median(self.id) or 0)) }
+    round_ms = math.floor(1000 * math.max(timing.network, timing:median(self.id) or 0)) }
   if snapshot then
     local text = room > 0 and text_parts.at(log.snapshots:read(snapshot, from), 0, limit) or ""
     last, bytes = from + #text, #text

@@ -2,7 +2,8 @@
 -- round is the time in which a majority answers, or in which the own disk syncs.
 --
 -- Leaders and candidates measure the answers, and a leader tells its followers. Only answers under
--- a light load count: an overload must be refused, and not be given more time.
+-- a light load count: an overload must be refused, and not be given more time. A leader's own disk
+-- counts for its followers only if a majority needs it, or they would wait long after its death.
 
 local node = require "hearsay"
 
@@ -58,13 +59,14 @@ function Timing:tell(network)
   end
   self.election = math.max(options.election, math.min(ELECTION_ROUNDS * self.round, MAX_TIMEOUT))
   self.deadline = math.max(options.deadline, math.min(DEADLINE_ROUNDS * self.peak, MAX_TIMEOUT))
-  self.heartbeat = options.heartbeat or math.max(options.election / 5, self.election / 10)
+  self.heartbeat = options.heartbeat
+    or math.max(options.election / 5, math.min(ELECTION_ROUNDS * network, MAX_TIMEOUT) / 10)
 end
 
 ---@param self raft.Timing
----@return number seconds in which the fastest majority answers, or else all that answer
+---@return number seconds in which the fastest majority has an entry, or else all that answer
 local function of_majority(self)
-  local medians = {}
+  local medians = { self:median(self.server.id) or 0 }
   for _, id in ipairs(node.peers) do
     local median = self:median(id)
     if median then
@@ -72,7 +74,7 @@ local function of_majority(self)
     end
   end
   table.sort(medians)
-  return medians[math.min(#medians, self.server.quorum - 1)] or 0
+  return medians[math.min(#medians, self.server.quorum)]
 end
 
 --- Notes how long a peer took to answer, or this server to sync.
