@@ -2,7 +2,8 @@
 --
 -- A request that began behind `load` bytes and took `seconds` shows how fast the queue moves. The
 -- bound is the load that would take a share of the deadline at that speed (Little's law).
--- Light traffic cannot raise it again, so it is forgotten after a calm time.
+-- Light traffic has no queue. It neither lowers the bound nor can raise it again, so the bound is
+-- forgotten after a calm time.
 
 local node = require "hearsay"
 
@@ -63,10 +64,10 @@ end
 ---@param seconds number
 function Admission:adapt(load, seconds)
   local target = self.share * self.server.timing.deadline + self.server.options.window
-  if seconds > target then
+  if seconds > target and load > LIGHT then
     self.strained_at = node.now()
     self.bound = math.max(LIGHT, math.min(self.bound, load * target / seconds))
-  elseif seconds > 0 then
+  elseif seconds > 0 and seconds <= target then
     self.bound = math.max(self.bound, load * target / seconds)
   end
 end

@@ -162,8 +162,10 @@ function Requests:ask(operation, bytes)
   local load = self.admission:enter(bytes)
   self.last = number
   self.open[number] = request
+  local leader, term = server.leader, server.term
   self:await(request)
-  if not request.is_refused then
+  local has_waited_for_election = not leader or server.leader ~= leader or server.term ~= term
+  if not (request.is_refused or has_waited_for_election) then
     self.admission:adapt(load, node.now() - began)
   end
   if request.is_done then

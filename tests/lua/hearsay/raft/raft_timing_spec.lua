@@ -27,3 +27,30 @@ describe("a leader with a slow disk", function()
     assert(nodes:now() - died_at < 1.5)
   end)
 end)
+
+describe("an idle group", function()
+  -- Returns a table that counts the failures of some writes at once.
+  local function burst(nodes, id, count)
+    local failed = { count = 0 }
+    for key = 1, count do
+      nodes.cluster:client():request(id, { type = "write", key = key, value = 1 }, 5,
+        function(reply) failed.count = failed.count + (reply and 0 or 1) end)
+    end
+    return failed
+  end
+
+  for _, waiting in ipairs({ 1, 80 }) do
+    it(("takes a burst after %d requests have waited for an election"):format(waiting), function()
+      local nodes = start(2)
+      nodes:isolate("n0")
+      burst(nodes, "n0", waiting)
+      burst(nodes, "n1", waiting)
+      nodes:run(2)
+      nodes:heal()
+      nodes:run(3)
+      local at_n0, at_n1 = burst(nodes, "n0", 150), burst(nodes, "n1", 150)
+      nodes:run(2)
+      assert.same({ 0, 0 }, { at_n0.count, at_n1.count })
+    end)
+  end
+end)
