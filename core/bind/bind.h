@@ -13,6 +13,7 @@ int bind_backlog(lua_State *L);      /* hearsay.backlog: the values that a peer 
 int bind_bundle(lua_State *L);       /* hearsay.bundle: the program's own files */
 int bind_command_line(lua_State *L); /* hearsay.command_line: the options of ./node */
 int bind_core(lua_State *L);         /* hearsay.core: the C half of lua/hearsay/init.lua */
+int bind_digest(lua_State *L);       /* hearsay.digest: hashes of strings, for the library */
 int bind_ids(lua_State *L);          /* hearsay.ids */
 int bind_json(lua_State *L);         /* hearsay.json */
 int bind_log(lua_State *L);          /* hearsay.log */

@@ -10,6 +10,7 @@ static const luaL_Reg for_all[] = {
   {"cjson.safe", luaopen_cjson_safe},
 #endif
   {"hearsay.core", bind_core},
+  {"hearsay.digest", bind_digest},
   {"hearsay.ids", bind_ids},
   {"hearsay.json", bind_json},
   {"hearsay.log", bind_log},

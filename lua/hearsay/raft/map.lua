@@ -13,14 +13,21 @@
 --- Never change a table that is a value in the map: set a new one.
 -- @module hearsay.raft.map
 
+local digest = require "hearsay.digest"
 local json = require "hearsay.json"
 
 local PART_BYTES = 128 << 10
 local REMOVED = {}
+-- Lua resizes a table, and marks it for the collector, in one step. So a large map has many tables.
+local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
+
+local hash = digest.bytes
 
 ---@class hearsay.raft.map.Map
----@field values table<string, any> does not change while a snapshot reads it
----@field changes? table<string, any> those since that snapshot began
+---@field shards table<string, any>[] one, or SHARDS. One that a snapshot must yet read is frozen
+---@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
+---@field mask integer of the bits of a hash that choose the shard
+---@field room integer new keys until the only shard is split
 local Map = {}
 Map.__index = Map
 
@@ -29,20 +36,33 @@ local map = {}
 --- Makes an empty map.
 ---@return hearsay.raft.map.Map
 function map.new()
-  return setmetatable({ values = {} }, Map)
+  return setmetatable({ shards = { {} }, changes = {}, mask = 0, room = SPLIT_AT }, Map)
 end
 
 --- The value of a key.
 ---@param key string
 ---@return any value nil if there is none
 function Map:get(key)
-  local value = self.changes and self.changes[key]
-  if value == nil then
-    return self.values[key]
-  elseif value == REMOVED then
+  local place = self.mask > 0 and type(key) == "string" and (hash(key) & self.mask) + 1 or 1
+  local changes = self.changes[place]
+  if not changes or changes[key] == nil then
+    return self.shards[place][key]
+  elseif changes[key] == REMOVED then
     return nil
   end
-  return value
+  return changes[key]
+end
+
+---@param self hearsay.raft.map.Map
+local function split(self)
+  local shards = {}
+  for place = 1, SHARDS do
+    shards[place] = {}
+  end
+  for key, value in pairs(self.shards[1]) do
+    shards[(hash(key) & SHARDS - 1) + 1][key] = value
+  end
+  self.shards, self.mask = shards, SHARDS - 1
 end
 
 --- Sets the value of a key.
@@ -51,54 +71,72 @@ end
 function Map:set(key, value)
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
-  elseif not self.changes then
-    self.values[key] = value
-  elseif value == nil then
-    self.changes[key] = REMOVED
+  elseif self.mask == 0 and self.shards[1][key] == nil then
+    self.room = self.room - 1
+    if self.room < 0 and self.changes[1] == nil then
+      split(self)
+    end
+  end
+  local place = self.mask > 0 and (hash(key) & self.mask) + 1 or 1
+  local changes = self.changes[place]
+  if changes == nil then
+    self.shards[place][key] = value
+    return
+  elseif not changes then
+    changes = {}
+    self.changes[place] = changes
+  end
+  if value == nil then
+    changes[key] = REMOVED
   else
-    self.changes[key] = value
+    changes[key] = value
   end
 end
 
--- Moves the changes into the values.
+-- Moves its changes into a frozen shard. If memory runs out, the map still has the same values.
 ---@param self hearsay.raft.map.Map
-local function end_snapshot(self)
-  local changes = self.changes or {}
-  self.changes = nil
-  for key, value in pairs(changes) do
+---@param place integer
+local function thaw(self, place)
+  local shard = self.shards[place]
+  for key, value in pairs(self.changes[place] or {}) do
     if value == REMOVED then
-      self.values[key] = nil
+      shard[key] = nil
     else
-      self.values[key] = value
+      shard[key] = value
     end
   end
+  self.changes[place] = nil
 end
 
 --- Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
 --- table of keys and values. An earlier iterator must not be used again.
 ---@return fun(): table<string, any>?
 function Map:parts()
-  end_snapshot(self)
-  self.changes = {}
-  local key, value = next(self.values)
+  local shards, place, key = self.shards, 1, nil
+  for each = 1, #shards do
+    thaw(self, each)
+    self.changes[each] = false
+  end
   return function()
-    if key == nil then
-      end_snapshot(self)
-      return nil
-    end
     local part, bytes = {}, 0
-    while key ~= nil and bytes < PART_BYTES do
-      part[key] = value
-      bytes = bytes + #key + #(type(value) == "string" and value or json.encode(value))
-      key, value = next(self.values, key)
+    while shards[place] and bytes < PART_BYTES do
+      local value
+      key, value = next(shards[place], key)
+      if key == nil then
+        thaw(self, place)
+        place = place + 1
+      else
+        part[key] = value
+        bytes = bytes + #key + #(type(value) == "string" and value or json.encode(value))
+      end
     end
-    return part
+    return next(part) and part
   end
 end
 
 --- Removes all keys.
 function Map:clear()
-  self.values, self.changes = {}, nil
+  self.shards, self.changes, self.mask, self.room = { {} }, {}, 0, SPLIT_AT
 end
 
 --- Sets all keys of a part.

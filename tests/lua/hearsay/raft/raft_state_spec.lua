@@ -8,6 +8,30 @@ local testing = require "hearsay.testing"
 local LIN_KV = "challenges/lin_kv.lua"
 
 describe("a map", function()
+  it("keeps each table small, and its parts as they were, while many keys change", function()
+    local values, count = map.new(), 20000
+    for i = 1, count do
+      values:set("k" .. i, i)
+    end
+    local saved, removed = {}, 0
+    for part in values:parts() do
+      for key, value in pairs(part) do
+        saved[key] = value
+      end
+      for i = 1, count do
+        values:set("k" .. i, i % 2 == 0 and -i or nil)
+      end
+    end
+    for i = 1, count do
+      assert(saved["k" .. i] == i and values:get("k" .. i) == (i % 2 == 0 and -i or nil))
+      removed = removed + (values:get("k" .. i) and 0 or 1)
+    end
+    assert.equal(count / 2, removed)
+    for _, shard in ipairs(values.shards) do
+      assert(#require("hearsay.sorted").keys(shard) < 100)
+    end
+  end)
+
   local function contents(values, meanwhile)
     local all, count = {}, 0
     for part in values:parts() do
