@@ -28,7 +28,7 @@ local hash = digest.bytes
 ---@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
 ---@field mask integer of the bits of a hash that choose the shard
 ---@field room integer new keys until the only shard is split
-local Map = {}
+local Map = { takes_any_parts = true } -- so hearsay.raft may cut a large one
 Map.__index = Map
 
 local map = {}

@@ -55,6 +55,16 @@ function snapshot_text.write(server, draft, sessions, state)
   return true
 end
 
+---@param snapshots raft.Snapshots
+---@param snapshot raft.Snapshot
+---@param state raft.State
+---@return fun(): string?
+local function lines_of(snapshots, snapshot, state)
+  local may_be_old = state.own.takes_any_parts and not snapshots:read(snapshot, 0):find('^{"s')
+  return may_be_old and require("hearsay.compat.raft_map_text")(snapshots, snapshot)
+    or snapshots:lines(snapshot)
+end
+
 --- Replaces a state by that of a snapshot.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
@@ -62,7 +72,7 @@ end
 ---@param goes_on fun(): boolean is asked after each wait
 ---@return any[][]? sessions as from Sessions:save; nil if it did not go on
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
-  local next_line, bytes = snapshots:lines(snapshot), 0
+  local next_line, bytes = lines_of(snapshots, snapshot, state), 0
   local first = assert(next_line())
   local head = assert(json.decode(first))
   state:clear(head.origins ~= nil or #first < snapshot.size)

@@ -174,7 +174,7 @@ end)
 
 describe("stored state", function()
   -- A group whose nodes find these records in their journals.
-  local function start_from(records, count, args)
+  local function start_from(records, count, args, script)
     local writer = testing.start([[
       local node, log = require "hearsay", require "hearsay.log"
       node.on("write", function(msg)
@@ -187,7 +187,7 @@ describe("stored state", function()
       end)
     ]])
     assert(writer:ask("n0", { type = "write", records = records }))
-    local nodes = testing.start(lab.SCRIPT, { nodes = count, init = false,
+    local nodes = testing.start(script or lab.SCRIPT, { nodes = count, init = false,
       args = { "durable=true", args } })
     for _, id in ipairs(nodes.ids) do
       nodes:kill(id)
@@ -243,6 +243,21 @@ describe("stored state", function()
       assert.same({ "a", "b" }, nodes:ask("n0", { type = "read" }).list)
       nodes:restart("n0")
     end
+  end)
+
+  it("of version 2 gives a large map its keys in several parts", function()
+    local state = {}
+    for i = 1, 6000 do
+      state[tostring(i)] = i % 3 == 0 and { a = i, b = { 'x,"y":', i } } or (i .. ',"'):rep(9)
+    end
+    local text = json.encode({ state = state, origins = { n0 = { floor = 5, applied = {} } } },
+      true)
+    local nodes = start_from({ { "version", 2 }, { "snapshot", 1, 1, text }, { "term", 1, "n0" } },
+      1, nil, "tests/lua/fixtures/raft_map.lua")
+    nodes:run(1)
+    local reply = assert(nodes:ask("n0", { type = "look" }))
+    assert.equal(json.encode(state, true), json.encode(reply.state, true))
+    assert(reply.parts > 3)
   end)
 
   it("of a newer version is refused", function()
