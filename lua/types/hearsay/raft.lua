@@ -57,8 +57,9 @@
 ---    follower     the followers' part
 ---    requests     the requests of this server's clients, with admission for their bound
 ---    rejoin       a server with an empty disk
----    log          term, vote and entries, in memory and on disk, with snapshots for their text
+---    log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 ---    machine      applies the log to the state, with sessions against duplicates
+---    state        the script's state as text, with snapshot_text for its way to and from the log
 ---    timing       the time-outs
 ---    status       the node's log and measures
 ---    messages     what servers send each other
@@ -66,7 +67,7 @@
 local raft = {}
 
 ---@class hearsay.raft.start.options
----@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend on the operation and the state only, and must neither wait nor change the operation, not even later: copy a table of it that the state keeps and changes
+---@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend on the operation and the state only, and must not wait. It gets a copy of the operation, which it may keep and change
 ---@field save? fun():any returns the state, which must be JSON
 ---@field load? fun(saved:any) replaces the state by a saved one
 ---@field state? table in place of `save` and `load`: a state that is saved in parts
