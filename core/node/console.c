@@ -14,15 +14,6 @@ void console_open(void)
       (void)open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
 }
 
-/* The code point of a character that reorders the text after it, or 0 for any other. */
-static unsigned reordering(const char *p, size_t length)
-{
-  if (length != 3 || (unsigned char)p[0] != 0xe2)
-    return 0;
-  const unsigned code = 0x2000 | ((unsigned)p[1] & 0x3f) << 6 | ((unsigned)p[2] & 0x3f);
-  return (code >= 0x202a && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069) ? code : 0;
-}
-
 /* Prints the character at `p`, and returns its length. */
 static size_t print_character(FILE *stream, const char *p, const char *end)
 {
@@ -32,14 +23,12 @@ static size_t print_character(FILE *stream, const char *p, const char *end)
     (void)fprintf(stream, "\\x%02x", first);
     return 1;
   }
-  const int is_c0 = (first < 0x20 && first != '\n' && first != '\t') || first == 0x7f;
-  const int is_c1 = first == 0xc2 && (unsigned char)p[1] < 0xa0;
-  if (is_c0 || is_c1)
-    (void)fprintf(stream, "\\u%04x", (unsigned char)p[length - 1]);
-  else if (reordering(p, length) != 0)
-    (void)fprintf(stream, "\\u%04x", reordering(p, length));
-  else
+  if (first == '\n' || first == '\t' || utf8_printable(p, end) > 0)
     (void)fwrite(p, 1, length, stream);
+  else if (length == 3)
+    (void)fprintf(stream, "\\u%04x", utf8_code_of_three(p));
+  else
+    (void)fprintf(stream, "\\u%04x", (unsigned char)p[length - 1]);
   return length;
 }
 

@@ -57,8 +57,14 @@ void say_end_of_line(struct description *d)
   size_t start = d->to->length;
   while (start > 0 && d->to->data[start - 1] != '\n')
     start--;
-  if (d->to->length - start > COLUMNS) {
-    d->to->length = start + COLUMNS - 2;
+  size_t characters = 0, cut = start;
+  for (size_t at = start; at < d->to->length; at++) {
+    const int is_continuation = ((unsigned char)d->to->data[at] & 0xc0) == 0x80;
+    if (!is_continuation && ++characters == COLUMNS - 1)
+      cut = at;
+  }
+  if (characters > COLUMNS) {
+    d->to->length = cut;
     say(d, "..");
   }
   say(d, "\n");

@@ -1,6 +1,7 @@
 #include "node/stacks.h"
 
 #include "node/task.h"
+#include "wire/utf8.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -25,14 +26,19 @@ static void put(struct printer *p, const char *text)
 int stacks_quote(struct slice text, struct bytes *to)
 {
   int result = bytes_append_byte(to, '"');
-  for (size_t i = 0; i < text.length && i < MAX_STRING_BYTES; i++) {
-    const unsigned char c = (unsigned char)text.data[i];
-    if (c < ' ' || c > '~')
-      result |= bytes_format(to, "\\x%02X", c);
+  size_t at = 0;
+  while (at < text.length && at < MAX_STRING_BYTES) {
+    const char *p = text.data + at;
+    const size_t length = utf8_printable(p, text.data + text.length);
+    if (*p == '"' || *p == '\\')
+      result |= bytes_append_byte(to, '\\');
+    if (length == 0)
+      result |= bytes_format(to, "\\x%02X", (unsigned char)*p);
     else
-      result |= bytes_format(to, "%s%c", c == '"' || c == '\\' ? "\\" : "", c);
+      result |= bytes_append(to, p, length);
+    at += length > 0 ? length : 1;
   }
-  return result | bytes_append_slice(to, slice_of(text.length > MAX_STRING_BYTES ? "\".." : "\""));
+  return result | bytes_append_slice(to, slice_of(at < text.length ? "\".." : "\""));
 }
 
 /* --- values. These print the one at the top of the stack ---------------- */

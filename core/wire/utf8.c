@@ -16,6 +16,18 @@ size_t utf8_sequence(const char *text, const char *end)
   return c < least[length] || c > 0x10ffff || (c >= 0xd800 && c < 0xe000) ? 0 : length;
 }
 
+size_t utf8_printable(const char *text, const char *end)
+{
+  const unsigned char first = (unsigned char)*text;
+  if (first < 0x80)
+    return first >= 0x20 && first != 0x7f;
+  const size_t length = utf8_sequence(text, end);
+  const int is_control = length == 2 && first == 0xc2 && (unsigned char)text[1] < 0xa0;
+  const unsigned code = length == 3 ? utf8_code_of_three(text) : 0;
+  const int reorders = (code >= 0x202a && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);
+  return is_control || reorders ? 0 : length;
+}
+
 size_t utf8_encode(char *out, uint32_t c)
 {
   if (c < 0x80) {

@@ -11,6 +11,16 @@
  * 15, table 3-7). Needs text < end. */
 size_t utf8_sequence(const char *text, const char *end);
 
+/* The code point of a well-formed sequence of three bytes. */
+static inline unsigned utf8_code_of_three(const char *p)
+{
+  return ((unsigned)p[0] & 0x0f) << 12 | ((unsigned)p[1] & 0x3f) << 6 | ((unsigned)p[2] & 0x3f);
+}
+
+/* The length of the character at `text`, if a terminal shows it and does not obey it; or 0 for bad
+ * UTF-8, a control character, or one that reorders the text after it. Needs text < end. */
+size_t utf8_printable(const char *text, const char *end);
+
 /* Writes a code point (at most 4 bytes) and returns its length. */
 size_t utf8_encode(char *out, uint32_t code_point);
 

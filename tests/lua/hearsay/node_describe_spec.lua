@@ -56,6 +56,18 @@ describe("a node's description", function()
     assert.not_matches("closed", text)
   end)
 
+  it("shows UTF-8 as it is, and cuts lines between characters", function()
+    local nodes = start([[
+      node.measure("größe €\u{9b}\u{202e}\xff", 1)
+      node.measure(("€"):rep(30), 1)
+      node.on("a", function() node.sleep(100) end)]])
+    nodes:tell("n0", { type = "a", text = ("é"):rep(200) })
+    nodes:run(1)
+    local text = nodes:describe("n0")
+    assert_has(text, [["größe €\xC2\x9B\xE2\x80\xAE\xFF": last 1]], ("€"):rep(30) .. '": last 1')
+    assert.equal(80, utf8.len(text:match("\n([^\n]*é%.%.)\n")))
+  end)
+
   it("counts messages and errors by type", function()
     local nodes = start([[
       node.on("good", function() return { type = "good_ok" } end)
@@ -96,7 +108,7 @@ errors in timers and spawned tasks: 1
     end
     nodes:run(1)
     local text = nodes:describe("n0")
-    assert.not_matches("[^\n -~]", text)
+    assert.not_matches("[^\n -~]", (text:gsub("é", "e")))
     assert.is_true(select(2, text:gsub("\n", "")) < 120, text)
     assert_has(text, "waiting handlers: 200\n", "and 195 smaller ones", '"(others)": 137\n',
       "201 received")
