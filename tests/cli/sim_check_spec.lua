@@ -43,6 +43,8 @@ describe("./sim check", function()
       assert.matches("^INVALID: 1 key is not linearizable", check(text:format(2)).out)
     end
     assert.matches("line 3: ", check(events[1] .. "\n\n{oops\n").err)
+    assert.matches('line 1: :type is "call"', check((events[1]:gsub("invoke", "call"))).err)
+    assert.matches("line 1: :type is missing", check((events[1]:gsub("type", "kind"))).err)
   end)
 
   it("reads a register of Knossos, in a list, with comments, tags and the nemesis", function()

@@ -77,8 +77,13 @@ end
 ---@return boolean
 function jepsen_reader.is_json(text)
   local first = value.decode(text:match("^%s*([^\n]*)"))
-  return text:find('^%s*%[%s*{%s*"') ~= nil or type(first) == "table"
-    and lists.contains(TYPES, first.type) and first.invoke_index == nil
+  if text:find('^%s*%[%s*{%s*"') then
+    return true
+  elseif type(first) ~= "table" or first.invoke_index ~= nil then
+    return false
+  end
+  -- The line may be wrong in any field, so it is Jepsen's unless it has one that only ours have.
+  return first.type ~= nil or first.f ~= nil and first.invoke_us == nil and first.outcome == nil
 end
 
 -- As edn_reader.each. In an array, an event's place counts as its line.
