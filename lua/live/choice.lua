@@ -82,15 +82,18 @@ end
 ---@return live.Refusal?
 function Choice:try(place, is_named)
   local folder, holder = place.folder, place.holder
-  local is_locked, why = folder:lock()
-  if self.keeps_data and not is_locked then
-    return nil, why and { text = why, is_final = true } or self:in_use(place)
+  local is_locked = folder:lock() -- nil if only the data itself can be written, as on a volume
+  local why = self.keeps_data and is_locked == nil and folder:why_unwritable()
+  if why then
+    return nil, { text = why, is_final = true }
+  elseif self.keeps_data and is_locked == false then
+    return nil, self:in_use(place)
   elseif self.keeps_data and self:is_replaced(place) and folder:has_data()
     and (folder.disk or not is_named) then
     folder:unlock()
     return nil, out_of_date(place)
   end
-  local disk = is_locked and not self:is_replaced(place) and folder.disk or nil
+  local disk = is_locked ~= false and not self:is_replaced(place) and folder.disk or nil
   local outcome, detail = self.seat:take(folder.id, holder, disk,
     is_named or disk ~= nil and disk == holder.disk)
   if outcome ~= "ours" then
@@ -224,21 +227,18 @@ end
 --- Claims an id, for waiting.retry.
 ---@param seat live.Seat
 ---@param ids string[] of all nodes
----@param opts {id: string?, args: string[]}
+---@param root live.Root
+---@param wanted string? the id that --id names
 ---@return live.Folder? folder of the id, locked
 ---@return string? why
 ---@return boolean? may_pass
-function choice.take(seat, ids, opts)
+function choice.take(seat, ids, root, wanted)
   local ok, why, may_pass = seat:listen()
   if not ok then
     return nil, why, may_pass
   end
-  local self = setmetatable({ seat = seat, places = {}, keeps_data = false }, Choice)
-  for _, word in ipairs(opts.args) do
-    self.keeps_data = self.keeps_data or word:find("{data}", 1, true) ~= nil
-      or word == "--data" or word:find("^%-%-data=") ~= nil
-  end
-  for i, id in ipairs(opts.id and { opts.id } or ids) do
+  local self = setmetatable({ seat = seat, places = {}, keeps_data = root.keeps_data }, Choice)
+  for i, id in ipairs(wanted and { wanted } or ids) do
     local holder
     why = seat.bucket:check()
     if not why then
@@ -248,9 +248,9 @@ function choice.take(seat, ids, opts)
       seat.bucket:doubt()
       return nil, "JetStream: " .. why, true
     end
-    self.places[i] = { folder = folders.of(seat.cluster.name, id), holder = holder }
+    self.places[i] = { folder = folders.of(root, id), holder = holder }
   end
-  local folder, refusal = self:take(opts.id)
+  local folder, refusal = self:take(wanted)
   return folder, refusal and refusal.text, refusal and refusal.may_pass
 end
 

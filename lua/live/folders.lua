@@ -5,6 +5,9 @@
 --
 -- `disk` is a random name for this copy of the node's data. The bucket with the id `bucket` has
 -- recorded it (live.seat). Folders of 0.8.0 and earlier have no claim.
+--
+-- A program with `--data DIR` keeps its files itself, so its folder here stays empty. If the
+-- working directory is read-only, the claims of such a script are in DIR/.live/CLUSTER.
 -- @module live.folders
 
 local json = require "hearsay.json"
@@ -25,12 +28,74 @@ Folder.__index = Folder
 
 local folders = {}
 
---- The folder of a node, which need not exist.
+---@class live.Root
+---@field path string of the folder that has those of the nodes
+---@field keeps_data boolean whether the program's data binds it to an id
+---@field note? string for the log
+
+-- Makes a folder, and tries to write in it.
+---@param path string
+---@return string? why it cannot
+local function why_unwritable(path)
+  local is_made, why = system.run("mkdir -p -- " .. kinds.quote(path))
+  if is_made then
+    local probe = path .. "/.probe"
+    local file
+    file, why = io.open(probe, "a")
+    if file then
+      file:close()
+      os.remove(probe)
+      return nil
+    end
+  end
+  local shown = path:find("^/") and path or ("%s/%s"):format(system.run("pwd"), path)
+  return ("cannot write to %s: %s"):format(shown, assert(why):match("[^:%s][^:]*$"))
+end
+
+-- What a program's arguments say about its data.
+---@param args string[]
+---@return {uses_ours: boolean?, own: string?, is_script: boolean?}
+local function data_of(args)
+  local data = {}
+  for i, word in ipairs(args) do
+    data.uses_ours = data.uses_ours or word:find("{data}", 1, true) ~= nil
+    data.own = data.own or word == "--data" and (args[i + 1] or "") or word:match("^%-%-data=(.*)")
+    data.is_script = data.is_script or word:find("%.lua$") ~= nil
+  end
+  return data
+end
+
+--- Chooses where the folders and claims of a cluster are.
 ---@param cluster string its name
+---@param args string[] the program and its arguments
+---@return live.Root?
+---@return string? why the program's data cannot be written
+function folders.root(cluster, args)
+  local data, path = data_of(args), "store/live/" .. cluster
+  if data.uses_ours or not data.own then
+    return { path = path, keeps_data = data.uses_ours == true }
+  end
+  local beside_data = data.is_script and data.own ~= "" and data.own .. "/.live/" .. cluster
+  if beside_data and system.is_folder(beside_data) then
+    return { path = beside_data, keeps_data = true }
+  end
+  local why = why_unwritable(path)
+  if not why then
+    return { path = path, keeps_data = true }
+  elseif not beside_data then
+    return { path = path, keeps_data = false,
+      note = why .. "; so it cannot note which id its data has. Give --id at each start" }
+  end
+  why = why_unwritable(data.own)
+  return not why and { path = beside_data, keeps_data = true } or nil, why
+end
+
+--- The folder of a node, which need not exist.
+---@param root live.Root
 ---@param id string
 ---@return live.Folder
-function folders.of(cluster, id)
-  local path = ("store/live/%s/%s"):format(cluster, id)
+function folders.of(root, id)
+  local path = root.path .. "/" .. id
   local folder = setmetatable({ id = id, path = path, claim_path = path .. ".claim" }, Folder)
   folder:read_claim()
   return folder
@@ -57,17 +122,22 @@ function Folder:has_data()
   return system.is_folder(self.path) and system.run("ls -A " .. kinds.quote(self.path)) ~= ""
 end
 
+--- Makes the folder.
+---@return string? why it cannot be written
+function Folder:why_unwritable()
+  return why_unwritable(self.path)
+end
+
 --- Keeps other hosts of this machine away.
----@return boolean? is_locked false if another host has it; nil on an error
----@return string? why
+---@return boolean? is_locked false if another host has it; nil if the claim cannot be written
 function Folder:lock()
   if self.file then
     return true
   end
-  system.run("mkdir -p " .. kinds.quote(self.path:match("^(.*)/")))
-  local file, why = io.open(self.claim_path, "a")
+  system.run("mkdir -p -- " .. kinds.quote(self.path:match("^(.*)/")))
+  local file = io.open(self.claim_path, "a")
   if not file then
-    return nil, why
+    return nil
   elseif not live.lock(file) then
     file:close()
     return false
@@ -102,7 +172,7 @@ function Folder:claim(disk, bucket)
 end
 
 function Folder:make()
-  system.run("mkdir -p " .. kinds.quote(self.path))
+  system.run("mkdir -p -- " .. kinds.quote(self.path))
 end
 
 --- Removes the claim, and the folder if it is empty.

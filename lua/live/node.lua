@@ -3,6 +3,7 @@
 
 local choice = require "live.choice"
 local clusters = require "live.cluster"
+local folders = require "live.folders"
 local hosts = require "live.host"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -63,9 +64,15 @@ function node.main(opts)
     return not why and 0 or nil, why
   end
   local seat = seats.new(bucket)
-  local folder
+  local root, folder
+  root, why = folders.root(seat.cluster.name, opts.args)
+  if not root then
+    return nil, why
+  elseif root.note and not opts.id then
+    say(root.note)
+  end
   folder, why = waiting.retry(bucket.connection, say, function()
-    return choice.take(seat, ids, opts)
+    return choice.take(seat, ids, root, opts.id)
   end)
   if not folder then
     return not why and 0 or nil, why

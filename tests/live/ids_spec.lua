@@ -64,7 +64,7 @@ describe("a host of ./live", function()
   it("sees the claim of a folder that another host has just made", function()
     local ran = sh:run(machines.NODE .. " --lua " .. sh:write("race.lua", [[
       package.loaded["live.core"] = {}
-      local ours = require("live.folders").of("race", "n0")
+      local ours = require("live.folders").of({ path = "store/live/race" }, "n0")
       os.execute([=[mkdir -p store/live/race/n0; echo '{"disk":"ab"}' >store/live/race/n0.claim]=])
       print(ours:exists(), ours.disk)]]), { cwd = sh.folder })
     assert.equal("true\tab\n", ran.out, ran.err)

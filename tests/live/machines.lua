@@ -62,12 +62,12 @@ return function(sh, lab)
     local folder = sh:path(self.name .. "/" .. machine)
     lab.spawn("sh " .. sh:write(file .. ".sh", ([[
       mkdir -p %s && cd %s || exit
-      NATS_URL=%s %s/live node --nodes %d %s -- %s &
+      NATS_URL=%s %s %s/live node --nodes %d %s -- %s &
       echo $! >>%s
       echo "pid $!"
       wait $!
-      printf '\nstatus %%d\n' $?]]):format(folder, folder, self.server.url, sh.root, self.nodes,
-      options or "", self.program, sh:path("started"))), file)
+      printf '\nstatus %%d\n' $?]]):format(folder, folder, self.server.url, self.prefix, sh.root,
+      self.nodes, options or "", self.program, sh:path("started"))), file)
     local host = setmetatable({ file = file }, Host)
     host.pid = lab.await("a start", function() return host:log():match("pid (%d+)\n") end)
     return host
@@ -128,7 +128,7 @@ return function(sh, lab)
 
   function machines.cluster(name, options)
     local cluster = setmetatable({ name = name, boots = 0, nodes = options.nodes or 3,
-      program = options.program }, Cluster)
+      program = options.program, prefix = options.prefix or "" }, Cluster)
     cluster:serve(options.server)
     return cluster
   end

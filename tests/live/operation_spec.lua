@@ -311,6 +311,49 @@ describe("a host of ./live", function()
     assert.is_nil(problem_after({ type = "ping" }))
   end)
 
+  describe("in a read-only folder", function()
+    -- Root may write anywhere, so the host runs without that privilege.
+    local AS = shell.output("id -u") == "0"
+      and "setpriv --bounding-set=-dac_override --inh-caps=-dac_override" or ""
+    local KAFKA = ("%s --data %%s %s/challenges/kafka_5a.lua durable=true"):format(machines.NODE,
+      sh.root)
+    local SEND = { type = "send", key = "k", msg = 1 }
+
+    local function cluster_of(name, data, folders)
+      sh:run(("mkdir -p %s/a/%s && chmod a-w %s/a %s/a/store/live/demo"):format(name, folders or "",
+        name, name), { cwd = sh.folder })
+      finally(function() sh:run("chmod -R u+w " .. sh:path(name)) end)
+      return machines.cluster(name, { nodes = 1, program = KAFKA:format(data), prefix = AS })
+    end
+
+    it("keeps its id beside the data of --data", function()
+      local cluster = cluster_of("elsewhere", sh:path("elsewhere/data"))
+      for offset = 0, 1 do
+        local hosts = cluster:boot_all({ "a" })
+        assert.equal(offset, cluster:insist("n0", SEND).offset)
+        machines.stop(hosts, "INT")
+      end
+    end)
+
+    it("starts if only its own folder can be written", function()
+      local cluster = cluster_of("volume", "{data}", "store/live/demo/n0")
+      for offset = 0, 1 do
+        local hosts = cluster:boot_all({ "a" }, "--id n0")
+        assert.equal(offset, cluster:insist("n0", SEND).offset)
+        machines.stop(hosts, "INT")
+      end
+    end)
+
+    for name, case in pairs({ ours = { "{data}", "store/live/demo/n0" }, own = { "d", "d" } }) do
+      it("names the folder and the cause if it cannot write " .. case[1], function()
+        local status, why = cluster_of(name, case[1]):boot("a"):ended()
+        assert.equal(255, status)
+        assert.matches(("^cannot write to /.*/%s/a/%s: Permission denied$"):format(name, case[2]),
+          why)
+      end)
+    end
+  end)
+
   it("shows Raft's leader, and the lag of the others", function()
     local cluster = machines.cluster("raft", { program = machines.durable("lin_kv") })
     cluster:boot_all({ "a", "b", "c" })
