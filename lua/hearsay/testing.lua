@@ -36,6 +36,7 @@ local parameters = require "hearsay.parameters"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
 local refusals = require "sim.diagnosis.refusals"
+local scope = require "hearsay.scope"
 local script_files = require "hearsay.script_files"
 local sorted = require "hearsay.sorted"
 local worlds = require "hearsay.world"
@@ -99,6 +100,15 @@ local function all_ids(self, where, first, ...)
     end
   end
   return all
+end
+
+-- The same, but it raises on a wrong id before the caller has changed any node.
+local function node_ids(self, ...)
+  local ids = all_ids(self, ...)
+  for _, id in ipairs(ids) do
+    self.world:is_running(id)
+  end
+  return ids
 end
 
 -- Says so if a script does not load because it requires a C module.
@@ -293,12 +303,15 @@ function Nodes:ask(id, body, timeout)
     error("nodes:ask: expected a node's id, and then a body such as { type = \"read\" }", 2)
   end
   local client, reply, err = self.cluster:client(), nil, nil
+  local _ <close> = scope.on_exit(function() -- also after an error, or its time-out would end a run
+    client:cancel()
+    client:close()
+  end)
   client:request(id, body, timeout or 5, function(...)
     reply, err = ...
     self.world:stop()
   end)
   self:run(timeout or 5)
-  client:close()
   return reply, err
 end
 
@@ -428,7 +441,7 @@ end
 -- writes.
 -- @tparam string|{string,...} id or several
 function Nodes:kill(id, ...)
-  for _, one in ipairs(all_ids(self, "nodes:kill", id, ...)) do
+  for _, one in ipairs(node_ids(self, "nodes:kill", id, ...)) do
     self.world:kill(one)
   end
 end
@@ -436,7 +449,7 @@ end
 --- Starts a node that was killed. It has only its disk.
 -- @tparam string|{string,...} id or several
 function Nodes:start(id, ...)
-  for _, one in ipairs(all_ids(self, "nodes:start", id, ...)) do
+  for _, one in ipairs(node_ids(self, "nodes:start", id, ...)) do
     self.cluster:restart(one)
   end
   self:run(0)
@@ -445,7 +458,7 @@ end
 --- Pauses a node. Messages to it wait.
 -- @tparam string|{string,...} id or several
 function Nodes:pause(id, ...)
-  for _, one in ipairs(all_ids(self, "nodes:pause", id, ...)) do
+  for _, one in ipairs(node_ids(self, "nodes:pause", id, ...)) do
     self.world:pause(one)
   end
 end
@@ -453,7 +466,7 @@ end
 --- Resumes a paused node.
 -- @tparam string|{string,...} id or several
 function Nodes:resume(id, ...)
-  for _, one in ipairs(all_ids(self, "nodes:resume", id, ...)) do
+  for _, one in ipairs(node_ids(self, "nodes:resume", id, ...)) do
     self.world:resume(one)
   end
 end

@@ -83,7 +83,9 @@ local function on_stderr(world, request)
 end
 
 local function silence(world, request, output)
-  if pcall(world.types, world, request.dest) then -- only a script has handlers
+  if not world:is_running(request.dest) then
+    return request.dest .. " is down"
+  elseif pcall(world.types, world, request.dest) then -- only a script has handlers
     return "it has sent nothing since. A handler must return its reply"
   elseif output.unread_bytes then
     return ("it has not read its input, where %s. Does it read stdin, or is it %s?"):format(

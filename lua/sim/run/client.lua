@@ -37,7 +37,7 @@ end
 function Client:request(dest, body, timeout, done)
   assert(not self.is_waiting, "a client has one request at a time")
   self.last_msg_id = self.last_msg_id + 1
-  body.msg_id, self.is_waiting = self.last_msg_id, true
+  body.msg_id = self.last_msg_id
   self.stray = nil -- the first message that is not the reply
   local was_answered, sent_us = false, self.world:now_us()
   local timer = self.world:after(timeout, function()
@@ -49,6 +49,7 @@ function Client:request(dest, body, timeout, done)
       sent_us = sent_us }, self.stray)
     done(nil, err)
   end)
+  self.timer, self.is_waiting = timer, true
   function self.answer(reply, src)
     if self.is_waiting then
       self.is_waiting, was_answered = false, true
@@ -60,7 +61,19 @@ function Client:request(dest, body, timeout, done)
         text = ("one request was answered again, with type %s"):format(tostring(reply.type)) })
     end
   end
-  self.world:send(self.id, dest, body)
+  local is_sent, why = pcall(self.world.send, self.world, self.id, dest, body)
+  if not is_sent then
+    self:cancel()
+    error(why, 0)
+  end
+end
+
+--- Gives up the request that it waits for, if there is one. Its `done` is never called.
+function Client:cancel()
+  if self.is_waiting then
+    self.is_waiting = false
+    self.timer:cancel()
+  end
 end
 
 --- Leaves the cluster.
