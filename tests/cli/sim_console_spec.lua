@@ -115,6 +115,46 @@ math.random(1 << 40)
     assert.not_equal(0, sh:run("./sim test " .. sh:path("typed_spec.lua")).status)
   end)
 
+  it("takes no word in a string or a comment for code", function()
+    local lines = {}
+    for _, word in ipairs({ "the next train", "save", "os.x io.x", "return", "a -- b", "[[",
+      "local x", "math.random", "pairs" }) do
+      table.insert(lines, ('nodes:ask("n0", { type = "echo", echo = %q }).echo -- %s')
+        :format(word, word))
+      table.insert(lines, ("x = { next = %q }"):format(word))
+    end
+    local text = saved(odd, table.concat(lines, "\n"))
+    assert.equal(9, select(2, text:gsub("assert%.same", "")), text)
+    assert.not_matches(" do ", text)
+  end)
+
+  it("says in a spec why a step has no assertion", function()
+    local text = saved(odd, 'print\nnodes:describe("n0")\nroll = math.random\n1\nroll(9)\n2')
+    assert.matches("No assertion: its value is too large, or cannot be written.*several lines.*"
+      .. "assert.same%(1, 1%).*have used math.random.*roll%(9%).*have used math.random", text)
+  end)
+
+  it("keeps no trace of a step that has raised", function()
+    local path = sh:path("never_spec.lua")
+    local ran = piped(odd, ([[nodes:ask("n9", { type = "echo" })
+      nodes:ask("n0", { type = "echo", echo = print })
+      nodes:ask_now({ "n0" }, function() return { type = "echo", echo = print } end)
+      nodes:kill({ "n0", "n9" })
+      save(%q); error("no")
+      nodes:run(10); return nodes:now() // 1
+      nodes:ask_now({ "n0" }, function() return { type = "echo" } end) ~= nil
+      nodes:ask("n0", { type = "echo", echo = 5 }).echo
+      nodes:kill("n1")
+      select(2, nodes:ask("n1", { type = "echo" })).cause.text]]):format(path))
+    assert.matches('\n10.0\n.*\ntrue\n.*\n5\n.*\n"n1 is down"\n$', ran.out)
+    assert.is_nil(sh:read("never_spec.lua"))
+  end)
+
+  it("reads lines that end in CR, or in CR and LF", function()
+    assert.equal("> 1\n1\n> [[a\n>> b]] == 'a\\nb'\ntrue\n> 3\n3\n",
+      piped(odd, "1\r[[a\r\nb]] == 'a\\nb'\r3").out)
+  end)
+
   it("saves a spec that runs on after a step with return", function()
     local copy = sh:write("returns.lua", shell.read(odd))
     saved(copy, 'nodes:run(1); return 1\nif nodes then return end\n'
@@ -208,7 +248,10 @@ math.random(1 << 40)
         console:expect(">> ")
         console:write("\3")
         console:expect("\n[^>]*> ")
-        for _, endless in ipairs({ "while true do end", "while true do nodes:run(1) end" }) do
+        for _, endless in ipairs({ "while true do end", "while true do nodes:run(1) end",
+          "while true do pcall(function() while true do end end) end",
+          "coroutine.wrap(function() while true do end end)()",
+          "repeat until coroutine.resume(coroutine.create(function() while true do end end))" }) do
           console:write('io.stdout:write(6 * 7, "\\n"):flush(); ' .. endless .. "\n")
           console:expect("42")
           console:write("\3")

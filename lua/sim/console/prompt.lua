@@ -14,6 +14,7 @@ local BYTE_ORDER_MARK = "\xEF\xBB\xBF"
 ---@field is_terminal boolean whether the input is one
 ---@field edit (fun(prompt: string): string?)? reads a line with a library
 ---@field pasted string[] lines that came with an earlier one
+---@field is_after_cr boolean? whether the last byte of the input was a CR
 local Prompt = {}
 Prompt.__index = Prompt
 
@@ -28,6 +29,25 @@ function prompt.open(libraries)
   }, Prompt)
 end
 
+-- Reads a line that ends in LF, CR or both. It does not wait for the byte after a CR.
+---@private
+---@return string?
+function Prompt:read_line()
+  local bytes = {}
+  while true do
+    local byte, why = io.read(1)
+    local is_second_half = byte == "\n" and self.is_after_cr
+    self.is_after_cr = byte == "\r"
+    if not byte then
+      return not why and bytes[1] and table.concat(bytes) or nil
+    elseif byte ~= "\n" and byte ~= "\r" then
+      table.insert(bytes, byte)
+    elseif not is_second_half then
+      return table.concat(bytes)
+    end
+  end
+end
+
 -- Returns nil at the end of the input, and after an interrupt. The lines of a pipe are printed, so
 -- that the output reads like a terminal's.
 ---@private
@@ -40,9 +60,9 @@ function Prompt:line(sign)
     if self.edit then
       text = self.edit(sign)
     elseif machine.wait(0) then
-      text = io.read("l")
+      text = self:read_line()
     end
-    for line in (text and text .. "\n" or ""):gmatch("(.-)\r?\n") do
+    for line in (text and text .. "\n" or ""):gsub("\r\n?", "\n"):gmatch("(.-)\n") do
       table.insert(self.pasted, (line:gsub("^" .. BYTE_ORDER_MARK, "")))
     end
   end
@@ -63,12 +83,15 @@ end
 ---@return sim.console.Step? step nil at the end of the input
 ---@return string? why the lines do not compile
 function Prompt:read(globals)
-  local text, why = "", nil
+  local text, why, is_transcript = "", nil, false
   while true do
     local line = self:line(text == "" and FIRST or MORE)
     if line then
       local step, is_incomplete
-      text = text .. line:gsub(text == "" and "^> " or "^>> ", "") .. "\n" -- from a transcript
+      local sign = text == "" and FIRST or MORE
+      local has_sign = line:sub(1, #sign) == sign
+      is_transcript = has_sign and (text == "" or is_transcript)
+      text = text .. (is_transcript and line:sub(#sign + 1) or line) .. "\n"
       step, why, is_incomplete = steps.compile(text, globals)
       if not text:find("%S") then
         text = ""

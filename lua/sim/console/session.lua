@@ -1,6 +1,7 @@
 --- A cluster of hearsay.testing, the variables of the prompt, and the steps so far.
 
 local effects = require "sim.console.effects"
+local environments = require "sim.console.environment"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -13,7 +14,6 @@ local testing = require "hearsay.testing"
 local values = require "sim.console.values"
 
 local WIDTH = 80 -- if the output is no terminal
-local INSTRUCTIONS = 100003 -- between two looks for ^C
 local OWN_PLACES = { "^console:1: ", "[^%s(]*hearsay/testing%.lua:%d+: ",
   "[^%s(]*sim/[%w_/]+%.lua:%d+: " }
 local ENDED = "The cluster has ended. save() still works, and nodes = start() begins a new one."
@@ -23,7 +23,8 @@ local ENDED = "The cluster has ended. save() still works, and nodes = start() be
 ---@field options table of testing.start
 ---@field style table see cli.terminal
 ---@field globals table of the typed code
----@field variables table<string, true> those that it has set
+---@field environment sim.console.Environment
+---@field has_saved boolean? whether the running step has called `save`
 ---@field steps sim.console.Step[] that a spec must repeat
 ---@field nodes table the latest cluster
 ---@field effects sim.console.Effects
@@ -52,8 +53,8 @@ function Session:start()
 end
 
 ---@package
----@return table
-function Session:new_globals()
+---@return table own the console's own globals
+function Session:own_globals()
   local globals = { json = json }
   function globals.start(...)
     if select("#", ...) > 0 then
@@ -62,6 +63,7 @@ function Session:new_globals()
     return self:start()
   end
   function globals.save(path)
+    self.has_saved = true
     if type(path) ~= "string" or not path:find("_spec%.lua$") then
       error('save: expected a path that ends with _spec.lua, such as "my_spec.lua"', 2)
     elseif system.exists(path) and not self.saved[path] then
@@ -78,13 +80,7 @@ function Session:new_globals()
     end
     io.stdout:write(table.concat(words, "\t"), "\n")
   end
-  globals.nodes = self:start()
-  return setmetatable(globals, { __index = _G, __newindex = function(_, name, value)
-    if name ~= "nodes" and _G[name] == nil then
-      self.variables[name] = true
-    end
-    rawset(globals, name, value)
-  end })
+  return globals
 end
 
 --- Starts the cluster. Raises if the script does not load.
@@ -93,9 +89,11 @@ end
 ---@param style table see cli.terminal
 ---@return sim.console.Session
 function session.new(script, options, style)
-  local self = setmetatable({ script = script, options = options, style = style, variables = {},
-    steps = {}, save_to = {}, saved = {} }, Session)
-  self.globals = self:new_globals()
+  local self = setmetatable({ script = script, options = options, style = style, steps = {},
+    save_to = {}, saved = {} }, Session)
+  self.environment = environments.new(self:own_globals())
+  self.globals = self.environment.globals
+  self.globals.nodes = self:start()
   return self
 end
 
@@ -122,13 +120,6 @@ function Session:text_of(value)
   return (values.write(value, terminal.columns(1) or WIDTH))
 end
 
--- The library is left alone, since a run of the world ends at ^C by itself.
-local function stop_if_interrupted()
-  if not machine.wait(0) and debug.getinfo(2, "S").source == steps.SOURCE then
-    error("interrupted", 0)
-  end
-end
-
 --- An error's text, without the places that tell the user nothing.
 ---@param err any
 ---@return string
@@ -146,7 +137,8 @@ end
 ---@return boolean
 function Session:save(path)
   local source = self:read_source()
-  local text, count = spec.write(self.script, source, self.options, self.steps, self.variables)
+  local text, count, unasserted = spec.write(self.script, source, self.options, self.steps,
+    self.environment)
   local ok, why = system.write(path, text)
   self.saved[path] = true
   if not ok then
@@ -157,6 +149,9 @@ function Session:save(path)
     format.count(count, "assertion")))
   if lists.find(self.steps, function(step) return step.source ~= source end) then
     io.stdout:write("It asserts nothing of the steps that ran with an earlier script.\n")
+  elseif unasserted > 0 then
+    io.stdout:write(("Its comments say why it asserts nothing of %s.\n"):format(
+      format.count(unasserted, "step")))
   end
   return true
 end
@@ -169,7 +164,8 @@ end
 ---@return boolean is_from_call
 function Session:call(step)
   local nodes, began, is_from_call = self.nodes, self.nodes:now(), false
-  debug.sethook(stop_if_interrupted, "", INSTRUCTIONS)
+  self.has_saved = nil
+  environments.watch_interrupts()
   local outcome = table.pack(xpcall(step.fn, function(err)
     local level = 2
     while debug.getinfo(level, "S").what == "C" do
@@ -177,12 +173,15 @@ function Session:call(step)
     end
     is_from_call = debug.getinfo(level, "f").func ~= step.fn
     return machine.explain(err)
-  end))
+  end, steps.END))
   debug.sethook()
   if not machine.wait(0) then -- also if the step has caught the error
     step.interrupted_after = nodes:now() - began
     outcome[2] = outcome[1] and "interrupted" or outcome[2]
+  elseif outcome[1] and rawequal(outcome[2], steps.END) then
+    step.results = { n = 0 }
   elseif outcome[1] then
+    step.has_returned = not step.is_expression
     while outcome.n > 2 and outcome[outcome.n] == nil do -- such as the error of a good reply
       outcome.n = outcome.n - 1
     end
@@ -191,15 +190,21 @@ function Session:call(step)
     step.has_raised = true
   end
   self.source = self.source == self:read_source() and self.source
-  step.source = self.source
-  return outcome[2], is_from_call or nodes:now() ~= began
+  step.source, step.has_saved = self.source, self.has_saved
+  step.unrepeatable = self.environment.unrepeatable
+  if not step.results then
+    self.save_to = {}
+  end
+  return outcome[2], is_from_call
 end
 
 --- Runs a step, and prints what it caused and returned.
 ---@param step sim.console.Step
 ---@return boolean ok false after an error
 function Session:run(step)
-  local err, may_have_changed = self:call(step)
+  local nodes, began = self.nodes, self.nodes:now()
+  local err, is_from_call = self:call(step)
+  local has_taken_time = nodes:now() ~= began
   if step.interrupted_after then
     if not machine.forget_interrupt() then
       return false
@@ -210,11 +215,10 @@ function Session:run(step)
   for i = 1, step.results and step.results.n or 0 do
     io.stdout:write(self:text_of(step.results[i]), "\n")
   end
-  local is_idle = step.is_expression
-    and (self.save_to[1] or step.text:find("^save%f[^%w_]")
-      or not step.results and not may_have_changed)
+  local is_idle = step.is_expression and (step.has_saved and not has_taken_time
+    or not step.results and not is_from_call and not has_taken_time)
   if not is_idle then
-    step.assertion = spec.assertion(step) -- now, since later steps may change a table
+    step.assertion, step.why_unasserted = spec.assertion(step) -- now: a table may change later
     table.insert(self.steps, step)
   end
   if not step.results then

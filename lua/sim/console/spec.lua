@@ -2,15 +2,11 @@
 
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
+local syntax = require "sim.console.syntax"
 local values = require "sim.console.values"
 
 local INDENT, WIDTH = "    ", 80
 local MAX_LOCALS = 150 -- Lua allows a function 200; later variables stay global
-local SAVE = "%f[%w_]save%f[^%w_]"
-
--- Code that may give other values in another run.
-local UNREPEATABLE = { "%f[%w_]os%.", "%f[%w_]io%.", "math%.random", "collectgarbage",
-  "%f[%w_]pairs%f[^%w_]", "%f[%w_]next%f[^%w_]" }
 
 local spec = {}
 
@@ -18,16 +14,8 @@ local spec = {}
 ---@param step sim.console.Step
 ---@return string
 local function closed(step)
-  return step.text .. (step.text:find("--", 1, true) and "\n" or "")
-end
-
--- Whether a `return` of the step itself, and not of a function in it, would end the spec early.
----@param step sim.console.Step
----@return boolean
-local function returns(step)
-  return not step.is_expression and step.text:find("%f[%w_]return%f[^%w_]") ~= nil
-    and (step.results.n > 0 or not step.text:find("%f[%w_]function%f[^%w_]")
-      or not load(step.text .. "\n_ = nil"))
+  local statements = (step.is_expression and "return " or "") .. step.text
+  return step.text .. (syntax.ends_in_comment(statements) and "\n" or "")
 end
 
 ---@param step sim.console.Step
@@ -35,22 +23,28 @@ end
 local function statement(step)
   if step.is_expression and not load(step.text) then
     return "do local _ = " .. closed(step) .. " end"
-  elseif returns(step) then
+  elseif step.has_returned then -- it would end the spec
     return "do (function() " .. closed(step) .. " end)() end"
-  elseif step.text:find("^%(") or step.text:find("%f[%w_]local%s") or step.text:find("::") then
+  elseif syntax.needs_block(step.text) then
     return "do " .. closed(step) .. " end"
   end
   return step.text
 end
 
---- An assertion of a step's results; nil if they cannot be written, or are a text for people.
+--- An assertion of a step's results.
 ---@param step sim.console.Step
----@return string?
+---@return string? assertion
+---@return string? why there is none, although the step has results
 function spec.assertion(step)
   local results = step.results
-  if not step.is_expression or not results or results.n == 0
-    or type(results[1]) == "string" and (results[1]:find("\n") or results[1]:find(": 0x")) then
+  if not results or results.n == 0 then
     return nil
+  elseif not step.is_expression then
+    return nil, "only the value of an expression is asserted"
+  elseif type(results[1]) == "string" and results[1]:find("\n") then
+    return nil, "its value is a text of several lines, whose wording may change"
+  elseif type(results[1]) == "string" and results[1]:find("%a: 0x%x%x%x%x%x%x") then
+    return nil, "its value has an address"
   end
   local is_one = results.n == 1
   local value = results[1]
@@ -59,77 +53,90 @@ function spec.assertion(step)
   end
   local expected, is_exact = values.write(value, WIDTH)
   if not is_exact then
-    return nil
+    return nil, "its value is too large, or cannot be written as Lua"
   end
   local actual = is_one and closed(step) or "{ " .. closed(step) .. " }"
   local is_short = #expected + #actual <= WIDTH or expected:find("\n")
   return ("assert.same(%s,%s%s)"):format(expected, is_short and " " or "\n  ", actual)
 end
 
+-- Why the spec cannot check how a step ends, whatever its results are.
+---@param step sim.console.Step
+---@param source string the script's present text
+---@param was_interrupted boolean? whether an earlier step was
+---@return string?
+local function why_unchecked(step, source, was_interrupted)
+  if step.source ~= source then
+    return "it ran with an earlier text of the script"
+  elseif was_interrupted then
+    return "an earlier step was interrupted"
+  elseif step.unrepeatable then
+    return ("the steps have used %s, which may give other values"):format(step.unrepeatable)
+  end
+  return step.has_saved and "it calls save" or nil
+end
+
 ---@param steps sim.console.Step[]
 ---@param source string the script's present text
 ---@return string[] statements
 ---@return integer assertions
+---@return integer unasserted steps that gave a value or an error, and have no assertion
 local function statements_of(steps, source)
-  local statements, count, repeats = {}, 0, true
+  local statements, count, unasserted, was_interrupted = {}, 0, 0, false
   for i, step in ipairs(steps) do
-    repeats = repeats and not step.interrupted_after and not lists.find(UNREPEATABLE,
-      function(pattern) return step.text:find(pattern) end)
-    local is_outdated = step.source ~= source
-    local is_checked = repeats and not is_outdated and not step.text:find(SAVE)
-    local asserted = is_checked and step.assertion
+    local why = why_unchecked(step, source, was_interrupted)
+    local has_outcome = step.has_raised or step.assertion or step.why_unasserted
     if step.interrupted_after then
+      was_interrupted = true
       statements[i] = ("nodes:run(%s) -- in place of a step that was interrupted"):format(
         step.interrupted_after)
-    elseif step.has_raised or is_outdated then
-      statements[i] = ("%s(function() %s end)"):format(is_checked and "assert.has_error" or "pcall",
+    elseif step.has_raised or step.source ~= source then
+      statements[i] = ("%s(function() %s end)"):format(why and "pcall" or "assert.has_error",
         (step.is_expression and "return " or "") .. closed(step))
     else
-      statements[i] = asserted or statement(step)
+      statements[i] = not why and step.assertion or statement(step)
     end
-    count = count + ((asserted or step.has_raised and is_checked) and 1 or 0)
+    why = why or step.why_unasserted
+    if has_outcome and why then
+      statements[i] = ("-- No assertion: %s.\n%s"):format(why, statements[i])
+      unasserted = unasserted + 1
+    elseif has_outcome then
+      count = count + 1
+    end
   end
-  return statements, count
-end
-
--- A long string must keep its lines as they are.
----@param text string
----@param indent string
----@return string
-local function indented(text, indent)
-  local has_long_string = text:find("%[=*%[") or text:find("\\\n")
-  return indent .. (has_long_string and text or text:gsub("\n", "\n" .. indent))
+  return statements, count, unasserted
 end
 
 ---@param script string its path
 ---@param source string its present text
 ---@param options table of testing.start
 ---@param steps sim.console.Step[]
----@param variables table<string, true> the names that the steps have set
+---@param environment sim.console.Environment of the steps
 ---@return string text
 ---@return integer assertions how many it has
-function spec.write(script, source, options, steps, variables)
-  local statements, count = statements_of(steps, source)
+---@return integer unasserted how many steps have a comment in place of one
+function spec.write(script, source, options, steps, environment)
+  local statements, count, unasserted = statements_of(steps, source)
   local body = table.concat(lists.map(statements, function(text)
-    return indented(text, INDENT) .. "\n"
+    return syntax.indented(text, INDENT) .. "\n"
   end))
   local path = values.write(script, WIDTH)
   local start = ("testing.start(%s,\n  %s)"):format(path, (values.write(options, math.maxinteger)))
-  local head = body:find("%f[%w_:.]start%f[^%w_]")
+  local head = environment.used.start
     and { "local function start()", "  return " .. start, "end", "local nodes = start()" }
     or { "local nodes = " .. start }
-  if body:find(SAVE) then
+  if lists.find(steps, function(step) return step.has_saved end) then
     table.insert(head, "local function save() end")
   end
-  local names = sorted.keys(variables)
+  local names = sorted.keys(environment.variables)
   for i = 1, math.min(#names, MAX_LOCALS) do
     table.insert(head, "local " .. names[i])
   end
-  return (body:find("%f[%w_]json%f[^%w_]") and 'local json = require "hearsay.json"\n' or "")
-    .. 'local testing = require "hearsay.testing"\n\n'
+  return 'local json = require "hearsay.json"\nlocal testing = require "hearsay.testing"\n\n'
     .. ("describe(%s, function()\n"):format(path)
     .. '  it("does what it did in the console", function()\n'
-    .. indented(table.concat(head, "\n"), INDENT) .. "\n" .. body .. "  end)\nend)\n", count
+    .. syntax.indented(table.concat(head, "\n"), INDENT) .. "\n" .. body .. "  end)\nend)\n",
+    count, unasserted
 end
 
 return spec

@@ -3,6 +3,8 @@
 local step = {
   --- The name of all typed code in errors.
   SOURCE = "=console",
+  --- The argument of a step's function. Statements that run to their end return it.
+  END = {},
 }
 
 ---@class sim.console.Step
@@ -11,6 +13,10 @@ local step = {
 ---@field fn function
 ---@field results table? packed, if it ran to its end
 ---@field assertion string? of those, for a spec
+---@field why_unasserted string? if it has results, but no assertion
+---@field unrepeatable string? what it or an earlier step has used that may not repeat
+---@field has_returned boolean? whether a `return` has ended its statements
+---@field has_saved boolean? whether it has called `save`
 ---@field has_raised boolean?
 ---@field interrupted_after number? the virtual seconds that had passed in it before a ^C
 ---@field source string|false|nil the text of the script that it ran with; false if that had changed
@@ -41,7 +47,8 @@ function step.compile(typed, globals)
   local why
   fn, why = load(text, step.SOURCE, "t", globals)
   if fn then
-    return { text = text, is_expression = false, fn = fn }
+    return { text = text, is_expression = false,
+      fn = load(text .. "\n;return ...", step.SOURCE, "t", globals) or fn }
   end
   ---@cast why string
   if why_no_expression and why_no_expression:find("<eof>$") then -- how lua(1) tells it, too

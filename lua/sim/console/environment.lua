@@ -1,0 +1,87 @@
+--- The globals of the typed code. They note what the code uses while it runs, since a saved spec
+--- depends on that.
+
+local machine = require "hearsay.machine"
+local steps = require "sim.console.step"
+
+local INSTRUCTIONS = 100003 -- between two looks for ^C
+
+-- These may give other values in another run. So may math.random.
+local UNREPEATABLE = { os = true, io = true, collectgarbage = true, pairs = true, next = true }
+
+---@class sim.console.Environment
+---@field globals table
+---@field variables table<string, true> the names that the code has set
+---@field used table<string, true> the console's own names that it has read
+---@field unrepeatable string? the first thing that it has used whose values may not repeat
+
+local environment = {}
+
+-- The library is left alone, since a run of the world ends at ^C by itself. After a ^C the hook
+-- runs at each instruction, so it raises again right after a pcall.
+local function stop_if_interrupted()
+  local is_interrupted = not machine.wait(0)
+  debug.sethook(stop_if_interrupted, "", is_interrupted and 1 or INSTRUCTIONS)
+  if is_interrupted and debug.getinfo(2, "S").source == steps.SOURCE then
+    error("interrupted", 0)
+  end
+end
+
+--- Lets ^C stop the typed code in the running coroutine, until `debug.sethook()`.
+function environment.watch_interrupts()
+  debug.sethook(stop_if_interrupted, "", INSTRUCTIONS)
+end
+
+---@param library table
+---@param changes table
+---@return table
+local function changed(library, changes)
+  for name, value in pairs(library) do
+    changes[name] = changes[name] or value
+  end
+  return changes
+end
+
+-- Each coroutine needs its own hook.
+---@param make function coroutine.create or coroutine.wrap
+---@return function
+local function with_interrupts(make)
+  return function(fn)
+    return make(type(fn) == "function" and function(...)
+      environment.watch_interrupts()
+      return fn(...)
+    end or fn)
+  end
+end
+
+---@param own table the console's own functions and values, by name
+---@return sim.console.Environment
+function environment.new(own)
+  local self = { variables = {}, used = {} }
+  local libraries = {
+    coroutine = changed(coroutine,
+      { create = with_interrupts(coroutine.create), wrap = with_interrupts(coroutine.wrap) }),
+    math = changed(math, { random = function(...)
+      self.unrepeatable = self.unrepeatable or "math.random"
+      return math.random(...)
+    end }),
+  }
+  local function read(_, name)
+    if own[name] then
+      self.used[name] = true
+    elseif UNREPEATABLE[name] then
+      self.unrepeatable = self.unrepeatable or name
+    end
+    return own[name] or libraries[name] or _G[name]
+  end
+  local function write(globals, name, value)
+    if name ~= "nodes" and own[name] == nil and _G[name] == nil then
+      self.variables[name] = true
+    end
+    rawset(globals, name, value)
+  end
+  self.globals = setmetatable({}, { __index = read, __newindex = write })
+  return self
+end
+
+return environment

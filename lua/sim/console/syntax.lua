@@ -1,0 +1,41 @@
+--- Answers questions about a piece of Lua by compiling it. A search of its text would also find the
+--- words in its strings and comments.
+
+local syntax = {}
+
+---@param text string
+---@return boolean
+local function compiles(text)
+  return load(text, "=", "t") ~= nil
+end
+
+--- Whether code that follows on the same line would be a part of a comment.
+---@param statements string
+---@return boolean
+function syntax.ends_in_comment(statements)
+  return compiles(statements .. " !")
+end
+
+--- Whether statements need `do .. end` between others: they have a local or a label of their own,
+--- or begin with a parenthesis, which would call what stands before it.
+---@param statements string
+---@return boolean
+function syntax.needs_block(statements)
+  return compiles("f " .. statements)
+    or not compiles(("goto __end; %s\n;%s\n::__end:: f()"):format(statements, statements))
+end
+
+--- Indents each line, unless that would change a string of several lines.
+---@param statements string
+---@param indent string
+---@return string
+function syntax.indented(statements, indent)
+  local function code_of(text)
+    local fn = load(text, "=", "t")
+    return fn and string.dump(fn, true)
+  end
+  local shifted = statements:gsub("\n", "\n" .. indent)
+  return indent .. (code_of(shifted) == code_of(statements) and shifted or statements)
+end
+
+return syntax
