@@ -31,13 +31,17 @@ static int catch_bus_errors(void)
     return -1;
   if (before.sa_sigaction != on_bus_error)
     earlier = before;
-  return 0;
+  sigset_t signals; /* a parent may have blocked it, and then it would kill the process */
+  (void)sigemptyset(&signals);
+  (void)sigaddset(&signals, SIGBUS);
+  return pthread_sigmask(SIG_UNBLOCK, &signals, NULL) == 0 ? 0 : -1;
 }
 
 void mapping_free(struct mapping *m)
 {
   if (m->data != NULL)
     (void)munmap(m->data, m->length);
+  read_ahead_free(&m->ahead);
   *m = (struct mapping){0};
 }
 
@@ -56,10 +60,12 @@ static void extend(struct mapping *m, int fd, uint64_t end)
   mapping_free(m);
   if (end < SIZE_MAX / 4 && has_free_addresses() && catch_bus_errors() == 0)
     data = mmap(NULL, length, PROT_READ, MAP_SHARED, fd, 0);
-  if (data == MAP_FAILED)
+  if (data == MAP_FAILED) {
     m->is_refused = 1;
-  else
-    *m = (struct mapping){.data = data, .length = length};
+    return;
+  }
+  *m = (struct mapping){.data = data, .length = length};
+  read_ahead_init(&m->ahead, data, length);
 }
 
 void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
@@ -69,6 +75,7 @@ void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
     extend(m, fd, at + count);
   if (m->data == NULL)
     return;
+  read_ahead_note(&m->ahead, at);
   const uint64_t end = at + (count < MAX_BYTES ? count : MAX_BYTES);
   for (at -= at % LINE_BYTES; at < end; at += LINE_BYTES)
     __builtin_prefetch(m->data + at, 0, 2); /* the second cache takes more requests at once */

@@ -5,6 +5,8 @@
 #ifndef HEARSAY_NODE_MAPPING_H
 #define HEARSAY_NODE_MAPPING_H
 
+#include "node/read_ahead.h"
+
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,6 +15,7 @@ struct mapping {
   char *data;
   size_t length;  /* may exceed that of the file */
   int is_refused; /* by the system, so there is no second try */
+  struct read_ahead ahead;
 };
 
 /* Maps the file up to these bytes if necessary, and asks the processor to fetch them. */

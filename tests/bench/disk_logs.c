@@ -2,6 +2,8 @@
  *
  *   disk_logs ENGINE FOLDER append COUNT BATCH   makes a store, and syncs after each batch
  *   disk_logs ENGINE FOLDER read COUNT READS     opens it, and reads 100 entries at random offsets
+ *   disk_logs ENGINE FOLDER cold COUNT READS     the same, once the system has dropped its files
+ *   disk_logs ENGINE FOLDER scan COUNT 0         reads all entries of each key, from a cold cache
  *   disk_logs log FOLDER compact COUNT PERCENT   drops so much of it, and compacts it
  *
  * Two more arguments, BYTES and KEYS, give the size of the entries and the number of keys to which
@@ -11,6 +13,7 @@
 #include "store/rewrite.h"
 #include "wire/number.h"
 
+#include <fcntl.h>
 #include <lmdb.h>
 #include <poll.h>
 #include <sqlite3.h>
@@ -246,6 +249,33 @@ static double read_some(const struct engine *e, int64_t count, int64_t reads)
   return seconds(CLOCK_PROCESS_CPUTIME_ID) - began;
 }
 
+static double scan(const struct engine *e, int64_t count)
+{
+  struct bytes text = {0};
+  const double began = seconds(CLOCK_PROCESS_CPUTIME_ID);
+  for (int key = 0; key < keys; key++)
+    for (int64_t from = 0; from + POLL <= count / keys; from += POLL) {
+      text.length = 0;
+      e->read((char)key, from, &text);
+      MUST(text.length / POLL > value_bytes);
+    }
+  bytes_free(&text);
+  return seconds(CLOCK_PROCESS_CPUTIME_ID) - began;
+}
+
+/* Pages that a process has mapped stay, which are the few that opening has touched. */
+static void drop_from_cache(void)
+{
+#ifdef POSIX_FADV_DONTNEED
+  static const char *const files[] = {"n0/log", "log.db", "log.db-wal", "data.mdb"};
+  for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+    const int fd = open(files[i], O_RDONLY);
+    MUST(fd < 0 ||
+         (fsync(fd) == 0 && posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED) == 0 && close(fd) == 0));
+  }
+#endif
+}
+
 /* The figure is the longest step in the node's thread. */
 static double compact(int64_t count, int64_t percent)
 {
@@ -283,17 +313,24 @@ int main(int argc, char **argv)
   const double began = seconds(CLOCK_PROCESS_CPUTIME_ID);
   e->open();
   const double opening = seconds(CLOCK_PROCESS_CPUTIME_ID) - began;
+  const int is_scan = strcmp(argv[3], "scan") == 0, is_cold = strcmp(argv[3], "cold") == 0;
+  if (is_scan || is_cold)
+    drop_from_cache();
+  struct rusage before, usage;
+  MUST(getrusage(RUSAGE_SELF, &before) == 0);
   const double job_began = seconds(CLOCK_MONOTONIC);
   double job;
   if (strcmp(argv[3], "append") == 0)
     job = append_all(e, count, number);
-  else if (strcmp(argv[3], "read") == 0)
+  else if (strcmp(argv[3], "read") == 0 || is_cold)
     job = read_some(e, count, number);
+  else if (is_scan)
+    job = scan(e, count);
   else
     job = compact(count, number);
-  struct rusage usage;
   MUST(getrusage(RUSAGE_SELF, &usage) == 0);
-  printf("{\"open_s\":%g,\"job_s\":%g,\"wall_s\":%g,\"peak_kb\":%ld}\n", opening, job,
-         seconds(CLOCK_MONOTONIC) - job_began, usage.ru_maxrss);
+  printf("{\"open_s\":%g,\"job_s\":%g,\"wall_s\":%g,\"peak_kb\":%ld,\"disk_kb\":%ld}\n", opening,
+         job, seconds(CLOCK_MONOTONIC) - job_began, usage.ru_maxrss,
+         (usage.ru_inblock - before.ru_inblock) / 2);
   return 0;
 }

@@ -9,7 +9,8 @@ local disk_logs = {}
 
 local ENTRIES, SINGLES, READS, MANY, ROUNDS = 100000, 2000, 10000, 4000000, 3
 local ENGINES = { "log", "SQLite", "LMDB" }
-local LARGE, SMALL = "1000 16", "10 200" -- bytes of an entry, and keys
+local COLD_READS = 3
+local LARGE, SMALL, SPREAD = "1000 16", "10 200", "1000 250" -- bytes of an entry, and keys
 
 local ROWS = {
   { "1 writer", unit = "appends/s", faster = true, target = 2 },
@@ -22,6 +23,9 @@ local ROWS = {
   { "small polls", unit = "reads/s", faster = true },
   { "opening", unit = "ms" },
   { "memory", unit = "MiB" },
+  { "cold poll, from the disk", unit = "kB" },
+  { "cold poll, wall", unit = "ms" },
+  { "cold scan, wall", unit = "ms" },
 }
 
 function disk_logs.run(bench)
@@ -47,9 +51,13 @@ function disk_logs.run(bench)
     local small_read = run(engine, "read", ENTRIES, READS, SMALL)
     local shared = run(engine, "append", ENTRIES, 32)
     local read = run(engine, "read", ENTRIES, READS)
+    run(engine, "append", ENTRIES, 10000, SPREAD)
+    local cold = run(engine, "cold", ENTRIES, COLD_READS, SPREAD)
+    local scan = run(engine, "scan", ENTRIES, 0, SPREAD)
     return { SINGLES / single.job_s, SINGLES / single.wall_s, ENTRIES / shared.job_s,
       ENTRIES / shared.wall_s, ENTRIES / small.job_s, ENTRIES / small.wall_s, READS / read.job_s,
-      READS / small_read.job_s, read.open_s * 1000, read.peak_kb / 1024 }
+      READS / small_read.job_s, read.open_s * 1000, read.peak_kb / 1024,
+      cold.disk_kb / COLD_READS, cold.wall_s * 1000 / COLD_READS, scan.wall_s * 1000 }
   end
 
   local function report(name, result)

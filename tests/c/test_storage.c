@@ -12,6 +12,8 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
+#include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -119,6 +121,78 @@ TEST_WITH(a_mapped_file_that_is_cut_fails_the_read, struct fixture *p)
   assert_int_equal(close(fd), 0);
   f->vtable->close(f);
 }
+
+TEST_WITH(a_cut_fails_the_read_even_if_the_parent_has_blocked_sigbus, struct fixture *p)
+{
+  static const char text[200000] = "text";
+  struct mapping m = {0};
+  char into[4];
+  sigset_t signals;
+  assert_int_equal(sigemptyset(&signals) | sigaddset(&signals, SIGBUS), 0);
+  assert_int_equal(pthread_sigmask(SIG_BLOCK, &signals, NULL), 0);
+  struct file *f = open_file(p, "log");
+  assert_int_equal(f->vtable->append(f, (struct slice){text, sizeof text}, NULL), 0);
+  const int fd = open(f->path, O_RDWR);
+  mapping_prefetch(&m, fd, 0, sizeof into);
+  assert_int_equal(ftruncate(fd, 10), 0);
+  assert_int_equal(mapping_read(&m, 100000, into, sizeof into), -1);
+  mapping_free(&m);
+  assert_int_equal(close(fd), 0);
+  f->vtable->close(f);
+}
+
+#ifdef __linux__
+static long blocks_read(void)
+{
+  struct rusage usage;
+  assert_int_equal(getrusage(RUSAGE_SELF, &usage), 0);
+  return usage.ru_inblock;
+}
+
+/* A file system in memory reads nothing, and passes too. */
+TEST_WITH(scattered_cold_reads_fetch_only_their_pages, struct fixture *p)
+{
+  enum { READS = 100, BLOCK_BYTES = 512 };
+  static const char text[128 << 10] = "text";
+  char into[4];
+  struct file *f = open_file(p, "log");
+  for (int i = 0; i < READS; i++)
+    assert_int_equal(f->vtable->append(f, (struct slice){text, sizeof text}, NULL), 0);
+  const int fd = open(f->path, O_RDWR);
+  assert_int_equal(fsync(fd) | posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED), 0);
+  const long before = blocks_read();
+  for (uint64_t at = 0; at < READS * sizeof text; at += sizeof text) {
+    f->vtable->prefetch(f, at, sizeof into);
+    assert_int_equal(f->vtable->read(f, at, into, sizeof into, NULL), 0);
+    assert_memory_equal(into, "text", sizeof into);
+  }
+  assert_in_range((blocks_read() - before) * BLOCK_BYTES, 0, 4 * READS * sysconf(_SC_PAGESIZE));
+  assert_int_equal(close(fd), 0);
+  f->vtable->close(f);
+}
+
+TEST_WITH(a_cold_scan_reads_ahead, struct fixture *p)
+{
+  enum { PAGES = 4096, PAGE_BYTES = 4096 };
+  static const char text[PAGE_BYTES] = "text";
+  char into[4];
+  struct rusage before, after;
+  struct file *f = open_file(p, "log");
+  for (int i = 0; i < PAGES; i++)
+    assert_int_equal(f->vtable->append(f, (struct slice){text, sizeof text}, NULL), 0);
+  const int fd = open(f->path, O_RDWR);
+  assert_int_equal(fsync(fd) | posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED), 0);
+  assert_int_equal(getrusage(RUSAGE_SELF, &before), 0);
+  for (uint64_t at = 0; at < PAGES * sizeof text; at += sizeof text) {
+    f->vtable->prefetch(f, at, sizeof into);
+    assert_int_equal(f->vtable->read(f, at, into, sizeof into, NULL), 0);
+  }
+  assert_int_equal(getrusage(RUSAGE_SELF, &after), 0);
+  assert_in_range(after.ru_majflt - before.ru_majflt, 0, PAGES / 4);
+  assert_int_equal(close(fd), 0);
+  f->vtable->close(f);
+}
+#endif
 
 TEST_WITH(a_limit_on_addresses_prevents_the_map, struct fixture *p)
 {

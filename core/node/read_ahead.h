@@ -1,0 +1,34 @@
+/* read_ahead.h - tells the system when to read ahead in a mapped file.
+ *
+ * By default a page fault reads up to megabytes around its page. That makes a scan fast, but a poll
+ * of one key, whose entries lie far apart, reads the whole file. So reading ahead is off, except
+ * while the reads go to the disk and many of them fall into the same regions. */
+#ifndef HEARSAY_NODE_READ_AHEAD_H
+#define HEARSAY_NODE_READ_AHEAD_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+struct read_ahead_region;
+
+struct read_ahead {
+  void *map;
+  size_t length;
+  int is_on;
+  unsigned reads, dense_reads;       /* since the last look at the disk */
+  unsigned reads_per_look;           /* grows while the file is in the cache */
+  uint64_t disk_bytes;               /* that the process had read at the last look */
+  uint64_t fetched_bytes;            /* since the regions were made */
+  struct read_ahead_region *regions; /* NULL while the file is in the cache */
+};
+
+/* Turns reading ahead off in a new map. */
+void read_ahead_init(struct read_ahead *r, void *map, size_t length);
+
+/* Notes a read at a position. O(1), with a system call now and then. */
+void read_ahead_note(struct read_ahead *r, uint64_t at);
+
+/* Takes all zeroes too. */
+void read_ahead_free(struct read_ahead *r);
+
+#endif
