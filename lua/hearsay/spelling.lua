@@ -24,11 +24,10 @@ end
 
 --- Makes `object.neighbors` read `object.neighbours`, until the script stores something under that
 --- name: then the field is the script's own.
----@generic T: table
----@param object T
+---@param object table
 ---@param is_settable? boolean whether a list of nodes in `neighbors` sets `neighbours` instead
 ---@param watcher? table the metatable for other reads, from dispatch.watcher; else the object's
----@return T object
+---@return table object
 function spelling.alias(object, is_settable, watcher)
   local index = (watcher or getmetatable(object) or {}).__index
   local is_own = false

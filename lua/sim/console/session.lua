@@ -43,7 +43,7 @@ function Session:read_source()
   return system.read(self.script) or ""
 end
 
----@private
+---@package
 ---@return table
 function Session:start()
   self.nodes = testing.start(self.script, self.options)
