@@ -54,6 +54,18 @@ describe("./sim challenge", function()
       .. "Script errors: %d+, first: n0: late.lua:3: too late\n", challenge("1 late.lua").out)
   end)
 
+  it("shows a likely typo, which changes no mark", function()
+    sh:write("work/typo.lua", [[
+      local node = require "hearsay"
+      require("hearsay.crdt.g_counter").new("unused")
+      node.on("echo", function(msg)
+        return { type = "echo_ok", echo = msg.bdoy or msg.body.echo }
+      end)
+    ]])
+    assert.matches('^ ✔ 1  Echo\n.*g_counter.new.*typo.lua:4 read "bdoy"',
+      challenge("1 typo.lua").out)
+  end)
+
   -- Runs a printed command.
   local function again(command)
     return sh:run(sh.root .. command:sub(2) .. " --no-report", { cwd = sh:path("work") })

@@ -120,6 +120,11 @@ local function details(result, style)
   for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
     say(line)
   end
+  local hinted = result.is_passed
+    and lists.find(result.attempts, function(attempt) return attempt.hints[1] end)
+  for _, hint in ipairs(hinted and hinted.hints or {}) do
+    say(hint)
+  end
   for i, doubt in ipairs(result.doubts) do
     say("Doubt: " .. doubt.text)
     if doubt.command ~= (result.doubts[i + 1] or {}).command then

@@ -10,6 +10,7 @@ local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local misreads = require "sim.diagnosis.misreads"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local verdicts = require "sim.show.verdict"
@@ -38,6 +39,7 @@ local STORMY = "A storm of messages would take too long in virtual time"
 ---@field notes string[] why the run ended early, why no operation succeeded, warnings, and the
 --- first case of what is wrong
 ---@field warnings string[] the warnings among them
+---@field hints string[] likely typos, and the warnings that nodes have logged
 ---@field has_defects boolean they are among the warnings
 ---@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
 --- run had endless retries
@@ -72,6 +74,9 @@ local function first_evidence(verdict)
   end, EVIDENCE)
 end
 
+-- Kinds of warnings that a pass shows, and that cast no doubt on it.
+local HINTS = { misreads.NAMES, misreads.FIELDS, "node warnings" }
+
 -- A defect without evidence of its own comes from a warning.
 local function collect_notes(run, decision, attempt)
   local verdict = attempt.verdict
@@ -93,7 +98,9 @@ local function collect_notes(run, decision, attempt)
     if is_warning or is_cause then
       table.insert(attempt.notes, (row.label ~= "" and row.label .. ": " or "") .. row.text)
     end
-    if is_warning then
+    if is_warning and lists.contains(HINTS, row.kind) then
+      table.insert(attempt.hints, attempt.notes[#attempt.notes])
+    elseif is_warning then
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
   end
@@ -108,7 +115,7 @@ local function summarize(run)
   local findings = decision.findings
   local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision), operations = 0,
     ok = 0, served = 0, messages = run.results.net.all["msg-count"],
-    notes = json.array(), warnings = json.array(),
+    notes = json.array(), warnings = json.array(), hints = json.array(),
     -- A node may also end while the nodes are compared.
     command = printer.command(description.vary(run.opts,
       { converge = finding.fatal(run.findings) ~= nil and run.opts.converge })) }
