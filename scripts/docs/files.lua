@@ -35,7 +35,7 @@ files.internal = {
   "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "raft.sessions", "random_graphs",
   "raft.admission", "raft.intake", "raft.long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
-  "raft.status", "raft.timing",
+  "raft.snapshot_text", "raft.status", "raft.timing",
   "crdt.delta", "crdt.elements", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",

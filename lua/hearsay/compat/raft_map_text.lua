@@ -36,10 +36,11 @@ end
 function Text:cut(from)
   for _ = 1, TRIES do
     local comma = self.text:find(',"[^,]-":', from)
-    local line = comma and "{" .. self.text:sub(1, comma - 1) .. "}"
     if not comma then
       return nil
-    elseif json.decode(line) then
+    end
+    local line = "{" .. self.text:sub(1, comma - 1) .. "}"
+    if json.decode(line) then
       self.text = self.text:sub(comma + 1)
       return line
     end

@@ -67,8 +67,10 @@ describe("the store", function()
     assert.is_nil(store.misfit(ran))
     ran.spread.graph.novel = true
     assert.equal("spread.graph.novel does not belong there", store.misfit(ran))
-    stub(os, "getenv", function(name) return name == "HEARSAY_CHECK_STORE" and "1" or nil end)
-    finally(function() os.getenv:revert() end)
+    local getenv = stub(os, "getenv", function(name)
+      return name == "HEARSAY_CHECK_STORE" and "1" or nil
+    end)
+    finally(function() getenv:revert() end)
     assert.error_matches(function() store.save(ran, root) end, "does not open.*novel does not")
   end)
 
