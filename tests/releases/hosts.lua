@@ -1,5 +1,5 @@
--- The folders and seats that the release's hosts left are there for today's, and a cluster of both
--- releases is named as mixed. The check starts a server of its own.
+-- The folders and seats that the release's hosts left are there for today's. A cluster of both is
+-- named as mixed, once the version has changed. The check starts a server of its own.
 
 local json = require "hearsay.json"
 
@@ -52,8 +52,15 @@ return function(release)
     "starts in the folder of n1")
   boot("old", "a", "n0")
   await("a", "n0 runs")
+  local function get_status()
+    return json.decode(run("new", "$live status --timeout 60 --json" .. nats .. " || :"))
+  end
+  if release:output("old", "./sim --version") == release:output("new", "./sim --version") then
+    release:expect(get_status().is_healthy, "a cluster of one version is not healthy")
+    return "a node keeps its id and folder, starts alone, and joins the release's node"
+  end
   await("b", "mixed releases")
-  local status = json.decode(run("new", "$live status --timeout 60 --json" .. nats .. " || :"))
+  local status = get_status()
   release:expect(not status.is_healthy and status.problems[1]:find("^mixed releases"),
     "status does not name mixed releases")
   return "a node keeps its id and folder, starts alone, and names the other release"
