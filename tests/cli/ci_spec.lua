@@ -32,7 +32,7 @@ describe(".ci/run", function()
 
   -- Replaces the table of steps, and forgets earlier runs. `more` sets variables.
   local function use(steps, more)
-    sh:write(".ci/steps", ("%s\nsteps() { cat <<'END'\n%s\nEND\n}\n%s\n"):format(
+    sh:write(".ci/steps", ("%s\nsteps() { cat <<'END'\n%s\nEND\n}\nROTATING_STEPS=9\n%s\n"):format(
       shell.read(".ci/steps"), steps:gsub("\n +", "\n"):match("^%s*(.-)%s*$"), more or ""))
     assert.equal(0, run("rm -rf build && mkdir build && " .. COMMIT).status)
   end
