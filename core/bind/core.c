@@ -263,6 +263,7 @@ int bind_core(lua_State *L)
                                        {"condition", condition},
                                        {"every", every},
                                        {"load_file", load_file},
+                                       {"report_error", task_handle_error},
                                        {"log", print},
                                        {"now", now},
                                        {"refuse", refuse},

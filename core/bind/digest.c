@@ -10,9 +10,31 @@ static int of_bytes(lua_State *L)
   return 1;
 }
 
+static int is_separator(char c)
+{
+  return (unsigned char)c <= ' ' || c == '"' || c == ',' || c == ':' || c == '[' || c == '\\' ||
+         c == ']' || c == '{' || c == '}';
+}
+
+/* words(text): an integer that does not depend on the order of the text's words. The punctuation of
+ * JSON separates them. */
+static int of_words(lua_State *L)
+{
+  const struct slice text = bind_check_slice(L, 1);
+  uint64_t sum = 0;
+  for (size_t start = 0, end = 0; start < text.length; start = ++end) {
+    while (end < text.length && !is_separator(text.data[end]))
+      end++;
+    if (end > start)
+      sum += hash_bytes(text.data + start, end - start, 0);
+  }
+  lua_pushinteger(L, (lua_Integer)sum);
+  return 1;
+}
+
 int bind_digest(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"bytes", of_bytes}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"bytes", of_bytes}, {"words", of_words}, {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }

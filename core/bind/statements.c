@@ -169,15 +169,37 @@ static int declare(lua_State *L)
   return is_checked(L) ? state(L, STATEMENT_HAS, subject, value) : 0;
 }
 
+/* Makes a statement whose value has all arguments after the subject. */
+static int state_words(lua_State *L, enum statement_kind kind)
+{
+  const struct slice subject = bind_check_slice(L, 1);
+  return is_checked(L) ? state(L, kind, subject, push_words(L, 2, lua_gettop(L))) : 0;
+}
+
+/* replica(subject, hash, note), stored(subject, number) and counted(subject, number, id): those
+ * statements, for the library. */
+static int replica(lua_State *L)
+{
+  return state_words(L, STATEMENT_REPLICA);
+}
+
+static int stored(lua_State *L)
+{
+  return state_words(L, STATEMENT_STORED);
+}
+
+static int counted(lua_State *L)
+{
+  return state_words(L, STATEMENT_COUNTED);
+}
+
 void bind_statements(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"always", always},
-                                       {"claim", claim},
-                                       {"measure", measure},
-                                       {"sometimes", sometimes},
-                                       {"suggest", suggest},
-                                       {"declare", declare},
-                                       {"report_serving", report_serving},
+  static const luaL_Reg functions[] = {{"always", always},   {"claim", claim},
+                                       {"measure", measure}, {"sometimes", sometimes},
+                                       {"suggest", suggest}, {"declare", declare},
+                                       {"replica", replica}, {"stored", stored},
+                                       {"counted", counted}, {"report_serving", report_serving},
                                        {NULL, NULL}};
   luaL_setfuncs(L, functions, 0);
   lua_pushboolean(L, is_checked(L));

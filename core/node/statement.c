@@ -1,7 +1,8 @@
 #include "node/statement.h"
 
-const char *const statement_names[STATEMENT_KINDS] = {"claim", "always",  "sometimes", "try",
-                                                      "has",   "measure", "serving"};
+const char *const statement_names[STATEMENT_KINDS] = {"claim",  "always",  "sometimes", "try",
+                                                      "has",    "measure", "serving",   "replica",
+                                                      "stored", "counted"};
 
 #define MARKER STATEMENT_MARKER
 #define EQUALS " = "
@@ -93,7 +94,7 @@ int statement_read(struct statement *s, struct slice line)
   if (at == line.length || !read_parts(s, after(line, at + strlen(MARKER)), SLICE(EQUALS)))
     return 0;
   read_place(s, (struct slice){line.data, at});
-  return s->kind != STATEMENT_SERVING;
+  return s->kind < STATEMENT_SERVING;
 }
 
 struct diagnostic statement_receive(struct slice line)

@@ -36,7 +36,11 @@ enum statement_kind {
   STATEMENT_TRY,
   STATEMENT_HAS,
   STATEMENT_MEASURE,
-  STATEMENT_SERVING, /* only in records. The subject is a part of the script */
+  /* The kinds from here on come only in records. */
+  STATEMENT_SERVING, /* the subject is a part of the script */
+  STATEMENT_REPLICA, /* a claim of the value's first word. The rest is a note, in JSON */
+  STATEMENT_STORED,  /* this node's disk has the subject up to the number that is the value */
+  STATEMENT_COUNTED, /* the value is a number and a node, which has stated that much as stored */
   STATEMENT_KINDS
 };
 

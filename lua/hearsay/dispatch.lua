@@ -22,8 +22,11 @@ local dispatch = {
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
   shortages = node.shortages, -- counts how often the node has lacked memory, a coroutine or a timer
+  report_error = node.report_error, -- for xpcall: reports an error as one that nobody has caught
+  replica = node.replica, stored = node.stored, counted = node.counted, -- core/node/statement.h
 }
-node.load_file, node.max_line, node.shortages = nil, nil, nil
+node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
+node.replica, node.stored, node.counted = nil, nil, nil
 
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are

@@ -18,6 +18,7 @@ void facts_free(struct facts *f)
     }
   free(f->broken);
   map_free(&f->by_subject);
+  copies_free(&f->copies);
 }
 
 static size_t kept_length(struct slice s)
@@ -40,6 +41,15 @@ static uint64_t hash_of(struct slice s, uint64_t seed)
   return hash_bytes(s.data, s.length, seed);
 }
 
+/* The hash of what must be the same in all claims about a subject. */
+static uint64_t hash_of_value(const struct statement *s)
+{
+  struct slice value = s->value;
+  if (s->kind == STATEMENT_REPLICA)
+    value.length = slice_find(value, SLICE(" "));
+  return hash_of(value, 0);
+}
+
 static struct fact *new_fact(struct facts *f, const struct statement *s, const char *node,
                              int64_t now_us)
 {
@@ -55,7 +65,7 @@ static struct fact *new_fact(struct facts *f, const struct statement *s, const c
                         .time_us = now_us,
                         .count = 1,
                         .has_held = statement_holds(s),
-                        .value_hash = hash_of(s->value, 0)};
+                        .value_hash = hash_of_value(s)};
   char *to = fact->text;
   fact->statement.subject = keep(&to, s->subject, kept_length(s->subject));
   fact->statement.value = keep(&to, s->value, kept_length(s->value) + more);
@@ -82,15 +92,18 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
 {
   const uint64_t key = hash_of(s->subject, s->kind);
   struct fact *known = NULL;
-  if (s->kind == STATEMENT_ALWAYS) {
-    if (statement_holds(s))
+  const int is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
+  if (s->kind == STATEMENT_STORED)
+    return copies_store(&f->copies, s, node);
+  if (s->kind == STATEMENT_ALWAYS || s->kind == STATEMENT_COUNTED) {
+    if (s->kind == STATEMENT_ALWAYS ? statement_holds(s) : copies_confirm(&f->copies, s))
       return 0;
   } else if ((known = map_get(&f->by_subject, key)) == NULL) {
     if (f->size_bytes < MAX_BYTES)
       return add(f, key, new_fact(f, s, node, now_us));
     f->full_us = f->full_us == 0 ? now_us : f->full_us;
     return 0;
-  } else if (s->kind != STATEMENT_CLAIM || known->value_hash == hash_of(s->value, 0)) {
+  } else if (!is_claim || known->value_hash == hash_of_value(s)) {
     known->count++;
     known->has_held |= statement_holds(s);
     return 0;

@@ -5,6 +5,7 @@
 
 #include "base/map.h"
 #include "node/statement.h"
+#include "sim/observers/copies.h"
 
 /* The first statement about a subject. Long texts may be cut; hashes stand for the whole ones. */
 struct fact {
@@ -24,12 +25,13 @@ struct fact {
 struct facts {
   struct fact *oldest[STATEMENT_KINDS];
   struct fact *broken;             /* the first statement that broke a rule, or NULL */
-  const struct fact *contradicted; /* the claim that it contradicts; NULL for an always */
+  const struct fact *contradicted; /* the claim that it contradicts; NULL for other kinds */
   uint64_t broken_count;
   int64_t full_us; /* when there was no more room for new subjects; 0 before that */
 
   /* private */
   struct map by_subject;
+  struct copies copies;
   struct fact *newest[STATEMENT_KINDS];
   size_t size_bytes;
   size_t long_bytes; /* the rest of long values, which size_bytes does not count */

@@ -112,16 +112,24 @@ function Follower:on_append(id, body)
   end
   server:follow(id)
   server.election:hear()
-  self:take_in_order(body)
+  local checksums = server.machine.checksums
+  if not checksums.doubt then
+    self:take_in_order(body)
+  end
   self.committed = math.max(self.committed, body.commit)
   server:commit_to(math.min(self.committed, self.match or 0))
+  local is_same = body.checksum and checksums:compare(body.checksum)
   if body.reads then
     server.requests:confirm(body.reads, body.commit)
   end
   if not body.msg_id then
     return
   end
-  local reply = { type = "raft_appended", is_joining = not server.log.promise or nil }
+  local reply = { type = "raft_appended", is_joining = not server.log.promise or nil,
+    is_same = is_same, is_stopped = checksums.doubt and true or nil }
+  if not is_same then
+    reply.checked = { checksums.first, checksums.last }
+  end
   if body.part and not self:agrees(body) then
     reply.received = self:received(body)
   elseif self.match then

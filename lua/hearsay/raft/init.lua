@@ -57,6 +57,8 @@
 --     log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 --     machine      applies the log to the state, with sessions against duplicates
 --     state        the script's state as text, with snapshot_text for its way to and from the log
+--     checksums    compares what replicas have applied
+--     facts        the invariants for the simulator, with agreement for results and states
 --     timing       the time-outs
 --     status       the node's log and measures
 --     messages     what servers send each other
@@ -64,6 +66,7 @@
 
 local election = require "hearsay.raft.election"
 local errors = require "hearsay.errors"
+local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local follower = require "hearsay.raft.follower"
 local json = require "hearsay.json"
@@ -178,8 +181,14 @@ end
 
 -- Waits until the log is on disk.
 function Server:sync()
-  local began = node.now()
-  self.log:sync()
+  local log, began = self.log, node.now()
+  local last, counts = log:last(), log.promise and log.journal and node.is_checked
+  local term = log:term_at(last)
+  log:sync()
+  if counts and (last ~= self.stated_last or term ~= self.stated_term) then
+    facts.stored(term, last)
+    self.stated_last, self.stated_term = last, term
+  end
   if node.now() > began then
     self.timing:sample(self.id, node.now() - began)
   end
@@ -217,10 +226,11 @@ end
 
 -- A leader whose state is in doubt would make no snapshots, and its log would grow without end.
 function Server:may_lead()
-  return not self.machine.failure or not node.peers[1]
+  return not (self.machine.failure or self.machine.checksums.is_outvoted) or not node.peers[1]
 end
 
 function Server:lead()
+  facts.elected(self)
   self.election:hear() -- the next candidacy may be due before the first round
   self.replication = replication.new(self)
   self.replication:start()

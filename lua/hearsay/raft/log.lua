@@ -153,6 +153,7 @@ function log.open(is_durable)
     written = 0, -- the journal has the entries up to here
     snapshot = { index = 0, term = 0, offset = 0, size = 0 },
     is_rewriting = false,
+    failure = false, -- why the journal cannot be written
   }, Log)
   if is_durable then
     local journal = open_journal()
@@ -171,11 +172,20 @@ function log.open(is_durable)
   return self
 end
 
+-- Raises if a call of the journal has failed, and notes why until a sync succeeds.
+local function need(self, result, why)
+  if not result then
+    self.failure = why
+    error(why, 2)
+  end
+  return result
+end
+
 -- Writes the entries from an index on to the journal, in records of bounded size.
 function Log:write(kind, first)
   while self.journal and first <= self.top do
     local last = self:last_within(first, flow.limit(), self.top)
-    assert(self.journal:append(KEY, json.array({ kind, first, self:slice(first, last) })))
+    need(self, self.journal:append(KEY, json.array({ kind, first, self:slice(first, last) })))
     first, self.written = last + 1, math.max(self.written, last)
   end
 end
@@ -184,7 +194,7 @@ end
 -- entry that the journal has refused must not be confirmed when the leader sends it again.
 function Log:record(kind, ...)
   self:write("entries", self.written + 1)
-  local place = self.journal and assert(self.journal:append(KEY, json.array({ kind, ... })))
+  local place = self.journal and need(self, self.journal:append(KEY, json.array({ kind, ... })))
   replay[kind](self, ...)
   return place
 end
@@ -194,7 +204,8 @@ end
 function Log:sync()
   if self.journal then
     self:write("entries", self.written + 1)
-    assert(self.journal:sync())
+    need(self, self.journal:sync())
+    self.failure = false
   end
 end
 

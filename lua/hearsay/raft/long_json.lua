@@ -5,11 +5,29 @@ local sorted = require "hearsay.sorted"
 
 local MAX_DEPTH = 16 -- at which a table is still taken apart
 
+-- A key that is no string. It prefers one that does not continue the elements from 1 on.
+---@param value table
+---@return any
+local function stray_key(value)
+  local length = 0
+  while value[length + 1] ~= nil do
+    length = length + 1
+  end
+  for key in pairs(value) do
+    local is_element = math.type(key) == "integer" and key > 0 and key <= length
+    if type(key) ~= "string" and not is_element then
+      return key
+    end
+  end
+  return length > 0 and 1 or nil
+end
+
 ---@param value any
 ---@param texts string[] gets the text, in pieces
 ---@param depth integer
 ---@return boolean? is_done
 ---@return string? why not
+---@return any key one that no JSON object can have
 local function add(value, texts, depth)
   local ok, text = pcall(json.encode, value, true)
   if ok then
@@ -24,15 +42,16 @@ local function add(value, texts, depth)
   end
   local is_array = names == 0 and count == #value
   if count == 0 or not is_array and names < count then
-    return nil, text
+    return nil, text, stray_key(value)
   end
   table.insert(texts, is_array and "[" or "{")
   for _, key in ipairs(sorted.keys(value)) do
     if not is_array then
       table.insert(texts, json.encode(key) .. ":")
     end
-    if not add(value[key], texts, depth + 1) then
-      return nil, text
+    local is_done, _, stray = add(value[key], texts, depth + 1)
+    if not is_done then
+      return nil, text, stray
     end
     table.insert(texts, ",")
   end
@@ -45,7 +64,12 @@ end
 ---@return string
 return function(value)
   local texts = {}
-  assert(add(value, texts, 1))
+  local is_done, why, key = add(value, texts, 1)
+  if not is_done then
+    error(("raft: cannot save the state: %s%s"):format(why, key == nil and ""
+      or (". It has the key %s, a %s: use a string, such as json.encode(key)"):format(tostring(key),
+        type(key))), 0)
+  end
   table.insert(texts, "\n")
   return table.concat(texts)
 end

@@ -15,8 +15,11 @@
 --     stopped    the state must be replaced before anybody uses it
 -- @module hearsay.raft.machine
 
+local checksums = require "hearsay.raft.checksums"
+local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
+local facts = require "hearsay.raft.facts"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
@@ -39,9 +42,12 @@ local machine = {}
 
 --- @tparam table server see hearsay.raft
 function machine.new(server)
+  local own = state.new(server.options)
   return setmetatable({
     server = server,
-    state = state.new(server.options),
+    state = own,
+    agreement = node.is_checked and require("hearsay.raft.agreement").new(own),
+    checksums = checksums.new(),
     sessions = sessions.new(),
     phase = "ready",
     applied = 0, -- the index of the last entry that the state has
@@ -89,6 +95,11 @@ function Machine:can_retry()
   return self.server.log.snapshot.index > 0 or self.first_state ~= false
 end
 
+--- Whether the state has exactly the entries up to `applied`, as far as this server knows.
+function Machine:is_usable()
+  return self.phase == "ready" and not self.checksums.doubt
+end
+
 --- Why this server cannot serve, if it cannot.
 -- @treturn ?string
 function Machine:trouble()
@@ -98,13 +109,24 @@ function Machine:trouble()
       why == "not enough memory" and why .. " (the limit is set by --max-memory)" or why,
       self:can_retry() and "it tries again" or "restart the node")
   end
+  return self.checksums:trouble()
+end
+
+-- As pcall, but raises if a shortage may have caused the error.
+local function call(handler, fn, ...)
+  local shortages = dispatch.shortages()
+  local ok, result, err = xpcall(fn, handler, ...)
+  if not ok and not errors.is(result) and dispatch.shortages() > shortages then
+    error(result, 0)
+  end
+  return ok, result, err
 end
 
 -- Returns what the script's `apply` returned, or true if that was nothing; or nil and what it
 -- raised or returned instead. That is the same at every server. Raises after a shortage.
 function Machine:run(operation)
   local shortages = dispatch.shortages()
-  local ok, result, err = pcall(self.server.options.apply, operation)
+  local ok, result, err = call(dispatch.report_error, self.server.options.apply, operation)
   if not ok then
     result, err = nil, result
   end
@@ -121,14 +143,37 @@ function Machine:run(operation)
   return result, err
 end
 
--- Copies the state before its first change, for a retry before the first snapshot.
-function Machine:keep_first_state()
-  local shortages = dispatch.shortages()
-  local ok, lines = pcall(self.state.copy, self.state, MAX_FIRST_STATE)
-  if not ok and dispatch.shortages() > shortages then
-    error(lines, 0)
+-- A copy of the state; false if it is large, or cannot be saved.
+function Machine:copy_state(handler)
+  local ok, lines = call(handler, self.state.copy, self.state, MAX_FIRST_STATE)
+  return ok and lines or false
+end
+
+-- A result as replicas compare it.
+local function text_of(result, err)
+  if err then
+    return ("error %s: %s"):format(err.code, err.text)
   end
-  self.first_state = ok and lines or false
+  local ok, text = call(tostring, json.encode, result, true)
+  return ok and text or "a " .. type(result) .. " that is not JSON"
+end
+
+-- Makes a change, and returns the hash of what it has done.
+function Machine:change(index, command)
+  local is_first = self.first_state == nil
+  if is_first then
+    self.first_state = not self.draft and self:copy_state(tostring)
+  end
+  local operation, before = json.encode(command[4], node.is_checked), self.state:checksum()
+  local result, err = self:run(copy(command[4]))
+  local text, set = text_of(result, err), self.state:checksum() - before
+  if self.agreement then
+    self.agreement:applied(index, operation, text, not self.draft)
+  elseif is_first and self.first_state then
+    self:copy_state(dispatch.report_error) -- so that a state which cannot be saved fails at once
+  end
+  self.server.requests:applied(command, result, err)
+  return digest.words(operation) + 3 * digest.words(text) + set
 end
 
 function Machine:apply(index)
@@ -136,30 +181,22 @@ function Machine:apply(index)
   local term, command = log:term_at(index), log:command_at(index)
   local is_new = command and self.sessions:apply(term, command)
   if node.is_checked then
-    node.claim("the term of committed entry", index, term)
-    node.claim("the request applied at entry", index, is_new and command[2])
-    if is_new then
-      node.claim("the entry that applies request", command[2], "of", command[1], command[5] or 0,
-        index)
-    end
+    facts.applied(index, term, is_new and command)
   end
-  if is_new then
-    if self.first_state == nil and not self.draft then
-      self:keep_first_state()
-    end
-    self.first_state = self.first_state or false
-    self.server.requests:applied(command, self:run(copy(command[4])))
-  end
+  return is_new and self:change(index, command) or 0
 end
 
 function Machine:apply_step()
   local log, loads = self.server.log, self.loads
-  for index = self.applied + 1, math.min(self.server.commit, self.applied + self.step) do
+  local last = math.min(self.server.commit, self.applied + self.step)
+  local _ <close> = self.agreement and last > self.applied and self.agreement:watch()
+  for index = self.applied + 1, last do
     self.applied_bytes = self.applied_bytes + log:size_at(index) + ENTRY_OVERHEAD
-    self:apply(index)
+    local hash = self:apply(index)
     if self.loads ~= loads or self.phase ~= "applying" then
       return -- `apply` has waited, although it must not
     end
+    self.checksums:add(hash)
     self.applied, self.idle_looks = index, 0
   end
   self.phase = "ready"
@@ -176,12 +213,12 @@ function Machine:is_snapshot_due()
   local count, size = self.server.options.snapshot, self.server.log.snapshot.size
   return (self.applied - self.saved >= count or self.applied_bytes >= count * USUAL_ENTRY)
     and (size <= SMALL_SNAPSHOT or self.applied_bytes >= size)
-    and self.phase == "ready" and not self.draft
+    and self:is_usable() and not self.draft
 end
 
 --- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
 function Machine:advance()
-  if self.phase ~= "ready" then
+  if not self:is_usable() then
     return
   end
   local server = self.server
@@ -233,6 +270,10 @@ function Machine:read(load)
   end
   if goes_on() then
     self.sessions = sessions.new(rows)
+    self.checksums:restart(snapshot.index)
+    if self.agreement then
+      self.agreement:loaded()
+    end
     self.applied, self.saved, self.applied_bytes = snapshot.index, snapshot.index, 0
     self.phase = "ready"
   end

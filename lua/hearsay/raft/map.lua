@@ -18,17 +18,19 @@ local json = require "hearsay.json"
 
 local PART_BYTES = 128 << 10
 local REMOVED = {}
+local IS_PLAIN = { string = true, number = true, boolean = true }
 -- Lua resizes a table, and marks it for the collector, in one step. So a large map has many tables.
 local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
 
-local hash = digest.bytes
+local hash, words = digest.bytes, digest.words
 
 ---@class hearsay.raft.map.Map
 ---@field shards table<string, any>[] one, or SHARDS. One that a snapshot must yet read is frozen
 ---@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
 ---@field mask integer of the bits of a hash that choose the shard
 ---@field room integer new keys until the only shard is split
-local Map = { takes_any_parts = true } -- so hearsay.raft may cut a large one
+---@field checksum integer of all that was set, for hearsay.raft.checksums. Tables count as alike
+local Map = {}
 Map.__index = Map
 
 local map = {}
@@ -36,7 +38,8 @@ local map = {}
 --- Makes an empty map.
 ---@return hearsay.raft.map.Map
 function map.new()
-  return setmetatable({ shards = { {} }, changes = {}, mask = 0, room = SPLIT_AT }, Map)
+  return setmetatable({ shards = { {} }, changes = {}, mask = 0, room = SPLIT_AT, checksum = 0 },
+    Map)
 end
 
 --- The value of a key.
@@ -77,8 +80,10 @@ function Map:set(key, value)
       split(self)
     end
   end
-  local place = self.mask > 0 and (hash(key) & self.mask) + 1 or 1
+  local key_hash, kind = hash(key), type(value)
+  local place = (key_hash & self.mask) + 1
   local changes = self.changes[place]
+  self.checksum = self.checksum + (key_hash ~ words(IS_PLAIN[kind] and tostring(value) or kind))
   if changes == nil then
     self.shards[place][key] = value
     return

@@ -26,10 +26,11 @@ local fields = {
   --   echo      the stamp of the newest append whose answer it has
   --   round_ms  see hearsay.raft.timing
   --   stored    the last entry that the follower has confirmed
+  --   checksum  see hearsay.raft.checksums
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
-    echo = "number?", round_ms = "natural?", stored = "natural?",
+    echo = "number?", round_ms = "natural?", stored = "natural?", checksum = "array?",
   },
   -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
   -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the
@@ -58,6 +59,7 @@ local lists = {
   { "requests", "[number, expires_ms, operation]", function(item)
     return json.is_array(item) and is_natural(item[1]) and type(item[2]) == "number"
   end },
+  { "checksum", "integers from 0", is_natural },
   { "reads", "[session, number]", function(item)
     return json.is_array(item) and is_natural(item[1]) and is_natural(item[2])
   end },
@@ -73,6 +75,9 @@ local function check(kind, body)
         return malformed(kind, ("each of the %s to be %s"):format(name, expected), item)
       end
     end
+  end
+  if fields[kind].checksum and body.checksum and #body.checksum ~= 3 then
+    return malformed(kind, '"checksum" to be [first, last, sum]', body.checksum)
   end
   local part = fields[kind].part and body.part
   if part and not text_parts.is_part(part) then

@@ -7,7 +7,9 @@
 --     match            both logs agree up to there              is confirmed, or leaves a snapshot
 --     conflict         they disagree before the append          goes back
 --     received         the follower has so many snapshot bytes  is confirmed
+--     is_stopped       it takes nothing: see raft.checksums     waits, as for a silent follower
 
+local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
@@ -29,6 +31,10 @@ local text_parts = require "hearsay.text_parts"
 ---@field joining_at number the stamp of the moment at which it last said so. Answers come in any
 --- order, and only an append that is sent later is sure to meet that disk or a newer one
 ---@field match integer the last entry that it has confirmed while it counted toward a majority
+---@field checked [integer, integer] the range of entries for which it has checksums
+---@field is_stopped boolean whether it takes no entries, since its checksum differed from a leader's
+---@field differs boolean whether it differs from this leader's
+---@field agreed integer the end of the last range in which it does not
 ---@field answered integer the highest round that it has answered, and that counts
 ---@field counted_at number when it was last heard, and counted
 local Peer = {}
@@ -44,6 +50,7 @@ function peer.new(replication, id)
     id = id, replication = replication, server = replication.server, flow = flow.new(),
     since = -math.huge, sent_at = -math.huge, heard_at = node.now(), stored = 0,
     is_joining = false, joining_at = -math.huge, match = 0, answered = 0, counted_at = node.now(),
+    checked = { 0, 0 }, is_stopped = false, differs = false, agreed = 0,
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
@@ -100,6 +107,27 @@ local function note_new_disk(self)
   self.is_joining, self.joining_at, self.match = true, self.flow:stamp(), 0
 end
 
+---@param self raft.Peer
+---@param body table
+---@param reply table
+local function note_checksum(self, body, reply)
+  self.checked, self.is_stopped = reply.checked or self.checked, reply.is_stopped == true
+  if body.checksum and reply.is_same ~= nil then
+    self.differs = not reply.is_same
+    self.agreed = reply.is_same and math.max(self.agreed, body.checksum[2]) or 0
+    self.replication:weigh(body.checksum)
+  end
+end
+
+--- The leader's checksum of the entries that the follower can compare once it has those up to an
+--- index.
+---@param last integer
+---@return raft.Range?
+function Peer:checksum(last)
+  return self.server.machine.checksums:range(self.checked[1],
+    self.is_stopped and self.checked[2] or last)
+end
+
 -- Sends an append, and takes the answer.
 ---@param self raft.Peer
 ---@param body table
@@ -117,8 +145,12 @@ local function exchange(self, body, round)
   if not replication:is_current() then
     return
   end
+  local match = self.match
   self.echo = math.max(self.echo or body.stamp, body.stamp)
-  if reply.is_joining then
+  note_checksum(self, body, reply)
+  if reply.is_stopped then
+    return
+  elseif reply.is_joining then
     note_new_disk(self)
   elseif body.stamp < self.joining_at then
     return -- perhaps the answer of the disk before
@@ -127,6 +159,9 @@ local function exchange(self, body, round)
   end
   if body.stamp > self.since then
     note_progress(self, body.stamp, reply)
+  end
+  if node.is_checked and self.match > match then
+    facts.counted(server, self.id, self.match)
   end
   self:hear()
   replication:count()
@@ -155,6 +190,7 @@ local function send(self, room)
     body.prev_index, body.prev_term = from, log:term_at(from)
     body.entries = log:slice(from + 1, last)
   end
+  body.checksum = self:checksum(snapshot and 0 or last)
   body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
   self.sent_at = node.now()
   node.spawn(exchange, self, body, self.replication.round)

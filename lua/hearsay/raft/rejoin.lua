@@ -23,6 +23,7 @@ local QUIET = 2 -- seconds of waiting until the log names the missing servers
 ---@field server table see hearsay.raft
 ---@field is_asking boolean
 ---@field has_warned boolean of a majority that has forgotten
+---@field obstacle? string what it waits for, as the log has said
 ---@field joined hearsay.condition
 local Rejoin = {}
 Rejoin.__index = Rejoin
@@ -96,8 +97,9 @@ local function ask_all(server)
     end
     if node.now() - began >= QUIET and #missing ~= named then
       named = #missing
-      node.log("raft: this disk is new, so this node cannot vote until it has heard from %s",
-        table.concat(missing, ", "))
+      server.rejoin.obstacle = "this disk is new, so this node cannot vote until it has heard from "
+        .. table.concat(missing, ", ")
+      node.log("raft: %s", server.rejoin.obstacle)
     end
     answered:wait(server.options.election / 5)
   end
@@ -149,6 +151,7 @@ local function join(self)
         .. "without the changes that only they had, stop all nodes, and copy %s to all",
         table.concat(found.forgetful, ", "), "the raft.log of " .. (found.best or "one backup"))
     end
+    self.obstacle = table.concat(found.forgetful, ", ") .. " have lost their data"
     node.sleep(server.options.election)
     found = survey(server)
   end
@@ -160,6 +163,7 @@ local function join(self)
     node.log("raft: joins the group in term %d, and votes again", server.term)
   end
   server.log:set_promise(found.last)
+  self.obstacle = nil
   self.joined:notify()
   server:sync()
 end

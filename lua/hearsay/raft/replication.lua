@@ -17,6 +17,7 @@
 -- So reads need no entry in the log, and no clocks are compared.
 -- @module hearsay.raft.replication
 
+local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local intake = require "hearsay.raft.intake"
 local json = require "hearsay.json"
@@ -95,12 +96,16 @@ function Replication:run_round()
   end
   server.election:hear()
   local last = server.log:last()
+  node.always(last >= self.released, "raft: a leader only appends to its log", self.released, last)
   self.round, self.released = self.round + 1, last
   for _, follower in ipairs(self.peers) do
     follower:run_round(heartbeat)
   end
   server:sync() -- while the others write theirs (dissertation, section 10.2.1)
   if self:is_current() then
+    if node.is_checked and last > self.match then
+      facts.counted(server, server.id, last)
+    end
     self.match = math.max(self.match, last)
     self:count()
   end
@@ -182,13 +187,30 @@ function Replication:confirmed()
   return self:reached("answered", self.round)
 end
 
+--- Counts the followers that have compared their checksums, after one has done so for a range.
+function Replication:weigh(range)
+  local checksums, same, others = self.server.machine.checksums, 1, 0
+  for _, follower in ipairs(self.peers) do
+    same = same + (follower.agreed >= range[2] and 1 or 0)
+    others = others + (follower.differs and 1 or 0)
+  end
+  if others > #node.ids - self.server.quorum then
+    checksums:suspect(range)
+    checksums.is_outvoted = true
+  elseif same >= self.server.quorum then
+    checksums:confirm(range)
+  end
+end
+
 -- Tells a follower the commit index, and which of its reads may be answered with it.
-function Replication:tell(id, reads)
+function Replication:tell(follower, reads)
   local server, count = self.server, math.max(1, flow.limit() // READ_BYTES)
+  local id, checksum = follower.id, follower:checksum(server.commit)
   for first = 1, math.max(1, #reads), count do
     node.send(id, { type = own.types.raft_append, term = server.term, prev_index = server.commit,
       prev_term = server.log:term_at(server.commit), entries = json.array(), commit = server.commit,
-      reads = table.move(reads, first, math.min(#reads, first + count - 1), 1, json.array()) })
+      reads = table.move(reads, first, math.min(#reads, first + count - 1), 1, json.array()),
+      checksum = checksum })
   end
 end
 
@@ -196,6 +218,9 @@ end
 function Replication:count()
   local server, told = self.server, {}
   local index = self:committable()
+  if node.is_checked and index > server.commit then
+    facts.commits(self, index)
+  end
   for i = server.commit + 1, index do
     local command = server.log:command_at(i)
     if command then
@@ -211,9 +236,9 @@ function Replication:count()
     told[read.origin] = told[read.origin] or {}
     table.insert(told[read.origin], read.name)
   end
-  for _, id in ipairs(node.peers) do
-    if told[id] then
-      self:tell(id, told[id])
+  for _, follower in ipairs(self.peers) do
+    if told[follower.id] then
+      self:tell(follower, told[follower.id])
     end
   end
   if told[server.id] then

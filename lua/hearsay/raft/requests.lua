@@ -118,7 +118,7 @@ end
 -- Whether a read may look at the state now.
 function Requests:is_readable(request)
   local machine = self.server.machine
-  return request.index and request.index <= machine.applied and machine.phase == "ready"
+  return request.index and request.index <= machine.applied and machine:is_usable()
 end
 
 -- Forwards a request until it is done or its deadline has passed.
@@ -168,7 +168,7 @@ function Requests:ask(operation, bytes)
   if not (request.is_refused or has_waited_for_election) then
     self.admission:adapt(load, node.now() - began)
   end
-  if request.is_done then
+  if request.is_done and (request.is_refused or not server.machine.checksums.doubt) then
     return request.result, request.err
   end
   server.status:note_expiry()

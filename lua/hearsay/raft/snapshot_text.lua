@@ -60,7 +60,7 @@ end
 ---@param state raft.State
 ---@return fun(): string?
 local function lines_of(snapshots, snapshot, state)
-  local may_be_old = state.own.takes_any_parts and not snapshots:read(snapshot, 0):find('^{"s')
+  local may_be_old = state.is_map and not snapshots:read(snapshot, 0):find('^{"s')
   return may_be_old and require("hearsay.compat.raft_map_text")(snapshots, snapshot)
     or snapshots:lines(snapshot)
 end

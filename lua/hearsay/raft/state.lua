@@ -2,10 +2,12 @@
 
 local json = require "hearsay.json"
 local long_json = require "hearsay.raft.long_json"
+local map = require "hearsay.raft.map"
 
 ---@class raft.State
 ---@field own table has `parts`, `clear` and `add`
 ---@field is_whole boolean whether it stands for `save` and `load`
+---@field is_map boolean whether it is a hearsay.raft.map
 local State = {}
 State.__index = State
 
@@ -14,14 +16,16 @@ local state = {}
 ---@param options table of raft.start
 ---@return raft.State
 function state.new(options)
-  return setmetatable({ is_whole = not options.state, own = options.state or {
+  local own = options.state or {
     parts = function()
       local parts = { (options.save()) }
       return function() return table.remove(parts) end
     end,
     clear = function() end,
     add = function(_, saved) options.load(saved) end,
-  } }, State)
+  }
+  return setmetatable({ own = own, is_whole = not options.state,
+    is_map = getmetatable(own) == getmetatable(map.new()) }, State)
 end
 
 --- Returns an iterator over the parts of the state as it is now. Take the first before any wait,
@@ -50,6 +54,12 @@ function State:copy(max_bytes)
     table.insert(lines, line)
   end
   return lines
+end
+
+--- A number that changes with each value that is set in a hearsay.raft.map; else 0.
+---@return integer
+function State:checksum()
+  return self.is_map and self.own.checksum or 0
 end
 
 --- Begins to replace the state.

@@ -4,6 +4,7 @@ local node = require "hearsay"
 
 local SEEKS, FOLLOWS, LEADS = 0, 1, 2 -- the roles, as a measure
 local PERIOD = 1 -- seconds between two looks
+local LEADERLESS = 4 -- election time-outs, after which a server says that it does not serve
 local SUMMARY = 10 -- seconds between two lines on failed requests
 local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 
@@ -17,7 +18,7 @@ local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 ---@field election number the time-out that the log has named last
 ---@field is_too_slow boolean whether rounds take longer than the time-outs can follow
 ---@field has_large_part boolean
----@field trouble? string why it does not serve, as the log has said last
+---@field led_at number when it last knew a leader
 local Status = {}
 Status.__index = Status
 
@@ -28,7 +29,7 @@ local status = {}
 function status.start(server)
   local self = setmetatable({ server = server, commit = 0, conditions = {}, refused = 0,
     expired = 0, summed_at = -math.huge, election = server.options.election, is_too_slow = false,
-    has_large_part = false }, Status)
+    has_large_part = false, led_at = node.now() }, Status)
   node.every(PERIOD, function() self:look() end)
   return self
 end
@@ -40,6 +41,7 @@ function Status:note_leader()
   else
     node.log("raft: follows %s in term %d", server.leader, server.term)
   end
+  self:look_at_service()
 end
 
 function Status:note_refusal()
@@ -77,7 +79,9 @@ end
 local function look_at_peer(self, peer)
   local lag = math.max(0, self.server.commit - peer.stored)
   node.measure("raft lag of " .. peer.id, lag)
-  if peer:is_silent() then
+  if peer.is_stopped then
+    report(self, peer.id, "has other results, and has stopped", lag)
+  elseif peer:is_silent() then
     report(self, peer.id, "does not answer", lag)
   elseif peer.snapshot then
     report(self, peer.id, "lags, and gets a snapshot", lag)
@@ -123,18 +127,24 @@ local function sum_up(self)
   self.refused, self.expired, self.summed_at = 0, 0, node.now()
 end
 
----@param self raft.Status
-local function look_at_trouble(self)
-  local trouble = self.server.machine:trouble()
-  if trouble ~= self.trouble then
-    node.log(trouble and "raft: stops serving, since this node " .. trouble or "raft: serves again")
-    self.trouble = trouble
+--- Tells the host whether this server can serve its clients.
+function Status:look_at_service()
+  local server = self.server
+  local trouble, failure = server.machine:trouble(), server.log.failure
+  if server.leader or not node.all_started() then
+    self.led_at = node.now()
   end
+  local why = trouble and "this node " .. trouble
+    or failure and "this node cannot write its log: " .. tostring(failure)
+  if not why and node.now() - self.led_at > LEADERLESS * server.timing.election then
+    why = "there is no leader; " .. (server.rejoin.obstacle or "no majority answers")
+  end
+  node.set_serving(not why, why and "raft: " .. why or nil, "raft")
 end
 
 function Status:look()
   local server = self.server
-  look_at_trouble(self)
+  self:look_at_service()
   local commit, applied = math.max(server.commit, server.follower.committed), server.machine.applied
   node.measure("raft role", server.replication and LEADS or server.leader and FOLLOWS or SEEKS)
   node.measure("raft term", server.term)

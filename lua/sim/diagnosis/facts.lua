@@ -3,10 +3,11 @@
 
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
+local replicas = require "sim.diagnosis.replicas"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.Statement
----@field kind string claim, always, sometimes or try
+---@field kind string see core/node/statement.h
 ---@field subject string
 ---@field value string
 ---@field file string "" if it is not known
@@ -31,10 +32,25 @@ function facts.place(statement)
   end
 end
 
+--- Whether the library has made a statement, and not the script.
+---@param statement sim.Statement
+---@return boolean
+function facts.is_librarys(statement)
+  return statement.file:find("lua/hearsay/", 1, true) ~= nil
+end
+
 -- The details that follow "false" in an always.
 local function details_of(statement)
   local details = statement.value:match("^%S+%s+(.+)")
   return details and " (" .. details .. ")" or ""
+end
+
+---@param statement sim.Statement of the kind "counted"
+---@return string
+local function describe_count(statement)
+  local number, id = statement.value:match("^(%d+) (.*)")
+  return ("counts %s toward a majority for %s up to %s, which no disk of %s had while it counted")
+    :format(id, statement.subject, number, id)
 end
 
 --- A statement in words, without its node and time.
@@ -42,6 +58,11 @@ end
 ---@param rival sim.Statement? the claim that it contradicts
 ---@return string
 function facts.describe(statement, rival)
+  if statement.kind == "replica" then
+    return format.clean(replicas.describe(statement, rival))
+  elseif statement.kind == "counted" then
+    return format.clean(describe_count(statement))
+  end
   local place = facts.place(statement)
   local text = statement.kind == "claim"
     and ("claims that %s is %s"):format(statement.subject,
@@ -59,13 +80,19 @@ function facts.describe_broken(broken, start_us)
   local first, earlier = broken.first, broken.earlier
   if not earlier then
     return facts.describe(first)
+  elseif first.kind == "replica" then
+    return replicas.explain(first, earlier)
   end
   return ("%s; but %s at %s %s"):format(facts.describe(first, earlier), earlier.node,
     format.seconds((earlier.time_us - start_us) * 1000), facts.describe(earlier, first))
 end
 
 local function summarize(first, earlier)
-  if not earlier then
+  if first.kind == "replica" then
+    return replicas.summarize(first)
+  elseif first.kind == "counted" then
+    return ("%s counts an entry that is not on a disk"):format(first.node)
+  elseif not earlier then
     return ('%s breaks the rule "%s"'):format(first.node, first.subject)
   elseif first.value == earlier.value then -- only their beginnings were kept
     return ("%s differs for %s and %s, after its first %s"):format(first.subject, earlier.node,

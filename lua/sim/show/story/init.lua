@@ -12,6 +12,7 @@ local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
+local replicas = require "sim.diagnosis.replicas"
 local roles = require "sim.server.roles"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
@@ -270,6 +271,9 @@ end
 -- Tells the claims that mark turns of the story: those of source lines that claim little.
 local function tell_claims(run, claims, add)
   local by_place, earlier = {}, run.broken.earlier
+  if earlier and earlier.kind == "replica" then -- the logs agree, so Raft's claims say nothing
+    claims = lists.filter(claims, function(claim) return not facts.is_librarys(claim) end)
+  end
   for _, claim in ipairs(claims) do
     lists.add(by_place, facts.place(claim) or claim.subject:gsub("%d+", ""), claim)
   end
@@ -312,6 +316,10 @@ local function tell_end(run, rows, end_us, add)
         roles.name(run.opts.roles, statement.node) .. " " .. facts.describe(statement,
           statement == broken.first and broken.earlier or broken.earlier and broken.first),
         statement.node)
+    end
+    if broken.first.kind == "replica" then
+      add(broken.first.time_us - run.start_us, "broken",
+        replicas.cause(broken.first, broken.earlier))
     end
   elseif problem then
     add(problem.time // 1000, "broken", describe_problem(problem, run.opts.roles), problem.node)

@@ -1,0 +1,164 @@
+-- In the simulator, states what each entry has done at this replica, so that a difference between
+-- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early.
+--
+-- Results are compared exactly. States are compared without regard to order, since `save` may list
+-- the keys of a table as `pairs` gives them. A large state is compared only at some entries.
+
+local digest = require "hearsay.digest"
+local dispatch = require "hearsay.dispatch"
+local node = require "hearsay"
+local text_parts = require "hearsay.text_parts"
+
+local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on average
+local MAX_STATE = 4 << 20 -- bytes; a larger one is not compared
+local LAST_RELOAD = 256 -- changes
+local SHOWN = 400 -- bytes of an operation, a result or a state
+
+-- The functions whose results differ from node to node.
+local SOURCES = {
+  { node, "now", "the clock" }, { node, "random", "a random number" },
+  { math, "random", "a random number" },
+}
+
+---@class raft.Agreement
+---@field state raft.State
+---@field changes integer that were applied in this run
+---@field period number entries between two comparisons of the state, a power of two
+---@field note table what a finding tells besides the difference
+---@field spies function[] stand in for SOURCES while entries are applied
+---@field originals function[]
+local Agreement = {}
+Agreement.__index = Agreement
+
+local agreement = {}
+
+---@param state raft.State
+---@return raft.Agreement
+function agreement.new(state)
+  local self = setmetatable({ state = state, changes = 0, period = 1, note = {}, spies = {},
+    originals = {} }, Agreement)
+  for i, source in ipairs(SOURCES) do
+    local original = source[1][source[2]]
+    self.originals[i], self.spies[i] = original, function(...)
+      local caller = debug.getinfo(2, "Sl")
+      if caller and caller.currentline > 0 and not caller.source:find("hearsay/raft/") then
+        self.note.input = source[3]
+        self.note.place = cut(("%s:%d"):format(caller.short_src, caller.currentline))
+      end
+      return original(...)
+    end
+  end
+  return self
+end
+
+---@param from function[]
+---@param to function[]
+local function swap(from, to)
+  for i, source in ipairs(SOURCES) do
+    if source[1][source[2]] == from[i] then
+      source[1][source[2]] = to[i]
+    end
+  end
+end
+
+--- Notes where the script reads the clock or a random number, until the result is closed.
+---@return raft.Agreement
+function Agreement:watch()
+  swap(self.originals, self.spies)
+  return self
+end
+
+function Agreement:__close()
+  swap(self.spies, self.originals)
+end
+
+---@param text string
+---@return string
+local function cut(text)
+  text = utf8.len(text) and text or text:gsub("[\x80-\xff]", "?")
+  return #text > SHOWN and text_parts.at(text, 0, SHOWN) .. ".." or text
+end
+
+-- Calls a function of the script, and reports its error.
+---@param fn function
+---@return boolean? ok nil after a shortage
+---@return any
+local function try(fn, ...)
+  local shortages = dispatch.shortages()
+  local ok, result = xpcall(fn, dispatch.report_error, ...)
+  if not ok and dispatch.shortages() > shortages then
+    return nil, result
+  end
+  return ok, result
+end
+
+-- Replaces the state by its own saved form. If that loses something, this replica then differs from
+-- the first one, which never does so.
+---@param self raft.Agreement
+---@param lines string[]
+---@param sum integer their digest
+local function reload(self, lines, sum)
+  local input, place = self.note.input, self.note.place -- `load` may read the clock
+  local ok, why = try(self.state.restore, self.state, lines)
+  self.note.input, self.note.place, self.note.has_loaded = input, place, true
+  if ok == nil then
+    error(why, 0)
+  elseif not ok then
+    self.period = math.huge
+    return
+  end
+  local has_saved, again = try(self.state.copy, self.state, 2 * MAX_STATE)
+  if has_saved and again and digest.words(table.concat(again)) ~= sum then
+    node.always(false, "raft: `load` gives back the state that `save` has returned",
+      cut(lines[1] or "nil"):gsub("\n", ""), "became", (cut(again[1] or "nil"):gsub("\n", "")))
+  end
+end
+
+---@param self raft.Agreement
+---@param index integer
+local function compare_state(self, index)
+  local count = self.changes
+  local is_reload_due = count <= LAST_RELOAD and count & count - 1 == 0
+    and (node.id ~= node.ids[1] or not node.peers[1])
+  if self.period == math.huge or index % self.period ~= 0 and not is_reload_due then
+    return
+  end
+  local ok, lines = try(self.state.copy, self.state, MAX_STATE)
+  if not (ok and lines) then
+    self.period = ok == nil and 2 * self.period or math.huge
+    return
+  end
+  local text = table.concat(lines)
+  local sum = digest.words(text)
+  self.note.what, self.note.text = "state", cut(text:sub(1, -2))
+  dispatch.replica("the state after entry " .. index, sum, self.note)
+  self.period = 1
+  while self.period * BYTES_AN_ENTRY < #text do
+    self.period = 2 * self.period
+  end
+  if is_reload_due then
+    reload(self, lines, sum)
+  end
+end
+
+--- Notes that a snapshot has replaced the state.
+function Agreement:loaded()
+  self.note.has_loaded = true
+end
+
+--- States what a change has done. Raises if the state is in doubt afterwards.
+---@param index integer of its entry
+---@param operation string as JSON
+---@param result string as JSON, or the error
+---@param is_state_free boolean false while a snapshot reads the state
+function Agreement:applied(index, operation, result, is_state_free)
+  local note = self.note
+  note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
+  dispatch.replica("the result of entry " .. index, digest.bytes(result), note)
+  self.changes = self.changes + 1
+  if is_state_free then
+    compare_state(self, index)
+  end
+end
+
+return agreement

@@ -1,0 +1,109 @@
+-- Checksums of what a server has applied: each operation, its result, and what it has set in a
+-- hearsay.raft.map. The leader sends its checksum of a range of entries with each append.
+--
+-- A follower with another checksum stops: it serves, applies and stores nothing more. If so many
+-- differ that the leader is in the minority, the leader stops too, and never stands again. A server
+-- goes on once a majority turns out to have its checksum.
+--
+-- Checksums are not stored. So they compare only what the present version of a script has done.
+
+local KEPT = 8192 -- entries
+local MASK = (1 << 32) - 1
+
+---@alias raft.Range [integer, integer, integer] first, last, and the checksum of the entries after
+--- `first` up to `last`
+
+---@class raft.Checksums
+---@field sums table<integer, integer> by index modulo KEPT + 1: of all entries up to there
+---@field first integer the lowest index that has a sum
+---@field last integer
+---@field agreed integer up to this index, the last comparison has found no difference
+---@field doubt false|[integer, integer] the range in which this server differs
+---@field is_outvoted boolean whether a majority differs from it there
+local Checksums = {}
+Checksums.__index = Checksums
+
+local checksums = {}
+
+---@return raft.Checksums
+function checksums.new()
+  return setmetatable({ sums = { [0] = 0 }, first = 0, last = 0, agreed = 0, doubt = false,
+    is_outvoted = false }, Checksums)
+end
+
+---@param self raft.Checksums
+---@param index integer
+---@return integer
+local function sum_at(self, index)
+  return self.sums[index % (KEPT + 1)]
+end
+
+--- Begins anew, after the entries that a snapshot replaces.
+---@param index integer
+function Checksums:restart(index)
+  self.sums[index % (KEPT + 1)] = 0
+  self.first, self.last = index, index
+end
+
+--- Adds the next entry.
+---@param hash integer
+function Checksums:add(hash)
+  local index = self.last + 1
+  self.sums[index % (KEPT + 1)] = sum_at(self, self.last) + (hash ~ hash >> 32) * (2 * index + 1)
+  self.first, self.last = math.max(self.first, index - KEPT), index
+end
+
+--- The part of a range that has checksums here; nil if it is empty. It leaves out the oldest, which
+--- the other server may have dropped by the time that it compares.
+---@param first integer
+---@param last integer
+---@return raft.Range?
+function Checksums:range(first, last)
+  last = math.min(last, self.last)
+  first = math.max(first, self.first, last - KEPT // 2)
+  if first < last then
+    return { first, last, sum_at(self, last) - sum_at(self, first) & MASK }
+  end
+end
+
+--- Notes that another server differs in a range.
+---@param range raft.Range
+function Checksums:suspect(range)
+  local first = self.agreed < range[2] and math.max(range[1], self.agreed) or range[1]
+  self.doubt = self.doubt or { first, range[2] }
+end
+
+--- Notes that a leader, or a leader's majority, agrees in a range.
+---@param range raft.Range
+function Checksums:confirm(range)
+  if self.doubt and range[1] <= self.doubt[1] and range[2] >= self.doubt[2] then
+    self.doubt, self.is_outvoted = false, false
+  end
+  self.agreed = math.max(self.agreed, range[2])
+end
+
+--- Compares a leader's checksum with the one here.
+---@param range raft.Range
+---@return boolean? is_same nil if this server has not applied all of the range
+function Checksums:compare(range)
+  if range[1] < self.first or range[2] > self.last or range[1] >= range[2] then
+    return nil
+  elseif sum_at(self, range[2]) - sum_at(self, range[1]) & MASK == range[3] then
+    self:confirm(range)
+    return true
+  end
+  self:suspect(range)
+  return false
+end
+
+--- Why this server does not serve, if it differs.
+---@return string?
+function Checksums:trouble()
+  local doubt = self.doubt
+  return doubt and ("differs from %s in the results of %s; `apply` must depend only on the "
+    .. "operation and the state"):format(self.is_outvoted and "its followers" or "its leader",
+    doubt[1] + 1 == doubt[2] and "entry " .. doubt[2]
+      or ("entries %d to %d"):format(doubt[1] + 1, doubt[2])) or nil
+end
+
+return checksums

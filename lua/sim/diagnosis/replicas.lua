@@ -1,0 +1,78 @@
+--- Explains two statements of replicas that differ, see hearsay.raft.agreement.
+
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+
+---@class sim.ReplicaNote
+---@field entry integer
+---@field operation string
+---@field what "result"|"state"
+---@field text string of that
+---@field input string? what the script has last read in `apply`, such as "the clock"
+---@field place string? where it has
+---@field has_loaded boolean? whether its state has been through `save` and `load`
+
+local replicas = {}
+
+local QUOTED = 60 -- columns
+
+---@param statement sim.Statement
+---@return sim.ReplicaNote
+local function note_of(statement)
+  local note = json.decode(statement.value:match("^%S+ (.*)") or "")
+  return type(note) == "table" and note -- or else the simulator had no room to keep it
+    or { entry = tonumber(statement.subject:match("%d+")), operation = "not kept", what = "result",
+      text = "?" }
+end
+
+--- A sentence on what in the script may have caused a difference.
+---@param later sim.Statement
+---@param earlier sim.Statement
+---@return string
+function replicas.cause(later, earlier)
+  local a, b = note_of(later), note_of(earlier)
+  local causes, reader = {}, a.input and a or b
+  if reader.input then
+    table.insert(causes, ("`apply` reads %s at %s"):format(reader.input, reader.place))
+  end
+  if a.has_loaded ~= b.has_loaded or a.has_loaded and not causes[1] then
+    table.insert(causes, "`save` and `load` lose a part of the state")
+  end
+  if not reader.input then
+    table.insert(causes, "`apply` depends on the node's id, on the order of pairs(), or on a "
+      .. "variable that handlers change")
+  end
+  return format.clean("Likely cause: " .. table.concat(causes, ", or "))
+end
+
+--- One replica's side, as in "has the result 7 at entry 5".
+---@param statement sim.Statement
+---@param rival sim.Statement?
+---@return string
+function replicas.describe(statement, rival)
+  local note = note_of(statement)
+  return ("has the %s %s at entry %d"):format(note.what,
+    format.excerpt(note.text, rival and note_of(rival).text, QUOTED), note.entry)
+end
+
+--- A headline.
+---@param statement sim.Statement
+---@return string
+function replicas.summarize(statement)
+  return ("replicas differ at entry %d"):format(note_of(statement).entry)
+end
+
+--- The whole difference, as it continues the name of the later replica.
+---@param later sim.Statement
+---@param earlier sim.Statement
+---@return string
+function replicas.explain(later, earlier)
+  local note, other = note_of(later), note_of(earlier)
+  return format.clean(("differs from %s at entry %d, the operation %s: its %s is %s, and that of "
+    .. "%s is %s. %s"):format(earlier.node, note.entry,
+    format.cut(note.operation, 2 * QUOTED), note.what,
+    format.excerpt(note.text, other.text, QUOTED), earlier.node,
+    format.excerpt(other.text, note.text, QUOTED), replicas.cause(later, earlier)))
+end
+
+return replicas
