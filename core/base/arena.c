@@ -3,6 +3,8 @@
  * so that the objects of one state lie close together. */
 #include "base/arena.h"
 
+#include "base/hash.h"
+
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -133,6 +135,7 @@ void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space)
   *a = (struct arena){.most_bytes = most_bytes, .space = space != NULL ? space : &a->own_space};
   a->lists = a->free;
   a->small_bytes = ARENA_SMALL_BYTES;
+  a->quick_bytes = most_bytes;
   if (space == NULL)
     arena_space_init(a->space, most_bytes);
 }
@@ -155,11 +158,27 @@ void arena_free(struct arena *a)
   arena_space_free(&a->own_space);
 }
 
+void arena_fail_some(struct arena *a, uint32_t one_in, uint64_t seed)
+{
+  a->quick_bytes = one_in == 0 ? a->most_bytes : 0;
+  a->fail_one_in = one_in;
+  a->dice = seed;
+  a->refuses_retry = 0;
+}
+
+static int is_chosen_to_fail(struct arena *a)
+{
+  const int is_retry = a->refuses_retry;
+  a->refuses_retry = !is_retry && hash_u64(a->dice++) % a->fail_one_in == 0;
+  return is_retry || a->refuses_retry;
+}
+
 /* The general case of arena_allocate. */
 __attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
   void *moved = NULL;
-  if (to > from && a->used_bytes + to - from > a->most_bytes) {
+  if (to > from && (a->used_bytes + to - from > a->most_bytes ||
+                    (a->fail_one_in != 0 && is_chosen_to_fail(a)))) {
     a->was_refused = 1;
     a->failures++;
     return NULL;
@@ -192,7 +211,7 @@ void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_byte
   if (block == NULL) {
     if (new_bytes == 0)
       return NULL;
-    if (new_bytes > a->small_bytes || a->used_bytes + new_bytes > a->most_bytes ||
+    if (new_bytes > a->small_bytes || a->used_bytes + new_bytes > a->quick_bytes ||
         *list_of(a, new_bytes) == NULL)
       return resize(a, NULL, 0, new_bytes);
     a->used_bytes += new_bytes;

@@ -28,7 +28,11 @@ struct arena {
   /* private */
   struct arena_space *space;
   struct arena_block **lists; /* `free`, or the pool of the space */
-  size_t small_bytes;         /* the largest block in these lists */
+  size_t quick_bytes;         /* most_bytes; or 0, so that each request takes the slow path */
+  uint32_t fail_one_in;
+  uint64_t dice;
+  int refuses_retry;
+  size_t small_bytes; /* the largest block in these lists */
   struct arena_block *free[ARENA_SMALL_BYTES / ARENA_STEP_BYTES + 1]; /* small blocks, by size */
   struct arena_block *slabs;                                          /* a list, newest first */
   size_t slab_left;                                                   /* bytes free in the newest */
@@ -46,6 +50,10 @@ void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space);
  * thousands of arenas, a block that another has just freed is still in the processor's cache.
  * Does nothing in a space that uses malloc. */
 void arena_pool(struct arena *a);
+
+/* For tests of a script: from now on, one request for more memory in `one_in` is refused, and so is
+ * the one after it, which is Lua's retry. The seed decides which. 0 ends that. */
+void arena_fail_some(struct arena *a, uint32_t one_in, uint64_t seed);
 
 /* Releases the memory. The caller must free all blocks first. */
 void arena_free(struct arena *a);

@@ -405,7 +405,7 @@ int world_start(struct member *m, struct error *e)
 {
   if (m->is_running)
     return error_set(e, "%s runs already", m->name);
-  m->disk.has_failed = m->disk.has_given_up = 0;
+  m->disk.has_failed = m->disk.has_given_up = m->is_short_of_memory = 0;
   if (m->vtable->start(m, e) != 0)
     return -1;
   m->is_running = 1;
@@ -464,7 +464,7 @@ static void shorten_log(struct member *m)
 static void take_log(struct member *m, struct slice head, struct slice tail)
 {
   const int was_excused = m->disk.log_borders.length / sizeof m->log.length % 2 == 1;
-  if (has_excuse(m) != was_excused &&
+  if ((has_excuse(m) || m->is_short_of_memory) != was_excused &&
       bytes_append(&m->disk.log_borders, &m->log.length, sizeof m->log.length) != 0)
     return;
   const struct log_mark mark = {m->world->schedule.now_us, m->log.length,

@@ -6,6 +6,8 @@
 --                         something else
 --   prepare(plan, step)   notes a lasting change in the plan, so that the control has it too
 
+local earlier_life = require "sim.nemesis.earlier_life"
+
 local disturbances = { names = {} }
 
 local FAR = 300 -- ms
@@ -164,6 +166,28 @@ add("new disk", { needs = "new_disk",
   begin = function(cluster, step)
     cluster:kill(step.victim, true)
     return function() cluster.nodes:start(step.victim) end
+  end })
+
+-- Its disk is replaced a few times, and messages of each life reach the next.
+add("new disks", { needs = "late_messages",
+  begin = function(cluster, step)
+    local lives = earlier_life.start(cluster.nodes.cluster, step.victim, cluster.random, function()
+      cluster:kill(step.victim, true)
+      cluster.nodes.cluster:restart(step.victim)
+    end)
+    return function() lives:stop() end
+  end })
+
+-- The node must recover without a restart. Its errors count only once it has memory again.
+add("low memory", { needs = "low_memory",
+  begin = function(cluster, step)
+    local nodes, id = cluster.nodes, step.victim
+    cluster.world:low_memory(id, math.floor(30 * 100 ^ cluster.random:unit()))
+    nodes.is_strict = false
+    return function()
+      cluster.world:low_memory(id, 0)
+      nodes.is_strict, nodes.checked_bytes[id] = true, #cluster.world:log(id)
+    end
   end })
 
 return disturbances

@@ -8,13 +8,13 @@ local TXN = "challenges/txn_6c.lua -w txn-rw-register --consistency-models causa
 
 local ELECTION, FOLLOWER = "lua/hearsay/raft/election.lua", "lua/hearsay/raft/follower.lua"
 local LOG, REPLICATION = "lua/hearsay/raft/log.lua", "lua/hearsay/raft/replication.lua"
-local PEER = "lua/hearsay/raft/peer.lua"
+local MACHINE, PEER = "lua/hearsay/raft/machine.lua", "lua/hearsay/raft/peer.lua"
 local LINK, OUTBOX = "lua/hearsay/gossip/link.lua", "lua/hearsay/outbox.lua"
 
 -- A thousand seeds do not always find these, so a miss does not fail `make planted`.
 local HARD = { r01 = true, r05 = true, r20 = true }
 -- These hardly ever reach a client, so only the facts must show them.
-local NEEDS_FACTS = { r02 = true, r04 = true, r14 = true, r23 = true }
+local NEEDS_FACTS = { r02 = true, r04 = true, r14 = true, r23 = true, r24 = true, r25 = true }
 
 local bugs = {}
 
@@ -105,6 +105,19 @@ plant("r22 a follower answers before its sync", DURABLE,
 plant("r23 a deposed leader appends", RAFT,
   { PEER, "if not replication:is_current() then return end",
     "if not replication:is_current() then return self:fill() end" })
+
+plant("r24 skips a change when short of memory", DURABLE,
+  { MACHINE, "call(dispatch.report_error, self.server.options.apply, operation)",
+    "pcall(self.server.options.apply, operation)" },
+  { MACHINE, "if dispatch.shortages() > shortages then error(err, 0) end", "" })
+
+plant("r25 counts a new disk for a late answer", DURABLE,
+  { PEER, "then note_new_disk(self)", "then" },
+  { PEER, "self.is_joining, self.answered = false,", "self.answered =" },
+  { PEER, "then note_progress(self, body.stamp, reply)", [[then
+    self.is_joining = reply.is_joining == true
+    note_progress(self, body.stamp, reply)
+    self.match = self.is_joining and 0 or self.stored]] })
 
 -- Gossip and counters ------------------------------------------------------------------------
 

@@ -1,6 +1,8 @@
 /*** The methods of hearsay.world that aim faults at messages, and return what nodes have stated.
  * @module hearsay.world */
+#include "base/hash.h"
 #include "bind/bind.h"
+#include "node/node.h"
 #include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
 
@@ -199,6 +201,25 @@ static int calm(lua_State *L)
   return 0;
 }
 
+/*** Lets some allocations of a script fail, until the next call or its next start.
+ * @tparam string id
+ * @tparam integer one_in so many fails; 0 for none
+ * @treturn integer those that have failed since the node started; 0 if it is no running script */
+static int low_memory(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  const lua_Integer one_in = luaL_checkinteger(L, 3);
+  luaL_argcheck(L, one_in >= 0 && one_in <= INT32_MAX, 3, "expected a count of allocations");
+  const struct node *n = member_node(m);
+  struct arena *memory = n == NULL ? NULL : &state_data(n->L)->memory;
+  if (memory != NULL) {
+    arena_fail_some(memory, (uint32_t)one_in, hash_u64((uint64_t)n->now_us));
+    m->is_short_of_memory = one_in != 0;
+  }
+  lua_pushinteger(L, memory == NULL ? 0 : (lua_Integer)(memory->failures / 2)); /* with retries */
+  return 1;
+}
+
 /* --- facts ------------------------------------------------------------- */
 
 /* Pushes a table, or nil for NULL. */
@@ -264,16 +285,9 @@ static int be_strict(lua_State *L)
   return 0;
 }
 
-const luaL_Reg world_search_methods[] = {{"be_strict", be_strict},
-                                         {"broken", broken},
-                                         {"calm", calm},
-                                         {"facts", facts},
-                                         {"hold", hold},
-                                         {"label", label},
-                                         {"release", release},
-                                         {"sightings", sightings},
-                                         {"sync_time", sync_time},
-                                         {"tap", tap},
-                                         {"tapped", tapped},
-                                         {"watch", watch},
-                                         {NULL, NULL}};
+const luaL_Reg world_search_methods[] = {
+  {"be_strict", be_strict},   {"broken", broken},   {"calm", calm},
+  {"facts", facts},           {"hold", hold},       {"label", label},
+  {"low_memory", low_memory}, {"release", release}, {"sightings", sightings},
+  {"sync_time", sync_time},   {"tap", tap},         {"tapped", tapped},
+  {"watch", watch},           {NULL, NULL}};

@@ -3,6 +3,7 @@
 -- here and in hearsay.raft.agreement.
 
 local dispatch = require "hearsay.dispatch"
+local log = require "hearsay.raft.log"
 local node = require "hearsay"
 
 local SKIPPED_TERMS = 16 -- of which a new leader says that they commit nothing
@@ -16,14 +17,23 @@ local function entries_of(term)
 end
 
 --- States that this server's disk has a log that ends so, and that it may be counted.
+--- The first time, also states the rare faults that it survives: see sim.nemesis.tolerances.
+---@param server table see hearsay.raft
 ---@param term integer
 ---@param index integer
-function facts.stored(term, index)
-  dispatch.stored(entries_of(term), index)
+function facts.stored(server, term, index)
+  if not server.stated_index then
+    dispatch.declare("a replaceable file at " .. server.id, log.FILE)
+    dispatch.declare("recovery from low memory", "true")
+  end
+  if node.is_checked and (term ~= server.stated_term or index ~= server.stated_index) then
+    dispatch.stored(entries_of(term), index)
+  end
+  server.stated_term, server.stated_index = term, index
 end
 
 --- States that the leader counts a server's disk for the entries up to an index.
----@param server table see hearsay.raft
+---@param server table
 ---@param id string
 ---@param index integer
 function facts.counted(server, id, index)

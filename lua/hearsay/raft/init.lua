@@ -64,6 +64,7 @@
 --     messages     what servers send each other
 -- @module hearsay.raft
 
+local dispatch = require "hearsay.dispatch"
 local election = require "hearsay.raft.election"
 local errors = require "hearsay.errors"
 local facts = require "hearsay.raft.facts"
@@ -181,13 +182,11 @@ end
 
 -- Waits until the log is on disk.
 function Server:sync()
-  local log, began = self.log, node.now()
-  local last, counts = log:last(), log.promise and log.journal and node.is_checked
-  local term = log:term_at(last)
-  log:sync()
-  if counts and (last ~= self.stated_last or term ~= self.stated_term) then
-    facts.stored(term, last)
-    self.stated_last, self.stated_term = last, term
+  local began, last, counts = node.now(), self.log:last(), self.log.journal and self.log.promise
+  local term = self.log:term_at(last)
+  self.log:sync()
+  if counts then
+    facts.stored(self, term, last)
   end
   if node.now() > began then
     self.timing:sample(self.id, node.now() - began)
@@ -310,9 +309,11 @@ function Server:change(operation, ...)
   elseif type((...)) == "function" then
     return require("hearsay.compat.raft").change(self, operation, ...)
   end
+  local shortages = dispatch.shortages()
   local copy, bytes_or_why = as_sent(operation)
   if copy == nil then
-    return nil, errors.new("malformed_request", "group:change: " .. bytes_or_why)
+    return nil, errors.new(dispatch.shortages() > shortages and "temporarily_unavailable"
+      or "malformed_request", "group:change: " .. bytes_or_why)
   end
   return self.requests:ask(copy, bytes_or_why)
 end

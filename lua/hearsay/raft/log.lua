@@ -41,7 +41,7 @@ local SPARE_BYTES = 4 << 20 -- of dropped records, for which no new file is writ
 local Log = {}
 Log.__index = Log
 
-local log = {}
+local log = { FILE = FILE }
 
 local replay = {}
 

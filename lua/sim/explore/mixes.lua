@@ -147,8 +147,9 @@ function mixes.finish(drawn, hand, is_small)
       targets.pick(randoms.stream(seed, "client latency"), CLIENT_LATENCIES) or nil
   end
   for _, name in ipairs(plans.names(plans.faults(plan), "added")) do
+    local how = faults.get(name).explore
     if not lists.contains(drawn.nemesis or {}, name)
-      and randoms.stream(seed, name):unit() < faults.get(name).explore.own_share then
+      and randoms.stream(seed, name):unit() < (how.own_share or how.declared_share) then
       drawn.nemesis = lists.append(drawn.nemesis or {}, { name })
     end
   end

@@ -134,7 +134,8 @@ end
 local function plan_fault(name, opts, wishes)
   local fault, is_asked = faults.get(name), has_fault(wishes.also, name)
   local how = fault.explore
-  local planned = { name = name, use = how.own_share and "added" or "mixed" }
+  local is_added = how.own_share or how.declared_share
+  local planned = { name = name, use = is_added and "added" or "mixed" }
   if not (is_asked or is_relevant(fault, opts) or has_fault(wishes.only or {}, name)) then
     return nil
   elseif has_fault(wishes.without, name)

@@ -21,6 +21,7 @@ local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
 local timeouts = require "sim.explore.timeouts"
 local traffic = require "sim.explore.traffic"
+local tolerances = require "sim.nemesis.tolerances"
 local traits_of = require "sim.explore.traits"
 
 local survey = {}
@@ -124,6 +125,7 @@ local function observe(opts, changes, tick)
     role.synced_files = disk.synced_files(run, role.nodes)
   end
   found.faults = lists.append(json.array(), wishes.faults or {})
+  lists.append(found.faults, tolerances.faults(run.world))
   found.needs_outages = wishes.needs_outages or false
   found.load_styles = json.array(sorted.keys(run.rules.styles or {}))
   found.unsupported = drawn_load.unsupported(run)

@@ -47,7 +47,8 @@ local json = require "hearsay.json"
 ---@field ignores_probes boolean? its checker cannot judge the probes of --recovery
 ---@field reads_back boolean its workload takes --read-back
 ---@field needs_converge boolean only --converge would compare the data of its nodes
----@field faults string[] those that its workload needs, beyond the usual ones
+---@field faults string[] beyond the usual ones: those that its workload needs, or that it says it
+--- survives
 ---@field needs_outages boolean its workload wants long faults
 ---@field unused_topology string? the warning if its values do not follow an explicit --topology
 ---@field slow_start string? a hint on how its nodes could start faster

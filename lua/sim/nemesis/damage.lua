@@ -14,13 +14,13 @@ local damage = {
 
 local FILES, BITS = 1 << 16, 1 << 35 -- see struct disk_damage
 
--- Draws one node, such that only a minority of its role is ever damaged in a run.
+--- Draws one node, such that only a minority of its role ever loses data in a run.
 ---@param cluster table
 ---@param random table
 ---@return string[]
-local function draw_node(cluster, random)
+function damage.draw_node(cluster, random)
   local function was_damaged(id)
-    return disks.of(cluster, id).was_damaged
+    return disks.of(cluster, id).was_damaged or disks.of(cluster, id).has_lost_data
   end
   local allowed = {}
   for _, role in ipairs(cluster.servers and cluster.servers.roles or { cluster }) do
@@ -40,7 +40,7 @@ function damage.of_file(kind, text)
   return function(cluster, random, nodes, _, pattern)
     local world, ids, names = cluster.world, json.array(), {}
     local file, bit = random:upto(FILES) - 1, random:upto(BITS) - 1
-    for _, id in ipairs(nodes or draw_node(cluster, random)) do
+    for _, id in ipairs(nodes or damage.draw_node(cluster, random)) do
       local path = world:is_running(id) and world:damage_disk(id, kind, file, bit, pattern)
       if path then
         disks.of(cluster, id).was_damaged = true

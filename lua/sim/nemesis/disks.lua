@@ -40,6 +40,7 @@ Window.__index = Window
 ---@field blamed sim.DiskWindow? the latest that excuses the node
 ---@field revive function? while the node is down since it has given up
 ---@field was_damaged boolean?
+---@field has_lost_data boolean? it was replaced
 local Disk = {}
 Disk.__index = Disk
 

@@ -33,6 +33,8 @@
 --- it is drawn only when --also names it
 ---@field ambush_share number? of the seeds with ambushes that have it; default 0.3
 ---@field own_share number? it is added to this share of all seeds, whatever else they draw
+---@field declared_share number? the same, but only for a script that says it survives the fault:
+--- see sim.nemesis.tolerances
 ---@field engines string[]? those for which it is drawn by default; default: all that can do it
 ---@field needs_grace boolean? a short window of it ends with a kill
 ---@field implies string? a fault that it includes, so that --without leaves both out

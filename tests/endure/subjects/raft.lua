@@ -123,7 +123,8 @@ for _, script in ipairs({ registers, appends }) do
   for _, is_durable in ipairs({ true, false }) do
     local subject = { start = start_clients, check = check, acknowledges_copies = true, far = FAR,
       args = { "durable=" .. tostring(is_durable) }, nodes = { 2, 3, 3, 3, 4, 5, 5 },
-      survives = { loss = true, restart = is_durable, disk = is_durable, new_disk = is_durable } }
+      survives = { loss = true, restart = is_durable, disk = is_durable, new_disk = is_durable,
+        late_messages = is_durable, low_memory = true } }
     for name, value in pairs(script) do
       subject[name] = value
     end

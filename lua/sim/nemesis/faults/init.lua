@@ -13,7 +13,7 @@ local faults = {
     "partition", "kill", "pause", "one-way", "loss", "duplicate", "reorder", "spike", "skew",
     "peer-loss", "cut", "hold", "delay", "replay", "churn", "crash", "region", "stall", "power",
     "drop", "slow-disk", "stuck-disk", "kill-at", "power-at", "zero-tail", "disk-error",
-    "full-disk", "flip-bit", "cut-file", "term", "rolling-term", "reset",
+    "full-disk", "flip-bit", "cut-file", "term", "rolling-term", "reset", "new-disk", "low-memory",
   },
 }
 

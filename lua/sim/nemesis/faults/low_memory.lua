@@ -1,0 +1,32 @@
+--- The fault low-memory: some allocations of a script fail, as they do near --max-memory.
+
+local stops = require "sim.nemesis.stops"
+local targets = require "sim.nemesis.targets"
+
+local ONE_IN = { 30, 100, 300, 1000 } -- allocations
+
+---@type sim.Fault
+return {
+  help = "some allocations of a script fail. A node with a disk then restarts",
+  strikes = "nodes", takes_nodes = true, is_special = true, engines = { "lua" },
+  stopped = "short of memory",
+  effect = { verb = "refused", noun = "allocation", idle = "the nodes allocated little meanwhile" },
+  begin = function(cluster, random, nodes)
+    local world, group, who = cluster.world, targets.chosen_or_drawn(cluster.nodes, random, nodes)
+    local one_in, before, count = targets.pick(random, ONE_IN), {}, 0
+    for i, id in ipairs(group) do
+      before[i] = world:low_memory(id, one_in)
+    end
+    return ("one allocation in %d fails at %s"):format(one_in, who), function()
+      for i, id in ipairs(group) do
+        local failed = math.max(0, world:low_memory(id, 0) - before[i]) -- it may have restarted
+        count = count + failed
+        if failed > 0 and world:is_running(id) and world:files(id)[1] then
+          stops.take_away(cluster, id)() -- as an operator does who raises the limit
+        end
+      end
+    end, group, nil, { effects = function() return count end }
+  end,
+  explore = { declared_share = 0.2 },
+  shrink = { simpler = false, nodes_of = stops.nodes_of },
+}

@@ -1,0 +1,55 @@
+--- The fault new-disk: a node restarts on an empty disk, and meets messages of its earlier life.
+
+local damage = require "sim.nemesis.damage"
+local disks = require "sim.nemesis.disks"
+local earlier_life = require "sim.nemesis.earlier_life"
+local lists = require "sim.base.lists"
+local stops = require "sim.nemesis.stops"
+local tolerances = require "sim.nemesis.tolerances"
+
+---@param cluster table
+---@param id string
+local function replace(cluster, id)
+  local world, restart = cluster.world, stops.take_away(cluster, id)
+  local named = tolerances.replaceable_files(world)[id]
+  for _, name in ipairs(named and { named } or world:files(id)) do
+    world:file(id, name, false)
+  end
+  cluster:record(id, "disk damaged")
+  restart()
+end
+
+-- Where nodes say when they can lose a file, all must have done so.
+---@param cluster table
+---@return boolean
+local function is_ready(cluster)
+  local files = tolerances.replaceable_files(cluster.world)
+  return not next(files) or not lists.find(cluster.nodes, function(id) return not files[id] end)
+end
+
+---@type sim.Fault
+return {
+  help = "a node restarts on an empty disk, up to three times. Messages of its earlier life come "
+    .. "late, or again",
+  strikes = "disks", takes_nodes = true, is_special = true, engines = { "lua" },
+  stopped = "killed", erases_memory = true, copies_messages = true,
+  effect = { verb = "replaced", noun = "disk",
+    idle = "it needs 3 nodes or more that have joined their group, unless --faults names one" },
+  begin = function(cluster, random, nodes)
+    local ids = nodes or is_ready(cluster) and damage.draw_node(cluster, random) or {}
+    local all, count = {}, 0
+    for i, id in ipairs(ids) do
+      disks.of(cluster, id).has_lost_data = true
+      all[i] = earlier_life.start(cluster, id, random, function() replace(cluster, id) end)
+    end
+    local text = ids[1] and "new disks at " .. table.concat(ids, ", ") or "no disk to replace"
+    return text, function()
+      for _, lives in ipairs(all) do
+        lives:stop()
+        count = count + lives.count
+      end
+    end, ids[1] and ids, nil, { effects = function() return count end }
+  end,
+  explore = { declared_share = 0.25 },
+  shrink = { simpler = false }, -- without named nodes, it keeps to a minority in a smaller cluster
+}
