@@ -18,6 +18,7 @@ local dispatch = {
   on_init = {}, -- functions
   give_way = {}, -- by type: a function that moves the library's handler, see hearsay.own
   all_started_at = math.huge, -- the time from which every node is known to run
+  keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
@@ -164,6 +165,8 @@ local function init(msg)
   active, dispatch.graphs = until_first_message, msg.body.graphs
   if type(msg.body.all_started_in) == "number" then
     dispatch.all_started_at = node.now() + msg.body.all_started_in
+  else
+    dispatch.keeps_disks = msg.src:find("^c%d+$") ~= nil -- as Maelstrom names its clients
   end
   if math.type(msg.body.max_line) == "integer" and msg.body.max_line > 0 then
     dispatch.max_line = math.min(dispatch.max_line, msg.body.max_line)

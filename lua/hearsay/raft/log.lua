@@ -27,6 +27,7 @@
 -- confirmed. Raft does not survive that.
 -- @module hearsay.raft.log
 
+local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local journals = require "hearsay.log"
 local json = require "hearsay.json"
@@ -163,7 +164,8 @@ function log.open(is_durable)
   self.snapshots = snapshots.new(self.journal or journals.new())
   self:record("version", VERSION)
   if self.promise == nil then -- an empty disk, or one of an earlier version
-    self:set_promise((self.term > 0 or not is_durable) and { term = 0, index = 0 })
+    self:set_promise((self.term > 0 or not is_durable or dispatch.keeps_disks)
+      and { term = 0, index = 0 })
   end
   if self.snapshot.text then
     convert_snapshot(self)

@@ -12,6 +12,9 @@
 --
 -- If no server has had a term, the group is new. If a majority has forgotten, committed entries may
 -- be gone, and the group waits for its operator.
+--
+-- Maelstrom never replaces a disk, and may cut the network before any node may send. So there an
+-- empty disk is that of a new server, which asks nobody.
 
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"

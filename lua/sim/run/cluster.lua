@@ -52,6 +52,7 @@ end
 --     equals the latency
 --   - first_delay: the longest extra delay of the first node, in seconds; default 0
 --   - contend: whether nodes that are still starting delay the later ones, as processes do
+--   - starts_as_maelstrom: whether `init` has only Maelstrom's fields, also for a script
 --   - regions: by id, for a script's graph file
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
 --   - note: called with each incident, see sim.record.incidents
@@ -247,7 +248,7 @@ function Cluster:init_one(id, done, all_started_in)
   if self.graph_files[1] and self.is_script(id) then
     body.graphs = declared.parts(self.graph_files, id)
   end
-  if self.is_script(id) then
+  if self.is_script(id) and not self.opts.starts_as_maelstrom then
     body.max_line = self.max_line -- see hearsay.flow
     body.all_started_in = all_started_in or 0 -- see node.all_started
   end

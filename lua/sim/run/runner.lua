@@ -135,6 +135,14 @@ local function workload_of(opts, layout, world)
   return workloads.infer(world:types(script))
 end
 
+-- With one of these, Maelstrom could not make the run. A shrunk command relies on our own start.
+local OWN_CONDITIONS = { "faults", "load", "ambush", "adversary", "fault-windows", "warm-up", "mix",
+  "network", "loss", "payload", "max-line", "no-head-of-line", "batch-time" }
+
+local function has_maelstroms_options(opts)
+  return not lists.find(OWN_CONDITIONS, function(name) return opts.given[name] end)
+end
+
 local function new_cluster(opts, folder, layout, log)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
@@ -146,6 +154,7 @@ local function new_cluster(opts, folder, layout, log)
     head_of_line = opts.head_of_line and not layout.has_uneven_links, is_large = layout.is_large,
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),
     first_delay = engine.first_delay, contend = not engine.is_virtual,
+    starts_as_maelstrom = not is_beyond_maelstrom and has_maelstroms_options(opts),
     lenient = is_beyond_maelstrom, regions = layout.net and layout.net.region_of,
     warn = function(kind, node, text) warnings.add(log.warnings, kind, node, nil, text) end,
     note = function(incident) incidents.add(log, incident) end,
