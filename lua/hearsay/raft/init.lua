@@ -52,7 +52,7 @@
 --     election     who leads
 --     replication  the leader's part, with intake for requests and peer for each follower
 --     follower     the followers' part
---     requests     the requests of this server's clients, with admission for their bound
+--     requests     the requests of this server's clients, with admission and send_window as bounds
 --     rejoin       a server with an empty disk
 --     log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 --     machine      applies the log to the state, with sessions against duplicates

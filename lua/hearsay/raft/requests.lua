@@ -14,6 +14,7 @@ local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.own"
+local send_window = require "hearsay.raft.send_window"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
 local SHARE = 0.7 -- of the deadline, that a request should take at most
@@ -39,6 +40,7 @@ function requests.start(server)
     floor = 1, -- no request below this number is open
     open = {}, -- by number
     admission = admission.new(server, SHARE), -- of the open ones
+    window = send_window.new(), -- of the changes
     confirmed = {}, -- a list of the reads that wait for the state
     clock = { term = -1 }, -- {term, stamp, echo, at}: the leader's newest append, and its arrival
     gathered = nil, -- {term, list, bytes, due} of the requests for the next message
@@ -90,6 +92,7 @@ function Request:__close()
   local owner = self.owner
   owner.open[self.number] = nil
   owner.admission:leave(self.bytes)
+  owner.window:leave(self, self.is_done and not self.is_refused)
   while owner.floor <= owner.last and not owner.open[owner.floor] do
     owner.floor = owner.floor + 1
   end
@@ -157,13 +160,19 @@ function Requests:ask(operation, bytes)
   local number = self.last + 1
   local request <close> = setmetatable({
     owner = self, number = number, operation = operation, bytes = bytes,
-    deadline = began + server.timing.deadline, changed = node.condition(),
+    deadline = began + server.timing.deadline, changed = node.condition(), sent_at = false,
+    is_dropped = false,
   }, Request)
   local load = self.admission:enter(bytes)
   self.last = number
   self.open[number] = request
   local leader, term = server.leader, server.term
-  self:await(request)
+  if operation == nil or self.window:enter(request) then
+    self:await(request)
+  elseif server.leader then
+    server.status:note_refusal()
+    return nil, overloaded()
+  end
   local has_waited_for_election = not leader or server.leader ~= leader or server.term ~= term
   if not (request.is_refused or has_waited_for_election) then
     self.admission:adapt(load, node.now() - began)

@@ -54,3 +54,34 @@ describe("an idle group", function()
     end)
   end
 end)
+
+describe("a first burst of large changes", function()
+  local function burst(nodes)
+    local done = { count = 0 }
+    for key = 1, 150 do
+      nodes.cluster:client():request("n" .. key % 3,
+        { type = "write", key = key, value = ("x"):rep(20000) }, 5,
+        function(reply) done.count = done.count + (reply and 1 or 0) end)
+    end
+    return done
+  end
+
+  it("stalls a group on a slow link only for seconds", function()
+    local nodes = start(1)
+    for _, id in ipairs(nodes.ids) do
+      nodes.world:uplink(id, 0, 125000)
+    end
+    burst(nodes)
+    nodes:run(9)
+    for _, id in ipairs(nodes.ids) do
+      assert(write(nodes, id))
+    end
+  end)
+
+  it("is done on a fast link", function()
+    local nodes = start(1)
+    local done = burst(nodes)
+    nodes:run(0.5)
+    assert.equal(150, done.count)
+  end)
+end)

@@ -1,0 +1,85 @@
+-- Bounds the bytes of changes that a server has passed on, while it does not know how fast the
+-- group is. What was sent cannot be called back, so a burst on a slow link would stall the group
+-- long after its clients have given up. The other changes wait here, in order.
+--
+-- As in TCP's slow start, the window grows with each change that is done in time while others wait.
+
+local node = require "hearsay"
+
+local FIRST_BYTES = 64 << 10
+local GROWTH = 3 -- bytes, for each byte of such a change
+
+---@class raft.Sendable
+---@field bytes integer
+---@field deadline number
+---@field changed hearsay.condition
+---@field sent_at number|false when the window let it pass
+---@field is_dropped boolean it will never pass
+
+---@class raft.SendWindow
+---@field bytes number the last change may exceed it
+---@field load integer bytes of the changes that have passed, and are not done
+---@field waiting table<integer, raft.Sendable> a queue
+---@field first integer
+---@field last integer
+local Window = {}
+Window.__index = Window
+
+local send_window = {}
+
+---@return raft.SendWindow
+function send_window.new()
+  return setmetatable({ bytes = FIRST_BYTES, load = 0, waiting = {}, first = 1, last = 0 }, Window)
+end
+
+-- Lets changes pass, and drops those whose deadline comes before some time.
+---@param self raft.SendWindow
+---@param too_soon number
+local function let_pass(self, too_soon)
+  while self.first <= self.last do
+    local change = self.waiting[self.first]
+    if change.is_dropped or change.deadline <= too_soon then
+      change.is_dropped = true
+    elseif self.load < self.bytes then
+      change.sent_at, self.load = node.now(), self.load + change.bytes
+    else
+      return
+    end
+    self.waiting[self.first], self.first = nil, self.first + 1
+    change.changed:notify()
+  end
+end
+
+--- Waits until a change may be sent.
+---@param change raft.Sendable
+---@return boolean may false if it can no longer be done in time
+function Window:enter(change)
+  self.waiting[self.last + 1] = change
+  self.last = self.last + 1
+  let_pass(self, -math.huge)
+  while not (change.sent_at or change.is_dropped) and node.now() < change.deadline do
+    change.changed:wait(math.max(change.deadline - node.now(), 0.001))
+  end
+  return change.sent_at ~= false
+end
+
+--- Notes the end of a change that has entered.
+---@param change raft.Sendable
+---@param is_done boolean whether it was applied
+function Window:leave(change, is_done)
+  change.is_dropped = true
+  if not change.sent_at then
+    return
+  end
+  local now = node.now()
+  self.load = self.load - change.bytes
+  if now >= change.deadline then -- the others would take as long
+    self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
+    return let_pass(self, now + (now - change.sent_at) / 2)
+  elseif is_done and self.first <= self.last then
+    self.bytes = self.bytes + GROWTH * change.bytes
+  end
+  let_pass(self, now)
+end
+
+return send_window
