@@ -63,6 +63,16 @@ local function is_shown(nodes, ids, value)
   error("nobody answers")
 end
 
+-- Whether a node has noticed that it differs from the others.
+local function has_stopped(nodes)
+  for _, id in ipairs(nodes.ids) do
+    if nodes:log(id):find("this node differs", 1, true) then
+      return true
+    end
+  end
+  return false
+end
+
 -- Waits until a node asks for pre-votes, and returns it.
 local function next_candidate(nodes)
   for _ = 1, 5000 do
@@ -112,6 +122,9 @@ local function vote_twice(path, seed)
   nodes:ask(slow, { type = "change", value = "yours" })
   nodes:heal()
   nodes:run(5)
+  if has_stopped(nodes) then
+    return false
+  end
   local lists = {}
   for i, id in ipairs(nodes.ids) do
     assert(nodes:ask(id, { type = "read" }))
@@ -165,7 +178,7 @@ local function figure_8(path, seed)
   nodes:run(4)
   nodes:start(third)
   nodes:run(2)
-  return not shown or is_shown(nodes, nodes.ids, "x")
+  return not has_stopped(nodes) and (not shown or is_shown(nodes, nodes.ids, "x"))
 end
 
 local function is_linearizable(path, seed)

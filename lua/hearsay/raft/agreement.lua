@@ -32,6 +32,13 @@ Agreement.__index = Agreement
 
 local agreement = {}
 
+---@param text string
+---@return string
+local function cut(text)
+  text = utf8.len(text) and text or text:gsub("[\x80-\xff]", "?")
+  return #text > SHOWN and text_parts.at(text, 0, SHOWN) .. ".." or text
+end
+
 ---@param state raft.State
 ---@return raft.Agreement
 function agreement.new(state)
@@ -70,13 +77,6 @@ end
 
 function Agreement:__close()
   swap(self.spies, self.originals)
-end
-
----@param text string
----@return string
-local function cut(text)
-  text = utf8.len(text) and text or text:gsub("[\x80-\xff]", "?")
-  return #text > SHOWN and text_parts.at(text, 0, SHOWN) .. ".." or text
 end
 
 -- Calls a function of the script, and reports its error.

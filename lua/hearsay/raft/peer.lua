@@ -32,7 +32,7 @@ local text_parts = require "hearsay.text_parts"
 --- order, and only an append that is sent later is sure to meet that disk or a newer one
 ---@field match integer the last entry that it has confirmed while it counted toward a majority
 ---@field checked [integer, integer] the range of entries for which it has checksums
----@field is_stopped boolean whether it takes no entries, since its checksum differed from a leader's
+---@field is_stopped boolean whether it takes no entries, since it differed from a leader
 ---@field differs boolean whether it differs from this leader's
 ---@field agreed integer the end of the last range in which it does not
 ---@field answered integer the highest round that it has answered, and that counts

@@ -1,0 +1,88 @@
+-- Replicas that differ, and a group that says why it does not serve.
+
+local lab = dofile("tests/lua/hearsay/raft/raft_lab.lua")
+local testing = require "hearsay.testing"
+
+local SCRIPT = [[
+  local node = require "hearsay"
+  local p, state, hidden = node.parameters({ bug = "none", odd = "none" }, ...), { count = 0 }, 0
+  local group = require("hearsay.raft").start {
+    apply = function()
+      state.count, hidden = state.count + 1, hidden + 1
+      if p.bug == "state" then state.at = node.now() end
+      if p.bug == "key" then state[7] = true end
+      if p.bug == "typo" then return state.cuont + 1 end
+      return p.bug == "save" and hidden or node.id == p.odd and -1 or state.count
+    end,
+    save = function() return state end,
+    load = function(saved) state, hidden = saved, 0 end,
+  }
+  node.on("change", function()
+    local count, err = group:change("up")
+    return count and { type = "change_ok", count = count }, err
+  end)
+]]
+
+local function after_changes(args, strict)
+  local nodes = testing.start(SCRIPT, { nodes = 3, latency = 1, args = args, strict = strict })
+  for _ = 1, 3 do
+    nodes:run(1)
+    nodes:ask("n1", { type = "change" })
+  end
+  return nodes
+end
+
+describe("the simulator", function()
+  for _, case in ipairs({
+    { "state", 'at entry 2, the operation "up": its state is .*`apply` reads the clock at .*:6' },
+    { "save", "at entry 3, .*its result is 1, and that of n0 is 2.*`save` and `load` lose" },
+    { "key", "script error.*It has the key 7" },
+    { "typo", "script error.*:8: .*cuont" },
+  }) do
+    it("names the mistake in a script on Raft: " .. case[1], function()
+      assert.matches(case[2], select(2, pcall(after_changes, { bug = case[1] }, true)))
+    end)
+  end
+
+  it("finds nothing in a correct one", function()
+    assert.equal(4, after_changes({}, true):ask("n2", { type = "change" }).count)
+  end)
+end)
+
+describe("a replica with other results", function()
+  for _, odd in ipairs({ "n0", "n2" }) do
+    it("stops serving, and the others go on: " .. odd, function()
+      local nodes = after_changes({ odd = odd }, false)
+      nodes:run(3)
+      assert.matches("differs from its", select(2, nodes:ask(odd, { type = "change" })).text)
+      assert.matches("does not serve: raft: this node differs", nodes:log(odd))
+      assert(nodes:ask("n1", { type = "change" }).count > 0)
+    end)
+  end
+end)
+
+describe("a server", function()
+  it("says that it does not serve while it has no leader, or cannot write", function()
+    local nodes = testing.start(lab.SCRIPT,
+      { nodes = 3, args = { durable = true }, strict = false })
+    nodes:run(1)
+    nodes:isolate("n2")
+    nodes:run(4)
+    assert.matches("does not serve: raft: there is no leader", nodes:log("n2"))
+    nodes:heal()
+    nodes:run(1)
+    assert.matches("serves again", nodes:log("n2"))
+    nodes.world:disk_rule("n1", "sync", "fails")
+    nodes:ask("n0", { type = "change", value = 1 })
+    nodes:run(2)
+    assert.matches("does not serve: raft: this node cannot write", nodes:log("n1"))
+  end)
+
+  it("drops the appends of an earlier leader that have overtaken others", function()
+    local one = lab.start(3)
+    one:append("n1", 1, 0, 0)
+    one:append("n1", 1, 1, 1, lab.entries({ 1, lab.command(1, "old") }))
+    one:append("n2", 2, 0, 0, lab.entries({ 1, false }, { 2, lab.command(2, "new") }), 2)
+    assert.same({ "new" }, one:look().list)
+  end)
+end)
