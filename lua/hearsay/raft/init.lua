@@ -2,7 +2,7 @@
 --
 --     local raft = require "hearsay.raft"
 --
---     local values = {}
+--     local values = {} -- the state is saved as JSON, so its keys are strings
 --     local group = raft.start {
 --       apply = function(change) values[change[1]] = change[2] end, -- runs at every node
 --       save = function() return values end,
@@ -10,7 +10,7 @@
 --     }
 --
 --     node.on("write", function(msg)
---       local result, err = group:change({ msg.body.key, msg.body.value })
+--       local result, err = group:change({ tostring(msg.body.key), msg.body.value })
 --       if not result then
 --         return nil, err
 --       end
@@ -22,7 +22,7 @@
 --       if not ok then
 --         return nil, err
 --       end
---       return { type = "read_ok", value = values[msg.body.key] }
+--       return { type = "read_ok", value = values[tostring(msg.body.key)] }
 --     end)
 --
 -- Any node takes changes and reads, and forwards them to the leader. They are linearizable: once a
@@ -40,6 +40,11 @@
 -- Under overload, the requests that could not finish in time are refused at once. Slow syncs and
 -- long round trips lengthen `election` and `deadline`, up to 10 s. The log of a node says when it
 -- leads, lags, catches up or refuses. Role, term, commit and lags are measures (node.measure).
+--
+-- Replicas must not differ. The simulator compares their results and states, and tries `save` and
+-- `load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
+-- compare checksums of their results, and one that differs stops serving. A node that runs out of
+-- memory in `apply` stops too, and tries again from its last snapshot.
 --
 -- `save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
 -- such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it

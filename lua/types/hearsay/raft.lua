@@ -5,7 +5,7 @@
 ---
 ---    local raft = require "hearsay.raft"
 ---
----    local values = {}
+---    local values = {} -- the state is saved as JSON, so its keys are strings
 ---    local group = raft.start {
 ---      apply = function(change) values[change[1]] = change[2] end, -- runs at every node
 ---      save = function() return values end,
@@ -13,7 +13,7 @@
 ---    }
 ---
 ---    node.on("write", function(msg)
----      local result, err = group:change({ msg.body.key, msg.body.value })
+---      local result, err = group:change({ tostring(msg.body.key), msg.body.value })
 ---      if not result then
 ---        return nil, err
 ---      end
@@ -25,7 +25,7 @@
 ---      if not ok then
 ---        return nil, err
 ---      end
----      return { type = "read_ok", value = values[msg.body.key] }
+---      return { type = "read_ok", value = values[tostring(msg.body.key)] }
 ---    end)
 ---
 ---Any node takes changes and reads, and forwards them to the leader. They are linearizable: once a
@@ -44,6 +44,11 @@
 ---long round trips lengthen `election` and `deadline`, up to 10 s. The log of a node says when it
 ---leads, lags, catches up or refuses. Role, term, commit and lags are measures (node.measure).
 ---
+---Replicas must not differ. The simulator compares their results and states, and tries `save` and
+---`load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
+---compare checksums of their results, and one that differs stops serving. A node that runs out of
+---memory in `apply` stops too, and tries again from its last snapshot.
+---
 ---`save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
 ---such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
 ---replaces `save` and `load`, then `add` gets a snapshot of theirs as one part.
@@ -55,11 +60,13 @@
 ---    election     who leads
 ---    replication  the leader's part, with intake for requests and peer for each follower
 ---    follower     the followers' part
----    requests     the requests of this server's clients, with admission for their bound
+---    requests     the requests of this server's clients, with admission and send_window as bounds
 ---    rejoin       a server with an empty disk
 ---    log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 ---    machine      applies the log to the state, with sessions against duplicates
 ---    state        the script's state as text, with snapshot_text for its way to and from the log
+---    checksums    compares what replicas have applied
+---    facts        the invariants for the simulator, with agreement for results and states
 ---    timing       the time-outs
 ---    status       the node's log and measures
 ---    messages     what servers send each other

@@ -397,6 +397,12 @@ function a_world:sync_time(id, seconds) end
 ---Ends the mean latency of the network, the batches of busy nodes, and the slowness of disks.
 function a_world:calm() end
 
+---Lets some allocations of a script fail, until the next call or its next start.
+---@param id string
+---@param one_in integer so many fails; 0 for none
+---@return integer # those that have failed since the node started; 0 if it is no running script
+function a_world:low_memory(id, one_in) end
+
 ---The first statement of the nodes about each subject, oldest first.
 ---@param kind string "claim", "sometimes", "try" or "has"
 ---@return table # array of `{kind, subject, value, file, line, node, time_us, count, has_held}`

@@ -37,6 +37,7 @@ return {
     idle = "it needs 3 nodes or more that have joined their group, unless --faults names one" },
   begin = function(cluster, random, nodes)
     local ids = nodes or is_ready(cluster) and damage.draw_node(cluster, random) or {}
+    ids = lists.filter(ids, function(id) return cluster.world:files(id)[1] end)
     local all, count = {}, 0
     for i, id in ipairs(ids) do
       disks.of(cluster, id).has_lost_data = true

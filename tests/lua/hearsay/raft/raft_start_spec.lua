@@ -34,8 +34,8 @@ end)
 describe("the simulator", function()
   -- Whether the nodes have elected a leader before any client has asked them.
   local function elects_unasked(...)
-    local run = assert(runner.run(options.describe({ SCRIPT, "--rate", "0", "--time-limit", "2",
-      "--node-count", "3", ... })))
+    local opts = options.describe({ SCRIPT, "--rate", "0", "--time-limit", "2", ... })
+    local run = assert(runner.run(opts))
     return run.counts.servers.sent > 0
   end
 
