@@ -11,6 +11,7 @@
 
 local admission = require "hearsay.raft.admission"
 local errors = require "hearsay.errors"
+local json = require "hearsay.json"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.own"
@@ -235,7 +236,8 @@ function Requests:gather(item, bytes)
   if not batch or batch.term ~= server.term or batch.bytes + bytes > server:limit()
     or node.now() > batch.due + server.options.retry then -- an error has ended its timer's task
     local leader = server.leader
-    batch = { term = server.term, list = {}, bytes = 0, due = node.now() + server.options.gather }
+    batch = { term = server.term, list = json.array(), bytes = 0,
+      due = node.now() + server.options.gather }
     node.after(server.options.gather, function()
       if self.gathered == batch then
         self.gathered = nil
