@@ -33,8 +33,9 @@ describe("./sim explore", function()
     assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
       .. "fingerprint %x+\n.*\n! No failure in 20 seeds, but not tried", ran.out)
-    assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit or "
-      .. "cut-file: tried only with --also.", (ran.out:gsub("%s+", " ")), 1, true)
+    assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit, "
+      .. "cut-file, new-disk or low-memory: tried only with --also.",
+      (ran.out:gsub("%s+", " ")), 1, true)
   end)
 
   it("stops at the first failure, and prints its story and one command", function()

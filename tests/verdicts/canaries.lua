@@ -33,6 +33,7 @@ canaries.SYMPTOMS = {
   ["flip-bit"] = { c = "flipped" }, ["cut-file"] = { c = "shortened" },
   term = { server = "restarted" }, ["rolling-term"] = { server = "restarted" },
   reset = { server = "reset" },
+  ["new-disk"] = { lua = "emptied" }, ["low-memory"] = { lua = "starved" },
 }
 
 -- The latency of each link is constant, so that a canary can tell a late message.

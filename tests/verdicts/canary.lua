@@ -1,5 +1,5 @@
 -- An echo node that raises an error as soon as it notices one symptom of a fault. Its argument
--- names the symptom: lost, copied, late, paused or restarted.
+-- names the symptom: lost, copied, late, paused, restarted, emptied or starved.
 
 local node = require "hearsay"
 
@@ -52,11 +52,22 @@ node.on_init(function()
       last = node.now()
     end)
   end
-  if symptom == "restarted" then
+  if symptom == "starved" then -- again and again, since errors are excused while memory is short
+    local shortages = require("hearsay.dispatch").shortages
+    node.every(PERIOD, function()
+      has_died = false
+      notice("starved", shortages() > 0)
+    end)
+  end
+  if symptom == "restarted" or symptom == "emptied" then
     node.spawn(function()
+      local log = symptom == "emptied" and assert(require("hearsay.log").open("canary.log"))
+      local is_empty = log and not log:last("starts")
+      assert(not log or log:append("starts", true) and log:sync())
       local _, err = node.rpc("lin-kv", { type = "cas", key = node.id, from = 0, to = 1,
         create_if_not_exists = true }, 60)
       notice("restarted", err ~= nil)
+      notice("emptied", err ~= nil and is_empty)
     end)
   else
     node.every(PERIOD, ping)
