@@ -89,9 +89,6 @@ end
 function Election:wins(term, is_trial)
   local server, answered = self.server, node.condition()
   local votes, missing, began = 1, #node.peers, node.now()
-  if not is_trial then
-    node.claim("the vote of", server.id, "in term", term, server.id)
-  end
   for _, id in ipairs(node.peers) do
     node.spawn(function()
       local reply = node.rpc(id, { type = own.types.raft_vote, term = term, is_trial = is_trial,
@@ -110,6 +107,9 @@ function Election:wins(term, is_trial)
     if not answered:wait(2 * server.timing:patience()) then
       return false -- an error has ended the task that asked
     end
+  end
+  if not is_trial and votes >= server.quorum then -- else a new disk may forget this vote
+    node.claim("the vote of", server.id, "in term", term, server.id)
   end
   return votes >= server.quorum and not server.leader
 end
