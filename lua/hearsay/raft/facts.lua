@@ -16,15 +16,20 @@ local function entries_of(term)
   return "the entries of term " .. term
 end
 
+--- States the rare faults that a durable server survives: see sim.nemesis.tolerances.
+function facts.survives()
+  dispatch.declare("replaceable files", "true")
+  dispatch.declare("recovery from low memory", "true")
+end
+
 --- States that this server's disk has a log that ends so, and that it may be counted.
---- The first time, also states the rare faults that it survives: see sim.nemesis.tolerances.
+--- From then on it may lose that disk.
 ---@param server table see hearsay.raft
 ---@param term integer
 ---@param index integer
 function facts.stored(server, term, index)
   if not server.stated_index then
     dispatch.declare("a replaceable file at " .. server.id, log.FILE)
-    dispatch.declare("recovery from low memory", "true")
   end
   if node.is_checked and (term ~= server.stated_term or index ~= server.stated_index) then
     dispatch.stored(entries_of(term), index)

@@ -172,6 +172,9 @@ function Server:open()
   self.id, self.ids, self.quorum = node.id, node.ids, #node.ids // 2 + 1
   self.log = log.open(self.options.durable)
   self.term, self.vote, self.commit = self.log.term, self.log.vote, self.log.snapshot.index
+  if self.options.durable then
+    facts.survives()
+  end
   self.timing = timing.new(self)
   self.machine = machine.new(self)
   self.requests = requests.start(self)

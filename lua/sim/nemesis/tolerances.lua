@@ -3,7 +3,8 @@
 
 local tolerances = {}
 
-local FILE, MEMORY = "a replaceable file at ", "recovery from low memory"
+local FILE = "a replaceable file at "
+local FAULTS = { ["replaceable files"] = "new-disk", ["recovery from low memory"] = "low-memory" }
 
 --- The file that each node may lose, once it has said so.
 ---@param world table
@@ -19,13 +20,13 @@ function tolerances.replaceable_files(world)
 end
 
 --- The names of those faults.
----@param world table after a run
+---@param world table
 ---@return string[]
 function tolerances.faults(world)
-  local names = { next(tolerances.replaceable_files(world)) and "new-disk" or nil }
+  local names = {}
   for _, statement in ipairs(world:facts("has")) do
-    if statement.subject == MEMORY then
-      table.insert(names, "low-memory")
+    if FAULTS[statement.subject] then
+      table.insert(names, FAULTS[statement.subject])
     end
   end
   return names

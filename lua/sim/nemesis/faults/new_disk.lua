@@ -24,7 +24,8 @@ end
 ---@return boolean
 local function is_ready(cluster)
   local files = tolerances.replaceable_files(cluster.world)
-  return not next(files) or not lists.find(cluster.nodes, function(id) return not files[id] end)
+  return not lists.contains(tolerances.faults(cluster.world), "new-disk")
+    or not lists.find(cluster.nodes, function(id) return not files[id] end)
 end
 
 ---@type sim.Fault
