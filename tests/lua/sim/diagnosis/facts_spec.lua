@@ -80,6 +80,28 @@ describe("a fact", function()
         node.log("got %%s", %s) print("one\n" .. %s)]]):format(text, text)), options)
     end)
 
+    it("is no text beside the script's own lines, or in its variables" .. tag, function()
+      local text = '("HEARSAY: ALWAYS NO = FALSE"):lower()'
+      for _, code in ipairs({ 'print("hearsay: always yes = true") print(TEXT)',
+        'node.log("hearsay: note %s", 1) print(TEXT)',
+        'local last = TEXT; (function() print(last) end)()',
+        'local state = { last = TEXT }; (function() print(state.last) end)()' }) do
+        bench.valid(echoing((code:gsub("TEXT", text))), options)
+      end
+    end)
+
+    it("is a line from a pattern that the code refers to" .. tag, function()
+      local prelude = [[local M = { ALWAYS = "hearsay: always ", forms = { "hearsay: %s = %s" } }
+        function M.line(name) return "hearsay: always " .. name .. " = false" end ]]
+      for _, code in ipairs({ 'print(M.ALWAYS .. "no = false")', 'print(M.line("no"))',
+        'node.log(M.forms[1], "always no", false)',
+        'print(node.id .. " hearsay: always " .. ("no"):lower() .. " = false")',
+        'print(table.concat({ "hearsay:", "always", "no", "=", "false" }, " "))' }) do
+        local script = prelude .. echoing(code)
+        assert.matches('^breaks the rule "no"', bench.run(script, options).problems[1].text)
+      end
+    end)
+
     it("is a line that the script's code spells out" .. tag, function()
       for _, code in ipairs({ 'print("hearsay: always no = false")',
         'node.log("hearsay: %s %s = %s", "always", "no", false)',
