@@ -6,10 +6,10 @@ local node = require "hearsay"
 
 local spelling = {}
 
--- Before init, any string may be a node's id.
+--- Before init, any string may be a node's id.
 ---@param value any
 ---@return boolean
-local function is_list_of_nodes(value)
+function spelling.is_list_of_nodes(value)
   if type(value) ~= "table" or rawget(value, 1) == nil then
     return false
   end
@@ -20,6 +20,15 @@ local function is_list_of_nodes(value)
     end
   end
   return true
+end
+
+--- Warns if `neighbors` seems to be meant as `neighbours`, once the code that runs now is done.
+---@param object table
+---@param policy? table the user's policy that has made it
+function spelling.check_soon(object, policy)
+  pcall(node.after, 0, function() -- a hint must not fail, as at the memory limit
+    pcall(function() require("hearsay.gossip.misspelt")(object, policy) end)
+  end)
 end
 
 --- Makes `object.neighbors` read `object.neighbours`, until the script stores something under that
@@ -42,12 +51,15 @@ function spelling.alias(object, is_settable, watcher)
       return index and index[key]
     end,
     __newindex = function(_, key, value)
-      if key == "neighbors" and not is_own and is_settable and is_list_of_nodes(value) then
+      local is_alias = key == "neighbors" and not is_own and is_settable
+      if is_alias and spelling.is_list_of_nodes(value) then
         object.neighbours = value
-      else
-        is_own = is_own or key == "neighbors"
-        rawset(object, key, value)
+        return
+      elseif is_alias then -- the script may go on to fill an empty table with nodes
+        spelling.check_soon(object)
       end
+      is_own = is_own or key == "neighbors"
+      rawset(object, key, value)
     end,
   })
 end

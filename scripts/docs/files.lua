@@ -40,7 +40,7 @@ files.internal = {
   "crdt.delta", "crdt.elements", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
-  "spelling", "stderr",
+  "spelling", "gossip.misspelt", "stderr",
   "given_neighbours", "own", "text_parts", "outbox_inbox", "outbox_queue", "arrivals", "channel",
   "gossip.link_receiver", "gossip.link_repair", "gossip.link_sender", "gossip.link_turns",
   "gossip.link_group", "gossip.link_handover",

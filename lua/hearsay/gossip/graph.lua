@@ -173,6 +173,18 @@ local function take_own(spread, wanted)
   end)
 end
 
+--- Calls a function at init, and at each topology message that the script handles.
+---@param fn function
+function graph.on_change(fn)
+  node.on_init(function()
+    fn()
+    wrap_handler(function(handler, msg)
+      fn()
+      return handler(msg)
+    end)
+  end)
+end
+
 --- Sets `spread.neighbours` once the graph is known. If the spread has a method `set_hops`, that
 --- gets the hops across the graph, and then `set_centre` gets the centre of a star, or nil. Also
 --- adds the method `take_topology`.

@@ -138,6 +138,9 @@ function gossip.start(options)
     dispatch.declare("policy without a star", spread.policy_without_star)
   end
   graph.follow(name and spelling.alias(spread, true) or spread, wanted)
+  if not name then
+    graph.on_change(function() spelling.check_soon(spread, policy) end)
+  end
   return is_durable and make_durable(spread, policy) or spread
 end
 

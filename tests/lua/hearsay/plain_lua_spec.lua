@@ -140,6 +140,35 @@ describe("neighbors", function()
     end)
   end
 
+  local OWN = [[{ start = function()
+    local Class = { add = function(self) return self.%s or node.peers end }
+    return setmetatable({ values = {} }, { __index = Class })
+  end }]]
+  for _, case in ipairs({
+    { OWN:format("neighbours"), 'it.neighbors = { "n2" }', "the script sets `neighbors`" },
+    { OWN:format("neighbors"), "", "the policy uses `neighbors`, which is not set" },
+    { '"flood"', 'it.neighbors = {} table.insert(it.neighbors, "n2")', "the script sets" },
+    { OWN:format("neighbors"), 'it.neighbors = { "n2" }' },
+    { OWN:format("neighbours"), 'it.neighbors = { "n1" }' },
+    { OWN:format("neighbours"), "it.neighbors = { n2 = 1 }" },
+    { OWN:format("neighbours"), "" },
+    { '"flood"', 'it.neighbors = { "n2" }' },
+  }) do
+    local policy, code, warning = table.unpack(case)
+    it(("gives %s warning for '%s' and %s"):format(warning and "a" or "no", code,
+      policy:match("self%.%a+") or policy), function()
+      local nodes = node_lab.start(([[
+        local it = require("hearsay.gossip").start { policy = %s, topology = "given" }
+        node.on("topology", function() %s return { type = "topology_ok" } end)
+      ]]):format(policy, code), { nodes = 3, strict = false })
+      nodes:ask("n0", { type = "topology",
+        topology = { n0 = { "n1" }, n1 = { "n0", "n2" }, n2 = { "n1" } } })
+      nodes:run(0.1)
+      local log = nodes:log("n0")
+      assert.matches(warning and "hearsay: warning " .. warning or "^$", log)
+    end)
+  end
+
   it("reads a partial view, and never replaces it", function()
     local nodes = node_lab.start([[local it = require("hearsay.membership").start()
       node.on("go", function()
