@@ -127,6 +127,17 @@ static int take(const struct platform *p, const struct statement *s)
   return 0;
 }
 
+/* A script may have meant such a line, and a fact that nobody checks must not go unnoticed. */
+static void warn_once(lua_State *L)
+{
+  struct node *n = node_of(L);
+  if (!n->has_warned_of_print)
+    node_log(n, SLICE("hearsay: warning a printed line looks like a fact or a measure, but is only "
+                      "text: the code does not spell it out. If you mean it, call node.measure, "
+                      "node.claim or node.always"));
+  n->has_warned_of_print = 1;
+}
+
 void bind_print(lua_State *L, struct slice text)
 {
   const struct platform *p = &node_of(L)->platform;
@@ -140,8 +151,10 @@ void bind_print(lua_State *L, struct slice text)
     const struct slice rest = {text.data + at, text.length - at};
     const struct slice line = {rest.data, slice_find(rest, SLICE("\n"))};
     struct statement s;
-    const int counts =
-      statement_read(&s, line) && is_spelt_out(L, candidate_of(line, &s, may_be_bare));
+    const int has_form = statement_read(&s, line);
+    const int counts = has_form && is_spelt_out(L, candidate_of(line, &s, may_be_bare));
+    if (has_form && !counts)
+      warn_once(L);
     if (!counts || take(p, &s))
       is_for_log = 1;
     may_be_bare = counts;

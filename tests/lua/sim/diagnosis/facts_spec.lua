@@ -90,6 +90,12 @@ describe("a fact", function()
       end
     end)
 
+    it("gets a warning if it is taken for text" .. tag, function()
+      local run = bench.valid(echoing('print(("HEARSAY: ALWAYS NO = FALSE"):lower())'), options)
+      assert.equal("node warnings", run.warnings[1].kind)
+      assert.matches("looks like a fact or a measure, but is only text", run.warnings[1].text)
+    end)
+
     it("is a line from a pattern that the code refers to" .. tag, function()
       local prelude = [[local M = { ALWAYS = "hearsay: always ", forms = { "hearsay: %s = %s" } }
         function M.line(name) return "hearsay: always " .. name .. " = false" end ]]
