@@ -1,9 +1,9 @@
 /* print.c - a script's log, and the statements that it prints as other programs do.
  *
  * A script may print "hearsay: measure depth = 3" on purpose, or because a client has sent that
- * text. Its code tells the two apart: a line counts only if a function of the script that is running
- * has a pattern of it. That is a string that agrees with the line from "hearsay:" up to its own end,
- * or up to a "%". */
+ * text. Its code tells the two apart: a line counts only if a function of the script that is
+ * running has a pattern of it. That is a string that agrees with the line from "hearsay:" up to
+ * its own end, or up to a "%". */
 #include "bind/bind.h"
 #include "node/node.h"
 #include "node/statement.h"
@@ -33,8 +33,8 @@ static int has_words(struct slice text, struct slice words)
 }
 
 /* Whether the bytes have a pattern of the line that is at most `longest` bytes long. In compiled
- * code, the byte after a string is never printable ASCII. After other text, which may be a client's,
- * a pattern must have the end of that text or the statement's name. */
+ * code, the byte after a string is never printable ASCII. After other text, which may be a
+ * client's, a pattern must have the end of that text or the statement's name. */
 static int has_pattern(struct slice bytes, const struct candidate *c, size_t longest)
 {
   for (size_t at = 0;; at++) {
@@ -59,8 +59,9 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
 }
 
 /* Whether the value at the top leads to a pattern: a function of the script by its constants and
- * upvalues, a table by its list of strings and the fields that `user`, the code that refers to it, names. A
- * variable may hold a client's text, so its string is no pattern if it has the value too. Pops it. */
+ * upvalues, a table by its list of strings and the fields that `user`, the code that refers to
+ * it, names. A variable may hold a client's text, so its string is no pattern if it has the
+ * value too. Pops it. */
 static int spells(lua_State *L, const struct candidate *c, struct slice user, int depth)
 {
   const int top = lua_gettop(L);
