@@ -115,6 +115,15 @@ describe(".ci/run", function()
       assert.equal("flaky", made())
     end)
 
+    it("starts no further step after Ctrl-C, and goes on from there", function()
+      use("a both specs 1 make a\nb both specs 1 make waiting\nc both specs 1 make c")
+      run([[{ timeout 60 .ci/run full &
+        until grep -qs waiting build/made; do sleep 0.05; done; kill -INT $!; } | cat]])
+      assert.equal("a waiting", made())
+      assert.equal(0, run("touch build/awaited; .ci/run full").status)
+      assert.equal("c waiting", made())
+    end)
+
     it("begins again after a commit, an edit or a new file", function()
       use("a both specs 1 make a")
       for _, change in ipairs({ ":", COMMIT, "echo >>scripts/deps", "echo >new", "echo >>new" }) do
