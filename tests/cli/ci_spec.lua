@@ -124,6 +124,15 @@ describe(".ci/run", function()
       assert.equal("c waiting", made())
     end)
 
+    it("tries a failed build or installation again, also if no step is left", function()
+      use("a both specs 1 make a", "build() { make flaky; }")
+      assert.matches("Not passed yet: build%.", run(".ci/run full").out)
+      assert.equal(0, run("touch build/mended; .ci/run full").status)
+      use("a both specs 1 make a", "install_for() { make flaky; }")
+      assert.matches("Not passed yet: packages%.", run(".ci/run full").out)
+      assert.equal(0, run("touch build/mended; .ci/run full").status)
+    end)
+
     it("begins again after a commit, an edit or a new file", function()
       use("a both specs 1 make a")
       for _, change in ipairs({ ":", COMMIT, "echo >>scripts/deps", "echo >new", "echo >>new" }) do
