@@ -2,7 +2,7 @@
 -- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early.
 --
 -- Results are compared exactly. States are compared without regard to order, since `save` may list
--- the keys of a table as `pairs` gives them. A large state is compared only at some entries.
+-- the keys of a table as `pairs` gives them. Soon they are compared only at some entries.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -10,6 +10,7 @@ local node = require "hearsay"
 local text_parts = require "hearsay.text_parts"
 
 local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on average
+local EARLY, LATE_PERIOD = 64, 32 -- changes, after which a state is compared only so often
 local MAX_STATE = 4 << 20 -- bytes; a larger one is not compared
 local LAST_RELOAD = 256 -- changes
 local SHOWN = 400 -- bytes of an operation, a result or a state
@@ -132,7 +133,7 @@ local function compare_state(self, index)
   local sum = digest.words(text)
   self.note.what, self.note.text = "state", cut(text:sub(1, -2))
   dispatch.replica("the state after entry " .. index, sum, self.note)
-  self.period = 1
+  self.period = count < EARLY and 1 or LATE_PERIOD
   while self.period * BYTES_AN_ENTRY < #text do
     self.period = 2 * self.period
   end
