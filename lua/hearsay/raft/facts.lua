@@ -23,12 +23,13 @@ function facts.survives()
 end
 
 --- States that this server's disk has a log that ends so, and that it may be counted.
---- From then on it may lose that disk.
+--- Once it has also caught up, another server may lose its disk.
 ---@param server table see hearsay.raft
 ---@param term integer
 ---@param index integer
 function facts.stored(server, term, index)
-  if not server.stated_index then
+  if node.is_checked and not server.is_replaceable and server.rejoin:is_whole() then
+    server.is_replaceable = true
     dispatch.declare("a replaceable file at " .. server.id, log.FILE)
   end
   if node.is_checked and (term ~= server.stated_term or index ~= server.stated_index) then
