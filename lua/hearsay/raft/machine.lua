@@ -149,10 +149,11 @@ function Machine:copy_state(handler)
   return ok and lines or false
 end
 
--- A result as replicas compare it.
+-- A result as replicas compare it. An error's text is for people: it may name the node, or have
+-- the address of a table.
 local function text_of(result, err)
   if err then
-    return ("error %s: %s"):format(err.code, err.text)
+    return ("error %s"):format(err.code)
   end
   local ok, text = call(tostring, json.encode, result, true)
   return ok and text or "a " .. type(result) .. " that is not JSON"

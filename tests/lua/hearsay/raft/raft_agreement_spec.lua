@@ -49,6 +49,32 @@ describe("the simulator", function()
   end)
 end)
 
+-- Makes changes at each node of a script with this body of `apply`, in a strict run.
+local function serves_with(body, save_and_load)
+  local nodes = testing.start(([[
+    local node, errors, state = require "hearsay", require "hearsay.errors", {}
+    local group = require("hearsay.raft").start {
+      apply = function(op) if op ~= "nothing" then %s end end, %s
+    }
+    node.on("change", function(msg)
+      group:change(msg.body.op)
+      return { type = "change_ok", is_served = group:change("nothing") }
+    end)
+  ]]):format(body, save_and_load
+    or "save = function() return state end, load = function(saved) state = saved end"),
+    { nodes = 3, latency = 1, strict = true })
+  nodes:run(1)
+  for i = 1, 9 do
+    assert.is_true(nodes:ask("n" .. i % 3, { type = "change", op = { i } }).is_served)
+  end
+end
+
+describe("replicas agree", function()
+  it("if only the texts of their errors differ", function()
+    serves_with('return nil, errors.new("abort", ("%s refuses %s"):format(node.id, op))')
+  end)
+end)
+
 describe("a replica with other results", function()
   for _, odd in ipairs({ "n0", "n2" }) do
     it("stops serving, and the others go on: " .. odd, function()
