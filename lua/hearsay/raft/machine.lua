@@ -33,6 +33,7 @@ local USUAL_ENTRY = 1024 -- bytes; larger entries make a snapshot due sooner
 local STEP_ENTRIES = 5000
 local PAUSE = 0.001 -- seconds between two steps
 local FIRST_RETRY, MAX_RETRY = 0.5, 16 -- seconds
+local MAX_RESULT, BYTES_A_VALUE = 500, 128 -- values of a result that is compared
 local MAX_IDLE_LOOKS = 3 -- without progress, until a step counts as ended by the watchdog
 
 local Machine = {}
@@ -149,11 +150,29 @@ function Machine:copy_state(handler)
   return ok and lines or false
 end
 
+-- Takes the size of a value from some room, and stops once that is negative.
+local function room_after(value, room)
+  room = room - 1
+  if type(value) == "string" then
+    return room - #value // BYTES_A_VALUE
+  elseif type(value) == "table" then
+    for _, item in next, value do
+      if room < 0 then
+        break
+      end
+      room = room_after(item, room)
+    end
+  end
+  return room
+end
+
 -- A result as replicas compare it. An error's text is for people: it may name the node, or have
 -- the address of a table.
 local function text_of(result, err)
   if err then
     return ("error %s"):format(err.code)
+  elseif room_after(result, MAX_RESULT) < 0 then -- such as the whole state, at each change
+    return "a large " .. type(result)
   end
   local ok, text = call(tostring, json.encode, result, true)
   return ok and text or "a " .. type(result) .. " that is not JSON"

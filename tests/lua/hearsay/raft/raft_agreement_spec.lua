@@ -73,6 +73,11 @@ describe("replicas agree", function()
   it("if only the texts of their errors differ", function()
     serves_with('return nil, errors.new("abort", ("%s refuses %s"):format(node.id, op))')
   end)
+
+  it("without encoding a large result", function()
+    serves_with("local all = { node.id } for _ = 1, 12 do all = { all, all } end return all")
+    serves_with("return node.id:rep(100000)")
+  end)
 end)
 
 describe("a replica with other results", function()
