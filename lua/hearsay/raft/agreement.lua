@@ -1,8 +1,10 @@
 -- In the simulator, states what each entry has done at this replica, so that a difference between
 -- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early.
 --
--- Results are compared exactly. States are compared without regard to order, since `save` may list
--- the keys of a table as `pairs` gives them. Soon they are compared only at some entries.
+-- Results are compared exactly, except that `{}` and `[]` are alike: a list that has been through
+-- `load` has the mark of an array, also once it is empty. States are compared without regard to
+-- order, since `save` may list the keys of a table as `pairs` gives them. Soon they are compared
+-- only at some entries.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -155,7 +157,7 @@ end
 function Agreement:applied(index, operation, result, is_state_free)
   local note = self.note
   note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
-  dispatch.replica("the result of entry " .. index, digest.bytes(result), note)
+  dispatch.replica("the result of entry " .. index, digest.bytes((result:gsub("%[%]", "{}"))), note)
   self.changes = self.changes + 1
   if is_state_free then
     compare_state(self, index)

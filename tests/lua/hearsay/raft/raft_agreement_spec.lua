@@ -74,6 +74,10 @@ describe("replicas agree", function()
     serves_with('return nil, errors.new("abort", ("%s refuses %s"):format(node.id, op))')
   end)
 
+  it("on an emptied list, whether or not it has been through `load`", function()
+    serves_with("state[1] = not state[1] or nil return state")
+  end)
+
   it("without encoding a large result", function()
     serves_with("local all = { node.id } for _ = 1, 12 do all = { all, all } end return all")
     serves_with("return node.id:rep(100000)")
