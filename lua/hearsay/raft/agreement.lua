@@ -54,6 +54,8 @@ function agreement.new(state)
       if caller and caller.currentline > 0 and not caller.source:find("hearsay/raft/") then
         self.note.input = source[3]
         self.note.place = cut(("%s:%d"):format(caller.short_src, caller.currentline))
+      elseif debug.getinfo(1, "t").istailcall then -- Lua keeps no line of `return node.now()`
+        self.note.input, self.note.place = source[3], "a `return`"
       end
       return original(...)
     end

@@ -10,6 +10,7 @@ local SCRIPT = [[
     apply = function()
       state.count, hidden = state.count + 1, hidden + 1
       if p.bug == "state" then state.at = node.now() end
+      if p.bug == "result" then return node.now() end
       if p.bug == "key" then state[7] = true end
       if p.bug == "typo" then return state.cuont + 1 end
       return p.bug == "save" and hidden or node.id == p.odd and -1 or state.count
@@ -35,9 +36,10 @@ end
 describe("the simulator", function()
   for _, case in ipairs({
     { "state", 'at entry 2, the operation "up": its state is .*`apply` reads the clock at .*:6' },
+    { "result", "at entry 2, .*`apply` reads the clock at a `return`" },
     { "save", "at entry 3, .*its result is 1, and that of n0 is 2.*`save` and `load` lose" },
     { "key", "script error.*It has the key 7" },
-    { "typo", "script error.*:8: .*cuont" },
+    { "typo", "script error.*:9: .*cuont" },
   }) do
     it("names the mistake in a script on Raft: " .. case[1], function()
       assert.matches(case[2], select(2, pcall(after_changes, { bug = case[1] }, true)))
