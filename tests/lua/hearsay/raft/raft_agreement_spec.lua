@@ -80,6 +80,22 @@ describe("replicas agree", function()
     serves_with("state[1] = not state[1] or nil return state")
   end)
 
+  for name, separator in pairs({ lines = "\\n", fields = ";" }) do
+    it("if `save` joins " .. name .. " in any order", function()
+      serves_with('state["k" .. op[1]] = op[1]', ([[
+        save = function()
+          local items = {}
+          for key, value in pairs(state) do table.insert(items, key .. "=" .. value) end
+          table.sort(items, function(a, b) return a ~= b and (a < b) == (node.id == "n0") end)
+          return table.concat(items, "%s")
+        end,
+        load = function(text)
+          state = {}
+          for key, value in text:gmatch("(%%w+)=(%%d+)") do state[key] = value end
+        end]]):format(separator))
+    end)
+  end
+
   it("without encoding a large result", function()
     serves_with("local all = { node.id } for _ = 1, 12 do all = { all, all } end return all")
     serves_with("return node.id:rep(100000)")
