@@ -69,6 +69,8 @@ describe("a policy of one's own", function()
       assert.matches(said, test(naming('"bad"')).err, 1, true)
     end
     assert.matches("expected a policy %(flood.*not gone", test(naming('"gone"')).err)
+    assert.matches("expected a policy %(flood.*not gone",
+      test(naming('"gone"') .. " --real-time").err)
     assert.matches("unknown option fanot", test(naming('"my_policy", fanot = 1')).err)
     sh:write("bad.lua", (sh:read("my_policy.lua"):gsub("spread.neighbours or ", "")))
     assert.matches("Ignored topology", test(naming('"bad"') .. " topology=line").out)

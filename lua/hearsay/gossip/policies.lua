@@ -74,7 +74,7 @@ end
 ---@return boolean
 local function can_require(name)
   for _, searcher in ipairs(package.searchers) do
-    if type(searcher(name)) == "function" then
+    if type((searcher(name))) == "function" then -- the last one may return nothing
       return true
     end
   end
