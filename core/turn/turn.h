@@ -77,6 +77,7 @@ enum turn_note {
   /* These have no text. */
   TURN_NOTE_SHUT_DOWN = 'H', /* all programs have ended after SIGTERM */
   TURN_NOTE_RESET = 'C',     /* a fault has reset a connection */
+  TURN_NOTE_TIMER = 'm',     /* the whole seconds of a long sleep or time-out */
   TURN_NOTE_BUSY = 'B',      /* a server has used its processor for most of the last second */
 
   /* These have a TCP port, and come once in a run. */

@@ -93,7 +93,7 @@ describe("what was tried", function()
     assert.matches("! VALID for Maelstrom, but no final read succeeded", ran.text)
     assert.matches("^! VALID: for Maelstrom, but", sim("check").out)
     local search = sim("explore away.lua -w g-counter --node-count 1 --time-limit 2 --seeds 3 "
-      .. "--nemesis skew from=5 to=14")
+      .. "--nemesis skew from=5 to=90")
     assert.equal(2, search.status)
     assert.matches("Unknown in 3 seeds, first in seed 1: no final read", search.text)
     assert.not_matches("stopped answering", search.text) -- it answers again under --recovery

@@ -55,6 +55,21 @@ describe("a service", function()
     assert.same({ "VALID", "valid" }, (test("mode=flaky" .. options)))
   end)
 
+  it("is doubted if the run without faults decays too", function()
+    local verdict, headline =
+      test("mode=decays --rate 10 --time-limit 8 --faults pause@1-1.5 --recovery 20")
+    assert.same({ "DOUBT", "degraded" }, verdict)
+    assert.matches("decays without any fault: .*first failure is %l+ at [%d.]+ s: .*500", headline)
+  end)
+
+  it("must still serve after a long outage and several of its timers", function()
+    local options = " --rate 2 --time-limit 14 --faults kill@1-12 --recovery 10"
+    local verdict, headline = test("mode=expires" .. options)
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("failed again within 120 s", headline)
+    assert.same({ "VALID", "valid" }, (test(options)))
+  end)
+
   it("may have a standby take over, if as many requests succeed in all", function()
     sh:write("reads.lua", [[local any = require("sim.base.schema").any
       return { operations = { read = { is_read = true, reply = { value = any } } },

@@ -1,6 +1,7 @@
 /*** The methods of hearsay.world that cause faults and return what happened.
  * @module hearsay.world */
 #include "bind/bind.h"
+#include "node/timer.h"
 #include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
 
@@ -372,6 +373,8 @@ static const char *name_of_note(enum turn_note kind)
     return "shut down";
   case TURN_NOTE_RESET:
     return "reset";
+  case TURN_NOTE_TIMER:
+    return "timer";
   case TURN_NOTE_BUSY:
     return "busy";
   case TURN_NOTE_CORE:
@@ -411,7 +414,7 @@ static const char *name_of_note(enum turn_note kind)
  * @tparam string id
  * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
  *   program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
- *   "busy", for the last second;
+ *   "busy", for the last second; "timer", the seconds of a long wait;
  *   "listens" or "listens locally", a port; "input", of `prepare`; or
  *   for the paths of files "program", "wrote", "sought", "locked", "bytecode"
  *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
@@ -433,16 +436,42 @@ static int notes(lua_State *L)
   return 1;
 }
 
-/*** Counts what a node has done so far, for the faults that slow it down.
+/*** Counts what a node has done so far.
  * @tparam string id
- * @treturn table `syncs` of its disk, and `stalls` of its threads */
+ * @treturn table `syncs` of its disk, `stalls` of its threads, and `turns` of its program */
 static int activity(lua_State *L)
 {
   struct member *m = world_check_node(L);
   const struct disk *d = member_disk(m);
-  lua_createtable(L, 0, 2);
+  lua_createtable(L, 0, 3);
+  set_integer(L, "turns", m->turn_count);
   set_integer(L, "syncs", d != NULL ? d->syncs : m->sync_count);
   set_integer(L, "stalls", m->stall_count);
+  return 1;
+}
+
+struct timer_list {
+  lua_State *L;
+  int64_t now_us;
+};
+
+static void append_timer(void *ctx, struct timer_view timer)
+{
+  const struct timer_list *list = ctx;
+  const int64_t us = timer.period_us != 0 ? timer.period_us : timer.due_us - list->now_us;
+  lua_pushnumber(list->L, (lua_Number)us / 1e6);
+  lua_rawseti(list->L, -2, (lua_Integer)lua_rawlen(list->L, -2) + 1);
+}
+
+/*** The pending timers of a script.
+ * @tparam string id
+ * @treturn {number,...} the seconds of each one's period, or else until it fires */
+static int timers(lua_State *L)
+{
+  struct node *n = member_node(world_check_node(L));
+  lua_newtable(L);
+  if (n != NULL)
+    timer_each(n, append_timer, &(struct timer_list){L, n->now_us});
   return 1;
 }
 
@@ -602,6 +631,7 @@ static int sources(lua_State *L)
 
 const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"memory", memory},
+                                          {"timers", timers},
                                           {"cut", cut},
                                           {"fault", fault},
                                           {"file", file},

@@ -419,6 +419,7 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
   if (v->worker == NULL)
     return;
   end_open_turn(v);
+  v->member.turn_count += todo == TURN_RUN;
   if (todo == TURN_RUN && v->member.disk.has_given_up) {
     if (!v->member.is_server)
       return;

@@ -10,6 +10,7 @@
 #include "supervisor/tracee/tracee.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <sys/syscall.h>
 #include <time.h>
 
@@ -21,6 +22,18 @@ int64_t wait_ns_of(const int64_t time[2], int64_t unit)
   if (time[0] < 0 || time[1] < 0 || time[1] >= SECOND / unit)
     return -EINVAL;
   return time[0] < LONGEST / SECOND ? time[0] * SECOND + time[1] * unit : LONGEST;
+}
+
+/* A run goes on for several of the long timers, so that what they renew can run out. */
+static void note_timer(int64_t ns)
+{
+  enum { SHORTEST = 10, LONGEST_NOTED = 300 }; /* seconds */
+  const int64_t seconds = (ns + SECOND / 2) / SECOND;
+  if (seconds < SHORTEST || seconds > LONGEST_NOTED)
+    return;
+  char text[16];
+  (void)snprintf(text, sizeof text, "%d", (int)seconds);
+  notes_add_once(TURN_NOTE_TIMER, text);
 }
 
 int wait_read_timeout(struct thread *t, long address, int64_t unit, int clock)
@@ -40,13 +53,16 @@ int wait_read_timeout(struct thread *t, long address, int64_t unit, int clock)
   if (clock != WAIT_RELATIVE)
     ns -= node_time(clock);
   t->deadline = node.clock->now + (ns > 0 ? ns + SLACK : 0);
+  note_timer(ns);
   return 0;
 }
 
 void wait_set_timeout_ms(struct thread *t, int ms)
 {
-  if (!t->is_retry && ms >= 0)
-    t->deadline = node.clock->now + (ms > 0 ? ms * MS + SLACK : 0);
+  if (t->is_retry || ms < 0)
+    return;
+  t->deadline = node.clock->now + (ms > 0 ? ms * MS + SLACK : 0);
+  note_timer(ms * MS);
 }
 
 int wait_write_time(const struct thread *t, long address, int64_t ns, int64_t unit)

@@ -14,7 +14,7 @@ local runner = require "sim.run.runner"
 ---@field summarize fun(run: sim.Run): table returns the outcome, which must fit into JSON
 ---@field vary? fun(opts: sim.Description, seed: integer, data: any): sim.Description makes the run
 --- of a number from the job's only one. Without it the numbers count through runs and seeds
----@field on_start? fun(world: table, opts: sim.Description) see sim.run.runner
+---@field on_start? fun(world: table, opts: sim.Description, get_run: function) see sim.run.runner
 ---@field without_spread boolean? the same
 ---@field review? fun(run: sim.Run, outcome: table) may run more, once the run's world is closed
 

@@ -30,6 +30,13 @@ local function count_types(lines)
   return types
 end
 
+-- Some libraries write null for a field that a request lacks.
+---@param line string
+---@return boolean
+local function is_reply(line)
+  return line:find('"in_reply_to"%s*:%s*[^%sn]') ~= nil
+end
+
 ---@param lines string[]
 ---@param commonest {name: string, count: integer, line: string}
 ---@return string
@@ -43,7 +50,7 @@ local function cause(lines, commonest)
     local text = commonest.line:match('"text": *("[^"]*")')
     return ("The nodes answer each other's errors%s with errors. A message that has in_reply_to "
       .. "must get no reply."):format(text and " (" .. text .. ")" or "")
-  elseif #lists.filter(lines, function(line) return line:find('"in_reply_to"') end) == #lines then
+  elseif #lists.filter(lines, is_reply) == #lines then
     return "All are replies, so the nodes answer each other's replies. A message that has "
       .. "in_reply_to must get no reply."
   end

@@ -19,6 +19,9 @@ local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
+local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again with less "
+  .. "load, or with --virtual-time"
+
 -- How many seeds run follows from the size of the first run, so that a command gives the same
 -- answer on every machine that is quick enough. An operation counts as several messages.
 local MOST_SEEDS = 10
@@ -33,6 +36,7 @@ local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge 
 ---@field bin string the program, as --bin takes it
 ---@field args string[] its arguments
 ---@field flags string[] more options of its runs, such as --real-time
+---@field has_fallen_back boolean? to real time, which the user did not ask for
 
 ---@class sim.Sheet what is known of an entry while its seeds run
 ---@field entry sim.Entry
@@ -95,7 +99,7 @@ end
 ---@param limited sim.Attempt
 ---@return string
 function grade.fall_back(entry, limited)
-  entry.flags = { "--real-time" }
+  entry.flags, entry.has_fallen_back = { "--real-time" }, true
   return ("%s runs again in real time. %s"):format(
     format.clean(entry.bin), limited.limit)
 end
@@ -218,6 +222,16 @@ local function validity_of(task, attempt)
     or attempt.verdict.valid == "unknown" and "unknown"
 end
 
+-- Real time was our choice, so the time-outs and latencies of an overloaded machine prove nothing.
+---@param sheet sim.Sheet
+local function excuse_overloads(sheet)
+  for _, attempt in ipairs(sheet.entry.has_fallen_back and sheet.attempts or {}) do
+    if attempt.is_overloaded and validity_of(sheet.entry.task, attempt) == false then
+      attempt.verdict = verdicts.given_up("cannot judge", OVERLOADED)
+    end
+  end
+end
+
 ---@param result sim.Grade
 ---@param sheet sim.Sheet
 ---@param tally sim.Tally
@@ -261,6 +275,7 @@ function grade.of(sheet)
       passed_count = 0, doubts = {}, tried = tried.new(),
       verdict = verdicts.new("INVALID", "could not run", sheet.problem:match("[^\n]*")) }
   end
+  excuse_overloads(sheet)
   table.sort(attempts, function(a, b) return a.seed < b.seed end)
   local function with_validity(valid)
     return lists.filter(attempts, function(one) return validity_of(task, one) == valid end)

@@ -11,6 +11,7 @@ local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local misreads = require "sim.diagnosis.misreads"
+local overload = require "sim.grade.overload"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local verdicts = require "sim.show.verdict"
@@ -19,9 +20,10 @@ local workloads = require "sim.workloads"
 -- A run is given up if it exceeds both: messages in all, and on each link for each operation.
 local STORM, ON_LINK = 100000, 40
 local TICK = 0.05 -- simulated seconds between two looks at these
+local SAMPLING = 0.25 -- seconds between two looks at the load of this machine
 local EVIDENCE = 4 -- rows about the history
-local LONGEST = 120 -- seconds of this machine that a run in virtual time may take
-local SLOW = "It took more than two minutes in virtual time"
+local MAX_WORK = 24e6 -- of a run in virtual time, in messages of a script; a few minutes
+local SLOW = "It has too many messages and timers for virtual time"
 local STORMY = "A storm of messages would take too long in virtual time"
 
 ---@class sim.Attempt one run of a challenge
@@ -44,9 +46,11 @@ local STORMY = "A storm of messages would take too long in virtual time"
 ---@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
 --- run had endless retries
 ---@field is_calm boolean the faults of the challenge never struck
+---@field is_overloaded boolean it ran in real time on an overloaded machine, and no node crashed
 ---@field command string repeats the run
 
 local is_slow -- why on_start has interrupted the last run of this thread
+local machine_load = overload.new() -- during that run
 
 local function count_operations(run, attempt)
   for _, op in ipairs(run.history) do
@@ -136,31 +140,53 @@ local function summarize(run)
   attempt.has_defects = finding.first(findings, "broken fact", "script error", "defect") ~= nil
   attempt.is_enough = not run.workers[1]
     or decision.valid == false and finding.first(findings, "endless retries") ~= nil
+  attempt.is_overloaded = overload.is_shown(machine_load)
+    and not lists.find(findings, function(found) return found.class == "crash" end)
   attempt.is_judged = not finding.first(run.findings, "no success", "checker failed", "undecided",
     "too little")
   return attempt
 end
 
+-- It counts events, so it is the same on a busy machine.
+---@param run sim.Driver with all its nodes
+---@param messages integer so far
+---@return number
+local function work_of(run, messages)
+  local opts, events = run.opts, messages
+  for _, id in ipairs(not opts.engine.is_script and opts.nodes or {}) do
+    events = events + run.world:activity(id).turns
+  end
+  return events * opts.engine.cost
+end
+
 -- Virtual time waits for each message, so an endless storm could take hours there. This interrupts
--- such a run of a process, which real time can judge in its usual seconds, and any run that takes
--- too long for another reason. It also keeps the messages that explain a lost value.
+-- such a run of a process, which real time can judge in its usual seconds, and any run that is
+-- too much work for another reason. It also keeps the messages that explain a lost value.
 ---@param world table
 ---@param opts sim.Description
-local function on_start(world, opts)
-  local deadline = machine.now() + LONGEST
+---@param get_run fun(): sim.Driver?
+local function on_start(world, opts, get_run)
   local function look()
     local counts = world:counts()
     local usual = ON_LINK * opts.node_count ^ 2 * opts.rate * world:now_us() / 1e6
-    is_slow = machine.now() > deadline
-    if is_slow or opts.engine.is_process
-      and counts.servers.sent + counts.clients.sent > math.max(STORM, usual) then
+    local messages = counts.servers.sent + counts.clients.sent
+    local run = get_run()
+    is_slow = run and run.has_begun and work_of(run, messages) > MAX_WORK
+    if is_slow or opts.engine.is_process and messages > math.max(STORM, usual) then
       machine.deadline(machine.now())
     else
       world:after(TICK, look)
     end
   end
+  local function sample()
+    overload.sample(machine_load)
+    world:after(SAMPLING, sample)
+  end
+  machine_load = overload.new()
   if opts.engine.is_virtual then
     look()
+  else
+    sample()
   end
   if workloads.get(opts.workload).spreads then
     world:journal() -- turns it on

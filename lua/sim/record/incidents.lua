@@ -18,7 +18,7 @@ local warnings = require "sim.base.warnings"
 ---| "malformed reply"
 ---| "second reply"
 ---| "unknown request" # of a type that a service does not know
----| "degraded" # servers do worse than without the faults, see sim.run.settle.as_control
+---| "degraded" # nodes do worse than without the faults, or decay; see sim.run.settle
 ---| "limit" # of the simulator or the machine, see sim.diagnosis.our_limits
 
 ---@class (exact) sim.Incident

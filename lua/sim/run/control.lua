@@ -1,5 +1,5 @@
---- The control of a run of servers: the same options and seed, without faults. It runs only when a
---- check asks for it, in a world of its own, while the run stands still.
+--- The control of a run in virtual time: the same options and seed, without faults. It runs only
+--- when a check asks for it, in a world of its own, while the run stands still.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -57,7 +57,7 @@ function Control:why_failed()
   return problem and problem.summary or self.ending
 end
 
---- If servers are stuck after faults, finds out whether they are without them too.
+--- If nodes are stuck after faults, finds out whether they are without them too.
 ---@param run sim.Driver that has made its checks
 function Control:review(run)
   local problem = run.problems[1]

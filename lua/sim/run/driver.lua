@@ -18,7 +18,9 @@ local workloads = require "sim.workloads"
 ---@field serving string[]? the nodes that have answered every probe of --recovery
 ---@field probes sim.Operation[]? the operations after the history, if the workload can judge them
 ---@field has_whole_probes boolean? they have ended, with final reads if the workload needs those
----@field control sim.Control? of servers: the same run without faults
+---@field control sim.Control? the same run without faults
+---@field control_share sim.Share? the successes in the last round of probes that it got
+---@field is_maelstroms boolean? Maelstrom has its workload and its faults
 ---@field is_control boolean? it is such a run
 ---@field has_begun boolean? the load has begun
 ---@field without_spread boolean? nobody needs `spread`, `picture` and `measures`

@@ -29,14 +29,14 @@ function requests.backoff(run, seconds)
     until_us = seconds and run.world:now_us() + seconds * 1e6 }
 end
 
---- Returns the retries of a probe whose failure makes a node stuck. A server may shed most of its
+--- Returns the retries of a probe whose failure makes a node stuck. A node may shed most of its
 --- requests, and so refuse a dozen by chance. So it gets many more in the last seconds.
 ---@param run sim.Driver
 ---@param seconds number from now to the deadline
 ---@return sim.Retries
 function requests.until_deadline(run, seconds)
   local retries = requests.backoff(run)
-  retries.hurry_us = run.cluster.servers
+  retries.hurry_us = run.opts.engine.is_virtual
     and run.world:now_us() + (seconds - math.min(HURRY, seconds / 4)) * 1e6
   return retries
 end

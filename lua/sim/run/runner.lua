@@ -143,11 +143,16 @@ local function has_maelstroms_options(opts)
   return not lists.find(OWN_CONDITIONS, function(name) return opts.given[name] end)
 end
 
+-- Whether Maelstrom has the workload and the faults of a run.
+local function is_maelstroms(opts)
+  return (not opts.workload or workloads.is_maelstroms(opts.workload))
+    and not nemeses.has(opts, function(fault) return fault.maelstrom ~= "nemesis" end)
+end
+
 local function new_cluster(opts, folder, layout, log)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
-    or opts.workload and not workloads.is_maelstroms(opts.workload)
-    or nemeses.has(opts, function(fault) return fault.maelstrom ~= "nemesis" end)
+    or not is_maelstroms(opts)
   return clusters.new(setmetatable({
     command = folder:command(opts), limits = opts.program.limits, group_of = layout.group_of,
     command_of = function(group) return folder:command(group.opts) end,
@@ -170,7 +175,7 @@ local function new_driver(opts, name, rules, layout, cluster, log)
   workload_opts.layout, workload_opts.real_time = layout, not opts.engine.is_virtual
   return driver.new({
     opts = opts, workload = name, rules = rules, cluster = cluster, world = cluster.world,
-    layout = layout, workload_opts = workload_opts,
+    layout = layout, workload_opts = workload_opts, is_maelstroms = is_maelstroms(opts),
     script = description.title(opts), command = printer.command(opts),
     policy = policy.choose(name, opts.engine.server ~= nil),
     warnings = log.warnings, incidents = log.incidents, events = cluster.events.list,
@@ -186,7 +191,7 @@ local function new_control(run, folder)
       local cluster = failure.need(new_cluster(opts, folder, layout, log))
       local rules = workloads.get_apart(run.workload)
       local calm = new_driver(opts, run.workload, rules, layout, cluster, log)
-      calm.is_control, calm.without_spread = true, true
+      calm.is_control, calm.without_spread, calm.is_maelstroms = true, true, run.is_maelstroms
       return calm
     end,
     drive = function(calm)
@@ -266,10 +271,10 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
   run.without_spread = without_spread
-  if cluster.servers then
+  if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
-    run.probes = opts.recovery and rules.checks_probes and {} or nil
   end
+  run.probes = cluster.servers and opts.recovery and rules.checks_probes and {} or nil
   drive(run)
   local record = judge(run)
   local kinds = (opts.load or opts.operations) and not without_second_chance

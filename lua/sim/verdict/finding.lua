@@ -62,6 +62,7 @@ local lists = require "sim.base.lists"
 ---@field first sim.Operation? the first operation that failed
 ---@field failed integer? operations
 ---@field total integer? operations
+---@field is_decline boolean? these count from the first one on; the earlier ones mostly succeeded
 
 ---@class (exact) sim.Detected what a detector knows of a finding
 ---@field class sim.Class? if it is not the usual one of its code
@@ -104,7 +105,7 @@ finding.CODES = {
   entry("standstill", "crash", "time stood still"),
   entry("no answer", "hang", "a node did not answer at its start"),
   entry("script error", "crash", "a node logged an uncaught error; a server's log does not count"),
-  entry("stuck", "hang", "a node did not serve within `--recovery`, or servers fail more requests "
+  entry("stuck", "hang", "a node did not serve within `--recovery`, or nodes fail more requests "
     .. "than without the faults"),
   entry("history", "violation", "the checker refutes the history"),
   entry("diverged", "violation", "the nodes differ under `--converge`"),
@@ -123,13 +124,13 @@ finding.CODES = {
   entry("hung", "hang", "a node answered at first, and then never again"),
   entry("ignored", "hang", "a node is no longer read, after a line that could not be delivered"),
   entry("mostly fails", "hang", "most requests, or most of one kind, failed in a run without "
-    .. "faults"),
+    .. "faults, in all or from some time on"),
   entry("restarted", "crash",
     "a server's program exited after a fault, and `restart` covered that"),
   entry("unclean shutdown", "crash", "a server's program aborted after SIGTERM"),
   entry("crashed child", "crash", "a child process of a program died of a signal such as SIGSEGV"),
-  entry("degraded", "hang", "after `--recovery`, servers are slower than without the faults, or "
-    .. "still improving; or some requests fail, and so does the run without faults"),
+  entry("degraded", "hang", "after `--recovery`, nodes are slower than without the faults, or "
+    .. "still improving; or some requests fail, and the run without faults fails or decays"),
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),

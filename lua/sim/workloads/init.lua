@@ -15,7 +15,7 @@
 --   final(opts, history, random)  like generator, for the end of the run. Each worker does these
 --                  operations one after the other, until it gets nil. A third result is the number
 --                  of seconds to wait before the operation
---   is_behind(history)  whether the final reads lack something that may only be late. Servers then
+--   is_behind(history)  whether the final reads lack something that may only be late. Nodes then
 --                  get more time, see sim.run.settle.final_operations
 --   new_work       for --recovery: a change that the operation "read" must show, see
 --                  sim.run.settle.shows_changes

@@ -223,14 +223,19 @@ function a_world:warning(id) end
 
 ---What the engine of a program has noted about it, newest first.
 ---@param id string
----@param kind string "refusal", of a call; "unreachable", an address; "exit", how a program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed"; "busy", for the last second; "listens" or "listens locally", a port; "input", of `prepare`; or for the paths of files "program", "wrote", "sought", "locked", "bytecode" or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
+---@param kind string "refusal", of a call; "unreachable", an address; "exit", how a program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed"; "busy", for the last second; "timer", the seconds of a long wait; "listens" or "listens locally", a port; "input", of `prepare`; or for the paths of files "program", "wrote", "sought", "locked", "bytecode" or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
 ---@return table # array of `{text, time_us, log_bytes}`; the last is the size of its log then
 function a_world:notes(id, kind) end
 
----Counts what a node has done so far, for the faults that slow it down.
+---Counts what a node has done so far.
 ---@param id string
----@return table # `syncs` of its disk, and `stalls` of its threads
+---@return table # `syncs` of its disk, `stalls` of its threads, and `turns` of its program
 function a_world:activity(id) end
+
+---The pending timers of a script.
+---@param id string
+---@return number[] # the seconds of each one's period, or else until it fires
+function a_world:timers(id) end
 
 ---The memory that a script needs: its Lua state with its sets and logs, and its messages that have
 ---not arrived yet. This collects its garbage, which a script that looks at addresses can notice.

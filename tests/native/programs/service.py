@@ -3,6 +3,7 @@ import json
 import os
 import socket
 import sys
+import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -30,6 +31,8 @@ if mode == "lock" and is_restart:
 log = os.open(sys.argv[3] if mode == "shared" else "jobs", os.O_CREAT | os.O_RDWR | os.O_APPEND)
 os.sync()
 adds, requests, started = 0, 0, time.time()
+if mode == "expires":
+    threading.Timer(40, lambda: None).start()
 
 
 def is_unlucky():
@@ -38,6 +41,10 @@ def is_unlucky():
     requests += 1
     if mode == "poisoned" or mode == "warming" and time.time() < started + 20:
         return is_restart and requests % 5 != 0
+    if mode == "decays":
+        return requests > 40 and requests % 5 != 0
+    if mode == "expires":  # 100 s after a restart; only its timer hints at so long a time
+        return is_restart and time.time() > started + 100
     if mode == "tires" and not is_restart and time.time() > started + 8:
         os._exit(3)
     if mode == "tires":

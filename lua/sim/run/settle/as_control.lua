@@ -1,4 +1,4 @@
---- The third check of --recovery: servers must answer as well as in the same run without faults
+--- The third check of --recovery: nodes must answer as well as in the same run without faults
 --- (sim.run.control). A pool that keeps some dead connections still answers now and then.
 ---
 --- Both runs get the same rounds of probes. A group of requests is cleared by one round in which it
@@ -25,6 +25,7 @@ local warnings = require "sim.base.warnings"
 local SLOW_US = 200000 -- a reply is slow if it takes this much more than twice the usual time
 local ROUND_TRIPS = 10 -- that an operation of the load may take
 local ENOUGH, LATEST = 8, 20 -- operations after the faults: at least, and those that count
+local FAR_WORSE = 2 / 3 -- of the control's share of successes
 local CHANCE, CHANCE_OF_SWAP, CHANCE_OF_TREND = 1e-5, 1e-3, 0.05
 
 -- Whether the history shows that all is well again, so that no probe is needed.
@@ -159,13 +160,15 @@ local function attempt(run, progress)
   local of_control = ask_control(run, progress, began_us)
   if not of_control then
     local why = run.control:why_failed()
-    warnings.add(run.warnings, "checks off", "whether the servers recover fully", nil,
+    warnings.add(run.warnings, "checks off",
+      ("whether the %s recover fully"):format(run.cluster.servers and "servers" or "nodes"), nil,
       "the same run without faults fails" .. (why and ": " .. why or ""))
     add_degraded(run, bad_replies(groups[1], own, {})[1].node, "in doubt",
       "some requests fail or are slow after the faults, and there is no run to compare with")
     return true
   end
   progress.own, progress.of_control = own, of_control
+  run.control_share = share_of(groups_of(progress.plan)[1], of_control, of_control)
   lists.append(progress.all_own, own)
   lists.append(progress.all_of_control, of_control)
   progress.groups = lists.filter(groups, function(group)
@@ -215,25 +218,40 @@ local function describe(group, progress)
     progress.seconds, format.seconds(median_us(members(group, progress.of_control)) * 1000))
 end
 
+-- The nodes of a protocol may compete, as proposers in Paxos do, and how many requests lose depends
+-- on the past. So only a large gap shows that they are stuck.
+---@param group sim.RequestGroup
+---@return boolean
+local function is_far_worse(group)
+  local own, control = shares.sum(group.own), shares.sum(group.control)
+  return group.measure == "success"
+    and own.good * control.count <= FAR_WORSE * control.good * own.count
+end
+
 ---@param run sim.Driver
 ---@param progress sim.Progress
 ---@param has_settled boolean
 local function finish(run, progress, has_settled)
-  local group = not has_settled and lists.find(progress.groups, function(one)
+  local worse = lists.filter(not has_settled and progress.groups or {}, function(one)
     return shares.chance(shares.sum(one.own), shares.sum(one.control)) < CHANCE
       and not has_swapped(one, progress)
   end)
+  local group = not run.cluster.servers and lists.find(worse, is_far_worse) or worse[1]
   if not group then
     return
   end
   local bad = bad_replies(group, progress.own, progress.of_control)[1]
   local summary = describe(group, progress)
-  if group.measure == "success" and not lists.find(progress.groups, is_improving) then
+  if group.measure == "speed" then
+    add_degraded(run, bad.node, "slow", summary)
+  elseif lists.find(progress.groups, is_improving) then
+    add_degraded(run, bad.node, "still recovering", summary)
+  elseif not (run.cluster.servers or is_far_worse(group)) then
+    add_degraded(run, bad.node, "in doubt", summary)
+  else
     probing.add_stuck(run, bad.node, summary,
       ("%s; one of the last got %s"):format(summary, tostring(bad.error)))
-    return
   end
-  add_degraded(run, bad.node, group.measure == "speed" and "slow" or "still recovering", summary)
 end
 
 ---@type sim.Check

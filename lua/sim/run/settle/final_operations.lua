@@ -1,6 +1,6 @@
 --- The final operations of a workload, such as a last read at each node. Maelstrom makes them once,
---- and so do the runs that it could make. For real servers they are repeated while a value is
---- missing, and after a fault also until each node has answered.
+--- and so do the runs that it could make. For real servers, and in other runs with --recovery, they
+--- are repeated while a value is missing, and after a fault also until each node has answered.
 
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
@@ -81,8 +81,10 @@ end
 return {
   applies = function(run) return run.rules.final end,
   seconds = function(run)
-    local may_recover = run.opts.engine.server and ending.has_majority(run)
-    return not may_recover and 0 or nil
+    local engine = run.opts.engine
+    local may_be_late = engine.server
+      or engine.is_virtual and run.opts.recovery and not run.is_maelstroms
+    return not (may_be_late and ending.has_majority(run)) and 0 or nil
   end,
   pause = 1,
   attempt = attempt,

@@ -38,6 +38,8 @@ settle.AFTER_HISTORY = {
   (require "sim.run.settle.shows_changes"),
   (require "sim.run.settle.steady"),
   (require "sim.run.settle.as_control"),
+  (require "sim.run.settle.decay"),
+  (require "sim.run.settle.keeps_serving"),
   (require "sim.run.settle.last_reads"),
 }
 

@@ -13,7 +13,7 @@ local workloads = require "sim.workloads"
 ---@class sim.RoundPlan
 ---@field nodes string[]
 ---@field samples sim.Operation[] one of each kind
----@field is_together boolean the clients of a node send at the same moment, to reach a whole pool
+---@field is_together boolean the clients of a server send at the same moment, to reach a whole pool
 
 ---@class sim.Reply
 ---@field node string that of the plan
@@ -40,7 +40,8 @@ function rounds.plan(run)
   local declined = lists.find(run.history, function(op)
     return op.error and answers.of(run, op.f, op.error) == "declined"
   end)
-  return { nodes = assert(run.serving), samples = samples, is_together = not declined }
+  return { nodes = assert(run.serving), samples = samples,
+    is_together = run.cluster.servers ~= nil and not declined }
 end
 
 --- Returns a function that sends the next round. That raises a failure if the run ends meanwhile.

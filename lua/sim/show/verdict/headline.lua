@@ -74,9 +74,11 @@ local PHRASES = {
   end,
   ["mostly fails"] = function(found, run)
     local failed, total = found.evidence.failed, found.evidence.total
-    return ("%d%% of the %srequests failed without any fault (%s of %s)"):format(
+    return ("%d%% of the %srequests failed without any fault%s (%s of %s)"):format(
       100 * failed // total,
       found.location and workloads.message(run.workload, found.location) .. " " or "",
+      found.evidence.is_decline
+        and (" from %s on"):format(format.seconds(found.evidence.first.invoke_us * 1000)) or "",
       format.whole(failed), format.whole(total))
   end,
 }

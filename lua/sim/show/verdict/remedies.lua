@@ -22,6 +22,8 @@ local function of_recovery(found)
   local problem = found.evidence.problem
   if problem and problem.is_refusal then
     return { MAY_REFUSE }
+  elseif (found.evidence.incident or {}).name == "decay" then
+    return {}
   end
   return { "If the nodes may take longer to recover, raise --recovery." }
 end
@@ -56,7 +58,7 @@ end
 ---@return string[]
 local function of_losses(run)
   local last = run.history[#run.history]
-  if not (last and last.round and last.round > 2) then
+  if not (last and last.round and last.round > 2 and has_servers(run)) then
     return {}
   end
   local texts = { "If values may show even later, raise --recovery." }

@@ -11,6 +11,7 @@ local timeline = require "sim.record.timeline"
 local workloads = require "sim.workloads"
 
 local MIN_OPERATIONS = 10 -- of which a share is taken
+local MIN_DECLINE, FEW = 0.1, 0.1 -- shares: of the operations in a decline, of failures before it
 local MANY_PLANNED = 200 -- operations
 
 ---@param run sim.Run
@@ -41,6 +42,23 @@ local function expected(run)
   end)
 end
 
+-- The end of the operations in which failures prevail most, if few have failed before it.
+---@param run sim.Run
+---@param ops sim.Operation[]
+---@return sim.Operation[]
+local function declining_end(run, ops)
+  local failed, from, lead, failed_in_end = 0, #ops + 1, 0, 0
+  for at = #ops, 1, -1 do
+    failed = failed + (has_failed(run, ops[at]) and 1 or 0)
+    if 2 * failed - (#ops - at + 1) > lead then
+      from, lead, failed_in_end = at, 2 * failed - (#ops - at + 1), failed
+    end
+  end
+  local is_long = #ops - from + 1 >= math.max(2 * MIN_OPERATIONS, MIN_DECLINE * #ops)
+  local has_worked = from > MIN_OPERATIONS and failed - failed_in_end <= FEW * (from - 1)
+  return is_long and has_worked and table.move(ops, from, #ops, 1, {}) or {}
+end
+
 -- Most of the last quarter must fail too: a cluster may need a while to elect its first leader.
 ---@param run sim.Run
 ---@param ops sim.Operation[]
@@ -59,23 +77,38 @@ local function find_failures(run, ops)
 end
 
 ---@param run sim.Run
+---@param ops sim.Operation[]
+---@return sim.Evidence?
+local function find_decline(run, ops)
+  local evidence = find_failures(run, declining_end(run, ops))
+  if evidence then
+    evidence.is_decline = true
+  end
+  return evidence
+end
+
+---@param run sim.Run
 ---@param report sim.Report
-local function judge_failures(run, report)
-  local ops, by_kind = expected(run), {}
-  local evidence = find_failures(run, ops)
+---@param find fun(run: sim.Run, ops: sim.Operation[]): sim.Evidence?
+---@return boolean is_found
+local function judge_failures(run, report, find)
+  local ops, by_kind, is_found = expected(run), {}, false
+  local evidence = find(run, ops)
   if evidence then
     report("mostly fails", { evidence = evidence })
-    return
+    return true
   end
   for _, op in ipairs(ops) do
     lists.add(by_kind, op.f, op)
   end
   for _, f in ipairs(sorted.keys(by_kind)) do
-    evidence = find_failures(run, by_kind[f])
+    evidence = find(run, by_kind[f])
     if evidence then
       report("mostly fails", { location = f, evidence = evidence })
+      is_found = true
     end
   end
+  return is_found
 end
 
 -- Faults can keep nodes down for so long that the history proves next to nothing.
@@ -111,7 +144,10 @@ return function(run, report)
       evidence = { incident = incident, summary = incident.summary } })
   end
   if timeline.is_calm(run) then
-    judge_failures(run, report)
+    if lists.find(run.history, function(op) return op.error end)
+      and not judge_failures(run, report, find_failures) then
+      judge_failures(run, report, find_decline)
+    end
   elseif timeline.struck(run)[1] then
     count_answers(run, report)
   end

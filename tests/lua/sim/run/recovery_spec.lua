@@ -61,6 +61,78 @@ describe("--recovery", function()
   end)
 end)
 
+describe("a script", function()
+  -- A source of ids that refuses a request if a condition holds.
+  local function ids(condition, setup)
+    return ([[local calls, is_hurt, began = 0, false, 0
+      node.on("ping", function() return { type = "pong" } end)
+      node.on_init(function()
+        began = node.now()
+        node.every(0.5, function()
+          is_hurt = is_hurt or not node.rpc(node.peers[1], { type = "ping" }, 0.4)
+        end)
+        %s
+      end)
+      node.on("generate", function()
+        calls = calls + 1
+        if %s then return nil, errors.new(11, "not now") end
+        return { type = "generate_ok", id = node.id .. "-" .. node.now() .. "-" .. calls }
+      end)]]):format(setup or "", condition)
+  end
+
+  local function judge(script, options)
+    local run = bench.run(script, "-w unique-ids --node-count 2 --rate 10 " .. options)
+    return { run.decision.mark, (run.decision.cause or {}).code }, bench.verdict(run)
+  end
+
+  local CUT = "--time-limit 8 --recovery 20 --faults partition:n0@1-3"
+
+  it("is stuck if it fails more requests than without the fault", function()
+    assert.same({ "INVALID", "stuck" }, (judge(ids("is_hurt and calls % 4 ~= 0"), CUT)))
+    assert.same({ "DOUBT", "degraded" }, (judge(ids("is_hurt and calls % 5 == 0"), CUT)))
+    assert.same({ "VALID" }, (judge(ids("calls % 4 ~= 0"), CUT)))
+  end)
+
+  it("is doubted if it decays without the fault too, but not for a limit on the rate", function()
+    local verdict, line = judge(ids("calls > 20 and calls % 4 ~= 0"), CUT)
+    assert.same({ "DOUBT", "degraded" }, verdict)
+    assert.matches("first failure is generate at .*not now", line)
+    assert.same({ "VALID" }, (judge(ids("calls > 20",
+      "node.every(1, function() calls = math.min(calls, 20) - 1 end)"), CUT)))
+  end)
+
+  it("is doubted if only the end of a load without faults fails", function()
+    local verdict, line = judge(ids("calls > 40"), "--time-limit 11")
+    assert.same({ "DOUBT", "mostly fails" }, verdict)
+    assert.matches("without any fault from [%d.]+ s on", line)
+    assert.same({ "VALID" }, (judge(ids("calls > 20 and calls < 35"), "--time-limit 11")))
+  end)
+
+  it("must still serve after a long outage and several of its timers", function()
+    local verdict, line = judge(ids("is_hurt and node.now() > began + 100",
+      "node.every(40, function() end)"), "--time-limit 14 --recovery 5 --faults partition:n0@1-12")
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("failed again within 120 s", line)
+  end)
+
+  it("has its final reads repeated, unless Maelstrom could make the run", function()
+    local LATE = [[local values = require("hearsay.seen").new()
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("read", function() return { type = "read_ok", messages = values } end)
+      node.on("value", function(msg) values:add(msg.body.value) end)
+      node.on("broadcast", function(msg)
+        values:add(msg.body.message)
+        node.after(15, function()
+          node.send(node.peers[1], { type = "value", value = msg.body.message })
+        end)
+        return { type = "broadcast_ok" }
+      end)]]
+    local options = "--node-count 2 --time-limit 2 --recovery 30 --faults "
+    assert.equal("VALID", bench.run(LATE, options .. "pause:n0@0.5-1").decision.mark)
+    assert.equal("INVALID", bench.run(LATE, options .. "partition:n0@0.5-1").decision.mark)
+  end)
+end)
+
 describe("a short load", function()
   local READ_FIRST = [[--time-limit 3 --load '[ [1,0,"read",{"key":0}],
     [2,0,"cas",{"key":0,"from":1,"to":2}] ]']]
