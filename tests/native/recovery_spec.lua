@@ -249,7 +249,7 @@ describe("a service", function()
     end)
 
     it("passes once every cell has, if it is right", function()
-      local totals = explore("--seeds 17")
+      local totals = explore("--seeds 18")
       assert.same({ "VALID", 7 }, { totals["verdict-record"].mark, #totals.checklist })
     end)
   end)

@@ -126,13 +126,37 @@ describe("a search of a service", function()
     end
   end)
 
+  it("strikes each role while it is idle, and under a crowd that ends with a power failure",
+    function()
+      local _, runs = search({ FOLDER .. "/shop.lua" }, "variations")
+      local commands = table.concat(lists.map(runs, printer.command), "\n")
+      for _, role in ipairs({ "app", "db" }) do
+        assert.matches("--concurrency 24n [^\n]*pause:" .. role .. "@[%d.-]+,kill:" .. role,
+          commands)
+        assert.truthy(lists.find(runs, function(opts)
+          return opts.load and opts.faults[1].name == "kill" and opts.faults[1].nodes[1] == role
+        end))
+      end
+      assert.matches("kill:db@[%d.-]+,power:db@[%d.-]+ ", commands)
+      assert.not_matches("power:app", commands)
+    end)
+
+  it("cuts the power of a caller that spools to a file while its database is down", function()
+    for sync, mark in pairs({ no = "INVALID", yes = "VALID" }) do
+      local _, runs = search({ FOLDER .. "/spool.lua", "sync=" .. sync }, "nested faults")
+      local run = assert(runner.run(runs[1]))
+      local _ <close> = run.world
+      assert.equal(mark, run.decision.mark)
+    end
+  end)
+
   it("ends pauses just after one and two of its time-outs", function()
     local traits, runs = search({ FOLDER .. "/shop.lua" }, "variations")
     assert.same({ nil, { 1 } }, { traits.roles[1].timeouts, traits.roles[2].timeouts })
     local lengths = {}
     for _, opts in ipairs(runs) do
       for _, fault in ipairs(opts.faults) do
-        if fault.name == "pause" and fault.nodes[1] == "db" then
+        if opts.load and fault.name == "pause" and fault.nodes[1] == "db" then
           lengths[("%.1f"):format(fault.to - fault.from)] = true
         end
       end

@@ -35,10 +35,11 @@ local function keeps_state(run, id)
   return (found[1] or world:notes(id, "read back")[1]) ~= nil
 end
 
+--- Whether a native program has created or changed a file that is no log or cache.
 ---@param world table
 ---@param id string
 ---@return boolean
-local function writes_data(world, id)
+function disk.writes_data(world, id)
   return lists.find(world:notes(id, "wrote"), function(note)
     return written_files.is_data(note.text)
   end) ~= nil
@@ -67,7 +68,7 @@ function disk.is_shown(run)
     return true -- what it keeps is as safe as on a disk
   elseif run.opts.engine.server then
     return lists.find(run.opts.nodes, function(id)
-      return writes_data(run.world, id) or keeps_state(run, id)
+      return disk.writes_data(run.world, id) or keeps_state(run, id)
     end) ~= nil
   end
   for _, id in ipairs(samples_of(run)) do

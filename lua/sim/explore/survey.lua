@@ -123,6 +123,7 @@ local function observe(opts, changes, tick)
   found.has_disk = disk.is_shown(run)
   for _, role in ipairs(opts.engine.is_virtual and found.roles or {}) do
     role.synced_files = disk.synced_files(run, role.nodes)
+    role.writes_data = role.synced_files[1] ~= nil or disk.writes_data(run.world, role.nodes[1])
   end
   found.faults = lists.append(json.array(), wishes.faults or {})
   lists.append(found.faults, tolerances.faults(run.world))

@@ -7,6 +7,8 @@ local lists = require "sim.base.lists"
 ---@field talked_us table<string, integer> by node, when it last sent or got such a message
 ---@field is_connected table<string, true> the nodes that have had a connection to another
 ---@field calls table<string, table<string, true>> by node, the others to which it has connected
+---@field open table<string, integer> by caller and callee, their connections
+---@field most_open integer of those at any time
 ---@field replied_us table<string, integer> by node, when it last sent data on any connection
 ---@field data_us integer[] when a node sent data to another on a connection
 
@@ -20,7 +22,12 @@ local MAX_STEPS = 6
 ---@return sim.Traffic seen it fills while the world runs
 function traffic.watch(world, ids)
   local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {},
-    calls = {} }
+    calls = {}, open = {}, most_open = 0 }
+  local function add_open(caller, callee, change)
+    local pair = caller .. " " .. callee
+    seen.open[pair] = math.max(0, (seen.open[pair] or 0) + change)
+    seen.most_open = math.max(seen.most_open, seen.open[pair])
+  end
   local function count()
     for _, message in ipairs(world:tapped()) do
       local src, dest, now_us = message.src, message.dest, world:now_us()
@@ -31,6 +38,9 @@ function traffic.watch(world, ids)
           seen.is_connected[src], seen.is_connected[dest] = true, true
           seen.calls[dest] = seen.calls[dest] or {}
           seen.calls[dest][src] = true
+          add_open(dest, src, 1)
+        elseif message.kind == "tcp_fin" or message.kind == "tcp_reset" then
+          add_open(src, dest, -1)
         elseif message.kind == "tcp_data" then
           table.insert(seen.data_us, now_us)
         end
@@ -60,7 +70,7 @@ end
 ---@param start_us integer when the load began
 ---@param traits sim.Traits
 function traffic.describe(seen, start_us, traits)
-  traits.has_peers = next(seen.sent) ~= nil
+  traits.has_peers, traits.connections = next(seen.sent) ~= nil, seen.most_open
   for _, role in ipairs(traits.roles) do
     role.has_traffic = lists.find(role.nodes, function(id)
       return (seen.talked_us[id] or -1) >= start_us

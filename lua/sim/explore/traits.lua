@@ -17,6 +17,7 @@ local json = require "hearsay.json"
 ---@field has_connections boolean of TCP
 ---@field callers string[]? the roles that connect to it, also during their start
 ---@field timeouts number[]? seconds after which they give up on it, see sim.explore.timeouts
+---@field writes_data boolean? it has files, so a power failure may take more than a kill
 ---@field synced_files string[]? a pattern for each kind of file that it syncs during a load
 
 ---@class sim.Choice
@@ -41,6 +42,7 @@ local json = require "hearsay.json"
 --- forward
 ---@field sample sim.Sample? for servers with a built-in workload
 ---@field steps integer? the round trips between roles that a change takes
+---@field connections integer? the most that one node had open to another at a time
 ---@field clock sim.Clock
 ---@field load_styles string[] those of its workload
 ---@field unsupported string? an optional operation that its nodes lack

@@ -8,10 +8,10 @@ local lists = require "sim.base.lists"
 ---@field who "each replica"|"all at once"
 ---@field when "under load"|"idle"|"at each step"|"while starting"|"twice"
 ---@field length "brief"|"a few seconds"|"long"
----@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"
+---@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"|"crowd"
 
 ---@class sim.RequiredVariation: sim.Variation
----@field needs "replicas"|"data"|"callers"|nil of a role
+---@field needs "replicas"|"data"|"callers"|"other roles"|nil of a role
 ---@field spares_services boolean? a service of several roles gets a fault inside a fault instead
 ---@field or_else string? the fault if a search lacks the first
 
@@ -24,7 +24,8 @@ dimensions.ALL = {
   { name = "when", values = { "under load", "idle", "at each step", "while starting", "twice" } },
   { name = "length", values = { "brief", "a few seconds", "long" } },
   { name = "load",
-    values = { "steady load", "sparse load", "dense load", "long load", "large cluster" } },
+    values = { "steady load", "sparse load", "dense load", "long load", "large cluster",
+      "crowd" } },
 }
 
 --- Together with the plain runs of the columns, these have every value. The cheap ones come first.
@@ -34,6 +35,8 @@ dimensions.REQUIRED = {
     load = "sparse load" },
   { fault = "pause", who = "all at once", when = "idle", length = "a few seconds",
     load = "sparse load", needs = "callers" },
+  { fault = "kill", who = "all at once", when = "idle", length = "a few seconds",
+    load = "sparse load", needs = "other roles" },
   { fault = "reset", who = "each replica", when = "at each step", length = "brief",
     load = "sparse load", spares_services = true },
   { fault = "kill", who = "each replica", when = "twice", length = "brief", load = "steady load",
@@ -44,6 +47,8 @@ dimensions.REQUIRED = {
     needs = "replicas" },
   { fault = "partition", who = "each replica", when = "under load", length = "a few seconds",
     load = "steady load", needs = "replicas", spares_services = true },
+  { fault = "kill", or_else = "pause", who = "all at once", when = "twice", length = "brief",
+    load = "crowd" },
   { fault = "kill", or_else = "pause", who = "all at once", when = "under load", length = "brief",
     load = "long load", needs = "data" },
   { fault = "power", who = "all at once", when = "under load", length = "brief",

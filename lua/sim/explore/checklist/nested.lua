@@ -1,6 +1,6 @@
 --- A fault inside a fault, for a service of several roles. While one role is down, paused or cut
 --- off, a role that talks to it restarts, or the same role does. The survey has seen who talks to
---- whom.
+--- whom. A caller that has files also loses power, before the other role is back.
 
 local episodes = require "sim.explore.checklist.episodes"
 local lists = require "sim.base.lists"
@@ -87,7 +87,8 @@ local function item_of(plan, nesting, role, other)
   local outer, inner = windows_of(nesting, role, other)
   local changes = loads.steady(plan, nesting.inner, RATE)
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
-  changes.faults = { outer, inner }
+  changes.faults = { outer, inner, nesting.inner == "kill" and nesting.relation == "caller"
+    and variations.last_power(plan, other, inner.nodes, outer.to - INSIDE) or nil }
   changes["time-limit"] = math.ceil(math.max(outer.to, inner.to)
     + AFTER * math.max(1, plan.traits.clock.scale / 2))
   return { role = role.name, column = COLUMN, window = outer, is_long = false,

@@ -20,11 +20,16 @@ local COLUMNS = { kill = "restart", ["kill-at"] = "starting", power = "power",
 local AFTER = 5 -- seconds of load after the last fault
 local STEADY_RATE, HIGH_RATE = 10, 100 -- operations a second
 
+local MIN_CROWD, MAX_CROWD = 24, 64 -- clients of a node; most pools have 10 or 20 connections
+local GATHERING = 1.5 -- seconds of a pause, in which a crowd's requests pile up
+local DOWN = 0.5 -- seconds of a last power failure, which comes twice as long after a restart
+
 -- If the user gives one of these options, a load cannot be what its name says.
 local NEEDS_FREE = {
   ["sparse load"] = { "rate", "operations", "concurrency", "load-style", "read-back", "contention",
     "latency", "latency-dist", "client-latency", "network" },
   ["dense load"] = { "rate", "operations" }, ["long load"] = { "rate", "operations" },
+  crowd = { "rate", "operations", "concurrency" },
 }
 
 --- Whether a search may aim a fault at a role.
@@ -39,6 +44,18 @@ function variations.may_strike(plan, role, name)
     and (faults.get(name).strikes ~= "disks" or (role.synced_files or {})[1] ~= nil)
 end
 
+--- A power failure that ends a series of faults. A program may write some files only while it
+--- lacks another role, where the survey cannot see it, so any file of its own is reason enough.
+---@param plan sim.Plan
+---@param role sim.RoleTraits
+---@param nodes string[] of that role
+---@param from number seconds
+---@return sim.Scheduled?
+function variations.last_power(plan, role, nodes, from)
+  return role.writes_data and variations.may_strike(plan, role, "power")
+    and { name = "power", nodes = nodes, from = from, to = from + DOWN } or nil
+end
+
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param variation sim.Variation
@@ -50,7 +67,8 @@ local function is_possible(plan, role, variation)
     return false
   elseif (when == "idle" or when == "at each step") and load ~= "sparse load"
     or load == "sparse load" and not traits.sample or when == "at each step" and not traits.steps
-    or load == "large cluster" and not plan.large_count then
+    or load == "large cluster" and not plan.large_count
+    or load == "crowd" and not traits.has_sockets then
     return false
   elseif variation.fault == "partition" and variation.who == "all at once"
     and not traits.roles[2] then
@@ -76,8 +94,25 @@ local function drawn_load(plan, variation, ends)
   elseif variation.load == "large cluster" then
     changes["node-count"], changes.latency = plan.large_count, 1
     changes.concurrency = { count = 2, per_node = true }
+  elseif variation.load == "crowd" then
+    local count = math.min(MAX_CROWD, math.max(MIN_CROWD, 2 * (plan.traits.connections or 0)))
+    changes.rate = loads.steady(plan, variation.fault, 2 * count / GATHERING // 1).rate
+    changes.concurrency = { count = count, per_node = true }
   end
   return changes
+end
+
+-- A pause before a fault fills all pools and queues, at a far lower rate than a load would need.
+---@param plan sim.Plan
+---@param role sim.RoleTraits
+---@param variation sim.Variation
+---@param window sim.Scheduled
+---@return sim.Scheduled?
+local function gathering(plan, role, variation, window)
+  return variation.load == "crowd" and window.name ~= "pause"
+    and variations.may_strike(plan, role, "pause")
+    and { name = "pause", nodes = window.nodes, from = window.from - GATHERING,
+      to = window.from + DOWN } or nil
 end
 
 ---@param plan sim.Plan
@@ -90,11 +125,13 @@ local function item_of(plan, role, variation)
   end
   local list = episodes.of(variation, role, plan.traits)
   local last = list[#list].window
+  local power = variation.when == "twice" and last.name == "kill"
+    and variations.last_power(plan, role, last.nodes, last.to + 2 * DOWN) or nil
   local changes ---@type sim.Changes?
   if variation.load == "sparse load" then
     changes = sparse.options(list, episodes.rested_at(variation, list), assert(plan.traits.sample))
   else
-    changes = drawn_load(plan, variation, last.to)
+    changes = drawn_load(plan, variation, (power or last).to)
   end
   if not changes then
     return nil
@@ -102,9 +139,11 @@ local function item_of(plan, role, variation)
   changes["node-count"] = changes["node-count"] or plans.USUAL_NODES
   changes.latency, changes.faults = changes.latency or episodes.LATENCY, {}
   for _, episode in ipairs(list) do
-    lists.append(changes.faults, { episode.restart })
+    lists.append(changes.faults,
+      { episode.restart or gathering(plan, role, variation, episode.window) })
     table.insert(changes.faults, episode.window)
   end
+  lists.append(changes.faults, { power })
   return { role = role.name or cells.ONLY_ROLE, column = COLUMNS[last.name], window = last,
     is_long = variation.length == "long", after = changes["time-limit"] - last.to,
     variation = dimensions.describe(variation), changes = changes }
@@ -119,6 +158,8 @@ local function has(traits, role, needs)
   local function syncs(one) return (one.synced_files or {})[1] ~= nil end
   if needs == "data" then
     return syncs(role) or not lists.find(traits.roles, syncs)
+  elseif needs == "other roles" then
+    return traits.roles[2] ~= nil
   elseif needs == "callers" then
     return not (traits.roles[2] and role.callers) or role.callers[1] ~= nil
   end
