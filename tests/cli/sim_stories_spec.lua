@@ -37,6 +37,37 @@ describe("./sim explore", function()
   end)
 end)
 
+describe("a story of a program on the library's Raft", function()
+  local at = desk.open(teardown)
+  -- In a cluster, it acknowledges a second write to a key, and ignores it.
+  at.sh:write("skips.lua", [=[local node, raft = require "hearsay", require "hearsay.raft"
+    local values = {}
+    local group = raft.start { save = function() return values end,
+      load = function(saved) values = saved end,
+      apply = function(change)
+        values[change[1]] = node.ids[2] and values[change[1]] or change[2]
+      end }
+    node.on("write", function(msg)
+      local result, err = group:change({ tostring(msg.body.key), msg.body.value })
+      return result and { type = "write_ok" }, err
+    end)
+    node.on("cas", function() return { type = "error", code = 11 } end)
+    node.on("read", function(msg)
+      local ok, err = group:read()
+      return ok and { type = "read_ok", value = values[tostring(msg.body.key)] }, err
+    end)]=])
+
+  it("tells what its messages have achieved, and has them all on request", function()
+    local command = [=[./sim shrink skips.lua -w lin-kv --node-count 3 --time-limit 4 --load '[
+      [1,0,"write",{"key":0,"value":1}], [2,1,"write",{"key":0,"value":2}],
+      [3,2,"read",{"key":0}]]']=]
+    local text = at:run(command).text
+    assert.matches("n%d becomes leader.*has committed.*%-%-all%-messages shows them", text)
+    assert.not_matches("sends raft_", text)
+    assert.matches("sends raft_", at:run(command .. " --all-messages").text)
+  end)
+end)
+
 describe("./sim shrink", function()
   local at = desk.open(teardown)
 

@@ -147,6 +147,14 @@ describe("a service", function()
     assert.matches("^n1 %(worker%) has spun since about [12] s; n0 is stuck", headline)
   end)
 
+  it("has a worker named first that has fallen silent, if new work never shows", function()
+    local verdict, headline =
+      test("mode=deaf worker=hangs --time-limit 4 --faults kill:worker@1-2,kill:db@3.9-4 "
+        .. "--recovery 10")
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("^n1 %(worker%) has sent nothing since [%d.]+ s; n0 is stuck", headline)
+  end)
+
   it("must do each kind of operation of an own workload again", function()
     sh:write("own.lua", [[local any = require("sim.base.schema").any
       return { operations = { add = { reply = {} }, read = { reply = { value = any } } },

@@ -89,6 +89,7 @@ local explore = {
     { name = "collect", is_neutral = true, help = "Continue after a failure, and list them all" },
     { name = "no-shrink", key = "shrinks", default = true, is_neutral = true,
       help = "Print the first failure as it was found" },
+    shrunk.option,
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     ci.junit, ci.markdown,
     { name = "merge", is_neutral = true, help = "Add up the --json files of several machines" },
@@ -192,7 +193,7 @@ local function print_totals(totals, verdict, opts)
     print_tried(totals, verdict, terminal.style(opts))
   end
   if failed and failed.shrunk then
-    io.stdout:write("\n", shrunk.render(failed.shrunk, terminal.style(opts)))
+    io.stdout:write("\n", shrunk.render(failed.shrunk, terminal.style(opts), opts.all_messages))
   elseif failed and not can_shrink(failed) then
     io.stdout:write("The failure is not shrunk, since that needs a run that repeats.\n")
   elseif failed then

@@ -24,6 +24,7 @@ local shrink = {
     { "why it loses values", "shrink challenges/broadcast_3b.lua --node-count 5 "
       .. "--nemesis partition,loss --rate 20" },
   },
+  options = { shrunk.option },
   takes_run = true, in_virtual_time = true,
   status = "0 it does not fail, 1 it fails and was shrunk, 2 interrupted or cannot judge, "
     .. "254 bad options, 255 could not run",
@@ -51,7 +52,7 @@ function shrink.main(opts)
     print_caveats(opts.run)
     return 0
   end
-  io.stdout:write(shrunk.render(found, terminal.style(opts)))
+  io.stdout:write(shrunk.render(found, terminal.style(opts), opts.all_messages))
   return FAILS
 end
 

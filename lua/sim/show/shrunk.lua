@@ -7,7 +7,11 @@ local repetition = require "sim.run.repetition"
 local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
-local shrunk = {}
+local shrunk = {
+  --- The option of the commands that print a story.
+  option = { name = "all-messages", is_neutral = true,
+    help = "In the story, also show the messages and claims of the library's Raft" },
+}
 
 local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", broken = "red" }
 local COLUMNS, TIME = 100, 12 -- of a line outside a terminal, and of its time
@@ -45,8 +49,9 @@ end
 --- Returns the text for a shrunk finding.
 ---@param found sim.Shrunk
 ---@param style table see cli.terminal
+---@param shows_all boolean? also the events that are folded
 ---@return string
-function shrunk.render(found, style)
+function shrunk.render(found, style, shows_all)
   local width = math.max(style.width or COLUMNS, 40)
   local lines = { ("After %s, this still fails: %s, %s, %s."):format(
     format.count(found.runs, "run"), format.count(found.nodes, "node"),
@@ -62,13 +67,20 @@ function shrunk.render(found, style)
   for i, notice in ipairs(found["our-limits"] or {}) do
     table.insert(lines, i, "A simulator limit may be the cause. " .. format.clean(notice))
   end
-  for _, event in ipairs(found.story) do
+  local events = lists.filter(found.story, function(event)
+    return shows_all or not event["is-folded"]
+  end)
+  for _, event in ipairs(events) do
     for i, line in ipairs(format.wrap(event.text, width - TIME)) do
       lines[#lines + 1] = format.pad_left(i == 1 and format.seconds(event.time) or "", TIME - 2)
         .. "  " .. (COLORS[event.kind] and terminal.paint(style, COLORS[event.kind], line) or line)
     end
   end
   lines[#lines + 1] = ""
+  if #events < #found.story then
+    table.insert(lines, ("Left out: %s of the library. --all-messages shows them."):format(
+      format.count(#found.story - #events, "event")))
+  end
   lists.append(lines, format.wrap(cause_of(found) .. reach_of(found), width))
   lists.append(lines, { "  " .. format.clean(found.verdict), "  " .. format.clean(found.command) })
   if found["go-on"] then

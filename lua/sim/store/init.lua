@@ -89,6 +89,7 @@ local KEPT = {
 }
 local KEPT_IF_THERE = {
   story = schema.list(object({ time = integer, kind = text, text = text }, { node = text,
+    ["is-folded"] = schema.any,
     arrows = schema.list(object({ src = text, dest = text, kind = text, sent = integer },
       { received = integer })) })),
   spread = spread_schema.figures, picture = spread_schema.picture,

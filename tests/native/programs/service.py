@@ -16,6 +16,9 @@ if mode == "spins":  # never notices the end of its connection
     while True:
         link.recv(1)
         os.sched_yield()
+if mode == "hangs":  # never connects again
+    socket.create_connection((address, 8000)).recv(1)
+    time.sleep(1e6)
 if mode == "gives-up":  # exits after ten seconds without its database
     while True:
         began = time.time()

@@ -49,6 +49,22 @@ local function spinning_since(run, id, fault_us)
   return run:time_us() - since_us >= MIN_SPIN_US and math.max(0, since_us) or nil
 end
 
+--- A worker that has fallen silent: it takes no connections, has sent something during the load,
+--- and nothing since a time. That only means something if work has been waiting for it.
+---@param run sim.Driver
+---@param since_us integer since the load began
+---@return sim.Culprit?
+function culprits.silent_worker(run, since_us)
+  for _, id in ipairs(run.opts.roles and run.opts.nodes or {}) do
+    local sent_us = (run.world:output(id).wrote_us or 0) - run.start_us
+    if not (lists.contains(run.opts.client_nodes, id) or run.world:notes(id, "listens")[1])
+      and sent_us > 0 and sent_us < since_us then
+      return { node = id, text = ("has sent nothing since %.1f s"):format(sent_us / 1e6) }
+    end
+  end
+  return nil
+end
+
 --- A server that still exits, or spins, after the faults.
 ---@param run sim.Driver
 ---@return sim.Culprit?

@@ -163,9 +163,10 @@ end
 ---@param node string
 ---@param summary string
 ---@param text string
+---@param suspect sim.Culprit? it is named if no server exits or spins
 ---@return sim.Problem
-function probing.add_stuck(run, node, summary, text)
-  local warning, culprit = run.world:warning(node), culprits.find(run)
+function probing.add_stuck(run, node, summary, text, suspect)
+  local warning, culprit = run.world:warning(node), culprits.find(run) or suspect
   summary = node .. " is stuck: " .. summary
   text = "is stuck: " .. text .. (warning and "; " .. warning or "")
   if culprit then

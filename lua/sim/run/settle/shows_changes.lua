@@ -2,6 +2,7 @@
 --- visible there. A queue whose worker never reconnects still answers every request.
 
 local continued = require "sim.run.load.continued"
+local culprits = require "sim.run.settle.culprits"
 local lists = require "sim.base.lists"
 local probing = require "sim.run.settle.probing"
 local requests = require "sim.run.requests"
@@ -82,7 +83,7 @@ local function attempt(run, progress)
   if deaf then
     local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
       work.f, progress.seconds)
-    probing.add_stuck(run, deaf, text, text)
+    probing.add_stuck(run, deaf, text, text, culprits.silent_worker(run, progress.began_us))
   end
   return not deaf
 end

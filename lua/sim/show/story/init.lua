@@ -8,6 +8,7 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local journal = require "sim.diagnosis.journal"
+local library = require "sim.show.story.library"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
@@ -26,6 +27,7 @@ local witness = require "sim.diagnosis.witness"
 ---@field text string
 ---@field node string? where it happened
 ---@field arrows sim.Arrow[]? the messages of which it tells
+---@field is-folded true? it is a message or a claim of the library, see sim.show.story.library
 
 --- Nearly the same run, in which the rule holds.
 ---@class sim.Passing
@@ -283,9 +285,12 @@ local function tell_claims(run, claims, add)
   end)
   local broken = run.broken.first
   for _, claim in ipairs(broken and most_alike(rare, broken) or last_of(rare, 2 * MAX_CLAIMS)) do
-    add(claim.time_us - run.start_us, "claim", ("%s: %s is %s"):format(
+    local event = add(claim.time_us - run.start_us, "claim", ("%s: %s is %s"):format(
       roles.name(run.opts.roles, claim.node), claim.subject, format.cut(claim.value, QUOTED)),
       claim.node)
+    if event and facts.is_librarys(claim) and library.is_folded(run) then
+      event["is-folded"] = true
+    end
   end
 end
 
@@ -418,6 +423,7 @@ function story.tell(run, is_open, passing)
       events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
         node = node, arrows = arrows }
       order[events[#events]], is_told[line] = #events, true
+      return events[#events]
     end
   end
   local segments = run.opts.engine.server and read
@@ -453,6 +459,7 @@ function story.tell(run, is_open, passing)
       end_us = problem and problem.time // 1000 or proof.end_us or run.duration_us }, add)
   else
     logs.tell(is_open and logs.read(run) or {}, events, add)
+    library.fold(run, events, read, problem and problem.time // 1000 or end_us, add)
   end
   table.sort(events, function(a, b)
     if a.time ~= b.time then
