@@ -37,7 +37,7 @@ end
 function requests.until_deadline(run, seconds)
   local retries = requests.backoff(run)
   retries.hurry_us = run.opts.engine.is_virtual
-    and run.world:now_us() + (seconds - math.min(HURRY, seconds / 4)) * 1e6
+    and run.world:now_us() + (seconds - math.min(HURRY, seconds / 4)) * 1e6 or nil
   return retries
 end
 

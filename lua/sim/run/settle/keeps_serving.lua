@@ -21,7 +21,7 @@ end
 ---@param run sim.Driver
 ---@return number
 local function seconds_to_wait(run)
-  local seconds = run.opts.recovery
+  local seconds = assert(run.opts.recovery)
   for _, id in ipairs(run.opts.nodes) do
     local noted = lists.map(run.world:notes(id, "timer"), function(note)
       return tonumber(note.text)
