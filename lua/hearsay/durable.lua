@@ -18,6 +18,7 @@ local json = require "hearsay.json"
 local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
+local synced_text = require("hearsay.crdt.replica").synced_text
 
 local KEY = "data"
 local PERIOD = 0.25 -- seconds from one write in the background to the next
@@ -118,29 +119,43 @@ end
 ---@class hearsay.durable.Replica
 ---@field replica table
 ---@field text? string the last state in the log
+---@field appends integer how many states were appended
+---@field synced string the last state that is known to be on disk
+---@field synced_appends integer `appends` at that state
 ---@field logs hearsay.log.log its one entry is the state
 local Replica = {}
 Replica.__index = Replica
 
 ---@param self hearsay.durable.Replica
----@return boolean # whether the state has changed
 local function append_state(self)
   local text = json.encode(self.replica:state(), true)
-  if text == self.text then
-    return false
+  if text ~= self.text then
+    self.logs:retain(KEY, assert(self.logs:append(KEY, json.raw(text))))
+    self.text, self.appends = text, self.appends + 1
   end
-  self.logs:retain(KEY, assert(self.logs:append(KEY, json.raw(text))))
-  self.text = text
-  return true
+end
+
+---@param self hearsay.durable.Replica
+---@return boolean? ok
+---@return hearsay.errors.err?
+local function sync_state(self)
+  local text, appends = self.text, self.appends
+  local ok, err = self.logs:sync()
+  if ok and text and appends > self.synced_appends then
+    self.synced, self.synced_appends = text, appends
+  end
+  return ok, err
 end
 
 --- Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
---- whole state, which suits counters and registers. Call it in the script's main part.
+--- whole state, which suits counters and registers. hearsay.crdt.gossip then sends only states
+--- that are on disk. Call it in the script's main part.
 ---@param file string the name of its log
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica)
-  local self = setmetatable({ replica = replica }, Replica)
+  local self = setmetatable({ replica = replica, appends = 0, synced_appends = 0 }, Replica)
+  synced_text[replica] = function() return self.synced end
   node.on_init(function()
     self.logs = assert(log.open(file))
     for _, entry in ipairs(self.logs:entries(KEY)) do
@@ -150,9 +165,11 @@ function durable.replica(file, replica)
         error(("%s has the state of another type: %s"):format(file, err), 0)
       end
     end
+    self.synced = json.encode(replica:state(), true)
     node.every(PERIOD, function()
-      if append_state(self) then
-        self.logs:sync() -- after a failure, the next client's change reports it
+      append_state(self)
+      if self.appends > self.synced_appends then
+        sync_state(self) -- after a failure, the next client's change reports it
       end
     end)
   end)
@@ -162,7 +179,7 @@ end
 --- Waits until the present state is on disk. Raises the disk's error.
 function Replica:save()
   append_state(self)
-  assert(self.logs:sync())
+  assert(sync_state(self))
 end
 
 return durable

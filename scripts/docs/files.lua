@@ -37,7 +37,7 @@ files.internal = {
   "raft.admission", "raft.intake", "raft.long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
   "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.checksums",
   "raft.facts", "raft.send_window", "raft.state", "digest",
-  "crdt.delta", "crdt.elements", "crdt.states", "gossip.reconcile", "transfer",
+  "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
   "spelling", "gossip.misspelt", "stderr",

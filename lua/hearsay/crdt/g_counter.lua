@@ -1,19 +1,20 @@
 --- A counter that only grows. hearsay.crdt describes what all types have in common.
 --
 --     local total = g_counter.new()
---     total:add(node.id, 3)
---     total:state()                -- {n1 = 3}
+--     total:add(3)
+--     total:value()                -- 3
 --
 -- Each replica has a count of its own, which no other replica changes. So the greater of two counts
 -- of a replica is the later one, and nothing is counted twice. The value is the sum.
 --
--- A replica is a name, usually node.id. A restarted node has forgotten its count and begins at 0,
--- but the others would ignore the smaller number. So it needs a new name, such as `ids.counter()`.
+-- A restarted node has forgotten its count and begins at 0, and the others would ignore the smaller
+-- number. So node.id is no safe name for a replica, and `add` warns of it.
 -- @module hearsay.crdt.g_counter
 
 local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 local version_vector = require "hearsay.clock.version_vector"
 
 local GCounter = { __name = "hearsay.g_counter" }
@@ -29,13 +30,16 @@ function g_counter.new(...)
 end
 
 --- Counts up.
--- @tparam string id name of this replica
--- @tparam integer delta from 0
+-- @param ... the delta, an integer from 0. The name of a replica may come first
 -- @treturn[1] table a state with only this replica, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err malformed_request for any other delta; abort if the sum would not fit 64 bits.
 --   Nothing is changed
-function GCounter:add(id, delta)
+function GCounter:add(...)
+  local id, delta = replica.arguments(self, ...)
+  if not (type(self) == "table" and rawget(self, "is_part")) then
+    replica.check_counter("g_counter.add", self, id)
+  end
   if math.type(delta) ~= "integer" or delta < 0 then
     expect.object(self, "add")
     return malformed("add", "a delta from 0", delta)

@@ -1,18 +1,20 @@
 --- One value, of which the last write wins. hearsay.crdt describes what all types have in common.
 --
 --     local name = lww_register.new()
---     name:set(node.id, "Ada")
+--     name:set("Ada")
 --     name:value()                 -- "Ada"
 --
 -- A write gets a Lamport stamp, [time, replica], that is greater than that of the value which it
 -- replaces. Replicas keep the value with the greatest stamp. Of two concurrent writes one is lost,
--- the same one everywhere; use an or_set if both matter. All calls are O(1).
+-- the same one everywhere; use an or_set if both matter. A restarted node without a disk has seen
+-- no value until a peer's state arrives, so an older value may beat its write. All calls are O(1).
 -- @module hearsay.crdt.lww_register
 
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 
 ---@class hearsay.crdt.lww_register.Register
 ---@field content any
@@ -45,11 +47,13 @@ function Register:take(value, stamp)
 end
 
 --- Writes a value, which replaces all that this replica has seen.
----@param id string name of this replica
----@param value any any JSON value, also json.null
-function Register:set(id, value)
+---@param ... any the value, which is any JSON value, also json.null. The name of a replica may come
+---   first
+function Register:set(...)
+  local id, value = replica.arguments(self, ...)
   if type(id) ~= "string" or value == nil then
-    error("lww_register.set: expected a replica's id, a string, and a value", 2)
+    error("lww_register.set: expected a replica's id, a string, and a value. After init, a node "
+      .. "may leave out the id", 2)
   end
   local time = self.stamp and self.stamp[1] or 0
   self:take(value, json.array({ time + 1, id }))

@@ -2,7 +2,7 @@
 -- what all types have in common.
 --
 --     local cart = or_set.new()
---     cart:add(node.id, "milk")
+--     cart:add("milk")
 --     cart:remove("milk")
 --
 -- Each add has its own tag, a *dot*: [replica, number]. A remove deletes the dots that its replica
@@ -21,6 +21,7 @@
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 local sorted = require "hearsay.sorted"
 local version_vector = require "hearsay.clock.version_vector"
 
@@ -51,13 +52,17 @@ local function text_of(element)
 end
 
 --- Adds an element. If the set has it already, the add still wins over concurrent removes.
----@param id string name of this replica
----@param element any any JSON value; 1, 1.0 and "1" are different
+---@param ... any the element, which is any JSON value; 1, 1.0 and "1" are different. The name of a
+---   replica may come first. node.id there stands for this life of the node
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if the numbers of this replica do not fit 64 bits
-function ORSet:add(id, element)
+function ORSet:add(...)
+  local id, element = replica.arguments(self, ...)
   if type(id) ~= "string" or element == nil then
-    error("or_set.add: expected a replica's id, a string, and an element", 2)
+    error("or_set.add: expected a replica's id, a string, and an element. After init, a node may "
+      .. "leave out the id", 2)
+  elseif replica.is_node_id(id) then
+    id = replica.life()
   end
   local text = text_of(element)
   local number, err = self.seen:advance(id)

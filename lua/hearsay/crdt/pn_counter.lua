@@ -1,8 +1,8 @@
 --- A counter that goes up and down. hearsay.crdt describes what all types have in common.
 --
 --     local total = pn_counter.new()
---     total:add(node.id, -3)
---     total:state()                -- {p = {}, n = {n1 = 3}}
+--     total:add(-3)
+--     total:value()                -- -3
 --
 -- It consists of two counters that only grow, one for what was added and one for what was taken
 -- away. With a single count nobody could tell which of two values is the later one.
@@ -12,6 +12,7 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
 local g_counter = require "hearsay.crdt.g_counter"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 
 local PNCounter = { __name = "hearsay.pn_counter" }
 PNCounter.__index = PNCounter
@@ -22,17 +23,21 @@ local pn_counter = {}
 -- @treturn pn_counter
 function pn_counter.new(...)
   expect.nothing("pn_counter.new", pn_counter, ...)
-  return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
+  local plus, minus = g_counter.new(), g_counter.new()
+  plus.is_part, minus.is_part = true, true -- so that only this counter warns of a name
+  return setmetatable({ plus = plus, minus = minus }, PNCounter)
 end
 
 --- Counts up or down.
--- @tparam string id name of this replica; see hearsay.crdt.g_counter
--- @tparam integer delta
+-- @param ... the delta, an integer. The name of a replica may come first; see
+--   hearsay.crdt.g_counter
 -- @treturn[1] table a state with only this change, which is all that others need to merge
 -- @treturn[2] nil
 -- @treturn[2] err abort if all that was ever added, or taken away, would not fit 64 bits. Nothing
 --   is changed
-function PNCounter:add(id, delta)
+function PNCounter:add(...)
+  local id, delta = replica.arguments(self, ...)
+  replica.check_counter("pn_counter.add", self, id)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end

@@ -13,6 +13,7 @@ local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
+local synced_text = require("hearsay.crdt.replica").synced_text
 local transfer = require "hearsay.transfer"
 
 local SMALL = 4096 -- bytes of a state that is repeated without confirmation
@@ -108,8 +109,12 @@ function states.start(replica, name, peers)
   return self
 end
 
+--- A stored replica sends only its synced state. After a restart it would otherwise give out
+--- numbers again that its peers have seen.
 function States:begin_window()
-  self.text, self.windows = json.encode(self.replica:state(), true), self.windows + 1
+  local synced = synced_text[self.replica]
+  self.text = synced and synced() or json.encode(self.replica:state(), true)
+  self.windows = self.windows + 1
 end
 
 --- Whether to send to a node. After it got this state, it has one window to answer.

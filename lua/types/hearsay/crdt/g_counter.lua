@@ -4,14 +4,14 @@
 ---A counter that only grows. hearsay.crdt describes what all types have in common.
 ---
 ---    local total = g_counter.new()
----    total:add(node.id, 3)
----    total:state()                -- {n1 = 3}
+---    total:add(3)
+---    total:value()                -- 3
 ---
 ---Each replica has a count of its own, which no other replica changes. So the greater of two counts
 ---of a replica is the later one, and nothing is counted twice. The value is the sum.
 ---
----A replica is a name, usually node.id. A restarted node has forgotten its count and begins at 0,
----but the others would ignore the smaller number. So it needs a new name, such as `ids.counter()`.
+---A restarted node has forgotten its count and begins at 0, and the others would ignore the smaller
+---number. So node.id is no safe name for a replica, and `add` warns of it.
 ---@class hearsay.crdt.g_counter
 local g_counter = {}
 
@@ -28,11 +28,10 @@ function g_counter.is_state(state) end
 local a_g_counter = {}
 
 ---Counts up.
----@param id string name of this replica
----@param delta integer from 0
+---@param ... any the delta, an integer from 0. The name of a replica may come first
 ---@return table|nil # a state with only this replica, which is all that others need to merge
 ---@return hearsay.errors.err|nil # malformed_request for any other delta; abort if the sum would not fit 64 bits. Nothing is changed
-function a_g_counter:add(id, delta) end
+function a_g_counter:add(...) end
 
 ---Returns the sum of all replicas.
 ---@return integer|nil

@@ -4,12 +4,13 @@
 ---One value, of which the last write wins. hearsay.crdt describes what all types have in common.
 ---
 ---    local name = lww_register.new()
----    name:set(node.id, "Ada")
+---    name:set("Ada")
 ---    name:value()                 -- "Ada"
 ---
 ---A write gets a Lamport stamp, [time, replica], that is greater than that of the value which it
 ---replaces. Replicas keep the value with the greatest stamp. Of two concurrent writes one is lost,
----the same one everywhere; use an or_set if both matter. All calls are O(1).
+---the same one everywhere; use an or_set if both matter. A restarted node without a disk has seen
+---no value until a peer's state arrives, so an older value may beat its write. All calls are O(1).
 ---@class hearsay.crdt.lww_register
 local lww_register = {}
 
@@ -22,9 +23,8 @@ function lww_register.new(...) end
 local a_register = {}
 
 ---Writes a value, which replaces all that this replica has seen.
----@param id string name of this replica
----@param value any any JSON value, also json.null
-function a_register:set(id, value) end
+---@param ... any the value, which is any JSON value, also json.null. The name of a replica may come first
+function a_register:set(...) end
 
 ---Returns the value.
 ---@return any # nil if there is none

@@ -5,7 +5,7 @@
 ---what all types have in common.
 ---
 ---    local cart = or_set.new()
----    cart:add(node.id, "milk")
+---    cart:add("milk")
 ---    cart:remove("milk")
 ---
 ---Each add has its own tag, a *dot*: [replica, number]. A remove deletes the dots that its replica
@@ -31,11 +31,10 @@ function or_set.new(...) end
 local a_or_set = {}
 
 ---Adds an element. If the set has it already, the add still wins over concurrent removes.
----@param id string name of this replica
----@param element any any JSON value; 1, 1.0 and "1" are different
+---@param ... any the element, which is any JSON value; 1, 1.0 and "1" are different. The name of a replica may come first. node.id there stands for this life of the node
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if the numbers of this replica do not fit 64 bits
-function a_or_set:add(id, element) end
+function a_or_set:add(...) end
 
 ---Removes an element, with all adds of it that this replica has seen.
 ---@param element any

@@ -4,8 +4,8 @@
 ---A counter that goes up and down. hearsay.crdt describes what all types have in common.
 ---
 ---    local total = pn_counter.new()
----    total:add(node.id, -3)
----    total:state()                -- {p = {}, n = {n1 = 3}}
+---    total:add(-3)
+---    total:value()                -- -3
 ---
 ---It consists of two counters that only grow, one for what was added and one for what was taken
 ---away. With a single count nobody could tell which of two values is the later one.
@@ -20,11 +20,10 @@ function pn_counter.new() end
 local a_pn_counter = {}
 
 ---Counts up or down.
----@param id string name of this replica; see hearsay.crdt.g_counter
----@param delta integer
+---@param ... any the delta, an integer. The name of a replica may come first; see hearsay.crdt.g_counter
 ---@return table|nil # a state with only this change, which is all that others need to merge
 ---@return hearsay.errors.err|nil # abort if all that was ever added, or taken away, would not fit 64 bits. Nothing is changed
-function a_pn_counter:add(id, delta) end
+function a_pn_counter:add(...) end
 
 ---Returns what was added minus what was taken away.
 ---@return integer|nil

@@ -1,0 +1,68 @@
+--- Names the replica that changes a CRDT, and knows which state of a stored one is on disk.
+---
+--- A restarted node has forgotten the numbers that it gave out, while its peers remember them. So
+--- each life of a node, from a start to its end, is a replica with a name of its own.
+
+local expect = require "hearsay.expect"
+
+local replica = {
+  --- For each object that hearsay.durable stores, a function that returns the text of its last
+  --- synced state.
+  ---@type table<table, fun(): string>
+  synced_text = setmetatable({}, { __mode = "k" }),
+}
+
+local NAME_BITS = 48
+
+---@type string?
+local life
+
+-- The types also work in plain Lua, where there is no node.
+---@return string?
+local function node_id()
+  local node = package.loaded.hearsay
+  return node and rawget(node, "id")
+end
+
+--- The name of this life of the node. Call it only after init.
+---@return string
+function replica.life()
+  if not life then
+    local node = package.loaded.hearsay
+    -- The clock is mixed in, since `--seed` repeats the random numbers.
+    local bits = node.random(1 << NAME_BITS) ~ math.floor(node.now() * 1e6)
+    life = ("%s@%x"):format(node.id, bits & (1 << NAME_BITS) - 1)
+  end
+  return life
+end
+
+--- Whether a name is the id of this node, which its earlier lives had too.
+---@param name any
+---@return boolean
+function replica.is_node_id(name)
+  return name ~= nil and name == node_id()
+end
+
+--- Splits the arguments of a change, in which a node may leave out the replica's name after init.
+---@param object any on which it was called
+---@param ... any the value; or a name and the value
+---@return any name
+---@return any value
+function replica.arguments(object, ...)
+  if select("#", ...) == 1 and type(object) == "table" and node_id() then
+    return replica.life(), ...
+  end
+  return ...
+end
+
+--- Warns if a counter counts under the node's id, unless a disk keeps its count. The name is a key
+--- of the counter's state, which scripts read, so the library cannot replace it.
+---@param where string the method
+---@param counter any
+---@param name any
+function replica.check_counter(where, counter, name)
+  expect.that(where, not replica.is_node_id(name) or replica.synced_text[counter],
+    "only a delta, since counts under node.id are lost after a restart", name)
+end
+
+return replica

@@ -1,0 +1,95 @@
+-- A restart of a node loses no change of a CRDT that another node has heard of.
+
+local shell = dofile("tests/cli/shell.lua")
+local testing = require "hearsay.testing"
+
+local SCRIPT = [[
+local node = require "hearsay"
+local object = require("hearsay.crdt.%s").new()
+local store = %s and require("hearsay.durable").replica("state.log", object)
+require("hearsay.crdt.gossip").start(object, { window = 1 })
+node.on("change", function(msg)
+  local value = msg.body.value
+  object:%s
+  if store then store:save() end
+  return { type = "change_ok" }
+end)
+node.on("read", function() return { type = "read_ok", value = object:value() } end)
+]]
+
+describe("after a restart,", function()
+  local sh = shell.open(teardown)
+
+  local function start(type, call, options)
+    options = options or {}
+    local path = sh:write("node.lua", SCRIPT:format(type, options.sync_time ~= nil, call))
+    options.nodes = 3
+    return testing.start(path, options)
+  end
+
+  local function assert_everywhere(nodes, value)
+    nodes:run(30)
+    for _, id in ipairs(nodes.ids) do
+      assert.same(value, nodes:ask(id, { type = "read" }).value)
+    end
+  end
+
+  for _, case in ipairs({
+    { "or_set", "add(value)", { 1, 2 } }, { "or_set", "add(node.id, value)", { 1, 2 } },
+    { "g_counter", "add(value)", 3 }, { "pn_counter", "add(-value)", -3 },
+  }) do
+    it(("%s:%s has the changes of both lives"):format(case[1], case[2]), function()
+      local nodes = start(case[1], case[2])
+      assert(nodes:ask("n0", { type = "change", value = 1 }))
+      nodes:run(10)
+      nodes:restart("n0")
+      assert(nodes:ask("n0", { type = "change", value = 2 }))
+      assert_everywhere(nodes, case[3])
+      assert.not_matches("warning", nodes:log("n0"))
+    end)
+  end
+
+  it("a register has the value that was set without a name", function()
+    local nodes = start("lww_register", "set(value)")
+    assert(nodes:ask("n0", { type = "change", value = 1 }))
+    nodes:run(10)
+    nodes:restart("n0")
+    assert_everywhere(nodes, 1)
+  end)
+
+  it("a stored set has an acknowledged add, although an unsynced one had its number", function()
+    local nodes = start("or_set", 'add("mine " .. node.id, value)', { sync_time = 1500 })
+    nodes:run(5)
+    nodes:tell("n0", { type = "change", value = 1 })
+    nodes:run(1.2) -- a window ends, and the sync does not
+    nodes:restart("n0")
+    assert(nodes:ask("n0", { type = "change", value = 2 }))
+    assert_everywhere(nodes, { 2 })
+  end)
+
+  for _, type in ipairs({ "g_counter", "pn_counter" }) do
+    it("a " .. type .. " under node.id would lose counts, and says so once, at once", function()
+      local nodes = start(type, "add(node.id, value)")
+      for _ = 1, 2 do
+        assert(nodes:ask("n0", { type = "change", value = 1 }))
+      end
+      assert.equal(1, select(2, nodes:log("n0"):gsub("node.lua:7: " .. type .. ".add: [^\n]*lost "
+        .. "after a restart", "")))
+      assert_everywhere(nodes, 2)
+    end)
+
+    it("a stored " .. type .. " under node.id keeps its counts, without a warning", function()
+      local nodes = start(type, "add(node.id, value)", { sync_time = 5 })
+      assert(nodes:ask("n0", { type = "change", value = 1 }))
+      nodes:restart("n0")
+      assert(nodes:ask("n0", { type = "change", value = 2 }))
+      assert_everywhere(nodes, 3)
+      assert.not_matches("warning", nodes:log("n0"))
+    end)
+  end
+end)
+
+it("outside a node, a change needs the name of its replica", function()
+  assert.error_matches(function() require("hearsay.crdt.or_set").new():add("milk") end,
+    "expected a replica's id.*After init, a node may leave out the id")
+end)
