@@ -4,7 +4,8 @@
 --
 -- A schema is a function `check(value, path)`. It returns nil, or a sentence that names the fault
 -- and its place. Where null stands for an empty list it also returns that list, which then takes
--- the place of null. `any`, `integer`, `number` and `text` are schemas; the others build one.
+-- the place of null. `any`, `boolean`, `integer`, `number` and `text` are schemas; the others build
+-- one.
 -- @module sim.base.schema
 
 local format = require "sim.base.format"
@@ -49,6 +50,11 @@ function schema.any()
   return nil
 end
 
+--- True or false.
+function schema.boolean(v, path)
+  return type(v) ~= "boolean" and expected("true or false", v, path) or nil
+end
+
 --- A whole number.
 function schema.integer(v, path)
   return math.type(v) ~= "integer" and expected("a whole number", v, path) or nil
@@ -65,6 +71,7 @@ function schema.text(v, path)
 end
 
 made("any", schema.any)
+made("boolean", schema.boolean)
 made("integer", schema.integer)
 made("number", schema.number)
 made("string", schema.text)

@@ -13,6 +13,7 @@ local cases = {
   { any, '{"type":"ok","x":1,"y":5}', "y does not belong there" },
   { any, '{"type":"ok","x":1,"msg_id":"2"}', 'msg_id is "2", not a whole number' },
   { integer, "7" }, { integer, "7.0", "x is 7.0, not a whole number" },
+  { schema.boolean, "false" }, { schema.boolean, "0", "x is 0, not true or false" },
   { schema.text, '""' }, { schema.text, "1", "x is 1, not a string" },
   { list(integer), "[1,2]" }, { list(integer), "[1,null]", "x[1] is null, not a whole number" },
   { list(any), "{}",
