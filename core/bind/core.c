@@ -241,6 +241,16 @@ static int now(lua_State *L)
   return 1;
 }
 
+/*** The time of this node's wall clock. It can jump in either direction, and other nodes' clocks
+ * differ from it; in the simulator, the fault `skew` moves it. Measure durations with `now`.
+ * @treturn number seconds since 1970 */
+static int wall_time(lua_State *L)
+{
+  const struct platform *p = &node_of(L)->platform;
+  lua_pushnumber(L, (lua_Number)p->vtable->wall_us(p->ctx) * 1e-6);
+  return 1;
+}
+
 static int print(lua_State *L)
 {
   luaL_Buffer b;
@@ -277,6 +287,7 @@ int bind_core(lua_State *L)
                                        {"sleep", sleep_for},
                                        {"spawn", spawn},
                                        {"spawn_next", spawn_next},
+                                       {"wall_time", wall_time},
                                        {NULL, NULL}};
   static const luaL_Reg timer_methods[] = {{"cancel", cancel}, {NULL, NULL}};
   static const luaL_Reg condition_methods[] = {{"wait", wait}, {"notify", notify}, {NULL, NULL}};

@@ -161,6 +161,11 @@ function node.every(period, fn, jitter) end
 ---@return number # seconds
 function node.now() end
 
+---The time of this node's wall clock. It can jump in either direction, and other nodes' clocks
+---differ from it; in the simulator, the fault `skew` moves it. Measure durations with `now`.
+---@return number # seconds since 1970
+function node.wall_time() end
+
 ---States a fact that no node may ever contradict, also after a restart. The last argument is the
 ---value, and the others name the subject. The simulator compares the claims of all nodes. Elsewhere
 ---this does nothing.

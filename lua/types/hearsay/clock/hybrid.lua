@@ -3,7 +3,7 @@
 
 ---Hybrid logical clocks: Lamport clocks that stay close to real time.
 ---
----    local clock = hybrid.new { now = wall_clock, max_drift = 0.5 }
+---    local clock = hybrid.new { now = node.wall_time, max_drift = 0.5 }
 ---
 ---    local stamp = clock:stamp(node.id)         -- [microseconds, counter, id]
 ---    local ok, err = clock:receive(msg.body.stamp)
