@@ -158,6 +158,12 @@ void arena_free(struct arena *a)
   arena_space_free(&a->own_space);
 }
 
+void arena_limit(struct arena *a, size_t most_bytes)
+{
+  a->most_bytes = most_bytes;
+  a->quick_bytes = a->fail_one_in == 0 ? most_bytes : 0;
+}
+
 void arena_fail_some(struct arena *a, uint32_t one_in, uint64_t seed)
 {
   a->quick_bytes = one_in == 0 ? a->most_bytes : 0;

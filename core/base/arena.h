@@ -55,6 +55,9 @@ void arena_pool(struct arena *a);
  * the one after it, which is Lua's retry. The seed decides which. 0 ends that. */
 void arena_fail_some(struct arena *a, uint32_t one_in, uint64_t seed);
 
+/* Changes the limit of arena_init. */
+void arena_limit(struct arena *a, size_t most_bytes);
+
 /* Releases the memory. The caller must free all blocks first. */
 void arena_free(struct arena *a);
 

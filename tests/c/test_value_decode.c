@@ -151,9 +151,9 @@ TEST(out_of_memory_anywhere)
     lua_gc(L, LUA_GCCOLLECT);
     lua_pushcfunction(L, decode_protected);
     lua_pushlightuserdata(L, &text);
-    pool->most_bytes = pool->used_bytes + room;
+    arena_limit(pool, pool->used_bytes + room);
     status = lua_pcall(L, 1, 1, 0);
-    pool->most_bytes = SIZE_MAX;
+    arena_limit(pool, SIZE_MAX);
     assert_true(status == LUA_OK || status == LUA_ERRMEM);
     assert_value(L, text.data, 0, "#v['k\\n1'] == 8 and v.k2['x\\ny'] == 1");
   }

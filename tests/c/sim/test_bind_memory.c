@@ -135,12 +135,12 @@ static int play(const struct scene *s, const char *path, enum way way, long n)
   lua_gc(L, LUA_GCCOLLECT);
   lua_getfield(L, LUA_REGISTRYINDEX, "act");
   if (way == WAY_LIMIT)
-    p->most_bytes = p->used_bytes + STEP_BYTES * (size_t)n;
+    arena_limit(p, p->used_bytes + STEP_BYTES * (size_t)n);
   else
     failing_alloc_after(n);
   int status = lua_pcall(L, 0, 0, 0);
   failing_alloc_off();
-  p->most_bytes = most_bytes;
+  arena_limit(p, most_bytes);
   if (status != LUA_OK) {
     const char *why = state_error_text(L, status);
     if (strstr(why, "memory") == NULL && strstr(why, "a thread") == NULL &&
