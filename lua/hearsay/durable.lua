@@ -137,7 +137,7 @@ end
 
 ---@param self hearsay.durable.Replica
 ---@return boolean? ok
----@return hearsay.errors.err?
+---@return string? why
 local function sync_state(self)
   local text, appends = self.text, self.appends
   local ok, err = self.logs:sync()

@@ -86,6 +86,7 @@ end
 
 -- Calls a function of the script, and reports its error.
 ---@param fn function
+---@param ... any
 ---@return boolean? ok nil after a shortage
 ---@return any
 local function try(fn, ...)

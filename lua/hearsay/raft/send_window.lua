@@ -75,7 +75,8 @@ function Window:leave(change, is_done)
   self.load = self.load - change.bytes
   if now >= change.deadline then -- the others would take as long
     self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
-    return let_pass(self, now + (now - change.sent_at) / 2)
+    let_pass(self, now + (now - change.sent_at) / 2)
+    return
   elseif is_done and self.first <= self.last then
     self.bytes = self.bytes + GROWTH * change.bytes
   end
