@@ -43,7 +43,7 @@ function spec.assertion(step)
     return nil, "only the value of an expression is asserted"
   elseif type(results[1]) == "string" and results[1]:find("\n") then
     return nil, "its value is a text of several lines, whose wording may change"
-  elseif type(results[1]) == "string" and results[1]:find("%a: 0x%x%x%x%x%x%x") then
+  elseif type(results[1]) == "string" and results[1]:find("%a: 0x%x+") then
     return nil, "its value has an address"
   end
   local is_one = results.n == 1
