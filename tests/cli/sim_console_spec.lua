@@ -134,6 +134,10 @@ math.random(1 << 40)
       .. "assert.same%(1, 1%).*have used math.random.*roll%(9%).*have used math.random", text)
   end)
 
+  it("asserts no clock that a step has read through _G", function()
+    assert.matches("No assertion: the steps have used _G", saved(odd, "_G.os.clock()"))
+  end)
+
   it("keeps no trace of a step that has raised", function()
     local path = sh:path("never_spec.lua")
     local ran = piped(odd, ([[nodes:ask("n9", { type = "echo" })

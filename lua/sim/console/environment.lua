@@ -6,8 +6,9 @@ local steps = require "sim.console.step"
 
 local INSTRUCTIONS = 100003 -- between two looks for ^C
 
--- These may give other values in another run. So may math.random.
-local UNREPEATABLE = { os = true, io = true, collectgarbage = true, pairs = true, next = true }
+-- These may give other values in another run. So may math.random, and what is read through _G.
+local UNREPEATABLE = { os = true, io = true, collectgarbage = true, pairs = true, next = true,
+  _G = true }
 
 ---@class sim.console.Environment
 ---@field globals table
