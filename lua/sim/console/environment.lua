@@ -43,11 +43,15 @@ local function changed(library, changes)
   return changes
 end
 
--- Each coroutine needs its own hook.
+-- Each coroutine needs its own hook. A loop that only starts coroutines runs few instructions of
+-- its own, so it also looks for ^C at each of them.
 ---@param make function coroutine.create or coroutine.wrap
 ---@return function
 local function with_interrupts(make)
   return function(fn)
+    if not machine.wait(0) then
+      debug.sethook(stop_if_interrupted, "", 1)
+    end
     return make(type(fn) == "function" and function(...)
       environment.watch_interrupts()
       return fn(...)
