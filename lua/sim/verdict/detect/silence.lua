@@ -51,7 +51,9 @@ local function declining_end(run, ops)
   for at = #ops, 1, -1 do
     failed = failed + (has_failed(run, ops[at]) and 1 or 0)
     if 2 * failed - (#ops - at + 1) > lead then
-      from, lead, failed_in_end = at, 2 * failed - (#ops - at + 1), failed
+      from = at
+      lead = 2 * failed - (#ops - at + 1)
+      failed_in_end = failed
     end
   end
   local is_long = #ops - from + 1 >= math.max(2 * MIN_OPERATIONS, MIN_DECLINE * #ops)
