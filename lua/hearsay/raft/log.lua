@@ -37,7 +37,9 @@ local text_parts = require "hearsay.text_parts"
 
 local FILE, KEY, VERSION = "raft.log", "raft", 3
 local READ_BYTES = 1 << 20 -- of the records that are decoded at once
-local SPARE_BYTES = 4 << 20 -- of dropped records, for which no new file is written
+-- Of dropped records, for which no new file is written. Only a snapshot drops records, so the file
+-- grows by a further megabyte of entries and by the next snapshot before this is checked again.
+local SPARE_BYTES = 512 << 10
 
 local Log = {}
 Log.__index = Log

@@ -31,6 +31,15 @@ describe("a group", function()
     assert(base >= 140 and saved < 3 * 300, saved)
   end)
 
+  it("needs disk for three times a small state, and 2 MiB", function()
+    local nodes = testing.start("challenges/lin_kv.lua", { nodes = 1, args = { durable = true } })
+    local value = ("x"):rep(100000)
+    for i = 1, 50 do
+      assert(nodes:ask("n0", { type = "write", key = i % 3, value = value }))
+      assert(#nodes:file("n0", "raft.log") < 3 * 3 * #value + (2 << 20), i)
+    end
+  end)
+
   for _, snapshot in ipairs({ "snapshot=10", "snapshot=1000" }) do
     it("keeps its leader while a server catches up on a slow link: " .. snapshot, function()
       local nodes = start({ args = { snapshot } })
