@@ -1,6 +1,10 @@
 /* digest.c - the module hearsay.digest: hashes of strings, for the library. */
 #include "base/hash.h"
 #include "bind/bind.h"
+#include "script/lazy.h"
+#include "script/value.h"
+
+enum { BYTES_A_VALUE = 128 }; /* a long string counts as several values */
 
 /* bytes(text): an integer. */
 static int of_bytes(lua_State *L)
@@ -41,9 +45,71 @@ static int of_words(lua_State *L)
   return 1;
 }
 
+/* Takes the size of the value at the top of the stack from `room`, and stops once that is negative.
+ * So it also ends for a table that contains itself. Raises. */
+static lua_Integer room_after(lua_State *L, lua_Integer room)
+{
+  room--;
+  if (lua_type(L, -1) == LUA_TSTRING)
+    return room - (lua_Integer)(lua_rawlen(L, -1) / BYTES_A_VALUE);
+  if (!lua_istable(L, -1))
+    return room;
+  const int table = lua_gettop(L);
+  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  lazy_fill(L, table);
+  for (lua_pushnil(L); room >= 0 && lua_next(L, table) != 0; lua_pop(L, 1)) // table key item
+    room = room_after(L, room);
+  lua_settop(L, table);
+  return room;
+}
+
+/* The hash of a JSON text in which [] is the same as {}. */
+static uint64_t hash_of_json(struct slice text)
+{
+  uint64_t hash = 0;
+  size_t start = 0;
+  for (size_t at = 0; at + 1 < text.length; at++) {
+    const char *two = text.data + at;
+    if ((two[0] == '[' && two[1] == ']') || (two[0] == '{' && two[1] == '}')) {
+      hash = hash_bytes(text.data + start, at - start, hash + 1);
+      start = at + 2;
+    }
+  }
+  return hash_bytes(text.data + start, text.length - start, hash);
+}
+
+/* json(text): an integer. An empty array counts as an empty object. */
+static int of_json(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)hash_of_json(bind_check_slice(L, 1)));
+  return 1;
+}
+
+/* value(value, max_values): `json` of the value's text with sorted keys, and that text. Returns nil
+ * and a description for a value that is not JSON, or that has more than `max_values` values. */
+static int of_value(lua_State *L)
+{
+  struct error e;
+  const lua_Integer room = luaL_optinteger(L, 2, -1);
+  lua_settop(L, 1);
+  const int is_large = room >= 0 && room_after(L, room) < 0;
+  if (is_large || value_push_text(L, 1, VALUE_SORTED_KEYS | VALUE_WIDE, &e) != 0) {
+    lua_pushnil(L);
+    if (is_large)
+      lua_pushfstring(L, "a large %s", luaL_typename(L, 1));
+    else
+      lua_pushfstring(L, "a %s that is not JSON", luaL_typename(L, 1));
+    return 2;
+  }
+  lua_pushinteger(L, (lua_Integer)hash_of_json(bind_check_slice(L, -1))); // value text hash
+  lua_insert(L, -2);
+  return 2;
+}
+
 int bind_digest(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"bytes", of_bytes}, {"words", of_words}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {
+    {"bytes", of_bytes}, {"json", of_json}, {"value", of_value}, {"words", of_words}, {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -36,7 +36,7 @@ files.internal = {
   "raft.messages", "raft.replication", "raft.requests", "raft.sessions", "random_graphs",
   "raft.admission", "raft.intake", "raft.long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
   "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.checksums",
-  "raft.facts", "raft.send_window", "raft.state", "digest",
+  "raft.facts", "raft.send_window", "raft.state", "raft.state_checks", "digest",
   "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",

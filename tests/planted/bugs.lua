@@ -27,7 +27,7 @@ end
 -- Raft ---------------------------------------------------------------------------------------
 
 plant("r01 commits an old term by count", RAFT, -- figure 8 of the Raft paper
-  { REPLICATION, "self.server.log:append(entry, #json.encode(entry) + 1)", "" },
+  { REPLICATION, "self:append_own() self:plan(0)", "self:plan(0)" },
   { REPLICATION, "self.server.log:term_at(index) == self.server.term and index or 0", "index" },
   { REPLICATION, "server.commit >= self.first", "server.commit >= self.first - 1" })
 

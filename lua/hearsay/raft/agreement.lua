@@ -12,7 +12,7 @@ local node = require "hearsay"
 local text_parts = require "hearsay.text_parts"
 
 local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on average
-local EARLY, LATE_PERIOD = 64, 32 -- changes, after which a state is compared only so often
+local EARLY, MAX_PERIOD = 16, 32 -- changes that are all compared; entries between later comparisons
 local MAX_STATE = 4 << 20 -- bytes; a larger one is not compared
 local LAST_RELOAD = 256 -- changes
 local SHOWN = 400 -- bytes of an operation, a result or a state
@@ -38,7 +38,6 @@ local agreement = {}
 ---@param text string
 ---@return string
 local function cut(text)
-  text = utf8.len(text) and text or text:gsub("[\x80-\xff]", "?")
   return #text > SHOWN and text_parts.at(text, 0, SHOWN) .. ".." or text
 end
 
@@ -53,7 +52,9 @@ function agreement.new(state)
       local caller = debug.getinfo(2, "Sl")
       if caller and caller.currentline > 0 and not caller.source:find("hearsay/raft/") then
         self.note.input = source[3]
-        self.note.place = cut(("%s:%d"):format(caller.short_src, caller.currentline))
+        local file = caller.short_src
+        file = utf8.len(file) and file or file:gsub("[\x80-\xff]", "?")
+        self.note.place = ("%s:%d"):format(file, caller.currentline)
       elseif debug.getinfo(1, "t").istailcall then -- Lua keeps no line of `return node.now()`
         self.note.input, self.note.place = source[3], "a `return`"
       end
@@ -138,8 +139,9 @@ local function compare_state(self, index)
   local sum = digest.words(text)
   self.note.what, self.note.text = "state", cut(text:sub(1, -2))
   dispatch.replica("the state after entry " .. index, sum, self.note)
-  self.period = count < EARLY and 1 or LATE_PERIOD
-  while self.period * BYTES_AN_ENTRY < #text do
+  self.period = 1
+  while self.period * BYTES_AN_ENTRY < #text
+    or self.period < MAX_PERIOD and self.period * self.period * EARLY <= count do
     self.period = 2 * self.period
   end
   if is_reload_due then
@@ -155,12 +157,13 @@ end
 --- States what a change has done. Raises if the state is in doubt afterwards.
 ---@param index integer of its entry
 ---@param operation string as JSON
+---@param hash integer of the result
 ---@param result string as JSON, or the error
 ---@param is_state_free boolean false while a snapshot reads the state
-function Agreement:applied(index, operation, result, is_state_free)
+function Agreement:applied(index, operation, hash, result, is_state_free)
   local note = self.note
   note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
-  dispatch.replica("the result of entry " .. index, digest.bytes((result:gsub("%[%]", "{}"))), note)
+  dispatch.replica("the result of entry " .. index, hash, note)
   self.changes = self.changes + 1
   if is_state_free then
     compare_state(self, index)

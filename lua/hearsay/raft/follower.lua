@@ -118,7 +118,10 @@ function Follower:on_append(id, body)
   end
   self.committed = math.max(self.committed, body.commit)
   server:commit_to(math.min(self.committed, self.match or 0))
-  local is_same = body.checksum and checksums:compare(body.checksum)
+  local is_same, has_other_results
+  if body.checksum then
+    is_same, has_other_results = checksums:compare(body.checksum)
+  end
   if body.reads then
     server.requests:confirm(body.reads, body.commit)
   end
@@ -126,8 +129,9 @@ function Follower:on_append(id, body)
     return
   end
   local reply = { type = "raft_appended", is_joining = not server.log.promise or nil,
-    is_same = is_same, is_stopped = checksums.doubt and true or nil }
-  if not is_same then
+    is_same = is_same, has_other_results = has_other_results,
+    is_stopped = checksums.doubt and true or nil }
+  if body.checksum and not is_same or checksums.doubt then
     reply.checked = { checksums.first, checksums.last }
   end
   if body.part and not self:agrees(body) then

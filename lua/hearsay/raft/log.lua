@@ -5,7 +5,8 @@
 --                base + 1 .. last           entries; base <= snapshot.index
 --
 -- An entry is [term, command], here as in messages. The command is false in the entry with which a
--- leader begins its term. Index 0 has term 0.
+-- leader begins its term, and in [term, false, true], which asks for a check of the state
+-- (hearsay.raft.state_checks). Index 0 has term 0.
 --
 -- With a disk, each change is also a record in a journal, which is read from the front after a
 -- restart. Records are durable once `sync` returns, so a server syncs before it answers. A crash
@@ -242,6 +243,11 @@ end
 --- The command at an index after the base.
 function Log:command_at(index)
   return self.entries[index][2]
+end
+
+--- Whether the entry at an index after the base asks for a check of the state.
+function Log:is_check_at(index)
+  return self.entries[index][3] == true
 end
 
 --- The entries from one index to another, which are after the base.

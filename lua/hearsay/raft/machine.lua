@@ -33,7 +33,7 @@ local USUAL_ENTRY = 1024 -- bytes; larger entries make a snapshot due sooner
 local STEP_ENTRIES = 5000
 local PAUSE = 0.001 -- seconds between two steps
 local FIRST_RETRY, MAX_RETRY = 0.5, 16 -- seconds
-local MAX_RESULT, BYTES_A_VALUE = 500, 128 -- values of a result that is compared
+local MAX_RESULT = 500 -- values of a result that is compared
 local MAX_IDLE_LOOKS = 3 -- without progress, until a step counts as ended by the watchdog
 
 local Machine = {}
@@ -64,6 +64,7 @@ function machine.new(server)
     draft = false, -- of the snapshot that is being written
     saved = 0, -- the index of the last snapshot that was begun or loaded
     applied_bytes = 0, -- of the entries since then
+    is_save_owed = false, -- whether that snapshot has given way to a check of the state
   }, Machine)
 end
 
@@ -150,52 +151,47 @@ function Machine:copy_state(handler)
   return ok and lines or false
 end
 
--- Takes the size of a value from some room, and stops once that is negative.
-local function room_after(value, room)
-  room = room - 1
-  if type(value) == "string" then
-    return room - #value // BYTES_A_VALUE
-  elseif type(value) == "table" then
-    for _, item in next, value do
-      if room < 0 then
-        break
-      end
-      room = room_after(item, room)
-    end
+-- The hash of a result as replicas compare it, and its text. An error's own text is for people: it
+-- may name the node, or have the address of a table.
+local function digest_of(result, err)
+  local shortages = dispatch.shortages()
+  local hash, text = digest.value(err and ("error %s"):format(err.code) or result, MAX_RESULT)
+  if not hash and dispatch.shortages() > shortages then
+    error(text, 0)
   end
-  return room
+  return hash or 0, err and text:sub(2, -2) or text
 end
 
--- A result as replicas compare it. An error's text is for people: it may name the node, or have
--- the address of a table.
-local function text_of(result, err)
-  if err then
-    return ("error %s"):format(err.code)
-  elseif room_after(result, MAX_RESULT) < 0 then -- such as the whole state, at each change
-    return "a large " .. type(result)
-  end
-  local ok, text = call(tostring, json.encode, result, true)
-  return ok and text or "a " .. type(result) .. " that is not JSON"
-end
-
--- Makes a change, and returns the hash of what it has done.
+-- Makes a change. Returns the hashes of what it has done, and of its result.
 function Machine:change(index, command)
   local is_first = self.first_state == nil
   if is_first then
     self.first_state = not self.draft and self:copy_state(tostring)
   end
-  local operation, before = json.encode(command[4], node.is_checked), self.state:checksum()
+  local operation_hash, operation = assert(digest.value(command[4]))
+  local before = self.state:checksum()
   local result, err = self:run(copy(command[4]))
-  local text, set = text_of(result, err), self.state:checksum() - before
+  local set, result_hash, text = self.state:checksum() - before, digest_of(result, err)
   if self.agreement then
-    self.agreement:applied(index, operation, text, not self.draft)
+    self.agreement:applied(index, operation, result_hash, text, not self.draft)
   elseif is_first and self.first_state then
     self:copy_state(dispatch.report_error) -- so that a state which cannot be saved fails at once
   end
   self.server.requests:applied(command, result, err)
-  return digest.words(operation) + 3 * digest.words(text) + set
+  return operation_hash + set, result_hash
 end
 
+-- The hash of the whole state, or 0 if it cannot be saved.
+function Machine:check_state()
+  local snapshots = self.server.log.snapshots
+  if snapshots.draft == self.draft and not self.state.is_whole then -- a state has one reader
+    snapshots.draft, self.is_save_owed = nil, true
+  end
+  local ok, hash = call(tostring, self.state.digest, self.state)
+  return ok and hash or 0
+end
+
+-- Applies an entry. Returns its two hashes for hearsay.raft.checksums.
 function Machine:apply(index)
   local log = self.server.log
   local term, command = log:term_at(index), log:command_at(index)
@@ -203,7 +199,10 @@ function Machine:apply(index)
   if node.is_checked then
     facts.applied(index, term, is_new and command)
   end
-  return is_new and self:change(index, command) or 0
+  if is_new then
+    return self:change(index, command)
+  end
+  return log:is_check_at(index) and self:check_state() or 0, 0
 end
 
 function Machine:apply_step()
@@ -212,11 +211,11 @@ function Machine:apply_step()
   local _ <close> = self.agreement and last > self.applied and self.agreement:watch()
   for index = self.applied + 1, last do
     self.applied_bytes = self.applied_bytes + log:size_at(index) + ENTRY_OVERHEAD
-    local hash = self:apply(index)
+    local changes, results = self:apply(index)
     if self.loads ~= loads or self.phase ~= "applying" then
       return -- `apply` has waited, although it must not
     end
-    self.checksums:add(hash)
+    self.checksums:add(changes, results)
     self.applied, self.idle_looks = index, 0
   end
   self.phase = "ready"
@@ -231,9 +230,9 @@ end
 -- its size, which makes the cost of a write constant (dissertation, section 5.1).
 function Machine:is_snapshot_due()
   local count, size = self.server.options.snapshot, self.server.log.snapshot.size
-  return (self.applied - self.saved >= count or self.applied_bytes >= count * USUAL_ENTRY)
+  local is_long = (self.applied - self.saved >= count or self.applied_bytes >= count * USUAL_ENTRY)
     and (size <= SMALL_SNAPSHOT or self.applied_bytes >= size)
-    and self:is_usable() and not self.draft
+  return (is_long or self.is_save_owed) and self:is_usable() and not self.draft
 end
 
 --- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
@@ -266,7 +265,7 @@ function Machine:save()
     return
   end
   local _ <close> = setmetatable({}, { __close = function() self.draft = false end })
-  self.saved, self.applied_bytes = self.applied, 0
+  self.saved, self.applied_bytes, self.is_save_owed = self.applied, 0, false
   self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied))
   if snapshot_text.write(server, self.draft, self.sessions, self.state) then
     server:compact(self.draft)

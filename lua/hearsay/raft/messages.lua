@@ -76,8 +76,8 @@ local function check(kind, body)
       end
     end
   end
-  if fields[kind].checksum and body.checksum and #body.checksum ~= 3 then
-    return malformed(kind, '"checksum" to be [first, last, sum]', body.checksum)
+  if fields[kind].checksum and body.checksum and #body.checksum ~= 4 then
+    return malformed(kind, '"checksum" to be [first, last, changes, results]', body.checksum)
   end
   local part = fields[kind].part and body.part
   if part and not text_parts.is_part(part) then

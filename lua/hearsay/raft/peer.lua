@@ -32,6 +32,7 @@ local text_parts = require "hearsay.text_parts"
 --- order, and only an append that is sent later is sure to meet that disk or a newer one
 ---@field match integer the last entry that it has confirmed while it counted toward a majority
 ---@field checked [integer, integer] the range of entries for which it has checksums
+---@field compared_at number when a round last brought it a checksum. One a heartbeat is enough
 ---@field is_stopped boolean whether it takes no entries, since it differed from a leader
 ---@field differs boolean whether it differs from this leader's
 ---@field agreed integer the end of the last range in which it does not
@@ -50,7 +51,7 @@ function peer.new(replication, id)
     id = id, replication = replication, server = replication.server, flow = flow.new(),
     since = -math.huge, sent_at = -math.huge, heard_at = node.now(), stored = 0,
     is_joining = false, joining_at = -math.huge, match = 0, answered = 0, counted_at = node.now(),
-    checked = { 0, 0 }, is_stopped = false, differs = false, agreed = 0,
+    checked = { 0, 0 }, compared_at = -math.huge, is_stopped = false, differs = false, agreed = 0,
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
@@ -116,6 +117,9 @@ local function note_checksum(self, body, reply)
     self.differs = not reply.is_same
     self.agreed = reply.is_same and math.max(self.agreed, body.checksum[2]) or 0
     self.replication:weigh(body.checksum)
+    if reply.has_other_results then
+      self.replication.state_checks:want(body.checksum)
+    end
   end
 end
 
@@ -190,7 +194,10 @@ local function send(self, room)
     body.prev_index, body.prev_term = from, log:term_at(from)
     body.entries = log:slice(from + 1, last)
   end
-  body.checksum = self:checksum(snapshot and 0 or last)
+  if node.now() - self.compared_at >= timing.heartbeat or self.is_stopped
+    or server.machine.checksums.doubt then
+    body.checksum, self.compared_at = self:checksum(snapshot and 0 or last), node.now()
+  end
   body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
   self.sent_at = node.now()
   node.spawn(exchange, self, body, self.replication.round)

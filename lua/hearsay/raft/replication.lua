@@ -24,6 +24,7 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
 local peer = require "hearsay.raft.peer"
+local state_checks = require "hearsay.raft.state_checks"
 
 local READ_BYTES = 32 -- of a read's session and number in a message
 
@@ -43,6 +44,7 @@ function replication.new(server)
     released = server.log:last(), -- the last entry of that round; later ones wait for the next
     peers = {}, -- a list
     intake = intake.new(server),
+    state_checks = state_checks.new(),
     next_round = math.huge, -- when
     timer = nil, -- of the next round
   }, Replication)
@@ -52,10 +54,15 @@ function replication.new(server)
   return self
 end
 
+-- Appends an entry without a command.
+function Replication:append_own(is_check)
+  local entry = { self.server.term, false, is_check }
+  self.server.log:append(entry, #json.encode(entry) + 1)
+end
+
 --- Begins with an entry of its own term, because only that commits older entries (section 8).
 function Replication:start()
-  local entry = { self.server.term, false }
-  self.server.log:append(entry, #json.encode(entry) + 1)
+  self:append_own()
   self:plan(0)
 end
 
@@ -95,6 +102,9 @@ function Replication:run_round()
     return server:follow(nil)
   end
   server.election:hear()
+  if self.state_checks:take(server.log) then
+    self:append_own(true)
+  end
   local last = server.log:last()
   node.always(last >= self.released, "raft: a leader only appends to its log", self.released, last)
   self.round, self.released = self.round + 1, last

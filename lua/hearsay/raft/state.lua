@@ -1,5 +1,6 @@
 -- The script's state, as lines of JSON. The options `save` and `load` are a state of one part.
 
+local digest = require "hearsay.digest"
 local json = require "hearsay.json"
 local long_json = require "hearsay.raft.long_json"
 local map = require "hearsay.raft.map"
@@ -54,6 +55,16 @@ function State:copy(max_bytes)
     table.insert(lines, line)
   end
   return lines
+end
+
+--- A hash of the whole state. It ignores order, since `save` may list keys as `pairs` gives them.
+---@return integer
+function State:digest()
+  local sum = 0
+  for line in self:lines() do
+    sum = sum + digest.words(line)
+  end
+  return sum
 end
 
 --- A number that changes with each value that is set in a hearsay.raft.map; else 0.

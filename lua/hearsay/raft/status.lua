@@ -80,7 +80,7 @@ local function look_at_peer(self, peer)
   local lag = math.max(0, self.server.commit - peer.stored)
   node.measure("raft lag of " .. peer.id, lag)
   if peer.is_stopped then
-    report(self, peer.id, "has other results, and has stopped", lag)
+    report(self, peer.id, "has another state, and has stopped", lag)
   elseif peer:is_silent() then
     report(self, peer.id, "does not answer", lag)
   elseif peer.snapshot then

@@ -13,7 +13,8 @@ local SCRIPT = [[
       if p.bug == "result" then return node.now() end
       if p.bug == "key" then state[7] = true end
       if p.bug == "typo" then return state.cuont + 1 end
-      return p.bug == "save" and hidden or node.id == p.odd and -1 or state.count
+      if node.id == p.odd then state.count = state.count + 100 end
+      return p.bug == "save" and hidden or state.count
     end,
     save = function() return state end,
     load = function(saved) state, hidden = saved, 0 end,
@@ -51,21 +52,29 @@ describe("the simulator", function()
   end)
 end)
 
--- Makes changes at each node of a script with this body of `apply`, in a strict run.
-local function serves_with(body, save_and_load)
+-- Starts a script with this body of `apply`.
+local function start_with(body, save_and_load, strict)
   local nodes = testing.start(([[
     local node, errors, state = require "hearsay", require "hearsay.errors", {}
+    local values, shared = require("hearsay.raft.map").new(), {}
     local group = require("hearsay.raft").start {
       apply = function(op) if op ~= "nothing" then %s end end, %s
     }
     node.on("change", function(msg)
+      shared.last = msg.body.op
       group:change(msg.body.op)
       return { type = "change_ok", is_served = group:change("nothing") }
     end)
   ]]):format(body, save_and_load
     or "save = function() return state end, load = function(saved) state = saved end"),
-    { nodes = 3, latency = 1, strict = true })
+    { nodes = 3, latency = 1, strict = strict })
   nodes:run(1)
+  return nodes
+end
+
+-- Makes changes at each node of such a script, in a strict run.
+local function serves_with(body, save_and_load)
+  local nodes = start_with(body, save_and_load, true)
   for i = 1, 9 do
     assert.is_true(nodes:ask("n" .. i % 3, { type = "change", op = { i } }).is_served)
   end
@@ -102,7 +111,50 @@ describe("replicas agree", function()
   end)
 end)
 
-describe("a replica with other results", function()
+describe("a replica with other results but the same state", function()
+  for name, case in pairs({
+    ["its id"] = { "state.n = op[1] return node.id" },
+    ["its id, with a map"] = { 'values:set("k" .. op[1], { op[1] }) return node.id', "state = values" },
+    ["a table that handlers change"] = { "return shared" },
+  }) do
+    it("warns once, and goes on: " .. name, function()
+      local nodes = start_with(case[1], case[2], false)
+      for i = 1, 12 do
+        assert.is_true(nodes:ask("n" .. i % 3, { type = "change", op = { i } }).is_served)
+        nodes:run(0.3)
+      end
+      assert.equal(1, select(2, nodes:log("n1"):gsub("`apply` has other results here", "")))
+      assert.not_matches("does not serve", nodes:log("n0") .. nodes:log("n1") .. nodes:log("n2"))
+    end)
+  end
+
+  it("begins a snapshot anew that a comparison of states has interrupted", function()
+    local own = dofile("tests/lua/hearsay/raft/raft_lab.lua")
+    own.SCRIPT = "tests/lua/fixtures/raft_counts.lua"
+    local one, first, second, twos = own.start(3, nil, { sync_time = 20 }), {}, {}, {}
+    for i = 1, 20 do
+      first[i], twos[i] = { 1, lab.command(i, "k" .. i) }, 2
+      second[i] = { 1, lab.command(20 + i, "k" .. i) }
+    end
+    table.insert(second, { 1, false, true })
+    one:append("n1", 1, 0, 0, lab.entries(table.unpack(first)), 20)
+    one:append("n1", 1, 20, 1, lab.entries(table.unpack(second)), 41)
+    one:run(1.5)
+    assert.equal(41, one:look().base)
+    one:restart()
+    one:run(1)
+    assert.same(twos, one:look().counts)
+  end)
+end)
+
+describe("a replica with another state", function()
+  it("stops although its results are the same, if the state is a map", function()
+    local nodes = start_with('values:set("k", node.id == "n2")', "state = values", false)
+    nodes:ask("n0", { type = "change", op = { 1 } })
+    nodes:run(2)
+    assert.matches("does not serve: raft: this node differs", nodes:log("n2"))
+  end)
+
   for _, odd in ipairs({ "n0", "n2" }) do
     it("stops serving, and the others go on: " .. odd, function()
       local nodes = after_changes({ odd = odd }, false)
