@@ -2,9 +2,9 @@
 -- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early.
 --
 -- Results are compared exactly, except that `{}` and `[]` are alike: a list that has been through
--- `load` has the mark of an array, also once it is empty. States are compared without regard to
--- order, since `save` may list the keys of a table as `pairs` gives them. Soon they are compared
--- only at some entries.
+-- `load` has the mark of an array, also once it is empty. A saved state is compared without regard
+-- to order, since `save` may list the keys of a table as `pairs` gives them. But the tables that
+-- `save` only passes on are compared exactly. Soon states are compared only at some entries.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -28,6 +28,7 @@ local SOURCES = {
 ---@field changes integer that were applied in this run
 ---@field period number entries between two comparisons of the state, a power of two
 ---@field note table what a finding tells besides the difference
+---@field caller "apply"|"save"|"load" the function of the script that runs, if any does
 ---@field spies function[] stand in for SOURCES while entries are applied
 ---@field originals function[]
 local Agreement = {}
@@ -41,22 +42,33 @@ local function cut(text)
   return #text > SHOWN and text_parts.at(text, 0, SHOWN) .. ".." or text
 end
 
+-- Notes an input of the script. One of `apply` is a likelier cause than one of `save`, and `load`
+-- may read the clock for a variable that is no part of the state.
+---@param self raft.Agreement
+---@param input string
+---@param place string
+local function note_input(self, input, place)
+  local note = self.note
+  if self.caller == "apply" or self.caller == "save" and note.reader ~= "apply" then
+    note.reader, note.input, note.place = self.caller, input, place
+  end
+end
+
 ---@param state raft.State
 ---@return raft.Agreement
 function agreement.new(state)
-  local self = setmetatable({ state = state, changes = 0, period = 1, note = {}, spies = {},
-    originals = {} }, Agreement)
+  local self = setmetatable({ state = state, changes = 0, period = 1, note = {}, caller = "save",
+    spies = {}, originals = {} }, Agreement)
   for i, source in ipairs(SOURCES) do
     local original = source[1][source[2]]
     self.originals[i], self.spies[i] = original, function(...)
       local caller = debug.getinfo(2, "Sl")
       if caller and caller.currentline > 0 and not caller.source:find("hearsay/raft/") then
-        self.note.input = source[3]
         local file = caller.short_src
         file = utf8.len(file) and file or file:gsub("[\x80-\xff]", "?")
-        self.note.place = ("%s:%d"):format(file, caller.currentline)
+        note_input(self, source[3], ("%s:%d"):format(file, caller.currentline))
       elseif debug.getinfo(1, "t").istailcall then -- Lua keeps no line of `return node.now()`
-        self.note.input, self.note.place = source[3], "a `return`"
+        note_input(self, source[3], "a `return`")
       end
       return original(...)
     end
@@ -85,18 +97,23 @@ function Agreement:__close()
   swap(self.spies, self.originals)
 end
 
--- Calls a function of the script, and reports its error.
----@param fn function
+-- Calls a method of the state, and reports the script's error.
+---@param self raft.Agreement
+---@param caller "save"|"load" what it stands for
+---@param method function
 ---@param ... any
 ---@return boolean? ok nil after a shortage
 ---@return any
-local function try(fn, ...)
+---@return any
+local function try(self, caller, method, ...)
   local shortages = dispatch.shortages()
-  local ok, result = xpcall(fn, dispatch.report_error, ...)
+  self.caller = caller
+  local ok, result, more = xpcall(method, dispatch.report_error, self.state, ...)
+  self.caller = "save"
   if not ok and dispatch.shortages() > shortages then
     return nil, result
   end
-  return ok, result
+  return ok, result, more
 end
 
 -- Replaces the state by its own saved form. If that loses something, this replica then differs from
@@ -105,16 +122,15 @@ end
 ---@param lines string[]
 ---@param sum integer their digest
 local function reload(self, lines, sum)
-  local input, place = self.note.input, self.note.place -- `load` may read the clock
-  local ok, why = try(self.state.restore, self.state, lines)
-  self.note.input, self.note.place, self.note.has_loaded = input, place, true
+  local ok, why = try(self, "load", self.state.restore, lines)
+  self.note.has_loaded = true
   if ok == nil then
     error(why, 0)
   elseif not ok then
     self.period = math.huge
     return
   end
-  local has_saved, again = try(self.state.copy, self.state, 2 * MAX_STATE)
+  local has_saved, again = try(self, "save", self.state.copy, 2 * MAX_STATE)
   if has_saved and again and digest.words(table.concat(again)) ~= sum then
     node.always(false, "raft: `load` gives back the state that `save` has returned",
       cut(lines[1] or "nil"):gsub("\n", ""), "became", (cut(again[1] or "nil"):gsub("\n", "")))
@@ -130,7 +146,7 @@ local function compare_state(self, index)
   if self.period == math.huge or index % self.period ~= 0 and not is_reload_due then
     return
   end
-  local ok, lines = try(self.state.copy, self.state, MAX_STATE)
+  local ok, lines = try(self, "save", self.state.copy, MAX_STATE)
   if not (ok and lines) then
     self.period = ok == nil and 2 * self.period or math.huge
     return
@@ -139,6 +155,10 @@ local function compare_state(self, index)
   local sum = digest.words(text)
   self.note.what, self.note.text = "state", cut(text:sub(1, -2))
   dispatch.replica("the state after entry " .. index, sum, self.note)
+  local has_saved, places, exact = try(self, "save", self.state.exact_digest, lines)
+  if has_saved and places then
+    dispatch.replica(("the tables %x after entry %d"):format(places, index), exact, self.note)
+  end
   self.period = 1
   while self.period * BYTES_AN_ENTRY < #text
     or self.period < MAX_PERIOD and self.period * self.period * EARLY <= count do
@@ -154,6 +174,11 @@ function Agreement:loaded()
   self.note.has_loaded = true
 end
 
+--- Notes that `apply` is called next.
+function Agreement:applying()
+  self.caller = "apply"
+end
+
 --- States what a change has done. Raises if the state is in doubt afterwards.
 ---@param index integer of its entry
 ---@param operation string as JSON
@@ -162,6 +187,7 @@ end
 ---@param is_state_free boolean false while a snapshot reads the state
 function Agreement:applied(index, operation, hash, result, is_state_free)
   local note = self.note
+  self.caller = "save"
   note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
   dispatch.replica("the result of entry " .. index, hash, note)
   self.changes = self.changes + 1

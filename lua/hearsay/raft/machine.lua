@@ -170,6 +170,9 @@ function Machine:change(index, command)
   end
   local operation_hash, operation = assert(digest.value(command[4]))
   local before = self.state:checksum()
+  if self.agreement then
+    self.agreement:applying()
+  end
   local result, err = self:run(copy(command[4]))
   local set, result_hash, text = self.state:checksum() - before, digest_of(result, err)
   if self.agreement then

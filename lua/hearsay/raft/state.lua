@@ -5,6 +5,9 @@ local json = require "hearsay.json"
 local long_json = require "hearsay.raft.long_json"
 local map = require "hearsay.raft.map"
 
+local ONE_PART = 64 << 10 -- bytes; a map of this size has one part, whatever the order of its keys
+local MAX_DEPTH = 3 -- of the tables that `save` makes around those of the state
+
 ---@class raft.State
 ---@field own table has `parts`, `clear` and `add`
 ---@field is_whole boolean whether it stands for `save` and `load`
@@ -65,6 +68,44 @@ function State:digest()
     sum = sum + digest.words(line)
   end
   return sum
+end
+
+-- Finds the tables that two results of `save` share. Returns the sum of the hashes of their paths,
+-- and one of their contents.
+---@param a any
+---@param b any
+---@param path string
+---@param depth integer
+---@return integer places
+---@return integer contents
+local function shared_tables(a, b, path, depth)
+  if type(a) ~= "table" or type(b) ~= "table" or depth > MAX_DEPTH then
+    return 0, 0
+  elseif rawequal(a, b) then
+    return digest.bytes(path), digest.json(path .. long_json(a))
+  end
+  local places, contents = 0, 0
+  for key, value in next, a do
+    if type(key) == "string" then
+      local place, content = shared_tables(value, rawget(b, key), path .. "." .. key, depth + 1)
+      places, contents = places + place, contents + content
+    end
+  end
+  return places, contents
+end
+
+--- A hash in which order counts, of those tables that are the state itself. A table that is made
+--- for saving may have any order, and is left out.
+---@param lines string[] a copy of the state as it is now
+---@return integer? places names the tables; nil if there are none
+---@return integer? hash
+function State:exact_digest(lines)
+  if self.is_map and lines[1] and not lines[2] and #lines[1] < ONE_PART then
+    return 0, digest.json(lines[1])
+  elseif self.is_whole then
+    local places, hash = shared_tables(self.own:parts()(), self.own:parts()(), "state", 0)
+    return places ~= 0 and places or nil, hash
+  end
 end
 
 --- A number that changes with each value that is set in a hearsay.raft.map; else 0.

@@ -8,7 +8,8 @@ local json = require "hearsay.json"
 ---@field operation string
 ---@field what "result"|"state"
 ---@field text string of that
----@field input string? what the script has last read in `apply`, such as "the clock"
+---@field input string? what the script has last read, such as "the clock"
+---@field reader ("apply"|"save")? in which function
 ---@field place string? where it has
 ---@field has_loaded boolean? whether its state has been through `save` and `load`
 
@@ -21,7 +22,7 @@ local QUOTED = 60 -- columns
 local function note_of(statement)
   local note = json.decode(statement.value:match("^%S+ (.*)") or "")
   return type(note) == "table" and note -- or else the simulator had no room to keep it
-    or { entry = tonumber(statement.subject:match("%d+")), operation = "not kept", what = "result",
+    or { entry = tonumber(statement.subject:match("%d+$")), operation = "not kept", what = "result",
       text = "?" }
 end
 
@@ -33,7 +34,8 @@ function replicas.cause(later, earlier)
   local a, b = note_of(later), note_of(earlier)
   local causes, reader = {}, a.input and a or b
   if reader.input then
-    table.insert(causes, ("`apply` reads %s at %s"):format(reader.input, reader.place))
+    table.insert(causes, ("`%s` reads %s at %s"):format(reader.reader or "apply", reader.input,
+      reader.place))
   end
   if a.has_loaded ~= b.has_loaded or a.has_loaded and not causes[1] then
     table.insert(causes, "`save` and `load` lose a part of the state")

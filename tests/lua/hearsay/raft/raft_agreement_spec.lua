@@ -16,7 +16,10 @@ local SCRIPT = [[
       if node.id == p.odd then state.count = state.count + 100 end
       return p.bug == "save" and hidden or state.count
     end,
-    save = function() return state end,
+    save = function()
+      state.saved_at = p.bug == "stamp" and node.now() or nil
+      return state
+    end,
     load = function(saved) state, hidden = saved, 0 end,
   }
   node.on("change", function()
@@ -39,6 +42,7 @@ describe("the simulator", function()
     { "state", 'at entry 2, the operation "up": its state is .*`apply` reads the clock at .*:6' },
     { "result", "at entry 2, .*`apply` reads the clock at a `return`" },
     { "save", "at entry 3, .*its result is 1, and that of n0 is 2.*`save` and `load` lose" },
+    { "stamp", "at entry 2, .*Likely cause: `save` reads the clock at .*:14" },
     { "key", "script error.*It has the key 7" },
     { "typo", "script error.*:9: .*cuont" },
   }) do
@@ -80,7 +84,33 @@ local function serves_with(body, save_and_load)
   end
 end
 
+describe("replicas differ", function()
+  local ORDER = 'node.id == "n2" and { 1, 2 } or { 2, 1 }'
+  for name, case in pairs({
+    ["in the order of a list"] = { "state.list = " .. ORDER },
+    ["in the order of a list that `save` passes on"] = { "state = " .. ORDER,
+      "save = function() return { it = state } end, load = function(saved) state = saved.it end" },
+    ["in the order of a list in a map"] = { 'values:set("k", ' .. ORDER .. ")", "state = values" },
+    ["in which key has which value"] = { "state.a, state.b = table.unpack(" .. ORDER .. ")" },
+  }) do
+    it(name, function()
+      assert.matches("differs from n%d at entry 2, .*its state is .*[12],.*[12]",
+        select(2, pcall(serves_with, case[1], case[2])))
+    end)
+  end
+end)
+
 describe("replicas agree", function()
+  it("if `save` makes a list in any order", function()
+    serves_with("table.insert(state, op[1])", [[
+      save = function()
+        local list = table.move(state, 1, #state, 1, {})
+        table.sort(list, function(a, b) return a ~= b and (a < b) == (node.id == "n0") end)
+        return { list = list }
+      end,
+      load = function(saved) state = saved.list end]])
+  end)
+
   it("if only the texts of their errors differ", function()
     serves_with('return nil, errors.new("abort", ("%s refuses %s"):format(node.id, op))')
   end)
@@ -141,6 +171,8 @@ describe("a replica with other results but the same state", function()
     one:append("n1", 1, 20, 1, lab.entries(table.unpack(second)), 41)
     one:run(1.5)
     assert.equal(41, one:look().base)
+    one:append("n1", 1, 41, 1, nil, 41)
+    one:run(0.1)
     one:restart()
     one:run(1)
     assert.same(twos, one:look().counts)
