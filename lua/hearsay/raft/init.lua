@@ -93,6 +93,8 @@ Server.__index = Server
 
 local raft = {}
 
+local has_group = false
+
 local OPTIONS = {
   apply = { "function", needed = true },
   save = { "function" },
@@ -169,6 +171,11 @@ function raft.start(options)
 end
 
 function Server:open()
+  if has_group then
+    error("raft.start was called twice, but a node can have only one group. Keep both states in "
+      .. "it, and let each operation say which it changes", 0)
+  end
+  has_group = true
   self.id, self.ids, self.quorum = node.id, node.ids, #node.ids // 2 + 1
   self.log = log.open(self.options.durable)
   self.term, self.vote, self.commit = self.log.term, self.log.vote, self.log.snapshot.index

@@ -199,6 +199,14 @@ describe("a replica with another state", function()
 end)
 
 describe("a server", function()
+  it("refuses a second group, and says what to do", function()
+    assert.matches("raft.start was called twice.*Keep both", select(2, pcall(testing.start, [[
+      for _ = 1, 2 do
+        require("hearsay.raft").start { apply = print, save = print, load = print }
+      end
+    ]], { nodes = 1 })))
+  end)
+
   it("says that it does not serve while it has no leader, or cannot write", function()
     local nodes = testing.start(lab.SCRIPT,
       { nodes = 3, args = { durable = true }, strict = false })
