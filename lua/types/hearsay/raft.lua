@@ -46,8 +46,8 @@
 ---
 ---Replicas must not differ. The simulator compares their results and states, and tries `save` and
 ---`load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
----compare checksums of their results, and one that differs stops serving. A node that runs out of
----memory in `apply` stops too, and tries again from its last snapshot.
+---compare checksums: other results cause a warning, and a node with another state stops serving. A
+---node that runs out of memory in `apply` stops too, and tries again from its last snapshot.
 ---
 ---`save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
 ---such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
@@ -65,7 +65,7 @@
 ---    log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 ---    machine      applies the log to the state, with sessions against duplicates
 ---    state        the script's state as text, with snapshot_text for its way to and from the log
----    checksums    compares what replicas have applied
+---    checksums    compares what replicas have applied, with state_checks for whole states
 ---    facts        the invariants for the simulator, with agreement for results and states
 ---    timing       the time-outs
 ---    status       the node's log and measures

@@ -144,7 +144,8 @@ end)
 describe("a replica with other results but the same state", function()
   for name, case in pairs({
     ["its id"] = { "state.n = op[1] return node.id" },
-    ["its id, with a map"] = { 'values:set("k" .. op[1], { op[1] }) return node.id', "state = values" },
+    ["its id, with a map"] = { 'values:set("k" .. op[1], { op[1] }) return node.id',
+      "state = values" },
     ["a table that handlers change"] = { "return shared" },
   }) do
     it("warns once, and goes on: " .. name, function()
