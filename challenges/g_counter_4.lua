@@ -9,12 +9,11 @@
 -- answered at once. A read lags by a window or two.
 --
 -- Without `durable`, a killed node loses the adds of its last window, which it had not sent yet.
--- The others still have its old count. So it continues under a new name.
+-- The others still have its old count. So the library gives each life of a node a new name.
 
 local durable = require "hearsay.durable"
 local g_counter = require "hearsay.crdt.g_counter"
 local gossip = require "hearsay.crdt.gossip"
-local ids = require "hearsay.ids"
 local node = require "hearsay"
 local pn_counter = require "hearsay.crdt.pn_counter"
 
@@ -26,16 +25,11 @@ local parameters = node.parameters({
 
 local total = (parameters.negative and pn_counter or g_counter).new()
 local store = parameters.durable and durable.replica("counter.log", total)
-local replica -- name under which this run of the node counts
 
 gossip.start(total, { window = parameters.window })
 
-node.on_init(function()
-  replica = ids.counter()
-end)
-
 node.on("add", { delta = "integer" }, function(msg)
-  local ok, err = total:add(replica, msg.body.delta)
+  local ok, err = total:add(msg.body.delta)
   if ok and store then
     store:save()
   end

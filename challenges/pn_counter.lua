@@ -6,7 +6,6 @@
 
 local durable = require "hearsay.durable"
 local gossip = require "hearsay.crdt.gossip"
-local ids = require "hearsay.ids"
 local node = require "hearsay"
 local pn_counter = require "hearsay.crdt.pn_counter"
 
@@ -17,16 +16,11 @@ local parameters = node.parameters({
 
 local total = pn_counter.new()
 local store = parameters.durable and durable.replica("counter.log", total)
-local replica -- name under which this run of the node counts
 
 gossip.start(total, { window = parameters.window })
 
-node.on_init(function()
-  replica = ids.counter()
-end)
-
 node.on("add", { delta = "integer" }, function(msg)
-  local ok, err = total:add(replica, msg.body.delta)
+  local ok, err = total:add(msg.body.delta)
   if ok and store then
     store:save()
   end
