@@ -148,12 +148,16 @@ local function sync_state(self)
 end
 
 --- Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
---- whole state, which suits counters and registers. hearsay.crdt.gossip then sends only states
---- that are on disk. Call it in the script's main part.
+--- whole state, which suits counters and registers; a map writes only its changes.
+--- hearsay.crdt.gossip then sends only states that are on disk. Call it in the script's main part.
 ---@param file string the name of its log
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica)
+  local class = getmetatable(replica)
+  if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
+    return require("hearsay.crdt.map_disk").start(file, replica) --[[@as hearsay.durable.Replica]]
+  end
   local self = setmetatable({ replica = replica, appends = 0, synced_appends = 0 }, Replica)
   synced_text[replica] = function() return self.synced end
   node.on_init(function()

@@ -24,8 +24,10 @@ Sending.__index = Sending
 ---@field transfer integer
 ---@field arrivals hearsay.arrivals.Arrivals
 
---- Gets the next items of a list. `from` items came before; `is_last` ends the list.
----@alias hearsay.transfer.Receive fun(src: string, items: any[], from: integer, is_last: boolean)
+--- Gets the next items of a list. `from` items came before; `is_last` ends the list. `at` is the
+--- sender's clock when it sent the message that has just arrived.
+---@alias hearsay.transfer.Receive
+---| fun(src: string, items: any[], from: integer, is_last: boolean, at: number)
 
 ---@class hearsay.transfer.Transfers
 ---@field name string
@@ -95,7 +97,7 @@ local function take_part(self, src, body, receive)
   node.send(src, { type = own.types[self.name .. "_ack"], transfer = body.transfer,
     got = list.arrivals.got, stamp = body.stamp })
   if #news > 0 then
-    receive(src, news, from, list.arrivals.got == body.total)
+    receive(src, news, from, list.arrivals.got == body.total, body.stamp)
   end
 end
 
@@ -122,6 +124,15 @@ end
 ---@return boolean
 function Transfers:is_busy(id)
   return self.sending[id] ~= nil
+end
+
+--- Gives up the list that is on its way to a peer, if there is one.
+---@param id string
+function Transfers:cancel(id)
+  if self.sending[id] then
+    channel.stop(self.sending[id])
+    self.sending[id] = nil
+  end
 end
 
 --- Begins to send a list to a peer that is not busy.

@@ -11,6 +11,7 @@
 -- number. So node.id is no safe name for a replica, and `add` warns of it.
 -- @module hearsay.crdt.g_counter
 
+local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
 local malformed = require "hearsay.malformed"
@@ -50,7 +51,11 @@ function GCounter:add(...)
   elseif value > math.maxinteger - delta then
     return nil, errors.new("abort", ("%d and %d do not fit 64 bits"):format(value, delta))
   end
-  return { [id] = self.vector:advance(id, delta) }
+  local change = { [id] = self.vector:advance(id, delta) }
+  if self.changes then
+    self.changes:report(value + delta, value)
+  end
+  return change
 end
 
 --- Returns the sum of all replicas.
@@ -93,7 +98,18 @@ function GCounter:merge(state)
     expect.object(self, "merge")
     return nil, err
   end
-  return self.vector:merge(state)
+  local old = self.changes and self:value()
+  local is_changed = self.vector:merge(state)
+  if self.changes then
+    self.changes:report(self:value(), old)
+  end
+  return is_changed
+end
+
+--- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
+-- @tparam fun(value:integer,old:integer) fn
+function GCounter:on_change(fn)
+  self.changes = changes.listen(self.changes, fn, changes.new_and_old)
 end
 
 return g_counter

@@ -5,6 +5,7 @@
 -- O(state), and `state` sorts: O(n log(n)).
 -- @module hearsay.crdt.g_set
 
+local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
@@ -24,12 +25,22 @@ function g_set.new(...)
   return setmetatable({ elements = seen.new() }, GSet)
 end
 
+local function look_for_news(self)
+  if self.looks then
+    for _, look in ipairs(self.looks) do
+      look()
+    end
+  end
+end
+
 --- Adds an element.
 -- @param element
 -- @treturn boolean whether it is new
 function GSet:add(element)
   nesting.check(element)
-  return self.elements:add(element)
+  local is_new = self.elements:add(element)
+  look_for_news(self)
+  return is_new
 end
 
 --- Whether the set has an element.
@@ -70,7 +81,16 @@ function GSet:merge(state)
     expect.object(self, "merge")
     return malformed("g_set", "an array of elements", state)
   end
-  return self.elements:merge(state) > 0
+  local is_changed = self.elements:merge(state) > 0
+  look_for_news(self)
+  return is_changed
+end
+
+--- Calls a function for each new element, within 50 ms. hearsay.crdt says how callbacks run.
+-- @tparam fun(element:any) fn
+function GSet:on_change(fn)
+  self.looks = self.looks or {}
+  table.insert(self.looks, changes.follow(function() return self.elements end, fn))
 end
 
 old_names.fields(GSet, "g_set", { "version", "since" })

@@ -15,6 +15,8 @@
 -- Cost: n messages a window while things change, more if the changes do not fit one, and none when
 -- nothing is new. A replica other than a g_set encodes its whole state once a window.
 --
+-- A map has messages of its own, which hearsay.crdt.map describes.
+--
 -- Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
 -- the others have heard from it. Changes that it had sent to nobody are lost.
 -- @module hearsay.crdt.gossip
@@ -28,6 +30,8 @@ local OPTIONS = {
   window = { "number", default = 1, above = 0, finite = true },
 }
 
+local MAP_WINDOW = 0.1 -- seconds
+
 local Gossip = {}
 Gossip.__index = Gossip
 
@@ -37,14 +41,21 @@ local gossip = {}
 -- @param replica an object of hearsay.crdt, or any other with `state()` and `merge(state)` like
 --   theirs
 -- @tparam[opt] table options
--- @tparam[opt=1] number options.window seconds from one message of a node to the next
+-- @tparam[opt=1] number options.window seconds from one message of a node to the next. For a map
+--   the default is 0.1
 -- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
 --   own
 -- @raise on unknown options, or an option out of its range
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
     and replica.state and replica.merge, "a replica with the methods state and merge", replica)
-  options = take_options("gossip.start", OPTIONS, options or {})
+  local given, class = options or {}, getmetatable(replica)
+  local class_name = type(class) == "table" and rawget(class, "__name")
+  options = take_options("gossip.start", OPTIONS, given)
+  if class_name == "hearsay.map" then
+    require("hearsay.crdt.map_sync").start(replica, options.name, given.window or MAP_WINDOW)
+    return
+  end
   local self = setmetatable({
     peers = {}, -- by node id, and as a list: the ring from the next node on
     turn = 0, -- place in the ring of the node that got the last message
@@ -53,9 +64,7 @@ function gossip.start(replica, options)
     self:make_ring()
     node.every(options.window, function() self:run_turn() end)
   end)
-  local class = getmetatable(replica)
-  local is_g_set = type(class) == "table" and rawget(class, "__name") == "hearsay.g_set"
-  if is_g_set and replica.merge == class.merge then
+  if class_name == "hearsay.g_set" and replica.merge == class.merge then
     self.sender = require("hearsay.crdt.elements").start(replica.elements, options.name,
       options.window)
   else

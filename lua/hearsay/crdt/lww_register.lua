@@ -10,6 +10,7 @@
 -- no value until a peer's state arrives, so an older value may beat its write. All calls are O(1).
 -- @module hearsay.crdt.lww_register
 
+local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
@@ -19,6 +20,8 @@ local replica = require "hearsay.crdt.replica"
 ---@class hearsay.crdt.lww_register.Register
 ---@field content any
 ---@field stamp table?
+---@field changes? hearsay.crdt.changes.Changes
+---@field text? string the value as JSON, if there are callbacks
 local Register = { __name = "hearsay.lww_register" }
 Register.__index = Register
 
@@ -41,7 +44,11 @@ function Register:take(value, stamp)
   local is_later = order > 0
     or order == 0 and json.encode(value, true) > json.encode(self.content, true)
   if is_later then
-    self.content, self.stamp = value, stamp
+    local old, text = self.text, self.changes and json.encode(value, true)
+    self.content, self.stamp, self.text = value, stamp, text
+    if self.changes then
+      self.changes:report(text, old)
+    end
   end
   return is_later
 end
@@ -88,6 +95,15 @@ function Register:merge(state)
     return nil, err
   end
   return self:take(state.value, stamp)
+end
+
+--- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
+---@param fn fun(value: any, old: any)
+function Register:on_change(fn)
+  self.changes = changes.listen(self.changes, fn, function(_, new, old)
+    return json.decode(new, false, true), old and (json.decode(old, false, true))
+  end)
+  self.text = self.stamp and json.encode(self.content, true)
 end
 
 return lww_register

@@ -18,6 +18,7 @@
 -- `has` are O(1), `merge` is O(n), and `state` sorts: O(n log(n)).
 -- @module hearsay.crdt.or_set
 
+local changes = require "hearsay.crdt.changes"
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
@@ -30,6 +31,7 @@ local version_vector = require "hearsay.clock.version_vector"
 ---@class hearsay.crdt.or_set.ORSet
 ---@field seen hearsay.clock.version_vector.Vector
 ---@field entries hearsay.crdt.or_set.Entries by the JSON text of the element
+---@field changes? hearsay.crdt.changes.Changes
 local ORSet = { __name = "hearsay.or_set" }
 ORSet.__index = ORSet
 
@@ -71,6 +73,10 @@ function ORSet:add(...)
   end
   local is_new = self.entries[text] == nil
   self.entries[text] = { element = element, dots = { [id] = number } } -- replaces all seen dots
+  if self.changes then
+    self.changes:note(text, true, not is_new)
+    self.changes:deliver()
+  end
   return is_new
 end
 
@@ -83,6 +89,10 @@ function ORSet:remove(element)
   end
   local was_there = self:has(element)
   self.entries[text_of(element)] = nil
+  if self.changes then
+    self.changes:note(text_of(element), false, was_there)
+    self.changes:deliver()
+  end
   return was_there
 end
 
@@ -203,7 +213,25 @@ function ORSet:merge(state)
     end
   end
   self.entries = merged
-  return self.seen:merge(state.seen) or is_removed -- a new dot also changes the vector
+  local is_changed = self.seen:merge(state.seen) or is_removed -- a new dot also changes the vector
+  if self.changes and is_changed then
+    for _, text in ipairs(sorted.keys(ours)) do
+      self.changes:note(text, merged[text] ~= nil, true)
+    end
+    for _, text in ipairs(sorted.keys(merged)) do
+      self.changes:note(text, true, ours[text] ~= nil)
+    end
+    self.changes:deliver()
+  end
+  return is_changed
+end
+
+--- Calls a function for each element that comes or goes. hearsay.crdt says how callbacks run.
+---@param fn fun(element: any, is_present: boolean)
+function ORSet:on_change(fn)
+  self.changes = changes.listen(self.changes, fn, function(text, is_present)
+    return json.decode(text, false, true), is_present
+  end)
 end
 
 return or_set

@@ -8,6 +8,7 @@
 -- away. With a single count nobody could tell which of two values is the later one.
 -- @module hearsay.crdt.pn_counter
 
+local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
 local g_counter = require "hearsay.crdt.g_counter"
@@ -41,9 +42,12 @@ function PNCounter:add(...)
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
+  local old = self.changes and self:value()
   local change, err = (delta < 0 and self.minus or self.plus):add(id, math.abs(delta))
   if not change then
     return nil, err
+  elseif self.changes then
+    self.changes:report(self:value(), old)
   end
   return delta < 0 and { p = {}, n = change } or { p = change, n = {} }
 end
@@ -78,8 +82,18 @@ function PNCounter:merge(state)
     expect.object(self, "merge")
     return malformed("pn_counter", "an object with p and n, the counts of replicas", state)
   end
+  local old = self.changes and self:value()
   local is_up, is_down = self.plus:merge(state.p), self.minus:merge(state.n)
+  if self.changes then
+    self.changes:report(self:value(), old)
+  end
   return is_up or is_down
+end
+
+--- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
+-- @tparam fun(value:integer,old:integer) fn
+function PNCounter:on_change(fn)
+  self.changes = changes.listen(self.changes, fn, changes.new_and_old)
 end
 
 return pn_counter

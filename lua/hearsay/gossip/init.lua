@@ -60,8 +60,14 @@ local gossip = {}
 --   is a second name for it, until you store something there that is no list of nodes
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
+-- @tfield fun(self:spread,fn:function) on_change calls `fn(value)` once for each further value,
+--   from a client, a peer or the disk, within 50 ms and in order. `fn` may wait or fail
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
 --   the option `topology` is "given". A message of the type topology gets there without this call
+
+local function on_change(spread, fn)
+  require("hearsay.crdt.changes").follow(function() return spread.values end, fn)
+end
 
 -- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread
 -- the values from the disk again.
@@ -131,6 +137,7 @@ function gossip.start(options)
     error("gossip.start: the policy's start must return a table with values and a method add", 2)
   end
   spread.sends_to_all = policy.sends_to_all
+  spread.on_change = spread.on_change or on_change
   if type(options.policy) == "string" then
     dispatch.declare("policy", name or options.policy)
   end

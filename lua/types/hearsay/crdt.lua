@@ -9,6 +9,7 @@
 ---    pn_counter    counts up and down; two g_counters
 ---    lww_register  one value; the last write wins
 ---    or_set        a set with add and remove; an add wins over a concurrent remove
+---    map           keys with values, counters or sets; entries can be removed, and can expire
 ---
 ---Each type is a module of this folder with `new()`. Its objects have `value()`, functions that
 ---change them, and these two, with which nodes share them:
@@ -19,9 +20,15 @@
 ---
 ---A change is made by a *replica*. The library names it after the node and this life of it, such as
 ---"n1@5c1e07a9b2d4", so a restart loses nothing that another node has heard of. Each life that
----changed an object leaves its name and one number in the state. You may name the replica yourself,
----in front of the other argument. Such a name must be new after a restart, unless hearsay.durable
----stores the object.
+---changed an object leaves its name and one number in the state. Except in a map, you may name the
+---replica yourself, in front of the other argument. Such a name must be new after a restart, unless
+---hearsay.durable stores the object.
+---
+---`on_change(fn)` calls a function after each change of the value, by this node or another. A merge
+---or a write that leaves the value as it was calls nothing, and one merge may bring several changes
+---as one. Callbacks run one at a time, in order, in a task of their own. They may wait, and may
+---change the object. An error in one is logged, and stops nothing. While more than 1,000 changes
+---wait for a slow callback, further ones to the same key or element are joined.
 ---
 ---`hearsay.crdt.gossip` sends the states. Messages may be lost, late or duplicated: merging is
 ---associative, commutative and idempotent, and no merge undoes a change.

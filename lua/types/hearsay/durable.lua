@@ -26,8 +26,8 @@ local durable = {}
 function durable.set(file, values, insert, on_load) end
 
 ---Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
----whole state, which suits counters and registers. hearsay.crdt.gossip then sends only states
----that are on disk. Call it in the script's main part.
+---whole state, which suits counters and registers; a map writes only its changes.
+---hearsay.crdt.gossip then sends only states that are on disk. Call it in the script's main part.
 ---@param file string the name of its log
 ---@param replica table
 ---@return hearsay.durable.Replica

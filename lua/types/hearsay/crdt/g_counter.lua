@@ -48,4 +48,8 @@ function a_g_counter:state() end
 ---@return hearsay.errors.err|nil # malformed_request; nothing is changed
 function a_g_counter:merge(state) end
 
+---Calls a function after each change of the value. hearsay.crdt says how callbacks run.
+---@param fn fun(value:integer,old:integer)
+function a_g_counter:on_change(fn) end
+
 return g_counter

@@ -40,4 +40,8 @@ function a_g_set:state() end
 ---@return hearsay.errors.err|nil # malformed_request
 function a_g_set:merge(state) end
 
+---Calls a function for each new element, within 50 ms. hearsay.crdt says how callbacks run.
+---@param fn fun(element:any)
+function a_g_set:on_change(fn) end
+
 return g_set

@@ -18,13 +18,15 @@
 ---Cost: n messages a window while things change, more if the changes do not fit one, and none when
 ---nothing is new. A replica other than a g_set encodes its whole state once a window.
 ---
+---A map has messages of its own, which hearsay.crdt.map describes.
+---
 ---Survives loss, duplication, reordering, pauses and partitions. A restarted node gets back what
 ---the others have heard from it. Changes that it had sent to nobody are lost.
 ---@class hearsay.crdt.gossip
 local gossip = {}
 
 ---@class hearsay.crdt.gossip.start.options
----@field window? number (default 1) seconds from one message of a node to the next
+---@field window? number (default 1) seconds from one message of a node to the next. For a map the default is 0.1
 ---@field name? string (default "state") type of the messages; each replica of a script needs its own
 
 ---Starts to share a replica. Call in the script's main part.

@@ -40,4 +40,8 @@ function a_register:state() end
 ---@return hearsay.errors.err? # malformed_request
 function a_register:merge(state) end
 
+---Calls a function after each change of the value. hearsay.crdt says how callbacks run.
+---@param fn fun(value: any, old: any)
+function a_register:on_change(fn) end
+
 return lww_register

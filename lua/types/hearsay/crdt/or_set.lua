@@ -60,4 +60,8 @@ function a_or_set:state() end
 ---@return hearsay.errors.err? # malformed_request
 function a_or_set:merge(state) end
 
+---Calls a function for each element that comes or goes. hearsay.crdt says how callbacks run.
+---@param fn fun(element: any, is_present: boolean)
+function a_or_set:on_change(fn) end
+
 return or_set

@@ -40,4 +40,8 @@ function a_pn_counter:state() end
 ---@return hearsay.errors.err|nil # malformed_request; nothing is changed
 function a_pn_counter:merge(state) end
 
+---Calls a function after each change of the value. hearsay.crdt says how callbacks run.
+---@param fn fun(value:integer,old:integer)
+function a_pn_counter:on_change(fn) end
+
 return pn_counter

@@ -1,0 +1,152 @@
+--- Calls a script's functions after changes, for `on_change`.
+---
+--- In a node they run in one task of their own, in the order of the changes. So an error or a wait
+--- in one cannot reach the code that made the change. In plain Lua they run at once, after it.
+
+local scope = require "hearsay.scope"
+
+local MAX_EXACT = 1000 -- waiting changes; beyond that, those of one key are joined
+local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
+
+--- `old` and `new` are comparable with ==, and nil stands for no value.
+---@alias hearsay.crdt.changes.Change { key: string, old: any, new: any, place: integer }
+
+---@class hearsay.crdt.changes.Changes
+---@field arguments fun(key: string, new: any, old: any): ... of a callback
+---@field callbacks function[]
+---@field queue table<integer, hearsay.crdt.changes.Change?> from `first` to `last`, with holes
+---@field first integer
+---@field last integer
+---@field latest table<string, hearsay.crdt.changes.Change?> the last waiting change of each key
+---@field is_running? boolean
+local Changes = {}
+Changes.__index = Changes
+
+local changes = {}
+
+---@param fn any
+local function check_function(fn)
+  if type(fn) ~= "function" then
+    error("on_change: expected a function, got " .. type(fn), 4)
+  end
+end
+
+---@param fn function
+---@param ... any
+local function call(fn, ...)
+  local dispatch = package.loaded["hearsay.dispatch"]
+  if dispatch then
+    xpcall(fn, dispatch.report_error, ...)
+  else
+    fn(...)
+  end
+end
+
+--- Adds a callback.
+---@param self hearsay.crdt.changes.Changes? those of the object so far
+---@param fn function
+---@param arguments fun(key: string, new: any, old: any): ...
+---@return hearsay.crdt.changes.Changes
+function changes.listen(self, fn, arguments)
+  check_function(fn)
+  self = self or setmetatable({ arguments = arguments, callbacks = {}, queue = {}, first = 1,
+    last = 0, latest = {} }, Changes)
+  table.insert(self.callbacks, fn)
+  return self
+end
+
+--- The arguments for an object with one plain value.
+---@param _ string
+---@param new any
+---@param old any
+---@return any, any
+function changes.new_and_old(_, new, old)
+  return new, old
+end
+
+--- Notes a change, unless the values are equal. Call `deliver` once the object is consistent.
+---@param key string
+---@param new any
+---@param old any
+function Changes:note(key, new, old)
+  local waiting = self.latest[key]
+  if new == old then
+    return
+  elseif waiting and self.last - self.first >= MAX_EXACT then
+    waiting.new = new
+    if new == waiting.old then
+      self.queue[waiting.place], self.latest[key] = nil, nil
+    end
+    return
+  end
+  local change = { key = key, old = old, new = new, place = self.last + 1 }
+  self.queue[change.place], self.latest[key], self.last = change, change, change.place
+end
+
+---@param self hearsay.crdt.changes.Changes
+local function run(self)
+  local _ <close> = scope.on_exit(function() self.is_running = false end)
+  self.is_running = true
+  while self.first <= self.last do
+    local change = self.queue[self.first]
+    self.queue[self.first], self.first = nil, self.first + 1
+    if change then
+      if self.latest[change.key] == change then
+        self.latest[change.key] = nil
+      end
+      for _, fn in ipairs(self.callbacks) do
+        call(fn, self.arguments(change.key, change.new, change.old))
+      end
+    end
+  end
+  self.queue, self.latest = {}, {} -- they do not shrink by themselves
+end
+
+--- Has the callbacks called for the noted changes.
+function Changes:deliver()
+  local node = package.loaded["hearsay.dispatch"] and require "hearsay"
+  if self.is_running or self.first > self.last then
+    return
+  elseif node then
+    self.is_running = pcall(node.spawn, run, self) -- without a free task, the next change tries
+  else
+    run(self)
+  end
+end
+
+--- Notes and delivers a change of an object with one value.
+---@param new any
+---@param old any
+function Changes:report(new, old)
+  self:note("", new, old)
+  self:deliver()
+end
+
+--- Calls a function for each further value of a list that only grows, such as a set of
+--- hearsay.seen. The list is its own queue. A node looks at it with a timer, since any code may add
+--- to it.
+---@param get_values fun(): any
+---@param fn function
+---@return function look calls it now for the new values. Plain Lua has no timer, and must use this
+function changes.follow(get_values, fn)
+  check_function(fn)
+  local done, is_running = #get_values(), false
+  local function look()
+    if is_running or done >= #get_values() then
+      return
+    end
+    local _ <close> = scope.on_exit(function() is_running = false end)
+    is_running = true
+    while done < #get_values() do
+      done = done + 1
+      call(fn, get_values()[done])
+    end
+  end
+  if not package.loaded["hearsay.dispatch"] then
+    return look
+  end
+  require("hearsay").every(POLL, look)
+  return function() end
+end
+
+return changes

@@ -1,0 +1,485 @@
+--- A replicated map from strings to values, counters and sets. Entries can be removed, and can
+--- expire. hearsay.crdt describes what all types have in common.
+--
+--     local node = require "hearsay"
+--     local shop = require("hearsay.crdt.map").new()
+--     require("hearsay.crdt.gossip").start(shop)
+--
+--     shop:on_change(function(key, value) print(key, value) end)
+--
+--     node.on_init(function()
+--       shop:put("motd", { text = "Hello" })
+--       shop:increment("visits")
+--       shop:add("tills", node.id, { ttl = 5 })  -- gone after 5 s, unless it is added again
+--       shop:get("visits")                       -- 1
+--       shop:remove("motd")
+--     end)
+--
+-- Every node reads and changes its own copy without waiting. A node sees a change only together
+-- with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
+-- to `durable.replica`, and call `save` before you answer a client.
+--
+-- **Concurrent changes.** The first write decides the kind of a key, until the key is removed.
+--
+--     put, put             the later one by the writers' wall clocks wins
+--     increment, increment both count
+--     add, discard         the add wins
+--     a write, remove      the write stays. A counter keeps the whole share of the writing node
+--     two kinds            a set hides a counter, and both hide a value; each node logs a warning.
+--                          The next write drops what is hidden
+--
+-- **Time to live.** A write with `ttl` expires after that many seconds. Its owner keeps it alive by
+-- writing it again, or with `renew`. Nodes tell each other the time that is left, and count it down
+-- on their own clocks, so no clocks need to agree. A copy lasts longer by the delay of its message.
+-- An expired write never returns; a later one makes the entry anew. A durable node measures the
+-- time for which it was down with its wall clock.
+--
+-- **Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
+-- Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
+-- at a time, and gets what it lacks. hearsay.flow bounds all messages, also with large values.
+--
+-- **Memory and disk** follow the live entries. Beside them there remain:
+--
+--   - the latest removals: at most 256, and one more for every two values, shares or elements
+--   - a counter's share of each life of a node that has changed it, until the key is removed
+--   - a value that has lost against a concurrent one, until the next write to its key
+--   - a name and a number for each life that wrote something which is still there. Other lives are
+--     forgotten once all nodes have been up and in contact for about a minute. After that, a node
+--     that starts from an older backup can bring back entries of theirs
+--
+-- Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,
+-- for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,
+-- A. Shoker, Join Decompositions for Efficient Synchronization of CRDTs after a Network Partition,
+-- 2016, for repair that a digest drives.
+-- @module hearsay.crdt.map
+
+local brief = require "hearsay.brief"
+local changes = require "hearsay.crdt.changes"
+local errors = require "hearsay.errors"
+local json = require "hearsay.json"
+local malformed = require "hearsay.malformed"
+local map_delta = require "hearsay.crdt.map_delta"
+local map_store = require "hearsay.crdt.map_store"
+local nesting = require "hearsay.nesting"
+local replica = require "hearsay.crdt.replica"
+local sorted = require "hearsay.sorted"
+local take_options = require "hearsay.take_options"
+
+local VALUE, COUNTER, SET = map_store.VALUE, map_store.COUNTER, map_store.SET
+local KIND_NAMES = { "a value", "a counter", "a set" }
+local MAX_COUNT = 1 << 53
+local MAX_TTL = 1e9 -- seconds
+local MAX_WARNINGS = 10
+local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the next
+
+---@class hearsay.crdt.map.Map
+---@field store hearsay.crdt.map_store.Store
+---@field node? table nil in plain Lua
+---@field name? string of its replica, if the script has chosen one
+---@field changes? hearsay.crdt.changes.Changes
+---@field touched string[] the keys that the running change has touched, if there are callbacks
+---@field olds table<string, string|false> their values before it
+---@field timer? table for expiry
+---@field disk? hearsay.crdt.map_disk.Disk
+local Map = { __name = "hearsay.map" }
+Map.__index = Map
+
+local map = {}
+
+--- Makes an empty map. `hearsay.crdt.gossip` shares it.
+---@param options? { replica: string? } `replica` names the writer outside a node. The name must be
+---   new for each map
+---@return hearsay.crdt.map.Map
+function map.new(options)
+  options = take_options("map.new", { replica = { "string" } }, options or {})
+  local node = package.loaded["hearsay.dispatch"] and require "hearsay"
+  local store, warnings = map_store.new(), 0
+  function store.on_conflict(key)
+    warnings = warnings + 1
+    if node and warnings <= MAX_WARNINGS then
+      node.log("hearsay: warning map: nodes have written different kinds to the key %s at the same "
+        .. "time. It is now %s", brief(key), KIND_NAMES[store:kind_of(key)])
+    end
+  end
+  return setmetatable({ store = store, node = node, name = options.replica, touched = {},
+    olds = {} }, Map)
+end
+
+---@param self hearsay.crdt.map.Map
+---@return number
+local function now(self)
+  return self.node and self.node.now() or os.time()
+end
+
+local expire
+
+-- Ends a change: reports it, and sees to it that entries expire without a read.
+---@param self hearsay.crdt.map.Map
+local function finish(self)
+  if self.node and not self.timer and self.store.deadlines.live > 0 then
+    self.timer = self.node.every(EXPIRY_PERIOD, function() expire(self) end)
+  end
+  if self.changes and self.touched[1] then
+    local touched, olds = self.touched, self.olds
+    self.touched, self.olds = {}, {}
+    for _, key in ipairs(touched) do
+      self.changes:note(key, self.store:text_of(key), olds[key] or nil)
+    end
+    self.changes:deliver()
+  end
+end
+
+---@param self hearsay.crdt.map.Map
+function expire(self)
+  if self.store.deadlines.live > 0 then
+    self.store:expire(now(self))
+    finish(self)
+  elseif self.timer then
+    self.timer:cancel()
+    self.timer = nil
+  end
+end
+
+-- Begins a method that has a key. This and the next checks raise at the script's line.
+---@param self hearsay.crdt.map.Map
+---@param method string
+---@param key any
+local function begin(self, method, key)
+  if getmetatable(self) ~= Map then
+    error(("map.%s: expected its map, so call it with a colon"):format(method), 3)
+  elseif type(key) ~= "string" or not utf8.len(key) then
+    error(("map.%s: expected a key, a string of UTF-8, got %s"):format(method,
+      type(key) == "string" and "other bytes" or type(key)), 3)
+  end
+  expire(self)
+end
+
+---@param method string
+---@param value any
+---@return string
+local function encode(method, value)
+  local ok, text = pcall(json.encode, value, true)
+  if not ok then
+    error(("map.%s: expected a JSON value: %s"):format(method, text), 3)
+  end
+  nesting.check(value)
+  return text
+end
+
+---@param text string?
+---@return any
+local function decode(text)
+  return text and (json.decode(text, false, true))
+end
+
+---@param self hearsay.crdt.map.Map
+---@param method string
+---@param options any
+---@return number|false
+local function deadline(self, method, options)
+  if options == nil then
+    return false
+  end
+  local first = type(options) == "table" and next(options)
+  if first ~= nil and (first ~= "ttl" or next(options, first) ~= nil) then
+    error(("map.%s: expected options such as { ttl = 5 }, got %s"):format(method,
+      brief(options)), 3)
+  end
+  local ttl = options.ttl
+  if ttl ~= nil and not (type(ttl) == "number" and ttl > 0 and ttl <= MAX_TTL) then
+    error(("map.%s: ttl must be seconds above 0, up to 10^9, got %s"):format(method, brief(ttl)), 3)
+  end
+  return ttl ~= nil and now(self) + ttl
+end
+
+---@param self hearsay.crdt.map.Map
+---@param method string
+---@return string
+local function writer(self, method)
+  if not self.name and not (self.node and rawget(self.node, "id")) then
+    error(("map.%s: a node can change a map only after init, so use node.on_init. Outside a node, "
+      .. "give map.new a replica"):format(method), 3)
+  end
+  return self.name or replica.life()
+end
+
+-- Another node may have chosen the kind, so this is an error for the client.
+---@param self hearsay.crdt.map.Map
+---@param method string
+---@param key string
+---@param kind integer
+local function check_kind(self, method, key, kind)
+  local found = self.store:kind_of(key)
+  if found and found ~= kind then
+    error(errors.new("precondition_failed", ("map.%s: the key %s holds %s, not %s; remove it first")
+      :format(method, brief(key), KIND_NAMES[found], KIND_NAMES[kind])), 0)
+  end
+end
+
+-- Removes some cells, and those of the key that its kind hides.
+---@param self hearsay.crdt.map.Map
+---@param name string of the writer
+---@param key string
+---@param cells hearsay.crdt.map_store.Cell[]
+local function remove_cells(self, name, key, cells)
+  local store = self.store
+  for hidden = VALUE, (store:kind_of(key) or VALUE) - 1 do
+    store:collect(cells, key, hidden)
+  end
+  for _, cell in ipairs(cells) do
+    store:remove(store:life(name), cell)
+  end
+end
+
+---@param self hearsay.crdt.map.Map
+---@param name string of the writer
+---@param key string
+---@param kind integer
+---@param text string
+---@param expires_at number|false
+---@param time? integer default: now, for a value
+local function write(self, name, key, kind, text, expires_at, time)
+  local life = self.store:life(name)
+  time = time or kind ~= VALUE and 0
+    or math.floor((self.node and self.node.wall_time() or os.time()) * 1000)
+  self.store:insert({ life = life, number = life.count + 1, key = key, kind = kind, text = text,
+    time = time, expires_at = expires_at, next = false })
+  life.count = life.count + 1
+end
+
+---@param self hearsay.crdt.map.Map
+---@param name string of the writer
+---@param key string
+---@return hearsay.crdt.map_store.Cell?
+local function own_share(self, name, key)
+  for _, cell in ipairs(self.store:collect({}, key, COUNTER)) do
+    if cell.life.name == name then
+      return cell
+    end
+  end
+end
+
+--- Returns a copy of the value of a key. A counter is an integer. A set is an array, in the order
+--- of its elements' JSON texts.
+---@param key string
+---@return any value nil if there is none
+function Map:get(key)
+  begin(self, "get", key)
+  return decode(self.store:text_of(key))
+end
+
+--- Whether the map has a key; or, with an element, whether the key's set has that. O(1).
+---@param key string
+---@param element? any
+---@return boolean
+function Map:has(key, element)
+  begin(self, "has", key)
+  if element == nil then
+    return self.store:kind_of(key) ~= nil
+  end
+  return self.store:collect({}, key, SET, encode("has", element))[1] ~= nil
+end
+
+--- Writes a value, which replaces those that this node has seen. The map stores a copy.
+---
+--- This and the other writes raise error 22 (precondition-failed) if the key holds another kind. In
+--- a handler that becomes the reply.
+---@param key string
+---@param value any any JSON value, also json.null
+---@param options? { ttl: number? } `ttl` is the seconds until it expires; by default it stays
+function Map:put(key, value, options)
+  begin(self, "put", key)
+  local name, text = writer(self, "put"), encode("put", value)
+  local expires_at = deadline(self, "put", options)
+  check_kind(self, "put", key, VALUE)
+  remove_cells(self, name, key, self.store:collect({}, key, VALUE))
+  write(self, name, key, VALUE, text, expires_at)
+  finish(self)
+end
+
+--- Changes a counter, which begins at 0. Its value is the sum of a share for each life of a node.
+--- Raises error 14 (abort) if it would leave the range of ±2^53.
+---@param key string
+---@param amount? integer (default 1) may be negative
+---@param options? { ttl: number? } `ttl` is the seconds until this node's share expires
+---@return integer # the new value
+function Map:increment(key, amount, options)
+  begin(self, "increment", key)
+  if amount == nil then
+    amount = 1
+  elseif math.type(amount) ~= "integer" then
+    error("map.increment: expected an integer, got " .. brief(amount), 2)
+  end
+  local name, expires_at = writer(self, "increment"), deadline(self, "increment", options)
+  check_kind(self, "increment", key, COUNTER)
+  local own = own_share(self, name, key)
+  local share, sum = own and decode(own.text) or 0, decode(self.store:text_of(key)) or 0
+  if math.max(math.abs(share + 0.0 + amount), math.abs(sum + 0.0 + amount)) >= MAX_COUNT then
+    error(errors.new("abort", ("map.increment: %d and %d exceed 2^53"):format(sum, amount)), 0)
+  end
+  remove_cells(self, name, key, { own })
+  write(self, name, key, COUNTER, tostring(share + amount), expires_at)
+  finish(self)
+  return sum + amount
+end
+
+--- Adds an element to a set. Adding it again replaces its time to live.
+---@param key string
+---@param element any any JSON value; 1, 1.0 and "1" are different
+---@param options? { ttl: number? } `ttl` is the seconds until this element expires
+---@return boolean # whether it is new
+function Map:add(key, element, options)
+  begin(self, "add", key)
+  local name, text = writer(self, "add"), encode("add", element)
+  local expires_at = deadline(self, "add", options)
+  check_kind(self, "add", key, SET)
+  local cells = self.store:collect({}, key, SET, text)
+  local is_new = cells[1] == nil
+  remove_cells(self, name, key, cells)
+  write(self, name, key, SET, text, expires_at)
+  finish(self)
+  return is_new
+end
+
+--- Removes an element from a set. The key goes with its last element.
+---@param key string
+---@param element any
+---@return boolean # whether the set had it
+function Map:discard(key, element)
+  begin(self, "discard", key)
+  local name, text = writer(self, "discard"), encode("discard", element)
+  check_kind(self, "discard", key, SET)
+  local cells = self.store:collect({}, key, SET, text)
+  local was_there = cells[1] ~= nil
+  remove_cells(self, name, key, cells)
+  finish(self)
+  return was_there
+end
+
+--- Removes a key of any kind, with all writes to it that this node has seen.
+---@param key string
+---@param ... nil `discard` removes one element of a set
+---@return boolean # whether the map had it
+function Map:remove(key, ...)
+  begin(self, "remove", key)
+  if ... ~= nil then
+    error("map.remove: expected only a key; discard removes one element of a set", 2)
+  end
+  local name, kind = writer(self, "remove"), self.store:kind_of(key)
+  if kind then
+    remove_cells(self, name, key, self.store:collect({}, key, kind))
+    finish(self)
+  end
+  return kind ~= nil
+end
+
+--- Gives an entry a new time to live: its value, all elements of its set, or this node's share of
+--- its counter. This is a write, so it wins over a concurrent remove.
+---@param key string
+---@param ttl number seconds from now
+---@return boolean # false if there is nothing to renew, as after it has expired
+function Map:renew(key, ttl)
+  begin(self, "renew", key)
+  local name, expires_at = writer(self, "renew"), deadline(self, "renew", { ttl = ttl or false })
+  local store = self.store
+  local kind = store:kind_of(key)
+  if kind == VALUE then
+    local cell = store:winner(key)
+    remove_cells(self, name, key, store:collect({}, key, VALUE))
+    write(self, name, key, VALUE, cell.text, expires_at, cell.time) -- a concurrent put still wins
+  elseif kind == SET then
+    for _, text in ipairs(sorted.keys(store.kinds[SET][key])) do
+      remove_cells(self, name, key, store:collect({}, key, SET, text))
+      write(self, name, key, SET, text, expires_at)
+    end
+  else
+    local own = own_share(self, name, key)
+    if not own then
+      return false
+    end
+    remove_cells(self, name, key, { own })
+    write(self, name, key, COUNTER, own.text, expires_at)
+  end
+  finish(self)
+  return true
+end
+
+--- Returns the keys, in byte order. O(all keys).
+---@param prefix? string only those that begin with it
+---@return string[]
+function Map:keys(prefix)
+  prefix = prefix or ""
+  begin(self, "keys", prefix)
+  local found = {}
+  for _, entries in ipairs(self.store.kinds) do
+    for key in pairs(entries) do
+      if key:sub(1, #prefix) == prefix then
+        found[key] = true
+      end
+    end
+  end
+  return json.array(sorted.keys(found))
+end
+
+--- Returns a copy of all entries.
+---@return table<string, any>
+function Map:value()
+  begin(self, "value", "")
+  local entries = {}
+  for _, key in ipairs(self:keys()) do
+    entries[key] = decode(self.store:text_of(key))
+  end
+  return entries
+end
+
+--- Calls a function after the value of a key has changed: by this node, by another, or by expiry.
+--- A renewal is no change. hearsay.crdt says how callbacks run. With one, each change of a set
+--- copies that set.
+---@param fn fun(key: string, value: any, old: any) nil stands for no entry
+function Map:on_change(fn)
+  begin(self, "on_change", "")
+  self.changes = changes.listen(self.changes, fn, function(key, new, old)
+    return key, decode(new), decode(old)
+  end)
+  function self.store.before_change(key)
+    if self.olds[key] == nil then
+      self.olds[key] = self.store:text_of(key) or false
+      table.insert(self.touched, key)
+    end
+  end
+end
+
+--- Returns everything, with the time that each entry has left.
+---@return table
+function Map:state()
+  begin(self, "state", "")
+  return map_delta.make(self.store, {}, now(self), true)
+end
+
+-- For the map's messages and its log.
+---@param delta any[] that was checked, and fits
+---@param origin number the time on this node's clock from which its deadlines count
+---@return boolean # whether anything was new
+function Map:apply(delta, origin)
+  expire(self)
+  local is_changed = map_delta.apply(self.store, delta, origin, now(self))
+  finish(self)
+  return is_changed
+end
+
+--- Takes the changes of another replica.
+---@param state table
+---@return boolean? # whether anything was new; or nil, and nothing is changed
+---@return hearsay.errors.err? # malformed_request
+function Map:merge(state)
+  begin(self, "merge", "")
+  local ok, err = map_delta.check(state)
+  if not ok then
+    return nil, err
+  elseif not map_delta.fits(self.store, state) then
+    return malformed("map", "a whole state", state)
+  end
+  return self:apply(state, now(self))
+end
+
+return map

@@ -1,0 +1,86 @@
+--- The cells of a map that expire, as a binary heap. A deleted cell stays in the heap until it is
+--- the first, or until half of the heap is deleted.
+
+---@class hearsay.crdt.map_deadlines.Deadlines
+---@field heap hearsay.crdt.map_store.Cell[]
+---@field live integer how many of them the store still has
+local Deadlines = {}
+Deadlines.__index = Deadlines
+
+local deadlines = {}
+
+---@return hearsay.crdt.map_deadlines.Deadlines
+function deadlines.new()
+  return setmetatable({ heap = {}, live = 0 }, Deadlines)
+end
+
+---@param cell hearsay.crdt.map_store.Cell
+---@return boolean
+local function is_live(cell)
+  return cell.life.cells[cell.number] == cell
+end
+
+---@param heap hearsay.crdt.map_store.Cell[]
+---@param cell hearsay.crdt.map_store.Cell
+local function push(heap, cell)
+  local at = #heap + 1
+  while at > 1 and heap[at // 2].expires_at > cell.expires_at do
+    heap[at] = heap[at // 2]
+    at = at // 2
+  end
+  heap[at] = cell
+end
+
+---@param heap hearsay.crdt.map_store.Cell[]
+local function pop(heap)
+  local cell, at = table.remove(heap), 1
+  while heap[2 * at] do
+    local child = 2 * at
+    if heap[child + 1] and heap[child + 1].expires_at < heap[child].expires_at then
+      child = child + 1
+    end
+    if heap[child].expires_at >= cell.expires_at then
+      break
+    end
+    heap[at] = heap[child]
+    at = child
+  end
+  if heap[1] then
+    heap[at] = cell
+  end
+end
+
+---@param cell hearsay.crdt.map_store.Cell
+function Deadlines:add(cell)
+  push(self.heap, cell)
+  self.live = self.live + 1
+end
+
+--- Call it after the store has deleted one of the cells.
+function Deadlines:note_deletion()
+  self.live = self.live - 1
+  if #self.heap > 2 * self.live then
+    local heap = {}
+    for _, cell in ipairs(self.heap) do
+      if is_live(cell) then
+        push(heap, cell)
+      end
+    end
+    self.heap = heap
+  end
+end
+
+--- The cell that expires first, if its time is over.
+---@param now number
+---@return hearsay.crdt.map_store.Cell?
+function Deadlines:first_due(now)
+  local heap = self.heap
+  while heap[1] and heap[1].expires_at <= now do
+    if is_live(heap[1]) then
+      return heap[1]
+    end
+    pop(heap)
+  end
+end
+
+return deadlines

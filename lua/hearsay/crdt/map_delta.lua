@@ -1,0 +1,324 @@
+--- What one store of a map has beyond a version vector. Messages, the log on disk and `state()` all
+--- have this form:
+---
+---     [is_full, [name, from, to, cells, rest], ..]      one list for each life
+---
+--- `cells` has the live cells among the events after `from`, up to `to`, with six items each:
+--- number, key, kind, text, time, and the deadline in milliseconds or false. `rest` has the
+--- removals among these events, as in the store.
+---
+--- If the store has dropped some of those removals, the delta is *full*. Then it names every life,
+--- and `rest` lists all its live dots, as pairs: how many numbers to skip, and how many to keep.
+--- The store keeps a removal for every two cells, so this list is in proportion to what was missed.
+---
+--- A delta is applied whole. So a store never shows a change without those that came before it.
+
+local json = require "hearsay.json"
+local malformed = require "hearsay.malformed"
+local map_store = require "hearsay.crdt.map_store"
+local sorted = require "hearsay.sorted"
+
+local CELL = 6 -- items
+local math_type = math.type
+
+local map_delta = {}
+
+-- The numbers of the cells after `from`, ascending. O(the events after it, or the life's cells).
+---@param life hearsay.crdt.map_store.Life
+---@param from integer
+---@return integer[]
+local function numbers_after(life, from)
+  local numbers, cells = {}, life.cells
+  if life.count - from <= 16 * life.size then
+    for number = from + 1, life.count do
+      if cells[number] then
+        numbers[#numbers + 1] = number
+      end
+    end
+    return numbers
+  end
+  for number in pairs(cells) do
+    if number > from and number <= life.count then
+      numbers[#numbers + 1] = number
+    end
+  end
+  table.sort(numbers)
+  return numbers
+end
+
+---@param life hearsay.crdt.map_store.Life
+---@param from integer
+---@param origin number
+---@return any[]
+local function cells_after(life, from, origin)
+  local list, at = json.array(), 0
+  for _, number in ipairs(numbers_after(life, from)) do
+    local cell = life.cells[number]
+    list[at + 1], list[at + 2], list[at + 3] = number, cell.key, cell.kind
+    list[at + 4], list[at + 5] = cell.text, cell.time
+    list[at + 6] = cell.expires_at and math.floor((cell.expires_at - origin) * 1000)
+    at = at + CELL
+  end
+  return list
+end
+
+---@param life hearsay.crdt.map_store.Life
+---@param from integer
+---@return any[]
+local function removals_after(life, from)
+  local removals = life.removals
+  local first = #removals + 1
+  while first > 1 and removals[first - 3] > from do
+    first = first - 3
+  end
+  return table.move(removals, first, #removals, 1, json.array())
+end
+
+---@param life hearsay.crdt.map_store.Life
+---@return integer[]
+local function live_runs(life)
+  local runs, last = json.array(), 0
+  for _, number in ipairs(numbers_after(life, 0)) do
+    if runs[1] and number == last + 1 then
+      runs[#runs] = runs[#runs] + 1
+    else
+      table.insert(runs, number - last - 1)
+      table.insert(runs, 1)
+    end
+    last = number
+  end
+  return runs
+end
+
+--- How many events a store has beyond a vector, and whether a delta for it must be full. O(lives).
+---@param store hearsay.crdt.map_store.Store
+---@param vector table<string, integer>
+---@return integer events
+---@return boolean is_full
+function map_delta.measure(store, vector)
+  local events, is_full = 0, false
+  for name, life in pairs(store.lives) do
+    local from = vector[name] or 0
+    if from < life.count and not life.retired_at then
+      events, is_full = events + life.count - from, is_full or from < life.floor
+    end
+  end
+  return events, is_full
+end
+
+---@param store hearsay.crdt.map_store.Store
+---@param vector table<string, integer> what the receiver has at least
+---@param origin number the time on this node's clock from which deadlines count
+---@param is_full? boolean true makes it full in any case
+---@return any[] delta
+function map_delta.make(store, vector, origin, is_full)
+  is_full = is_full or select(2, map_delta.measure(store, vector))
+  local delta = json.array({ is_full })
+  for _, name in ipairs(sorted.keys(store.lives)) do
+    local life = store:life(name)
+    local from = math.min(vector[name] or 0, life.count)
+    if not life.retired_at and (is_full or from < life.count) then
+      delta[#delta + 1] = json.array({ name, from, life.count, cells_after(life, from, origin),
+        is_full and live_runs(life) or removals_after(life, from) })
+    end
+  end
+  return delta
+end
+
+--- Raises a vector to the counts of a delta.
+---@param vector table<string, integer>
+---@param delta any[]
+function map_delta.advance(vector, delta)
+  for i = 2, #delta do
+    local name, to = delta[i][1], delta[i][3]
+    vector[name] = math.max(vector[name] or 0, to)
+  end
+end
+
+--- Whether a cell of a delta expires within a span of time, in seconds from the delta's origin.
+---@param delta any[]
+---@param after number
+---@param before number
+---@return boolean
+function map_delta.expires_within(delta, after, before)
+  for i = 2, #delta do
+    local cells = delta[i][4]
+    for at = CELL, #cells, CELL do
+      if cells[at] and cells[at] > after * 1000 and cells[at] < before * 1000 then
+        return true
+      end
+    end
+  end
+  return false
+end
+
+---@param cells any[]
+---@param last integer
+---@param to integer
+---@return boolean
+local function are_cells(cells, last, to)
+  for at = 1, #cells, CELL do
+    local number, key, kind, text, time, deadline = table.unpack(cells, at, at + CELL - 1)
+    local value = type(text) == "string" and json.decode(text, false, true)
+    if math_type(number) ~= "integer" or number <= last or number > to or type(key) ~= "string"
+      or type(text) ~= "string" or value == nil or math_type(time) ~= "integer"
+      or deadline ~= false and math_type(deadline) ~= "integer"
+      or kind ~= map_store.VALUE and kind ~= map_store.SET
+      and (kind ~= map_store.COUNTER or math_type(value) ~= "integer") then
+      return false
+    end
+    last = number
+  end
+  return true
+end
+
+---@param removals any[]
+---@param last integer
+---@param to integer
+---@return boolean
+local function are_removals(removals, last, to)
+  for at = 1, #removals, 3 do
+    local event = removals[at]
+    if math_type(event) ~= "integer" or event <= last or event > to
+      or type(removals[at + 1]) ~= "string" or math_type(removals[at + 2]) ~= "integer" then
+      return false
+    end
+    last = event
+  end
+  return true
+end
+
+---@param runs any[]
+---@return boolean
+local function are_runs(runs)
+  for _, length in ipairs(runs) do
+    if math_type(length) ~= "integer" or length < 0 then
+      return false
+    end
+  end
+  return #runs % 2 == 0
+end
+
+--- Checks the form of a delta.
+---@param delta any
+---@return boolean? ok
+---@return hearsay.errors.err? # malformed_request
+function map_delta.check(delta)
+  if not json.is_array(delta) or type(delta[1]) ~= "boolean" then
+    return malformed("map", "the state of a map, an array that begins with a boolean", delta)
+  end
+  for i = 2, #delta do
+    local list = json.is_array(delta[i]) and delta[i] or {}
+    local name, from, to, cells, rest = table.unpack(list, 1, 5)
+    if type(name) ~= "string" or math_type(from) ~= "integer" or math_type(to) ~= "integer"
+      or from < 0 or to < from or not json.is_array(cells) or not json.is_array(rest)
+      or i > 2 and name <= delta[i - 1][1] then
+      return malformed("map", "[name, from, to, cells, rest] for each replica, by name", delta[i])
+    elseif not are_cells(cells, from, to) then
+      return malformed("map", "cells of number, key, kind, text, time and deadline", cells)
+    elseif delta[1] and not are_runs(rest) then
+      return malformed("map", "pairs of lengths", rest)
+    elseif not delta[1] and not are_removals(rest, from, to) then
+      return malformed("map", "removals of event, name and number", rest)
+    end
+  end
+  return true
+end
+
+--- Whether a store has all that a delta builds on.
+---@param store hearsay.crdt.map_store.Store
+---@param delta any[]
+---@return boolean
+function map_delta.fits(store, delta)
+  for i = 2, #delta do
+    local life = store.lives[delta[i][1]]
+    if delta[i][2] > (life and life.count or 0) then
+      return false
+    end
+  end
+  return true
+end
+
+---@param store hearsay.crdt.map_store.Store
+---@param life hearsay.crdt.map_store.Life
+---@param cells any[]
+---@param origin number
+---@param now number
+local function take_cells(store, life, cells, origin, now)
+  for at = 1, #cells, CELL do
+    local number, deadline = cells[at], cells[at + 5]
+    local expires_at = deadline and origin + deadline / 1000
+    if number > life.count and not life.cells[number] and (not expires_at or expires_at > now) then
+      store:insert({ life = life, number = number, key = cells[at + 1], kind = cells[at + 2],
+        text = cells[at + 3], time = cells[at + 4], expires_at = expires_at, next = false })
+    end
+  end
+end
+
+---@param store hearsay.crdt.map_store.Store
+---@param life hearsay.crdt.map_store.Life
+---@param removals any[]
+local function take_removals(store, life, removals)
+  for at = 1, #removals, 3 do
+    local event, name, number = removals[at], removals[at + 1], removals[at + 2]
+    if event > life.count then
+      local owner = store.lives[name]
+      local cell = owner and owner.cells[number]
+      if cell then
+        store:delete(cell)
+      end
+      store:note_removal(life, event, name, number)
+    end
+  end
+end
+
+-- Deletes the cells that the sender has seen, and no longer has.
+---@param store hearsay.crdt.map_store.Store
+---@param life hearsay.crdt.map_store.Life
+---@param to integer
+---@param runs integer[]
+local function take_runs(store, life, to, runs)
+  local at, first, last = 1, 1, 0
+  for _, number in ipairs(numbers_after(life, 0)) do
+    while number > last and runs[at] do
+      first = last + runs[at] + 1
+      last, at = first + runs[at + 1] - 1, at + 2
+    end
+    if number <= to and (number < first or number > last) then
+      store:delete(life.cells[number] --[[@as hearsay.crdt.map_store.Cell]])
+    end
+  end
+  if to > life.count then
+    store:drop_removals(life, to)
+  end
+end
+
+--- Applies a delta that was checked, and fits.
+---@param store hearsay.crdt.map_store.Store
+---@param delta any[]
+---@param origin number the time on this node's clock from which its deadlines count
+---@param now number
+---@return boolean # whether the store has changed
+function map_delta.apply(store, delta, origin, now)
+  local size, is_changed = store.size, false
+  for i = 2, #delta do
+    local life, to, rest = store:life(delta[i][1]), delta[i][3], delta[i][5]
+    if delta[1] then
+      take_runs(store, life, to, rest)
+    else
+      take_removals(store, life, rest)
+    end
+  end
+  for i = 2, #delta do
+    take_cells(store, store:life(delta[i][1]), delta[i][4], origin, now)
+  end
+  for i = 2, #delta do
+    local life, to = store:life(delta[i][1]), delta[i][3]
+    if to > life.count then
+      life.count, life.retired_at, is_changed = to, nil, true
+    end
+  end
+  return is_changed or store.size ~= size
+end
+
+return map_delta

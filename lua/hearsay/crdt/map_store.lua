@@ -1,0 +1,327 @@
+--- The state of a replicated map: a dot store, and a version vector as its causal context.
+---
+--- A *life* is a replica. It numbers its events from 1, and each event writes one *cell* or removes
+--- one. A cell never changes; its life and number are its *dot*. Invariants:
+---
+---   - The store has applied all events of a life up to `count`, and all that those depend on.
+---   - So a dot up to `count` without a cell is removed or expired, and is never taken again.
+---   - `removals` has each removal of a life above its `floor`. Older ones are dropped.
+
+local deadlines = require "hearsay.crdt.map_deadlines"
+local sorted = require "hearsay.sorted"
+
+local MIN_REMOVALS = 256 -- that are kept, beside one for every two cells
+local MIN_SHRINK = 256 -- cells; smaller tables are not worth a copy
+
+---@class hearsay.crdt.map_store.Cell
+---@field life hearsay.crdt.map_store.Life
+---@field number integer
+---@field key string
+---@field kind integer VALUE, COUNTER or SET
+---@field text string as JSON: the value, a life's share of the counter, or one element of the set
+---@field time integer milliseconds of the writer's wall clock; orders concurrent values
+---@field expires_at number|false on this node's clock
+---@field next hearsay.crdt.map_store.Cell|false another cell of this key and kind, or element
+
+---@class hearsay.crdt.map_store.Life
+---@field name string
+---@field hash integer of the name
+---@field count integer
+---@field cells table<integer, hearsay.crdt.map_store.Cell?> by number
+---@field size integer how many cells it has
+---@field peak integer the most cells since `cells` was made
+---@field removals any[] three items each: the event's number, and the name and number of the dot
+---@field floor integer
+---@field retired_at? number since when no node needs it: see hearsay.crdt.map_retirement
+
+---@class hearsay.crdt.map_store.Store
+---@field lives table<string, hearsay.crdt.map_store.Life?> by name
+---@field kinds table<string, any>[] by kind and key: the first cell. A set has one by element
+---@field size integer how many cells it has
+---@field peak integer the most cells since `kinds` was made
+---@field removal_count integer of all lives
+---@field checksum integer of the dots of all cells that do not expire
+---@field deadlines hearsay.crdt.map_deadlines.Deadlines
+---@field before_change? fun(key: string)
+---@field on_expiry? fun(cell: hearsay.crdt.map_store.Cell)
+---@field on_forget? fun(name: string)
+---@field on_conflict? fun(key: string) a key has got a second kind
+local Store = {}
+Store.__index = Store
+
+local VALUE, COUNTER, SET = 1, 2, 3
+
+local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
+
+---@return hearsay.crdt.map_store.Store
+function map_store.new()
+  return setmetatable({ lives = {}, kinds = { {}, {}, {} }, size = 0, peak = 0, removal_count = 0,
+    checksum = 0, deadlines = deadlines.new() }, Store)
+end
+
+---@param life hearsay.crdt.map_store.Life
+---@param number integer
+---@return integer
+local function hash_dot(life, number)
+  local bits = (life.hash + number) * 0x9e3779b97f4a7c15
+  return (bits ~ bits >> 32) * 0xd6e8feb86659fd93
+end
+
+--- Returns a life, which it makes if it is new.
+---@param name string
+---@return hearsay.crdt.map_store.Life
+function Store:life(name)
+  local life = self.lives[name]
+  if not life then
+    local hash = 0xcbf29ce484222325 -- FNV-1a
+    for i = 1, #name do
+      hash = (hash ~ name:byte(i)) * 0x100000001b3
+    end
+    life = { name = name, hash = hash, count = 0, cells = {}, size = 0, peak = 0, removals = {},
+      floor = 0 }
+    self.lives[name] = life
+  end
+  return life
+end
+
+--- Drops a life without cells.
+---@param life hearsay.crdt.map_store.Life
+function Store:forget(life)
+  self:drop_removals(life, life.count)
+  self.lives[life.name] = nil
+  if self.on_forget then
+    self.on_forget(life.name)
+  end
+end
+
+--- The count of each life.
+---@return table<string, integer>
+function Store:vector()
+  local vector = {}
+  for name, life in pairs(self.lives) do
+    vector[name] = life.count
+  end
+  return vector
+end
+
+--- A hash that is equal for stores with the same events. O(lives).
+---@return integer
+function Store:digest()
+  local sum = self.checksum
+  for _, life in pairs(self.lives) do
+    if not life.retired_at then
+      sum = sum + hash_dot(life, -life.count)
+    end
+  end
+  return sum >> 11 -- so that any reader of JSON keeps it exact
+end
+
+---@param cell hearsay.crdt.map_store.Cell
+function Store:insert(cell)
+  local key, life, kinds = cell.key, cell.life, self.kinds
+  if self.before_change then
+    self.before_change(key)
+  end
+  local chains, slot = kinds[cell.kind], key
+  local is_conflict = not chains[key]
+    and (kinds[VALUE][key] or kinds[COUNTER][key] or kinds[SET][key])
+  if cell.kind == SET then
+    chains[key] = chains[key] or {}
+    chains, slot = chains[key], cell.text
+  end
+  cell.next = chains[slot] or false
+  chains[slot], life.cells[cell.number] = cell, cell
+  life.size, self.size = life.size + 1, self.size + 1
+  if cell.expires_at then
+    self.deadlines:add(cell)
+  else
+    self.checksum = self.checksum + hash_dot(life, cell.number)
+  end
+  if is_conflict and self.on_conflict then
+    self.on_conflict(key)
+  end
+end
+
+-- Lua does not shrink a table whose keys are only deleted.
+---@param map table
+---@return table
+local function copy(map)
+  local new = {}
+  for key, value in pairs(map) do
+    new[key] = value
+  end
+  return new
+end
+
+-- Counts one cell less in a life or a store.
+---@param owner { size: integer, peak: integer }
+---@return boolean # whether its tables should be copied
+local function count_down(owner)
+  owner.peak, owner.size = math.max(owner.peak, owner.size), owner.size - 1
+  if owner.peak < MIN_SHRINK or owner.size > owner.peak // 4 then
+    return false
+  end
+  owner.peak = owner.size
+  return true
+end
+
+--- Takes a cell out, without an event.
+---@param cell hearsay.crdt.map_store.Cell
+function Store:delete(cell)
+  local key, life = cell.key, cell.life
+  if self.before_change then
+    self.before_change(key)
+  end
+  local chains, slot = self.kinds[cell.kind], key
+  if cell.kind == SET then
+    chains, slot = chains[key], cell.text
+  end
+  local before = chains[slot]
+  if before == cell then
+    chains[slot] = cell.next or nil
+  else
+    while before.next ~= cell do
+      before = before.next
+    end
+    before.next = cell.next
+  end
+  if cell.kind == SET and not chains[slot] and next(chains) == nil then
+    self.kinds[SET][key] = nil
+  end
+  life.cells[cell.number], cell.next = nil, false
+  if cell.expires_at then
+    self.deadlines:note_deletion()
+  else
+    self.checksum = self.checksum - hash_dot(life, cell.number)
+  end
+  if count_down(life) then
+    life.cells = copy(life.cells)
+  end
+  if count_down(self) then
+    self.kinds = { copy(self.kinds[VALUE]), copy(self.kinds[COUNTER]), copy(self.kinds[SET]) }
+  end
+end
+
+--- Deletes the cells whose time is over. Each node does that by itself, so it is no event.
+---@param now number
+function Store:expire(now)
+  local cell = self.deadlines:first_due(now)
+  while cell do
+    self:delete(cell)
+    if self.on_expiry then
+      self.on_expiry(cell)
+    end
+    cell = self.deadlines:first_due(now)
+  end
+end
+
+--- Raises the floor of a life.
+---@param life hearsay.crdt.map_store.Life
+---@param floor integer
+function Store:drop_removals(life, floor)
+  local removals, first = life.removals, 1
+  while removals[first] and removals[first] <= floor do
+    first = first + 3
+  end
+  life.removals, life.floor = table.move(removals, first, #removals, 1, {}), floor
+  self.removal_count = self.removal_count - first // 3
+end
+
+--- Notes that an event of a life has removed a dot. If there are too many such notes, each life
+--- drops its older half.
+---@param life hearsay.crdt.map_store.Life
+---@param event integer
+---@param name string
+---@param number integer
+function Store:note_removal(life, event, name, number)
+  local removals = life.removals
+  local last = #removals
+  removals[last + 1], removals[last + 2], removals[last + 3] = event, name, number
+  self.removal_count = self.removal_count + 1
+  while self.removal_count > MIN_REMOVALS + self.size // 2 do
+    for _, other in pairs(self.lives) do
+      if other.removals[1] then
+        self:drop_removals(other, other.removals[(#other.removals - 3) // 6 * 3 + 1])
+      end
+    end
+  end
+end
+
+--- Removes a cell, as the next event of a life.
+---@param life hearsay.crdt.map_store.Life
+---@param cell hearsay.crdt.map_store.Cell
+function Store:remove(life, cell)
+  self:delete(cell)
+  life.count = life.count + 1
+  self:note_removal(life, life.count, cell.life.name, cell.number)
+end
+
+--- The kind that a key shows. Of concurrent kinds a set hides a counter, and both hide a value.
+---@param key string
+---@return integer?
+function Store:kind_of(key)
+  for kind = SET, VALUE, -1 do
+    if self.kinds[kind][key] then
+      return kind
+    end
+  end
+end
+
+--- Appends the cells of a key and kind to a list.
+---@param list hearsay.crdt.map_store.Cell[]
+---@param key string
+---@param kind integer
+---@param element? string only those of this element of a set
+---@return hearsay.crdt.map_store.Cell[] list
+function Store:collect(list, key, kind, element)
+  local found = self.kinds[kind][key]
+  if found and kind == SET and not element then
+    for _, text in ipairs(sorted.keys(found)) do
+      self:collect(list, key, SET, text)
+    end
+    return list
+  end
+  local cell = found
+  if found and kind == SET then
+    cell = found[element]
+  end
+  while cell do
+    list[#list + 1], cell = cell, cell.next
+  end
+  return list
+end
+
+--- Of the concurrent values of a key, the one with the latest time.
+---@param key string
+---@return hearsay.crdt.map_store.Cell
+function Store:winner(key)
+  local best = self.kinds[VALUE][key]
+  local cell = best.next
+  while cell do
+    if cell.time > best.time or cell.time == best.time and cell.life.name > best.life.name then
+      best = cell
+    end
+    cell = cell.next
+  end
+  return best
+end
+
+--- The value of a key as JSON.
+---@param key string
+---@return string?
+function Store:text_of(key)
+  local kind = self:kind_of(key)
+  if kind == VALUE then
+    return self:winner(key).text
+  elseif kind == SET then
+    return "[" .. table.concat(sorted.keys(self.kinds[SET][key]), ",") .. "]"
+  elseif kind == COUNTER then
+    local sum = 0
+    for _, cell in ipairs(self:collect({}, key, COUNTER)) do
+      sum = sum + tonumber(cell.text)
+    end
+    return tostring(sum)
+  end
+end
+
+return map_store

@@ -1,0 +1,148 @@
+---@meta hearsay.crdt.map
+-- Written by `make docs`.
+
+---A replicated map from strings to values, counters and sets. Entries can be removed, and can
+---expire. hearsay.crdt describes what all types have in common.
+---
+---    local node = require "hearsay"
+---    local shop = require("hearsay.crdt.map").new()
+---    require("hearsay.crdt.gossip").start(shop)
+---
+---    shop:on_change(function(key, value) print(key, value) end)
+---
+---    node.on_init(function()
+---      shop:put("motd", { text = "Hello" })
+---      shop:increment("visits")
+---      shop:add("tills", node.id, { ttl = 5 })  -- gone after 5 s, unless it is added again
+---      shop:get("visits")                       -- 1
+---      shop:remove("motd")
+---    end)
+---
+---Every node reads and changes its own copy without waiting. A node sees a change only together
+---with all changes that its writer had seen (causal consistency). To keep the map on disk, give it
+---to `durable.replica`, and call `save` before you answer a client.
+---
+---**Concurrent changes.** The first write decides the kind of a key, until the key is removed.
+---
+---    put, put             the later one by the writers' wall clocks wins
+---    increment, increment both count
+---    add, discard         the add wins
+---    a write, remove      the write stays. A counter keeps the whole share of the writing node
+---    two kinds            a set hides a counter, and both hide a value; each node logs a warning.
+---                         The next write drops what is hidden
+---
+---**Time to live.** A write with `ttl` expires after that many seconds. Its owner keeps it alive by
+---writing it again, or with `renew`. Nodes tell each other the time that is left, and count it down
+---on their own clocks, so no clocks need to agree. A copy lasts longer by the delay of its message.
+---An expired write never returns; a later one makes the entry anew. A durable node measures the
+---time for which it was down with its wall clock.
+---
+---**Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
+---Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
+---at a time, and gets what it lacks. hearsay.flow bounds all messages, also with large values.
+---
+---**Memory and disk** follow the live entries. Beside them there remain:
+---
+---  - the latest removals: at most 256, and one more for every two values, shares or elements
+---  - a counter's share of each life of a node that has changed it, until the key is removed
+---  - a value that has lost against a concurrent one, until the next write to its key
+---  - a name and a number for each life that wrote something which is still there. Other lives are
+---    forgotten once all nodes have been up and in contact for about a minute. After that, a node
+---    that starts from an older backup can bring back entries of theirs
+---
+---Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,
+---for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,
+---A. Shoker, Join Decompositions for Efficient Synchronization of CRDTs after a Network Partition,
+---2016, for repair that a digest drives.
+---@class hearsay.crdt.map
+local map = {}
+
+---Makes an empty map. `hearsay.crdt.gossip` shares it.
+---@param options? { replica: string? } `replica` names the writer outside a node. The name must be new for each map
+---@return hearsay.crdt.map.Map
+function map.new(options) end
+
+---@class hearsay.crdt.map.Map
+local a_map = {}
+
+---Returns a copy of the value of a key. A counter is an integer. A set is an array, in the order
+---of its elements' JSON texts.
+---@param key string
+---@return any # value nil if there is none
+function a_map:get(key) end
+
+---Whether the map has a key; or, with an element, whether the key's set has that. O(1).
+---@param key string
+---@param element? any
+---@return boolean
+function a_map:has(key, element) end
+
+---Writes a value, which replaces those that this node has seen. The map stores a copy.
+---
+---This and the other writes raise error 22 (precondition-failed) if the key holds another kind. In
+---a handler that becomes the reply.
+---@param key string
+---@param value any any JSON value, also json.null
+---@param options? { ttl: number? } `ttl` is the seconds until it expires; by default it stays
+function a_map:put(key, value, options) end
+
+---Changes a counter, which begins at 0. Its value is the sum of a share for each life of a node.
+---Raises error 14 (abort) if it would leave the range of ±2^53.
+---@param key string
+---@param amount? integer (default 1) may be negative
+---@param options? { ttl: number? } `ttl` is the seconds until this node's share expires
+---@return integer # the new value
+function a_map:increment(key, amount, options) end
+
+---Adds an element to a set. Adding it again replaces its time to live.
+---@param key string
+---@param element any any JSON value; 1, 1.0 and "1" are different
+---@param options? { ttl: number? } `ttl` is the seconds until this element expires
+---@return boolean # whether it is new
+function a_map:add(key, element, options) end
+
+---Removes an element from a set. The key goes with its last element.
+---@param key string
+---@param element any
+---@return boolean # whether the set had it
+function a_map:discard(key, element) end
+
+---Removes a key of any kind, with all writes to it that this node has seen.
+---@param key string
+---@param ... nil `discard` removes one element of a set
+---@return boolean # whether the map had it
+function a_map:remove(key, ...) end
+
+---Gives an entry a new time to live: its value, all elements of its set, or this node's share of
+---its counter. This is a write, so it wins over a concurrent remove.
+---@param key string
+---@param ttl number seconds from now
+---@return boolean # false if there is nothing to renew, as after it has expired
+function a_map:renew(key, ttl) end
+
+---Returns the keys, in byte order. O(all keys).
+---@param prefix? string only those that begin with it
+---@return string[]
+function a_map:keys(prefix) end
+
+---Returns a copy of all entries.
+---@return table<string, any>
+function a_map:value() end
+
+---Calls a function after the value of a key has changed: by this node, by another, or by expiry.
+---A renewal is no change. hearsay.crdt says how callbacks run. With one, each change of a set
+---copies that set.
+---@param fn fun(key: string, value: any, old: any) nil stands for no entry
+function a_map:on_change(fn) end
+
+---Returns everything, with the time that each entry has left.
+---@return table
+function a_map:state() end
+
+---Takes the changes of another replica.
+---@param state table
+---@return boolean? # whether anything was new; or nil, and nothing is changed
+---@return hearsay.errors.err? # malformed_request
+function a_map:merge(state) end
+
+return map

@@ -1,0 +1,314 @@
+-- The map in nodes: its messages, its disk, expiry, and the callbacks of all types.
+
+local json = require "hearsay.json"
+local randoms = require "hearsay.random"
+local shell = dofile("tests/cli/shell.lua")
+local testing = require "hearsay.testing"
+
+local SCRIPT = [[
+local json = require "hearsay.json"
+local node = require "hearsay"
+local map = require("hearsay.crdt.map").new()
+local disk = ... == "durable" and require("hearsay.durable").replica("map.log", map)
+require("hearsay.crdt.gossip").start(map)
+local events = json.array()
+node.on("listen", function()
+  map:on_change(function(key, new) table.insert(events, key .. "=" .. tostring(new)) end)
+  return { type = "ok" }
+end)
+node.on("call", function(msg)
+  local result = map[msg.body.method](map, table.unpack(msg.body.arguments))
+  if disk then disk:save() end
+  return { type = "ok", result = result }
+end)
+node.on("fill", function(msg)
+  for i = 1, msg.body.count do map:put("key " .. i, msg.body.value) end
+  if disk then disk:save() end
+  return { type = "ok" }
+end)
+node.on("look", function()
+  return { type = "ok", value = map:value(), events = events, lives = map.store:vector() }
+end)
+]]
+
+describe("a map in a cluster", function()
+  local sh = shell.open(teardown)
+  local nodes
+
+  local function start(options, is_durable)
+    options.nodes, options.strict = options.nodes or 3, true
+    options.args, options.latency = { is_durable and "durable" or nil }, options.latency or 10
+    nodes = testing.start(sh:write("node.lua", SCRIPT), options)
+    nodes:run(2)
+  end
+
+  local function call(id, method, ...)
+    return assert(nodes:ask(id, { type = "call", method = method,
+      arguments = json.array({ ... }) })).result
+  end
+
+  local function look(id)
+    return assert(nodes:ask(id, { type = "look" }))
+  end
+
+  local function assert_everywhere(value)
+    for _, id in ipairs(nodes.ids) do
+      assert.same(value, look(id).value, id)
+    end
+  end
+
+  local function bytes_to(id, but)
+    local bytes = 0
+    for _, msg in ipairs(nodes:sent()) do
+      if msg.dest == id and msg.body.type ~= but then
+        bytes = bytes + #json.encode({ src = msg.src, dest = id, body = msg.body })
+      end
+    end
+    return bytes
+  end
+
+  local function replace_disk(id)
+    nodes:kill(id)
+    nodes:file(id, "map.log", false)
+    nodes:start(id)
+  end
+
+  it("sends one change in under 300 bytes, and repairs only what is missing", function()
+    start({}, true)
+    nodes:ask("n0", { type = "fill", count = 3000, value = "value" })
+    nodes:run(5)
+    local whole = bytes_to("n1")
+    call("n0", "put", "key 1500", "other")
+    nodes:run(0.2)
+    assert.equal("other", call("n1", "get", "key 1500"))
+    assert.is_true(bytes_to("n1", "state_offer") < 300) -- offers come with or without a change
+
+    nodes:kill("n1")
+    call("n0", "remove", "key 7")
+    call("n2", "put", "key 8", 8)
+    nodes:run(20)
+    nodes:sent()
+    nodes:start("n1")
+    nodes:run(3)
+    assert.same({ false, 8 }, { call("n1", "has", "key 7"), call("n1", "get", "key 8") })
+    assert.is_true(bytes_to("n1") < 4000)
+
+    replace_disk("n1")
+    nodes:run(5)
+    assert.equal(2999, #call("n1", "keys"))
+    assert.is_true(bytes_to("n1") < 1.2 * whole) -- from one peer, not from both
+  end)
+
+  it("sends a large value in short lines", function()
+    start({ max_line = 1024 })
+    local value = ('"é\\'):rep(2000)
+    call("n0", "put", "large", value)
+    nodes:run(10)
+    assert_everywhere({ large = value })
+  end)
+
+  it("keeps acknowledged changes through cuts and power failures, and converges", function()
+    for seed = 1, 3 do
+      start({ seed = seed, latency_dist = "exponential", latency = 40 }, true)
+      local random, expected = randoms.stream(seed, "faults"), { sum = 0 }
+      for step = 1, 60 do
+        local id, choice = nodes.ids[random:upto(3)], random:upto(10)
+        local key = id .. " " .. random:upto(3)
+        if choice == 1 then
+          nodes:restart(random:upto(2) == 1 and id or nodes.ids)
+        elseif choice == 2 then
+          nodes:isolate(id)
+        elseif choice == 3 then
+          nodes:heal()
+        elseif choice == 4 then
+          call(id, "remove", key)
+          expected[key] = nil
+        else
+          call(id, "put", key, step)
+          call(id, "increment", "sum", step)
+          expected[key], expected.sum = step, expected.sum + step
+        end
+        nodes:run(random:unit() / 2)
+      end
+      nodes:heal()
+      nodes:run(10)
+      assert_everywhere(expected)
+    end
+  end)
+
+  it("sends nothing that is not on disk", function()
+    start({ sync_time = 1500 }, true)
+    nodes:run(10)
+    nodes:tell("n0", { type = "call", method = "put", arguments = { "k", 1 } })
+    nodes:run(1.2)
+    assert.same({}, look("n1").value)
+    nodes:run(4)
+    assert_everywhere({ k = 1 })
+  end)
+
+  it("keeps its disk in proportion to the live entries", function()
+    start({ nodes = 1 }, true)
+    for round = 1, 250 do
+      nodes:ask("n0", { type = "fill", count = 20, value = ("x"):rep(1000) .. round })
+    end
+    nodes:run(5)
+    assert.is_true(#nodes:file("n0", "map.log") < 2000000) -- of 5 MB of values
+    nodes:restart("n0")
+    assert.equal(("x"):rep(1000) .. 250, call("n0", "get", "key 20"))
+  end)
+
+  it("forgets ended lives, also on disk, and repairs a node from an older backup", function()
+    start({}, true)
+    call("n1", "put", "removed", 1)
+    nodes:run(2)
+    local backup = nodes:file("n2", "map.log")
+    for life = 1, 10 do
+      call("n0", "remove", "removed")
+      call("n0", "put", "k", life)
+      nodes:restart("n0")
+    end
+    call("n1", "put", "k", "last")
+    nodes:run(3)
+    call("n1", "put", "k", "last")
+    nodes:run(70)
+    nodes:restart("n0")
+    for _, id in ipairs(nodes.ids) do
+      assert.matches('^{"n1@%x+":%d+}$', json.encode(look(id).lives))
+    end
+    nodes:kill("n2")
+    nodes:file("n2", "map.log", backup)
+    nodes:start("n2")
+    nodes:run(15)
+    assert_everywhere({ k = "last" })
+  end)
+
+  it("expires an entry everywhere unless it is renewed, whatever the wall clocks say", function()
+    start({})
+    nodes.world:skew("n1", 3600)
+    nodes.world:skew("n2", -3600)
+    nodes:ask("n1", { type = "listen" })
+    call("n0", "put", "k", 1, { ttl = 2 })
+    for _ = 1, 5 do
+      nodes:run(1)
+      assert_everywhere({ k = 1 })
+      assert.is_true(call("n0", "renew", "k", 2))
+    end
+    nodes:run(2.2)
+    assert.same({ "k=1", "k=nil" }, look("n1").events)
+    assert_everywhere({})
+  end)
+
+  for name, fault in pairs({
+    partition = { function() nodes:isolate("n1") end, function() nodes:heal() end },
+    pause = { function() nodes:pause("n1") end, function() nodes:resume("n1") end },
+  }) do
+    it("does not show an entry that has expired during a " .. name, function()
+      start({})
+      nodes:ask("n1", { type = "listen" })
+      fault[1]()
+      call("n0", "put", "short", 1, { ttl = 2 })
+      call("n0", "put", "long", 1, { ttl = 60 })
+      nodes:run(8)
+      fault[2]()
+      nodes:run(5)
+      assert.same({ "long=1" }, look("n1").events)
+    end)
+  end
+
+  it("counts the time for which it was down, and keeps an expiry if the clock goes back", function()
+    start({ nodes = 1 }, true)
+    for ttl = 2, 10, 4 do
+      call("n0", "put", "k" .. ttl, 1, { ttl = ttl })
+    end
+    nodes:run(3)
+    nodes.world:skew("n0", -3600)
+    nodes:restart("n0")
+    assert_everywhere({ k6 = 1, k10 = 1 })
+    nodes:kill("n0")
+    nodes.world:skew("n0", 0)
+    nodes:run(4)
+    nodes:start("n0")
+    assert_everywhere({ k10 = 1 })
+  end)
+
+  it("agrees on one of two concurrent kinds, and says so", function()
+    start({})
+    nodes:isolate("n0")
+    call("n0", "put", "k", "value")
+    call("n1", "increment", "k", 5)
+    nodes:heal()
+    nodes:run(5)
+    assert_everywhere({ k = 5 })
+    assert.matches('different kinds to the key "k".*now a counter', nodes:log("n0"))
+    local _, err = nodes:ask("n0", { type = "call", method = "put", arguments = { "k", 1 } })
+    assert.equal("precondition_failed", err.name)
+  end)
+end)
+
+describe("on_change", function()
+  local LISTENER = [[
+    local json = require "hearsay.json"
+    local node = require "hearsay"
+    local crdt, share = require "hearsay.crdt", require("hearsay.crdt.gossip").start
+    local object = %s
+    if not object.values then share(object, { window = 0.1 }) end
+    local calls = json.array()
+    object:on_change(function(...)
+      table.insert(calls, json.encode({ ... }))
+      node.sleep(%s)
+      error("a mistake in the callback")
+    end)
+    node.on("change", function(msg)
+      local v = msg.body.value
+      %s
+      return { type = "ok" }
+    end)
+    node.on("calls", function() return { type = "ok", calls = calls } end)
+  ]]
+
+  local function calls_after(object, wait, change, values)
+    local nodes = testing.start(LISTENER:format(object, wait, change),
+      { nodes = 2, strict = false })
+    for _, value in ipairs(values) do
+      assert(nodes:ask("n0", { type = "change", value = value }))
+      nodes:run(1)
+    end
+    nodes:run(10)
+    assert.matches("a mistake in the callback", nodes:log("n1"))
+    return nodes:ask("n0", { type = "calls" }).calls, nodes:ask("n1", { type = "calls" }).calls
+  end
+
+  for _, case in ipairs({
+    { "crdt.g_counter.new()", "object:add(v)", { 1, 0, 2 }, "[1,0] [3,1]" },
+    { "crdt.pn_counter.new()", "object:add(v)", { 1, 0, -2 }, "[1,0] [-1,1]" },
+    { "crdt.lww_register.new()", "object:set(v)", { 1, 1, false }, "[1] [false,1]" },
+    { "crdt.g_set.new()", "object:add(v)", { 1, 1, false }, "[1] [false]" },
+    { "crdt.or_set.new()", "if v > 0 then object:add(v) else object:remove(-v) end",
+      { 1, 1, -2, -1 }, "[1,true] [1,false]" },
+    { "crdt.map.new()", 'object:add("k", v)', { 1, 1, 2 }, '["k",[1]] ["k",[1,2],[1]]' },
+    { 'require("hearsay.gossip").start({ policy = "hub" })', "object:add(v)", { 1, 1, 2 },
+      "[1] [2]" },
+    { 'require("hearsay.gossip").start({ policy = "push", durable = true })', "object:add(v)",
+      { 1, 1, 2 }, "[1] [2]" },
+  }) do
+    it(case[1] .. " reports each change once, although the callback waits and fails", function()
+      local here, there = calls_after(case[1], 2.5, case[2], case[3])
+      assert.same({ case[4], case[4] }, { table.concat(here, " "), table.concat(there, " ") })
+    end)
+  end
+
+  it("joins the changes of a key once too many wait", function()
+    local calls = calls_after("crdt.g_counter.new()", 0, "for _ = 1, v do object:add(1) end",
+      { 5000 })
+    assert.same({ 1001, "[5000,1000]" }, { #calls, calls[#calls] })
+  end)
+
+  it("runs at once in plain Lua", function()
+    local set, got = require("hearsay.crdt.g_set").new(), {}
+    set:on_change(function(element) table.insert(got, element) end)
+    set:add(1)
+    set:merge(json.array({ 1, 2 }))
+    assert.same({ 1, 2 }, got)
+    assert.error_matches(function() set:on_change(1) end, "on_change: expected a function")
+  end)
+end)

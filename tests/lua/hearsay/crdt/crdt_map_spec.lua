@@ -1,0 +1,269 @@
+-- The map as a data type, without a network. crdt_map_cluster_spec.lua has nodes.
+
+local json = require "hearsay.json"
+local map = require "hearsay.crdt.map"
+local map_delta = require "hearsay.crdt.map_delta"
+local randoms = require "hearsay.random"
+
+local function copy(value)
+  return assert(json.decode(json.encode(value)))
+end
+
+local function text_of(object)
+  return json.encode(object:state(), true)
+end
+
+-- A map with a clock that the test sets.
+local function new(name, clock)
+  local object = map.new({ replica = name })
+  if clock then
+    object.node = { now = function() return clock.now end, log = function() end,
+      wall_time = function() return clock.now end, every = function() end }
+  end
+  return object
+end
+
+-- The model keeps every write for ever, and a tombstone for each that was replaced or removed.
+local Model = {}
+Model.__index = Model
+
+local RANKS = { put = 1, increment = 2, add = 3 }
+
+function Model:live(key)
+  local found, rank = {}, 0
+  for id, write in pairs(self.writes) do
+    if write.key == key and not self.dead[id] and write.expires_at > self.clock.now then
+      found[id], rank = write, math.max(rank, RANKS[write.verb])
+    end
+  end
+  return found, rank
+end
+
+-- Returns false for a change of the wrong kind.
+function Model:change(id, verb, key, value, ttl)
+  local live, rank = self:live(key)
+  local own_rank = RANKS[verb == "discard" and "add" or verb]
+  if own_rank and rank > 0 and rank ~= own_rank then
+    return false
+  end
+  for other_id, other in pairs(live) do
+    local is_share = verb == "increment" and other.verb == verb and other.life == self.life
+    if verb == "remove" or verb == "put" or RANKS[other.verb] < rank or is_share
+      or own_rank == RANKS.add and other.value == value then
+      self.dead[other_id] = true
+      value = is_share and value + other.value or value
+    end
+  end
+  if RANKS[verb] then
+    self.writes[id] = { verb = verb, key = key, value = value, life = self.life, id = id,
+      expires_at = self.clock.now + (ttl or math.huge) }
+  end
+  return true
+end
+
+function Model:get(key)
+  local live, rank = self:live(key)
+  local latest, sum, elements, has = nil, 0, {}, {}
+  for _, write in pairs(live) do
+    if RANKS[write.verb] == rank then
+      latest = latest and latest.id > write.id and latest or write
+      sum = sum + write.value
+      if not has[write.value] then
+        has[write.value] = true
+        table.insert(elements, write.value)
+      end
+    end
+  end
+  table.sort(elements)
+  return ({ latest and latest.value, sum, elements })[rank]
+end
+
+function Model:merge(other)
+  for id, write in pairs(other.writes) do
+    self.writes[id], self.dead[id] = write, self.dead[id] or other.dead[id]
+  end
+  return self
+end
+
+local function new_model(life, clock)
+  return setmetatable({ life = life, clock = clock, writes = {}, dead = {} }, Model)
+end
+
+local KEYS, VERBS = { "a", "b", "c" }, { "put", "increment", "add", "add", "discard", "remove" }
+
+-- Changes, merges and restarts three replicas at random, and compares each step with the model.
+-- A merge takes the whole state or the delta of any earlier moment. Returns those states.
+local function run(seed, has_ttl)
+  local random, clock = randoms.stream(seed, "map"), { now = 0 }
+  local function pick(list) return list[random:upto(#list)] end
+  local replicas, past = {}, {}
+  local function restart(i, step)
+    local life = ("n%d@%d"):format(i, step)
+    replicas[i] = { map = new(life, clock), model = new_model(life, clock) }
+  end
+  for i = 1, 3 do
+    restart(i, 0)
+  end
+  for step = 1, 120 do
+    clock.now = step
+    local i, choice = random:upto(3), random:upto(20)
+    local where = ("seed %d, step %d"):format(seed, step)
+    if choice == 1 then
+      restart(i, step)
+    elseif choice <= 4 and past[1] then
+      local old = pick(past)
+      assert.is_not_nil(replicas[i].map:apply(copy(old.state), old.at))
+      replicas[i].model:merge(old.model)
+    elseif choice <= 9 then
+      local from, to = pick(replicas), replicas[i]
+      local delta = copy(map_delta.make(from.map.store, to.map.store:vector(), 0))
+      assert(map_delta.check(delta) and map_delta.fits(to.map.store, delta), where)
+      to.map:apply(delta, 0)
+      to.model:merge(from.model)
+    else
+      local object, verb, key = replicas[i].map, pick(VERBS), pick(KEYS)
+      local value = verb ~= "remove" and random:upto(4) or nil
+      local ttl = has_ttl and RANKS[verb] and verb ~= "increment" and pick({ 2.5, 9.5, false })
+      local ok = pcall(object[verb], object, key, value, ttl and { ttl = ttl } or nil)
+      assert.equal(replicas[i].model:change(step, verb, key, value, ttl), ok, where)
+    end
+    for _, key in ipairs(KEYS) do
+      assert.same(replicas[i].model:get(key), replicas[i].map:get(key), where)
+    end
+    table.insert(past, { state = copy(replicas[i].map:state()), at = step,
+      model = new_model("", clock):merge(replicas[i].model) })
+  end
+  return past, random
+end
+
+describe("a map", function()
+  it("agrees with a model after each change, merge, expiry and restart", function()
+    for seed = 1, 12 do
+      run(seed, seed % 2 == 0)
+    end
+  end)
+
+  it("merges in any order and grouping, and again without a change", function()
+    local function merged(...)
+      local object = new("reader")
+      for _, state in ipairs({ ... }) do
+        local before = text_of(object)
+        assert.equal(object:merge(copy(state)), before ~= text_of(object))
+        assert.is_false(object:merge(copy(state)))
+      end
+      return object:state()
+    end
+    for seed = 1, 5 do
+      local past, random = run(seed)
+      for _ = 1, 20 do
+        local a, b, c = past[random:upto(#past)].state, past[random:upto(#past)].state,
+          past[random:upto(#past)].state
+        assert.same(merged(a, b), merged(b, a), "seed " .. seed)
+        assert.same(merged(merged(a, b), c), merged(a, merged(b, c)), "seed " .. seed)
+      end
+    end
+  end)
+
+  it("repairs a replica that has missed more removals than are kept", function()
+    local a, b = new("a"), new("b")
+    for i = 1, 1000 do
+      a:put("k" .. i, i)
+    end
+    b:merge(a:state())
+    b:put("k2", "concurrent")
+    for i = 1, 1000 do
+      if i % 10 ~= 0 then
+        a:remove("k" .. i)
+      end
+    end
+    local delta = map_delta.make(a.store, b.store:vector(), 0)
+    assert.is_true(delta[1])
+    b:apply(delta, 0)
+    assert.equal(101, #b:keys())
+    assert.same({ "concurrent", 10 }, { b:get("k2"), b:get("k10") })
+  end)
+
+  it("needs no more memory after many removals", function()
+    local function bytes_after(rounds)
+      collectgarbage()
+      local before, object = collectgarbage("count"), new("a")
+      for round = 1, rounds do
+        for i = 1, 1000 do
+          object:remove("k" .. i)
+          object:put("k" .. i, round, i % 2 == 0 and { ttl = 1000 } or nil)
+        end
+      end
+      collectgarbage()
+      return collectgarbage("count") - before, object
+    end
+    assert.is_true(bytes_after(20) < 2 * bytes_after(1))
+  end)
+
+  it("stores and returns copies, and keeps false and null", function()
+    local object, value = new("a"), { list = { 1 } }
+    object:put("k", value)
+    value.list[1], object:get("k").list[1] = 2, 3
+    object:put("no", false)
+    object:put("null", json.null)
+    local other = new("b")
+    other:merge(copy(object:state()))
+    assert.same({ k = { list = { 1 } }, no = false, null = json.null }, other:value())
+    assert.same({ "no", "null" }, other:keys("n"))
+    assert.is_true(other:has("no"))
+  end)
+
+  it("renews each kind, but nothing that has expired", function()
+    local clock = { now = 0 }
+    local object = new("a", clock)
+    object:put("value", 1, { ttl = 2 })
+    object:increment("counter", 2, { ttl = 2 })
+    object:add("set", 3, { ttl = 2 })
+    for _, step in ipairs({ { 1, true }, { 5, true }, { 10, false } }) do
+      clock.now = step[1]
+      for _, key in ipairs({ "value", "counter", "set" }) do
+        assert.equal(step[2], object:renew(key, 5))
+      end
+      assert.same(step[2] and { value = 1, counter = 2, set = { 3 } } or {}, object:value())
+    end
+  end)
+
+  it("names the cause of a wrong call, and changes nothing", function()
+    local object = new("a")
+    object:increment("n", (1 << 53) - 1)
+    local before = text_of(object)
+    for expected, call in pairs({
+      ["expected a key, a string of UTF-8, got number"] = { "put", 1, 1 },
+      ["got other bytes"] = { "get", "\xff" },
+      ["expected a JSON value: cannot encode a nil"] = { "put", "k" },
+      ["expected a JSON value"] = { "add", "k", { print } },
+      ['the key "n" holds a counter, not a value'] = { "put", "n", 1 },
+      ["holds a counter, not a set"] = { "discard", "n", 1 },
+      ["expected an integer, got 1.5"] = { "increment", "n", 1.5 },
+      ["exceed 2^53"] = { "increment", "n", math.maxinteger },
+      ["expected options such as { ttl = 5 }, got 5"] = { "put", "k", 1, 5 },
+      ["expected options such as"] = { "put", "k", 1, { tll = 5 } },
+      ["ttl must be seconds above 0"] = { "renew", "n" },
+      ["discard removes one element"] = { "remove", "n", 1 },
+    }) do
+      local ok, err = pcall(object[call[1]], object, table.unpack(call, 2))
+      assert.is_false(ok)
+      assert.matches(expected, tostring(err), 1, true)
+    end
+    assert.error_matches(function() object.get("k") end, "call it with a colon")
+    assert.error_matches(function() map.new():put("k", 1) end, "only after init")
+    assert.equal(before, text_of(object))
+  end)
+
+  it("refuses a malformed state", function()
+    dofile("tests/lua/hearsay/crdt/crdt_lab.lua")(it, assert).refuses(new("a"), {
+      ["{}"] = "the state of a map",
+      ['[true,["b",0,1,[]]]'] = "for each replica",
+      ['[true,["b",0,1,[2,"k",1,"1",0,false],[]]]'] = "cells of",
+      ['[true,["b",0,1,[1,"k",1,"{",0,false],[]]]'] = "cells of",
+      ['[true,["b",0,1,[1,"k",2,"1.5",0,false],[]]]'] = "cells of",
+      ['[true,["b",0,1,[],[1]]]'] = "pairs of lengths",
+      ['[false,["b",0,1,[],[1,2,3]]]'] = "removals of",
+      ['[false,["b",1,2,[],[]]]'] = "a whole state",
+    })
+  end)
+end)
