@@ -111,6 +111,13 @@ local function node_ids(self, ...)
   return ids
 end
 
+-- Raises on an id that nobody has, before the caller has changed any link.
+local function check_ids(self, ids)
+  for _, id in ipairs(ids) do
+    self.world:check_id(id)
+  end
+end
+
 -- Says so if a script does not load because it requires a C module.
 local function why_c_module(command)
   local _, failed = probe(command)
@@ -357,6 +364,10 @@ end
 -- @tparam string|{string,...} receivers the same: they no longer get messages from the senders
 function Nodes:cut_one_way(senders, receivers)
   senders, receivers = ids_of("nodes:cut", senders), ids_of("nodes:cut", receivers)
+  if senders[1] and receivers[1] then
+    check_ids(self, senders)
+    check_ids(self, receivers)
+  end
   for _, sender in ipairs(senders) do
     for _, receiver in ipairs(receivers) do
       self.world:cut(receiver, sender)
@@ -367,7 +378,9 @@ end
 --- Cuts each of these nodes off from all others.
 -- @tparam string ... node ids
 function Nodes:isolate(...)
-  for _, alone in ipairs(all_ids(self, "nodes:isolate", ... or {}, select(2, ...))) do
+  local ids = all_ids(self, "nodes:isolate", ... or {}, select(2, ...))
+  check_ids(self, ids)
+  for _, alone in ipairs(ids) do
     for _, id in ipairs(self.ids) do
       if id ~= alone then
         self:cut({ alone }, { id })

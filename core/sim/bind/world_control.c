@@ -26,6 +26,14 @@ static int cut(lua_State *L)
   return 1;
 }
 
+/*** Raises unless a node, a service or a client has this id.
+ * @tparam string id */
+static int check_id(lua_State *L)
+{
+  (void)world_check_endpoint(L, world_check(L), 2);
+  return 0;
+}
+
 /*** Ends one cut of a link.
  * @tparam string receiver
  * @tparam string sender
@@ -632,7 +640,8 @@ static int sources(lua_State *L)
 const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"memory", memory},
                                           {"timers", timers},
-                                          {"cut", cut},
+                                          {"check_id", check_id},
+  {"cut", cut},
                                           {"fault", fault},
                                           {"file", file},
                                           {"files", files},

@@ -104,6 +104,10 @@ function a_world:now_us() end
 ---@return integer # the messages that the cuts of this link have lost so far
 function a_world:cut(receiver, sender) end
 
+---Raises unless a node, a service or a client has this id.
+---@param id string
+function a_world:check_id(id) end
+
 ---Ends one cut of a link.
 ---@param receiver string
 ---@param sender string
