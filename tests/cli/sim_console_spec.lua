@@ -138,6 +138,29 @@ math.random(1 << 40)
     assert.matches("No assertion: the steps have used _G", saved(odd, "_G.os.clock()"))
   end)
 
+  it("asserts no clock that a step has read through another way into the libraries", function()
+    for _, step in ipairs({ 'require("os").clock()', "package.loaded.os.clock()",
+      'load("return os.clock()")()' }) do
+      assert.matches("No assertion: the steps have used", saved(odd, step))
+    end
+  end)
+
+  it("saves a spec that passes after steps that set Lua's own globals", function()
+    local text = saved(odd, 'type(1)\nassert = 4\ntype, pcall, start = 1, 2, 3\nassert + type\n'
+      .. 'nodes:ask("n0", { type = "echo", echo = 9 }).echo\nnodes:ask("n9", {})')
+    assert.matches("same%(5, assert %+ type%).*same%(9, .*has_error", text)
+  end)
+
+  it("cuts no link in a step that names nobody", function()
+    local ran = piped(FLOOD .. " --node-count 2", [[nodes:cut("n0", { "n1", "n9" })
+      nodes:isolate({ "n0", "n9" })
+      nodes:ask("n1", { type = "broadcast", message = 7 })
+      nodes:ask("n0", { type = "broadcast", message = 8 }); nodes:run(1)
+      #nodes:ask("n0", { type = "read" }).messages + #nodes:ask("n1", { type = "read" }).messages]])
+    assert.matches("n9.*n9", ran.err)
+    assert.matches("\n4\n$", ran.out)
+  end)
+
   it("keeps no trace of a step that has raised", function()
     local path = sh:path("never_spec.lua")
     local ran = piped(odd, ([[nodes:ask("n9", { type = "echo" })
@@ -178,13 +201,17 @@ math.random(1 << 40)
   it("asserts only the steps that ran with the present script", function()
     local copy = sh:write("edited.lua", shell.read(odd))
     local edited = sh:write("second.lua", (shell.read(odd):gsub("msg.body.echo", "0")))
-    local text = saved(copy, ([[
+    local first, path = sh:path("before_edit_spec.lua"), sh:path("after_edit_spec.lua")
+    local before = sh:write("before.txt", ([[
       function echo() return nodes:ask("n0", { type = "echo", echo = 9 }).echo end
       echo()
-      require("os").rename(%q, %q)
-      echo()
-      nodes = start()
-      echo()]]):format(edited, copy))
+      save(%q)
+    ]]):format(first))
+    local after = sh:write("after.txt", ("echo()\nnodes = start()\necho()\nsave(%q)"):format(path))
+    sh:run(("{ cat %s; until [ -s %s ]; do sleep 0.05; done; mv %s %s; cat %s; }"
+      .. " | ./sim console %s"):format(before, first, edited, copy, after, copy))
+    local text = shell.read(path)
+    assert.equal(0, sh:run("./sim test " .. path).status, text)
     assert.matches("assert.same%(0, echo", text)
     assert.equal(1, select(2, text:gsub("assert%.", "")), text)
   end)

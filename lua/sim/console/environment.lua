@@ -6,13 +6,15 @@ local steps = require "sim.console.step"
 
 local INSTRUCTIONS = 100003 -- between two looks for ^C
 
--- These may give other values in another run. So may math.random, and what is read through _G.
+-- These may give other values in another run. So may math.random, and modules that are not ours.
 local UNREPEATABLE = { os = true, io = true, collectgarbage = true, pairs = true, next = true,
-  _G = true }
+  -- These lead to the others without being noted.
+  _G = true, package = true, debug = true, load = true, loadfile = true, dofile = true }
 
 ---@class sim.console.Environment
 ---@field globals table
 ---@field variables table<string, true> the names that the code has set
+---@field shadowed table<string, true> the globals of Lua or of the console that the code has set
 ---@field used table<string, true> the console's own names that it has read
 ---@field unrepeatable string? the first thing that it has used whose values may not repeat
 
@@ -62,7 +64,7 @@ end
 ---@param own table the console's own functions and values, by name
 ---@return sim.console.Environment
 function environment.new(own)
-  local self = { variables = {}, used = {} }
+  local self = { variables = {}, shadowed = {}, used = {} }
   local libraries = {
     coroutine = changed(coroutine,
       { create = with_interrupts(coroutine.create), wrap = with_interrupts(coroutine.wrap) }),
@@ -70,6 +72,12 @@ function environment.new(own)
       self.unrepeatable = self.unrepeatable or "math.random"
       return math.random(...)
     end }),
+    require = function(name)
+      if not tostring(name):find("^hearsay%.") then
+        self.unrepeatable = self.unrepeatable or "the module " .. tostring(name):gsub("%c", " ")
+      end
+      return require(name)
+    end,
   }
   local function read(_, name)
     if own[name] then
@@ -80,7 +88,9 @@ function environment.new(own)
     return own[name] or libraries[name] or _G[name]
   end
   local function write(globals, name, value)
-    if name ~= "nodes" and own[name] == nil and _G[name] == nil then
+    if own[name] ~= nil or _G[name] ~= nil then
+      self.shadowed[name] = true
+    elseif name ~= "nodes" then
       self.variables[name] = true
     end
     rawset(globals, name, value)

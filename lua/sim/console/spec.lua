@@ -33,7 +33,7 @@ end
 
 --- An assertion of a step's results.
 ---@param step sim.console.Step
----@return string? assertion
+---@return string? assertion the arguments of `assert.same`
 ---@return string? why there is none, although the step has results
 function spec.assertion(step)
   local results = step.results
@@ -57,7 +57,7 @@ function spec.assertion(step)
   end
   local actual = is_one and closed(step) or "{ " .. closed(step) .. " }"
   local is_short = #expected + #actual <= WIDTH or expected:find("\n")
-  return ("assert.same(%s,%s%s)"):format(expected, is_short and " " or "\n  ", actual)
+  return ("%s,%s%s"):format(expected, is_short and " " or "\n  ", actual)
 end
 
 -- Why the spec cannot check how a step ends, whatever its results are.
@@ -78,10 +78,13 @@ end
 
 ---@param steps sim.console.Step[]
 ---@param source string the script's present text
+---@param shadowed table<string, true> the globals that the steps have set
 ---@return string[] statements
 ---@return integer assertions
 ---@return integer unasserted steps that gave a value or an error, and have no assertion
-local function statements_of(steps, source)
+local function statements_of(steps, source, shadowed)
+  local assert_name = shadowed.assert and 'require("luassert")' or "assert"
+  local pcall_name = shadowed.pcall and "_G.pcall" or "pcall"
   local statements, count, unasserted, was_interrupted = {}, 0, 0, false
   for i, step in ipairs(steps) do
     local why = why_unchecked(step, source, was_interrupted)
@@ -91,10 +94,13 @@ local function statements_of(steps, source)
       statements[i] = ("nodes:run(%s) -- in place of a step that was interrupted"):format(
         step.interrupted_after)
     elseif step.has_raised or step.source ~= source then
-      statements[i] = ("%s(function() %s end)"):format(why and "pcall" or "assert.has_error",
+      statements[i] = ("%s(function() %s end)"):format(
+        why and pcall_name or assert_name .. ".has_error",
         (step.is_expression and "return " or "") .. closed(step))
+    elseif step.assertion and not why then
+      statements[i] = ("%s.same(%s)"):format(assert_name, step.assertion)
     else
-      statements[i] = not why and step.assertion or statement(step)
+      statements[i] = statement(step)
     end
     why = why or step.why_unasserted
     if has_outcome and why then
@@ -116,7 +122,7 @@ end
 ---@return integer assertions how many it has
 ---@return integer unasserted how many steps have a comment in place of one
 function spec.write(script, source, options, steps, environment)
-  local statements, count, unasserted = statements_of(steps, source)
+  local statements, count, unasserted = statements_of(steps, source, environment.shadowed)
   local body = table.concat(lists.map(statements, function(text)
     return syntax.indented(text, INDENT) .. "\n"
   end))
@@ -127,6 +133,9 @@ function spec.write(script, source, options, steps, environment)
     or { "local nodes = " .. start }
   if lists.find(steps, function(step) return step.has_saved end) then
     table.insert(head, "local function save() end")
+  end
+  for _, name in ipairs(sorted.keys(environment.shadowed)) do -- the library keeps the original
+    table.insert(head, ("local %s = %s"):format(name, name))
   end
   local names = sorted.keys(environment.variables)
   for i = 1, math.min(#names, MAX_LOCALS) do

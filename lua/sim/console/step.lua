@@ -12,7 +12,7 @@ local step = {
 ---@field is_expression boolean
 ---@field fn function
 ---@field results table? packed, if it ran to its end
----@field assertion string? of those, for a spec
+---@field assertion string? the arguments of an `assert.same` of those, for a spec
 ---@field why_unasserted string? if it has results, but no assertion
 ---@field unrepeatable string? what it or an earlier step has used that may not repeat
 ---@field has_returned boolean? whether a `return` has ended its statements
