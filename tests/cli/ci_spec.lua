@@ -124,6 +124,13 @@ describe(".ci/run", function()
       assert.equal("c waiting", made())
     end)
 
+    it("ends its lanes when it alone gets SIGTERM", function()
+      use("a both specs 1 make waiting\nb both specs 1 make b")
+      run([[{ .ci/run full &
+        until grep -qs waiting build/made; do sleep 0.05; done; kill $!; } | cat]])
+      assert.equal("waiting", made())
+    end)
+
     it("tries a failed build or installation again, also if no step is left", function()
       use("a both specs 1 make a", "build() { make flaky; }")
       assert.matches("Not passed yet: build%.", run(".ci/run full").out)
