@@ -75,7 +75,7 @@ void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
     extend(m, fd, at + count);
   if (m->data == NULL)
     return;
-  read_ahead_note(&m->ahead, at);
+  read_ahead_note(&m->ahead, at, count);
   const uint64_t end = at + (count < MAX_BYTES ? count : MAX_BYTES);
   for (at -= at % LINE_BYTES; at < end; at += LINE_BYTES)
     __builtin_prefetch(m->data + at, 0, 2); /* the second cache takes more requests at once */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 enum {
   REGION_BYTES = 256 << 10,
@@ -69,8 +70,17 @@ static void look(struct read_ahead *r)
   r->reads = r->dense_reads = 0;
 }
 
-void read_ahead_note(struct read_ahead *r, uint64_t at)
+/* It does not wait for the disk, which can then work on several reads at once. */
+static void request_pages(const struct read_ahead *r, uint64_t at, size_t count)
 {
+  const size_t before = (size_t)(at % (uint64_t)sysconf(_SC_PAGESIZE));
+  (void)posix_madvise((char *)r->map + (at - before), before + count, POSIX_MADV_WILLNEED);
+}
+
+void read_ahead_note(struct read_ahead *r, uint64_t at, size_t count)
+{
+  if (r->regions != NULL && !r->is_on)
+    request_pages(r, at, count);
   if (r->regions != NULL) {
     struct read_ahead_region *region = &r->regions[at / REGION_BYTES % REGIONS];
     if (region->last_at / REGION_BYTES != at / REGION_BYTES)

@@ -25,8 +25,9 @@ struct read_ahead {
 /* Turns reading ahead off in a new map. */
 void read_ahead_init(struct read_ahead *r, void *map, size_t length);
 
-/* Notes a read at a position. O(1), with a system call now and then. */
-void read_ahead_note(struct read_ahead *r, uint64_t at);
+/* Notes a read that will come soon, and starts to fetch its pages if the file is not in the cache.
+ * O(1). While the file is in the cache, it makes a system call only now and then. */
+void read_ahead_note(struct read_ahead *r, uint64_t at, size_t count);
 
 /* Takes all zeroes too. */
 void read_ahead_free(struct read_ahead *r);

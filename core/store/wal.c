@@ -41,10 +41,10 @@ static size_t span_of(const struct wal *w, size_t head, const struct place *plac
   return (size_t)(end - begin);
 }
 
-/* The entries of a key lie far apart, so the processor cannot guess the next one. */
+/* The entries of a key lie far apart, so neither processor nor disk can guess the next ones. */
 static void prefetch(const struct wal *w, size_t head, const struct place *places, size_t count)
 {
-  enum { AHEAD = 2 };
+  enum { AHEAD = 4 };
   struct file *file = w->current.file;
   const struct place *later = &places[count > AHEAD ? AHEAD : count - 1];
   if (file->vtable->prefetch != NULL)

@@ -171,6 +171,28 @@ TEST_WITH(scattered_cold_reads_fetch_only_their_pages, struct fixture *p)
   f->vtable->close(f);
 }
 
+TEST_WITH(a_cold_file_fetches_the_pages_of_a_read_before_the_read_comes, struct fixture *p)
+{
+  enum { READS = 100 };
+  static const char text[128 << 10] = "text";
+  char into[4];
+  struct file *f = open_file(p, "log");
+  for (int i = 0; i <= READS; i++)
+    assert_int_equal(f->vtable->append(f, (struct slice){text, sizeof text}, NULL), 0);
+  const int fd = open(f->path, O_RDWR);
+  assert_int_equal(fsync(fd) | posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED), 0);
+  const long at_first = blocks_read();
+  for (uint64_t at = 0; at < READS * sizeof text; at += sizeof text) {
+    f->vtable->prefetch(f, at, sizeof into);
+    assert_int_equal(f->vtable->read(f, at, into, sizeof into, NULL), 0);
+  }
+  const long before = blocks_read();
+  f->vtable->prefetch(f, READS * sizeof text, sizeof into);
+  assert_int_equal(blocks_read() > before, before > at_first); /* not in a file system in memory */
+  assert_int_equal(close(fd), 0);
+  f->vtable->close(f);
+}
+
 TEST_WITH(a_cold_scan_reads_ahead, struct fixture *p)
 {
   enum { PAGES = 4096, PAGE_BYTES = 4096 };
