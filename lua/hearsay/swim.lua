@@ -8,6 +8,20 @@
 -- an answer, the node is *suspect*, and after `suspicion` seconds it is *dead*. Such news rides on
 -- pings and answers. A node that hears it of itself refutes it with a higher *incarnation* number.
 --
+-- A node that calls `detector:leave()` is *left* for the others, and never suspect or dead. Each
+-- node can have a little *metadata*, such as its zone or its version, which travels with its news:
+--
+--     local detector = swim.start()
+--     detector:set_metadata({ zone = "east" })
+--     node.on("zone", { id = "string" }, function(msg)
+--       local metadata = detector:metadata(msg.body.id)
+--       return { type = "zone_ok", zone = metadata and metadata.zone }
+--     end)
+--     node.on("leave", function()
+--       local ok, err = detector:leave()
+--       return ok and { type = "leave_ok" }, err
+--     end)
+--
 -- Cost: a node sends two messages a period, a ping and an answer; a ping that fails costs up to
 -- four more for each helper. Some node suspects a failed one after about two periods, and the news
 -- reaches all in a number of periods that grows with log(n).
@@ -15,25 +29,30 @@
 -- Survives loss, crashes, restarts and partitions.
 --
 -- Source: Das, Gupta, Motivala, SWIM, 2002, with its suspicion, piggybacking and round-robin. The
--- members are those of `init`; nobody joins. It departs from the paper so that a cluster heals:
+-- members are those of `init`; one that has left is back once it restarts. Leaving and metadata
+-- follow memberlist. It departs from the paper so that a cluster heals:
 --
 -- - A node pings one of its dead now and then, which can refute that too. These pings, and the
 --   first one after a start, exchange all that both nodes know, like memberlist's push/pull.
--- - News of a death only makes a node suspect, as when memberlist merges states. Otherwise a node
---   that was cut off would bury all the others when it returns.
--- - A node pings a suspect itself before it buries it. As in Lifeguard (Dadgar, Phillips, Currey,
---   2018), a ping tells a suspect of the suspicion, so the answer refutes it.
+-- - News of a death only makes a node suspect, as when memberlist merges states. A node that was
+--   cut off holds all others dead, and they must not believe that when it returns.
+-- - A node pings a suspect itself before it declares it dead. As in Lifeguard (Dadgar, Phillips,
+--   Currey, 2018), a ping tells a suspect of the suspicion, so the answer refutes it.
 -- @module hearsay.swim
 
 local dispatch = require "hearsay.dispatch"
+local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
+local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
 
-local RANK = { alive = 1, suspect = 2, dead = 3 } -- in one incarnation, the higher one holds
+local RANK = { alive = 1, suspect = 2, dead = 3, left = 4 } -- in one incarnation, the higher holds
+local MAX_METADATA = 256 -- bytes of JSON
+local LEAVE_TIMEOUT = 5 -- seconds
 local NEWS = 6 -- items in a message, at most
 local REVISIT = 0.2 -- the chance in a period to ping one of the dead
 
@@ -52,7 +71,8 @@ local OPTIONS = {
 ---@field suspicion? number (default 5) seconds that a suspect has to refute
 ---@field repeats? number (default 3) a node passes news on this many times log2(n)
 
----@alias hearsay.swim.News {id: string, state: string, incarnation: integer}
+--- The metadata is JSON text. Only the node itself changes it, with a new incarnation.
+---@alias hearsay.swim.News {id: string, state: string, incarnation: integer, metadata: string?}
 
 ---@class hearsay.swim.Detector
 ---@field sent integer messages so far
@@ -60,7 +80,11 @@ local OPTIONS = {
 ---@field known table<string, hearsay.swim.News?> by id; nil: alive in incarnation 0
 ---@field told table<string, integer?> by id, how often its news was passed on, until that is enough
 ---@field has_joined boolean another node has told it all that it knows
+---@field has_left boolean
+---@field own_metadata string?
+---@field outdated table<string, true?> the nodes whose news of themselves has lost against other
 ---@field listeners fun(id: string, state: string)[]
+---@field metadata_listeners fun(id: string, metadata: any)[]
 ---@field walk {at: integer, stride: integer, left: integer} through the peers
 local Detector = {}
 Detector.__index = Detector
@@ -76,16 +100,50 @@ local function news_of(self, id)
   return self.known[id] or { id = id, state = "alive", incarnation = 0 }
 end
 
--- Takes news if it is newer than what this node knows.
+-- The same news with another state.
+---@param news hearsay.swim.News
+---@param state string
+---@return hearsay.swim.News
+local function in_state(news, state)
+  return { id = news.id, state = state, incarnation = news.incarnation, metadata = news.metadata }
+end
+
+-- Two lives of a node may use one incarnation for different metadata. Either wins everywhere, so
+-- that the node hears of it, and refutes it if it is the wrong one.
+---@param news hearsay.swim.News
+---@param old hearsay.swim.News
+---@return boolean
+local function is_newer(news, old)
+  if news.incarnation ~= old.incarnation then
+    return news.incarnation > old.incarnation
+  elseif news.state ~= old.state then
+    return RANK[news.state] > RANK[old.state]
+  end
+  return (news.metadata or "") > (old.metadata or "")
+end
+
+-- The truth about this node.
+---@param self hearsay.swim.Detector
+---@param incarnation integer
+---@return hearsay.swim.News
+local function own_news(self, incarnation)
+  return { id = node.id, state = self.has_left and "left" or "alive", incarnation = incarnation,
+    metadata = self.own_metadata }
+end
+
+-- Takes news if it is newer than what this node knows. It refutes wrong news of itself.
 ---@param self hearsay.swim.Detector
 ---@param news hearsay.swim.News
 local function learn(self, news)
   local id, old = news.id, news_of(self, news.id)
-  if news.incarnation < old.incarnation
-    or news.incarnation == old.incarnation and RANK[news.state] <= RANK[old.state] then
+  if not is_newer(news, old) then
+    if old.state == "left" and news.state == "suspect" then
+      self.told[id] = 0 -- somebody has missed it
+    end
     return
-  elseif id == node.id and news.state ~= "alive" then
-    news = { id = id, state = "alive", incarnation = news.incarnation + 1 }
+  elseif id == node.id then
+    local truth = own_news(self, news.incarnation + 1)
+    news = news.state == truth.state and news.metadata == truth.metadata and news or truth
   end
   self.known[id], self.told[id] = news, 0
   if news.state == "suspect" then
@@ -94,6 +152,15 @@ local function learn(self, news)
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
     listener(id, news.state)
   end
+  for _, listener in ipairs(news.metadata ~= old.metadata and self.metadata_listeners or {}) do
+    listener(id, self:metadata(id))
+  end
+end
+
+-- Begins to spread a change of this node's state or metadata.
+---@param self hearsay.swim.Detector
+local function announce(self)
+  learn(self, own_news(self, news_of(self, node.id).incarnation + 1))
 end
 
 ---@param id any
@@ -102,17 +169,59 @@ local function is_member(id)
   return type(id) == "string" and dispatch.place_of(id) ~= nil
 end
 
+---@param news any from a message
+---@return boolean
+local function is_news(news)
+  return type(news) == "table" and is_member(news.id) and RANK[news.state] ~= nil
+    and math.type(news.incarnation) == "integer"
+    and (news.metadata == nil or type(news.metadata) == "string" and #news.metadata <= MAX_METADATA)
+end
+
 ---@param self hearsay.swim.Detector
+---@param from string
 ---@param list any from a message
-local function learn_all(self, list)
+local function learn_all(self, from, list)
   for _, news in ipairs(type(list) == "table" and list or {}) do
-    if type(news) == "table" and is_member(news.id) and RANK[news.state]
-      and math.type(news.incarnation) == "integer" then
+    if is_news(news) then
       local is_doubted = news.state == "dead" and self:state(news.id) ~= "dead"
-      learn(self, { id = news.id, state = is_doubted and "suspect" or news.state,
-        incarnation = news.incarnation })
+      learn(self, in_state(news, is_doubted and "suspect" or news.state))
+      if news.id == from and news.metadata ~= news_of(self, from).metadata then
+        self.outdated[from] = true
+      end
     end
   end
+end
+
+-- The first items of a list that fit into a message.
+---@param list hearsay.swim.News[]
+---@return hearsay.swim.News[]
+local function fitting(list)
+  local kept, room = json.array(), flow.capacity()
+  for i, news in ipairs(list) do
+    room = room - #json.encode(news) - 1
+    if room < 0 and i > 1 then
+      break
+    end
+    kept[i] = news
+  end
+  return kept
+end
+
+-- All that this node knows. If that is too much for a message, each gets another part of it.
+---@param self hearsay.swim.Detector
+---@param first hearsay.swim.News[] that it must have
+---@return hearsay.swim.News[]
+local function all_news(self, first)
+  local all = json.array()
+  for i, id in ipairs(sorted.keys(self.known)) do
+    all[i] = self.known[id]
+  end
+  if #fitting(all) == #all then
+    return all
+  end
+  local start = node.random(#all)
+  table.move(all, start, #all, #first + 1, first)
+  return fitting(table.move(all, 1, start - 1, #first + 1, first))
 end
 
 -- Adds news to a message: what was told least often. The receiver always hears if it is in doubt,
@@ -123,27 +232,25 @@ end
 ---@return table body
 local function with_news(self, to, body)
   self.sent = self.sent + 1
+  local list = { self.known[node.id] }
+  if self:state(to) ~= "alive" or self.outdated[to] then
+    list[#list + 1], self.outdated[to] = self.known[to], nil
+  end
   if body.all then
-    body.news = json.array()
-    for i, id in ipairs(sorted.keys(self.known)) do
-      body.news[i] = self.known[id]
-    end
+    body.news = all_news(self, list)
     return body
   end
   local ids, told = sorted.keys(self.told), self.told
   local enough = self.options.repeats * math.log(#node.ids + 1, 2)
   table.sort(ids, function(a, b) return told[a] < told[b] or told[a] == told[b] and a < b end)
-  body.news = json.array({ self.known[node.id] })
-  if self:state(to) ~= "alive" then
-    table.insert(body.news, self.known[to])
-  end
   for i = 1, math.min(#ids, NEWS) do
     local id = ids[i]
     told[id] = told[id] + 1 < enough and told[id] + 1 or nil
     if id ~= node.id then
-      table.insert(body.news, self.known[id])
+      table.insert(list, self.known[id])
     end
   end
+  body.news = fitting(list)
   return body
 end
 
@@ -155,7 +262,7 @@ end
 ---@return boolean
 local function ask(self, to, body, timeout)
   local reply = node.rpc(to, with_news(self, to, body), timeout)
-  learn_all(self, reply and reply.news)
+  learn_all(self, to, reply and reply.news)
   self.has_joined = self.has_joined or reply ~= nil and reply.all == true
   return reply ~= nil
 end
@@ -170,7 +277,7 @@ function bury_later(self, news)
     node.spawn(ask, self, news.id, { type = own.types.swim_ping }, last)
     node.sleep(last)
   end
-  learn(self, { id = news.id, state = "dead", incarnation = news.incarnation })
+  learn(self, in_state(news, "dead"))
 end
 
 -- A walk that visits each of so many places once: its stride has no divisor in common with their
@@ -190,7 +297,7 @@ local function new_walk(count)
   end
 end
 
--- The next peers of a walk that are not dead; fewer if there are no more.
+-- The next peers of a walk that are neither dead nor left; fewer if there are no more.
 ---@param self hearsay.swim.Detector
 ---@param walk {at: integer, stride: integer, left: integer}
 ---@param count integer
@@ -201,7 +308,7 @@ local function next_peers(self, walk, count, but)
   while walk.left > 0 and #ids < count do
     walk.at, walk.left = (walk.at + walk.stride) % #node.peers, walk.left - 1
     local id = node.peers[walk.at + 1]
-    if id ~= but and self:state(id) ~= "dead" then
+    if id ~= but and RANK[self:state(id)] < RANK.dead then
       ids[#ids + 1] = id
     end
   end
@@ -211,7 +318,7 @@ end
 ---@param self hearsay.swim.Detector
 ---@param target string
 local function probe(self, target)
-  local options, incarnation = self.options, news_of(self, target).incarnation
+  local options, news = self.options, news_of(self, target)
   local rest, has_answered = options.period - options.timeout, false
   local function try(to, body, timeout)
     node.spawn(function() has_answered = ask(self, to, body, timeout) or has_answered end)
@@ -226,7 +333,7 @@ local function probe(self, target)
   end
   node.sleep(rest)
   if not has_answered then
-    learn(self, { id = target, state = "suspect", incarnation = incarnation })
+    learn(self, in_state(news, "suspect"))
   end
 end
 
@@ -247,6 +354,27 @@ local function begin_period(self)
   end
 end
 
+-- Pings peers in turn until enough of them have taken this node's news. Returns how many have.
+---@param self hearsay.swim.Detector
+---@param peers string[]
+---@param deadline number
+---@return integer
+local function tell_of_leaving(self, peers, deadline)
+  local confirmed = 0
+  for _, id in ipairs(peers) do
+    local news, began = self.known[node.id], node.now()
+    local timeout = math.min(self.options.period, deadline - began) --[[@as number]]
+    if timeout <= 0 or confirmed >= math.max(1, self.options.helpers) then
+      break
+    elseif not ask(self, id, { type = own.types.swim_ping }, timeout) then
+      node.sleep(math.max(0, began + timeout - node.now())) -- after an error, not only a time-out
+    elseif self.known[node.id] == news then -- else the peer knew a higher incarnation
+      confirmed = confirmed + 1
+    end
+  end
+  return confirmed
+end
+
 --- Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options
 ---@return hearsay.swim.Detector
@@ -256,22 +384,26 @@ function swim.start(options)
     error("swim.start: timeout must be less than period", 2)
   end
   local self = setmetatable({ options = taken, known = {}, told = {}, listeners = {}, sent = 0,
+    metadata_listeners = {}, outdated = {}, has_left = false,
     has_joined = false, walk = { at = 0, stride = 1, left = 0 } }, Detector)
   own.on("swim_ping", {}, function(msg)
-    learn_all(self, msg.body.news)
+    learn_all(self, msg.src, msg.body.news)
     return with_news(self, msg.src, { type = "swim_ack", all = msg.body.all })
   end)
   own.on("swim_ping_for", { target = "string" }, function(msg)
     local target = msg.body.target
-    learn_all(self, msg.body.news)
+    learn_all(self, msg.src, msg.body.news)
     if is_member(target) and ask(self, target, { type = own.types.swim_ping }, taken.period) then
       return with_news(self, msg.src, { type = "swim_ack" })
     end
   end)
   node.on_init(function()
+    if self.own_metadata and not self.known[node.id] then
+      announce(self)
+    end
     if node.peers[1] then -- each node has its own phase
       local function tick()
-        if node.all_started() then
+        if node.all_started() and not self.has_left then
           begin_period(self)
         end
       end
@@ -286,18 +418,17 @@ end
 
 --- What this node believes of another.
 ---@param id string
----@return string # "alive", "suspect" or "dead"
+---@return string # "alive", "suspect", "dead" or "left"
 function Detector:state(id)
   expect.that("detector:state", type(id) == "string", "a node's id", id)
   return self.known[id] and self.known[id].state or "alive"
 end
 
 --- The nodes in a state, in the order of their ids.
----@param state string "alive", "suspect" or "dead"
+---@param state string "alive", "suspect", "dead" or "left"
 ---@return string[]
 function Detector:all(state)
-  expect.that("detector:all", state == "alive" or state == "suspect" or state == "dead",
-    '"alive", "suspect" or "dead"', state)
+  expect.that("detector:all", RANK[state] ~= nil, '"alive", "suspect", "dead" or "left"', state)
   local ids = json.array()
   for _, id in ipairs(state == "alive" and node.ids or sorted.keys(self.known)) do
     if self:state(id) == state then
@@ -315,6 +446,62 @@ function Detector:on_change(fn)
     error("detector:on_change: expected a function, got " .. type(fn), 2)
   end
   table.insert(self.listeners, fn)
+end
+
+--- Sets the metadata of this node. The others learn it within a few periods. It is not stored, so
+--- set it at each start.
+---@param metadata any a value of up to 256 bytes of JSON, or nil
+function Detector:set_metadata(metadata)
+  local text = metadata ~= nil and json.encode(metadata, true) or nil
+  if text and #text > MAX_METADATA then
+    error(("detector:set_metadata: expected at most %d bytes of JSON, got %d"):format(MAX_METADATA,
+      #text), 2)
+  end
+  local has_changed = text ~= self.own_metadata
+  self.own_metadata = text
+  if has_changed and node.id then
+    announce(self)
+  end
+end
+
+--- The latest metadata that this node has heard of a node, also of one that is dead or has left.
+---@param id string
+---@return any # a copy; nil if it knows none
+function Detector:metadata(id)
+  expect.that("detector:metadata", type(id) == "string", "a node's id", id)
+  local text = news_of(self, id).metadata
+  return text and (json.decode(text))
+end
+
+--- Registers a function that is called when the metadata of a node has changed.
+---@param fn fun(id: string, metadata: any) must not wait
+function Detector:on_metadata(fn)
+  if type(fn) ~= "function" then
+    error("detector:on_metadata: expected a function, got " .. type(fn), 2)
+  end
+  table.insert(self.metadata_listeners, fn)
+end
+
+--- Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other
+--- nodes have confirmed that. They tell the rest, so the process can end afterwards.
+---@param timeout? number (default 5) seconds
+---@return true? ok at least one node has confirmed it, or all others are dead or have left
+---@return any err `timeout`. The node has left all the same, and tells those that ping it
+function Detector:leave(timeout)
+  if type(timeout or 0) ~= "number" or not node.id then
+    error("detector:leave: expected seconds or nothing, and a call after init", 2)
+  elseif not self.has_left then
+    self.has_left = true
+    announce(self)
+  end
+  local deadline = node.now() + (timeout or LEAVE_TIMEOUT)
+  repeat
+    local peers = node.peers[1] and next_peers(self, new_walk(#node.peers), #node.peers) or {}
+    if not peers[1] or tell_of_leaving(self, peers, deadline) > 0 then
+      return true
+    end
+  until node.now() >= deadline
+  return nil, errors.new("timeout", "no node has confirmed that this one leaves")
 end
 
 return swim

@@ -11,6 +11,20 @@
 ---an answer, the node is *suspect*, and after `suspicion` seconds it is *dead*. Such news rides on
 ---pings and answers. A node that hears it of itself refutes it with a higher *incarnation* number.
 ---
+---A node that calls `detector:leave()` is *left* for the others, and never suspect or dead. Each
+---node can have a little *metadata*, such as its zone or its version, which travels with its news:
+---
+---    local detector = swim.start()
+---    detector:set_metadata({ zone = "east" })
+---    node.on("zone", { id = "string" }, function(msg)
+---      local metadata = detector:metadata(msg.body.id)
+---      return { type = "zone_ok", zone = metadata and metadata.zone }
+---    end)
+---    node.on("leave", function()
+---      local ok, err = detector:leave()
+---      return ok and { type = "leave_ok" }, err
+---    end)
+---
 ---Cost: a node sends two messages a period, a ping and an answer; a ping that fails costs up to
 ---four more for each helper. Some node suspects a failed one after about two periods, and the news
 ---reaches all in a number of periods that grows with log(n).
@@ -18,14 +32,15 @@
 ---Survives loss, crashes, restarts and partitions.
 ---
 ---Source: Das, Gupta, Motivala, SWIM, 2002, with its suspicion, piggybacking and round-robin. The
----members are those of `init`; nobody joins. It departs from the paper so that a cluster heals:
+---members are those of `init`; one that has left is back once it restarts. Leaving and metadata
+---follow memberlist. It departs from the paper so that a cluster heals:
 ---
 ---- A node pings one of its dead now and then, which can refute that too. These pings, and the
 ---  first one after a start, exchange all that both nodes know, like memberlist's push/pull.
----- News of a death only makes a node suspect, as when memberlist merges states. Otherwise a node
----  that was cut off would bury all the others when it returns.
----- A node pings a suspect itself before it buries it. As in Lifeguard (Dadgar, Phillips, Currey,
----  2018), a ping tells a suspect of the suspicion, so the answer refutes it.
+---- News of a death only makes a node suspect, as when memberlist merges states. A node that was
+---  cut off holds all others dead, and they must not believe that when it returns.
+---- A node pings a suspect itself before it declares it dead. As in Lifeguard (Dadgar, Phillips,
+---  Currey, 2018), a ping tells a suspect of the suspicion, so the answer refutes it.
 ---@class hearsay.swim
 local swim = {}
 
@@ -46,16 +61,37 @@ local a_detector = {}
 
 ---What this node believes of another.
 ---@param id string
----@return string # "alive", "suspect" or "dead"
+---@return string # "alive", "suspect", "dead" or "left"
 function a_detector:state(id) end
 
 ---The nodes in a state, in the order of their ids.
----@param state string "alive", "suspect" or "dead"
+---@param state string "alive", "suspect", "dead" or "left"
 ---@return string[]
 function a_detector:all(state) end
 
 ---Registers a function that is called when the state of a node has changed.
 ---@param fn fun(id: string, state: string) must not wait
 function a_detector:on_change(fn) end
+
+---Sets the metadata of this node. The others learn it within a few periods. It is not stored, so
+---set it at each start.
+---@param metadata any a value of up to 256 bytes of JSON, or nil
+function a_detector:set_metadata(metadata) end
+
+---The latest metadata that this node has heard of a node, also of one that is dead or has left.
+---@param id string
+---@return any # a copy; nil if it knows none
+function a_detector:metadata(id) end
+
+---Registers a function that is called when the metadata of a node has changed.
+---@param fn fun(id: string, metadata: any) must not wait
+function a_detector:on_metadata(fn) end
+
+---Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other
+---nodes have confirmed that. They tell the rest, so the process can end afterwards.
+---@param timeout? number (default 5) seconds
+---@return true? # ok at least one node has confirmed it, or all others are dead or have left
+---@return any # err `timeout`. The node has left all the same, and tells those that ping it
+function a_detector:leave(timeout) end
 
 return swim
