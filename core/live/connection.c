@@ -177,6 +177,8 @@ static natsStatus open_requests(struct connection *c)
 
 static natsStatus listen_to(struct connection *c, struct subscription *s)
 {
+  if (s->has_ended)
+    return NATS_OK;
   return s->group == NULL
            ? natsConnection_SubscribeSync(&s->current, c->messages, s->subject)
            : natsConnection_QueueSubscribeSync(&s->current, c->messages, s->subject, s->group);
@@ -417,6 +419,14 @@ static int wait(lua_State *L)
   return 2;
 }
 
+static struct subscription *find_subscription(struct connection *c, const char *subject)
+{
+  for (int i = 0; i < c->subscription_count; i++)
+    if (strcmp(c->subscriptions[i].subject, subject) == 0)
+      return &c->subscriptions[i];
+  return NULL;
+}
+
 /*** Subscribes to a subject, at this server and at all later ones.
  * @tparam string subject
  * @tparam[opt] string group a queue group: only one of its members gets each message
@@ -426,14 +436,34 @@ static int wait(lua_State *L)
 static int subscribe(lua_State *L)
 {
   struct connection *c = check(L);
-  (void)luaL_checkstring(L, 2);
+  struct subscription *earlier = find_subscription(c, luaL_checkstring(L, 2));
+  if (earlier != NULL && earlier->has_ended) {
+    earlier->has_ended = 0;
+    const natsStatus status = c->fd < 0 ? NATS_OK : listen_to(c, earlier);
+    earlier->has_ended = status != NATS_OK;
+    return connection_push_result(L, earlier->subject, status);
+  }
   luaL_argcheck(L, c->subscription_count < SUBSCRIPTIONS_MAX, 2, "too many subscriptions");
   lua_settop(L, 3);
   struct subscription *new = &c->subscriptions[c->subscription_count];
-  *new = (struct subscription){connection_keep(L, 2), connection_keep(L, 3), NULL};
+  *new = (struct subscription){.subject = connection_keep(L, 2), .group = connection_keep(L, 3)};
   natsStatus s = c->fd < 0 ? NATS_OK : listen_to(c, new);
   c->subscription_count += s == NATS_OK;
   return connection_push_result(L, new->subject, s);
+}
+
+/*** Ends a subscription, and loses its messages that were not taken. A later `subscribe` to that
+ * subject has the same group.
+ * @tparam string subject */
+static int unsubscribe(lua_State *L)
+{
+  struct subscription *s = find_subscription(check(L), luaL_checkstring(L, 2));
+  if (s == NULL)
+    return luaL_argerror(L, 2, "expected the subject of a subscription");
+  natsSubscription_Destroy(s->current);
+  s->current = NULL;
+  s->has_ended = 1;
+  return 0;
 }
 
 /* Pushes the text of a message, and destroys it. */
@@ -551,6 +581,7 @@ void bind_connection(lua_State *L)
                                      {"server", server},
                                      {"subscribe", subscribe},
                                      {"unsent", unsent},
+                                     {"unsubscribe", unsubscribe},
                                      {"wait", wait},
                                      {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", close_connection}, {NULL, NULL}};

@@ -14,6 +14,7 @@ enum { SERVERS_MAX = 64, SUBSCRIPTIONS_MAX = 4 };
 struct subscription {
   const char *subject, *group; /* group may be NULL */
   natsSubscription *current;   /* NULL while there is no server */
+  int has_ended;
 };
 
 /* Its strings are in the table that is its user value. */

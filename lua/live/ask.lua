@@ -8,11 +8,12 @@ local kinds = require "sim.base.kinds"
 
 local ask = {
   summary = "send a node a request",
-  usage = { "[OPTIONS] NODE BODY" },
-  about = { "Prints the body of the reply. Any client of NATS can do the same: the subject is "
-    .. "hearsay.CLUSTER.NODE." },
+  usage = { "[OPTIONS] [NODE] BODY" },
+  about = { "Prints the body of the reply. Without NODE it asks a node that is ready. Any client "
+    .. "of NATS can do the same: the subject is hearsay.CLUSTER.NODE, or hearsay.CLUSTER.any." },
   examples = {
     { "what has n1 seen?", [[ask n1 '{"type": "read"}']] },
+    { "ask any node that is ready", [[ask '{"type": "read"}']] },
     { "how is n1?", [[ask n1 '{"type": "live_status"}']] },
   },
   operand = { name = "NODE" },
@@ -25,16 +26,19 @@ local ask = {
 }
 
 function ask.main(opts)
-  local body = opts.args[1]
-  if not opts.operand or not body or not json.decode(body) then
-    return nil, "expected a node and a body, as in " .. program.live
+  local id, body = opts.operand, opts.args[1]
+  if not body then
+    id, body = clusters.ANY, id
+  end
+  if not body or not json.decode(body) then
+    return nil, "expected a body, or a node and a body, as in " .. program.live
       .. [[ ask n1 '{"type": "read"}']], 254
   end
   local cluster, why = clusters.join(opts)
   if not cluster then
     return nil, why
   end
-  local reply, text = cluster:ask(opts.operand, body, opts.timeout)
+  local reply, text = cluster:ask(id, body, opts.timeout)
   if not reply then
     return nil, text
   end

@@ -21,7 +21,10 @@ local NAME_BYTES = 244 -- the bucket's stream, KV_hearsay-NAME, may have 255
 local Cluster = {}
 Cluster.__index = Cluster
 
-local cluster = {}
+local cluster = {
+  --- In place of an id: whichever node is ready.
+  ANY = "any",
+}
 
 local function name(text)
   if not text:find("^[%w_-]+$") then
@@ -192,7 +195,9 @@ function Cluster:ask(id, body, seconds)
     return nil, ("%d bytes are more than the server allows: max_payload is %d"):format(#text, most)
   end
   local answer, why, is_nobody = self.connection:ask(subject, text, seconds)
-  if not answer then
+  if is_nobody and id == cluster.ANY then
+    return nil, ("no node of the cluster %s is ready"):format(self.name), true
+  elseif not answer then
     return nil, is_nobody and ("there is no %s in the cluster %s"):format(id, self.name)
       or ("%s did not reply: %s"):format(id, why), is_nobody
   end

@@ -25,6 +25,8 @@ local NOT_CHECKED = "the node has not yet checked that it still has its id"
 ---@field counts table<string, integer> messages and bytes of the program, and refused requests
 ---@field unanswered integer requests of clients
 ---@field is_congested boolean whether too much waits for the server
+---@field any_subject string of the requests for whichever node is ready
+---@field takes_any boolean whether it is subscribed to that
 local Relay = {}
 Relay.__index = Relay
 
@@ -34,6 +36,7 @@ local relays = {}
 ---@return live.Relay
 function relays.new(host)
   local self = setmetatable({ host = host, cluster = host.cluster, is_server = {},
+    any_subject = host.cluster:subject(clusters.ANY), takes_any = false,
     drops = drops.new(), unanswered = 0, is_congested = false, counts = { received = 0,
       received_bytes = 0, sent = 0, sent_bytes = 0, refused = 0 } }, Relay)
   for _, names in ipairs({ host.ids, services.names }) do
@@ -45,8 +48,22 @@ function relays.new(host)
   return self
 end
 
+-- The ready nodes form a queue group, so NATS gives each request to one of them. An overloaded one
+-- stays in it: that state changes quickly, and each exit loses the requests that are under way.
+function Relay:follow_state()
+  local connection, state = self.cluster.connection, report.state_of(self.host)
+  local is_wanted = state == "ready" or state == "overloaded"
+  if is_wanted and not self.takes_any then
+    self.takes_any = connection:subscribe(self.any_subject, clusters.ANY) == true
+  elseif self.takes_any and not is_wanted then
+    connection:unsubscribe(self.any_subject)
+    self.takes_any = false
+  end
+end
+
 function Relay:watch()
   self.is_congested = self.cluster.connection:unsent() > UNSENT_BYTES
+  self:follow_state()
 end
 
 -- Sends a line. As on any network, a message may be dropped, and the node goes on.
@@ -116,6 +133,7 @@ end
 ---@return table? answer nil if it comes later
 function Relay:obey(body, client)
   if body.type == "live_status" then
+    self:follow_state() -- so that a client can rely on the answer
     return report.of(self.host)
   elseif not self.host.lease.is_valid then
     return errors.body(errors.new("timeout", NOT_CHECKED))
@@ -185,12 +203,14 @@ end
 --- Handles the messages that have come from NATS.
 function Relay:take_messages()
   local connection, id = self.cluster.connection, self.host.id
-  for text, inbox in connection.next, connection do
+  for text, inbox, subject in connection.next, connection do
     local line = inbox and live.wrap(text, inbox, id)
     if self.host.lease.successor then
       return
     elseif line then
       self:admit(line, inbox)
+    elseif not inbox and subject == self.any_subject then
+      self.drops:add(clusters.ANY, "it has no inbox for a reply")
     elseif not inbox then
       self:take_envelope(text)
     elseif inbox:find("[^!-~]") then

@@ -8,9 +8,10 @@ local proc = require "live.proc"
 
 local report = {}
 
+--- The state of a node, as `status` shows it.
 ---@param host table see live.host
 ---@return string
-local function state_of(host)
+function report.state_of(host)
   if host.drain then
     return "draining"
   elseif not host.lease.is_valid then
@@ -26,7 +27,7 @@ end
 ---@return table body
 function report.of(host)
   local name, pid = live.whoami()
-  local program, counts, state = host.program, host.relay.counts, state_of(host)
+  local program, counts, state = host.program, host.relay.counts, report.state_of(host)
   local process = program.child.process
   return {
     type = "live_status_ok", node_id = host.id, node_ids = host.ids,

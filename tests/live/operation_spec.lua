@@ -57,6 +57,34 @@ describe("a host of ./live", function()
         ]] .. each .. "\ndone")
   end
 
+  it("gives a request without a node's id to a node that is ready", function()
+    local cluster = machines.cluster("any", { program = SCRIPT })
+    local hosts = cluster:boot_all({ "a", "b", "c" })
+    local function ask_any(body)
+      return cluster:live("ask", shell.quote(body))
+    end
+    local function await_only(id)
+      lab.await("answers of " .. id .. " alone", function()
+        for _ = 1, 10 do
+          if (json.decode(ask_any('{"type":"live_status"}').out) or {}).node_id ~= id then
+            return false
+          end
+        end
+        return true
+      end)
+    end
+    cluster:insist("n0", { type = "serving", why = "no index" })
+    hosts.n1:signal("TERM"):said("drains")
+    await_only("n2")
+    assert.equal("ping_ok", json.decode(ask_any('{"type":"ping"}').out).type)
+    cluster:insist("n2", { type = "serving", why = "no index" })
+    lab.await("no ready node", function()
+      return ask_any('{"type":"ping"}').err:find("no node of the cluster %S+ is ready")
+    end)
+    cluster:insist("n0", { type = "serving" })
+    await_only("n0")
+  end)
+
   it("loses no fresh value in a rolling restart", function()
     local cluster = machines.cluster("rolling", {
       program = machines.NODE .. " " .. sh.root .. "/challenges/broadcast_3e.lua" })
