@@ -237,7 +237,9 @@ static int cancel(lua_State *L)
  * @treturn number seconds */
 static int now(lua_State *L)
 {
-  lua_pushnumber(L, (lua_Number)node_of(L)->now_us * 1e-6);
+  struct node *n = node_of(L);
+  n->clock_readings++;
+  lua_pushnumber(L, (lua_Number)n->now_us * 1e-6);
   return 1;
 }
 

@@ -19,9 +19,10 @@ struct node {
   struct limits limits;
   lua_State *L;
   int64_t started_us;
-  int64_t now_us;    /* read once a turn */
-  uint64_t lines;    /* received so far */
-  struct slice line; /* the one that is being received; empty at other times */
+  int64_t now_us;          /* read once a turn */
+  uint64_t clock_readings; /* of that by the script. The simulator takes them */
+  uint64_t lines;          /* received so far */
+  struct slice line;       /* the one that is being received; empty at other times */
 
   struct bytes id;   /* empty before init */
   struct bytes head; /* the start of every line that it sends: {"src":"n1","dest": */

@@ -5,11 +5,10 @@
 
 #include "base/bytes.h"
 #include "base/error.h"
+#include "sim/clock.h"
 #include "sim/network/network.h"
 #include "sim/observers/disk_calls.h"
 #include "turn/turn.h"
-
-#define VIRTUAL_EPOCH_US INT64_C(1767225600000000) /* virtual time starts on 2026-01-01 UTC */
 
 enum { QUOTED_BYTES = 400, MEMBER_GROUPS = 9 };
 
@@ -40,6 +39,9 @@ struct member_vtable {
 
   /* Pauses or resumes the node, as is_paused says. */
   void (*pause)(struct member *m);
+
+  /* Schedules its timers again, since its clock has another rate. NULL in real time. */
+  void (*follow_clock)(struct member *m);
 
   /* Delivers a line, without newline. */
   void (*receive)(struct member *m, struct slice line);
@@ -100,7 +102,7 @@ struct member {
   int word_count;            /* the script or program, and its arguments */
   char **words;
   int is_running, is_paused;
-  int64_t wall_offset_us; /* the skew of its wall clock, in virtual time */
+  struct sim_clock clock; /* in virtual time */
   uint64_t stalls;        /* of a native program in virtual time: see struct turn_head */
   int64_t sync_us;        /* how long the disk of a program in virtual time takes for a sync */
   int loses_power;        /* in its next kill */

@@ -34,6 +34,8 @@ static const struct named answer[] = {{"bytes", sizeof(struct turn_answer)},
                                       {ANSWER(out_bytes)},
                                       {ANSWER(err_bytes)},
                                       {ANSWER(lost_writes)},
+                                      {ANSWER(clock_readings)},
+                                      {ANSWER(wall_readings)},
                                       {NULL, 0}};
 
 static const struct named codes[] = {{CODE(TURN_START)},

@@ -36,7 +36,7 @@ enum turn_todo {
 
 struct turn_head {
   int64_t todo;
-  int64_t now_ns;  /* since the start of the run */
+  int64_t now_ns;  /* since the start of the run, at the rate of the node's clock */
   int64_t wall_ns; /* since 1970, with the node's skew */
   union {
     uint64_t seed;   /* of the latest start or restart */
@@ -123,6 +123,7 @@ struct turn_answer {
   int64_t status;  /* its exit status, or an enum turn_status */
   int64_t out_bytes, err_bytes;
   int64_t lost_writes; /* after TURN_POWER_OFF: how many changes of bytes or names it has undone */
+  int64_t clock_readings, wall_readings; /* in this turn: of any clock, and of the wall clock */
 };
 
 /* Appends the layout of both structs, and the constants, as JSON without spaces:

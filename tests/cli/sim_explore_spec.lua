@@ -34,7 +34,7 @@ describe("./sim explore", function()
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
       .. "fingerprint %x+\n.*\n! No failure in 20 seeds, but not tried", ran.out)
     assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit, "
-      .. "cut-file, new-disk or low-memory: tried only with --also.",
+      .. "cut-file, new-disk, low-memory or drift: tried only with --also.",
       (ran.out:gsub("%s+", " ")), 1, true)
   end)
 

@@ -51,6 +51,7 @@ local FILES = {
     node.on_init(function()
       node.after(options.from, function() is_away = true end)
       node.after(options.to, function() is_away = false end)
+      node.every(0.1, node.wall_time) -- so that skew has an effect
     end)
     node.on("add", function(msg) sum = sum + msg.body.delta return { type = "add_ok" } end)
     node.on("read", function() return not is_away and { type = "read_ok", value = sum } or nil end)

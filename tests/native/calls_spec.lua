@@ -114,6 +114,13 @@ describe("a native program in virtual time", function()
     assert.same({ 3, offsets[1] }, { #offsets, offsets[3] })
   end)
 
+  it("counts the readings of a wrong clock", function()
+    for _, fault in ipairs({ "skew", "drift" }) do
+      local results = run("clocks", "--faults " .. fault .. "@0.2-0.9")
+      assert.is_true(results["verdict-record"].faults[1].effects > 0)
+    end
+  end)
+
   it("starts at another nanosecond than a node that restarts with it", function()
     run("start_time", "--node-count 2 --faults kill:n0+n1@0.2-0.4")
     local function nanoseconds(id)

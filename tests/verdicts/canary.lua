@@ -1,5 +1,5 @@
 -- An echo node that raises an error as soon as it notices one symptom of a fault. Its argument
--- names the symptom: lost, copied, late, paused, restarted, emptied or starved.
+-- names the symptom: lost, copied, late, paused, restarted, emptied, starved or skewed.
 
 local node = require "hearsay"
 
@@ -50,6 +50,12 @@ node.on_init(function()
     node.every(TICK, function()
       notice("paused", node.now() - last > 2 * TICK)
       last = node.now()
+    end)
+  end
+  if symptom == "skewed" then
+    local offset = node.wall_time() - node.now()
+    node.every(TICK, function()
+      notice("skewed", math.abs(node.wall_time() - node.now() - offset) > TICK)
     end)
   end
   if symptom == "starved" then -- again and again, since errors are excused while memory is short

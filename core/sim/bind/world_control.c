@@ -6,6 +6,7 @@
 #include "sim/members/disk.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -189,8 +190,38 @@ static int skew(lua_State *L)
   lua_Number offset = luaL_checknumber(L, 3);
   luaL_argcheck(L, offset >= -1e9 && offset <= 1e9, 3, "expected seconds, from -1e9 to 1e9");
   luaL_argcheck(L, m->vtable != &member_of_process, 2, "a process has the clock of this machine");
-  m->wall_offset_us = (int64_t)(offset * 1e6);
+  m->clock.skew_us = (int64_t)(offset * 1e6);
   return 0;
+}
+
+/*** Makes the clocks and timers of a node run at another rate. Each call corrects what its wall
+ * clock has gained or lost by the earlier rate.
+ * @tparam string id
+ * @tparam number rate from 0.1 to 10; 1 ends the fault */
+static int drift(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  const lua_Number rate = luaL_checknumber(L, 3);
+  luaL_argcheck(L, rate >= 0.1 && rate <= 10, 3, "expected a rate from 0.1 to 10");
+  luaL_argcheck(L, m->vtable->follow_clock != NULL, 2, "a process has the clock of this machine");
+  sim_clock_set_rate(&m->clock, m->world->schedule.now_us, llround(rate * SIM_CLOCK_RATE_UNIT));
+  m->vtable->follow_clock(m);
+  return 0;
+}
+
+/*** Counts what a node in virtual time has done with its clocks, in all its lives.
+ * @tparam string id
+ * @treturn table `wall_readings`; and `uses`, its readings of any clock and its timers that were
+ *   due */
+static int clock_counts(lua_State *L)
+{
+  const struct sim_clock *c = &world_check_node(L)->clock;
+  lua_createtable(L, 0, 2);
+  lua_pushinteger(L, (lua_Integer)c->wall_readings);
+  lua_setfield(L, -2, "wall_readings");
+  lua_pushinteger(L, (lua_Integer)c->uses);
+  lua_setfield(L, -2, "uses");
+  return 1;
 }
 
 /*** Delays single threads of a native program, at system calls that the seed chooses.
@@ -641,7 +672,7 @@ const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"memory", memory},
                                           {"timers", timers},
                                           {"check_id", check_id},
-  {"cut", cut},
+                                          {"cut", cut},
                                           {"fault", fault},
                                           {"file", file},
                                           {"files", files},
@@ -655,6 +686,8 @@ const luaL_Reg world_control_methods[] = {{"activity", activity},
                                           {"pipe_time", pipe_time},
                                           {"resume", resume_node},
                                           {"skew", skew},
+                                          {"drift", drift},
+                                          {"clock_counts", clock_counts},
                                           {"stall", stall},
                                           {"start", start_node},
                                           {"counts", counts},

@@ -14,6 +14,7 @@
 struct virtual_node {
   struct member member; /* must be first */
   struct event wake;    /* when the node wants to run */
+  int waits_for_timer;  /* that event is not for a task that is ready */
   struct node *node;    /* NULL: not running */
   struct rng random;
   int has_random; /* the stream is seeded once, and continues after restarts */
@@ -32,13 +33,15 @@ static int64_t now_us(const struct virtual_node *v)
 static int64_t monotonic_us(void *ctx)
 {
   const struct virtual_node *v = ctx;
-  return now_us(v) + v->clock_offset_us;
+  return sim_clock_own_us(&v->member.clock, now_us(v)) + v->clock_offset_us;
 }
 
 static int64_t wall_us(void *ctx)
 {
-  const struct virtual_node *v = ctx;
-  return VIRTUAL_EPOCH_US + now_us(v) + v->member.wall_offset_us;
+  struct virtual_node *v = ctx;
+  v->member.clock.wall_readings++;
+  v->member.clock.uses++;
+  return sim_clock_wall_us(&v->member.clock, now_us(v));
 }
 
 static uint64_t random_bits(void *ctx)
@@ -136,12 +139,13 @@ static void follow(struct member *m)
   int64_t deadline_us = NODE_NEVER;
   if (v->node != NULL && !m->endpoint->is_paused)
     deadline_us = node_next_deadline_us(v->node);
-  if (deadline_us == NODE_NEVER)
+  if (deadline_us == NODE_NEVER) {
     schedule_cancel(s, &v->wake);
-  else if (deadline_us - v->clock_offset_us < v->batch_end_us)
-    schedule_at(s, &v->wake, v->batch_end_us);
-  else
-    schedule_at(s, &v->wake, deadline_us - v->clock_offset_us);
+    return;
+  }
+  const int64_t due_us = sim_clock_world_us(&m->clock, deadline_us - v->clock_offset_us);
+  v->waits_for_timer = due_us > now_us(v);
+  schedule_at(s, &v->wake, due_us < v->batch_end_us ? v->batch_end_us : due_us);
 }
 
 /* A finished sync may have woken tasks. */
@@ -188,6 +192,8 @@ static void run(struct member *m)
   struct node *n = v->node;
   if (!continues_batch(v))
     node_advance(n);
+  m->clock.uses += n->clock_readings;
+  n->clock_readings = 0;
   follow(m);
   if (n->run_away.text[0] != '\0')
     world_blame(m, ENDING_ENDLESS_LOOP, "does not come back: %s", n->run_away.text);
@@ -195,7 +201,10 @@ static void run(struct member *m)
 
 static void wake(struct event *self)
 {
-  run((struct member *)((char *)self - offsetof(struct virtual_node, wake)));
+  struct virtual_node *v =
+    (struct virtual_node *)((char *)self - offsetof(struct virtual_node, wake));
+  v->member.clock.uses += (uint64_t)v->waits_for_timer;
+  run(&v->member);
 }
 
 static void receive(struct member *m, struct slice line)
@@ -288,6 +297,7 @@ const struct member_vtable member_of_node = {
   .start = start,
   .kill = kill_node,
   .pause = follow,
+  .follow_clock = follow,
   .receive = receive,
   .release_syncs = release_syncs,
   .damage = apply_damage,

@@ -252,34 +252,49 @@ static void give_back(struct worker *w)
 /* --- its nodes -------------------------------------------------------------------- */
 
 struct program {
-  struct member member;  /* must be first */
-  struct event wake;     /* when the program wants to run */
-  struct event answer;   /* scheduled while a turn is open */
-  struct worker *worker; /* NULL if there was no pipe for it; the run has ended then */
-  uint64_t starts;       /* so far */
-  uint64_t seed;         /* of the latest start */
-  int64_t wake_us;
+  struct member member;      /* must be first */
+  struct event wake;         /* when the program wants to run */
+  struct event answer;       /* scheduled while a turn is open */
+  struct worker *worker;     /* NULL if there was no pipe for it; the run has ended then */
+  uint64_t starts;           /* so far */
+  uint64_t seed;             /* of the latest start */
+  int64_t wake_us;           /* in its own time */
+  int waits_for_timer;       /* the event of that is not for something that is ready */
   struct disk_damage damage; /* for TURN_DAMAGE */
   const char *damaged;       /* its pattern of files */
   struct bytes turn;
 };
 
 /* Schedules the program's next wake-up. */
+static int64_t own_us(const struct member *m)
+{
+  return sim_clock_own_us(&m->clock, m->world->schedule.now_us);
+}
+
 static void follow(struct member *m)
 {
   struct program *v = (struct program *)m;
   struct schedule *s = &m->world->schedule;
+  v->waits_for_timer = v->wake_us > own_us(m);
   if (m->endpoint->is_paused)
     schedule_cancel(s, &v->wake);
   else
-    schedule_at(s, &v->wake, v->wake_us);
+    schedule_at(s, &v->wake, sim_clock_world_us(&m->clock, v->wake_us));
+}
+
+/* The end of an open turn schedules the next wake-up itself. */
+static void follow_clock(struct member *m)
+{
+  const struct program *v = (struct program *)m;
+  if (v->wake.item.sequence != 0 && v->wake_us > own_us(m) && m->is_running)
+    follow(m);
 }
 
 /* A server's wake-ups go on for its kernel. When it resumes, that may have news for it. */
 static void pause_program(struct member *m)
 {
   if (m->is_server)
-    ((struct program *)m)->wake_us = m->world->schedule.now_us;
+    ((struct program *)m)->wake_us = own_us(m);
   follow(m);
 }
 
@@ -384,6 +399,8 @@ static int end(struct program *v, struct error *e)
   take_disk_notes(m, notes_of(err));
   take_notes(v, take_lines(m, err, world_take_diagnostics));
   m->lost_writes += (uint64_t)answer.lost_writes;
+  m->clock.wall_readings += (uint64_t)answer.wall_readings;
+  m->clock.uses += (uint64_t)answer.clock_readings;
   if (answer.status >= 0 && !world_excuse(m))
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0); /* never too early */
@@ -425,12 +442,12 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
       return;
     todo = TURN_KERNEL;
   }
-  const int64_t wall_us = VIRTUAL_EPOCH_US + s->now_us + v->member.wall_offset_us;
+  const int64_t wall_us = sim_clock_wall_us(&v->member.clock, s->now_us);
   const struct slice rules = todo == TURN_DAMAGE
                                ? (struct slice){v->damaged, strlen(v->damaged) + 1}
                                : bytes_slice(&v->member.disk.rules);
   struct turn_head head = {.todo = todo,
-                           .now_ns = s->now_us * 1000,
+                           .now_ns = own_us(&v->member) * 1000,
                            .wall_ns = wall_us * 1000 + own_ns(v),
                            .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
                            .processor = choose_processor(v->worker->engine, todo),
@@ -457,6 +474,7 @@ static enum turn_todo usual_todo(const struct member *m)
 static void wake(struct event *self)
 {
   struct program *v = (struct program *)((char *)self - offsetof(struct program, wake));
+  v->member.clock.uses += (uint64_t)v->waits_for_timer;
   begin(v, usual_todo(&v->member), SLICE(""));
 }
 
@@ -511,7 +529,7 @@ static void release_syncs(struct member *m)
   if (m->endpoint->is_waiting)
     return;
   end_open_turn(v);
-  v->wake_us = m->world->schedule.now_us;
+  v->wake_us = own_us(m);
   follow(m);
 }
 
@@ -525,8 +543,7 @@ static const char *apply_damage(struct member *m, struct disk_damage damage, con
   v->damaged = pattern;
   begin(v, TURN_DAMAGE, SLICE(""));
   end_open_turn(v);
-  v->wake_us =
-    m->is_server ? m->world->schedule.now_us : wake_us; /* its sockets may have to close */
+  v->wake_us = m->is_server ? own_us(m) : wake_us; /* its sockets may have to close */
   follow(m);
   return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : NULL;
 }
@@ -578,6 +595,7 @@ const struct member_vtable member_of_turns = {
   .kill = kill_program,
   .power_off = cut_power,
   .pause = pause_program,
+  .follow_clock = follow_clock,
   .receive = receive,
   .release_syncs = release_syncs,
   .damage = apply_damage,

@@ -75,6 +75,11 @@ static void answer(int to, int64_t wake, int status)
   struct turn_answer head = {
     .wake_ns = wake, .status = status, .lost_writes = (int64_t)lost_writes};
   lost_writes = 0;
+  if (node.clock != NULL) {
+    head.clock_readings = node.clock->readings;
+    head.wall_readings = node.clock->wall_readings;
+    node.clock->readings = node.clock->wall_readings = 0;
+  }
   all.length = 0;
   bytes_trim(&all, KEPT_BYTES);
   if (bytes_append(&all, &head, sizeof head) != 0 ||

@@ -22,7 +22,7 @@ static int enqueue(const struct sock *s, struct segment_queue *q, const struct s
   if (q->bytes >= (size_t)options_value(s, OPTION_RECEIVE_BUFFER))
     return 0;
   segment_push(q, g);
-  q->last->arrived_at = node_time(CLOCK_REALTIME);
+  q->last->arrived_at = node.clock->now + node.clock->wall_offset;
   return 1;
 }
 

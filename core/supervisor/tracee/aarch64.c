@@ -165,7 +165,8 @@ long processor_call_and_break(void)
 
 /* The functions of the vDSO. They keep time as those of x86_64.c do, and use no stack. */
 _Static_assert(PROCESSOR_CLOCK_AT == 4096 && offsetof(struct clock, wall_offset) == 8 &&
-                 offsetof(struct clock, reads) == 16 && UPTIME == 1000000000000 &&
+                 offsetof(struct clock, reads) == 16 && offsetof(struct clock, readings) == 24 &&
+                 offsetof(struct clock, wall_readings) == 32 && UPTIME == 1000000000000 &&
                  SYS_clock_gettime == 113 && SYS_clock_getres == 114 && SYS_sched_yield == 124,
                "the assembly has these numbers");
 __asm__(".pushsection .rodata\n"
@@ -190,10 +191,17 @@ __asm__(".pushsection .rodata\n"
         "1:ldp x10, x11, [x12]\n"
         "  add x10, x10, 1013\n"
         "  str x10, [x12]\n"
-        "  cbz w9, 2f\n" /* CLOCK_REALTIME */
+        "  ldr x13, [x12, 24]\n"
+        "  add x13, x13, 1\n"
+        "  str x13, [x12, 24]\n"
+        "  cbz w9, 3f\n" /* CLOCK_REALTIME */
         "  cmp w9, 5\n"  /* CLOCK_REALTIME_COARSE */
-        "  b.eq 2f\n"
+        "  b.eq 3f\n"
         "  ldr x11, .Luptime\n"
+        "  b 2f\n"
+        "3:ldr x13, [x12, 32]\n"
+        "  add x13, x13, 1\n"
+        "  str x13, [x12, 32]\n"
         "2:add x11, x11, x10\n"
         "  ldr x13, .Lsecond\n"
         "  sdiv x10, x11, x13\n"

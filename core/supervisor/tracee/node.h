@@ -39,7 +39,8 @@ enum {
 struct clock {
   int64_t now;
   int64_t wall_offset;
-  int64_t reads; /* since the last stop */
+  int64_t reads;                   /* since the last stop */
+  int64_t readings, wall_readings; /* since the last answer: of any clock, and of the wall clock */
 };
 
 struct process {

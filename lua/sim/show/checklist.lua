@@ -115,7 +115,7 @@ end
 function checklist.open(cells)
   local has_roles, needed = values_of(cells, "role")[2] ~= nil, 0
   local parts = lists.map(OPEN, function(open)
-    local found = cells_of.with(cells, open.mark)
+    local found = cells_of.with(cells_of.open(cells), open.mark)
     return found[1] and ("%s: %s"):format(open.meaning,
       format.list(found, NAMED, function(cell) return name_of(cell, has_roles) end))
   end)

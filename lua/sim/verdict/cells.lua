@@ -1,6 +1,7 @@
 --- The results of a search's checklist (sim.explore.checklist). A cell has passed only if its fault
 --- struck, and enough was judged afterwards.
 
+local faults = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -202,6 +203,16 @@ function cells.add(sum, more)
       add_run(cell or sum[#sum], run)
     end
   end
+end
+
+--- The cells that a search still lacks for its ✔. A wrong clock that the program did not read earns
+--- none for its cell, but there is nothing more to try.
+---@param list sim.Cell[]
+---@return sim.Cell[]
+function cells.open(list)
+  return lists.filter(cells.with(list, "untried", "unknown", "idle"), function(cell)
+    return cell.mark ~= "idle" or faults.traits(cell.runs[1].fault).strikes ~= "clocks"
+  end)
 end
 
 --- The cells that have one of some marks.

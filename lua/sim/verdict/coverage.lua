@@ -58,7 +58,7 @@ function coverage.of(search)
     local is_idle = lists.contains(search.requested, of.fault) and not effects.has_any(of)
     return is_idle and of.fault or nil
   end)
-  local open = cells_of.with(cells, "untried", "unknown", "idle")
+  local open = cells_of.open(cells)
   return { cells = cells, idle = idle, survey = search.survey,
     is_complete = not (open[1] or idle[1] or search.survey) }
 end

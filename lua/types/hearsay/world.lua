@@ -174,6 +174,17 @@ function a_world:resume(id) end
 ---@param offset number seconds, positive or negative
 function a_world:skew(id, offset) end
 
+---Makes the clocks and timers of a node run at another rate. Each call corrects what its wall
+---clock has gained or lost by the earlier rate.
+---@param id string
+---@param rate number from 0.1 to 10; 1 ends the fault
+function a_world:drift(id, rate) end
+
+---Counts what a node in virtual time has done with its clocks, in all its lives.
+---@param id string
+---@return table # `wall_readings`; and `uses`, its readings of any clock and its timers that were due
+function a_world:clock_counts(id) end
+
 ---Delays single threads of a native program, at system calls that the seed chooses.
 ---@param id string
 ---@param one_in integer about one in so many writes stalls its thread; 0 ends the fault

@@ -6,6 +6,7 @@
 //   seed            two integers of 32 bits
 //   isPolled        whether the program polls its input; others wait in a read
 //   now(), wall()   ns since the start of the run, and since 1970, as BigInt
+//   countReading(isWall)   the program reads a clock
 //   wait(until)     comes back when there is input, or at that time
 //   input           bytes that the program has not read yet
 //   write(fd, data)
@@ -177,6 +178,7 @@ function run(program, node) {
     clock_time_get(clock, precision, at) {
       if (clock >>> 0 >= CLOCKS) refuse("INVAL");
       look();
+      node.countReading(clock === REALTIME);
       memory.view.setBigUint64(at, clock === REALTIME ? wallTime() : node.now(), true);
     },
     poll_oneoff(list, events, count, happened) {

@@ -23,7 +23,7 @@ let from, to; // the pipes
 let layout, codes; // see turn_describe
 let answer; // the bytes of a struct turn_answer
 let todo = 0, now = 0n, wall = 0n, seed = 0n, syncTime = 0n; // of this turn
-let notes = "", lostWrites = 0; // for its answer
+let notes = "", lostWrites = 0, clockReadings = 0, wallReadings = 0; // for its answer
 let ruleText = "", rules = []; // of its disk
 let isWatched = false; // the call under way
 let isInspected = false;
@@ -44,6 +44,10 @@ const node = { // see wasi.js
   words, isPolled: isGo,
   now: () => now,
   wall: () => wall,
+  countReading(isWall) {
+    clockReadings++;
+    if (isWall) wallReadings++;
+  },
   beginSync() {
     node.note(codes.TURN_NOTE_SYNC, "");
     return syncTime;
@@ -155,7 +159,9 @@ function end(wake, status) {
   put(layout.answer.out_bytes, out.length);
   put(layout.answer.err_bytes, rest.length);
   put(layout.answer.lost_writes, lostWrites);
-  [notes, lostWrites] = ["", 0];
+  put(layout.answer.clock_readings, clockReadings);
+  put(layout.answer.wall_readings, wallReadings);
+  [notes, lostWrites, clockReadings, wallReadings] = ["", 0, 0, 0];
   Atomics.add(turns, 0, 1);
   fs.writevSync(to, [answer, out, rest]);
 }

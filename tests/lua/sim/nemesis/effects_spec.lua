@@ -29,7 +29,8 @@ describe("faults", function()
 
   it("keep a clock wrong until the last window ends", function()
     local offsets, random = {}, require("hearsay.random").stream(1, "skew")
-    local cluster = { world = { skew = function(_, _, offset) table.insert(offsets, offset) end } }
+    local cluster = { world = { skew = function(_, _, offset) table.insert(offsets, offset) end,
+      clock_counts = function() return { wall_readings = 0 } end } }
     local _, end_outer = faults.skew.begin(cluster, random, { "n0" })
     local _, end_inner = faults.skew.begin(cluster, random, { "n0" })
     end_inner()
@@ -42,7 +43,7 @@ describe("faults", function()
     for _, name in ipairs(faults.all) do
       local words = kinds.command_words(("%s --faults %s@1-6"):format(FLOOD, name))
       local result, why = trial.of(words, "test")
-      assert(name == "skew" -- the script does not read the wall clock
+      assert(faults[name].strikes == "clocks" and result.results.warnings[1].text:find("read")
         or faults[name].strikes == "disks" and result.results.warnings[1].text:find("no disk")
         or result and result.fingerprint ~= calm or why and why:find(name, 1, true), name)
     end

@@ -1,0 +1,42 @@
+--- What the faults of clocks share: windows that may overlap, and a count of what the programs did
+--- with their wrong clocks. A clock that nobody uses is no fault.
+
+local overlap = require "sim.nemesis.overlap"
+
+---@class sim.ClockFault
+---@field name "skew"|"drift" the world's method that sets it
+---@field normal number the value of a correct clock
+---@field counted "wall_readings"|"uses" see world:clock_counts
+
+local clocks = {}
+
+--- Makes the clocks of some nodes wrong.
+---@param fault sim.ClockFault
+---@param cluster table
+---@param group string[]
+---@param values number[] for each of those nodes
+---@return function finish
+---@return table more see sim.Begin
+function clocks.begin(fault, cluster, group, values)
+  local world, releases = cluster.world, {}
+  local function count()
+    local sum = 0
+    for _, id in ipairs(group) do
+      sum = sum + world:clock_counts(id)[fault.counted]
+    end
+    return sum
+  end
+  for i, id in ipairs(group) do
+    world[fault.name](world, id, values[i])
+    releases[i] = overlap.hold(cluster, fault.name .. " " .. id, values[i])
+  end
+  local before, effects = count(), 0
+  return function()
+    effects = count() - before
+    for i, id in ipairs(group) do
+      world[fault.name](world, id, releases[i]() or fault.normal)
+    end
+  end, { struck = group, effects = function() return effects end }
+end
+
+return clocks
