@@ -74,7 +74,7 @@ end
 -- module a list of `{sign, name, arguments, help}`; the sign is "." or ":".
 local function completions()
   local modules = {}
-  for _, path in ipairs(lines_of("find lua/types -type f | LC_ALL=C sort")) do
+  for _, path in ipairs(lines_of("find lua/types/hearsay* -type f | LC_ALL=C sort")) do
     local items, module, class, help = {}, nil, nil, nil
     for line in io.lines(path) do
       module = module or line:match("^%-%-%-@meta (%S+)")

@@ -11,7 +11,7 @@
 --     @treturn[2] TYPE text           a result of the second way to return; @return for anything
 --     @raise text
 --     @table NAME                     a kind of table that no function makes, with its fields
---     @tfield TYPE name text          of such a table; without @table, of the module
+--     @tfield[opt] TYPE name text     of such a table; without @table, of the module
 --
 -- A line that begins with `---@` is an annotation of the language server: see docs.annotations.
 --
@@ -120,9 +120,11 @@ readers["return"] = function(item, text)
 end
 
 function readers.tfield(item, text)
-  local field_type, said = take_type(text)
+  local modifier, rest = take_modifier(text)
+  local field_type, said = take_type(rest)
   local name, description = said:match("^(%S+)%s*(.*)$")
-  item.fields[#item.fields + 1] = { name = name, type = field_type, text = description }
+  item.fields[#item.fields + 1] = { name = name, type = field_type, text = description,
+    is_optional = modifier == "opt" }
 end
 
 -- A comment's lines as an item without a name.

@@ -25,7 +25,14 @@ local GROUPS = {
   { title = "Trying again", "retry" },
   { title = "Surviving errors", "scope", "nesting" },
   { title = "Order", "sorted" },
-  { title = "For the simulator", "random", "world" },
+  { title = "For the simulator", "sim.workloads", "sim.base.schema", "random", "world" },
+}
+
+--- The modules of the simulator have more functions. Users' files may rely on these.
+files.public = {
+  ["sim.workloads"] = { once = true, deck = true, one_read = true },
+  ["sim.base.schema"] = { any = true, boolean = true, integer = true, number = true, text = true,
+    exactly = true, list = true, tuple = true, object = true, map = true, either = true },
 }
 
 --- Internal Lua modules. A C file is internal unless its first comment has @module.
@@ -56,6 +63,10 @@ end
 local function files_of(name)
   if name == "" then
     return { "lua/hearsay/init.lua", "core/bind/core.c", "core/bind/statements.c" }
+  elseif name == "sim.workloads" then
+    return { "lua/sim/workloads/fields.lua", "lua/sim/workloads/init.lua" }
+  elseif name == "sim.base.schema" then
+    return { "lua/sim/base/schema.lua" }
   elseif name == "world" then
     return { "core/sim/bind/world.c", "core/sim/bind/world_control.c",
       "core/sim/bind/world_measures.c", "core/sim/bind/world_network.c",
@@ -78,11 +89,17 @@ local function rank(item)
 end
 
 local function read_module(name)
-  local module = { name = name == "" and "hearsay" or "hearsay." .. name, items = {} }
+  local public = files.public[name]
+  local module = { name = public and name or name == "" and "hearsay" or "hearsay." .. name,
+    items = {} }
   for _, path in ipairs(files_of(name)) do
     local file = comments.read(path)
     module.text = module.text or file.text
-    table.move(file.items, 1, #file.items, #module.items + 1, module.items)
+    for _, item in ipairs(file.items) do
+      if not public or item.kind == "table" or public[item.name] then
+        table.insert(module.items, item)
+      end
+    end
   end
   for i, item in ipairs(module.items) do
     item.place = i -- of two of the same rank the first one stays the first
@@ -141,7 +158,7 @@ end
 --- Writes them.
 function files.write()
   os.execute("mkdir -p lua/api lua/types/hearsay/gossip lua/types/hearsay/crdt "
-    .. "lua/types/hearsay/clock")
+    .. "lua/types/hearsay/clock lua/types/sim/base")
   for _, file in ipairs(files.texts()) do
     local out = assert(io.open(file.path, "w"))
     assert(out:write(file.text))

@@ -80,7 +80,8 @@ local function write_item(module, item, out)
   if item.kind == "table" then
     out[#out + 1] = ("## %s\n\n%s\n"):format(item.name, item.text)
     for _, field in ipairs(item.fields) do
-      out[#out + 1] = described(field.name, types.plain(field.type), field.text)
+      out[#out + 1] = described(field.name,
+        types.plain(field.type) .. (field.is_optional and ", optional" or ""), field.text)
     end
   elseif item.kind == "fields" then
     out[#out + 1] = ("%s\n"):format(item.text)

@@ -22,7 +22,7 @@ local real = {}
 do
   local names = {}
   for _, module in ipairs(modules) do
-    if in_bench[module.name] then
+    if in_bench[module.name] or files.public[module.name] then
       real[module.name] = describe_module(module.name)
     else
       names[#names + 1] = module.name
@@ -98,7 +98,7 @@ describe("the reference", function()
           documented[item.name] = true
         end
       end
-      for name in pairs(here.functions) do
+      for name in pairs(files.public[module.name] or here.functions) do
         assert(documented[name], ("%s.%s has no doc comment"):format(module.name, name))
       end
     end
@@ -141,6 +141,16 @@ describe("the reference", function()
       end
     end)
     assert(checked > 100)
+  end)
+
+  it("has the fields of workloads that the check for misspelt ones knows", function()
+    local documented = {}
+    for _, item in ipairs(comments.read("lua/sim/workloads/fields.lua").items) do
+      documented[item.name] = names_of(item.fields)
+    end
+    for name, known in pairs(require "sim.workloads.fields") do
+      assert.same(known, documented[name])
+    end
   end)
 
   -- So an editor knows each of them.

@@ -96,6 +96,15 @@ static int call(lua_State *L)
   return 0;
 }
 
+/* A failure of hearsay.failure with an exit status is no bug, and needs no traceback. */
+static int describe_error(lua_State *L)
+{
+  const int has_status =
+    lua_istable(L, 1) && lua_getmetatable(L, 1) && lua_getfield(L, 1, "status") == LUA_TNUMBER;
+  lua_settop(L, 1);
+  return has_status ? 1 : state_traceback(L);
+}
+
 /* Runs a callback in protected mode, since an error must not unwind world_run. An error stops the
  * run. The world is at 1. */
 static void protect(struct callback *c)
@@ -103,7 +112,7 @@ static void protect(struct callback *c)
   struct box *b = c->box;
   lua_State *L = b->L;
   int base = lua_gettop(L) + 1;
-  lua_pushcfunction(L, state_traceback); // traceback
+  lua_pushcfunction(L, describe_error); // traceback
   lua_pushcfunction(L, call);
   lua_pushvalue(L, 1);
   lua_pushlightuserdata(L, c); // traceback function world callback

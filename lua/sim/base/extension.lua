@@ -14,9 +14,9 @@ local extension = {}
 local loaded = {} -- by path, so that a run and its report use the same table
 
 --- Returns a function that loads a file, which must return a table with these fields: {name, type}.
--- That function returns the table, or nil and what is wrong. `convert` gets the table first, and
--- returns the one to use, or raises. The second result is a function that loads the file once more,
--- with variables of its own.
+-- That function returns the table, or nil and what is wrong. `convert` gets the table and the path
+-- first, and returns the table to use, or raises. The second result is a function that loads the
+-- file once more, with variables of its own.
 function extension.loader(what, fields, convert)
   local function load_by(run, path)
     local ok, found = pcall(run, path)
@@ -26,7 +26,7 @@ function extension.loader(what, fields, convert)
       return nil, ("%s: expected a file that returns a %s, a table, not a %s"):format(path, what,
         type(found))
     end
-    ok, found = pcall(convert, found)
+    ok, found = pcall(convert, found, path)
     if not ok then
       return nil, ("%s: %s"):format(path, found)
     end

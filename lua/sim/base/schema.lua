@@ -1,6 +1,6 @@
 --- Schemas: what the fields of replies and the values of operations must look like.
 --
---     reply = { messages = schema.list(schema.any) }
+--     local reply = { messages = schema.list(schema.any) }
 --
 -- A schema is a function `check(value, path)`. It returns nil, or a sentence that names the fault
 -- and its place. Where null stands for an empty list it also returns that list, which then takes
@@ -51,21 +51,33 @@ function schema.any()
 end
 
 --- True or false.
+-- @param v
+-- @tparam[opt] string path its place, for the sentence
+-- @treturn ?string what is wrong
 function schema.boolean(v, path)
   return type(v) ~= "boolean" and expected("true or false", v, path) or nil
 end
 
 --- A whole number.
+-- @param v
+-- @tparam[opt] string path its place, for the sentence
+-- @treturn ?string what is wrong
 function schema.integer(v, path)
   return math.type(v) ~= "integer" and expected("a whole number", v, path) or nil
 end
 
 --- A number.
+-- @param v
+-- @tparam[opt] string path its place, for the sentence
+-- @treturn ?string what is wrong
 function schema.number(v, path)
   return type(v) ~= "number" and expected("a number", v, path) or nil
 end
 
 --- A string.
+-- @param v
+-- @tparam[opt] string path its place, for the sentence
+-- @treturn ?string what is wrong
 function schema.text(v, path)
   return type(v) ~= "string" and expected("a string", v, path) or nil
 end
@@ -77,6 +89,8 @@ made("number", schema.number)
 made("string", schema.text)
 
 --- One given text, or true.
+-- @tparam string|boolean given
+-- @treturn function
 function schema.exactly(given)
   return made(value.text(given), function(v, path)
     return v ~= given and expected(value.text(given), v, path) or nil
@@ -94,6 +108,8 @@ local function check_items(v, path, items, item)
 end
 
 --- A list whose items have a schema, or null, which is how Go writes a nil slice.
+-- @tparam function item
+-- @treturn function
 function schema.list(item)
   return made(function() return "list of " .. schema.describe(item) end, function(v, path)
     if v == json.null then
@@ -108,6 +124,8 @@ function schema.list(item)
 end
 
 --- A list of a fixed length, with a schema for each item.
+-- @tparam function ...
+-- @treturn function
 function schema.tuple(...)
   local items = { ... }
   local function describe()
@@ -125,6 +143,7 @@ end
 -- @tparam table fields the schema of each field
 -- @tparam[opt] table optional the schema of each field that may be missing
 -- @tparam[opt] function others the schema of all other fields, where an object may have some
+-- @treturn function
 function schema.object(fields, optional, others)
   local names = sorted.keys(fields)
   local function describe()
@@ -153,12 +172,18 @@ function schema.object(fields, optional, others)
 end
 
 --- An object with any keys, whose values have a schema.
+-- @tparam function field
+-- @treturn function
 function schema.map(field)
   return schema.object({}, nil, field)
 end
 
---- A value that fits either of two schemas. `what` describes it: "a read or a write".
--- `hint_for` is optional. It gets a value that fits neither, and may return advice.
+--- A value that fits either of two schemas.
+-- @tparam function first
+-- @tparam function second
+-- @tparam string what describes it, as in "a read or a write"
+-- @tparam[opt] function hint_for gets a value that fits neither, and may return advice
+-- @treturn function
 function schema.either(first, second, what, hint_for)
   return made("`" .. what:gsub(" or ", "` or `") .. "`", function(v, path)
     if not (first(v, path) and second(v, path)) then
@@ -187,4 +212,15 @@ function schema.reply(type, fields)
   end
 end
 
-return schema
+local unknown_names = {}
+
+--- The names that were read from this module since the last call, although it has no such schema.
+function schema.take_unknown_names()
+  local names = unknown_names
+  unknown_names = {}
+  return names
+end
+
+return setmetatable(schema, { __index = function(_, name)
+  unknown_names[#unknown_names + 1] = type(name) == "string" and name or nil
+end })

@@ -118,7 +118,8 @@ function manual.find(topic)
     end
   end
   for _, page in ipairs(manual.modules()) do
-    if page.topic == topic or page.topic == "hearsay." .. topic then
+    if page.topic == topic or page.topic == "hearsay." .. topic
+      or page.topic:match("^sim%..-([^.]+)$") == topic then
       return assert(assets.read(page.path)), page
     end
   end

@@ -13,6 +13,7 @@ local frozen = require "sim.record.frozen"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
+local mistakes = require "sim.workloads.mistakes"
 local operations = require "sim.checkers.stats"
 local patience = require "sim.checkers.patience"
 local policy = require "sim.verdict.policy"
@@ -70,7 +71,8 @@ results.figures = figures_of
 local function check(run)
   local workload = workloads.get(run.workload)
   local function check_workload(history, opts)
-    return workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)
+    return mistakes.check_result(
+      workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views))
   end
   local options = run.workload_opts or description.for_workload(run.opts)
   options.policy = run.policy

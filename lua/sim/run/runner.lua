@@ -23,6 +23,7 @@ local laboratory = require "sim.run.laboratory"
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
+local mistakes = require "sim.workloads.mistakes"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
 local own_topology = require "sim.run.own_topology"
@@ -66,6 +67,14 @@ local function set_up(run)
   run:wait(PREPARING + (opts.warm_up or 0))
 end
 
+--- Runs a phase, and returns why the cluster has failed in it. A mistake in the user's workload is
+--- no such failure, and ends the command.
+local function why_failed(phase, ...)
+  local _, message, status = failure.catch(phase, ...)
+  failure.need(status ~= failure.BAD_OPTIONS, message, status)
+  return message
+end
+
 -- Makes the history: the load under faults, and the operations that follow it.
 local function make_history(run)
   local opts = run.opts
@@ -74,7 +83,7 @@ local function make_history(run)
   local nemesis = nemeses.start(opts.engine.target(run.cluster), opts, run.layout.faults)
   run.faults, run.fault_origins = nemesis.windows, nemesis.origins
   local stop_census = census.start(run)
-  local _, message = failure.catch(run_load, run, nemesis)
+  local message = why_failed(run_load, run, nemesis)
   nemesis.stop()
   failure.need(not message, message)
   settle.run(run, settle.IN_HISTORY)
@@ -90,12 +99,12 @@ end
 local function drive(run)
   local world = run.world
   laboratory.start(run)
-  local _, message = failure.catch(make_history, run)
+  local message = why_failed(make_history, run)
   run.counts, run.duration_us = world:counts(), run.duration_us or run:time_us()
   laboratory.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
   if not message then
-    _, message = failure.catch(settle.run, run, settle.AFTER_HISTORY)
+    message = why_failed(settle.run, run, settle.AFTER_HISTORY)
   end
   if control and not message then
     control:review(run)
@@ -271,6 +280,9 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
   run.without_spread = without_spread
+  for _, mistake in ipairs(mistakes.of(rules)) do
+    warnings.add(run.warnings, "workload mistakes", name, nil, mistake)
+  end
   if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
   end

@@ -1,91 +1,4 @@
---- Workloads: what clients ask of a cluster, and how the bench judges the answers.
---
--- A workload is one table in one file, whether it comes with the bench or is your own:
---
---   operations     what a client can do, by name; see below
---   generator(opts, random)  returns a function that draws the next operation: its name and its
---                  value, or nil if the worker has nothing to do. The function gets the worker
---                  (index, process) and the time in microseconds. The generator may return a
---                  second function, which gets each operation when it has ended
---   check(history, opts, faults)  the checker, see sim.checkers
---
--- It may have these, too:
---
---   setup(opts)    returns a function from a node id to a request that each node gets first
---   final(opts, history, random)  like generator, for the end of the run. Each worker does these
---                  operations one after the other, until it gets nil. A third result is the number
---                  of seconds to wait before the operation
---   is_behind(history)  whether the final reads lack something that may only be late. Nodes then
---                  get more time, see sim.run.settle.final_operations
---   new_work       for --recovery: a change that the operation "read" must show, see
---                  sim.run.settle.shows_changes
---   checks_probes  true if `check` can also judge the probes of --recovery: operations from the
---                  generator in any order, each by a new process. See sim.run.settle.last_reads
---   declines       the errors with which a working node says no; a challenge counts them as served
---   styles         other generators, by the names that --load-style takes. They should let a lost
---                  or repeated change reach a client; explore draws them in most seeds
---   read_back(op)  for --read-back: the name and value of a read that shows what an operation has
---                  changed, or may have; nil if it changes nothing
---   smaller(f, value)  a list of simpler values of an operation, which the shrinker tries
---   is_about(op, key)  whether an operation uses the `key` of a case in a result. A story leaves
---                  out the others
---   words          what the screen says of the result, see sim.diagnosis.words
---   defects(result, proof)  reports what the history proves wrong, although the checker accepts it
---                  as Maelstrom does. It calls proof:defect(kind, summary) for each defect, and
---                  then proof:row(label, text) for its evidence; see sim.verdict.detect.defects
---   has_too_little(result)  whether a result that is not valid only lacks operations to judge. Then
---                  a run with --load passes. By default that holds for each unknown result
---   excuse(result)  why an invalid result proves nothing about the nodes, if it does not. The
---                  finding is then "inconclusive"
---   symptoms(result)  the names of the kinds of errors in a result, if there are several kinds
---   timeout(opts)  seconds that a client waits for a reply; default 5
---   replies        the fields of replies to requests that no operation is named after, by type
---   contents       for --converge, how to ask a node for all its data:
---                    noun      what it has: "key", "value", ..
---                    operations(history, opts)  returns a function from the last operation (nil at
---                              first) to the name and value of the next one, or nil at the end
---                    shown(op) a list of {name, value} that an operation showed
---   census         looks at all nodes at intervals, see sim.run.census
---   explore        what a search needs beyond the usual: `faults` that it draws too; needs_outages,
---                  if faults must last for many seconds (see sim.explore.styles.outages)
---   is_fallback    true if it is inferred only for a script that fits no other workload
---   spreads        the operation whose value must reach every node. The page plays how it spreads.
---                  The result of every other operation is a list of such values
---   has_topology   true if it uses --topology, which the screen and the page then show
---   is_vague       true if every error leaves the outcome unknown. For some workloads Maelstrom's
---                  client ignores the error code
---   is_patient     true if a worker keeps its client after an unknown outcome. Otherwise it gets a
---                  new one for the next operation
---   at_random      true if a random free worker takes the next operation. Otherwise workers take
---                  turns
---
--- An operation is a table of schemas (see sim.base.schema) and functions, all of them optional:
---
---   value          the schema of its value
---   request(value) returns the fields of the request, beside its type, which is the operation's
---                  name; default: the fields of the value
---   reply          the schema of each field of the reply, beside its type, which is the name with
---                  "_ok". The history keeps the field as the result of the operation: several as an
---                  object, true if there is none. After a malformed reply the outcome is unknown
---   misfit(value, result)  returns a sentence if a reply of the right form does not fit its
---                  request. That is a defect
---   answers        the names of errors that only a working node gives, see sim.record.answers
---   is_optional    a node may lack it: --leave-out takes it, and explore does so by itself
---   probe(history, number)  for --recovery: a list of operations, `{f, value, process}`, that a
---                  working node does one after another without an error. `number` differs in each
---                  call. By default the generator draws one operation
---   marks(value)   the parts of a value that the generator never repeats, as a list of texts;
---                  default: the whole value. See sim.run.load.continued
---   is_read        true if the operation changes nothing, so any error is a definite failure
---   message        the type of its request, for diagnoses, if that is not the operation's name
---   is_local(op)   whether the client does it without asking the node
---   perform(op, ask, done, process)  takes the place of `request` if an operation needs several
---                  requests. It calls ask(body, function(reply, err)) for each, and in the end
---                  done(result) or done(nil, err). `process` is a table for the client's state.
---                  If the operation fails on purpose, perform sets op.planned
---   result         the schema of the result, if `reply` does not say it
---
--- A client whose operation has an unknown outcome goes on as a new process.
+--- Loads workloads, and performs their operations. sim.workloads.fields describes their tables.
 -- @module sim.workloads
 
 local command_line = require "hearsay.command_line"
@@ -94,6 +7,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local mistakes = require "sim.workloads.mistakes"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
@@ -136,9 +50,12 @@ local function prepare(workload)
   return workload
 end
 
-local function from_any_release(found)
-  local is_old = found.operations == nil and (found.request or found.perform)
-  return is_old and require("sim.workloads.old_form").convert(found) or found
+local function from_any_release(found, path)
+  if found.operations == nil and (found.request or found.perform) then
+    return require("sim.workloads.old_form").convert(found)
+  end
+  mistakes.inspect(found, path)
+  return found
 end
 
 local load_once, load_apart = extension.loader("workload",
@@ -245,12 +162,12 @@ end
 -- @tparam table op with `f` and `value`
 -- @tparam function request sends a request: (body, function(reply, err))
 -- @tparam function done called once, with the result, or nil and an error
--- @tparam table process see `perform` above
+-- @tparam table process the client's state
 function workloads.perform(workload, op, request, done, process)
   local function ask(body, answer)
     request(body, function(reply, err)
       local check = reply and workload.checks[body.type]
-      local wrong = check and check(reply)
+      local wrong = check and mistakes.check_reply(workload, check, reply)
       if wrong then
         return answer(nil, { code = 13, name = workloads.MALFORMED, definite = false,
           has_floats = not check(with_integers(reply)) or nil,
@@ -260,7 +177,7 @@ function workloads.perform(workload, op, request, done, process)
       answer(reply, err)
     end)
   end
-  local operation = workload.operations[op.f]
+  local operation = mistakes.operation(workload, op.f)
   if operation.perform then
     return operation.perform(op, ask, done, process)
   end
@@ -290,6 +207,9 @@ end
 
 --- Returns a function that deals the items of a list in random order, again and again. Unlike
 -- independent draws, this gives short runs the typical mix.
+-- @tparam table items
+-- @tparam random random
+-- @treturn function
 function workloads.deck(items, random)
   local rest = {}
   return function()
@@ -299,6 +219,8 @@ function workloads.deck(items, random)
 end
 
 --- A `final` in which each worker does one operation.
+-- @tparam string f its name
+-- @treturn function
 function workloads.once(f)
   return function()
     local done = {}
@@ -312,6 +234,9 @@ function workloads.once(f)
 end
 
 --- The `contents` of a workload in which one read shows all that a node has, by default a list.
+-- @tparam string noun what a node has, such as "value"
+-- @tparam[opt] fun(op:op):table shown lists the `{name, value}` of a result
+-- @treturn table
 function workloads.one_read(noun, shown)
   return {
     noun = noun,

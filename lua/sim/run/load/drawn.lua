@@ -7,6 +7,7 @@
 local kinds = require "sim.base.kinds"
 local leader_load = require "sim.run.load.leader"
 local lists = require "sim.base.lists"
+local mistakes = require "sim.workloads.mistakes"
 local randoms = require "hearsay.random"
 local sorted = require "hearsay.sorted"
 local warnings = require "sim.base.warnings"
@@ -57,8 +58,8 @@ end
 function drawn_load.generator(run)
   local style = run.opts.load_style
   local generator = style and run.rules.styles[style] or run.rules.generator
-  local generate, observe = generator(run.workload_opts,
-    randoms.stream(run.opts.seed, "operations"))
+  local generate, observe = mistakes.call_generator(run.rules, style or "generator", generator,
+    run.workload_opts, randoms.stream(run.opts.seed, "operations"))
   local left_out = run.opts.leave_out
   if not left_out then
     return generate, observe

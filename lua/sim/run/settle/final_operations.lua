@@ -5,6 +5,7 @@
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
 local histories = require "sim.record.history"
+local mistakes = require "sim.workloads.mistakes"
 local randoms = require "hearsay.random"
 local requests = require "sim.run.requests"
 local timeline = require "sim.record.timeline"
@@ -21,8 +22,8 @@ local function perform_all(run)
   end
   run:wait(run.opts.quiet_time or QUIET)
   local generate
-  generate, run.observe = run.rules.final(run.workload_opts, run.history,
-    randoms.stream(run.opts.seed, "final"))
+  generate, run.observe = mistakes.call_generator(run.rules, "final", run.rules.final,
+    run.workload_opts, run.history, randoms.stream(run.opts.seed, "final"))
   local limit_us = world:now_us() + FINAL_LIMIT * 1e6
   local finishes = {} -- by worker
   run.when_free = function(worker)

@@ -1,0 +1,183 @@
+--- Finds the mistakes of a user's workload, so that neither a node nor Hearsay gets the blame.
+--
+-- A mistake that no run survives is an error at once. Any other is a warning, and becomes an error
+-- only where a run fails because of it.
+
+local command_line = require "hearsay.command_line"
+local failure = require "sim.base.failure"
+local fields = require "sim.workloads.fields"
+local lists = require "sim.base.lists"
+local schema = require "sim.base.schema"
+local sorted = require "hearsay.sorted"
+
+local BUILDERS = { "exactly", "list", "tuple", "object", "map", "either" }
+local SCHEMAS = { "any", "boolean", "integer", "number", "text" }
+
+---@class sim.WorkloadMistakes
+---@field path string
+---@field of_schemas string[] they may make a correct reply look malformed
+---@field others string[]
+
+---@type table<table, sim.WorkloadMistakes?> by workload
+local found_in = setmetatable({}, { __mode = "k" })
+
+local mistakes = {}
+
+---@param name string
+---@return string
+local function unknown_schema(name)
+  local names = lists.append(lists.append({}, SCHEMAS), BUILDERS)
+  local meant = command_line.nearest(name, names)
+  return ("there is no schema.%s; %s"):format(name, meant and ("did you mean %s?"):format(meant)
+    or "the schemas are " .. table.concat(names, ", "))
+end
+
+---@param value any
+---@return string? why it is no schema
+local function why_no_schema(value)
+  local builder = lists.find(BUILDERS, function(name) return schema[name] == value end)
+  if builder then
+    return ("is schema.%s, which needs arguments"):format(builder)
+  elseif type(value) ~= "function" and not (getmetatable(value) or {}).__call then
+    return ("is a %s, not a schema such as schema.integer"):format(type(value))
+  end
+  return nil
+end
+
+---@param t table
+---@return string[]
+local function names_in(t)
+  local names = {}
+  for name in next, t do
+    names[#names + 1] = type(name) == "string" and name or nil
+  end
+  table.sort(names)
+  return names
+end
+
+-- A user may keep own fields in these tables, so only a name near a missing one counts.
+---@param t table
+---@param known string[]
+---@param prefix string
+---@return string[]
+local function misspelt(t, known, prefix)
+  return lists.map(names_in(t), function(name)
+    local meant = not lists.contains(known, name) and command_line.nearest(name, known)
+    return meant and t[meant] == nil and name:sub(1, 1) == meant:sub(1, 1)
+      and ("%s%s has no effect; did you mean %s?"):format(prefix, name, meant) or nil
+  end)
+end
+
+---@param name string
+---@param operation any
+---@param found sim.WorkloadMistakes
+local function inspect_operation(name, operation, found)
+  local place = "operations." .. name
+  if type(operation) ~= "table" then
+    error(("%s is a %s, not a table"):format(place, type(operation)), 0)
+  elseif operation.reply and type(operation.reply) ~= "table" then
+    error(place .. ".reply is not a table with a schema for each field of the reply", 0)
+  end
+  lists.append(found.others, misspelt(operation, fields.operation_type, place .. "."))
+  for _, field in ipairs(names_in(operation.reply or {})) do
+    local why = operation.reply[field] and why_no_schema(operation.reply[field])
+    lists.append(found.of_schemas, { why and ("%s.reply.%s %s"):format(place, field, why) or nil })
+  end
+end
+
+--- Notes the mistakes of a workload that has just been loaded. Raises if no run would survive one.
+---@param workload table
+---@param path string
+function mistakes.inspect(workload, path)
+  local found = { path = path, of_schemas = lists.map(schema.take_unknown_names(), unknown_schema),
+    others = misspelt(workload, fields.workload, "") }
+  local operations = type(workload.operations) == "table" and workload.operations or {}
+  for _, name in ipairs(names_in(operations)) do
+    inspect_operation(name, operations[name], found)
+  end
+  found_in[workload] = found
+end
+
+--- The mistakes of a workload, for warnings.
+---@param workload table
+---@return string[]
+function mistakes.of(workload)
+  local found = found_in[workload]
+  return found and lists.append(lists.append({}, found.of_schemas), found.others) or {}
+end
+
+--- Ends the command with an error of the workload.
+---@param workload table
+---@param text string
+function mistakes.raise(workload, text)
+  local path = found_in[workload] and found_in[workload].path
+  failure.raise(("a mistake in the workload%s: %s"):format(path and " " .. path or "", text),
+    failure.BAD_OPTIONS)
+end
+
+--- Checks a reply. If it seems malformed, but the workload's schemas are wrong, that is an error.
+---@param workload table
+---@param check fun(reply: table): string?
+---@param reply table
+---@return string? wrong
+function mistakes.check_reply(workload, check, reply)
+  local mistake = found_in[workload] and found_in[workload].of_schemas[1]
+  if not mistake then
+    return check(reply)
+  end
+  local ok, wrong = pcall(check, reply)
+  if wrong or not ok then
+    mistakes.raise(workload, mistake)
+  end
+  return nil
+end
+
+--- Calls a generator, which must return a function.
+---@param workload table
+---@param field string its name
+---@param generator any
+---@param ... any its arguments
+---@return function generate
+---@return function? observe
+function mistakes.call_generator(workload, field, generator, ...)
+  local function is_callable(value)
+    return type(value) == "function" or type(value) == "table" and getmetatable(value)
+  end
+  if not is_callable(generator) then
+    mistakes.raise(workload, ("%s is a %s, not a function"):format(field, type(generator)))
+  end
+  local generate, observe = generator(...)
+  if generate and not is_callable(generate) then
+    mistakes.raise(workload, ("%s returned a %s, not a function that draws the next operation")
+      :format(field, type(generate)))
+  end
+  return generate, observe
+end
+
+--- The operation of a name that a generator has drawn.
+---@param workload table
+---@param name any
+---@return table
+function mistakes.operation(workload, name)
+  local operation = workload.operations[name]
+  if not operation then
+    mistakes.raise(workload, ("it drew the operation %s, but its operations are %s"):format(
+      tostring(name), table.concat(sorted.keys(workload.operations), ", ")))
+  end
+  return operation
+end
+
+--- Passes on the results of a checker. Raises if they have no verdict.
+---@param result any
+---@param ... any
+---@return table result
+---@return any ...
+function mistakes.check_result(result, ...)
+  if type(result) ~= "table" or result["valid?"] == nil
+    and not (type(result.errors) == "table" and result.errors[1]) then
+    error('expected that it returns a table with ["valid?"]: true, false or "unknown"', 0)
+  end
+  return result, ...
+end
+
+return mistakes

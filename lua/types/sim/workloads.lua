@@ -1,0 +1,131 @@
+---@meta sim.workloads
+-- Written by `make docs`.
+
+---A workload. It needs `operations`, `generator` and `check`.
+---@class sim.workloads.workload
+---@field operations table an `operation_type` for each name of an operation
+---@field generator fun(opts:table,random:hearsay.random.random):function returns a function that draws the next operation. That gets the worker (`index`, `process`, `node`) and the time in microseconds, and returns a name and a value, or nil if the worker has nothing to do. The generator may return a second function, which gets each `op` when it has ended
+---@field check fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first of its `errors` is the headline, and its numbers are measures. `faults:down_at(time_us)` lists the nodes that were down at a time
+---@field final? fun(opts:table,history:sim.workloads.op[],random:hearsay.random.random):function a generator for the end of the run, after all faults. Each worker does its operations in turn, until it gets nil. A third result is the seconds to wait before the operation
+---@field is_behind? fun(history:sim.workloads.op[]):boolean whether the final reads lack something that may only be late. The nodes then get more time
+---@field setup? fun(opts:table):function returns a function from a node's id to a request that the node gets first
+---@field timeout? fun(opts:table):number the seconds that a client waits for a reply; default 5
+---@field replies? table the schemas of the fields of further replies, by the type of the request
+---@field declines? string[] the names of errors with which a working node says no
+---@field styles? table other generators, by the names that `--load-style` takes. They should let a lost or repeated change reach a client. `explore` draws them in most seeds
+---@field read_back? fun(op:sim.workloads.op):any for `--read-back`: the name and value of a read that shows what an operation may have changed; nil if it changes nothing
+---@field new_work? table for `--recovery`: a change that the operation `read` must show afterwards
+---@field checks_probes? boolean whether `check` can also judge the probes of `--recovery`. They are operations from the generator in any order, each by a new process
+---@field contents? table for `--converge`: how to read all data of a node. `noun` names a part, such as "key". `operations(history, opts)` returns a function from the last operation, nil at first, to the name and value of the next one. `shown(op)` lists the `{name, value}` of a result
+---@field census? table asks all nodes at intervals; see `hearsay help extending`
+---@field smaller? fun(f:string,value:any):table lists simpler values of an operation, which the shrinker tries
+---@field is_about? fun(op:sim.workloads.op,key:any):boolean whether an operation uses the `key` of a case in the result. A story leaves out the others
+---@field words? table what the screen says of a result
+---@field defects? fun(result:table,proof:table) reports what the history proves wrong although `check` accepts it. It calls `proof:defect(kind, summary)` for each defect, and then `proof:row(label, text)` for its evidence
+---@field has_too_little? fun(result:table):boolean whether a result that is not valid only lacks operations to judge. A run with `--load` then passes. By default each unknown result does
+---@field excuse? fun(result:table):any why an invalid result proves nothing about the nodes, or nil. With a reason the finding is "inconclusive"
+---@field symptoms? fun(result:table):table the names of the kinds of errors in a result
+---@field explore? table `faults` lists further faults that a search draws. `needs_outages` is true if faults must last for many seconds
+---@field spreads? string the operation whose value must reach every node. The run's page plays how it spreads. The result of every other operation is a list of such values
+---@field has_topology? boolean whether it uses `--topology`, which the screen then shows
+---@field is_vague? boolean whether every error leaves the outcome unknown
+---@field is_patient? boolean whether a worker keeps its client after an unknown outcome. By default it gets a new one
+---@field at_random? boolean whether a random free worker takes the next operation. By default the workers take turns
+---@field is_fallback? boolean whether it is inferred only for a script that fits no other workload
+
+---What a client can do. All fields are optional. Schemas are from sim.base.schema.
+---@class sim.workloads.operation_type
+---@field value? function the schema of its value
+---@field request? fun(value:any):table returns the fields of the request, whose type is the name of the operation. By default they are the fields of the value
+---@field reply? table a schema for each field of the reply, whose type is the name and `_ok`. The operation's result is the only field, an object of several, or true if there is none. After a malformed reply the outcome is unknown
+---@field is_read? boolean whether it changes nothing, so that any error is a definite failure
+---@field perform? fun(op:sim.workloads.op,ask:function,done:function,process:table) replaces `request` if it needs several requests. It calls `ask(body, function(reply, err))` for each, and in the end `done(result)` or `done(nil, err)`. `process` is a table for the client's state
+---@field result? function the schema of its result, if `reply` does not give it
+---@field misfit? fun(value:any,result:any):any returns a sentence if a reply of the right form does not fit its request. That is a defect
+---@field answers? string[] the names of errors that only a working node gives
+---@field is_optional? boolean whether a node may lack it. `--leave-out` then takes it, and `explore` leaves it out by itself
+---@field probe? fun(history:sim.workloads.op[],number:integer):table for `--recovery`: a list of `{f, value, process}` that a working node does in turn without an error. `number` differs in each call. By default the generator draws one operation
+---@field marks? fun(value:any):table lists, as texts, the parts of a value that the generator never repeats. By default that is the whole value
+---@field message? string the type of its request, if that is not the operation's name
+---@field is_local? fun(op:sim.workloads.op):boolean whether the client does it without asking a node
+
+---An operation of the history.
+---@class sim.workloads.op
+---@field f string its name
+---@field value any
+---@field node string the node that it asked
+---@field worker integer
+---@field process integer after an unknown outcome, the worker continues as a new process
+---@field outcome? string "ok"; "fail": it did not happen; "info": it may have happened, or may still happen; nil: it did not end
+---@field result any
+---@field error? table `code`, `name` and `text`
+---@field invoke_us integer when it began, in microseconds
+---@field complete_us? integer when it ended
+---@field invoke_index integer the place of its beginning among all events, without ties
+---@field complete_index? integer the place of its end
+---@field final? boolean whether it belongs to the final phase
+---@field planned? boolean `perform` sets it if the operation fails on purpose
+
+---A fault of the run.
+---@class sim.workloads.fault
+---@field fault string its name, such as "kill"
+---@field text string a description
+---@field nodes string[] those that it affected; for a partition, those with a cut link
+---@field from_us integer by the clock of the history
+---@field to_us number `math.huge` if the nodes never return
+---@field is_down? boolean whether the nodes could not reply meanwhile. Churn has an entry for each absence
+---@field erases_memory? boolean whether those nodes lost their memory, as in a `kill`
+---@field cut? table for each node, those that it did not hear
+
+---Workloads: what clients ask of a cluster, and how the answers are judged.
+---
+---A workload is a file that returns a table. Name it with `-w FILE.lua`. The built-in ones have the
+---same form.
+---
+---    local schema = require "sim.base.schema"
+---    local workloads = require "sim.workloads"
+---
+---    ---@type sim.workloads.workload
+---    return {
+---      operations = { -- a client sends {type = "read"}, and gets {type = "read_ok", value = 0}
+---        read = { reply = { value = schema.integer }, is_read = true },
+---      },
+---      generator = function()
+---        return function() return "read" end
+---      end,
+---      final = workloads.once("read"),
+---      check = function(history)
+---        local errors = {}
+---        for _, op in ipairs(history) do
+---          if op.outcome == "ok" and op.result ~= 0 then
+---            table.insert(errors, ("%s has %d"):format(op.node, op.result))
+---          end
+---        end
+---        return { ["valid?"] = #errors == 0, errors = errors }
+---      end,
+---    }
+---
+---The file runs in the simulator, outside the nodes' sandbox. For a run to repeat, draw only from
+---the stream that the generator gets, see hearsay.random. `hearsay help extending` has a tutorial.
+---@class sim.workloads
+local workloads = {}
+
+---Returns a function that deals the items of a list in random order, again and again. Unlike
+---independent draws, this gives short runs the typical mix.
+---@param items table
+---@param random hearsay.random.random
+---@return function
+function workloads.deck(items, random) end
+
+---A `final` in which each worker does one operation.
+---@param f string its name
+---@return function
+function workloads.once(f) end
+
+---The `contents` of a workload in which one read shows all that a node has, by default a list.
+---@param noun string what a node has, such as "value"
+---@param shown? fun(op:sim.workloads.op):table lists the `{name, value}` of a result
+---@return table
+function workloads.one_read(noun, shown) end
+
+return workloads

@@ -1,0 +1,70 @@
+-- A mistake in a user's workload is reported as the workload's, and never as a node's.
+
+local shell = dofile("tests/cli/shell.lua")
+
+describe("a workload's mistake", function()
+  local sh = shell.open(teardown)
+  local script = sh:write("node.lua", [[
+    require("hearsay").on("put", function() return { type = "put_ok", had = true } end)]])
+
+  -- Runs a correct workload `w` after a change. Returns the status, and the output as one line.
+  local function run(change, command)
+    local workload = sh:write("load.lua", [[
+      local schema = require "sim.base.schema"
+      local put = { value = schema.integer, reply = { had = schema.boolean } }
+      local w = { operations = { put = put },
+        generator = function() return function() return "put", 1 end end,
+        check = function() return { ["valid?"] = true } end }
+      ]] .. change .. "\nreturn w")
+    local ran = sh:run(("%s/sim %s %s -w %s --time-limit 1 --node-count 1"):format(sh.root,
+      command or "test --no-report", script, workload), { cwd = sh.folder })
+    return ran.status, ((ran.out .. ran.err):gsub("%s+", " "))
+  end
+
+  for _, case in ipairs({
+    { "put.reply.had = schema.bolean", "there is no schema.bolean; did you mean boolean%?" },
+    { "put.reply.had = schema.list(schema.string)", "no schema.string; the schemas are any, " },
+    { 'put.reply.had = "boolean"', "operations.put.reply.had is a string, not a schema" },
+    { "put.reply.had = schema.list", "had is schema.list, which needs arguments" },
+    { "put.reply = schema.object({})", "operations.put.reply is not a table" },
+    { "w.operations.put = true", "operations.put is a boolean, not a table" },
+    { 'w.generator = function() return "put" end', "generator returned a string, not a function" },
+    { 'w.final = "put"', "final is a string, not a function" },
+    { 'w.final = require("sim.workloads").once("read")', "read, but its operations are put" },
+  }) do
+    it("is an error that names the file: " .. case[1], function()
+      local status, text = run(case[1])
+      assert.equal(254, status, text)
+      assert.matches("load%.lua.*" .. case[2], text)
+      assert.not_matches("traceback", text)
+    end)
+  end
+
+  it("is the same error in a search", function()
+    local status, text = run("put.reply.had = schema.bolean", "explore --seeds 2")
+    assert.equal(254, status)
+    assert.matches("a mistake in the workload .*no schema.bolean", text)
+  end)
+
+  it("leaves the verdict unknown if the checker gives none", function()
+    for _, result in ipairs({ "true", "{ valid = true }" }) do
+      local status, text = run("w.check = function() return " .. result .. " end")
+      assert.equal(2, status)
+      assert.matches("the workload's checker failed: expected that it returns a table", text)
+    end
+  end)
+
+  it("is only a warning if the run works all the same", function()
+    for change, warning in pairs({ ["put.value = schema.int"] = "there is no schema.int",
+      ["w.finall = print"] = "finall has no effect; did you mean final",
+      ["put.is_raed = true"] = "operations.put.is_raed has no effect" }) do
+      local status, text = run(change, "test --no-report --strict")
+      assert.equal(0, status)
+      assert.matches("✔ VALID.*" .. warning, text)
+    end
+  end)
+
+  it("is not seen in a correct workload with fields of its own", function()
+    assert.not_matches("mistake", select(2, run("w.name, w.keys, put.weight = 'mine', 3, 2")))
+  end)
+end)
