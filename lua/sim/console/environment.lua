@@ -74,7 +74,7 @@ function environment.new(own)
     end }),
     require = function(name)
       if not tostring(name):find("^hearsay%.") then
-        self.unrepeatable = self.unrepeatable or "the module " .. tostring(name):gsub("%c", " ")
+        self.unrepeatable = self.unrepeatable or ("the module " .. tostring(name):gsub("%c", " "))
       end
       return require(name)
     end,
