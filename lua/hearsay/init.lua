@@ -238,6 +238,8 @@ node.random = math.random
 --
 --     local policy = node.parameters({ policy = "hub", window = 0.3 }, ...)
 --
+-- Then run, for example:
+--
 --     ./sim compare --bin "./node mine.lua window=0.1" --bin "./node mine.lua window=1"
 -- @tparam table defaults name to a number, string or boolean; to a list of the allowed ones, the
 --   default first; or to a function or another table, which an argument replaces by a string

@@ -115,7 +115,8 @@ local GENERATED =
 local BACK = "[All modules](../README.md)\n"
 
 local INTRODUCTION = "# API reference\n\n" .. GENERATED .. "\n\n" .. [[
-Require only the modules that you need. Times are in seconds unless stated otherwise. A wrong
+Require only the modules that you need. The examples assume `local node = require "hearsay"`, and
+each other module under the last part of its name. Times are in seconds unless stated otherwise. A wrong
 argument raises an error at the line of the call. A failure of the network or the disk returns `nil`
 and an error. Arguments in brackets are optional.
 `hearsay help MODULE` prints the page of a module.

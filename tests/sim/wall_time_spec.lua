@@ -6,7 +6,7 @@ local SCRIPT = [[
   local clock = require("hearsay.clock.hybrid").new { now = node.wall_time, max_drift = 0.5 }
   node.on("generate", function()
     return { type = "generate_ok", id = { node.wall_time() - node.now(), node.wall_time(),
-      clock:stamp(node.id) } }
+      clock:stamp() } }
   end)]]
 
 describe("the wall clock", function()

@@ -2,7 +2,7 @@
 --
 --     local clock = hybrid.new { now = node.wall_time, max_drift = 0.5 }
 --
---     local stamp = clock:stamp(node.id)         -- [microseconds, counter, id]
+--     local stamp = clock:stamp()                -- [microseconds, counter, id]
 --     local ok, err = clock:receive(msg.body.stamp)
 --
 -- If one event could have caused another, its stamp is smaller, whatever the clocks show. The
@@ -22,6 +22,7 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 local take_options = require "hearsay.take_options"
 
 local LAST = 1 << 62 -- limit of the microseconds and of the counter; it prevents an overflow
@@ -71,9 +72,10 @@ function Hybrid:advance(physical, time, counter)
 end
 
 --- Returns a stamp for an event of this node, such as sending a message.
----@param id string of the node
+---@param id? string by default a name for this life of the node
 ---@return table # the array [microseconds, counter, id]
 function Hybrid:stamp(id)
+  id = replica.or_life(id)
   if type(id) ~= "string" then
     error("hybrid.stamp: expected a node's id, a string, got " .. type(id), 2)
   end

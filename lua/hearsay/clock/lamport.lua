@@ -2,15 +2,16 @@
 --
 --     local clock = lamport.new()
 --
---     local stamp = clock:stamp(node.id)        -- for an event here; goes into messages
 --     clock:receive(msg.body.stamp)             -- later events here get greater stamps
---     if lamport.compare(a, b) < 0 then .. end  -- the same order at every node
+--     local stamp = clock:stamp()               -- for an event here; goes into messages
+--     lamport.compare(msg.body.stamp, stamp)    -- -1
 --
 -- If one event could have caused another, its stamp is smaller. The reverse does not hold: either
 -- of two concurrent events may have the smaller stamp. Version vectors can detect concurrency.
 --
 -- A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
--- forgotten its time and needs a new id, such as `ids.counter()`.
+-- forgotten its time, so by default the id names this life of the node. All nodes order two stamps
+-- alike.
 --
 -- Source: L. Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 21(7),
 -- 1978. All calls are O(1).
@@ -19,6 +20,7 @@
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 
 local Lamport = { __name = "hearsay.lamport" }
 Lamport.__index = Lamport
@@ -46,9 +48,12 @@ function Lamport:tick()
 end
 
 --- Counts an event of this node, and returns its stamp.
--- @tparam string id of the node
+-- @tparam[opt] string id by default a name for this life of the node
 -- @treturn table the array [time, id]
 function Lamport:stamp(id)
+  expect.that("lamport:stamp", not replica.is_node_id(id),
+    "no argument, since stamps with node.id repeat after a restart", id)
+  id = replica.or_life(id)
   expect.that("lamport:stamp", id ~= nil and type(id) ~= "table", "a node's id", id)
   return json.array({ self:tick(), id })
 end

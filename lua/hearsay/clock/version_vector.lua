@@ -2,8 +2,8 @@
 --
 --     local vector = version_vector.new()
 --
---     vector:advance(node.id)                    -- something changed here
---     vector:compare(msg.body.version)           -- "before": they have something that we lack
+--     vector:advance()                           -- something changed here
+--     vector:compare(msg.body.version)           -- "before" if they have more than we have
 --     vector:merge(msg.body.version)
 --
 -- A vector has a count for each replica; a missing count is 0. One vector is before another if no
@@ -22,6 +22,7 @@ local errors = require "hearsay.errors"
 local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
+local replica = require "hearsay.crdt.replica"
 
 ---@class hearsay.clock.version_vector.Vector
 ---@field counts table<string, integer>
@@ -73,12 +74,14 @@ function Vector:get(id)
 end
 
 --- Raises the count of a replica. Only that replica may do so.
----@param id string
+---@param id? string by default a name for this life of the node, since a restart forgets the count
 ---@param by? integer (default 1) from 0
 ---@return integer? # the new count; or nil, and nothing is changed
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
 function Vector:advance(id, by)
-  by = by or 1
+  expect.that("version_vector:advance", by or not replica.is_node_id(id),
+    "no argument, since counts under node.id repeat after a restart", id)
+  id, by = replica.or_life(id), by or 1
   if type(id) ~= "string" or math.type(by) ~= "integer" or by < 0 then
     error("version_vector.advance: expected a replica's id, a string, and an integer from 0", 2)
   end

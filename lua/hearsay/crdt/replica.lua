@@ -36,6 +36,16 @@ function replica.life()
   return life
 end
 
+--- The name that a script has given, or else that of this life. Nil before init.
+---@param name any
+---@return any
+function replica.or_life(name)
+  if name == nil and node_id() then
+    return replica.life()
+  end
+  return name
+end
+
 --- Whether a name is the id of this node, which its earlier lives had too.
 ---@param name any
 ---@return boolean

@@ -155,7 +155,9 @@ end
 -- script's main part.
 --
 --     local graph = gossip.graph("tree4")
---     for _, id in ipairs(graph.neighbours) do .. end   -- in a handler or a timer
+--     node.every(1, function()
+--       for _, id in ipairs(graph.neighbours or {}) do node.send(id, { type = "hello" }) end
+--     end)
 -- @tparam string|table|function topology as the option of `gossip.start`
 -- @treturn table from init on it has `neighbours`, a list of ids. For "given" those are all other
 --   nodes until the topology message comes
