@@ -87,6 +87,8 @@ function node.random(m, n) end
 ---
 ---    local policy = node.parameters({ policy = "hub", window = 0.3 }, ...)
 ---
+---Then run, for example:
+---
 ---    hearsay compare --bin "hearsay node mine.lua window=0.1" --bin "hearsay node mine.lua window=1"
 ---
 ---Raises on a name that is not in the table, and on a value of another type

@@ -116,9 +116,9 @@ local BACK = "[All modules](../README.md)\n"
 
 local INTRODUCTION = "# API reference\n\n" .. GENERATED .. "\n\n" .. [[
 Require only the modules that you need. The examples assume `local node = require "hearsay"`, and
-each other module under the last part of its name. Times are in seconds unless stated otherwise. A wrong
-argument raises an error at the line of the call. A failure of the network or the disk returns `nil`
-and an error. Arguments in brackets are optional.
+each other module under the last part of its name. Times are in seconds unless stated otherwise. A
+wrong argument raises an error at the line of the call. A failure of the network or the disk returns
+`nil` and an error. Arguments in brackets are optional.
 `hearsay help MODULE` prints the page of a module.
 
 Your editor can show this reference while you type. The

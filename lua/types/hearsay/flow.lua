@@ -6,13 +6,20 @@
 ---A flow is the sender's side of a numbered sequence, such as the values of a set. It sends nothing
 ---itself. Links (hearsay.gossip.link) and outboxes have one for each peer:
 ---
----    while peer.sent < #items and peer:room() > 0 do
----      local from = peer.sent
----      local last, bytes = ..                -- as many items as fit peer:room(); at least one
----      node.send(id, { .., from = from, stamp = peer:record(last, bytes) })
+---    local peer = flow.new()
+---
+---    local function send(id, items)
+---      while peer.sent < #items and peer:room() > 0 do
+---        local item, from = items[peer.sent + 1], peer.sent
+---        local stamp = peer:record(from + 1, #item)
+---        node.send(id, { type = "item", item = item, from = from, stamp = stamp })
+---      end
 ---    end
 ---
----    peer:confirm(body.got, body.stamp)      -- for each acknowledgement; then send again
+---    node.on("ack", function(msg)
+---      peer:confirm(msg.body.got, msg.body.stamp)
+---      send(msg.src, items)
+---    end)
 ---
 ---A time-out repeats nothing, since the data may be queued on a slow link. The sender only probes:
 ---it sends a stamp without items. If the answer to a stamp does not confirm what was sent before,

@@ -66,7 +66,9 @@ function gossip.start(options) end
 ---script's main part.
 ---
 ---    local graph = gossip.graph("tree4")
----    for _, id in ipairs(graph.neighbours) do .. end   -- in a handler or a timer
+---    node.every(1, function()
+---      for _, id in ipairs(graph.neighbours or {}) do node.send(id, { type = "hello" }) end
+---    end)
 ---
 ---Raises on an unknown name
 ---@param topology string|table|function as the option of `gossip.start`

@@ -3,11 +3,12 @@
 
 ---The requests of a kafka-like log. This module checks them; the script answers them.
 ---
+---    local logs, committed = log.new(), {}
 ---    kafka.serve {
----      send = function(key, message) .. return offset end,
----      poll = function(key, from) .. return array end,
----      commit = function(key, offset) .. end,
----      committed = function(key) .. return offset end,
+---      send = function(key, message) return logs:append(key, message) end,
+---      poll = function(key, from) return logs:read(key, from, 100) end,
+---      commit = function(key, offset) committed[key] = offset end,
+---      committed = function(key) return committed[key] end,
 ---    }
 ---
 ---The requests, with any number of keys in all but the first:
@@ -40,7 +41,7 @@ function kafka.serve(script) end
 ---larger message. If there are more, the keys share the bytes, and the client gets the rest in
 ---later polls. A busy key cannot starve the others.
 ---
----    poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys) end,
+---    local function poll_all(offsets, keys) return kafka.read(logs, offsets, keys) end
 ---@param logs any see hearsay.log
 ---@param offsets table key to the offset to read from
 ---@param keys string[] those of `offsets`

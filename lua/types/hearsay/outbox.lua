@@ -5,7 +5,7 @@
 ---
 ---    local box = outbox.start {
 ---      name = "replicate", window = 0.1,
----      receive = function(src, entries) .. end,
+---      receive = function(src, entries) node.log("%d entries from %s", #entries, src) end,
 ---    }
 ---    box:add({ key = key, message = message })
 ---

@@ -6,7 +6,7 @@
 ---    local seen = require "hearsay.seen"
 ---
 ---    local values = seen.new()
----    if values:add(msg.body.message) then .. end    -- true if it is new
+---    local is_new = values:add(msg.body.message)
 ---    return { type = "read_ok", messages = values } -- in a body, a set is an array
 ---
 ---The set stores its values as JSON text, so putting it into a message only copies bytes. As in

@@ -27,6 +27,8 @@
 ---
 ---    local neighbours = topology.build("random:4", node.ids)[node.id]
 ---
+---Their names are:
+---
 ---    random:DEGREE              every node has DEGREE neighbours (default 4)
 ---    small-world:DEGREE:CHANCE  a ring with links to the DEGREE nearest nodes (4); with CHANCE
 ---                               (0.2) a link beyond the ring leads to a random node instead

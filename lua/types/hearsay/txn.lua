@@ -7,6 +7,8 @@
 ---    ["w", key, value]         writes a value
 ---    ["append", key, element]  appends to the list at a key
 ---
+---A handler runs one like this:
+---
 ---    local done, writes = txn.run(msg.body.txn, function(key) return state[key] end)
 ---    for _, write in ipairs(writes) do
 ---      state[write[1]] = write[2]

@@ -5,7 +5,7 @@
 ---
 ---    local clock = hybrid.new { now = node.wall_time, max_drift = 0.5 }
 ---
----    local stamp = clock:stamp(node.id)         -- [microseconds, counter, id]
+---    local stamp = clock:stamp()                -- [microseconds, counter, id]
 ---    local ok, err = clock:receive(msg.body.stamp)
 ---
 ---If one event could have caused another, its stamp is smaller, whatever the clocks show. The
@@ -47,7 +47,7 @@ function hybrid.compare(a, b) end
 local a_hybrid = {}
 
 ---Returns a stamp for an event of this node, such as sending a message.
----@param id string of the node
+---@param id? string by default a name for this life of the node
 ---@return table # the array [microseconds, counter, id]
 function a_hybrid:stamp(id) end
 

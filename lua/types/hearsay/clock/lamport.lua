@@ -5,15 +5,16 @@
 ---
 ---    local clock = lamport.new()
 ---
----    local stamp = clock:stamp(node.id)        -- for an event here; goes into messages
 ---    clock:receive(msg.body.stamp)             -- later events here get greater stamps
----    if lamport.compare(a, b) < 0 then .. end  -- the same order at every node
+---    local stamp = clock:stamp()               -- for an event here; goes into messages
+---    lamport.compare(msg.body.stamp, stamp)    -- -1
 ---
 ---If one event could have caused another, its stamp is smaller. The reverse does not hold: either
 ---of two concurrent events may have the smaller stamp. Version vectors can detect concurrency.
 ---
 ---A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
----forgotten its time and needs a new id, such as `ids.counter()`.
+---forgotten its time, so by default the id names this life of the node. All nodes order two stamps
+---alike.
 ---
 ---Source: L. Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 21(7),
 ---1978. All calls are O(1).
@@ -49,7 +50,7 @@ local a_lamport = {}
 function a_lamport:tick() end
 
 ---Counts an event of this node, and returns its stamp.
----@param id string of the node
+---@param id? string by default a name for this life of the node
 ---@return table # the array [time, id]
 function a_lamport:stamp(id) end
 

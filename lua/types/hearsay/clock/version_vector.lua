@@ -5,8 +5,8 @@
 ---
 ---    local vector = version_vector.new()
 ---
----    vector:advance(node.id)                    -- something changed here
----    vector:compare(msg.body.version)           -- "before": they have something that we lack
+---    vector:advance()                           -- something changed here
+---    vector:compare(msg.body.version)           -- "before" if they have more than we have
 ---    vector:merge(msg.body.version)
 ---
 ---A vector has a count for each replica; a missing count is 0. One vector is before another if no
@@ -43,7 +43,7 @@ local a_vector = {}
 function a_vector:get(id) end
 
 ---Raises the count of a replica. Only that replica may do so.
----@param id string
+---@param id? string by default a name for this life of the node, since a restart forgets the count
 ---@param by? integer (default 1) from 0
 ---@return integer? # the new count; or nil, and nothing is changed
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits

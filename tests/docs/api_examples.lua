@@ -1,0 +1,85 @@
+-- What the examples of the API reference need around them, and what they must do. A key is a text
+-- that only its example has. All fields are optional:
+--
+--   before   Lua before the example, for the variables that it does not define
+--   after    Lua after its main part
+--   last     Lua after its statements
+--   request  the fields of the request that runs its statements; or a whole request with a type.
+--            The value "LIFE" stands for a text that differs after the restart
+--   reply    fields that the reply must have; or `code` of the error
+--   state    an expression. After the request, a restart and the request again, `kept` must be its
+--            value at every node, or at its `keepers`
+
+local GOSSIP = 'require("hearsay.crdt.gossip").start(%s)'
+
+return {
+  ["hybrid.new"] = { request = { stamp = { 1, 0, "n1" } } },
+  ["lamport.new"] = { request = { stamp = { 7, "n1" } } },
+  ["version_vector.new"] = { request = { version = { n1 = 1 } } },
+  ["g_counter.new()\ntotal:add(3)"] = { after = GOSSIP:format("total"), state = "total:value()",
+    kept = 6 },
+  ["total:add(-3)"] = { after = GOSSIP:format("total"), state = "total:value()", kept = -6 },
+  ["gossip.start(total"] = { before = 'local gossip = require "hearsay.crdt.gossip"',
+    after = 'node.on("add", function() total:add(1) return { type = "add_ok" } end)',
+    request = { type = "add" }, state = "total:value()", kept = 2 },
+  ["lww_register.new"] = { after = GOSSIP:format("name"), state = "name:value()", kept = "Ada" },
+  ["or_set.new"] = { state = "#cart:value()", kept = 4, -- one for each life of a node
+    after = GOSSIP:format("cart") .. "node.on_init(function() cart:add(node.random()) end)" },
+  ['shop:increment("visits")'] = { state = 'shop:get("visits")', kept = 4 },
+  ["durable.set("] = { before = "local values = seen.new()",
+    request = { type = "add", element = "LIFE" }, state = "#values", kept = 2, keepers = { "n0" } },
+  ["errors.new("] = { before = 'local key = "x"', reply = { code = 20 } },
+  ["flow.new()"] = { before = 'local items = { "a" }; node.on("item", function() end)',
+    after = 'node.on("go", function() send("n1", items) return { type = "ok", n = peer.sent } end)',
+    request = { type = "go" }, reply = { n = 1 } },
+  ['policy = "anti_entropy"'] = { state = "#spread.values", kept = 2,
+    after = 'node.on("add", function(m) spread:add(m.body.value) return { type = "ok" } end)',
+    request = { type = "add", value = "LIFE" } },
+  ["link.all(values)"] = { state = "#values", kept = 4,
+    before = [[local values, neighbours = seen.new(), {}
+      node.on_init(function() neighbours = node.peers; values:add(node.random()) end)]] },
+  ['policy = "hub", window = 0.3 }\n'] = { request = { type = "broadcast", message = "LIFE" },
+    state = "#spread.values", kept = 2 },
+  ['gossip.graph("tree4")'] = { before = 'node.on("hello", function() end)' },
+  ["ids.flake()"] = { request = { type = "generate" }, reply = { type = "generate_ok" } },
+  ["kafka.serve {"] = { request = { type = "send", key = "k", msg = 1 }, reply = { offset = 0 } },
+  ["kafka.read(logs"] = { before = 'local logs = log.new(); logs:append("k", 7)',
+    last = 'return { type = "ok", msgs = poll_all({ k = 0 }, { "k" }) }',
+    reply = { msgs = { k = { { 0, 7 } } } } },
+  ['kv.lin:update("visits"'] = { state = 'kv.lin:read("visits")', kept = 2 },
+  ['kv.lin:ensure("log"'] = { before = 'local text = "hello"', state = '#kv.lin:read("log")',
+    kept = 2 },
+  ['logs:append("k1", 17)'] = { reply = { msgs = { k1 = { { 0, 17 } } } } },
+  ['node.on("echo"'] = { request = { type = "echo", echo = 5 }, reply = { echo = 5 } },
+  ["filled:wait()"] = { before = [[local queue, filled = {}, node.condition()
+    node.after(0.5, function() queue[1] = true; filled:notify() end)]] },
+  ["node.claim("] = { before = "local term = 1" },
+  ["node.always("] = { before = 'local account, balance = "a", 0' },
+  ["node.sometimes("] = { before = "local conflicts = { 1 }" },
+  ["node.measure("] = { before = "local last_heard = node.now()" },
+  ["view:serve("] = { state = "#view.neighbours", kept = 2 },
+  ["outbox.start {"] = { before = 'local key, message = "k", 1' },
+  ["quorum.ask("] = { last = 'return { type = "ok", has_two = replies[2] ~= nil }',
+    before = 'local key = "k"; node.on("get", function() return { type = "get_ok" } end)',
+    reply = { has_two = true } },
+  ["state = values"] = { request = { type = "set", key = "LIFE" }, kept = 2,
+    after = [[node.on("set", function(msg)
+      return { type = "set_ok", assert(group:change({ msg.body.key, 1 })) and nil } end)]],
+    state = 'assert(group:read()) and values:get("life 1") + values:get("life 2")' },
+  ['node.on("write"'] = { request = { type = "write", key = "LIFE", value = 1 },
+    state = 'assert(group:read()) and values["life 1"] + values["life 2"]', kept = 2 },
+  ["registers.new()"] = { state = 'values:get("y")', kept = 2,
+    after = 'node.on("unit", function(msg) values:merge(msg.body.unit) end)',
+    last = [[for _, id in ipairs(node.peers) do
+      node.send(id, { type = "unit", unit = unit }) end]] },
+  ["retry.backoff"] = { before = 'local dest, body = "lin-tso", { type = "ts" }' },
+  ["scope.on_exit"] = { before = "local is_busy, send_all = false, print" },
+  ["local is_new = values:add"] = { request = { message = 7 }, reply = { messages = { 7 } } },
+  ["sorted.keys(offsets)"] = { before = [[local offsets, owner = { k = 1 }, { k = "n1" }
+    node.on("commit", function() end)]] },
+  ["detector:on_change("] = { state = '#detector:all("alive")', kept = 3 },
+  ["detector:set_metadata("] = { request = { type = "zone", id = "n0" }, reply = { zone = "east" },
+    state = 'detector:metadata("n0").zone', kept = "east" },
+  ["txn.run("] = { before = "local state = {}", request = { txn = { { "w", 1, 2 } } },
+    reply = { txn = { { "w", 1, 2 } } } },
+}
