@@ -219,13 +219,13 @@ local function describe(group, progress)
 end
 
 -- The nodes of a protocol may compete, as proposers in Paxos do, and how many requests lose depends
--- on the past. So only a large gap shows that they are stuck.
+-- on the past. So if requests fail in the control too, only a large gap shows that they are stuck.
 ---@param group sim.RequestGroup
 ---@return boolean
-local function is_far_worse(group)
+local function is_beyond_competition(group)
   local own, control = shares.sum(group.own), shares.sum(group.control)
-  return group.measure == "success"
-    and own.good * control.count <= FAR_WORSE * control.good * own.count
+  return group.measure == "success" and (control.good == control.count
+    or own.good * control.count <= FAR_WORSE * control.good * own.count)
 end
 
 ---@param run sim.Driver
@@ -236,7 +236,7 @@ local function finish(run, progress, has_settled)
     return shares.chance(shares.sum(one.own), shares.sum(one.control)) < CHANCE
       and not has_swapped(one, progress)
   end)
-  local group = not run.cluster.servers and lists.find(worse, is_far_worse) or worse[1]
+  local group = not run.cluster.servers and lists.find(worse, is_beyond_competition) or worse[1]
   if not group then
     return
   end
@@ -246,7 +246,7 @@ local function finish(run, progress, has_settled)
     add_degraded(run, bad.node, "slow", summary)
   elseif lists.find(progress.groups, is_improving) then
     add_degraded(run, bad.node, "still recovering", summary)
-  elseif not (run.cluster.servers or is_far_worse(group)) then
+  elseif not (run.cluster.servers or is_beyond_competition(group)) then
     add_degraded(run, bad.node, "in doubt", summary)
   else
     probing.add_stuck(run, bad.node, summary,
