@@ -86,7 +86,7 @@ describe("a search", function()
     local verdict, headline = verdict_of(GOSSIP .. "--seeds 3")
     assert.same({ 0, "DOUBT", "incomplete" }, verdict)
     assert.matches("not tried: cut off %(in part%), long pause, clock", headline)
-    assert.matches("long faults need %-%-time%-limit 36",
+    assert.matches("long faults need %-%-time%-limit 46",
       (select(2, verdict_of(GOSSIP .. "--seeds 4 --time-limit 8"))))
   end)
 

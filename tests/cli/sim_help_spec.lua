@@ -183,8 +183,8 @@ describe("help", function()
     local usual, apart = hearsay("test --help").out
       :match("^(.*)\nOptions that explore writes into its commands:(.-)\nOptions of test")
     local names = lists.matches(apart, "\n      %-%-([%l-]+)")
-    assert.same({ "fast-start", "ambush", "adversary", "fault-scale", "may-refuse",
-      "fault-windows" }, names)
+    assert.same({ "fast-start", "idle", "ambush", "adversary", "fault-scale", "may-refuse",
+      "outlast-timers", "fault-windows" }, names)
     for _, name in ipairs(names) do
       assert.not_matches("\n      --" .. name, usual, 1, true)
     end

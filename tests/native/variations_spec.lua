@@ -16,7 +16,7 @@ local CASES = {
   { mistake = "no-fencing", writes = "leased", cell = "pause of app", value = "at each step" },
   { mistake = "open-transaction", writes = "transactions", cell = "pause of db", value = "idle" },
   { mistake = "last-write-wins", cell = "clock of app", value = "each replica" },
-  { mistake = "rotation", cell = "restart of db", value = "long load" },
+  { mistake = "rotation", cell = "power of db", value = "long load" },
   { mistake = "rewrite", cell = "starting of db", value = "while starting" },
 }
 

@@ -141,6 +141,18 @@ describe("a search of a service", function()
       assert.not_matches("power:app", commands)
     end)
 
+  it("sends more clients than a pool has connections, or a limit on the rate admits", function()
+    local traits, runs = search({ FOLDER .. "/flawed.lua", "flaw=pool" }, "variations")
+    assert.same({ pool = 30 }, traits.roles[2].capacity)
+    local run = assert(runner.run(lists.find(runs, function(opts)
+      return opts.concurrency == 60 and opts.faults[1].nodes[1] == "db"
+    end)))
+    local _ <close> = run.world
+    assert.equal("INVALID", run.decision.mark)
+    traits = search({ FOLDER .. "/shop.lua", "habit=bucket" }, "variations")
+    assert.same({ queue = 25 }, traits.roles[2].capacity)
+  end)
+
   it("cuts the power of a caller that spools to a file while its database is down", function()
     for sync, mark in pairs({ no = "INVALID", yes = "VALID" }) do
       local _, runs = search({ FOLDER .. "/spool.lua", "sync=" .. sync }, "nested faults")

@@ -27,7 +27,7 @@ int64_t wait_ns_of(const int64_t time[2], int64_t unit)
 /* A run goes on for several of the long timers, so that what they renew can run out. */
 static void note_timer(int64_t ns)
 {
-  enum { SHORTEST = 10, LONGEST_NOTED = 300 }; /* seconds */
+  enum { SHORTEST = 10, LONGEST_NOTED = 3600 }; /* seconds */
   const int64_t seconds = (ns + SECOND / 2) / SECOND;
   if (seconds < SHORTEST || seconds > LONGEST_NOTED)
     return;

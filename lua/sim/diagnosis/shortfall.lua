@@ -5,6 +5,7 @@ local effects = require "sim.nemesis.effects"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local limits = require "sim.options.limits"
+local idle_times = require "sim.options.idle"
 local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
 local timeline = require "sim.record.timeline"
@@ -54,7 +55,8 @@ end
 
 local function check_rate(run)
   local opts = run.opts
-  local planned = math.min(opts.rate * opts.time_limit, opts.operations or math.huge)
+  local seconds = idle_times.busy_seconds(opts)
+  local planned = math.min(opts.rate * seconds, opts.operations or math.huge)
   if planned < PLANNED or opts.load then
     return
   end
@@ -62,7 +64,7 @@ local function check_rate(run)
   if count < SHARE * planned then
     warnings.add(run.warnings, "lower rate", "the clients", nil, ("%s operations/s, not %s; each "
       .. "client waits for its reply, so raise --concurrency"):format(
-      format.milliseconds(count / opts.time_limit), format.milliseconds(opts.rate)))
+      format.milliseconds(count / seconds), format.milliseconds(opts.rate)))
   end
 end
 

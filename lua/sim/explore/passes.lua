@@ -30,7 +30,7 @@ local SINGLES_BUDGET = 2 -- times that of the other steps
 -- Options that a run may not need, the least harmless first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
   "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up",
-  "client-latency", "fast-start" }
+  "client-latency", "fast-start", "idle", "outlast-timers" }
 
 ---@param trials sim.Trials
 ---@return integer
@@ -153,8 +153,10 @@ end
 -- The operations of --recovery could stand in for those of the story.
 ---@type sim.Pass
 local function without_recovery(state)
-  if may_go(state, "recovery") then
-    reduce.options(state.trials, { "recovery" }, state.trials.best.opts.args)
+  for _, name in ipairs({ "outlast-timers", "recovery" }) do
+    if may_go(state, name) then
+      reduce.options(state.trials, { name }, state.trials.best.opts.args)
+    end
   end
 end
 

@@ -49,6 +49,9 @@ return function(plan, opts)
     if seat.conflict and not seat.why_off then
       table.insert(left_out, { name = seat.style.name, why = seat.conflict })
     end
+    if seat.style.left_out and not seat.conflict then
+      lists.append(left_out, seat.style.left_out(plan))
+    end
     local is_promised = not seat.why_off and (seat.lacks_time or not seat.conflict)
     if seat.style.item and is_promised then
       cells = checklist.cells(plan)

@@ -93,7 +93,8 @@ function scenario.describe(self)
   end
   if self.load then
     changes = copy(changes, { rate = false, operations = false, ["key-count"] = false,
-      ["load-style"] = false, contention = false, ["read-back"] = false, load = self.load })
+      ["load-style"] = false, contention = false, ["read-back"] = false, idle = false,
+      load = self.load })
   end
   if self.load and self.opts.adversary[1] and not self.faults then
     changes.rate = self.opts.rate -- the adversary's sense of time

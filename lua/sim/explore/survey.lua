@@ -1,6 +1,7 @@
 --- Learns the traits of a program from short runs, before the search begins.
 
 local bytecode = require "sim.run.servers.bytecode"
+local capacity = require "sim.explore.capacity"
 local clocks = require "sim.explore.clock"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
@@ -28,7 +29,7 @@ local survey = {}
 
 local PLAIN = sources.none({ load = false, operations = false, converge = false,
   availability = false, strict = false, latency = false, seed = 1, rate = 40, ["time-limit"] = 2,
-  recovery = 10 })
+  recovery = 10, idle = false, ["outlast-timers"] = false })
 local TICK = 0.05 -- simulated seconds between two calls of `tick`
 local MIN_FAILOVER = 0.2 -- seconds; a program that needs less has no leader
 
@@ -159,22 +160,30 @@ local function has_leader(opts, found)
     and (is_expected or (found.clock.failover or 0) >= MIN_FAILOVER) and true or false
 end
 
--- The time-outs of the other roles for one role.
+-- Measures the time-outs, pools and queues that the other roles have for one role.
 ---@param opts sim.Description
 ---@param role sim.RoleTraits
 ---@param found sim.Traits
 ---@param tick fun()
----@return number[]?
-local function measure_timeouts(opts, role, found, tick)
-  local changes, segments = timeouts.options(role), {}
-  changes["warm-up"] = found.clock.warm_up > 0 and opts.warm_up + found.clock.warm_up or nil
-  local run = runner.run(description.vary(opts, plain_with(changes)), function(world, _, get_run)
-    keep_ticking(world, tick)
-    segments = timeouts.watch(world, role)
-    world:after(0, function() get_run().timeout = timeouts.PATIENCE end)
-  end, true, true)
-  local _ <close> = run and run.world
-  return run and timeouts.of(run, segments)
+local function measure_callers(opts, role, found, tick)
+  local callers = lists.filter(found.roles, function(other)
+    return other ~= role and lists.contains(role.callers or {}, other.name)
+  end)
+  local function measure(changes, read)
+    local segments = {}
+    changes["warm-up"] = found.clock.warm_up > 0 and opts.warm_up + found.clock.warm_up or nil
+    local run = runner.run(description.vary(opts, plain_with(changes)), function(world, _, get_run)
+      keep_ticking(world, tick)
+      segments = timeouts.watch(world, role)
+      world:after(0, function() get_run().timeout = timeouts.PATIENCE end)
+    end, true, true)
+    local _ <close> = run and run.world
+    return run and read(run, segments, callers)
+  end
+  if callers[1] and not role.is_spared then
+    role.timeouts = measure(timeouts.options(role), timeouts.of)
+    role.capacity = measure(capacity.options(opts, role), capacity.of)
+  end
 end
 
 -- Calls `keep` with each better record, since the time may end at any step.
@@ -215,10 +224,7 @@ local function learn(opts, tick, keep)
     clocks.add_failover(clock, run, seen.sent, calm)
     found.has_leader = has_leader(opts, found)
     for _, role in ipairs(found.roles) do
-      local caller = lists.find(role.callers or {}, function(name) return name ~= role.name end)
-      if caller and not role.is_spared then
-        role.timeouts = measure_timeouts(opts, role, found, tick)
-      end
+      measure_callers(opts, role, found, tick)
     end
   end
 end

@@ -22,10 +22,12 @@ function timeouts.options(role)
     ["time-limit"] = PAUSE_AT + PAUSE, recovery = false, ["quiet-time"] = 0 }
 end
 
+---@alias sim.SentSegment {src: string, kind: string, time_us: integer}
+
 --- Begins to watch what other nodes send to a role.
 ---@param world table
 ---@param role sim.RoleTraits
----@return {src: string, kind: string, time_us: integer}[] segments it fills while the world runs
+---@return sim.SentSegment[] segments it fills while the world runs
 function timeouts.watch(world, role)
   local segments = {}
   local function take()
@@ -42,7 +44,7 @@ function timeouts.watch(world, role)
 end
 
 ---@param run sim.Run
----@param segments {src: string, kind: string, time_us: integer}[]
+---@param segments sim.SentSegment[]
 ---@return number[] seconds that blocked requests have waited, in order
 local function waits_of(run, segments)
   local function is_blocked(time_us)

@@ -17,6 +17,7 @@ local json = require "hearsay.json"
 ---@field has_connections boolean of TCP
 ---@field callers string[]? the roles that connect to it, also during their start
 ---@field timeouts number[]? seconds after which they give up on it, see sim.explore.timeouts
+---@field capacity sim.Capacity? of its callers
 ---@field writes_data boolean? it has files, so a power failure may take more than a kill
 ---@field synced_files string[]? a pattern for each kind of file that it syncs during a load
 
@@ -35,6 +36,7 @@ local json = require "hearsay.json"
 ---@field is_unfinished boolean? the time ended during the survey
 ---@field doubt string? says that most requests fail even without faults
 ---@field roles sim.RoleTraits[]
+---@field client_nodes integer how many nodes have clients
 ---@field has_peers boolean its nodes send each other messages
 ---@field has_leader boolean
 ---@field has_disk boolean
@@ -80,6 +82,7 @@ function traits.blank(opts)
   end
   return { cost = traits.cost_of(opts.engine), is_virtual = opts.engine.is_virtual,
     has_sockets = has_sockets, is_known = false, roles = roles, has_peers = has_peers,
+    client_nodes = #opts.client_nodes,
     has_leader = false, has_disk = false, may_refuse = false, clock = clocks.usual(),
     load_styles = json.array(), reads_back = false, needs_converge = false, faults = json.array(),
     needs_outages = false, choices = json.array(), sometimes = json.array() }

@@ -39,6 +39,7 @@ local roles = require "sim.server.roles"
 ---@field leave_out string?
 ---@field contention number? a probability
 ---@field read_back number? the same
+---@field idle sim.IdleTime[]?
 ---@field load sim.Request[]?
 ---@field latency number milliseconds
 ---@field latency_dist "constant"|"uniform"|"exponential"|"exact"
@@ -59,6 +60,7 @@ local roles = require "sim.server.roles"
 ---@field strict boolean
 ---@field recovery number? seconds
 ---@field may_refuse boolean
+---@field outlast_timers boolean
 ---@field availability number|"total"|nil
 ---@field consistency_models string[]
 ---@field converge boolean

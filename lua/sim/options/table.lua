@@ -10,6 +10,7 @@ local adversary = require "sim.nemesis.adversary"
 local ambush = require "sim.nemesis.ambush"
 local faults = require "sim.nemesis.faults"
 local graph = require "sim.graph"
+local idle = require "sim.options.idle"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local live = require "sim.engines.live"
@@ -111,6 +112,8 @@ local RUN = {
     help = "An optional operation that the load leaves out, such as cas for lin-kv" },
   { name = "contention", takes = "SHARE", parse = kinds.share, shown = "none",
     help = "Share of the operations that race with another one, at another node if there is one" },
+  { name = "idle", takes = "TIMES", parse = idle.parse, format = idle.format, shown = "never",
+    is_for_search = true, help = "Seconds in which a drawn load rests, as in 2-7,10-25" },
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",
     help = "Read at every node after this share of the changes and faults, and in the end" },
   { name = "load", takes = "JSON", parse = load.parse, format = load.format,
@@ -172,6 +175,8 @@ local RUN = {
     help = "After the faults, live nodes must answer each kind of operation within this time" },
   { name = "may-refuse", is_for_search = true,
     help = "With --recovery: a node may refuse an operation that another node answers" },
+  { name = "outlast-timers", is_for_search = true,
+    help = "With --recovery: go on for three of the nodes' longest timers, and probe them again" },
   { name = "availability", takes = "PART", parse = kinds.availability, shown = "any",
     help = "Share of operations that must succeed: a number from 0 to 1, or total" },
   { name = "consistency-models", takes = "LIST", values = models.names, many = true,

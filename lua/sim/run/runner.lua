@@ -146,7 +146,7 @@ end
 
 -- With one of these, Maelstrom could not make the run. A shrunk command relies on our own start.
 local OWN_CONDITIONS = { "faults", "load", "ambush", "adversary", "fault-windows", "warm-up", "mix",
-  "network", "loss", "payload", "max-line", "no-head-of-line", "batch-time" }
+  "network", "loss", "payload", "max-line", "no-head-of-line", "batch-time", "idle" }
 
 local function has_maelstroms_options(opts)
   return not lists.find(OWN_CONDITIONS, function(name) return opts.given[name] end)

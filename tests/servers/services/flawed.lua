@@ -1,7 +1,7 @@
 -- A set whose flaw begins when its database fails a request. flawed.py describes them.
 local server = require "sim.server"
 local s = server.parameters({
-  flaw = { "none", "dead2", "dead3", "dead4", "dead10", "slow", "abort" } }, ...)
+  flaw = { "none", "dead2", "dead3", "dead4", "dead10", "slow", "abort", "pool" } }, ...)
 
 local function call(node, path)
   local body, status = node:http(8000, "POST", path, "")

@@ -6,14 +6,15 @@ local lists = require "sim.base.lists"
 ---@class sim.Variation
 ---@field fault string
 ---@field who "each replica"|"all at once"
----@field when "under load"|"idle"|"at each step"|"while starting"|"twice"
+---@field when "under load"|"idle"|"crowded"|"at each step"|"while starting"|"twice"
 ---@field length "brief"|"a few seconds"|"long"
----@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"|"crowd"
+---@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"
 
 ---@class sim.RequiredVariation: sim.Variation
 ---@field needs "replicas"|"data"|"callers"|"other roles"|nil of a role
 ---@field spares_services boolean? a service of several roles gets a fault inside a fault instead
----@field or_else string? the fault if a search lacks the first
+---@field only_for "servers"|"nodes"|nil nodes: scripts, and other programs without sockets
+---@field or_else string[]? the faults to take if a search lacks the first
 
 local dimensions = {}
 
@@ -21,24 +22,23 @@ local dimensions = {}
 dimensions.ALL = {
   { name = "fault", values = { "kill", "power", "partition", "pause", "reset", "skew" } },
   { name = "who", values = { "each replica", "all at once" } },
-  { name = "when", values = { "under load", "idle", "at each step", "while starting", "twice" } },
+  { name = "when",
+    values = { "under load", "idle", "crowded", "at each step", "while starting", "twice" } },
   { name = "length", values = { "brief", "a few seconds", "long" } },
   { name = "load",
-    values = { "steady load", "sparse load", "dense load", "long load", "large cluster",
-      "crowd" } },
+    values = { "steady load", "sparse load", "dense load", "long load", "large cluster" } },
 }
 
---- Together with the plain runs of the columns, these have every value. The cheap ones come first.
+--- Together with the plain runs of the columns, these have every value; a long load is dense too.
+--- The cheap ones come first.
 ---@type sim.RequiredVariation[]
 dimensions.REQUIRED = {
   { fault = "pause", who = "each replica", when = "at each step", length = "a few seconds",
     load = "sparse load" },
   { fault = "pause", who = "all at once", when = "idle", length = "a few seconds",
-    load = "sparse load", needs = "callers" },
-  { fault = "kill", who = "all at once", when = "idle", length = "a few seconds",
-    load = "sparse load", needs = "other roles" },
-  { fault = "reset", who = "each replica", when = "at each step", length = "brief",
-    load = "sparse load", spares_services = true },
+    load = "sparse load", needs = "callers", only_for = "servers" },
+  { fault = "kill", or_else = { "partition" }, who = "all at once", when = "idle",
+    length = "a few seconds", load = "sparse load", needs = "other roles" },
   { fault = "kill", who = "each replica", when = "twice", length = "brief", load = "steady load",
     spares_services = true },
   { fault = "kill", who = "all at once", when = "while starting", length = "a few seconds",
@@ -46,13 +46,15 @@ dimensions.REQUIRED = {
   { fault = "skew", who = "each replica", when = "twice", length = "brief", load = "steady load",
     needs = "replicas" },
   { fault = "partition", who = "each replica", when = "under load", length = "a few seconds",
-    load = "steady load", needs = "replicas", spares_services = true },
-  { fault = "kill", or_else = "pause", who = "all at once", when = "twice", length = "brief",
-    load = "crowd" },
-  { fault = "kill", or_else = "pause", who = "all at once", when = "under load", length = "brief",
-    load = "long load", needs = "data" },
-  { fault = "power", who = "all at once", when = "under load", length = "brief",
-    load = "dense load", needs = "data" },
+    load = "steady load", needs = "replicas", spares_services = true, only_for = "servers" },
+  { fault = "partition", or_else = { "pause", "kill" }, who = "each replica", when = "idle",
+    length = "a few seconds", load = "steady load", only_for = "nodes" },
+  { fault = "kill", or_else = { "pause", "partition" }, who = "all at once", when = "crowded",
+    length = "brief", load = "steady load", only_for = "servers" },
+  { fault = "power", or_else = { "kill", "pause" }, who = "all at once", when = "under load",
+    length = "brief", load = "long load", needs = "data", only_for = "servers" },
+  { fault = "kill", or_else = { "pause" }, who = "all at once", when = "crowded", length = "brief",
+    load = "long load", only_for = "nodes" },
   { fault = "pause", who = "each replica", when = "under load", length = "brief",
     load = "large cluster" },
 }

@@ -1,15 +1,19 @@
 --- Lays out the faults of a variation in time. An episode is one strike, and the rest after it.
 
+local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local timeouts = require "sim.explore.timeouts"
 
 ---@class sim.Episode
 ---@field window sim.Scheduled
 ---@field restart sim.Scheduled? it ends within the window
+---@field gathers_from number? when a pause begins, in which a crowd's requests pile up
+---@field idle sim.IdleTime? when a drawn load rests
 ---@field request_at number when a sparse load sends the request that the fault shall meet
 
 local episodes = {
   LATENCY = 30, -- milliseconds, so that a fault meets requests under way
+  GATHERING = 1.5, -- seconds of the pause before a crowded fault, for a quick program
 }
 
 local START = 2 -- seconds
@@ -42,7 +46,7 @@ local function targets_of(variation, role, traits)
     groups = lists.map({ table.unpack(role.nodes, 1, math.min(#role.nodes, MAX_REPLICAS)) },
       function(id) return { id } end)
   end
-  local counts = { ["under load"] = 1, idle = 2, ["at each step"] = traits.steps,
+  local counts = { ["under load"] = 1, idle = 2, crowded = 2, ["at each step"] = traits.steps,
     ["while starting"] = AT_DISK_CALL[variation.fault] and #CALLS or 1, twice = 2 * #groups }
   local targets = {}
   for i = 1, math.max(#groups, counts[variation.when]) do
@@ -60,6 +64,21 @@ local function lengths_of(variation, role)
   return is_aimed and timeouts.lengths(role, REQUEST_AFTER) or { LENGTHS[variation.length] }
 end
 
+-- The seconds before a fault in which a drawn load rests, or a crowd gathers. The first fault of a
+-- long load meets that load as it is.
+---@param variation sim.Variation
+---@param traits sim.Traits
+---@param at integer the place of the episode
+---@return number
+local function lead_of(variation, traits, at)
+  if variation.when == "idle" and variation.load ~= "sparse load" then
+    return at == 2 and IDLE_REST or REST
+  elseif variation.when == "crowded" and (at > 1 or variation.load ~= "long load") then
+    return math.ceil(episodes.GATHERING * traits.clock.scale * 10) / 10
+  end
+  return 0
+end
+
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
 ---@param traits sim.Traits
@@ -70,7 +89,8 @@ function episodes.of(variation, role, traits)
   local targets, lengths = targets_of(variation, role, traits), lengths_of(variation, role)
   for at = 1, #lengths * #targets do
     local i = (at - 1) % #targets + 1
-    local nodes = targets[i]
+    local nodes, lead = targets[i], lead_of(variation, traits, at)
+    from = from + (when == "crowded" and math.max(0, lead - episodes.GATHERING) or lead)
     local window = { name = name, nodes = nodes, from = from,
       to = from + lengths[(at - 1) // #targets + 1] }
     local episode = { window = window, request_at = from + REQUEST_AFTER }
@@ -81,9 +101,14 @@ function episodes.of(variation, role, traits)
       episode.restart = { name = "kill", nodes = nodes, from = from - DOWN / 2,
         to = from + DOWN / 2 }
       window.kind = AT_DISK_CALL[variation.fault] and CALLS[(i - 1) % #CALLS + 1]
+    elseif when == "crowded" and lead > 0 then
+      episode.gathers_from = from - lead
+    elseif lead > 0 then -- a node that still runs gets its first requests during the fault
+      episode.idle = { from = from - lead,
+        to = faults.get(name).erases_memory and window.to + 1 or (from + window.to) / 2 }
     end
     list[at] = episode
-    from = window.to + (when == "idle" and IDLE_REST or REST)
+    from = window.to + (when == "idle" and lead == 0 and IDLE_REST or REST)
       + math.floor(traits.clock.failover or 0)
   end
   return list

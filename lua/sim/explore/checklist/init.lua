@@ -22,6 +22,7 @@ local variations = require "sim.explore.checklist.variations"
 ---@field file string? the kind of file that the window strikes
 ---@field restart sim.Scheduled? it follows the window, so that the nodes read from their disks
 ---@field variation string? in words
+---@field outlasts_timers boolean? its run goes on for several of the program's longest timers
 ---@field after number seconds of load after the last window
 
 local checklist = { NAME = "checklist" }
@@ -112,6 +113,16 @@ function checklist.all_items(plan)
   return items
 end
 
+-- An outage ends connections, and with them the threads that renew a lease.
+---@param items sim.Item[] of one role
+---@return sim.Item?
+local function longest_outage(items)
+  local long = lists.filter(items, function(item) return item.is_long end)
+  return lists.find(long, function(item)
+    return item.window.name == "kill" or item.window.name == "partition"
+  end) or long[1] or items[1]
+end
+
 --- Those that fit into --time-limit, in the order in which they run: the brief ones first.
 ---@param plan sim.Plan
 ---@return sim.Item[]
@@ -119,6 +130,13 @@ function checklist.items(plan)
   local items = lists.filter(checklist.all_items(plan), function(item)
     return checklist.end_of(item) < (plan.time_limit or math.huge)
   end)
+  local by_role = {}
+  for _, item in ipairs(items) do
+    lists.add(by_role, item.role, item)
+  end
+  for _, item in ipairs(items) do
+    item.outlasts_timers = item == longest_outage(by_role[item.role])
+  end
   return lists.append(lists.filter(items, function(item) return not item.is_long end),
     lists.filter(items, function(item) return item.is_long end))
 end

@@ -1,6 +1,6 @@
 --- A fault inside a fault, for a service of several roles. While one role is down, paused or cut
 --- off, a role that talks to it restarts, or the same role does. The survey has seen who talks to
---- whom. A caller that has files also loses power, before the other role is back.
+--- whom. If the restarted role has files, it loses power in the end.
 
 local episodes = require "sim.explore.checklist.episodes"
 local lists = require "sim.base.lists"
@@ -73,6 +73,16 @@ local function windows_of(nesting, role, other)
   return outer, inner
 end
 
+-- A caller has unsynced data while the other role is gone, and a callee after new requests.
+---@param nesting sim.Nesting
+---@param outer sim.Scheduled
+---@param inner sim.Scheduled
+---@return number seconds
+local function power_time(nesting, outer, inner)
+  return nesting.relation == "caller" and outer.to - INSIDE
+    or math.max(outer.to, inner.to) + 2 * DOWN
+end
+
 ---@param plan sim.Plan
 ---@param nesting sim.Nesting
 ---@param role sim.RoleTraits
@@ -87,9 +97,10 @@ local function item_of(plan, nesting, role, other)
   local outer, inner = windows_of(nesting, role, other)
   local changes = loads.steady(plan, nesting.inner, RATE)
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
-  changes.faults = { outer, inner, nesting.inner == "kill" and nesting.relation == "caller"
-    and variations.last_power(plan, other, inner.nodes, outer.to - INSIDE) or nil }
-  changes["time-limit"] = math.ceil(math.max(outer.to, inner.to)
+  local power = nesting.inner == "kill"
+    and variations.last_power(plan, other, inner.nodes, power_time(nesting, outer, inner)) or nil
+  changes.faults = { outer, inner, power }
+  changes["time-limit"] = math.ceil(math.max(outer.to, (power or inner).to)
     + AFTER * math.max(1, plan.traits.clock.scale / 2))
   return { role = role.name, column = COLUMN, window = outer, is_long = false,
     after = changes["time-limit"] - outer.to, changes = changes,

@@ -20,17 +20,19 @@ local COLUMNS = { kill = "restart", ["kill-at"] = "starting", power = "power",
 local AFTER = 5 -- seconds of load after the last fault
 local STEADY_RATE, HIGH_RATE = 10, 100 -- operations a second
 
-local MIN_CROWD, MAX_CROWD = 24, 64 -- clients of a node; most pools have 10 or 20 connections
-local GATHERING = 1.5 -- seconds of a pause, in which a crowd's requests pile up
+local MIN_CROWD, MAX_CROWD = 24, 128 -- clients of a node; most pools have 10 or 20 connections
+local OVERFLOW = 8 -- clients of a node that find its queue full
 local DOWN = 0.5 -- seconds of a last power failure, which comes twice as long after a restart
 
--- If the user gives one of these options, a load cannot be what its name says.
+-- If the user gives one of these options, a run cannot be what its name says.
 local NEEDS_FREE = {
   ["sparse load"] = { "rate", "operations", "concurrency", "load-style", "read-back", "contention",
-    "latency", "latency-dist", "client-latency", "network" },
+    "idle", "latency", "latency-dist", "client-latency", "network" },
   ["dense load"] = { "rate", "operations" }, ["long load"] = { "rate", "operations" },
-  crowd = { "rate", "operations", "concurrency" },
+  crowded = { "rate", "operations", "concurrency" }, idle = { "operations", "idle" },
 }
+
+local NAMES = { crowded = "crowd of clients", idle = "idle run" } -- if not the value itself
 
 --- Whether a search may aim a fault at a role.
 ---@param plan sim.Plan
@@ -56,19 +58,43 @@ function variations.last_power(plan, role, nodes, from)
     and { name = "power", nodes = nodes, from = from, to = from + DOWN } or nil
 end
 
+-- Says why a search cannot give a run its load or its moment; nil if it can.
+---@param plan sim.Plan
+---@param variation sim.Variation
+---@return sim.Omission?
+local function obstacle_of(plan, variation)
+  if not plan.traits.is_virtual then
+    return { name = "variations", why = "they need virtual time" }
+  elseif plan.traits.needs_outages then
+    return { name = "variations", why = "this workload needs long outages" }
+  end
+  for _, value in ipairs({ variation.when, variation.load }) do
+    local option = lists.find(NEEDS_FREE[value] or {}, function(name) return plan.fixed[name] end)
+    if option then
+      return { name = NAMES[value] or value,
+        why = (plan.is_challenge and "--%s is fixed" or "--%s is given"):format(option) }
+    end
+  end
+  if variation.load == "sparse load" and not plan.traits.sample then
+    return { name = variation.load,
+      why = "that needs a built-in workload, and nodes that all accept its changes" }
+  elseif variation.load == "large cluster" and not plan.large_count then
+    return { name = variation.load, why = "the nodes are fixed" }
+  end
+  return nil
+end
+
+-- Whether a variation means anything for a role.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param variation sim.Variation
 ---@return boolean
-local function is_possible(plan, role, variation)
+local function applies(plan, role, variation)
   local traits, when, load = plan.traits, variation.when, variation.load
-  if not traits.is_virtual or traits.needs_outages
-    or lists.find(NEEDS_FREE[load] or {}, function(name) return plan.fixed[name] end) then
-    return false
-  elseif (when == "idle" or when == "at each step") and load ~= "sparse load"
-    or load == "sparse load" and not traits.sample or when == "at each step" and not traits.steps
-    or load == "large cluster" and not plan.large_count
-    or load == "crowd" and not traits.has_sockets then
+  if when == "at each step" and (load ~= "sparse load" or not traits.roles[2])
+    or when == "crowded" and load == "sparse load"
+    or load == "sparse load" and not traits.has_sockets
+    or load == "large cluster" and traits.cost ~= "cheap" then
     return false
   elseif variation.fault == "partition" and variation.who == "all at once"
     and not traits.roles[2] then
@@ -80,39 +106,60 @@ local function is_possible(plan, role, variation)
   return variations.may_strike(plan, role, episodes.fault_of(variation))
 end
 
+--- The clients of a node that are more than any pool or queue holds which the survey has seen.
+---@param traits sim.Traits
+---@return integer
+function variations.crowd(traits)
+  local count = math.max(MIN_CROWD, 2 * (traits.connections or 0))
+  for _, role in ipairs(traits.roles) do
+    local limits = role.capacity or {}
+    count = math.max(count, 2 * (limits.pool or 0), (limits.queue or 0) + OVERFLOW)
+  end
+  return math.min(MAX_CROWD, math.ceil(count))
+end
+
 ---@param plan sim.Plan
 ---@param variation sim.Variation
+---@param list sim.Episode[]
 ---@param ends number when the last fault ends
 ---@return sim.Changes
-local function drawn_load(plan, variation, ends)
+local function drawn_load(plan, variation, list, ends)
+  local traits = plan.traits
   local is_high = variation.load == "dense load" or variation.load == "long load"
-  local changes = loads.steady(plan, variation.fault, is_high and HIGH_RATE or STEADY_RATE)
-  changes["time-limit"] = math.ceil(ends + AFTER * math.max(1, plan.traits.clock.scale / 2))
+  local rate = is_high and HIGH_RATE or STEADY_RATE
+  local crowd = variation.when == "crowded" and variations.crowd(traits)
+  if crowd then
+    rate = math.max(rate, crowd * math.max(2, traits.client_nodes) // episodes.GATHERING)
+  end
+  local changes = loads.steady(plan, variation.fault, rate)
+  changes["time-limit"] = math.ceil(ends + AFTER * math.max(1, traits.clock.scale / 2))
   if is_high then
     changes.latency = 1
     changes.operations = plan.time_limit and math.ceil(changes.rate * changes["time-limit"])
   elseif variation.load == "large cluster" then
     changes["node-count"], changes.latency = plan.large_count, 1
     changes.concurrency = { count = 2, per_node = true }
-  elseif variation.load == "crowd" then
-    local count = math.min(MAX_CROWD, math.max(MIN_CROWD, 2 * (plan.traits.connections or 0)))
-    changes.rate = loads.steady(plan, variation.fault, 2 * count / GATHERING // 1).rate
-    changes.concurrency = { count = count, per_node = true }
   end
+  changes.concurrency = crowd and { count = crowd, per_node = true } or changes.concurrency
+  local rests = lists.map(list, function(episode) return episode.idle end)
+  changes.idle = rests[1] and rests
   return changes
 end
 
 -- A pause before a fault fills all pools and queues, at a far lower rate than a load would need.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
----@param variation sim.Variation
----@param window sim.Scheduled
----@return sim.Scheduled?
-local function gathering(plan, role, variation, window)
-  return variation.load == "crowd" and window.name ~= "pause"
-    and variations.may_strike(plan, role, "pause")
-    and { name = "pause", nodes = window.nodes, from = window.from - GATHERING,
-      to = window.from + DOWN } or nil
+---@param episode sim.Episode
+---@return sim.Scheduled[]
+local function windows_of(plan, role, episode)
+  local window, from = episode.window, episode.gathers_from
+  if from and window.name == "pause" then
+    return { { name = "pause", nodes = window.nodes, from = from, to = window.to } }
+  elseif from and variations.may_strike(plan, role, "pause") then
+    return { { name = "pause", nodes = window.nodes, from = from, to = window.from + DOWN },
+      window }
+  end
+  return lists.append({ episode.restart }, { window })
 end
 
 ---@param plan sim.Plan
@@ -120,18 +167,20 @@ end
 ---@param variation sim.Variation
 ---@return sim.VariedItem?
 local function item_of(plan, role, variation)
-  if not is_possible(plan, role, variation) then
+  if not applies(plan, role, variation) or obstacle_of(plan, variation)
+    or variation.when == "at each step" and not plan.traits.steps then
     return nil
   end
   local list = episodes.of(variation, role, plan.traits)
   local last = list[#list].window
-  local power = variation.when == "twice" and last.name == "kill"
+  local is_repeated = list[2] and variation.load ~= "sparse load" -- its requests are aimed
+  local power = is_repeated and (last.name == "kill" or last.name == "kill-at")
     and variations.last_power(plan, role, last.nodes, last.to + 2 * DOWN) or nil
   local changes ---@type sim.Changes?
   if variation.load == "sparse load" then
     changes = sparse.options(list, episodes.rested_at(variation, list), assert(plan.traits.sample))
   else
-    changes = drawn_load(plan, variation, (power or last).to)
+    changes = drawn_load(plan, variation, list, (power or last).to)
   end
   if not changes then
     return nil
@@ -139,9 +188,7 @@ local function item_of(plan, role, variation)
   changes["node-count"] = changes["node-count"] or plans.USUAL_NODES
   changes.latency, changes.faults = changes.latency or episodes.LATENCY, {}
   for _, episode in ipairs(list) do
-    lists.append(changes.faults,
-      { episode.restart or gathering(plan, role, variation, episode.window) })
-    table.insert(changes.faults, episode.window)
+    lists.append(changes.faults, windows_of(plan, role, episode))
   end
   lists.append(changes.faults, { power })
   return { role = role.name or cells.ONLY_ROLE, column = COLUMNS[last.name], window = last,
@@ -166,38 +213,68 @@ local function has(traits, role, needs)
   return needs ~= "replicas" or role.nodes[2] ~= nil
 end
 
--- If the steps of an application's requests cannot be aimed at, a steady load has to meet them.
+-- What stands in for a variation that a search cannot make; nil if nothing does.
+---@param variation sim.Variation
+---@return sim.Variation?
+local function stand_in(variation)
+  local changes
+  if variation.when == "at each step" then -- a steady load has to meet the steps
+    changes = { when = "twice", load = "steady load" }
+  elseif variation.load == "sparse load" then
+    changes = { load = "steady load" }
+  elseif variation.when == "crowded" and variation.load == "long load" then
+    changes = { when = "under load" }
+  end
+  return changes and setmetatable(changes, { __index = variation })
+end
+
+-- The required variations that apply, each with the first of its faults that does.
 ---@param plan sim.Plan
----@param role sim.RoleTraits
----@param wanted sim.RequiredVariation
----@return sim.VariedItem?
-local function nearest_item(plan, role, wanted)
-  local function with(changes)
-    return item_of(plan, role, setmetatable(changes, { __index = wanted }))
+---@return {role: sim.RoleTraits, variation: sim.Variation}[]
+local function wishes_of(plan)
+  local traits, wishes = plan.traits, {}
+  local kind = traits.has_sockets and "servers" or "nodes"
+  local required = lists.filter(dimensions.REQUIRED, function(wanted)
+    return not (wanted.spares_services and traits.roles[2]) and (wanted.only_for or kind) == kind
+  end)
+  for _, wanted in ipairs(required) do
+    local choices = lists.map(lists.append({ wanted.fault }, wanted.or_else or {}), function(name)
+      return setmetatable({ fault = name }, { __index = wanted })
+    end)
+    lists.append(wishes, lists.map(traits.roles, function(role)
+      local variation = has(traits, role, wanted.needs)
+        and lists.find(choices, function(choice) return applies(plan, role, choice) end)
+      return variation and { role = role, variation = variation } or nil
+    end))
   end
-  local item = item_of(plan, role, wanted)
-  if not item and wanted.or_else then
-    return with({ fault = wanted.or_else })
-  elseif not item and wanted.when == "at each step" and plan.traits.roles[2] then
-    return with({ when = "twice", load = "steady load" })
-  end
-  return item
+  return wishes
 end
 
 --- The runs that a search must try for its ✔.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function variations.required(plan)
-  local items = {}
-  local required = lists.filter(dimensions.REQUIRED, function(wanted)
-    return not (wanted.spares_services and plan.traits.roles[2])
+  return lists.map(wishes_of(plan), function(wish)
+    local other = stand_in(wish.variation)
+    return item_of(plan, wish.role, wish.variation) or other and item_of(plan, wish.role, other)
   end)
-  for _, wanted in ipairs(required) do
-    lists.append(items, lists.map(plan.traits.roles, function(role)
-      return has(plan.traits, role, wanted.needs) and nearest_item(plan, role, wanted) or nil
-    end))
+end
+
+--- The required runs that a search cannot make, and why.
+---@param plan sim.Plan
+---@return sim.Omission[]
+function variations.left_out(plan)
+  local omissions = {}
+  for _, wish in ipairs(wishes_of(plan)) do
+    for _, variation in ipairs({ wish.variation, stand_in(wish.variation) }) do
+      local omission = obstacle_of(plan, variation)
+      if omission and not lists.find(omissions, function(of) return of.name == omission.name end)
+      then
+        table.insert(omissions, omission)
+      end
+    end
   end
-  return items
+  return omissions
 end
 
 --- Whether a run fits into --time-limit.

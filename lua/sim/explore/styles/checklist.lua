@@ -56,6 +56,7 @@ return {
     local drawn = loads.steady(hand.plan, window.name, item.restart and FILLING_RATE or RATE)
     drawn["node-count"], drawn.faults = plans.USUAL_NODES, windows
     drawn["time-limit"] = math.ceil(checklist.end_of(item) + after)
+    drawn["outlast-timers"] = lap == 0 and traits.is_virtual and item.outlasts_timers or nil
     if not item.restart then
       drawn.latency = episodes.LATENCY
     elseif not (traits.roles[2] or traits.roles[1].nodes[2]) then

@@ -18,6 +18,7 @@
 --- the rotation begins; `players` are all styles of the search
 ---@field is_promising? fun(plan: sim.Plan, turn: integer): boolean for servers, it runs first
 ---@field item? fun(plan: sim.Plan, turn: integer): sim.Item? of the checklist, for a run
+---@field left_out? fun(plan: sim.Plan): sim.Omission[] its required runs that cannot be made
 ---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
 ---@field opens_any_search boolean? it gets the first seed, whatever --seed says
 ---@field is_late boolean? it joins the rotation only after a hundred seeds

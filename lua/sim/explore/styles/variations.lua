@@ -49,5 +49,6 @@ return {
   end,
   why_not = function(_, names) return not names[1] and "none applies" or nil end,
   item = function(plan, turn) return first_items(plan)[turn + 1] end,
+  left_out = variations.left_out,
   draw = draw,
 }

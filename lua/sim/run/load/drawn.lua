@@ -4,6 +4,7 @@
 --- no worker is free, the operation waits. With --contention, some operations get a rival, which a
 --- client asks of another node, if there is one, at the same moment or a few messages later.
 
+local idle = require "sim.options.idle"
 local kinds = require "sim.base.kinds"
 local leader_load = require "sim.run.load.leader"
 local lists = require "sim.base.lists"
@@ -120,6 +121,7 @@ function drawn_load.start(run, is_over)
 
   local function may_begin()
     return not is_over() and #run.history ~= opts.operations
+      and not (opts.idle and idle.is_resting(opts, run:time_us() / 1e6))
   end
   local avoided = leader_load.start(run, may_begin)
 
@@ -150,6 +152,9 @@ function drawn_load.start(run, is_over)
         add_competing(worker.node)
       end
     end
+  end
+  for _, time in ipairs(opts.idle or {}) do
+    world:after(time.to + WAKING, issue)
   end
   return issue
 end

@@ -3,6 +3,7 @@
 local answers = require "sim.record.answers"
 local format = require "sim.base.format"
 local frozen = require "sim.record.frozen"
+local idle = require "sim.options.idle"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local silence = require "sim.diagnosis.silence"
@@ -118,7 +119,8 @@ end
 ---@param report sim.Report
 local function count_answers(run, report)
   local opts = run.opts
-  local planned = math.min((opts.rate or 0) * (opts.time_limit or 0), opts.operations or math.huge)
+  local seconds = opts.time_limit and idle.busy_seconds(opts) or 0
+  local planned = math.min((opts.rate or 0) * seconds, opts.operations or math.huge)
   if opts.load or planned < MANY_PLANNED or run.problems[1] then
     return
   end

@@ -101,6 +101,14 @@ local function assert_keeps_promises(plan, opts, seeds)
   return promised
 end
 
+local function commands_of(plan, opts)
+  local commands = {}
+  for seed = 1, 60 do
+    commands[seed] = printer.command(draw(opts, seed, plan))
+  end
+  return table.concat(commands, "\n")
+end
+
 describe("the dealer", function()
   it("nests faults for the roles that talk to each other, and counts them for a cell", function()
     local function nestings(callers, wanted)
@@ -121,6 +129,36 @@ describe("the dealer", function()
       "pause:db@2-4.25,kill:db@4-4.5" }, { "db", "app" } }, { nestings({ "app" }, {}) })
     assert.same({ {}, {} }, { nestings({}, {}) })
     assert.same({ {}, {} }, { nestings({ "app" }, { without = { "kill" } }) })
+  end)
+
+  it("ends each nested restart of a role that has files with a power failure", function()
+    local plan, opts = plan_of(PROGRAMS[#PROGRAMS], {})
+    plan.traits.roles[2].callers, plan.traits.roles[2].writes_data = { "app" }, true
+    local commands = commands_of(plan, opts)
+    assert.matches("pause:app@2-6.5,kill:db@4-4.5,power:db@7.5-8 ", commands, 1, true)
+    assert.matches("pause:db@2-4.25,kill:db@4-4.5,power:db@5.5-6 ", commands, 1, true)
+  end)
+
+  it("sizes a crowd by the pools and queues of the survey", function()
+    for clients, capacity in pairs({ [24] = { pool = 5 }, [60] = { pool = 30 },
+      [58] = { pool = 10, queue = 50 } }) do
+      local plan, opts = plan_of(PROGRAMS[#PROGRAMS], {})
+      plan.traits.roles[2].capacity = capacity
+      assert.matches((" --concurrency %dn "):format(clients), commands_of(plan, opts), 1, true)
+    end
+  end)
+
+  it("names the required runs that it cannot make", function()
+    local function left_out(program, changes)
+      return table.concat(lists.map(promises(plan_of(program, {}, changes)).left_out, function(of)
+        return of.name .. ": " .. of.why
+      end), "\n")
+    end
+    assert.matches("crowd of clients: %-%-rate is given", left_out(PROGRAMS[1], { rate = 3 }))
+    assert.matches("idle run: %-%-operations", left_out(PROGRAMS[1], { operations = 30 }))
+    assert.matches("sparse load: that needs a built%-in", left_out(PROGRAMS[#PROGRAMS], {}))
+    assert.matches("variations: this workload", left_out(PROGRAMS[3], {}))
+    assert.not_matches("crowd", left_out(PROGRAMS[1], {}))
   end)
 
   it("fails the sync of each kind of file on request, and then restarts its role", function()
@@ -153,6 +191,18 @@ describe("the dealer", function()
         for seed = ahead + 1, ahead + #checklist.items(plan) do
           assert.equal(1, #draw(opts, seed, plan).faults)
           assert.equal("checklist", dealer.deal(plan, seed).style.name)
+        end
+      end)
+
+      it("has each role outlast its timers, and strikes it when idle and crowded", function()
+        local plan, opts = plan_of(program, {})
+        local roles = #plan.traits.roles
+        local commands = commands_of(plan, opts)
+        local function count(pattern) return select(2, commands:gsub(pattern, "")) end
+        assert.equal(roles, count("%-%-outlast%-timers"))
+        if not plan.traits.needs_outages then
+          assert.is_true(count("%-%-idle ") >= roles)
+          assert.equal(roles, count("%-%-concurrency 24n"))
         end
       end)
 
@@ -252,12 +302,12 @@ describe("the dealer", function()
   end)
 
   it("fits the styles into --time-limit, or says that they are off", function()
-    local plan, opts = plan_of(CLUSTER, {}, { ["time-limit"] = 10 })
+    local plan, opts = plan_of(CLUSTER, {}, { ["time-limit"] = 11 })
     assert_keeps_promises(plan, opts, CLUSTER.early)
     assert.equal(CLUSTER.styles, table.concat((dealt(plan, opts, CLUSTER.early)), ", "))
     for seed = 1, 60 do
       for _, window in ipairs(draw(opts, seed, plan).faults) do
-        assert.is_true(window.from < 10)
+        assert.is_true(window.from < 11)
       end
     end
     local left_out = promises(plan_of(CLUSTER, {}, { ["time-limit"] = 3 })).left_out

@@ -40,7 +40,7 @@ describe("options", function()
       report = true, open = false, log_stderr = false, log_net_send = false,
       log_net_recv = false, color = "auto", help = false,
       notes = {}, is_neutral = { build = true, color = true }, edn = false, ambush = {},
-      adversary = {}, fault_scale = 1, may_refuse = false, strict = false,
+      adversary = {}, fault_scale = 1, may_refuse = false, outlast_timers = false, strict = false,
     }, opts)
   end)
 

@@ -89,8 +89,13 @@ describe("a script", function()
 
   it("is stuck if it fails more requests than without the fault", function()
     assert.same({ "INVALID", "stuck" }, (judge(ids("is_hurt and calls % 4 ~= 0"), CUT)))
-    assert.same({ "DOUBT", "degraded" }, (judge(ids("is_hurt and calls % 5 == 0"), CUT)))
+    assert.same({ "INVALID", "stuck" }, (judge(ids("is_hurt and calls % 10 == 0"), CUT)))
     assert.same({ "VALID" }, (judge(ids("calls % 4 ~= 0"), CUT)))
+  end)
+
+  it("is only doubted for a small gap if requests fail without the fault too", function()
+    assert.same({ "DOUBT", "degraded" },
+      (judge(ids("calls % (is_hurt and 4 or 20) == 0"), CUT)))
   end)
 
   it("is doubted if it decays without the fault too, but not for a limit on the rate", function()
@@ -113,6 +118,34 @@ describe("a script", function()
       "node.every(40, function() end)"), "--time-limit 14 --recovery 5 --faults partition:n0@1-12")
     assert.same({ "INVALID", "stuck" }, verdict)
     assert.matches("failed again within 120 s", line)
+  end)
+
+  it("outlasts long timers on request, after any fault, or says that it is too busy", function()
+    local options = "--time-limit 4 --recovery 5 --faults pause:n0@1-3"
+    local function renewer(seconds)
+      return ids("is_hurt and node.now() > began + 400",
+        ("node.every(%d, function() end)"):format(seconds))
+    end
+    assert.same({ "VALID" }, (judge(renewer(200), options)))
+    options = options .. " --outlast-timers"
+    local verdict, line = judge(renewer(200), options)
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("failed again within 600 s", line)
+    local busy = bench.run(ids("false", [[node.every(3000, function() end)
+      node.every(0.01, function() end)]]), "-w unique-ids --node-count 2 " .. options)
+    assert.equal("VALID", busy.decision.mark)
+    assert.equal("whether the nodes outlast their timer of 3000 s", busy.warnings[1].node)
+  end)
+
+  it("gets no request while the load is idle", function()
+    local run = bench.run(ids("false"),
+      "-w unique-ids --node-count 2 --rate 50 --time-limit 20 --idle 1-9,10-19")
+    local seconds = {}
+    for _, op in ipairs(run.history) do
+      seconds[op.invoke_us // 1000000] = true
+    end
+    assert.same({ [0] = true, [9] = true, [19] = true }, seconds)
+    assert.same({}, run.warnings)
   end)
 
   it("has its final reads repeated, unless Maelstrom could make the run", function()

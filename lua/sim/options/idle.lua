@@ -1,0 +1,66 @@
+--- Implements --idle: times in which a drawn load begins no operation.
+
+local format = require "sim.base.format"
+local kinds = require "sim.base.kinds"
+local lists = require "sim.base.lists"
+
+---@alias sim.IdleTime {from: number, to: number} seconds since the load began
+
+local idle = {}
+
+--- Parses the value of --idle.
+---@param text string
+---@return sim.IdleTime[]? times
+---@return string? hint
+function idle.parse(text)
+  local times = {}
+  for i, word in ipairs(kinds.split(text)) do
+    local from, to = word:match("^([%d.]+)%-([%d.]+)$")
+    times[i] = { from = tonumber(from), to = tonumber(to) }
+    if not (times[i].from and times[i].to) or times[i].from >= times[i].to
+      or not kinds.seconds(to) then
+      times = {}
+      break
+    end
+  end
+  if not times[1] then
+    return nil, "expected ranges of seconds, as in 2-7,10-25"
+  end
+  return times
+end
+
+--- The reverse of idle.parse.
+---@param times sim.IdleTime[]
+---@return string
+function idle.format(times)
+  local function text(seconds) return format.exact_seconds(math.floor(seconds * 1e6 + 0.5)) end
+  return table.concat(lists.map(times, function(time)
+    return text(time.from) .. "-" .. text(time.to)
+  end), ",")
+end
+
+--- Whether the load rests at a time.
+---@param opts sim.Description
+---@param seconds number
+---@return boolean
+function idle.is_resting(opts, seconds)
+  return lists.find(opts.idle or {}, function(time)
+    return time.from <= seconds and seconds < time.to
+  end) ~= nil
+end
+
+--- For how long the load does not rest.
+---@param opts sim.Description
+---@return number seconds
+function idle.busy_seconds(opts)
+  local times, seconds, rested_to = lists.append({}, opts.idle or {}), opts.time_limit, 0
+  table.sort(times, function(a, b) return a.from < b.from end)
+  for _, time in ipairs(times) do
+    local to = math.min(time.to, opts.time_limit)
+    seconds = seconds - math.max(0, to - math.max(time.from, rested_to))
+    rested_to = math.max(rested_to, to)
+  end
+  return seconds
+end
+
+return idle
