@@ -137,7 +137,7 @@ TEST(each_node_has_its_own_clock)
   const struct platform *p = &member_node(n0)->platform;
   assert_true(p->vtable->monotonic_us(p->ctx) == monotonic_us[0] + 5 * SECOND);
   assert_true(p->vtable->wall_us(p->ctx) == wall_us + 5 * SECOND);
-  n0->wall_offset_us = -3 * SECOND;
+  n0->clock.skew_us = -3 * SECOND;
   assert_true(p->vtable->wall_us(p->ctx) == wall_us + 2 * SECOND);
   assert_true(p->vtable->monotonic_us(p->ctx) == monotonic_us[0] + 5 * SECOND);
   assert_null(world_find(b.world, SLICE("nobody")));
