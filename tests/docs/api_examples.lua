@@ -68,6 +68,8 @@ return {
     state = 'assert(group:read()) and values:get("life 1") + values:get("life 2")' },
   ['node.on("write"'] = { request = { type = "write", key = "LIFE", value = 1 },
     state = 'assert(group:read()) and values["life 1"] + values["life 2"]', kept = 2 },
+  ['node.on("lock"'] = { request = { type = "lock", name = "LIFE" }, reply = { type = "lock_ok" },
+    state = "assert(group:read()) and not next(owners)", kept = true }, -- the leases have ended
   ["registers.new()"] = { state = 'values:get("y")', kept = 2,
     after = 'node.on("unit", function(msg) values:merge(msg.body.unit) end)',
     last = [[for _, id in ipairs(node.peers) do

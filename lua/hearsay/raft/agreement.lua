@@ -19,13 +19,13 @@ local SHOWN = 400 -- bytes of an operation, a result or a state
 
 -- The functions whose results differ from node to node.
 local SOURCES = {
-  { node, "now", "the clock" }, { node, "random", "a random number" },
-  { math, "random", "a random number" },
+  { node, "now", "the clock" }, { node, "wall_time", "the clock" },
+  { node, "random", "a random number" }, { math, "random", "a random number" },
 }
 
 ---@class raft.Agreement
 ---@field state raft.State
----@field changes integer that were applied in this run
+---@field entries integer with changes, that were applied in this run
 ---@field period number entries between two comparisons of the state, a power of two
 ---@field note table what a finding tells besides the difference
 ---@field caller "apply"|"save"|"load" the function of the script that runs, if any does
@@ -57,7 +57,7 @@ end
 ---@param state raft.State
 ---@return raft.Agreement
 function agreement.new(state)
-  local self = setmetatable({ state = state, changes = 0, period = 1, note = {}, caller = "save",
+  local self = setmetatable({ state = state, entries = 0, period = 1, note = {}, caller = "save",
     spies = {}, originals = {} }, Agreement)
   for i, source in ipairs(SOURCES) do
     local original = source[1][source[2]]
@@ -137,10 +137,12 @@ local function reload(self, lines, sum)
   end
 end
 
----@param self raft.Agreement
+--- States what the state is after an entry with changes, if that is due. No snapshot may be reading
+--- it. Raises if the state is in doubt afterwards.
 ---@param index integer
-local function compare_state(self, index)
-  local count = self.changes
+function Agreement:compare_state(index)
+  self.entries = self.entries + 1
+  local count = self.entries
   local is_reload_due = count <= LAST_RELOAD and count & count - 1 == 0
     and (node.id ~= node.ids[1] or not node.peers[1])
   if self.period == math.huge or index % self.period ~= 0 and not is_reload_due then
@@ -179,21 +181,17 @@ function Agreement:applying()
   self.caller = "apply"
 end
 
---- States what a change has done. Raises if the state is in doubt afterwards.
+--- States what a change has done.
 ---@param index integer of its entry
+---@param n integer its place among the changes of that entry
 ---@param operation string as JSON
 ---@param hash integer of the result
 ---@param result string as JSON, or the error
----@param is_state_free boolean false while a snapshot reads the state
-function Agreement:applied(index, operation, hash, result, is_state_free)
+function Agreement:applied(index, n, operation, hash, result)
   local note = self.note
   self.caller = "save"
   note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
-  dispatch.replica("the result of entry " .. index, hash, note)
-  self.changes = self.changes + 1
-  if is_state_free then
-    compare_state(self, index)
-  end
+  dispatch.replica(("result %d of entry %d"):format(n, index), hash, note)
 end
 
 return agreement

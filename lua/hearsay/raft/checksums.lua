@@ -1,8 +1,8 @@
 -- Checksums of what a server has applied. The leader sends those of a range of entries with its
 -- appends. There are two:
 --
---     changes  each operation, what it has set in a hearsay.raft.map, and the whole state at each
---              entry that asks for that
+--     changes  each operation, what it has scheduled or set in a hearsay.raft.map, and the whole
+--              state at each entry that asks for that
 --     results  what `apply` has returned
 --
 -- A follower with other changes stops: it serves, applies and stores nothing more. If so many
@@ -25,6 +25,7 @@ local MASK = (1 << 32) - 1
 ---@class raft.Checksums
 ---@field sums table<integer, integer> by index modulo KEPT + 1: of all entries up to there. The low
 --- 32 bits are for the changes, so that no carry from the results reaches them
+---@field open integer the same, of the entry that is being applied
 ---@field first integer the lowest index that has a sum
 ---@field last integer
 ---@field agreed integer up to this index, the last comparison has found no difference
@@ -38,8 +39,8 @@ local checksums = {}
 
 ---@return raft.Checksums
 function checksums.new()
-  return setmetatable({ sums = { [0] = 0 }, first = 0, last = 0, agreed = 0, doubt = false,
-    is_outvoted = false, has_warned = false }, Checksums)
+  return setmetatable({ sums = { [0] = 0 }, open = 0, first = 0, last = 0, agreed = 0,
+    doubt = false, is_outvoted = false, has_warned = false }, Checksums)
 end
 
 ---@param self raft.Checksums
@@ -53,16 +54,21 @@ end
 ---@param index integer
 function Checksums:restart(index)
   self.sums[index % (KEPT + 1)] = 0
-  self.first, self.last = index, index
+  self.first, self.last, self.open = index, index, 0
 end
 
---- Adds the next entry.
+--- Adds a change to the next entry.
 ---@param changes integer a hash
 ---@param results integer a hash
 function Checksums:add(changes, results)
+  self.open = 3 * self.open + ((changes ~ changes >> 32) & MASK | results << 32)
+end
+
+--- Notes that this entry has no more changes.
+function Checksums:end_entry()
   local index = self.last + 1
-  local both = (changes ~ changes >> 32) & MASK | results << 32
-  self.sums[index % (KEPT + 1)] = sum_at(self, self.last) + both * (2 * index + 1)
+  self.sums[index % (KEPT + 1)] = sum_at(self, self.last) + self.open * (2 * index + 1)
+  self.open = 0
   self.first, self.last = math.max(self.first, index - KEPT), index
 end
 

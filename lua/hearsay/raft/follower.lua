@@ -50,7 +50,7 @@ function Follower:take_part(body)
     return false
   elseif part.offset + #part.text > size then
     if size == 0 then
-      self.draft = snapshots:begin(body.prev_index, body.prev_term)
+      self.draft = snapshots:begin(body.prev_index, body.prev_term, body.prev_time_us or 0)
     end
     snapshots:add(part.offset == size and part.text or part.text:sub(size - part.offset + 1))
   end

@@ -29,6 +29,40 @@
 -- change is answered, every later read at any node sees it. Changes go through a log, which a
 -- majority must have first. Reads need no entry in the log.
 --
+-- Each entry carries the group's time. `apply` reads it with `group:time()`, and can have an
+-- operation applied later with `group:schedule`. This ends a lease that nobody renews:
+--
+--     local raft = require "hearsay.raft"
+--
+--     local owners = {} -- by the name of a lock
+--     local group -- declared first, since `apply` uses it
+--     group = raft.start {
+--       apply = function(op)
+--         if op.expire then
+--           owners[op.expire] = nil
+--           return
+--         elseif (owners[op.lock] or op.owner) == op.owner then
+--           owners[op.lock] = op.owner
+--           group:schedule(op.lock, 10, { expire = op.lock }) -- replaces the earlier one
+--         end
+--         return owners[op.lock]
+--       end,
+--       save = function() return owners end,
+--       load = function(saved) owners = saved end,
+--     }
+--
+--     node.on("lock", { name = "string" }, function(msg)
+--       local owner, err = group:change({ lock = msg.body.name, owner = msg.src })
+--       return owner and { type = "lock_ok", owner = owner }, err
+--     end)
+--
+-- The group's time never goes back, and uses no wall clock. The leader advances it by its
+-- `node.now()`, and a new leader counts on from when it got its last entry. So a lease never ends
+-- early because clocks are set differently, or jump. A clock that runs 1% fast shortens it by up to
+-- 1%. A lease can end late, since its end needs a leader. And if the next leader has restarted, the
+-- time from its last entry to that restart does not count. While operations are scheduled, there is
+-- an entry at least every 10 s.
+--
 -- Cost: with n nodes, 2(n-1) messages for all requests of a `window`; and for each request at a
 -- follower one message to the leader and at most one back.
 --
@@ -61,6 +95,7 @@
 --     rejoin       a server with an empty disk
 --     log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 --     machine      applies the log to the state, with sessions against duplicates
+--     clock        the group's time, with schedule for the operations that wait for it
 --     state        the script's state as text, with snapshot_text for its way to and from the log
 --     checksums    compares what replicas have applied, with state_checks for whole states
 --     facts        the invariants for the simulator, with agreement for results and states
@@ -69,6 +104,7 @@
 --     messages     what servers send each other
 -- @module hearsay.raft
 
+local brief = require "hearsay.brief"
 local dispatch = require "hearsay.dispatch"
 local election = require "hearsay.raft.election"
 local errors = require "hearsay.errors"
@@ -87,6 +123,7 @@ local take_options = require "hearsay.take_options"
 local timing = require "hearsay.raft.timing"
 
 local LOOK = 1 -- seconds between two looks whether the machine must be resumed
+local MAX_DELAY = 1e10 -- seconds, so that times in microseconds stay exact
 
 local Server = {}
 Server.__index = Server
@@ -130,8 +167,8 @@ end
 --- Starts this node's server of the group. Call it once, in the script's main part.
 -- @tparam table options
 -- @tparam fun(operation:any):any,any options.apply makes a change. Returns its result; or nil and
---   an error of hearsay.errors, or raises one. It must depend on the operation and the state only,
---   and must not wait. It gets a copy of the operation, which it may keep and change
+--   an error of hearsay.errors, or raises one. It must depend only on the operation, the state and
+--   `group:time()`, and must not wait. It may keep and change its operation, which is a copy
 -- @tparam[opt] fun():any options.save returns the state, which must be JSON
 -- @tparam[opt] fun(saved:any) options.load replaces the state by a saved one
 -- @tparam[opt] table options.state in place of `save` and `load`: a state that is saved in parts
@@ -162,6 +199,7 @@ function raft.start(options)
   local self = setmetatable({
     options = take_options("raft.start", OPTIONS, options),
     leader = nil, -- the id of the leader of this term, if it is known
+    watchers = {}, -- a list of {fn, leader}: the functions of `on_leader`, and what each last got
     commit = 0, -- all entries up to this index are committed
     replication = nil, -- of a leader
   }, Server)
@@ -189,7 +227,10 @@ function Server:open()
   self.election = election.start(self)
   self.follower = follower.start(self)
   self.status = status.start(self)
-  node.every(LOOK, function() self.machine:look() end)
+  node.every(LOOK, function()
+    self:tell_watchers()
+    self.machine:look()
+  end)
   if self.commit > 0 then
     self.machine:load()
   end
@@ -258,6 +299,16 @@ function Server:set_leader(leader)
     node.claim("the leader of term", self.term, leader)
     self.status:note_leader()
     self.requests:restart()
+  end
+  self:tell_watchers()
+end
+
+-- If there is no task for a watcher, the next look tries again.
+function Server:tell_watchers()
+  for _, watcher in ipairs(self.watchers) do
+    if watcher.leader ~= self.leader and pcall(node.spawn, watcher.fn, self.leader) then
+      watcher.leader = self.leader
+    end
   end
 end
 
@@ -343,6 +394,81 @@ function Server:read(...)
     return require("hearsay.compat.raft").read(self, ...)
   end
   return self.requests:ask(nil, 0)
+end
+
+--- The leader, as far as this node knows. Use it for hints and chores, and not for safety: a leader
+-- that is cut off steps down only after an election time-out.
+-- @treturn ?string its id; nil if no leader is known
+function Server:leader_id()
+  return self.leader
+end
+
+--- Whether this node leads, with the same limit as `leader_id`.
+-- @treturn boolean
+function Server:is_leader()
+  return self.leader ~= nil and self.leader == self.id
+end
+
+--- Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
+-- wait.
+-- @tparam fun(leader:string?) fn gets the new leader's id, or nil if none is known
+function Server:on_leader(fn)
+  if type(fn) ~= "function" then
+    error("group:on_leader: expected a function, got " .. type(fn), 2)
+  end
+  table.insert(self.watchers, { fn = fn, leader = self.leader })
+end
+
+--- The time of the entry that `apply` is working on, which is the same at all nodes. Elsewhere it
+-- is that of the last entry that this node has applied.
+-- @treturn number seconds since the group began. It is no date: put that into the operation
+function Server:time()
+  return self.machine and self.machine.time_us / 1e6 or 0.0
+end
+
+-- Raises at the script's line, unless it may change the schedule under this name.
+local function check_scheduling(self, where, name)
+  if not (self.machine and self.machine.is_in_apply) then
+    error(where .. ": only `apply` may call this, so that all nodes have the same schedule", 3)
+  elseif type(name) ~= "string" or not utf8.len(name) then
+    error(("%s: expected a name, a string of UTF-8, got %s"):format(where, brief(name)), 3)
+  end
+end
+
+--- Has `apply` called with an operation once some seconds of the group's time have passed. Call it
+-- in `apply`. The schedule is a part of the replicated state: each node applies the operation once,
+-- at the same entry, also after restarts and snapshots. Its result is dropped.
+--
+-- Operations that are due come before the change of an entry, in the order of their times. If more
+-- than 1,000 are due at once, the others wait for the next entries.
+-- @tparam string name replaces the operation that was scheduled under this name, if there is one
+-- @tparam number seconds from `group:time()`
+-- @param operation what `apply` gets: any JSON value, but not nil
+-- @raise outside `apply`, and on invalid arguments
+function Server:schedule(name, seconds, operation)
+  check_scheduling(self, "group:schedule", name)
+  local is_in_range = type(seconds) == "number" and seconds >= 0 and seconds <= MAX_DELAY
+  if not is_in_range then
+    error(("group:schedule: expected seconds from 0 to %g, got %s"):format(MAX_DELAY,
+      brief(seconds)), 2)
+  elseif operation == nil then
+    error("group:schedule: expected an operation, got nil", 2)
+  end
+  local ok, text = pcall(json.encode, operation, true)
+  if not ok or json.decode(text) == nil then
+    error("group:schedule: " .. (ok and "the operation is not JSON" or tostring(text)), 2)
+  end
+  local delay_us = math.max(1, math.ceil(seconds * 1e6)) -- never at the same entry
+  self.machine.schedule:set(name, self.machine.time_us + delay_us, text)
+end
+
+--- Removes a scheduled operation. Call it in `apply`.
+-- @tparam string name
+-- @treturn boolean whether there was one
+-- @raise outside `apply`
+function Server:cancel(name)
+  check_scheduling(self, "group:cancel", name)
+  return self.machine.schedule:cancel(name)
 end
 
 return raft

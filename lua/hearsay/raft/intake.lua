@@ -69,7 +69,8 @@ function Intake:take_change(origin, sender, number, expires, operation)
   elseif session.marks[number] ~= nil then
     return session.marks[number]
   end
-  local entry = { self.server.term, { origin, number, sender.floor, operation, sender.session } }
+  local entry = { self.server.term, { origin, number, sender.floor, operation, sender.session },
+    log.clock:now_us() }
   local bytes = node.now() <= expires and #json.encode(entry) + 1
   local is_taken = bytes and self.changes:has_room(bytes)
   session:mark(number, is_taken) -- first: an error below must not let a retry be refused

@@ -4,9 +4,11 @@
 --     index   1 .. snapshot.index           the snapshot
 --                base + 1 .. last           entries; base <= snapshot.index
 --
--- An entry is [term, command], here as in messages. The command is false in the entry with which a
--- leader begins its term, and in [term, false, true], which asks for a check of the state
--- (hearsay.raft.state_checks). Index 0 has term 0.
+-- An entry is [term, command, time], here as in messages. The time is in microseconds
+-- (hearsay.raft.clock); entries of 0.9.0 and before have none. The command is false in an entry of
+-- the leader's own, with which it begins its term or lets time pass. Such an entry has a fourth
+-- element, true, if it asks for a check of the state (hearsay.raft.state_checks). Index 0 has
+-- term 0.
 --
 -- With a disk, each change is also a record in a journal, which is read from the front after a
 -- restart. Records are durable once `sync` returns, so a server syncs before it answers. A crash
@@ -17,7 +19,7 @@
 --     ["promise", {term, index}]        see hearsay.raft.rejoin; false while it is unknown
 --     ["entries", first, [entry, ..]]   replace all entries from `first` on
 --     ["kept", first, [entry, ..]]      repeats entries, so that older records can be dropped
---     ["snapshot", index, term, {offset, size}]
+--     ["snapshot", index, term, {offset, size, time_us}]
 --                                       replaces the entries up to `index` (section 7). Its text
 --                                       is in the same file: see hearsay.raft.snapshots
 --
@@ -28,6 +30,7 @@
 -- confirmed. Raft does not survive that.
 -- @module hearsay.raft.log
 
+local clock = require "hearsay.raft.clock"
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local journals = require "hearsay.log"
@@ -80,8 +83,12 @@ function replay.entries(self, first, entries)
   end
   truncate(self, first)
   for index = math.max(first, self.base + 1), first + #entries - 1 do
-    self.entries[index] = entries[index - first + 1]
+    local entry = entries[index - first + 1]
+    self.entries[index] = entry
     self.top, self.written = index, index
+    if entry[3] then
+      self.clock:set(entry[3])
+    end
   end
 end
 
@@ -95,7 +102,9 @@ end
 function replay.snapshot(self, index, term, place)
   local snapshot = type(place) == "string" and { index = index, term = term, text = place }
     or { index = index, term = term, offset = place.offset, size = place.size }
+  snapshot.time_us = type(place) == "table" and place.time_us or 0
   if self:term_at(index) ~= term then
+    self.clock:set(snapshot.time_us)
     self.entries, self.sizes, self.base_term = {}, {}, term
     self.base, self.top, self.written = index, index, index
   end
@@ -127,7 +136,7 @@ end
 -- Stores the snapshot of an earlier version in pieces.
 local function convert_snapshot(self)
   local text = self.snapshot.text
-  local draft = self.snapshots:begin(self.snapshot.index, self.snapshot.term)
+  local draft = self.snapshots:begin(self.snapshot.index, self.snapshot.term, 0)
   while draft.size < #text do
     self.snapshots:add(text_parts.at(text, draft.size, flow.limit()))
   end
@@ -155,7 +164,8 @@ function log.open(is_durable)
     entries = {}, sizes = {}, -- by index; a size is the entry's bytes in a message
     base = 0, base_term = 0, top = 0, -- the index before the entries, its term, and the last index
     written = 0, -- the journal has the entries up to here
-    snapshot = { index = 0, term = 0, offset = 0, size = 0 },
+    snapshot = { index = 0, term = 0, time_us = 0, offset = 0, size = 0 },
+    clock = clock.new(),
     is_rewriting = false,
     failure = false, -- why the journal cannot be written
   }, Log)
@@ -245,9 +255,14 @@ function Log:command_at(index)
   return self.entries[index][2]
 end
 
+--- The time of the entry at an index after the base, in microseconds; nil if it has none.
+function Log:time_at(index)
+  return self.entries[index][3]
+end
+
 --- Whether the entry at an index after the base asks for a check of the state.
 function Log:is_check_at(index)
-  return self.entries[index][3] == true
+  return self.entries[index][4] == true
 end
 
 --- The entries from one index to another, which are after the base.
@@ -354,7 +369,8 @@ end
 -- @tparam[opt] table oldest the oldest snapshot that is still being sent
 function Log:compact(draft, oldest)
   local place = self:record("version", VERSION)
-  self:record("snapshot", draft.index, draft.term, { offset = draft.offset, size = draft.size })
+  self:record("snapshot", draft.index, draft.term,
+    { offset = draft.offset, size = draft.size, time_us = draft.time_us })
   self:record("term", self.term, self.vote)
   self:record("promise", self.promise)
   self:write("kept", draft.index + 1)

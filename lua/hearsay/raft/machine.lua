@@ -22,6 +22,7 @@ local errors = require "hearsay.errors"
 local facts = require "hearsay.raft.facts"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local schedule = require "hearsay.raft.schedule"
 local sessions = require "hearsay.raft.sessions"
 local snapshot_text = require "hearsay.raft.snapshot_text"
 local state = require "hearsay.raft.state"
@@ -31,6 +32,7 @@ local MAX_FIRST_STATE = 1 << 20 -- bytes of the state before any change, that ar
 local ENTRY_OVERHEAD = 200 -- bytes of memory that an entry takes besides its text, roughly
 local USUAL_ENTRY = 1024 -- bytes; larger entries make a snapshot due sooner
 local STEP_ENTRIES = 5000
+local MAX_DUE = 1000 -- scheduled operations at one entry. All servers must have the same limit
 local PAUSE = 0.001 -- seconds between two steps
 local FIRST_RETRY, MAX_RETRY = 0.5, 16 -- seconds
 local MAX_RESULT = 500 -- values of a result that is compared
@@ -50,6 +52,9 @@ function machine.new(server)
     agreement = node.is_checked and require("hearsay.raft.agreement").new(own),
     checksums = checksums.new(),
     sessions = sessions.new(),
+    schedule = schedule.new(),
+    time_us = 0, -- of the entry that is being applied, or else of the last
+    is_in_apply = false, -- whether the script's `apply` runs
     phase = "ready",
     applied = 0, -- the index of the last entry that the state has
     first_state = nil, -- its lines before any change; false if there is no such copy
@@ -84,6 +89,7 @@ end
 function Machine:stop(why, index)
   local snapshots = self.server.log.snapshots
   self.phase, self.failure, self.failed_at = "stopped", why or "an error", index
+  self.is_in_apply = false
   self.retry_at = node.now() + self.retry_after
   self.retry_after = math.min(2 * self.retry_after, MAX_RETRY)
   self.step = math.max(1, self.step // 8) -- the watchdog counts the instructions of a whole step
@@ -128,7 +134,9 @@ end
 -- raised or returned instead. That is the same at every server. Raises after a shortage.
 function Machine:run(operation)
   local shortages = dispatch.shortages()
+  self.is_in_apply = true
   local ok, result, err = call(dispatch.report_error, self.server.options.apply, operation)
+  self.is_in_apply = false
   if not ok then
     result, err = nil, result
   end
@@ -162,26 +170,28 @@ local function digest_of(result, err)
   return hash or 0, err and text:sub(2, -2) or text
 end
 
--- Makes a change. Returns the hashes of what it has done, and of its result.
-function Machine:change(index, command)
-  local is_first = self.first_state == nil
+-- Makes a change, the n-th of its entry, and adds it to the checksums. Returns as `run`.
+function Machine:change(index, n, operation)
+  local is_first, agreement = self.first_state == nil, self.agreement
   if is_first then
     self.first_state = not self.draft and self:copy_state(tostring)
   end
-  local operation_hash, operation = assert(digest.value(command[4]))
-  local before = self.state:checksum()
-  if self.agreement then
-    self.agreement:applying()
+  local operation_hash, operation_text = assert(digest.value(operation))
+  local set, scheduled = self.state:checksum(), self.schedule.checksum
+  if agreement then
+    agreement:applying()
   end
-  local result, err = self:run(copy(command[4]))
-  local set, result_hash, text = self.state:checksum() - before, digest_of(result, err)
-  if self.agreement then
-    self.agreement:applied(index, operation, result_hash, text, not self.draft)
+  local result, err = self:run(copy(operation))
+  set, scheduled = self.state:checksum() - set, self.schedule.checksum - scheduled
+  local hash, text = digest_of(result, err)
+  self.checksums:add(operation_hash + set + scheduled, hash)
+  if agreement then
+    text = scheduled ~= 0 and ("%s (and %s)"):format(text, self.schedule:describe_last()) or text
+    agreement:applied(index, n, operation_text, hash + scheduled, text)
   elseif is_first and self.first_state then
     self:copy_state(dispatch.report_error) -- so that a state which cannot be saved fails at once
   end
-  self.server.requests:applied(command, result, err)
-  return operation_hash + set, result_hash
+  return result, err
 end
 
 -- The hash of the whole state, or 0 if it cannot be saved.
@@ -194,32 +204,58 @@ function Machine:check_state()
   return ok and hash or 0
 end
 
--- Applies an entry. Returns its two hashes for hearsay.raft.checksums.
+-- Applies the scheduled operations that are due. Returns their count.
+function Machine:apply_due(index)
+  for count = 0, MAX_DUE - 1 do
+    local operation = self.schedule:take(self.time_us)
+    if operation == nil then
+      return count
+    end
+    self:change(index, count + 1, operation)
+  end
+  return MAX_DUE
+end
+
+-- Applies an entry, after the operations that are due at its time. Returns the count of changes.
 function Machine:apply(index)
   local log = self.server.log
   local term, command = log:term_at(index), log:command_at(index)
   local is_new = command and self.sessions:apply(term, command)
+  local time_us = log:time_at(index) or self.time_us
+  local is_check = not command and log:is_check_at(index)
   if node.is_checked then
     facts.applied(index, term, is_new and command)
+    node.always(time_us >= self.time_us, "raft: the time never goes back", self.time_us, time_us)
   end
+  self.time_us = time_us
+  local count = self:apply_due(index)
   if is_new then
-    return self:change(index, command)
+    count = count + 1
+    self.server.requests:applied(command, self:change(index, count, command[4]))
+  elseif is_check then
+    self.checksums:add(self:check_state(), 0)
   end
-  return log:is_check_at(index) and self:check_state() or 0, 0
+  if self.agreement and count > 0 and not self.draft then
+    self.agreement:compare_state(index)
+  end
+  return count
 end
 
 function Machine:apply_step()
-  local log, loads = self.server.log, self.loads
+  local log, loads, changes = self.server.log, self.loads, 0
   local last = math.min(self.server.commit, self.applied + self.step)
   local _ <close> = self.agreement and last > self.applied and self.agreement:watch()
   for index = self.applied + 1, last do
     self.applied_bytes = self.applied_bytes + log:size_at(index) + ENTRY_OVERHEAD
-    local changes, results = self:apply(index)
+    changes = changes + self:apply(index)
     if self.loads ~= loads or self.phase ~= "applying" then
       return -- `apply` has waited, although it must not
     end
-    self.checksums:add(changes, results)
+    self.checksums:end_entry()
     self.applied, self.idle_looks = index, 0
+    if changes >= self.step then
+      break
+    end
   end
   self.phase = "ready"
   if self.failure and self.applied >= self.failed_at then
@@ -269,8 +305,9 @@ function Machine:save()
   end
   local _ <close> = setmetatable({}, { __close = function() self.draft = false end })
   self.saved, self.applied_bytes, self.is_save_owed = self.applied, 0, false
-  self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied))
-  if snapshot_text.write(server, self.draft, self.sessions, self.state) then
+  self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied), self.time_us)
+  local head = { sessions = self.sessions:save(), schedule = self.schedule:save() }
+  if snapshot_text.write(server, self.draft, head, self.state) then
     server:compact(self.draft)
     self.first_state = false
   end
@@ -278,7 +315,7 @@ end
 
 -- Replaces the state by the snapshot of the log. Gives way to a later load.
 function Machine:read(load)
-  local log, rows = self.server.log, {}
+  local log, head = self.server.log, {}
   local snapshot = log.snapshot
   local function goes_on()
     self.idle_looks = 0
@@ -286,12 +323,13 @@ function Machine:read(load)
   end
   if snapshot.index > 0 then
     self.first_state = false
-    rows = snapshot_text.read(log.snapshots, snapshot, self.state, goes_on)
+    head = snapshot_text.read(log.snapshots, snapshot, self.state, goes_on)
   elseif self.first_state then
     self.state:restore(self.first_state)
   end
-  if goes_on() then
-    self.sessions = sessions.new(rows)
+  if head and goes_on() then
+    self.sessions, self.schedule = sessions.new(head.sessions), schedule.new(head.schedule)
+    self.time_us = snapshot.time_us
     self.checksums:restart(snapshot.index)
     if self.agreement then
       self.agreement:loaded()

@@ -20,7 +20,8 @@ local fields = {
   raft_vote = {
     term = "natural", is_trial = "boolean", last_index = "natural", last_term = "natural",
   },
-  -- AppendEntries, and InstallSnapshot where it has a `part`. hearsay.raft.peer explains the reply.
+  -- AppendEntries, and InstallSnapshot where it has a `part` and that snapshot's `prev_time_us`.
+  -- hearsay.raft.peer explains the reply.
   --   reads     each [session, number], may be answered once `commit` is applied
   --   stamp     the leader's time
   --   echo      the stamp of the newest append whose answer it has
@@ -31,6 +32,7 @@ local fields = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
     echo = "number?", round_ms = "natural?", stored = "natural?", checksum = "array?",
+    prev_time_us = "natural?",
   },
   -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
   -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the
@@ -53,8 +55,9 @@ end
 
 -- The lists in messages: the field, what each item must be, and a test for that.
 local lists = {
-  { "entries", "[term, command]", function(item)
+  { "entries", "[term, command, time]", function(item)
     return json.is_array(item) and is_natural(item[1]) and (item[2] == false or is_command(item[2]))
+      and (item[3] == nil or is_natural(item[3]))
   end },
   { "requests", "[number, expires_ms, operation]", function(item)
     return json.is_array(item) and is_natural(item[1]) and type(item[2]) == "number"

@@ -186,6 +186,7 @@ local function send(self, room)
     local text = room > 0 and text_parts.at(log.snapshots:read(snapshot, from), 0, limit) or ""
     last, bytes = from + #text, #text
     body.prev_index, body.prev_term, body.entries = snapshot.index, snapshot.term, json.array()
+    body.prev_time_us = snapshot.time_us
     body.part = { offset = from, total = snapshot.size, text = text }
   else
     if room > 0 then

@@ -27,6 +27,10 @@ local peer = require "hearsay.raft.peer"
 local state_checks = require "hearsay.raft.state_checks"
 
 local READ_BYTES = 32 -- of a read's session and number in a message
+-- While operations are scheduled, an entry notes the time so often. A restart of all servers loses
+-- the time since the last entry.
+local MAX_SILENCE_US = 10000000
+local MIN_TICK = 0.001 -- seconds between two such entries, if `window` is shorter
 
 local Replication = {}
 Replication.__index = Replication
@@ -56,7 +60,7 @@ end
 
 -- Appends an entry without a command.
 function Replication:append_own(is_check)
-  local entry = { self.server.term, false, is_check }
+  local entry = { self.server.term, false, self.server.log.clock:now_us(), is_check }
   self.server.log:append(entry, #json.encode(entry) + 1)
 end
 
@@ -87,6 +91,25 @@ function Replication:plan(seconds)
   end
 end
 
+-- The seconds until the schedule needs an entry that lets time pass; nil if it needs none. An entry
+-- that is under way may serve, or change the schedule.
+function Replication:until_tick()
+  local machine, log = self.server.machine, self.server.log
+  local due_us = machine.schedule:next_us()
+  if due_us and machine.applied == log:last() and machine:is_usable() then
+    due_us = math.min(due_us, machine.time_us + MAX_SILENCE_US)
+    return math.max(0, due_us - log.clock:now_us()) / 1e6
+  end
+end
+
+-- Plans a round for that entry, if it is due before the next heartbeat.
+function Replication:plan_tick()
+  local seconds = self:until_tick()
+  if seconds then
+    self:plan(math.max(seconds, self.server.options.window, MIN_TICK))
+  end
+end
+
 function Replication:run_round()
   if not self:is_current() then
     return -- deposed since the timer fired: the term and the log are another leader's now
@@ -104,6 +127,8 @@ function Replication:run_round()
   server.election:hear()
   if self.state_checks:take(server.log) then
     self:append_own(true)
+  elseif self:until_tick() == 0 then
+    self:append_own()
   end
   local last = server.log:last()
   node.always(last >= self.released, "raft: a leader only appends to its log", self.released, last)
@@ -239,6 +264,7 @@ function Replication:count()
     self.intake:committed(i)
   end
   server:commit_to(index)
+  self:plan_tick()
   local round = server.commit >= self.first and self:confirmed() or 0
   for read in function() return self.intake:next_read(round) end do
     node.always(not node.is_checked or self:reached("answered", read.round) >= read.round,

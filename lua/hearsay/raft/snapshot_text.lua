@@ -1,7 +1,8 @@
 -- Writes a state into a snapshot, and reads it back. Both work in steps, between which the server
 -- answers its messages.
 --
--- The text of a snapshot has one JSON value a line: first {sessions}, then each part of the state.
+-- The text of a snapshot has one JSON value a line: first {sessions, schedule}, then each part of
+-- the state. An empty schedule is left out.
 
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
@@ -12,6 +13,10 @@ local text_parts = require "hearsay.text_parts"
 local STEP_BYTES = 512 << 10
 local MIN_PIECE = 4096 -- bytes
 local PAUSE = 0.001 -- seconds between two steps
+
+---@class raft.SnapshotHead
+---@field sessions any[][] as from Sessions:save
+---@field schedule? raft.Scheduled[]
 
 local snapshot_text = {}
 
@@ -35,16 +40,16 @@ local function add_line(server, draft, line)
   return snapshots.draft == draft
 end
 
---- Writes the sessions and the state as they are now.
+--- Writes a head, and the state as it is now.
 ---@param server table see hearsay.raft
 ---@param draft raft.Snapshot
----@param sessions raft.Sessions
+---@param head raft.SnapshotHead
 ---@param state raft.State
 ---@return boolean is_whole false if the draft was abandoned
-function snapshot_text.write(server, draft, sessions, state)
+function snapshot_text.write(server, draft, head, state)
   local next_line = state:lines()
   local first = next_line()
-  local line = long_json({ sessions = sessions:save() }) .. (first or "") ---@type string?
+  local line = long_json(head) .. (first or "") ---@type string?
   server.status:note_part(#line)
   while line do
     if not add_line(server, draft, line) then
@@ -70,7 +75,7 @@ end
 ---@param snapshot raft.Snapshot
 ---@param state raft.State
 ---@param goes_on fun(): boolean is asked after each wait
----@return any[][]? sessions as from Sessions:save; nil if it did not go on
+---@return raft.SnapshotHead? head nil if it did not go on
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
   local next_line, bytes = lines_of(snapshots, snapshot, state), 0
   local first = assert(next_line())
@@ -79,6 +84,7 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
   if head.origins then -- version 2 has all in one line
     head.sessions = require("hearsay.compat.raft_origins")(head.origins)
     state.own:add(head.state)
+    head.state = nil
   end
   for line in next_line do
     state:add(line)
@@ -91,7 +97,7 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
       end
     end
   end
-  return head.sessions
+  return head
 end
 
 return snapshot_text

@@ -9,6 +9,7 @@ local KEY = "snapshots"
 ---@class raft.Snapshot
 ---@field index integer of the last entry that it replaces
 ---@field term integer of that entry
+---@field time_us integer of that entry
 ---@field offset integer bytes before its text
 ---@field size integer bytes of its text
 
@@ -29,9 +30,11 @@ end
 --- Begins an empty draft, and abandons any other.
 ---@param index integer
 ---@param term integer
+---@param time_us integer
 ---@return raft.Snapshot
-function Snapshots:begin(index, term)
-  self.draft = { index = index, term = term, offset = self.journal:last(KEY) or 0, size = 0 }
+function Snapshots:begin(index, term, time_us)
+  self.draft = { index = index, term = term, time_us = time_us,
+    offset = self.journal:last(KEY) or 0, size = 0 }
   return self.draft
 end
 

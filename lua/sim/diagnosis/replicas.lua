@@ -34,8 +34,9 @@ function replicas.cause(later, earlier)
   local a, b = note_of(later), note_of(earlier)
   local causes, reader = {}, a.input and a or b
   if reader.input then
-    table.insert(causes, ("`%s` reads %s at %s"):format(reader.reader or "apply", reader.input,
-      reader.place))
+    local has_remedy = reader.reader == "apply" and reader.input == "the clock"
+    table.insert(causes, ("`%s` reads %s at %s%s"):format(reader.reader, reader.input, reader.place,
+      has_remedy and " (use group:time())" or ""))
   end
   if a.has_loaded ~= b.has_loaded or a.has_loaded and not causes[1] then
     table.insert(causes, "`save` and `load` lose a part of the state")

@@ -32,6 +32,40 @@
 ---change is answered, every later read at any node sees it. Changes go through a log, which a
 ---majority must have first. Reads need no entry in the log.
 ---
+---Each entry carries the group's time. `apply` reads it with `group:time()`, and can have an
+---operation applied later with `group:schedule`. This ends a lease that nobody renews:
+---
+---    local raft = require "hearsay.raft"
+---
+---    local owners = {} -- by the name of a lock
+---    local group -- declared first, since `apply` uses it
+---    group = raft.start {
+---      apply = function(op)
+---        if op.expire then
+---          owners[op.expire] = nil
+---          return
+---        elseif (owners[op.lock] or op.owner) == op.owner then
+---          owners[op.lock] = op.owner
+---          group:schedule(op.lock, 10, { expire = op.lock }) -- replaces the earlier one
+---        end
+---        return owners[op.lock]
+---      end,
+---      save = function() return owners end,
+---      load = function(saved) owners = saved end,
+---    }
+---
+---    node.on("lock", { name = "string" }, function(msg)
+---      local owner, err = group:change({ lock = msg.body.name, owner = msg.src })
+---      return owner and { type = "lock_ok", owner = owner }, err
+---    end)
+---
+---The group's time never goes back, and uses no wall clock. The leader advances it by its
+---`node.now()`, and a new leader counts on from when it got its last entry. So a lease never ends
+---early because clocks are set differently, or jump. A clock that runs 1% fast shortens it by up to
+---1%. A lease can end late, since its end needs a leader. And if the next leader has restarted, the
+---time from its last entry to that restart does not count. While operations are scheduled, there is
+---an entry at least every 10 s.
+---
 ---Cost: with n nodes, 2(n-1) messages for all requests of a `window`; and for each request at a
 ---follower one message to the leader and at most one back.
 ---
@@ -64,6 +98,7 @@
 ---    rejoin       a server with an empty disk
 ---    log          term, vote and entries, in memory and on disk, with snapshots for their pieces
 ---    machine      applies the log to the state, with sessions against duplicates
+---    clock        the group's time, with schedule for the operations that wait for it
 ---    state        the script's state as text, with snapshot_text for its way to and from the log
 ---    checksums    compares what replicas have applied, with state_checks for whole states
 ---    facts        the invariants for the simulator, with agreement for results and states
@@ -74,7 +109,7 @@
 local raft = {}
 
 ---@class hearsay.raft.start.options
----@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend on the operation and the state only, and must not wait. It gets a copy of the operation, which it may keep and change
+---@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend only on the operation, the state and `group:time()`, and must not wait. It may keep and change its operation, which is a copy
 ---@field save? fun():any returns the state, which must be JSON
 ---@field load? fun(saved:any) replaces the state by a saved one
 ---@field state? table in place of `save` and `load`: a state that is saved in parts
@@ -110,5 +145,44 @@ function a_server:change(operation) end
 ---@return boolean|nil # true
 ---@return hearsay.errors.err|nil # temporarily_unavailable
 function a_server:read() end
+
+---The leader, as far as this node knows. Use it for hints and chores, and not for safety: a leader
+---that is cut off steps down only after an election time-out.
+---@return string? # its id; nil if no leader is known
+function a_server:leader_id() end
+
+---Whether this node leads, with the same limit as `leader_id`.
+---@return boolean
+function a_server:is_leader() end
+
+---Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
+---wait.
+---@param fn fun(leader:string?) gets the new leader's id, or nil if none is known
+function a_server:on_leader(fn) end
+
+---The time of the entry that `apply` is working on, which is the same at all nodes. Elsewhere it
+---is that of the last entry that this node has applied.
+---@return number # seconds since the group began. It is no date: put that into the operation
+function a_server:time() end
+
+---Has `apply` called with an operation once some seconds of the group's time have passed. Call it
+---in `apply`. The schedule is a part of the replicated state: each node applies the operation once,
+---at the same entry, also after restarts and snapshots. Its result is dropped.
+---
+---Operations that are due come before the change of an entry, in the order of their times. If more
+---than 1,000 are due at once, the others wait for the next entries.
+---
+---Raises outside `apply`, and on invalid arguments
+---@param name string replaces the operation that was scheduled under this name, if there is one
+---@param seconds number from `group:time()`
+---@param operation any what `apply` gets: any JSON value, but not nil
+function a_server:schedule(name, seconds, operation) end
+
+---Removes a scheduled operation. Call it in `apply`.
+---
+---Raises outside `apply`
+---@param name string
+---@return boolean # whether there was one
+function a_server:cancel(name) end
 
 return raft

@@ -167,7 +167,7 @@ describe("a replica with other results but the same state", function()
       first[i], twos[i] = { 1, lab.command(i, "k" .. i) }, 2
       second[i] = { 1, lab.command(20 + i, "k" .. i) }
     end
-    table.insert(second, { 1, false, true })
+    table.insert(second, { 1, false, 0, true })
     one:append("n1", 1, 0, 0, lab.entries(table.unpack(first)), 20)
     one:append("n1", 1, 20, 1, lab.entries(table.unpack(second)), 41)
     one:run(1.5)
