@@ -185,4 +185,18 @@ plant("t02 ignores ties between stamps", TXN,
 plant("t03 reads without the leader", "challenges/txn_list_append.lua -w txn-list-append",
   { "challenges/txn_list_append.lua", "local ok, err = group:read()", "local ok, err = true" })
 
+-- The lock service ---------------------------------------------------------------------------
+
+local LOCK = "challenges/examples/lock.lua"
+
+plant("l01 the lock saves only the held tokens",
+  LOCK .. " -w challenges/examples/lock_workload.lua",
+  { LOCK, "save = function() return state end,", "save = function() return state.holders end," },
+  { LOCK, "load = function(saved) state = saved end,", [[load = function(saved)
+    state = { holders = saved, last_token = 0 }
+    for _, token in pairs(saved) do
+      state.last_token = math.max(state.last_token, token)
+    end
+  end,]] })
+
 return bugs

@@ -1,0 +1,56 @@
+--- Locks with leases and fencing tokens, on Raft. Try it with
+--
+--     hearsay explore lock.lua -w lock_workload.lua
+--
+-- A client holds a lock for some seconds, counted from when it sent its last acquire or renew.
+-- It may pause and act too late. So each grant has a higher token than all before it, and a
+-- resource that the lock guards must refuse a token below the highest that it has seen.
+
+local errors = require "hearsay.errors"
+local node = require "hearsay"
+local raft = require "hearsay.raft"
+
+local policy = node.parameters({ snapshot = 1000 }, ...) -- entries between two snapshots
+node.worth_trying({ snapshot = { 3, 20 } })
+
+local state = { holders = {}, last_token = 0 } -- `holders` has the token of each lock that is held
+local group
+
+local function apply(op)
+  local holder = state.holders[op.name]
+  if op.kind == "acquire" and not holder then
+    state.last_token = state.last_token + 1
+    holder = state.last_token
+  elseif op.kind == "acquire" then
+    return nil, errors.new("precondition_failed", "the lock is held")
+  elseif op.token ~= holder then
+    return nil, errors.new("precondition_failed", "this token does not hold the lock")
+  end
+  if op.kind == "release" then
+    state.holders[op.name] = nil
+    group:cancel(op.name)
+    return { type = "release_ok" }
+  end
+  state.holders[op.name] = holder
+  group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
+  return { type = op.kind .. "_ok", token = holder }
+end
+
+group = raft.start {
+  apply = apply, durable = true, snapshot = policy.snapshot,
+  save = function() return state end,
+  load = function(saved) state = saved end,
+}
+
+local function change(msg)
+  local body = msg.body
+  if body.type ~= "release" and (body.seconds <= 0 or body.seconds > 86400) then
+    return nil, errors.new("malformed_request", "a lease lasts more than 0 and up to 86400 seconds")
+  end
+  return group:change({ kind = body.type, name = body.name, token = body.token,
+    seconds = body.seconds })
+end
+
+node.on("acquire", { name = "string", seconds = "number" }, change)
+node.on("renew", { name = "string", token = "integer", seconds = "number" }, change)
+node.on("release", { name = "string", token = "integer" }, change)
