@@ -109,21 +109,24 @@ local function dealer(run)
   end
 end
 
---- Paces the operations of a run.
----@param run sim.Driver at the start of its load
+---@param run sim.Driver
 ---@param is_over fun(): boolean
----@return fun() issue begins the operation that is due, if a client is free
-function drawn_load.start(run, is_over)
+---@param is_resumed boolean
+---@return fun() issue
+local function start(run, is_over, is_resumed)
   local world, opts, deal, is_due = run.world, run.opts, dealer(run), true
   local pace = randoms.stream(opts.seed, "pace")
   local contention = randoms.stream(opts.seed, "contention")
   local mean_gap = 1 / opts.rate + WAKING * math.min(1, FASTEST / opts.rate) ^ 2
 
   local function may_begin()
+    if is_resumed then
+      return not is_over()
+    end
     return not is_over() and #run.history ~= opts.operations
       and not (opts.idle and idle.is_resting(opts, run:time_us() / 1e6))
   end
-  local avoided = leader_load.start(run, may_begin)
+  local avoided = is_resumed and function() end or leader_load.start(run, may_begin)
 
   local function begin(spared)
     return may_begin() and deal(spared or avoided())
@@ -157,6 +160,22 @@ function drawn_load.start(run, is_over)
     world:after(time.to + WAKING, issue)
   end
   return issue
+end
+
+--- Paces the operations of a run.
+---@param run sim.Driver at the start of its load
+---@param is_over fun(): boolean
+---@return fun() issue begins the operation that is due, if a client is free
+function drawn_load.start(run, is_over)
+  return start(run, is_over, false)
+end
+
+--- As `start`, for further operations after the faults, also beyond --operations.
+---@param run sim.Driver
+---@param is_over fun(): boolean
+---@return fun() issue
+function drawn_load.resume(run, is_over)
+  return start(run, is_over, true)
 end
 
 return drawn_load

@@ -26,6 +26,7 @@ local PATIENCE = 60 -- seconds, unless --recovery grants more
 ---@type sim.Check[]
 settle.IN_HISTORY = {
   (require "sim.run.settle.failed_disks"),
+  (require "sim.run.settle.more_load"),
   (require "sim.run.settle.last_changes"),
   (require "sim.run.settle.final_operations"),
 }

@@ -51,6 +51,34 @@ describe("--recovery", function()
       .. [[--load '[ [1,0,"read",{"key":0}] ]' --recovery 5 --converge]])
   end)
 
+  describe("with a user's workload", function()
+    local LOCK, OPTIONS = "challenges/examples/lock.lua",
+      "-w challenges/examples/lock_workload.lua --node-count 3 --time-limit 2 --recovery 60 "
+
+    local function count_late(run)
+      local count = 0
+      for _, op in ipairs(run.history) do
+        count = count + (op.invoke_us > 2e6 and not op.final and 1 or 0)
+      end
+      return count
+    end
+
+    it("continues a load in which nothing has succeeded", function()
+      assert(count_late(bench.valid(LOCK, OPTIONS .. "--faults kill:n0+n1@0-2")) > 0)
+    end)
+
+    it("adds nothing to a load in which each kind has succeeded", function()
+      assert.equal(0, count_late(bench.valid(LOCK, OPTIONS .. "--rate 50")))
+    end)
+
+    it("gives up on a kind that never succeeds", function()
+      local run = bench.run([[
+        node.on("acquire", function() return nil, errors.new("precondition_failed") end)
+      ]], OPTIONS .. "--rate 100")
+      assert.equal(500, count_late(run))
+    end)
+  end)
+
   it("needs a cas that succeeds", function()
     local run = bench.run([[
       node.on("write", function() return { type = "write_ok" } end)
