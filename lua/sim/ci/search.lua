@@ -11,7 +11,7 @@ local search = {}
 ---@return string
 local function story(shrunk)
   return table.concat(lists.map(shrunk.story, function(event)
-    return ("%8.3f s  %s"):format(event.time / 1e9, event.text)
+    return not event["is-folded"] and ("%8.3f s  %s"):format(event.time / 1e9, event.text) or nil
   end), "\n")
 end
 

@@ -1,0 +1,94 @@
+--- Reads what the library's protocols have achieved from their messages.
+
+local lists = require "sim.base.lists"
+
+---@class sim.Achievement
+---@field time_us integer
+---@field node string
+---@field text string
+
+---@class sim.Protocol
+---@field types string[] of its messages
+---@field tells_losses boolean? a lost message stays in the story, since it explains what follows
+---@field read fun(messages: sim.Message[]): sim.Achievement[] gets those of its types, in order
+
+---@param message sim.Message
+---@param text string follows the name of its sender
+---@return sim.Achievement
+local function by_sender(message, text)
+  return { time_us = message.sent_us, node = message.src, text = message.src .. " " .. text }
+end
+
+-- A leader's appends show its term, and how far it has committed.
+---@param messages sim.Message[]
+---@return sim.Achievement[]
+local function read_raft(messages)
+  local steps, has_leader, commit = {}, {}, 0
+  for _, message in ipairs(messages) do
+    local term, last = message.body.term, message.body.commit
+    if message.body.type == "raft_append" and math.type(term) == "integer"
+      and math.type(last) == "integer" then
+      if not has_leader[term] then
+        has_leader[term] = true
+        table.insert(steps, by_sender(message, ("becomes leader, in term %d"):format(term)))
+      end
+      if last > commit then
+        table.insert(steps, by_sender(message, last == commit + 1
+          and ("has committed entry %d"):format(last)
+          or ("has committed the entries %d to %d"):format(commit + 1, last)))
+        commit = last
+      end
+    end
+  end
+  return steps
+end
+
+-- Each piece of news is told once, when it is first sent.
+---@param messages sim.Message[]
+---@return sim.Achievement[]
+local function read_swim(messages)
+  local steps, is_told = {}, {}
+  local verbs = { suspect = "says that %s is suspect", dead = "says that %s is dead",
+    alive = "says that %s is alive", left = "says that %s has left" }
+  for _, message in ipairs(messages) do
+    for _, news in ipairs(type(message.body.news) == "table" and message.body.news or {}) do
+      local is_news = type(news) == "table" and verbs[news.state] and type(news.id) == "string"
+        and (news.state ~= "alive" or news.incarnation ~= 0)
+      local key = is_news and ("%s %s %s"):format(news.id, news.state, news.incarnation)
+      if key and not is_told[key] then
+        is_told[key] = true
+        table.insert(steps, by_sender(message, verbs[news.state]:format(news.id)))
+      end
+    end
+  end
+  return steps
+end
+
+-- A repair takes many comparisons, and an acknowledgement makes the earlier ones needless.
+---@param messages sim.Message[]
+---@return sim.Achievement[]
+local function read_links(messages)
+  local last = {}
+  local function key_of(message)
+    return table.concat({ message.body.type, message.src, message.dest }, " ")
+  end
+  for _, message in ipairs(messages) do
+    last[key_of(message)] = message.received_us and message or last[key_of(message)]
+  end
+  local texts = { link_ack = "has acknowledged the values that came from %s",
+    link_compare = "has compared its values with those of %s",
+    link_done = "has sent %s the values that it lacked" }
+  return lists.map(messages, function(message)
+    local text = last[key_of(message)] == message and texts[message.body.type]
+    return text and by_sender(message, text:format(message.dest)) or nil
+  end)
+end
+
+---@type sim.Protocol[]
+return {
+  { read = read_raft, types = { "raft_append", "raft_appended", "raft_forward", "raft_refused",
+    "raft_survey", "raft_surveyed", "raft_vote", "raft_voted" } },
+  { read = read_swim, types = { "swim_ping", "swim_ping_for", "swim_ack" }, tells_losses = true },
+  { read = read_links, types = { "link_ack", "link_compare", "link_compare_ok", "link_done" },
+    tells_losses = true },
+}
