@@ -5,11 +5,13 @@
 
 local scope = require "hearsay.scope"
 
-local MAX_EXACT = 1000 -- waiting changes; beyond that, those of one key are joined
+-- With more waiting changes, or bytes in them, those of one key are joined.
+local MAX_EXACT, MAX_BYTES = 1000, 1 << 20
 local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
 
 --- `old` and `new` are comparable with ==, and nil stands for no value.
----@alias hearsay.crdt.changes.Change { key: string, old: any, new: any, place: integer }
+---@alias hearsay.crdt.changes.Change
+---| { key: string, old: any, new: any, place: integer, bytes_before: integer }
 
 ---@class hearsay.crdt.changes.Changes
 ---@field arguments fun(key: string, new: any, old: any): ... of a callback
@@ -17,6 +19,8 @@ local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
 ---@field queue table<integer, hearsay.crdt.changes.Change?> from `first` to `last`, with holes
 ---@field first integer
 ---@field last integer
+---@field noted_bytes integer of the new values of all changes so far
+---@field done_bytes integer the same, before the last change that was delivered
 ---@field latest table<string, hearsay.crdt.changes.Change?> the last waiting change of each key
 ---@field is_running? boolean
 local Changes = {}
@@ -50,7 +54,7 @@ end
 function changes.listen(self, fn, arguments)
   check_function(fn)
   self = self or setmetatable({ arguments = arguments, callbacks = {}, queue = {}, first = 1,
-    last = 0, latest = {} }, Changes)
+    last = 0, noted_bytes = 0, done_bytes = 0, latest = {} }, Changes)
   table.insert(self.callbacks, fn)
   return self
 end
@@ -72,14 +76,17 @@ function Changes:note(key, new, old)
   local waiting = self.latest[key]
   if new == old then
     return
-  elseif waiting and self.last - self.first >= MAX_EXACT then
+  elseif waiting and (self.last - self.first >= MAX_EXACT
+    or self.noted_bytes - self.done_bytes > MAX_BYTES) then
     waiting.new = new
     if new == waiting.old then
       self.queue[waiting.place], self.latest[key] = nil, nil
     end
     return
   end
-  local change = { key = key, old = old, new = new, place = self.last + 1 }
+  local change = { key = key, old = old, new = new, place = self.last + 1,
+    bytes_before = self.noted_bytes }
+  self.noted_bytes = self.noted_bytes + (type(new) == "string" and #new or 0)
   self.queue[change.place], self.latest[key], self.last = change, change, change.place
 end
 
@@ -91,6 +98,7 @@ local function run(self)
     local change = self.queue[self.first]
     self.queue[self.first], self.first = nil, self.first + 1
     if change then
+      self.done_bytes = change.bytes_before
       if self.latest[change.key] == change then
         self.latest[change.key] = nil
       end
@@ -99,6 +107,7 @@ local function run(self)
       end
     end
   end
+  self.done_bytes = self.noted_bytes
   self.queue, self.latest = {}, {} -- they do not shrink by themselves
 end
 

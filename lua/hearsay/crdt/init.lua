@@ -25,7 +25,7 @@
 -- or a write that leaves the value as it was calls nothing, and one merge may bring several changes
 -- as one. Callbacks run one at a time, in order, in a task of their own. They may wait, and may
 -- change the object. An error in one is logged, and stops nothing. While more than 1,000 changes
--- wait for a slow callback, further ones to the same key or element are joined.
+-- or 1 MiB wait for a slow callback, further ones to the same key or element are joined.
 --
 -- `hearsay.crdt.gossip` sends the states. Messages may be lost, late or duplicated: merging is
 -- associative, commutative and idempotent, and no merge undoes a change.

@@ -69,6 +69,7 @@ local VALUE, COUNTER, SET = map_store.VALUE, map_store.COUNTER, map_store.SET
 local KIND_NAMES = { "a value", "a counter", "a set" }
 local MAX_COUNT = 1 << 53
 local MAX_TTL = 1e9 -- seconds
+local BETWEEN = "\xff" -- a key and an element; no UTF-8 has this byte
 local MAX_WARNINGS = 10
 local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the next
 
@@ -77,8 +78,8 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@field node? table nil in plain Lua
 ---@field name? string of its replica, if the script has chosen one
 ---@field changes? hearsay.crdt.changes.Changes
----@field touched string[] the keys that the running change has touched, if there are callbacks
----@field olds table<string, string|false> their values before it
+---@field touched string[] the slots that the running change has touched, if there are callbacks
+---@field olds table<string, string|false> their texts before it
 ---@field timer? table for expiry
 ---@field disk? hearsay.crdt.map_disk.Disk
 local Map = { __name = "hearsay.map" }
@@ -111,6 +112,30 @@ local function now(self)
   return self.node and self.node.now() or os.time()
 end
 
+-- Callbacks follow *slots*: the key of a value or a counter, or a key and an element of its set.
+---@param slot string
+---@return string key
+---@return string? element
+local function split(slot)
+  local at = slot:find(BETWEEN, 1, true)
+  if at then
+    return slot:sub(1, at - 1), slot:sub(at + 1)
+  end
+  return slot
+end
+
+---@param store hearsay.crdt.map_store.Store
+---@param slot string
+---@return string?
+local function text_in(store, slot)
+  local key, element = split(slot)
+  local elements = store.kinds[SET][key]
+  if element then
+    return elements and elements[element] and element
+  end
+  return not elements and store:text_of(key) or nil
+end
+
 local expire
 
 -- Ends a change: reports it, and sees to it that entries expire without a read.
@@ -122,8 +147,8 @@ local function finish(self)
   if self.changes and self.touched[1] then
     local touched, olds = self.touched, self.olds
     self.touched, self.olds = {}, {}
-    for _, key in ipairs(touched) do
-      self.changes:note(key, self.store:text_of(key), olds[key] or nil)
+    for _, slot in ipairs(touched) do
+      self.changes:note(slot, text_in(self.store, slot), olds[slot] or nil)
     end
     self.changes:deliver()
   end
@@ -186,8 +211,8 @@ local function deadline(self, method, options)
       brief(options)), 3)
   end
   local ttl = options.ttl
-  if ttl ~= nil and not (type(ttl) == "number" and ttl > 0 and ttl <= MAX_TTL) then
-    error(("map.%s: ttl must be seconds above 0, up to 10^9, got %s"):format(method, brief(ttl)), 3)
+  if ttl ~= nil and not (type(ttl) == "number" and ttl >= 0 and ttl <= MAX_TTL) then
+    error(("map.%s: ttl must be seconds from 0 to 10^9, got %s"):format(method, brief(ttl)), 3)
   end
   return ttl ~= nil and now(self) + ttl
 end
@@ -433,18 +458,26 @@ function Map:value()
 end
 
 --- Calls a function after the value of a key has changed: by this node, by another, or by expiry.
---- A renewal is no change. hearsay.crdt says how callbacks run. With one, each change of a set
---- copies that set.
+--- A renewal is no change. hearsay.crdt says how callbacks run.
+---
+--- For a set it is called once for each element: `value` is one that has come, or `old` one that
+--- has gone. A durable map also reports the entries that it loads.
 ---@param fn fun(key: string, value: any, old: any) nil stands for no entry
 function Map:on_change(fn)
   begin(self, "on_change", "")
-  self.changes = changes.listen(self.changes, fn, function(key, new, old)
-    return key, decode(new), decode(old)
+  self.changes = changes.listen(self.changes, fn, function(slot, new, old)
+    return split(slot), decode(new), decode(old)
   end)
-  function self.store.before_change(key)
-    if self.olds[key] == nil then
-      self.olds[key] = self.store:text_of(key) or false
-      table.insert(self.touched, key)
+  local function touch(slot)
+    if self.olds[slot] == nil then
+      self.olds[slot] = text_in(self.store, slot) or false
+      table.insert(self.touched, slot)
+    end
+  end
+  function self.store.before_change(cell)
+    touch(cell.key) -- also for a set, which may hide a value
+    if cell.kind == SET then
+      touch(cell.key .. BETWEEN .. cell.text)
     end
   end
 end

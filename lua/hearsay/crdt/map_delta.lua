@@ -53,7 +53,7 @@ end
 local function cells_after(life, from, origin)
   local list, at = json.array(), 0
   for _, number in ipairs(numbers_after(life, from)) do
-    local cell = life.cells[number]
+    local cell = life.cells[number] --[[@as hearsay.crdt.map_store.Cell]]
     list[at + 1], list[at + 2], list[at + 3] = number, cell.key, cell.kind
     list[at + 4], list[at + 5] = cell.text, cell.time
     list[at + 6] = cell.expires_at and math.floor((cell.expires_at - origin) * 1000)

@@ -42,7 +42,7 @@ local MIN_SHRINK = 256 -- cells; smaller tables are not worth a copy
 ---@field removal_count integer of all lives
 ---@field checksum integer of the dots of all cells that do not expire
 ---@field deadlines hearsay.crdt.map_deadlines.Deadlines
----@field before_change? fun(key: string)
+---@field before_change? fun(cell: hearsay.crdt.map_store.Cell) it comes or goes
 ---@field on_expiry? fun(cell: hearsay.crdt.map_store.Cell)
 ---@field on_forget? fun(name: string)
 ---@field on_conflict? fun(key: string) a key has got a second kind
@@ -120,7 +120,7 @@ end
 function Store:insert(cell)
   local key, life, kinds = cell.key, cell.life, self.kinds
   if self.before_change then
-    self.before_change(key)
+    self.before_change(cell)
   end
   local chains, slot = kinds[cell.kind], key
   local is_conflict = not chains[key]
@@ -170,7 +170,7 @@ end
 function Store:delete(cell)
   local key, life = cell.key, cell.life
   if self.before_change then
-    self.before_change(key)
+    self.before_change(cell)
   end
   local chains, slot = self.kinds[cell.kind], key
   if cell.kind == SET then

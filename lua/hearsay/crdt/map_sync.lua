@@ -180,7 +180,8 @@ end
 local function take_delta(self, peer, list, stamp)
   local our_token, its_token, delta = list[1], list[2], list[3]
   if our_token ~= peer.our_token then
-    return plan_pull(peer)
+    plan_pull(peer)
+    return
   elseif self.source == peer then
     self.source = nil
   end

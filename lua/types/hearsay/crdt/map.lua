@@ -130,8 +130,10 @@ function a_map:keys(prefix) end
 function a_map:value() end
 
 ---Calls a function after the value of a key has changed: by this node, by another, or by expiry.
----A renewal is no change. hearsay.crdt says how callbacks run. With one, each change of a set
----copies that set.
+---A renewal is no change. hearsay.crdt says how callbacks run.
+---
+---For a set it is called once for each element: `value` is one that has come, or `old` one that
+---has gone. A durable map also reports the entries that it loads.
 ---@param fn fun(key: string, value: any, old: any) nil stands for no entry
 function a_map:on_change(fn) end
 

@@ -254,7 +254,11 @@ describe("on_change", function()
     if not object.values then share(object, { window = 0.1 }) end
     local calls = json.array()
     object:on_change(function(...)
-      table.insert(calls, json.encode({ ... }))
+      local got = table.pack(...)
+      for i = 1, got.n do
+        if got[i] == nil then got[i] = json.null end
+      end
+      table.insert(calls, json.encode({ table.unpack(got) }))
       node.sleep(%s)
       error("a mistake in the callback")
     end)
@@ -281,11 +285,13 @@ describe("on_change", function()
   for _, case in ipairs({
     { "crdt.g_counter.new()", "object:add(v)", { 1, 0, 2 }, "[1,0] [3,1]" },
     { "crdt.pn_counter.new()", "object:add(v)", { 1, 0, -2 }, "[1,0] [-1,1]" },
-    { "crdt.lww_register.new()", "object:set(v)", { 1, 1, false }, "[1] [false,1]" },
+    { "crdt.lww_register.new()", "object:set(v)", { 1, 1, false }, "[1,null] [false,1]" },
     { "crdt.g_set.new()", "object:add(v)", { 1, 1, false }, "[1] [false]" },
     { "crdt.or_set.new()", "if v > 0 then object:add(v) else object:remove(-v) end",
       { 1, 1, -2, -1 }, "[1,true] [1,false]" },
-    { "crdt.map.new()", 'object:add("k", v)', { 1, 1, 2 }, '["k",[1]] ["k",[1,2],[1]]' },
+    { "crdt.map.new()", 'object:put("k", v)', { 1, 1, 2 }, '["k",1,null] ["k",2,1]' },
+    { "crdt.map.new()", 'if v > 0 then object:add("k", v) else object:remove("k") end',
+      { 1, 1, 2, 0 }, '["k",1,null] ["k",2,null] ["k",null,1] ["k",null,2]' },
     { 'require("hearsay.gossip").start({ policy = "hub" })', "object:add(v)", { 1, 1, 2 },
       "[1] [2]" },
     { 'require("hearsay.gossip").start({ policy = "push", durable = true })', "object:add(v)",
@@ -301,6 +307,10 @@ describe("on_change", function()
     local calls = calls_after("crdt.g_counter.new()", 0, "for _ = 1, v do object:add(1) end",
       { 5000 })
     assert.same({ 1001, "[5000,1000]" }, { #calls, calls[#calls] })
+    calls = calls_after("crdt.map.new()", 0,
+      'for i = 1, v do object:put("k", ("x"):rep(100000) .. i) end', { 50 })
+    assert.equal(11, #calls)
+    assert.matches('x50","x+10"%]$', calls[11]:sub(100000))
   end)
 
   it("runs at once in plain Lua", function()

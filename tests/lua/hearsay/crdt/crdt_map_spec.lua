@@ -184,19 +184,24 @@ describe("a map", function()
   end)
 
   it("needs no more memory after many removals", function()
-    local function bytes_after(rounds)
+    local function kilobytes()
       collectgarbage()
-      local before, object = collectgarbage("count"), new("a")
+      collectgarbage() -- what the first one has finalized
+      return collectgarbage("count")
+    end
+    local function memory_after(rounds)
+      local held = { new("a") }
       for round = 1, rounds do
         for i = 1, 1000 do
-          object:remove("k" .. i)
-          object:put("k" .. i, round, i % 2 == 0 and { ttl = 1000 } or nil)
+          held[1]:remove("k" .. i)
+          held[1]:put("k" .. i, round, i % 2 == 0 and { ttl = 1000 } or nil)
         end
       end
-      collectgarbage()
-      return collectgarbage("count") - before, object
+      local with_map = kilobytes()
+      held[1] = nil
+      return with_map - kilobytes()
     end
-    assert.is_true(bytes_after(20) < 2 * bytes_after(1))
+    assert.is_true(memory_after(20) < 2 * memory_after(1))
   end)
 
   it("stores and returns copies, and keeps false and null", function()
@@ -242,7 +247,7 @@ describe("a map", function()
       ["exceed 2^53"] = { "increment", "n", math.maxinteger },
       ["expected options such as { ttl = 5 }, got 5"] = { "put", "k", 1, 5 },
       ["expected options such as"] = { "put", "k", 1, { tll = 5 } },
-      ["ttl must be seconds above 0"] = { "renew", "n" },
+      ["ttl must be seconds from 0"] = { "renew", "n" },
       ["discard removes one element"] = { "remove", "n", 1 },
     }) do
       local ok, err = pcall(object[call[1]], object, table.unpack(call, 2))
