@@ -172,6 +172,20 @@ plant("k05 stalls after an error", "challenges/kafka_5b.lua",
     "is_appending = not mine.first appended:notify()" },
   { "challenges/kafka_5b.lua", "deadline = 6", "deadline = 2" })
 
+-- Services -----------------------------------------------------------------------------------
+
+local CART, REGISTRY = "challenges/examples/cart.lua", "challenges/examples/registry.lua"
+
+plant("s01 the cart answers before its sync", CART .. " -w challenges/examples/cart_workload.lua",
+  { CART, "carts:add(msg.body.cart, msg.body.item) disk:save()",
+    "carts:add(msg.body.cart, msg.body.item)" })
+
+plant("s02 the registry ignores a renewal",
+  REGISTRY .. " -w challenges/examples/registry_workload.lua",
+  { REGISTRY, "services:add(msg.body.service,", [[
+    if services:has(msg.body.service, msg.body.address) then return { type = "register_ok" } end
+    services:add(msg.body.service,]] })
+
 -- Transactions -------------------------------------------------------------------------------
 
 plant("t01 replicates a part of a transaction", TXN,

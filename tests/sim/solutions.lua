@@ -101,10 +101,29 @@ function solutions.find(text)
   return found
 end
 
+-- The services of challenges/examples. Each has a workload of its own, NAME_workload.lua.
+local EXAMPLES = {
+  { name = "cart", but = "", has_disk = true },
+  { name = "registry", but = "", also = "drift" },
+}
+
+--- The same for the examples. Only `make survive` takes them, since their workloads are files.
+function solutions.examples(text)
+  local found = {}
+  for _, example in ipairs(EXAMPLES) do
+    local path = "challenges/examples/" .. example.name
+    if (example.name .. ".lua"):find(text or "", 1, true) then
+      table.insert(found, { path = path .. ".lua", case = { but = example.but, also = example.also,
+        has_disk = example.has_disk, options = "-w " .. path .. "_workload.lua " } })
+    end
+  end
+  return found
+end
+
 --- Whether a node keeps its data through a kill, on a disk.
 function solutions.has_disk(node)
   return (node.path .. " " .. (node.case.arguments or "")):find("durable") ~= nil
-    or node.case.arguments == "counter"
+    or node.case.arguments == "counter" or node.case.has_disk == true
 end
 
 --- All faults that a node survives, with those that explore draws only on request.
@@ -124,7 +143,7 @@ end
 
 --- The name of a node in a table.
 function solutions.name(node)
-  local workload = (node.case.options or ""):match("%-w (%S+)")
+  local workload = (node.case.options or ""):match("%-w ([^ /]+) ")
   return table.concat({ node.path:match("[^/]+$"), node.case.arguments or workload }, " ")
 end
 

@@ -5,9 +5,11 @@
 -- MAX_LINE=1024 makes the nodes split their messages at 64 bytes, and fails any longer line.
 
 local json = require "hearsay.json"
+local lists = require "hearsay.lists"
 local shell = dofile("tests/cli/shell.lua")
 local solutions = dofile("tests/sim/solutions.lua")
 
+local ONLY = os.getenv("ONLY")
 local IS_TOGETHER = (os.getenv("TOGETHER") or "") ~= ""
 local MAX_LINE = (os.getenv("MAX_LINE") or ""):gsub(".+", "--max-line %0 ")
 local DISK_FAULTS = "stuck-disk,power-at,zero-tail,disk-error,full-disk,flip-bit,cut-file"
@@ -17,6 +19,9 @@ local function explore(node, seeds)
   local case, survived = node.case, table.concat(solutions.all_but(node.case.but), ",")
   if solutions.has_disk(node) and not IS_TOGETHER then
     survived = survived .. "," .. DISK_FAULTS
+  end
+  if case.also then
+    survived = survived .. "," .. case.also
   end
   local command = ("./sim explore %s %s--seeds %d --json --no-shrink %s %s -- %s"):format(node.path,
     (case.has_long_lines and "" or MAX_LINE) .. (case.options or ""), seeds,
@@ -30,7 +35,7 @@ local total = { seeds = 0, ["valid-count"] = 0, ["invalid-count"] = 0, ["unknown
   operations = 0 }
 print(("%-36s %7s %7s %8s %11s  faults but"):format("node", "seeds", "valid", "unknown",
   "operations"))
-for _, node in ipairs(solutions.find(os.getenv("ONLY"))) do
+for _, node in ipairs(lists.append(solutions.find(ONLY), solutions.examples(ONLY))) do
   local found = explore(node, seeds)
   print(("%-36s %7d %7d %8d %11d  %s"):format(solutions.name(node), found.seeds,
     found["valid-count"], found["unknown-count"], found.operations,

@@ -104,7 +104,7 @@ local function scripts_in(folder)
   local names, paths = {}, {}
   for _, path in ipairs(assets.list(folder)) do
     local name = path:match("([%w_]+)%.lua$")
-    if name and name ~= "workload" then -- the workload of membership is not a node
+    if name and not name:find("workload$") then -- a workload is not a node
       names[#names + 1], paths[name] = name, path
     end
   end

@@ -13,6 +13,11 @@ local examples = {}
 examples.all = {
   { name = "go-bug", source = "challenges/examples/go-bug", topic = "go-bug" },
   { name = "caspaxos", source = "challenges/examples/caspaxos.lua", topic = "testing" },
+  { name = "cart-workload", source = "challenges/examples/cart_workload.lua", topic = "cart" },
+  { name = "cart", source = "challenges/examples/cart.lua", topic = "cart" },
+  { name = "registry", source = "challenges/examples/registry.lua", topic = "cart" },
+  { name = "registry-workload", source = "challenges/examples/registry_workload.lua",
+    topic = "cart" },
   { name = "adapters", source = "challenges/examples/adapters", topic = "libraries" },
 }
 

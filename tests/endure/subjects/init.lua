@@ -18,7 +18,7 @@
 local lists = require "hearsay.lists"
 
 local subjects = {}
-for _, file in ipairs({ "sets", "counters", "registers", "logs", "raft", "lock" }) do
+for _, file in ipairs({ "sets", "counters", "registers", "maps", "logs", "raft", "lock" }) do
   lists.append(subjects, dofile("tests/endure/subjects/" .. file .. ".lua"))
 end
 return subjects

@@ -1,0 +1,37 @@
+-- The services of challenges/examples. `make survive` searches them with their workloads.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+local testing = require "hearsay.testing"
+
+describe("the example", function()
+  local sh = shell.open(teardown)
+
+  for _, name in ipairs({ "cart", "registry" }) do
+    local path = "challenges/examples/" .. name
+
+    it(name .. " fits a page, and passes its workload under faults", function()
+      assert.is_true(select(2, shell.read(path .. ".lua"):gsub("\n", "")) <= 60)
+      local results = json.decode(shell.output(("./sim test %s.lua -w %s_workload.lua --json "
+        .. "--node-count 3 --time-limit 8 --rate 20 --seed 1 --strict --no-report --store %s "
+        .. "--faults partition:n0@1-4,kill:n1@5-6"):format(path, path, sh:path("store"))))
+      assert.is_true(results["valid?"])
+    end)
+  end
+
+  it("registry answers a watch when an address comes at another node, and when it expires",
+    function()
+      local nodes = testing.start("challenges/examples/registry.lua", { nodes = 2, strict = true })
+      local function watch(known)
+        local began = nodes:now()
+        local reply = nodes:ask("n1", { type = "watch", service = "db", known = known, wait = 20 },
+          30)
+        return { reply.addresses, math.floor(nodes:now() - began + 0.5) }
+      end
+      nodes:run(2)
+      nodes:tell("n0", { type = "register", service = "db", address = "a", ttl = 3 })
+      assert.same({ { "a" }, 0 }, watch(json.array()))
+      assert.same({ {}, 3 }, watch({ "a" }))
+      assert.same({ {}, 20 }, watch(json.array()))
+    end)
+end)
