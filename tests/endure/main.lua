@@ -31,7 +31,7 @@ assert(subjects[1], "no subject has that name; see tests/endure/subjects")
 local function figures(result)
   return ("%d writes, %.0f %% succeed, lag %.1f s, memory %.1f MB, disk %.1f MB, traffic %.1f MB")
     :format(result.writes, 100 * result.successes, result.lag, result.memory / 1e6,
-      result.disk / 1e6, result.traffic / 1e6)
+      result.disk / 1e6, result.traffic / 1e6) .. ", fingerprint " .. result.fingerprint
 end
 
 -- Returns whether the seed has passed.

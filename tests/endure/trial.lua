@@ -83,7 +83,7 @@ local function run(plan, latency, under_load)
   note_usage(cluster, result)
   settle(cluster, result)
   result.writes, result.refills = #cluster.writes, cluster.refills
-  result.traffic = cluster:bytes_sent()
+  result.traffic, result.fingerprint = cluster:bytes_sent(), cluster.nodes.world:fingerprint()
   return result
 end
 
