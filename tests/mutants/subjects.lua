@@ -1,0 +1,14 @@
+-- The code that make mutants changes, and the tests that must notice it. Paths are shell patterns.
+
+return {
+  { name = "link", files = "lua/hearsay/gossip/link*.lua",
+    specs = "tests/lua/hearsay/gossip/*_spec.lua" },
+  { name = "flow", files = "lua/hearsay/flow*.lua",
+    specs = "tests/lua/hearsay/flow*_spec.lua tests/lua/hearsay/gossip/link*_spec.lua" },
+  { name = "raft", files = "lua/hearsay/raft/*.lua", specs = "tests/lua/hearsay/raft/*_spec.lua" },
+  { name = "live", files = "lua/live/choice.lua lua/live/drain.lua lua/live/lease.lua "
+    .. "lua/live/peers.lua lua/live/seat.lua", specs = "tests/lua/live/*_spec.lua" },
+  { name = "compaction", files = "core/store/compaction.c core/store/rewrite.c",
+    programs = "tests/c/sim/test_compaction*.c tests/c/sim/test_wal.c tests/c/sim/test_durable.c "
+      .. "tests/c/sim/test_recovery.c" },
+}
