@@ -1,6 +1,6 @@
 --- Locks with leases and fencing tokens, on Raft. Try it with
 --
---     hearsay explore lock.lua -w lock_workload.lua
+--     ./sim explore challenges/examples/lock.lua -w challenges/examples/lock_workload.lua
 --
 -- A client holds a lock for some seconds, counted from when it sent its last acquire or renew.
 -- It may pause and act too late. So each grant has a higher token than all before it, and a

@@ -7,7 +7,7 @@ local testing = require "hearsay.testing"
 describe("the example", function()
   local sh = shell.open(teardown)
 
-  for _, name in ipairs({ "cart", "registry" }) do
+  for _, name in ipairs({ "cart", "registry", "lock" }) do
     local path = "challenges/examples/" .. name
 
     it(name .. " fits a page, and passes its workload under faults", function()

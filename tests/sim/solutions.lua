@@ -105,6 +105,7 @@ end
 local EXAMPLES = {
   { name = "cart", but = "", has_disk = true },
   { name = "registry", but = "", also = "drift" },
+  { name = "lock", but = "", has_disk = true, also = "drift" },
 }
 
 --- The same for the examples. Only `make survive` takes them, since their workloads are files.
