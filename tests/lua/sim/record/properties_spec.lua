@@ -215,7 +215,7 @@ describe("a search of runs that all pass", function()
       local random = randoms.stream(seed, "budget")
       local first, has_disk = pick(random, { 0, 1, 1, 2, 5, 500 }), random:unit() < 0.5
       local plan, opts = plan_of({ seed = first,
-        ["time-limit"] = pick(random, { 1, 2, 8, 30, 40, 40 }) }, has_disk)
+        ["time-limit"] = pick(random, { 1, 2, 8, 30, 50, 50 }) }, has_disk)
       local sum, is_tried = totals.new({}, promises(plan, opts)), {}
       for number = first, first + pick(random, { 0, 2, 5, 29, 40, 40 }) do
         local deal = dealer.deal(plan, number)
