@@ -65,8 +65,12 @@ local gossip = {}
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
 --   the option `topology` is "given". A message of the type topology gets there without this call
 
+-- It only warns, since a user's policy may call an optional field of this name with a value.
 local function on_change(spread, fn)
-  require("hearsay.crdt.changes").follow(function() return spread.values end, fn)
+  require("hearsay.expect").that("spread:on_change", type(fn) == "function", "a function", fn)
+  if type(fn) == "function" then
+    require("hearsay.crdt.changes").follow(function() return spread.values end, fn)
+  end
 end
 
 -- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread

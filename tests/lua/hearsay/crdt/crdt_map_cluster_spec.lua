@@ -313,6 +313,19 @@ describe("on_change", function()
     assert.matches('x50","x+10"%]$', calls[11]:sub(100000))
   end)
 
+  it("does not disturb a policy that has an optional field of this name", function()
+    local nodes = testing.start([[
+      local spread = require("hearsay.gossip").start({ policy = { start = function()
+        return { values = require("hearsay.seen").new(), add = function(self, value)
+          if self.on_change then self.on_change(value) end
+          return self.values:add(value)
+        end }
+      end } })
+      require("hearsay").on("add", function() return { type = "ok", is_new = spread:add(1) } end)
+    ]], { strict = false })
+    assert.is_true(nodes:ask("n0", { type = "add" }).is_new)
+  end)
+
   it("runs at once in plain Lua", function()
     local set, got = require("hearsay.crdt.g_set").new(), {}
     set:on_change(function(element) table.insert(got, element) end)
