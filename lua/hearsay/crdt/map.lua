@@ -31,8 +31,9 @@
 -- **Time to live.** A write with `ttl` expires after that many seconds. Its owner keeps it alive by
 -- writing it again, or with `renew`. Nodes tell each other the time that is left, and count it down
 -- on their own clocks, so no clocks need to agree. A copy lasts longer by the delay of its message.
--- An expired write never returns; a later one makes the entry anew. A durable node measures the
--- time for which it was down with its wall clock.
+-- A write that has expired at a node does not return there; a later one makes the entry anew. A
+-- durable node measures the time for which it was down with its wall clock. If that is set back
+-- meanwhile, an entry lasts at most the time that it had left when it was stored.
 --
 -- **Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 -- Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
