@@ -29,7 +29,9 @@ local function with_few_seeds(command)
   if not seeds or command:find(" --seeds ", 1, true) then
     return command
   end
-  return (command:gsub("^%S+ %l+", "%0 --seeds " .. seeds))
+  -- Further threads give the same result, and spend time on runs that a failure makes needless.
+  local threads = command:find("^%S+ explore") and " --threads 1" or ""
+  return (command:gsub("^%S+ %l+", "%0 --seeds " .. seeds .. threads))
 end
 
 local function open_folder()
