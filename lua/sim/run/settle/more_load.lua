@@ -20,7 +20,7 @@ local function lacks_success(run)
 end
 
 ---@param run sim.Driver
----@return boolean
+---@return boolean?
 local function applies(run)
   local opts = run.opts
   return opts.recovery and opts.rate > 0 and not opts.load and opts.engine.is_virtual
@@ -44,12 +44,13 @@ local function attempt(run, progress)
     or run:time_us() - progress.began_us >= MAX_SECONDS * 1e6
   is_over = true
   run:await(run:longest_operation(), function(done)
-    run.when_free = function()
+    local function end_if_idle()
       if run.busy == 0 then
         done()
       end
     end
-    run.when_free()
+    run.when_free = end_if_idle
+    end_if_idle()
   end)
   return true
 end
