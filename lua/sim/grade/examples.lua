@@ -18,6 +18,8 @@ examples.all = {
   { name = "registry", source = "challenges/examples/registry.lua", topic = "cart" },
   { name = "registry-workload", source = "challenges/examples/registry_workload.lua",
     topic = "cart" },
+  { name = "lock", source = "challenges/examples/lock.lua", topic = "cart" },
+  { name = "lock-workload", source = "challenges/examples/lock_workload.lua", topic = "cart" },
   { name = "adapters", source = "challenges/examples/adapters", topic = "libraries" },
 }
 
