@@ -103,8 +103,8 @@ end
 
 -- The services of challenges/examples. Each has a workload of its own, NAME_workload.lua.
 local EXAMPLES = {
-  { name = "cart", but = "", has_disk = true },
-  { name = "registry", but = "", also = "drift" },
+  { name = "cart", but = "", has_disk = true, also = "low-memory" },
+  { name = "registry", but = "", also = "drift,low-memory" },
   { name = "lock", but = "", has_disk = true, also = "drift" },
 }
 

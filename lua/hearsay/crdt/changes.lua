@@ -3,8 +3,6 @@
 --- In a node they run in one task of their own, in the order of the changes. So an error or a wait
 --- in one cannot reach the code that made the change. In plain Lua they run at once, after it.
 
-local scope = require "hearsay.scope"
-
 -- With more waiting changes, or bytes in them, those of one key are joined.
 local MAX_EXACT, MAX_BYTES = 1000, 1 << 20
 local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
@@ -23,6 +21,7 @@ local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
 ---@field done_bytes integer the same, before the last change that was delivered
 ---@field latest table<string, hearsay.crdt.changes.Change?> the last waiting change of each key
 ---@field is_running? boolean
+---@field planned_at? number when a task was spawned that has not begun
 local Changes = {}
 Changes.__index = Changes
 
@@ -91,9 +90,8 @@ function Changes:note(key, new, old)
 end
 
 ---@param self hearsay.crdt.changes.Changes
-local function run(self)
-  local _ <close> = scope.on_exit(function() self.is_running = false end)
-  self.is_running = true
+local function drain(self)
+  self.is_running, self.planned_at = true, nil
   while self.first <= self.last do
     local change = self.queue[self.first]
     self.queue[self.first], self.first = nil, self.first + 1
@@ -111,15 +109,30 @@ local function run(self)
   self.queue, self.latest = {}, {} -- they do not shrink by themselves
 end
 
+-- Calls a function that sets `is_running`, unless it runs already. Clearing the flag needs no
+-- memory, so nothing can leave it set.
+---@param state { is_running: boolean? }
+---@param fn fun(state: any)
+local function run_alone(state, fn)
+  if not state.is_running then
+    local ok, err = pcall(fn, state)
+    state.is_running = false
+    if not ok then
+      error(err, 0)
+    end
+  end
+end
+
 --- Has the callbacks called for the noted changes.
 function Changes:deliver()
   local node = package.loaded["hearsay.dispatch"] and require "hearsay"
   if self.is_running or self.first > self.last then
     return
-  elseif node then
-    self.is_running = pcall(node.spawn, run, self) -- without a free task, the next change tries
-  else
-    run(self)
+  elseif not node then
+    run_alone(self, drain)
+  elseif self.planned_at ~= node.now() then
+    self.planned_at = node.now()
+    pcall(node.spawn, run_alone, self, drain) -- without a free task, a later change tries again
   end
 end
 
@@ -139,17 +152,16 @@ end
 ---@return function look calls it now for the new values. Plain Lua has no timer, and must use this
 function changes.follow(get_values, fn)
   check_function(fn)
-  local done, is_running = #get_values(), false
-  local function look()
-    if is_running or done >= #get_values() then
-      return
-    end
-    local _ <close> = scope.on_exit(function() is_running = false end)
-    is_running = true
+  local done, state = #get_values(), {}
+  local function call_for_news()
+    state.is_running = true
     while done < #get_values() do
       done = done + 1
       call(fn, get_values()[done])
     end
+  end
+  local function look()
+    run_alone(state, call_for_news)
   end
   if not package.loaded["hearsay.dispatch"] then
     return look

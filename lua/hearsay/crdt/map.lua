@@ -82,6 +82,7 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@field touched string[] the slots that the running change has touched, if there are callbacks
 ---@field olds table<string, string|false> their texts before it
 ---@field timer? table for expiry
+---@field pending? { delta: any[], origin: number } a change that an error may have interrupted
 ---@field disk? hearsay.crdt.map_disk.Disk
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
@@ -137,13 +138,13 @@ local function text_in(store, slot)
   return not elements and store:text_of(key) or nil
 end
 
-local expire
+local refresh
 
 -- Ends a change: reports it, and sees to it that entries expire without a read.
 ---@param self hearsay.crdt.map.Map
 local function finish(self)
   if self.node and not self.timer and self.store.deadlines.live > 0 then
-    self.timer = self.node.every(EXPIRY_PERIOD, function() expire(self) end)
+    self.timer = self.node.every(EXPIRY_PERIOD, function() refresh(self) end)
   end
   if self.changes and self.touched[1] then
     local touched, olds = self.touched, self.olds
@@ -155,8 +156,22 @@ local function finish(self)
   end
 end
 
+-- Applies the pending change. If memory runs out, the next use of the map completes it.
 ---@param self hearsay.crdt.map.Map
-function expire(self)
+---@return boolean # whether anything was new
+local function complete(self)
+  local pending = assert(self.pending)
+  local is_changed = map_delta.apply(self.store, pending.delta, pending.origin, now(self))
+  self.pending = nil
+  finish(self)
+  return is_changed
+end
+
+---@param self hearsay.crdt.map.Map
+function refresh(self)
+  if self.pending then
+    complete(self)
+  end
   if self.store.deadlines.live > 0 then
     self.store:expire(now(self))
     finish(self)
@@ -177,7 +192,7 @@ local function begin(self, method, key)
     error(("map.%s: expected a key, a string of UTF-8, got %s"):format(method,
       type(key) == "string" and "other bytes" or type(key)), 3)
   end
-  expire(self)
+  refresh(self)
 end
 
 ---@param method string
@@ -198,11 +213,10 @@ local function decode(text)
   return text and (json.decode(text, false, true))
 end
 
----@param self hearsay.crdt.map.Map
 ---@param method string
 ---@param options any
----@return number|false
-local function deadline(self, method, options)
+---@return number|false # milliseconds to live
+local function time_to_live(method, options)
   if options == nil then
     return false
   end
@@ -215,7 +229,7 @@ local function deadline(self, method, options)
   if ttl ~= nil and not (type(ttl) == "number" and ttl >= 0 and ttl <= MAX_TTL) then
     error(("map.%s: ttl must be seconds from 0 to 10^9, got %s"):format(method, brief(ttl)), 3)
   end
-  return ttl ~= nil and now(self) + ttl
+  return ttl ~= nil and ttl * 1000
 end
 
 ---@param self hearsay.crdt.map.Map
@@ -242,35 +256,39 @@ local function check_kind(self, method, key, kind)
   end
 end
 
--- Removes some cells, and those of the key that its kind hides.
----@param self hearsay.crdt.map.Map
----@param name string of the writer
----@param key string
----@param cells hearsay.crdt.map_store.Cell[]
-local function remove_cells(self, name, key, cells)
-  local store = self.store
-  for hidden = VALUE, (store:kind_of(key) or VALUE) - 1 do
-    store:collect(cells, key, hidden)
-  end
-  for _, cell in ipairs(cells) do
-    store:remove(store:life(name), cell)
-  end
-end
+--- New cells of one key.
+---@alias hearsay.crdt.map.Write
+---| { kind: integer, texts: string[], ms: number|false, time?: integer }
 
+-- Makes one change, as a delta: it removes some cells and those that the key's kind hides, and
+-- perhaps writes new ones.
 ---@param self hearsay.crdt.map.Map
 ---@param name string of the writer
 ---@param key string
----@param kind integer
----@param text string
----@param expires_at number|false
----@param time? integer default: now, for a value
-local function write(self, name, key, kind, text, expires_at, time)
-  local life = self.store:life(name)
-  time = time or kind ~= VALUE and 0
-    or math.floor((self.node and self.node.wall_time() or os.time()) * 1000)
-  self.store:insert({ life = life, number = life.count + 1, key = key, kind = kind, text = text,
-    time = time, expires_at = expires_at, next = false })
-  life.count = life.count + 1
+---@param old hearsay.crdt.map_store.Cell[]
+---@param write? hearsay.crdt.map.Write
+local function change(self, name, key, old, write)
+  local store, cells, removals = self.store, {}, {}
+  for hidden = VALUE, (store:kind_of(key) or VALUE) - 1 do
+    store:collect(old, key, hidden)
+  end
+  local from = store.lives[name] and store.lives[name].count or 0
+  local to = from
+  for _, cell in ipairs(old) do
+    to = to + 1
+    table.move({ to, cell.life.name, cell.number }, 1, 3, #removals + 1, removals)
+  end
+  if write then
+    for _, text in ipairs(write.texts) do
+      to = to + 1
+      local items = { to, key, write.kind, text, write.time or 0, write.ms }
+      table.move(items, 1, #items, #cells + 1, cells)
+    end
+  end
+  if to > from then
+    self.pending = { delta = { false, { name, from, to, cells, removals } }, origin = now(self) }
+    complete(self)
+  end
 end
 
 ---@param self hearsay.crdt.map.Map
@@ -316,11 +334,11 @@ end
 function Map:put(key, value, options)
   begin(self, "put", key)
   local name, text = writer(self, "put"), encode("put", value)
-  local expires_at = deadline(self, "put", options)
+  local ms = time_to_live("put", options)
   check_kind(self, "put", key, VALUE)
-  remove_cells(self, name, key, self.store:collect({}, key, VALUE))
-  write(self, name, key, VALUE, text, expires_at)
-  finish(self)
+  local time = math.floor((self.node and self.node.wall_time() or os.time()) * 1000)
+  change(self, name, key, self.store:collect({}, key, VALUE),
+    { kind = VALUE, texts = { text }, ms = ms, time = time })
 end
 
 --- Changes a counter, which begins at 0. Its value is the sum of a share for each life of a node.
@@ -336,16 +354,15 @@ function Map:increment(key, amount, options)
   elseif math.type(amount) ~= "integer" then
     error("map.increment: expected an integer, got " .. brief(amount), 2)
   end
-  local name, expires_at = writer(self, "increment"), deadline(self, "increment", options)
+  local name, ms = writer(self, "increment"), time_to_live("increment", options)
   check_kind(self, "increment", key, COUNTER)
   local own = own_share(self, name, key)
   local share, sum = own and decode(own.text) or 0, decode(self.store:text_of(key)) or 0
   if math.max(math.abs(share + 0.0 + amount), math.abs(sum + 0.0 + amount)) >= MAX_COUNT then
     error(errors.new("abort", ("map.increment: %d and %d exceed 2^53"):format(sum, amount)), 0)
   end
-  remove_cells(self, name, key, { own })
-  write(self, name, key, COUNTER, tostring(share + amount), expires_at)
-  finish(self)
+  change(self, name, key, { own },
+    { kind = COUNTER, texts = { tostring(share + amount) }, ms = ms })
   return sum + amount
 end
 
@@ -357,13 +374,11 @@ end
 function Map:add(key, element, options)
   begin(self, "add", key)
   local name, text = writer(self, "add"), encode("add", element)
-  local expires_at = deadline(self, "add", options)
+  local ms = time_to_live("add", options)
   check_kind(self, "add", key, SET)
   local cells = self.store:collect({}, key, SET, text)
   local is_new = cells[1] == nil
-  remove_cells(self, name, key, cells)
-  write(self, name, key, SET, text, expires_at)
-  finish(self)
+  change(self, name, key, cells, { kind = SET, texts = { text }, ms = ms })
   return is_new
 end
 
@@ -377,8 +392,7 @@ function Map:discard(key, element)
   check_kind(self, "discard", key, SET)
   local cells = self.store:collect({}, key, SET, text)
   local was_there = cells[1] ~= nil
-  remove_cells(self, name, key, cells)
-  finish(self)
+  change(self, name, key, cells)
   return was_there
 end
 
@@ -393,8 +407,7 @@ function Map:remove(key, ...)
   end
   local name, kind = writer(self, "remove"), self.store:kind_of(key)
   if kind then
-    remove_cells(self, name, key, self.store:collect({}, key, kind))
-    finish(self)
+    change(self, name, key, self.store:collect({}, key, kind))
   end
   return kind ~= nil
 end
@@ -406,27 +419,21 @@ end
 ---@return boolean # false if there is nothing to renew, as after it has expired
 function Map:renew(key, ttl)
   begin(self, "renew", key)
-  local name, expires_at = writer(self, "renew"), deadline(self, "renew", { ttl = ttl or false })
+  local name, ms = writer(self, "renew"), time_to_live("renew", { ttl = ttl or false })
   local store = self.store
-  local kind = store:kind_of(key)
+  local kind, own = store:kind_of(key), own_share(self, name, key)
   if kind == VALUE then
-    local cell = store:winner(key)
-    remove_cells(self, name, key, store:collect({}, key, VALUE))
-    write(self, name, key, VALUE, cell.text, expires_at, cell.time) -- a concurrent put still wins
+    local cell = store:winner(key) -- it keeps its time, so that a concurrent put still wins
+    change(self, name, key, store:collect({}, key, VALUE),
+      { kind = VALUE, texts = { cell.text }, ms = ms, time = cell.time })
   elseif kind == SET then
-    for _, text in ipairs(sorted.keys(store.kinds[SET][key])) do
-      remove_cells(self, name, key, store:collect({}, key, SET, text))
-      write(self, name, key, SET, text, expires_at)
-    end
+    change(self, name, key, store:collect({}, key, SET),
+      { kind = SET, texts = sorted.keys(store.kinds[SET][key]), ms = ms })
+  elseif own then
+    change(self, name, key, { own }, { kind = COUNTER, texts = { own.text }, ms = ms })
   else
-    local own = own_share(self, name, key)
-    if not own then
-      return false
-    end
-    remove_cells(self, name, key, { own })
-    write(self, name, key, COUNTER, own.text, expires_at)
+    return false
   end
-  finish(self)
   return true
 end
 
@@ -495,10 +502,14 @@ end
 ---@param origin number the time on this node's clock from which its deadlines count
 ---@return boolean # whether anything was new
 function Map:apply(delta, origin)
-  expire(self)
-  local is_changed = map_delta.apply(self.store, delta, origin, now(self))
-  finish(self)
-  return is_changed
+  refresh(self)
+  self.pending = { delta = delta, origin = origin }
+  return complete(self)
+end
+
+-- The map's messages and its log call this before they read the store.
+function Map:refresh()
+  refresh(self)
 end
 
 --- Takes the changes of another replica.

@@ -37,8 +37,8 @@ local function numbers_after(life, from)
     end
     return numbers
   end
-  for number in pairs(cells) do
-    if number > from and number <= life.count then
+  for number, cell in pairs(cells) do
+    if cell and number > from and number <= life.count then
       numbers[#numbers + 1] = number
     end
   end
@@ -293,7 +293,8 @@ local function take_runs(store, life, to, runs)
   end
 end
 
---- Applies a delta that was checked, and fits.
+--- Applies a delta that was checked, and fits. After an error, call it again before any other use
+--- of the store.
 ---@param store hearsay.crdt.map_store.Store
 ---@param delta any[]
 ---@param origin number the time on this node's clock from which its deadlines count

@@ -53,6 +53,7 @@ end
 -- Appends what has changed since the last record.
 ---@param self hearsay.crdt.map_disk.Disk
 local function append_news(self)
+  self.map:refresh()
   local store = self.map.store
   local has_events = map_delta.measure(store, self.saved) > 0
   if not has_events and store.size == self.cells and not self.forgotten[1] then
@@ -162,8 +163,10 @@ function map_disk.start(file, map)
     node.every(PERIOD, function()
       append_news(self)
       if self.is_unsynced and not self.is_syncing then
-        self.is_syncing = true
-        pcall(self.sync, self) -- after a failure, the next client's change reports it
+        pcall(function() -- after a failure, the next client's change reports it
+          self.is_syncing = true
+          self:sync()
+        end)
         self.is_syncing = false
       end
     end)

@@ -6,6 +6,9 @@
 ---   - The store has applied all events of a life up to `count`, and all that those depend on.
 ---   - So a dot up to `count` without a cell is removed or expired, and is never taken again.
 ---   - `removals` has each removal of a life above its `floor`. Older ones are dropped.
+---
+--- `insert` and `delete` allocate, and call functions, only before or after their work. So a lack
+--- of memory leaves no half of a cell.
 
 local deadlines = require "hearsay.crdt.map_deadlines"
 local sorted = require "hearsay.sorted"
@@ -27,7 +30,7 @@ local MIN_SHRINK = 256 -- cells; smaller tables are not worth a copy
 ---@field name string
 ---@field hash integer of the name
 ---@field count integer
----@field cells table<integer, hearsay.crdt.map_store.Cell?> by number
+---@field cells table<integer, hearsay.crdt.map_store.Cell|false?> by number
 ---@field size integer how many cells it has
 ---@field peak integer the most cells since `cells` was made
 ---@field removals any[] three items each: the event's number, and the name and number of the dot
@@ -122,20 +125,25 @@ function Store:insert(cell)
   if self.before_change then
     self.before_change(cell)
   end
-  local chains, slot = kinds[cell.kind], key
+  local chains, slot, hash = kinds[cell.kind], key, hash_dot(life, cell.number)
   local is_conflict = not chains[key]
     and (kinds[VALUE][key] or kinds[COUNTER][key] or kinds[SET][key])
-  if cell.kind == SET then
-    chains[key] = chains[key] or {}
-    chains, slot = chains[key], cell.text
-  end
-  cell.next = chains[slot] or false
-  chains[slot], life.cells[cell.number] = cell, cell
-  life.size, self.size = life.size + 1, self.size + 1
+  life.cells[cell.number] = false -- makes room
   if cell.expires_at then
     self.deadlines:add(cell)
+  end
+  if cell.kind == SET and not chains[key] then
+    chains[key] = { [cell.text] = cell }
   else
-    self.checksum = self.checksum + hash_dot(life, cell.number)
+    if cell.kind == SET then
+      chains, slot = chains[key], cell.text
+    end
+    cell.next = chains[slot] or false
+    chains[slot] = cell
+  end
+  life.cells[cell.number], life.size, self.size = cell, life.size + 1, self.size + 1
+  if not cell.expires_at then
+    self.checksum = self.checksum + hash
   end
   if is_conflict and self.on_conflict then
     self.on_conflict(key)
@@ -153,11 +161,11 @@ local function copy(map)
   return new
 end
 
--- Counts one cell less in a life or a store.
+-- Call it after a life or a store has lost a cell.
 ---@param owner { size: integer, peak: integer }
 ---@return boolean # whether its tables should be copied
-local function count_down(owner)
-  owner.peak, owner.size = math.max(owner.peak, owner.size), owner.size - 1
+local function has_shrunk(owner)
+  owner.peak = math.max(owner.peak, owner.size + 1)
   if owner.peak < MIN_SHRINK or owner.size > owner.peak // 4 then
     return false
   end
@@ -172,12 +180,15 @@ function Store:delete(cell)
   if self.before_change then
     self.before_change(cell)
   end
-  local chains, slot = self.kinds[cell.kind], key
+  local chains, slot, hash = self.kinds[cell.kind], key, hash_dot(life, cell.number)
   if cell.kind == SET then
     chains, slot = chains[key], cell.text
   end
   local before = chains[slot]
-  if before == cell then
+  if before == cell and not cell.next and cell.kind == SET and next(chains) == slot
+    and next(chains, slot) == nil then
+    self.kinds[SET][key] = nil -- its last element
+  elseif before == cell then
     chains[slot] = cell.next or nil
   else
     while before.next ~= cell do
@@ -185,19 +196,17 @@ function Store:delete(cell)
     end
     before.next = cell.next
   end
-  if cell.kind == SET and not chains[slot] and next(chains) == nil then
-    self.kinds[SET][key] = nil
-  end
   life.cells[cell.number], cell.next = nil, false
+  life.size, self.size = life.size - 1, self.size - 1
   if cell.expires_at then
     self.deadlines:note_deletion()
   else
-    self.checksum = self.checksum - hash_dot(life, cell.number)
+    self.checksum = self.checksum - hash
   end
-  if count_down(life) then
+  if has_shrunk(life) then
     life.cells = copy(life.cells)
   end
-  if count_down(self) then
+  if has_shrunk(self) then
     self.kinds = { copy(self.kinds[VALUE]), copy(self.kinds[COUNTER]), copy(self.kinds[SET]) }
   end
 end
@@ -227,15 +236,18 @@ function Store:drop_removals(life, floor)
   self.removal_count = self.removal_count - first // 3
 end
 
---- Notes that an event of a life has removed a dot. If there are too many such notes, each life
---- drops its older half.
+--- Notes that an event of a life has removed a dot, unless it has that note. If there are too many
+--- notes, each life drops its older half.
 ---@param life hearsay.crdt.map_store.Life
 ---@param event integer
 ---@param name string
 ---@param number integer
 function Store:note_removal(life, event, name, number)
   local removals = life.removals
-  local last = #removals
+  local last = #removals // 3 * 3
+  if event <= (removals[last - 2] or life.floor) then
+    return
+  end
   removals[last + 1], removals[last + 2], removals[last + 3] = event, name, number
   self.removal_count = self.removal_count + 1
   while self.removal_count > MIN_REMOVALS + self.size // 2 do
@@ -245,15 +257,6 @@ function Store:note_removal(life, event, name, number)
       end
     end
   end
-end
-
---- Removes a cell, as the next event of a life.
----@param life hearsay.crdt.map_store.Life
----@param cell hearsay.crdt.map_store.Cell
-function Store:remove(life, cell)
-  self:delete(cell)
-  life.count = life.count + 1
-  self:note_removal(life, life.count, cell.life.name, cell.number)
 end
 
 --- The kind that a key shows. Of concurrent kinds a set hides a counter, and both hide a value.

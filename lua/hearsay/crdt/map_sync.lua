@@ -13,6 +13,7 @@
 --- whenever the peer's bound may be wrong: at a start, after a delta that it did not apply, and
 --- when it forgets a life.
 
+local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
@@ -21,7 +22,6 @@ local node = require "hearsay"
 local own = require "hearsay.own"
 local replica = require "hearsay.crdt.replica"
 local retirement = require "hearsay.crdt.map_retirement"
-local scope = require "hearsay.scope"
 local text_parts = require "hearsay.text_parts"
 local transfer = require "hearsay.transfer"
 local version_vector = require "hearsay.clock.version_vector"
@@ -61,6 +61,7 @@ local LATE_SHARE = 0.1 -- the same, as a part of the time that its entries have 
 ---@field source_heard_at number
 ---@field retirement hearsay.crdt.map_retirement.Retirement
 ---@field is_sending? boolean whether a turn waits for the disk
+---@field shortages integer dispatch.shortages at the last turn
 
 local map_sync = {}
 
@@ -87,6 +88,22 @@ end
 local function renew_token(self, peer)
   peer.our_token, peer.offered_at = new_token(), -math.huge
   self.pulls:cancel(peer.id)
+end
+
+-- Begins each turn and each message. A lack of memory, tasks or timers may have stopped a transfer
+-- or lost a delta, so all exchanges start anew after one.
+---@param self hearsay.crdt.map_sync.Sync
+local function catch_up(self)
+  local shortages = dispatch.shortages()
+  if shortages ~= self.shortages then
+    for _, peer in ipairs(self.peers) do
+      peer.its_token, peer.has, peer.is_pulling = nil, nil, false
+      self.deltas:cancel(peer.id)
+      renew_token(self, peer)
+    end
+    self.shortages = shortages
+  end
+  self.map:refresh()
 end
 
 ---@param self hearsay.crdt.map_sync.Sync
@@ -117,6 +134,7 @@ end
 ---@param peer hearsay.crdt.map_sync.Peer
 ---@param body table
 local function take_offer(self, peer, body)
+  catch_up(self)
   take_token(self, peer, body.token, body.life)
   peer.offset = math.min(peer.offset or math.huge, node.now() - body.at)
   if body.digest == self.store:digest() then
@@ -150,6 +168,7 @@ local function take_pull(self, peer, list)
     error(errors.new("malformed_request", self.name .. "_pull: expected a token, a life, a "
       .. "checksum and a vector"), 0)
   end
+  catch_up(self)
   take_token(self, peer, token, life)
   take_vector(self, peer, vector)
   peer.is_pulling = true
@@ -179,29 +198,25 @@ end
 ---@param stamp number
 local function take_delta(self, peer, list, stamp)
   local our_token, its_token, delta = list[1], list[2], list[3]
+  catch_up(self)
   if our_token ~= peer.our_token then
     plan_pull(peer)
     return
   elseif self.source == peer then
     self.source = nil
   end
-  local is_applied = false
-  local _ <close> = scope.on_exit(function()
-    if not is_applied then
-      renew_token(self, peer)
-      plan_pull(peer)
-    end
-  end)
-  local ok, err = map_delta.check(delta)
-  if not ok then
+  local is_delta, err = map_delta.check(delta)
+  if not is_delta then
     error(err, 0)
-  elseif map_delta.fits(self.store, delta) and not is_outdated(peer, delta, stamp) then
-    peer.offset = node.now() - stamp
-    self.map:apply(delta, peer.offset)
-    is_applied = true
-    if peer.has and its_token == peer.its_token then
-      map_delta.advance(peer.has, delta)
-    end
+  elseif not map_delta.fits(self.store, delta) or is_outdated(peer, delta, stamp) then
+    renew_token(self, peer)
+    plan_pull(peer)
+    return
+  end
+  peer.offset = node.now() - stamp
+  self.map:apply(delta, peer.offset)
+  if peer.has and its_token == peer.its_token then
+    map_delta.advance(peer.has, delta)
   end
 end
 
@@ -358,20 +373,9 @@ local function add_pull(self, sends)
 end
 
 ---@param self hearsay.crdt.map_sync.Sync
-local function run_turn(self)
-  if self.is_sending or not node.all_started() then
-    return
-  end
-  local is_sent = false
-  local _ <close> = scope.on_exit(function()
-    self.is_sending = false
-    if not is_sent then -- after an error, `has` may count a delta that never left
-      for _, peer in ipairs(self.peers) do
-        peer.has, peer.is_pulling = nil, false
-      end
-    end
-  end)
+local function send_all(self)
   self.is_sending = true
+  catch_up(self)
   local sends, disk = {}, self.map.disk
   for _, peer in ipairs(self.peers) do
     serve(self, peer, sends)
@@ -383,11 +387,22 @@ local function run_turn(self)
   for _, send in ipairs(sends) do
     send()
   end
-  is_sent = true
+end
+
+---@param self hearsay.crdt.map_sync.Sync
+local function run_turn(self)
+  if not self.is_sending and node.all_started() then
+    local ok = xpcall(send_all, dispatch.report_error, self)
+    self.is_sending = false
+    if not ok then
+      self.shortages = -1 -- `has` may count a delta that never left
+    end
+  end
 end
 
 ---@param self hearsay.crdt.map_sync.Sync
 local function retire(self)
+  catch_up(self)
   if self.retirement:step(own_life(self)) then
     for _, peer in ipairs(self.peers) do
       renew_token(self, peer)
@@ -406,7 +421,7 @@ end
 ---@param window number seconds from one turn to the next
 function map_sync.start(map, name, window)
   local self = { map = map, store = map.store, name = name, peers = {}, source_heard_at = 0,
-    retirement = retirement.new(map.store) }
+    retirement = retirement.new(map.store), shortages = dispatch.shortages() }
   self.deltas = start_transfers(self, name, take_delta)
   self.pulls = start_transfers(self, name .. "_pull", take_pull)
   own.on(name .. "_offer", { token = "integer", life = "string", digest = "integer", at = "number",

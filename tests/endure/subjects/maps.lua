@@ -27,7 +27,7 @@ end
 
 local cart = {
   name = "cart", script = "challenges/examples/cart.lua", grows = true,
-  survives = { loss = true, restart = true, disk = true, new_disk = true },
+  survives = { loss = true, restart = true, disk = true, new_disk = true, low_memory = true },
   write = function(write, text) return { type = "add", cart = set_of(write), item = text } end,
   lacks = function(cluster, id, acknowledged)
     local has = shown(cluster, id, "read", "cart", "items")
@@ -37,7 +37,7 @@ local cart = {
 
 local registry = {
   name = "registry", script = "challenges/examples/registry.lua", grows = true,
-  survives = { loss = true, restart = true },
+  survives = { loss = true, restart = true, low_memory = true },
   write = function(write, text)
     return { type = "register", service = set_of(write), address = text,
       ttl = is_short(write.serial) and SHORT_TTL or LONG_TTL }

@@ -136,6 +136,35 @@ describe("a map in a cluster", function()
     end
   end)
 
+  it("never makes half a change when memory runs out, and goes on afterwards", function()
+    for seed = 1, 6 do
+      start({ seed = seed }, seed % 2 == 0)
+      nodes.is_strict = false
+      nodes:ask("n1", { type = "listen" })
+      call("n0", "put", "k", 0)
+      call("n0", "increment", "sum", 1000)
+      for _, id in ipairs(nodes.ids) do
+        nodes.world:low_memory(id, 40)
+      end
+      for step = 1, 150 do
+        local arguments = ({ { "put", "k", step }, { "increment", "sum" },
+          { "add", "set", step % 3 }, { "discard", "set", step % 3 } })[step % 4 + 1]
+        nodes:tell(nodes.ids[step % 3 + 1], { type = "call", method = table.remove(arguments, 1),
+          arguments = arguments })
+        nodes:run(0.03)
+      end
+      for _, id in ipairs(nodes.ids) do
+        nodes.world:low_memory(id, 0)
+      end
+      call("n2", "put", "last", 1)
+      nodes:run(10)
+      local value, events = look("n0").value, look("n1").events
+      assert_everywhere(value)
+      assert.is_true(value.k ~= nil and value.sum >= 1000 and value.last == 1, "seed " .. seed)
+      assert.matches("last=1", table.concat(events, " "))
+    end
+  end)
+
   it("sends nothing that is not on disk", function()
     start({ sync_time = 1500 }, true)
     nodes:run(10)
