@@ -179,6 +179,17 @@ static int is_chosen_to_fail(struct arena *a)
   return is_retry || a->refuses_retry;
 }
 
+/* Counts a request for more memory. After a failure, Lua collects its garbage and asks again. */
+static void count_request(struct arena *a, size_t bytes, int is_met)
+{
+  const int is_retry = bytes == a->retry_bytes;
+  a->retry_bytes = is_met || is_retry ? 0 : bytes;
+  if (is_met && is_retry)
+    a->unmet--;
+  else if (!is_met && !is_retry)
+    a->unmet++;
+}
+
 /* The general case of arena_allocate. */
 __attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
@@ -187,6 +198,7 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
                     (a->fail_one_in != 0 && is_chosen_to_fail(a)))) {
     a->was_refused = 1;
     a->failures++;
+    count_request(a, to, 0);
     return NULL;
   }
   if (a->space->base == NULL && to == 0) {
@@ -207,6 +219,8 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
     a->was_refused = 0;
     a->failures++;
   }
+  if (to > from)
+    count_request(a, to, moved != NULL);
   return moved;
 }
 
@@ -218,7 +232,7 @@ void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_byte
     if (new_bytes == 0)
       return NULL;
     if (new_bytes > a->small_bytes || a->used_bytes + new_bytes > a->quick_bytes ||
-        *list_of(a, new_bytes) == NULL)
+        a->retry_bytes != 0 || *list_of(a, new_bytes) == NULL)
       return resize(a, NULL, 0, new_bytes);
     a->used_bytes += new_bytes;
     return pop(list_of(a, new_bytes));

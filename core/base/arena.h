@@ -23,6 +23,7 @@ struct arena {
   size_t used_bytes;
   size_t most_bytes; /* a request that would go beyond this is refused */
   uint64_t failures; /* requests that got no memory */
+  uint64_t unmet;    /* the same, but once for a request and its retry, and not if that succeeds */
   int was_refused;   /* the last failure was at this limit; 0: the system had no memory */
 
   /* private */
@@ -32,6 +33,7 @@ struct arena {
   uint32_t fail_one_in;
   uint64_t dice;
   int refuses_retry;
+  size_t retry_bytes; /* of the last request for more, if it has failed and was no retry; else 0 */
   size_t small_bytes; /* the largest block in these lists */
   struct arena_block *free[ARENA_SMALL_BYTES / ARENA_STEP_BYTES + 1]; /* small blocks, by size */
   struct arena_block *slabs;                                          /* a list, newest first */

@@ -63,7 +63,7 @@ static int load_file(lua_State *L)
 /* shortages(): how often the node has lacked memory, a coroutine or a timer. */
 static int shortages(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)state_data(L)->memory.failures +
+  lua_pushinteger(L, (lua_Integer)state_data(L)->memory.unmet +
                        (lua_Integer)node_of(L)->limits_reached);
   return 1;
 }

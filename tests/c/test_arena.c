@@ -209,3 +209,20 @@ TEST(ignores_the_old_size_of_a_new_block)
   assert_int_equal(a.used_bytes, 0);
   arena_free(&a);
 }
+
+TEST(a_request_whose_retry_succeeds_is_not_unmet)
+{
+  struct arena a;
+  arena_init(&a, 1000, NULL);
+  void *garbage = arena_allocate(&a, NULL, 0, 990);
+  assert_null(arena_allocate(&a, NULL, 0, 32));
+  assert_null(arena_allocate(&a, NULL, 0, 32));
+  assert_int_equal(a.unmet, 1);
+  assert_null(arena_allocate(&a, NULL, 0, 32));
+  assert_null(arena_allocate(&a, garbage, 990, 0));
+  void *block = arena_allocate(&a, NULL, 0, 32);
+  assert_non_null(block);
+  assert_int_equal(a.unmet, 1);
+  assert_null(arena_allocate(&a, block, 32, 0));
+  arena_free(&a);
+}
