@@ -107,9 +107,9 @@ plant("r23 a deposed leader appends", RAFT,
     "if not replication:is_current() then return self:fill() end" })
 
 plant("r24 skips a change when short of memory", DURABLE,
-  { MACHINE, "call(dispatch.report_error, self.server.options.apply, operation)",
+  { MACHINE, "xpcall(self.server.options.apply, dispatch.report_error, operation)",
     "pcall(self.server.options.apply, operation)" },
-  { MACHINE, "if dispatch.shortages() > shortages then error(err, 0) end", "" })
+  { MACHINE, "shortage.check(shortages, not errors.is(err) and err)", "" })
 
 plant("r25 counts a new disk for a late answer", DURABLE,
   { PEER, "then note_new_disk(self)", "then" },

@@ -6,9 +6,10 @@
 -- to order, since `save` may list the keys of a table as `pairs` gives them. But the tables that
 -- `save` only passes on are compared exactly. Soon states are compared only at some entries.
 
-local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
+local hashes = require "hearsay.raft.hashes"
 local node = require "hearsay"
+local shortage = require "hearsay.raft.shortage"
 local text_parts = require "hearsay.text_parts"
 
 local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on average
@@ -25,6 +26,9 @@ local SOURCES = {
 
 ---@class raft.Agreement
 ---@field state raft.State
+---@field apply function
+---@field began number when `apply` was last called
+---@field earlier string[]? the state at the last reload
 ---@field entries integer with changes, that were applied in this run
 ---@field period number entries between two comparisons of the state, a power of two
 ---@field note table what a finding tells besides the difference
@@ -36,10 +40,39 @@ Agreement.__index = Agreement
 
 local agreement = {}
 
+local now = node.now
+
 ---@param text string
 ---@return string
 local function cut(text)
   return #text > SHOWN and text_parts.at(text, 0, SHOWN) .. ".." or text
+end
+
+---@param info debuginfo
+---@param line integer
+---@return string
+local function place_of(info, line)
+  local file = info.short_src
+  return ("%s:%d"):format(utf8.len(file) and file or file:gsub("[\x80-\xff]", "?"), line)
+end
+
+-- Reports a script error at the first line of a function.
+---@param fn function
+---@param text string
+local function blame(fn, text)
+  local info = debug.getinfo(fn, "S")
+  local message = ("%s: raft: %s"):format(place_of(info, info.linedefined), text)
+  xpcall(error, dispatch.report_error, message, 0)
+end
+
+---@param lines string[]
+---@return integer
+local function hash_of(lines)
+  local sum = 0
+  for _, line in ipairs(lines) do
+    sum = sum + shortage.call(hashes.saved, line)
+  end
+  return sum
 end
 
 -- Notes an input of the script. One of `apply` is a likelier cause than one of `save`, and `load`
@@ -55,18 +88,17 @@ local function note_input(self, input, place)
 end
 
 ---@param state raft.State
+---@param apply function
 ---@return raft.Agreement
-function agreement.new(state)
-  local self = setmetatable({ state = state, entries = 0, period = 1, note = {}, caller = "save",
-    spies = {}, originals = {} }, Agreement)
+function agreement.new(state, apply)
+  local self = setmetatable({ state = state, apply = apply, began = 0, entries = 0, period = 1,
+    note = {}, caller = "save", spies = {}, originals = {} }, Agreement)
   for i, source in ipairs(SOURCES) do
     local original = source[1][source[2]]
     self.originals[i], self.spies[i] = original, function(...)
       local caller = debug.getinfo(2, "Sl")
       if caller and caller.currentline > 0 and not caller.source:find("hearsay/raft/") then
-        local file = caller.short_src
-        file = utf8.len(file) and file or file:gsub("[\x80-\xff]", "?")
-        note_input(self, source[3], ("%s:%d"):format(file, caller.currentline))
+        note_input(self, source[3], place_of(caller, caller.currentline))
       elseif debug.getinfo(1, "t").istailcall then -- Lua keeps no line of `return node.now()`
         note_input(self, source[3], "a `return`")
       end
@@ -110,31 +142,43 @@ local function try(self, caller, method, ...)
   self.caller = caller
   local ok, result, more = xpcall(method, dispatch.report_error, self.state, ...)
   self.caller = "save"
-  if not ok and dispatch.shortages() > shortages then
-    return nil, result
+  if dispatch.shortages() > shortages then
+    return nil, ok and "not enough memory" or result
   end
   return ok, result, more
 end
 
--- Replaces the state by its own saved form. If that loses something, this replica then differs from
--- the first one, which never does so.
+-- Replaces the state by a saved one. Returns false if that has raised, or given another state.
 ---@param self raft.Agreement
 ---@param lines string[]
----@param sum integer their digest
-local function reload(self, lines, sum)
+---@return boolean
+local function load_and_check(self, lines)
   local ok, why = try(self, "load", self.state.restore, lines)
   self.note.has_loaded = true
   if ok == nil then
     error(why, 0)
   elseif not ok then
     self.period = math.huge
-    return
+    return false
   end
   local has_saved, again = try(self, "save", self.state.copy, 2 * MAX_STATE)
-  if has_saved and again and digest.words(table.concat(again)) ~= sum then
-    node.always(false, "raft: `load` gives back the state that `save` has returned",
-      cut(lines[1] or "nil"):gsub("\n", ""), "became", (cut(again[1] or "nil"):gsub("\n", "")))
+  if has_saved and again and hash_of(again) ~= hash_of(lines) then
+    local saved, loaded = cut(lines[1] or "nil"):gsub("\n", ""), cut(again[1] or "nil")
+    blame(self.state.load, ("`load` must replace the state by what `save` has returned, but %s "
+      .. "became %s"):format(saved, (loaded:gsub("\n", ""))))
+    return false
   end
+  return true
+end
+
+-- Replaces the state by an earlier one, which shows a `load` that merges or does nothing, and then
+-- by its own saved form. If that loses something, this replica then differs from the first one,
+-- which never does so.
+---@param self raft.Agreement
+---@param lines string[]
+local function reload(self, lines)
+  local is_right = not self.earlier or load_and_check(self, self.earlier)
+  self.earlier = load_and_check(self, lines) and is_right and lines or nil
 end
 
 --- States what the state is after an entry with changes, if that is due. No snapshot may be reading
@@ -154,7 +198,7 @@ function Agreement:compare_state(index)
     return
   end
   local text = table.concat(lines)
-  local sum = digest.words(text)
+  local sum = hash_of(lines)
   self.note.what, self.note.text = "state", cut(text:sub(1, -2))
   dispatch.replica("the state after entry " .. index, sum, self.note)
   local has_saved, places, exact = try(self, "save", self.state.exact_digest, lines)
@@ -167,8 +211,19 @@ function Agreement:compare_state(index)
     self.period = 2 * self.period
   end
   if is_reload_due then
-    reload(self, lines, sum)
+    reload(self, lines)
   end
+end
+
+--- States the hash of the state that real nodes compare, so that no node stops without a finding.
+---@param index integer
+---@param hash integer
+---@param has_changes boolean whether the entry has
+function Agreement:summed(index, hash, has_changes)
+  local note = self.note
+  note.entry, note.operation = index, has_changes and note.operation or "none"
+  note.what, note.text = "state's checksum", ("%x"):format(hash)
+  dispatch.replica("the checksum after entry " .. index, hash, note)
 end
 
 --- Notes that a snapshot has replaced the state.
@@ -178,7 +233,7 @@ end
 
 --- Notes that `apply` is called next.
 function Agreement:applying()
-  self.caller = "apply"
+  self.caller, self.began = "apply", now()
 end
 
 --- States what a change has done.
@@ -190,6 +245,9 @@ end
 function Agreement:applied(index, n, operation, hash, result)
   local note = self.note
   self.caller = "save"
+  if now() > self.began then
+    blame(self.apply, "`apply` must not wait, since requests would see a half applied change")
+  end
   note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
   dispatch.replica(("result %d of entry %d"):format(n, index), hash, note)
 end

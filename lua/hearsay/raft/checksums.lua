@@ -1,13 +1,17 @@
 -- Checksums of what a server has applied. The leader sends those of a range of entries with its
 -- appends. There are two:
 --
---     changes  each operation, what it has scheduled or set in a hearsay.raft.map, and the whole
---              state at each entry that asks for that
+--     changes  each operation and what it has scheduled; after each entry, the state if it is a
+--              hearsay.raft.map; and any state at an entry that asks for that
 --     results  what `apply` has returned
 --
--- A follower with other changes stops: it serves, applies and stores nothing more. If so many
--- differ that the leader is in the minority, the leader stops too, and never stands again. A server
--- goes on once a majority turns out to have its checksum.
+-- A follower with other changes is in doubt: it serves, applies and stores nothing. So is a leader
+-- from which so many differ that it is in the minority. The leader's count ends the doubt
+-- (hearsay.raft.tally):
+--
+--     a majority agrees with the server   it goes on
+--     a majority agrees on another sum    it is outvoted, and stays stopped, also after a restart
+--     no majority agrees on any sum       all warn and go on, since none of them is the right one
 --
 -- Other results may be harmless, as when they name the node. So they only cause a warning, and the
 -- leader appends an entry that compares the states (hearsay.raft.state_checks).
@@ -18,6 +22,8 @@ local node = require "hearsay"
 
 local KEPT = 8192 -- entries
 local MASK = (1 << 32) - 1
+local RULE = "only `apply` may change the state, and it must depend only on the operation and "
+  .. "the state"
 
 ---@alias raft.Range [integer, integer, integer, integer] first, last, and the checksums of the
 --- changes and of the results of the entries after `first` up to `last`
@@ -30,17 +36,19 @@ local MASK = (1 << 32) - 1
 ---@field last integer
 ---@field agreed integer up to this index, the last comparison has found no difference
 ---@field doubt false|[integer, integer] the range in which this server differs
----@field is_outvoted boolean whether a majority differs from it there
+---@field log table see hearsay.raft.log; it keeps whether this server is outvoted
+---@field is_split boolean whether no majority has agreed. Then a difference causes no doubt
 ---@field has_warned boolean of other results
 local Checksums = {}
 Checksums.__index = Checksums
 
 local checksums = {}
 
+---@param log table
 ---@return raft.Checksums
-function checksums.new()
+function checksums.new(log)
   return setmetatable({ sums = { [0] = 0 }, open = 0, first = 0, last = 0, agreed = 0,
-    doubt = false, is_outvoted = false, has_warned = false }, Checksums)
+    doubt = log.outvoted or false, log = log, is_split = false, has_warned = false }, Checksums)
 end
 
 ---@param self raft.Checksums
@@ -57,11 +65,11 @@ function Checksums:restart(index)
   self.first, self.last, self.open = index, index, 0
 end
 
---- Adds a change to the next entry.
+--- Adds a change to the next entry, in any order.
 ---@param changes integer a hash
 ---@param results integer a hash
 function Checksums:add(changes, results)
-  self.open = 3 * self.open + ((changes ~ changes >> 32) & MASK | results << 32)
+  self.open = self.open + ((changes ~ changes >> 32) & MASK | results << 32)
 end
 
 --- Notes that this entry has no more changes.
@@ -90,14 +98,15 @@ end
 ---@param range raft.Range
 function Checksums:suspect(range)
   local first = self.agreed < range[2] and math.max(range[1], self.agreed) or range[1]
-  self.doubt = self.doubt or { first, range[2] }
+  self.doubt = self.doubt or not self.is_split and { first, range[2] }
 end
 
 --- Notes that a leader, or a leader's majority, agrees in a range.
 ---@param range raft.Range
 function Checksums:confirm(range)
-  if self.doubt and range[1] <= self.doubt[1] and range[2] >= self.doubt[2] then
-    self.doubt, self.is_outvoted = false, false
+  local doubt = self.doubt
+  if doubt and range[1] <= doubt[1] and range[2] >= doubt[2] and not self.log.outvoted then
+    self.doubt = false
   end
   self.agreed = math.max(self.agreed, range[2])
 end
@@ -109,37 +118,62 @@ local function entries_of(range)
     or ("entries %d to %d"):format(range[1] + 1, range[2])
 end
 
+--- Notes that a majority has another state. The caller syncs the log.
+function Checksums:outvote()
+  if self.doubt and not self.log.outvoted then
+    self.log:set_outvoted(self.doubt)
+  end
+end
+
+--- Notes that no majority has the same state.
+function Checksums:split()
+  if self.doubt and not self.log.outvoted then
+    node.log("raft: no majority of the nodes has the same state after %s, so their answers may "
+      .. "differ. This node goes on, and no longer stops for a difference; %s",
+      entries_of(self.doubt), RULE)
+    self.doubt, self.is_split = false, true
+  end
+end
+
+--- Warns once of other results.
+---@param range raft.Range
+---@param other string the server that has them
+function Checksums:warn(range, other)
+  if not self.has_warned then
+    self.has_warned = true
+    node.log("raft: `apply` has other results here than at %s, within %s. Either node may be the "
+      .. "cause. Both go on unless their states differ too", other, entries_of(range))
+  end
+end
+
 --- Compares a leader's checksums with those here.
 ---@param range raft.Range
 ---@return boolean? is_same nil if this server has not applied all of the range
 ---@return true? has_other_results
+---@return integer? changes the checksum here, if it differs
 function Checksums:compare(range)
-  if range[1] < self.first or range[2] > self.last or range[1] >= range[2] then
+  if range[1] < self.first or range[2] > self.last or range[1] >= range[2]
+    or self.log.outvoted then
     return nil
   end
   local both = sum_at(self, range[2]) - sum_at(self, range[1])
   if both & MASK ~= range[3] then
     self:suspect(range)
-    return false
+    return false, nil, both & MASK
   end
   self:confirm(range)
-  if both >> 32 == range[4] then
-    return true
-  elseif not self.has_warned then
-    self.has_warned = true
-    node.log("raft: `apply` has other results here than at the leader, within %s. The node goes on "
-      .. "unless its state differs too", entries_of(range))
-  end
-  return true, true
+  return true, both >> 32 ~= range[4] or nil
 end
 
 --- Why this server does not serve, if it differs.
 ---@return string?
 function Checksums:trouble()
-  local doubt = self.doubt
-  return doubt and ("differs from %s in its state after %s; only `apply` may change the state, and "
-    .. "it must depend only on the operation and the state"):format(
-    self.is_outvoted and "its followers" or "its leader", entries_of(doubt)) or nil
+  if self.log.outvoted then
+    return ("differs from its group's majority in its state after %s; %s. Fix the script, delete "
+      .. "raft.log of this node only, and restart it"):format(entries_of(self.log.outvoted), RULE)
+  end
+  return self.doubt and ("waits until a majority has compared its states after %s, since two nodes "
+    .. "disagree. Keep its raft.log"):format(entries_of(self.doubt)) or nil
 end
 
 return checksums

@@ -118,9 +118,17 @@ function Follower:on_append(id, body)
   end
   self.committed = math.max(self.committed, body.commit)
   server:commit_to(math.min(self.committed, self.match or 0))
-  local is_same, has_other_results
+  local is_same, has_other_results, changes
   if body.checksum then
-    is_same, has_other_results = checksums:compare(body.checksum)
+    is_same, has_other_results, changes = checksums:compare(body.checksum)
+  end
+  if has_other_results then
+    checksums:warn(body.checksum, id)
+  end
+  if body.verdict == "split" then
+    checksums:split()
+  elseif body.verdict == "outvoted" and is_same == false then
+    checksums:outvote()
   end
   if body.reads then
     server.requests:confirm(body.reads, body.commit)
@@ -129,7 +137,7 @@ function Follower:on_append(id, body)
     return
   end
   local reply = { type = "raft_appended", is_joining = not server.log.promise or nil,
-    is_same = is_same, has_other_results = has_other_results,
+    is_same = is_same, has_other_results = has_other_results, changes = changes,
     is_stopped = checksums.doubt and true or nil }
   if body.checksum and not is_same or checksums.doubt then
     reply.checked = { checksums.first, checksums.last }

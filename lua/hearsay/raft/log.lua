@@ -23,6 +23,9 @@
 --                                       replaces the entries up to `index` (section 7). Its text
 --                                       is in the same file: see hearsay.raft.snapshots
 --
+-- Another key, which earlier releases ignore, has the entries in which a majority has another
+-- state: see hearsay.raft.checksums.
+--
 -- Version 2 has the text in the record. Version 1 has no version record either, but one called
 -- "start". hearsay.compat.raft_state reads it.
 --
@@ -40,6 +43,7 @@ local snapshots = require "hearsay.raft.snapshots"
 local text_parts = require "hearsay.text_parts"
 
 local FILE, KEY, VERSION = "raft.log", "raft", 3
+local OUTVOTED = "outvoted"
 local READ_BYTES = 1 << 20 -- of the records that are decoded at once
 -- Of dropped records, for which no new file is written. Only a snapshot drops records, so the file
 -- grows by a further megabyte of entries and by the next snapshot before this is checked again.
@@ -173,6 +177,8 @@ function log.open(is_durable)
     local journal = open_journal()
     read_records(self, journal)
     self.journal = journal
+    local mark = journal:entries(OUTVOTED, 0, 1)[1]
+    self.outvoted = mark and mark[2]
   end
   self.snapshots = snapshots.new(self.journal or journals.new())
   self:record("version", VERSION)
@@ -234,6 +240,15 @@ end
 --- @tparam table|false promise see hearsay.raft.rejoin
 function Log:set_promise(promise)
   self:record("promise", promise)
+end
+
+--- Notes for good that a majority has another state.
+-- @tparam table range of entries
+function Log:set_outvoted(range)
+  if self.journal then
+    need(self, self.journal:append(OUTVOTED, range))
+  end
+  self.outvoted = range
 end
 
 --- The index of the last entry.

@@ -20,10 +20,12 @@ local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local facts = require "hearsay.raft.facts"
+local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local schedule = require "hearsay.raft.schedule"
 local sessions = require "hearsay.raft.sessions"
+local shortage = require "hearsay.raft.shortage"
 local snapshot_text = require "hearsay.raft.snapshot_text"
 local state = require "hearsay.raft.state"
 
@@ -49,8 +51,9 @@ function machine.new(server)
   return setmetatable({
     server = server,
     state = own,
-    agreement = node.is_checked and require("hearsay.raft.agreement").new(own),
-    checksums = checksums.new(),
+    agreement = node.is_checked
+      and require("hearsay.raft.agreement").new(own, server.options.apply),
+    checksums = checksums.new(server.log),
     sessions = sessions.new(),
     schedule = schedule.new(),
     time_us = 0, -- of the entry that is being applied, or else of the last
@@ -124,8 +127,8 @@ end
 local function call(handler, fn, ...)
   local shortages = dispatch.shortages()
   local ok, result, err = xpcall(fn, handler, ...)
-  if not ok and not errors.is(result) and dispatch.shortages() > shortages then
-    error(result, 0)
+  if not ok then
+    shortage.check(shortages, result)
   end
   return ok, result, err
 end
@@ -135,15 +138,13 @@ end
 function Machine:run(operation)
   local shortages = dispatch.shortages()
   self.is_in_apply = true
-  local ok, result, err = call(dispatch.report_error, self.server.options.apply, operation)
+  local ok, result, err = xpcall(self.server.options.apply, dispatch.report_error, operation)
   self.is_in_apply = false
   if not ok then
     result, err = nil, result
   end
+  shortage.check(shortages, not errors.is(err) and err)
   if err ~= nil and not errors.is(err) then
-    if dispatch.shortages() > shortages then
-      error(err, 0)
-    end
     node.log("raft: a change could not be applied: %s", tostring(err))
     err = errors.new("crash", "the change could not be applied")
   end
@@ -164,9 +165,10 @@ end
 local function digest_of(result, err)
   local shortages = dispatch.shortages()
   local hash, text = digest.value(err and ("error %s"):format(err.code) or result, MAX_RESULT)
-  if not hash and dispatch.shortages() > shortages then
-    error(text, 0)
+  if hash and (type(result) == "table" or type(result) == "userdata") and not err then
+    hash = hashes.exact(text) -- it may have a json.raw here, and that value decoded elsewhere
   end
+  shortage.check(shortages, "not enough memory")
   return hash or 0, err and text:sub(2, -2) or text
 end
 
@@ -177,14 +179,14 @@ function Machine:change(index, n, operation)
     self.first_state = not self.draft and self:copy_state(tostring)
   end
   local operation_hash, operation_text = assert(digest.value(operation))
-  local set, scheduled = self.state:checksum(), self.schedule.checksum
+  local scheduled = self.schedule.checksum
   if agreement then
     agreement:applying()
   end
   local result, err = self:run(copy(operation))
-  set, scheduled = self.state:checksum() - set, self.schedule.checksum - scheduled
+  scheduled = self.schedule.checksum - scheduled
   local hash, text = digest_of(result, err)
-  self.checksums:add(operation_hash + set + scheduled, hash)
+  self.checksums:add(operation_hash + scheduled, hash)
   if agreement then
     text = scheduled ~= 0 and ("%s (and %s)"):format(text, self.schedule:describe_last()) or text
     agreement:applied(index, n, operation_text, hash + scheduled, text)
@@ -232,11 +234,14 @@ function Machine:apply(index)
   if is_new then
     count = count + 1
     self.server.requests:applied(command, self:change(index, count, command[4]))
-  elseif is_check then
-    self.checksums:add(self:check_state(), 0)
   end
+  local state_hash = is_check and self:check_state() or self.state:checksum()
+  self.checksums:add(state_hash, 0)
   if self.agreement and count > 0 and not self.draft then
     self.agreement:compare_state(index)
+  end
+  if self.agreement and (is_check or self.state.is_map) then
+    self.agreement:summed(index, state_hash, count > 0)
   end
   return count
 end

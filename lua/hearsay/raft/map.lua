@@ -14,22 +14,22 @@
 -- @module hearsay.raft.map
 
 local digest = require "hearsay.digest"
+local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 
 local PART_BYTES = 128 << 10
 local REMOVED = {}
-local IS_PLAIN = { string = true, number = true, boolean = true }
 -- Lua resizes a table, and marks it for the collector, in one step. So a large map has many tables.
 local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
 
-local hash, words = digest.bytes, digest.words
+local hash = digest.bytes
 
 ---@class hearsay.raft.map.Map
 ---@field shards table<string, any>[] one, or SHARDS. One that a snapshot must yet read is frozen
 ---@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
 ---@field mask integer of the bits of a hash that choose the shard
 ---@field room integer new keys until the only shard is split
----@field checksum integer of all that was set, for hearsay.raft.checksums. Tables count as alike
+---@field checksum integer of its present keys and values, for hearsay.raft.checksums
 local Map = {}
 Map.__index = Map
 
@@ -68,6 +68,14 @@ local function split(self)
   self.shards, self.mask = shards, SHARDS - 1
 end
 
+-- What a key adds to the checksum.
+---@param key_hash integer
+---@param value any
+---@return integer
+local function share(key_hash, value)
+  return value == nil and 0 or hashes.pair(key_hash, hashes.stored(value))
+end
+
 --- Sets the value of a key.
 ---@param key string
 ---@param value any any JSON value; nil removes the key
@@ -80,10 +88,10 @@ function Map:set(key, value)
       split(self)
     end
   end
-  local key_hash, kind = hash(key), type(value)
+  local key_hash = hash(key)
   local place = (key_hash & self.mask) + 1
   local changes = self.changes[place]
-  self.checksum = self.checksum + (key_hash ~ words(IS_PLAIN[kind] and tostring(value) or kind))
+  self.checksum = self.checksum - share(key_hash, self:get(key)) + share(key_hash, value)
   if changes == nil then
     self.shards[place][key] = value
     return
@@ -141,7 +149,7 @@ end
 
 --- Removes all keys.
 function Map:clear()
-  self.shards, self.changes, self.mask, self.room = { {} }, {}, 0, SPLIT_AT
+  self.shards, self.changes, self.mask, self.room, self.checksum = { {} }, {}, 0, SPLIT_AT, 0
 end
 
 --- Sets all keys of a part.

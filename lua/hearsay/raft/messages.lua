@@ -28,11 +28,12 @@ local fields = {
   --   round_ms  see hearsay.raft.timing
   --   stored    the last entry that the follower has confirmed
   --   checksum  see hearsay.raft.checksums
+  --   verdict   see hearsay.raft.tally
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
     echo = "number?", round_ms = "natural?", stored = "natural?", checksum = "array?",
-    prev_time_us = "natural?",
+    prev_time_us = "natural?", verdict = "string?",
   },
   -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
   -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the

@@ -14,6 +14,7 @@ local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
+local tally = require "hearsay.raft.tally"
 local text_parts = require "hearsay.text_parts"
 
 ---@class raft.Peer
@@ -34,7 +35,8 @@ local text_parts = require "hearsay.text_parts"
 ---@field checked [integer, integer] the range of entries for which it has checksums
 ---@field compared_at number when a round last brought it a checksum. One a heartbeat is enough
 ---@field is_stopped boolean whether it takes no entries, since it differed from a leader
----@field differs boolean whether it differs from this leader's
+---@field dissent raft.Dissent|false its last comparison, if that has found a difference
+---@field differs_at integer the end of the first range of those comparisons
 ---@field agreed integer the end of the last range in which it does not
 ---@field answered integer the highest round that it has answered, and that counts
 ---@field counted_at number when it was last heard, and counted
@@ -51,7 +53,8 @@ function peer.new(replication, id)
     id = id, replication = replication, server = replication.server, flow = flow.new(),
     since = -math.huge, sent_at = -math.huge, heard_at = node.now(), stored = 0,
     is_joining = false, joining_at = -math.huge, match = 0, answered = 0, counted_at = node.now(),
-    checked = { 0, 0 }, compared_at = -math.huge, is_stopped = false, differs = false, agreed = 0,
+    checked = { 0, 0 }, compared_at = -math.huge, is_stopped = false, dissent = false, agreed = 0,
+    differs_at = 0,
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
@@ -114,10 +117,12 @@ end
 local function note_checksum(self, body, reply)
   self.checked, self.is_stopped = reply.checked or self.checked, reply.is_stopped == true
   if body.checksum and reply.is_same ~= nil then
-    self.differs = not reply.is_same
+    self.differs_at = self.dissent and self.differs_at or body.checksum[2]
+    self.dissent = not reply.is_same and { range = body.checksum, changes = reply.changes or 0 }
     self.agreed = reply.is_same and math.max(self.agreed, body.checksum[2]) or 0
-    self.replication:weigh(body.checksum)
+    tally.count(self.replication, body.checksum)
     if reply.has_other_results then
+      self.server.machine.checksums:warn(body.checksum, self.id)
       self.replication.state_checks:want(body.checksum)
     end
   end
@@ -128,8 +133,9 @@ end
 ---@param last integer
 ---@return raft.Range?
 function Peer:checksum(last)
-  return self.server.machine.checksums:range(self.checked[1],
-    self.is_stopped and self.checked[2] or last)
+  return self.dissent and tally.disputed(self.replication)
+    or self.server.machine.checksums:range(self.checked[1],
+      self.is_stopped and self.checked[2] or last)
 end
 
 -- Sends an append, and takes the answer.
@@ -198,6 +204,7 @@ local function send(self, room)
   if node.now() - self.compared_at >= timing.heartbeat or self.is_stopped
     or server.machine.checksums.doubt then
     body.checksum, self.compared_at = self:checksum(snapshot and 0 or last), node.now()
+    body.verdict = self.is_stopped and tally.verdict(self) or nil
   end
   body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
   self.sent_at = node.now()

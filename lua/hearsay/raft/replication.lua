@@ -222,21 +222,6 @@ function Replication:confirmed()
   return self:reached("answered", self.round)
 end
 
---- Counts the followers that have compared their checksums, after one has done so for a range.
-function Replication:weigh(range)
-  local checksums, same, others = self.server.machine.checksums, 1, 0
-  for _, follower in ipairs(self.peers) do
-    same = same + (follower.agreed >= range[2] and 1 or 0)
-    others = others + (follower.differs and 1 or 0)
-  end
-  if others > #node.ids - self.server.quorum then
-    checksums:suspect(range)
-    checksums.is_outvoted = true
-  elseif same >= self.server.quorum then
-    checksums:confirm(range)
-  end
-end
-
 -- Tells a follower the commit index, and which of its reads may be answered with it.
 function Replication:tell(follower, reads)
   local server, count = self.server, math.max(1, flow.limit() // READ_BYTES)

@@ -2,6 +2,7 @@
 -- all servers apply each at the same entry: the first one whose time has reached its own.
 
 local digest = require "hearsay.digest"
+local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 
 local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4
@@ -14,7 +15,7 @@ local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4
 ---@field heap raft.Scheduled[] a binary heap; the first is due first
 ---@field places table<string, integer> in the heap, by name
 ---@field serial integer the highest so far
----@field checksum integer of all calls of `set` and `cancel`, for hearsay.raft.checksums
+---@field checksum integer changes by what `set` and `cancel` add and remove
 ---@field last_name string that of the last such call
 local Schedule = {}
 Schedule.__index = Schedule
@@ -80,14 +81,22 @@ local function remove(self, place)
   end
 end
 
+-- What an item adds to the checksum.
+---@param item raft.Scheduled?
+---@return integer
+local function share(item)
+  return item and hashes.pair(digest.bytes(item[1]), digest.json(item[4]) + item[2]) or 0
+end
+
 --- Schedules an operation, in place of any other with that name.
 ---@param name string
 ---@param due_us integer
 ---@param text string the operation as JSON
 function Schedule:set(name, due_us, text)
   self.serial = self.serial + 1
-  put(self, { name, due_us, self.serial, text }, self.places[name] or #self.heap + 1)
-  self.checksum = self.checksum + (digest.bytes(name) ~ digest.json(text) + due_us)
+  local item, place = { name, due_us, self.serial, text }, self.places[name] or #self.heap + 1
+  self.checksum = self.checksum - share(self.heap[place]) + share(item)
+  put(self, item, place)
   self.last_name = name
 end
 
@@ -96,8 +105,8 @@ end
 function Schedule:cancel(name)
   local place = self.places[name]
   if place then
+    self.checksum, self.last_name = self.checksum - share(self.heap[place]), name
     remove(self, place)
-    self.checksum, self.last_name = self.checksum + digest.bytes(name), name
   end
   return place ~= nil
 end

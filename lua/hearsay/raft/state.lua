@@ -1,15 +1,18 @@
 -- The script's state, as lines of JSON. The options `save` and `load` are a state of one part.
 
 local digest = require "hearsay.digest"
+local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 local long_json = require "hearsay.raft.long_json"
 local map = require "hearsay.raft.map"
+local shortage = require "hearsay.raft.shortage"
 
 local ONE_PART = 64 << 10 -- bytes; a map of this size has one part, whatever the order of its keys
 local MAX_DEPTH = 3 -- of the tables that `save` makes around those of the state
 
 ---@class raft.State
 ---@field own table has `parts`, `clear` and `add`
+---@field load function the one of the script that takes a part
 ---@field is_whole boolean whether it stands for `save` and `load`
 ---@field is_map boolean whether it is a hearsay.raft.map
 local State = {}
@@ -28,7 +31,7 @@ function state.new(options)
     clear = function() end,
     add = function(_, saved) options.load(saved) end,
   }
-  return setmetatable({ own = own, is_whole = not options.state,
+  return setmetatable({ own = own, load = options.load or own.add, is_whole = not options.state,
     is_map = getmetatable(own) == getmetatable(map.new()) }, State)
 end
 
@@ -36,9 +39,9 @@ end
 --- since `save` returns the state and not a copy.
 ---@return fun(): string?
 function State:lines()
-  local next_part = self.own:parts()
+  local next_part = shortage.call(self.own.parts, self.own)
   return function()
-    local part = next_part()
+    local part = shortage.call(next_part)
     if part ~= nil then
       return long_json(part)
     end
@@ -65,7 +68,7 @@ end
 function State:digest()
   local sum = 0
   for line in self:lines() do
-    sum = sum + digest.words(line)
+    sum = sum + shortage.call(hashes.saved, line)
   end
   return sum
 end
@@ -82,7 +85,7 @@ local function shared_tables(a, b, path, depth)
   if type(a) ~= "table" or type(b) ~= "table" or depth > MAX_DEPTH then
     return 0, 0
   elseif rawequal(a, b) then
-    return digest.bytes(path), digest.json(path .. long_json(a))
+    return digest.bytes(path), hashes.pair(digest.bytes(path), hashes.exact(long_json(a)) or 0)
   end
   local places, contents = 0, 0
   for key, value in next, a do
@@ -101,14 +104,14 @@ end
 ---@return integer? hash
 function State:exact_digest(lines)
   if self.is_map and lines[1] and not lines[2] and #lines[1] < ONE_PART then
-    return 0, digest.json(lines[1])
+    return 0, hashes.exact(lines[1]) or 0
   elseif self.is_whole then
     local places, hash = shared_tables(self.own:parts()(), self.own:parts()(), "state", 0)
     return places ~= 0 and places or nil, hash
   end
 end
 
---- A number that changes with each value that is set in a hearsay.raft.map; else 0.
+--- A hash of the state if it is a hearsay.raft.map; else 0.
 ---@return integer
 function State:checksum()
   return self.is_map and self.own.checksum or 0
@@ -117,9 +120,9 @@ end
 --- Begins to replace the state.
 ---@param has_parts boolean
 function State:clear(has_parts)
-  self.own:clear()
+  shortage.call(self.own.clear, self.own)
   if self.is_whole and not has_parts then
-    self.own:add(nil) -- `save` has returned nil, which is no part
+    shortage.call(self.own.add, self.own, nil) -- `save` has returned nil, which is no part
   end
 end
 
@@ -127,7 +130,7 @@ end
 function State:add(line)
   local part, why = json.decode(line)
   assert(part ~= nil, why)
-  self.own:add(part)
+  shortage.call(self.own.add, self.own, part)
 end
 
 --- Replaces the state by a copy.

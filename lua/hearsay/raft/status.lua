@@ -70,7 +70,8 @@ end
 local function report(self, id, condition, lag)
   if condition ~= (self.conditions[id] or "has caught up") then
     self.conditions[id] = condition
-    node.log("raft: %s %s%s", id, condition, lag > 0 and (", %d entries behind"):format(lag) or "")
+    node.log("raft: %s %s%s", id == self.server.id and "this node" or id, condition,
+      lag > 0 and (", %d entries behind"):format(lag) or "")
   end
 end
 
@@ -80,7 +81,7 @@ local function look_at_peer(self, peer)
   local lag = math.max(0, self.server.commit - peer.stored)
   node.measure("raft lag of " .. peer.id, lag)
   if peer.is_stopped then
-    report(self, peer.id, "has another state, and has stopped", lag)
+    report(self, peer.id, "has stopped, since states differ", lag)
   elseif peer:is_silent() then
     report(self, peer.id, "does not answer", lag)
   elseif peer.snapshot then

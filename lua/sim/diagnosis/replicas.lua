@@ -6,7 +6,7 @@ local json = require "hearsay.json"
 ---@class sim.ReplicaNote
 ---@field entry integer
 ---@field operation string
----@field what "result"|"state"
+---@field what "result"|"state"|"state's checksum"
 ---@field text string of that
 ---@field input string? what the script has last read, such as "the clock"
 ---@field reader ("apply"|"save")? in which function

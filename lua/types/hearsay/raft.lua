@@ -80,8 +80,9 @@
 ---
 ---Replicas must not differ. The simulator compares their results and states, and tries `save` and
 ---`load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
----compare checksums: other results cause a warning, and a node with another state stops serving. A
----node that runs out of memory in `apply` stops too, and tries again from its last snapshot.
+---compare checksums: other results cause a warning, and a node whose state differs from a
+---majority's stops serving. One that runs out of memory in `apply` stops too, even if a `pcall`
+---catches that, and tries again from its last snapshot.
 ---
 ---`save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
 ---such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
@@ -97,10 +98,10 @@
 ---    requests     the requests of this server's clients, with admission and send_window as bounds
 ---    rejoin       a server with an empty disk
 ---    log          term, vote and entries, in memory and on disk, with snapshots for their pieces
----    machine      applies the log to the state, with sessions against duplicates
+---    machine      applies the log to the state, with sessions against duplicates, and shortage
 ---    clock        the group's time, with schedule for the operations that wait for it
 ---    state        the script's state as text, with snapshot_text for its way to and from the log
----    checksums    compares what replicas have applied, with state_checks for whole states
+---    checksums    compares replicas, with hashes, state_checks for whole states, and tally
 ---    facts        the invariants for the simulator, with agreement for results and states
 ---    timing       the time-outs
 ---    status       the node's log and measures

@@ -56,12 +56,24 @@ describe("the simulator", function()
   end)
 end)
 
+local files = {}
+teardown(function()
+  for _, path in ipairs(files) do
+    os.remove(path)
+  end
+end)
+
 -- Starts a script with this body of `apply`.
 local function start_with(body, save_and_load, strict)
-  local nodes = testing.start(([[
+  local path = os.tmpname() -- a node can start again only from a file
+  local file = assert(io.open(path .. ".lua", "w"))
+  os.remove(path)
+  path = path .. ".lua"
+  table.insert(files, path)
+  file:write(([[
     local node, errors, state = require "hearsay", require "hearsay.errors", {}
-    local values, shared = require("hearsay.raft.map").new(), {}
-    local group = require("hearsay.raft").start {
+    local values, shared, group = require("hearsay.raft.map").new(), {}, nil
+    group = require("hearsay.raft").start {
       apply = function(op) if op ~= "nothing" then %s end end, %s
     }
     node.on("change", function(msg)
@@ -70,8 +82,8 @@ local function start_with(body, save_and_load, strict)
       return { type = "change_ok", is_served = group:change("nothing") }
     end)
   ]]):format(body, save_and_load
-    or "save = function() return state end, load = function(saved) state = saved end"),
-    { nodes = 3, latency = 1, strict = strict })
+    or "save = function() return state end, load = function(saved) state = saved end")):close()
+  local nodes = testing.start(path, { nodes = 3, latency = 1, strict = strict })
   nodes:run(1)
   return nodes
 end
@@ -100,7 +112,45 @@ describe("replicas differ", function()
   end
 end)
 
+describe("the simulator names the line of", function()
+  for name, load in pairs({ ["does nothing"] = "", merges = "state[next(saved)] = true" }) do
+    it("a `load` that " .. name, function()
+      local _, why = pcall(serves_with, 'state = { ["k" .. op[1]] = true }',
+        "save = function() return state end, load = function(saved) " .. load .. " end")
+      assert.matches(":4: raft: `load` must replace", why)
+    end)
+  end
+
+  it("an `apply` that waits", function()
+    assert.matches(":4: raft: `apply` must not wait",
+      select(2, pcall(serves_with, "node.sleep(0.01)")))
+  end)
+end)
+
 describe("replicas agree", function()
+  it("whatever a map has held in between", function()
+    serves_with([[values:set("k", node.id) values:set(node.id, 1) values:set(node.id)
+      values:set("k", op[1])]], "state = values")
+  end)
+
+  it("whatever was scheduled in between", function()
+    serves_with([[group:schedule("a", 9, node.id) group:schedule("a", 9, "nothing")
+      group:schedule(node.id, 9, 1) group:cancel(node.id)]])
+  end)
+
+  it("on JSON text with its keys in any order", function()
+    local nodes = start_with(
+      [[values:set("k", node.id == "n2" and '{"a":1,"b":2}' or '{"b":2,"a":1}')]],
+      "state = values", false)
+    assert.is_true(nodes:ask("n2", { type = "change", op = { 1 } }).is_served)
+  end)
+
+  it("on json.raw, whether or not it has been through `load`", function()
+    local RAW = [[require("hearsay.json").raw('{"b": 1.50, "a":2}')]]
+    serves_with("state.n, state.raw = op[1], state.raw or " .. RAW .. " return state.raw")
+    serves_with('values:set("k" .. op[1], ' .. RAW .. ")", "state = values")
+  end)
+
   it("if `save` makes a list in any order", function()
     serves_with("table.insert(state, op[1])", [[
       save = function()
@@ -181,11 +231,53 @@ describe("a replica with other results but the same state", function()
 end)
 
 describe("a replica with another state", function()
-  it("stops although its results are the same, if the state is a map", function()
-    local nodes = start_with('values:set("k", node.id == "n2")', "state = values", false)
+  for name, body in pairs({
+    ["a boolean"] = 'values:set("k", odd)',
+    ["a type"] = 'values:set("k", odd and "1" or 1)',
+    ["a list in JSON text"] = 'values:set("k", odd and "[1,2]" or "[2,1]")',
+    ["an object in JSON text"] = [[values:set("k", odd and '{"a":1,"b":2}' or '{"a":2,"b":1}')]],
+    ["the last value"] = 'values:set("k", odd and 1 or 2) values:set("k", odd and 2 or 1)',
+    ["clear"] = 'values:set("k", 1) if odd then values:clear() end',
+    ["a saved state"] = "state = odd and { a = 1, b = 2 } or { a = 2, b = 1 } return node.id",
+  }) do
+    it("stops, with a finding: " .. name, function()
+      local nodes = start_with('local odd = node.id == "n2" ' .. body,
+        body:find("values") and "state = values", false)
+      nodes:ask("n0", { type = "change", op = { 1 } })
+      nodes:run(2)
+      assert.matches("does not serve: raft: this node differs", nodes:log("n2"))
+      assert.is_not_nil(nodes.world:broken().first)
+    end)
+  end
+
+  for _, odd in ipairs({ "n0", "n1", "n2" }) do
+    it("stays stopped after all have restarted, and no other is blamed: " .. odd, function()
+      local nodes = start_with(('state.odd = node.id == "%s" return node.id'):format(odd),
+        [[durable = true, snapshot = 1,
+        save = function() return state end, load = function(saved) state = saved end]], false)
+      nodes:run(1)
+      nodes:ask("n0", { type = "change", op = { 1 } })
+      nodes:run(4)
+      for _, id in ipairs(testing.ids(3)) do
+        assert.matches("has other results", nodes:log(id))
+        nodes:restart(id)
+      end
+      nodes:run(3)
+      for _, id in ipairs(testing.ids(3)) do
+        assert.equal(id ~= odd or nil, nodes:ask(id, { type = "change", op = "nothing" }).is_served)
+        assert.equal(id == odd, nodes:log(id):find("this node differs") ~= nil)
+      end
+    end)
+  end
+
+  it("warns and goes on if no majority agrees", function()
+    local nodes = start_with('values:set("k", node.id)', "state = values", false)
     nodes:ask("n0", { type = "change", op = { 1 } })
     nodes:run(2)
-    assert.matches("does not serve: raft: this node differs", nodes:log("n2"))
+    for _, id in ipairs(testing.ids(3)) do
+      assert.matches("no majority of the nodes has the same state", nodes:log(id))
+      assert.is_true(nodes:ask(id, { type = "change", op = { 2 } }).is_served)
+    end
   end)
 
   for _, odd in ipairs({ "n0", "n2" }) do

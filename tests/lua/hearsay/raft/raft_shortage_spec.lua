@@ -9,16 +9,19 @@ local SCRIPT = [[
   local state, shortage = { started = 0, ended = 0, padding = ("x"):rep(p.padding) }, nil
   local shortages = {
     memory = function() return ("x"):rep(3 << 29) end,
+    caught = function() pcall(string.rep, "x", 3 << 29) end,
     wrapped = function() error("no room: " .. select(2, pcall(string.rep, "x", 3 << 29))) end,
   }
   local group = require("hearsay.raft").start {
     apply = function()
       state.started = state.started + 1
-      if shortage then shortages[shortage]() end
+      if shortages[shortage] then shortages[shortage]() end
       state.ended = state.ended + 1
     end,
     save = function() return state end,
-    load = function(saved) state = saved end,
+    load = function(saved)
+      if shortage == "load" then shortages.caught() else state = saved end
+    end,
     snapshot = p.snapshot,
   }
   node.on("lack", function(msg) shortage = msg.body.what return { type = "lack_ok" } end)
@@ -43,7 +46,8 @@ local function start(args)
 end
 
 describe("a server whose `apply` meets a shortage", function()
-  local CASES = { { "memory", "n2", 1000 }, { "memory", "n0", 2 }, { "wrapped", "n2", 2 } }
+  local CASES = { { "memory", "n2", 1000 }, { "memory", "n0", 2 }, { "wrapped", "n2", 2 },
+    { "caught", "n2", 2 } }
   for _, case in ipairs(CASES) do
     local what, id, snapshot = table.unpack(case)
     it(("stops serving, and later applies the change once (%s at %s)"):format(what, id), function()
@@ -55,6 +59,7 @@ describe("a server whose `apply` meets a shortage", function()
       assert.equal(11, err.code)
       assert.matches("cannot apply entry 6: .*not enough memory", err.text)
       assert.matches("does not serve: raft: this node cannot apply entry 6", nodes:log(id))
+      assert.matches("raft: this node lags", nodes:log(id))
       assert(nodes:ask("n1", { type = "change" }))
       nodes:ask(id, { type = "lack" })
       nodes:run(10)
@@ -62,6 +67,16 @@ describe("a server whose `apply` meets a shortage", function()
       assert.is_nil(nodes.world:broken().first)
     end)
   end
+
+  it("does not serve after a `load` that has caught one", function()
+    local nodes = start({ snapshot = 2 })
+    nodes:ask("n2", { type = "lack", what = "memory" })
+    nodes:ask("n1", { type = "change" })
+    nodes:run(0.2)
+    nodes:ask("n2", { type = "lack", what = "load" })
+    nodes:run(3)
+    assert.matches("a pcall has hidden", select(2, nodes:ask("n2", { type = "read" })).text)
+  end)
 
   it("asks for a restart if it has no state to go back to", function()
     local nodes = start({ padding = 2 << 20 })
