@@ -174,7 +174,7 @@ local function item_of(plan, role, variation)
   local list = episodes.of(variation, role, plan.traits)
   local last = list[#list].window
   local is_repeated = list[2] and variation.load ~= "sparse load" -- its requests are aimed
-  local power = is_repeated and (last.name == "kill" or last.name == "kill-at")
+  local power = is_repeated and last.name == "kill"
     and variations.last_power(plan, role, last.nodes, last.to + 2 * DOWN) or nil
   local changes ---@type sim.Changes?
   if variation.load == "sparse load" then
