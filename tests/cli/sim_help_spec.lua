@@ -133,7 +133,8 @@ describe("help", function()
 
   it("looks up other words in the glossary and the headings", function()
     for word, expected in pairs({ roles = "^role: .*\nRoles\n.*page: %S+ help server%-files\n",
-      leader = "^leader: .*\nFaults at the leader\n", fsync = "^sync, fsync: ",
+      leader = "^leader: .*help faults#faults%-at%-the%-leader\n",
+      fsync = "^sync, fsync: ",
       Witness = "^witness: .*\nWitnesses\n", stories = "^story: .*\nThe story\n",
       policy = "^verdict policy: .*\ngossip policy: ", ["node.claim"] = "^node%.claim%(" }) do
       assert.matches(expected, topics.look_up(word))
