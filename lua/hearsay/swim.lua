@@ -452,6 +452,7 @@ end
 --- set it at each start.
 ---@param metadata any a value of up to 256 bytes of JSON, or nil
 function Detector:set_metadata(metadata)
+  expect.object(self, "set_metadata")
   local text = metadata ~= nil and json.encode(metadata, true) or nil
   if text and #text > MAX_METADATA then
     error(("detector:set_metadata: expected at most %d bytes of JSON, got %d"):format(MAX_METADATA,

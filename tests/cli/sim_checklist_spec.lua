@@ -77,9 +77,14 @@ describe("a search", function()
   it("shows its checklist on the screen and in JUnit", function()
     local ran = at:run(GOSSIP .. "--seeds 32 --junit j.xml")
     for _, text in ipairs({ ran.out, at.sh:read("j.xml") }) do
-      assert.matches("        cut off  pause  clock\n nodes     ✔       ✔      ✔\n", text, 1, true)
+      assert.matches("        cut off  pause  clock\n nodes     ✔       ✔      0\n", text, 1, true)
     end
     assert.matches("✔ No failure in 32 seeds, with up to 12 nodes and 3,%d+ operations", ran.out)
+  end)
+
+  it("gives the clock its ✔ only if the program reads it", function()
+    local ran = at:run("./sim explore challenges/unique_ids_2.lua --seeds 40")
+    assert.matches("pause clock nodes ✔ ✔ ✔ No failure", ran.text, 1, true)
   end)
 
   it("says what it has not tried in place of ✔, and keeps status 0", function()
@@ -120,7 +125,7 @@ describe("a search", function()
   end)
 
   it("shows a cell of which only some runs struck", function()
-    assert.matches("nodes (✔) ✔ ✔ (✔) only some of its runs had an effect",
+    assert.matches("nodes (✔) ✔ 0 0 no effect (✔) only some of its runs had an effect",
       at:run("./sim explore challenges/broadcast_3e.lua window=4 --seeds 32").text, 1, true)
   end)
 
