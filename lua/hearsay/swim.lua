@@ -150,10 +150,10 @@ local function learn(self, news)
     node.spawn(bury_later, self, news)
   end
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
-    listener(id, news.state)
+    xpcall(listener, dispatch.report_error, id, news.state)
   end
   for _, listener in ipairs(news.metadata ~= old.metadata and self.metadata_listeners or {}) do
-    listener(id, self:metadata(id))
+    xpcall(listener, dispatch.report_error, id, self:metadata(id))
   end
 end
 
@@ -440,7 +440,7 @@ function Detector:all(state)
 end
 
 --- Registers a function that is called when the state of a node has changed.
----@param fn fun(id: string, state: string) must not wait
+---@param fn fun(id: string, state: string) must not wait. An error in it is logged
 function Detector:on_change(fn)
   if type(fn) ~= "function" then
     error("detector:on_change: expected a function, got " .. type(fn), 2)
@@ -475,7 +475,7 @@ function Detector:metadata(id)
 end
 
 --- Registers a function that is called when the metadata of a node has changed.
----@param fn fun(id: string, metadata: any) must not wait
+---@param fn fun(id: string, metadata: any) must not wait. An error in it is logged
 function Detector:on_metadata(fn)
   if type(fn) ~= "function" then
     error("detector:on_metadata: expected a function, got " .. type(fn), 2)

@@ -70,7 +70,7 @@ function a_detector:state(id) end
 function a_detector:all(state) end
 
 ---Registers a function that is called when the state of a node has changed.
----@param fn fun(id: string, state: string) must not wait
+---@param fn fun(id: string, state: string) must not wait. An error in it is logged
 function a_detector:on_change(fn) end
 
 ---Sets the metadata of this node. The others learn it within a few periods. It is not stored, so
@@ -84,7 +84,7 @@ function a_detector:set_metadata(metadata) end
 function a_detector:metadata(id) end
 
 ---Registers a function that is called when the metadata of a node has changed.
----@param fn fun(id: string, metadata: any) must not wait
+---@param fn fun(id: string, metadata: any) must not wait. An error in it is logged
 function a_detector:on_metadata(fn) end
 
 ---Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other

@@ -57,6 +57,25 @@ describe("SWIM", function()
     end
   end)
 
+  it("logs an error in a callback, and goes on as without it", function()
+    local nodes = testing.start([[
+      local json, node = require "hearsay.json", require "hearsay"
+      local detector, changes = require("hearsay.swim").start(), json.array()
+      detector:set_metadata("east")
+      detector:on_metadata(function() error("of metadata") end)
+      detector:on_change(function() error("of a state") end)
+      detector:on_change(function(id, state) table.insert(changes, id .. " " .. state) end)
+      node.on("leave", function() return { type = "leave_ok", ok = detector:leave() } end)
+      node.on("view", function() return { type = "view_ok", changes = changes } end)
+    ]], { nodes = 3, latency = 10, strict = false })
+    nodes:run(10)
+    assert.is_true(assert(nodes:ask("n1", { type = "leave" })).ok)
+    nodes:kill("n1")
+    nodes:run(20)
+    assert_all(nodes, "n1", "changes", { "n1 left" }, "n1")
+    assert.matches("of metadata.*of a state", nodes:log("n0"))
+  end)
+
   it("says so if nobody confirms a leave, and tells the others once it can", function()
     local nodes = start(3, 1)
     nodes:isolate("n1")
