@@ -14,16 +14,18 @@
 -- @module hearsay.durable
 
 local dispatch = require "hearsay.dispatch"
+local expect = require "hearsay.expect"
 local json = require "hearsay.json"
 local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
-local synced_text = require("hearsay.crdt.replica").synced_text
+local replicas = require "hearsay.crdt.replica"
 
 local KEY = "data"
 local PERIOD = 0.25 -- seconds from one write in the background to the next
 local ENTRY_BYTES = 64 << 10 -- of the values in one entry of a set's log
 local VALUES_AT_ONCE = 100000 -- that are loaded before other tasks get a turn
+local IN_MAIN_PART = "a call in the script's main part, since a later one opens no file"
 
 local durable = {}
 
@@ -86,6 +88,9 @@ end
 ---   It is called when some are in the set, with the version before them
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load)
+  expect.that("durable.set", not node.id, IN_MAIN_PART, file)
+  expect.that("durable.set", values.version, "a set of hearsay.seen; durable.replica stores a CRDT",
+    values)
   local self = setmetatable({ values = values, saved = 0,
     insert = insert or function(value) return values:add(value) end }, Set)
   node.on_init(function()
@@ -106,6 +111,7 @@ end
 ---@param value any any JSON value
 ---@return boolean # whether it is new
 function Set:add(value)
+  replicas.check_open("set:add", self.logs)
   nesting.check(value)
   if self.values:has(value) then
     append_news(self)
@@ -154,12 +160,13 @@ end
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica)
+  expect.that("durable.replica", not node.id, IN_MAIN_PART, file)
   local class = getmetatable(replica)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
     return require("hearsay.crdt.map_disk").start(file, replica) --[[@as hearsay.durable.Replica]]
   end
   local self = setmetatable({ replica = replica, appends = 0, synced_appends = 0 }, Replica)
-  synced_text[replica] = function() return self.synced end
+  replicas.synced_text[replica] = function() return self.synced end
   node.on_init(function()
     self.logs = assert(log.open(file))
     for _, entry in ipairs(self.logs:entries(KEY)) do
@@ -182,6 +189,7 @@ end
 
 --- Waits until the present state is on disk. Raises the disk's error.
 function Replica:save()
+  replicas.check_open("replica:save", self.logs)
   append_state(self)
   assert(sync_state(self))
 end

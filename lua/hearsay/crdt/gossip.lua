@@ -45,14 +45,20 @@ local gossip = {}
 --   the default is 0.1
 -- @tparam[opt="state"] string options.name type of the messages; each replica of a script needs its
 --   own
--- @raise on unknown options, or an option out of its range
+-- @raise on unknown options, an option out of its range, or a map with the option `replica`
 function gossip.start(replica, options)
   expect.that("gossip.start", (type(replica) == "table" or type(replica) == "userdata")
     and replica.state and replica.merge, "a replica with the methods state and merge", replica)
+  expect.that("gossip.start", not node.id, "a call in the script's main part, since a later one "
+    .. "sends nothing", replica)
   local given, class = options or {}, getmetatable(replica)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
   if class_name == "hearsay.map" then
+    if replica.name then
+      error("gossip.start: expected a map without the option replica. Nodes and their restarts "
+        .. "must not share that name, so the library chooses it", 2)
+    end
     require("hearsay.crdt.map_sync").start(replica, options.name, given.window or MAP_WINDOW)
     return
   end

@@ -12,6 +12,7 @@ local json = require "hearsay.json"
 local log = require "hearsay.log"
 local map_delta = require "hearsay.crdt.map_delta"
 local node = require "hearsay"
+local replica = require "hearsay.crdt.replica"
 local text_parts = require "hearsay.text_parts"
 
 local KEY = "data"
@@ -141,6 +142,9 @@ function map_disk.start(file, map)
   local store = map.store
   local self = setmetatable({ map = map, expired = json.array(), forgotten = json.array(),
     first_bytes = 0, first_cells = 0, later_bytes = 0 }, Disk)
+  if map.disk then
+    error("durable.replica: this map has a file already", 0)
+  end
   map.disk = self
   node.on_init(function()
     if next(store.lives) then
@@ -187,6 +191,7 @@ end
 
 --- As `sync`, but raises the disk's error.
 function Disk:save()
+  replica.check_open("replica:save", self.logs)
   assert(self:sync())
 end
 

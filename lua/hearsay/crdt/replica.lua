@@ -75,4 +75,14 @@ function replica.check_counter(where, counter, name)
     "only a delta, since counts under node.id are lost after a restart", name)
 end
 
+--- Raises at the script's line if hearsay.durable has not opened its log, which it does at init.
+---@param where string the method
+---@param logs hearsay.log.log?
+function replica.check_open(where, logs)
+  if not logs then
+    error(where .. ": its file is not open. Call hearsay.durable in the script's main part, and "
+      .. "before a node.on_init that uses it", 3)
+  end
+end
+
 return replica

@@ -31,7 +31,7 @@ local gossip = {}
 
 ---Starts to share a replica. Call in the script's main part.
 ---
----Raises on unknown options, or an option out of its range
+---Raises on unknown options, an option out of its range, or a map with the option `replica`
 ---@param replica any an object of hearsay.crdt, or any other with `state()` and `merge(state)` like theirs
 ---@param options? hearsay.crdt.gossip.start.options
 function gossip.start(replica, options) end

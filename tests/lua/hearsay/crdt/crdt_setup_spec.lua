@@ -1,0 +1,51 @@
+-- A script that sets a replica up in a way that cannot work is told why.
+
+local testing = require "hearsay.testing"
+
+local HEAD = [[
+local durable, gossip = require "hearsay.durable", require "hearsay.crdt.gossip"
+local node = require "hearsay"
+local map, counter = require("hearsay.crdt.map").new(), require("hearsay.crdt.g_counter").new()
+local seen = require("hearsay.seen").new()
+]]
+
+describe("the setup of a replica", function()
+  local function start(text)
+    return testing.start(HEAD .. text, { strict = false })
+  end
+
+  for _, call in ipairs({ "gossip.start(map)", "gossip.start(counter)", 'durable.set("log", seen)',
+    'durable.replica("log", map)', 'durable.replica("log", counter)',
+    'require("hearsay.swim").start()' }) do
+    it("warns of " .. call .. " only after init", function()
+      assert.equal("", start(call):log("n0"))
+      assert.matches("warning .*expected a call in the script's main part",
+        start(("node.on_init(function() %s end)"):format(call)):log("n0"))
+    end)
+  end
+
+  for make, use in pairs({ ['durable.replica("log", map)'] = "disk:save()",
+    ['durable.replica("log", counter)'] = "disk:save()",
+    ['durable.set("log", seen)'] = "disk:add(1)" }) do
+    it("says why " .. make .. " cannot be used yet", function()
+      local text = ("local disk node.on_init(function() %s end) disk = %s"):format(use, make)
+      assert.error_matches(function() start(text) end, "its file is not open. Call hearsay.durable")
+    end)
+  end
+
+  it("refuses to share a map whose writers would all have one name", function()
+    assert.error_matches(function()
+      start('gossip.start(require("hearsay.crdt.map").new({ replica = "shop" }))')
+    end, "gossip.start: expected a map without the option replica")
+  end)
+
+  it("refuses a second file for a map at once, and not at the next restart", function()
+    assert.error_matches(function()
+      start('durable.replica("a", map) durable.replica("b", map)')
+    end, "this map has a file already")
+  end)
+
+  it("names the function that stores a CRDT", function()
+    assert.matches("durable.replica stores a CRDT", start('durable.set("log", map)'):log("n0"))
+  end)
+end)
