@@ -346,7 +346,7 @@ end
 --- Raises error 14 (abort) if it would leave the range of ±2^53.
 ---@param key string
 ---@param amount? integer (default 1) may be negative
----@param options? { ttl: number? } `ttl` is the seconds until this node's share expires
+---@param options? { ttl: number? } `ttl` is the seconds until the share of this life expires
 ---@return integer # the new value
 function Map:increment(key, amount, options)
   begin(self, "increment", key)
@@ -414,7 +414,8 @@ function Map:remove(key, ...)
 end
 
 --- Gives an entry a new time to live: its value, all elements of its set, or this node's share of
---- its counter. This is a write, so it wins over a concurrent remove.
+--- its counter. The shares from before a restart are not renewed. This is a write, so it wins over
+--- a concurrent remove.
 ---@param key string
 ---@param ttl number seconds from now
 ---@return boolean # false if there is nothing to renew, as after it has expired

@@ -24,6 +24,9 @@
 ---replica yourself, in front of the other argument. Such a name must be new after a restart, unless
 ---hearsay.durable stores the object.
 ---
+---All objects of a node have the same name. So a merge of two that it has changed separately loses
+---changes. If you replace an object by a new one, merge the old state into it before you change it.
+---
 ---`on_change(fn)` calls a function after each change of the value, by this node or another. A merge
 ---or a write that leaves the value as it was calls nothing, and one merge may bring several changes
 ---as one. Callbacks run one at a time, in order, in a task of their own. They may wait, and may
