@@ -29,6 +29,11 @@ describe("a workload's mistake", function()
     { "put.reply = schema.object({})", "operations.put.reply is not a table" },
     { "w.operations.put = true", "operations.put is a boolean, not a table" },
     { 'w.generator = function() return "put" end', "generator returned a string, not a function" },
+    { "w.timeout = 5", "timeout is a number, not a function" },
+    { 'w.setup = { type = "put" }', "setup is a table, not a function" },
+    { "put.request = { key = 1 }", "operations.put.request is a table, not a function" },
+    { "put.perform = true", "operations.put.perform is a boolean, not a function" },
+    { "put.request = function() return { key = print } end", "a request is not JSON: key: " },
     { 'w.final = "put"', "final is a string, not a function" },
     { 'w.final = require("sim.workloads").once("read")', "read, but its operations are put" },
   }) do
@@ -47,7 +52,7 @@ describe("a workload's mistake", function()
   end)
 
   it("leaves the verdict unknown if the checker gives none", function()
-    for _, result in ipairs({ "true", "{ valid = true }" }) do
+    for _, result in ipairs({ "true", "{ valid = true }", '{ ["valid?"] = "false" }' }) do
       local status, text = run("w.check = function() return " .. result .. " end")
       assert.equal(2, status)
       assert.matches("the workload's checker failed: expected that it returns a table", text)

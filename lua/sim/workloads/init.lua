@@ -165,7 +165,7 @@ end
 -- @tparam table process the client's state
 function workloads.perform(workload, op, request, done, process)
   local function ask(body, answer)
-    request(body, function(reply, err)
+    mistakes.send(workload, request, body, function(reply, err)
       local check = reply and workload.checks[body.type]
       local wrong = check and mistakes.check_reply(workload, check, reply)
       if wrong then
@@ -179,10 +179,11 @@ function workloads.perform(workload, op, request, done, process)
   end
   local operation = mistakes.operation(workload, op.f)
   if operation.perform then
-    return operation.perform(op, ask, done, process)
+    return mistakes.call(workload, op.f, "perform", op, ask, done, process)
   end
   local body = { type = op.f }
-  local fields = operation.request and operation.request(op.value) or op.value
+  local fields = operation.request and mistakes.call(workload, op.f, "request", op.value)
+    or op.value
   for name, field in pairs(type(fields) == "table" and fields or {}) do
     body[name] = field
   end

@@ -6,12 +6,14 @@
 local command_line = require "hearsay.command_line"
 local failure = require "sim.base.failure"
 local fields = require "sim.workloads.fields"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 
 local BUILDERS = { "exactly", "list", "tuple", "object", "map", "either" }
 local SCHEMAS = { "any", "boolean", "integer", "number", "text" }
+local VERDICTS = { [true] = true, [false] = true, unknown = true }
 
 ---@class sim.WorkloadMistakes
 ---@field path string
@@ -22,6 +24,12 @@ local SCHEMAS = { "any", "boolean", "integer", "number", "text" }
 local found_in = setmetatable({}, { __mode = "k" })
 
 local mistakes = {}
+
+---@param value any
+---@return boolean
+local function is_callable(value)
+  return type(value) == "function" or type(value) == "table" and getmetatable(value) ~= nil
+end
 
 ---@param name string
 ---@return string
@@ -91,6 +99,11 @@ end
 function mistakes.inspect(workload, path)
   local found = { path = path, of_schemas = lists.map(schema.take_unknown_names(), unknown_schema),
     others = misspelt(workload, fields.workload, "") }
+  for _, field in ipairs({ "setup", "timeout" }) do
+    if workload[field] and not is_callable(workload[field]) then
+      error(("%s is a %s, not a function"):format(field, type(workload[field])), 0)
+    end
+  end
   local operations = type(workload.operations) == "table" and workload.operations or {}
   for _, name in ipairs(names_in(operations)) do
     inspect_operation(name, operations[name], found)
@@ -140,9 +153,6 @@ end
 ---@return function generate
 ---@return function? observe
 function mistakes.call_generator(workload, field, generator, ...)
-  local function is_callable(value)
-    return type(value) == "function" or type(value) == "table" and getmetatable(value)
-  end
   if not is_callable(generator) then
     mistakes.raise(workload, ("%s is a %s, not a function"):format(field, type(generator)))
   end
@@ -167,14 +177,50 @@ function mistakes.operation(workload, name)
   return operation
 end
 
+--- Calls a function of an operation.
+---@param workload table
+---@param name string of the operation
+---@param field "request"|"perform"
+---@param ... any its arguments
+---@return any
+function mistakes.call(workload, name, field, ...)
+  local fn = workload.operations[name][field]
+  if not is_callable(fn) then
+    mistakes.raise(workload, ("operations.%s.%s is a %s, not a function"):format(name, field,
+      type(fn)))
+  end
+  return fn(...)
+end
+
+--- Sends a request. If that fails because it is no JSON, the error is the workload's.
+---@param workload table
+---@param request fun(body: table, answer: function)
+---@param body table
+---@param answer function
+function mistakes.send(workload, request, body, answer)
+  if not found_in[workload] then
+    request(body, answer)
+    return
+  end
+  local ok, err = pcall(request, body, answer)
+  if not ok then
+    local is_json, why = pcall(json.encode, body)
+    if not is_json then
+      mistakes.raise(workload, "a request is not JSON: " .. why)
+    end
+    error(err, 0)
+  end
+end
+
 --- Passes on the results of a checker. Raises if they have no verdict.
 ---@param result any
 ---@param ... any
 ---@return table result
 ---@return any ...
 function mistakes.check_result(result, ...)
-  if type(result) ~= "table" or result["valid?"] == nil
-    and not (type(result.errors) == "table" and result.errors[1]) then
+  local has_verdict = type(result) == "table" and (VERDICTS[result["valid?"]]
+    or result["valid?"] == nil and type(result.errors) == "table" and result.errors[1])
+  if not has_verdict then
     error('expected that it returns a table with ["valid?"]: true, false or "unknown"', 0)
   end
   return result, ...
