@@ -67,6 +67,14 @@ describe("--recovery", function()
       assert(count_late(bench.valid(LOCK, OPTIONS .. "--faults kill:n0+n1@0-2")) > 0)
     end)
 
+    it("asks each node in the end", function()
+      local asked = {}
+      for _, op in ipairs(bench.valid(LOCK, OPTIONS).history) do
+        asked[op.node] = asked[op.node] or op.final and op.outcome == "ok"
+      end
+      assert.same({ n0 = true, n1 = true, n2 = true }, asked)
+    end)
+
     it("adds nothing to a load in which each kind has succeeded", function()
       assert.equal(0, count_late(bench.valid(LOCK, OPTIONS .. "--rate 50")))
     end)
