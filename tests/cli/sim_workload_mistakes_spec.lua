@@ -31,6 +31,8 @@ describe("a workload's mistake", function()
     { 'w.generator = function() return "put" end', "generator returned a string, not a function" },
     { "w.timeout = 5", "timeout is a number, not a function" },
     { 'w.setup = { type = "put" }', "setup is a table, not a function" },
+    { "w.timeout = function() return -1 end", "timeout returned %-1, not seconds" },
+    { "w.setup = function() return {} end", "setup returned a table, not a function" },
     { "put.request = { key = 1 }", "operations.put.request is a table, not a function" },
     { "put.perform = true", "operations.put.perform is a boolean, not a function" },
     { "put.request = function() return { key = print } end", "a request is not JSON: key: " },
@@ -44,6 +46,19 @@ describe("a workload's mistake", function()
       assert.not_matches("traceback", text)
     end)
   end
+
+  it("is an error if the final operations never end #slow", function()
+    local status, text = run("w.final = w.generator")
+    assert.equal(254, status)
+    assert.matches("final never returns nil", text)
+  end)
+
+  it("keeps the verdict of a result that is not JSON, and says so in its place", function()
+    assert.equal(1, (run([[w.check = function()
+      return { ["valid?"] = false, seen = { [3] = true }, errors = { "mine" } } end]])))
+    assert.matches('"seen": "the workload.s checker returned something that is not JSON',
+      sh:read("store/latest/results.json"))
+  end)
 
   it("is the same error in a search", function()
     local status, text = run("put.reply.had = schema.bolean", "explore --seeds 2")

@@ -67,12 +67,23 @@ end
 --- The figures of stored results, see results.build.
 results.figures = figures_of
 
+-- Replaces each field of a user's result that cannot be stored by the reason. The verdict stays.
+local function storable(result, ...)
+  for name, field in pairs(result) do
+    local ok, why = pcall(results.encode, field)
+    if not ok then
+      result[name] = "the workload's checker returned something that is not JSON: " .. tostring(why)
+    end
+  end
+  return result, ...
+end
+
 -- The results and the details of all checkers.
 local function check(run)
   local workload = workloads.get(run.workload)
   local function check_workload(history, opts)
-    return mistakes.check_result(
-      workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views))
+    return storable(mistakes.check_result(
+      workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)))
   end
   local options = run.workload_opts or description.for_workload(run.opts)
   options.policy = run.policy

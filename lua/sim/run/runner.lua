@@ -55,7 +55,7 @@ local function set_up(run)
     run.cluster.leader = leader.follow(run.cluster, opts)
   end
   failure.need(run.cluster:init())
-  local setup = rules.setup and rules.setup(run.workload_opts, run.cluster)
+  local setup = mistakes.setup(rules, run.workload_opts, run.cluster)
   run.cluster.setup = setup
   if setup then
     failure.need(run.cluster:ask_all(setup, SETUP_TIMEOUT, rules.checks))
@@ -189,7 +189,7 @@ local function new_driver(opts, name, rules, layout, cluster, log)
     policy = policy.choose(name, opts.engine.server ~= nil),
     warnings = log.warnings, incidents = log.incidents, events = cluster.events.list,
     start_us = cluster.world:now_us(), client_of = cluster.servers and {},
-    timeout = rules.timeout and rules.timeout(workload_opts) or OPERATION_TIMEOUT,
+    timeout = mistakes.timeout(rules, workload_opts) or OPERATION_TIMEOUT,
   })
 end
 

@@ -164,6 +164,31 @@ function mistakes.call_generator(workload, field, generator, ...)
   return generate, observe
 end
 
+--- The seconds that a client waits for a reply, if the workload says so.
+---@param workload table
+---@param opts table
+---@return number?
+function mistakes.timeout(workload, opts)
+  local seconds = workload.timeout and workload.timeout(opts)
+  if seconds and not ((tonumber(seconds) or -1) >= 0) then
+    mistakes.raise(workload, ("timeout returned %s, not seconds"):format(tostring(seconds)))
+  end
+  return seconds
+end
+
+--- The function that makes each node's first request, if the workload has one.
+---@param workload table
+---@param ... any the arguments of `setup`
+---@return function?
+function mistakes.setup(workload, ...)
+  local request_for = workload.setup and workload.setup(...)
+  if request_for and not is_callable(request_for) then
+    mistakes.raise(workload, ("setup returned a %s, not a function from a node's id to a request")
+      :format(type(request_for)))
+  end
+  return request_for
+end
+
 --- The operation of a name that a generator has drawn.
 ---@param workload table
 ---@param name any

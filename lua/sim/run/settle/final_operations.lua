@@ -13,6 +13,7 @@ local warnings = require "sim.base.warnings"
 
 local QUIET = 10 -- seconds between the end of faults and the final operations
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
+local MAX_AT_ONCE = 100000 -- final operations at one instant, in a run without latency
 
 ---@param run sim.Driver
 local function perform_all(run)
@@ -26,8 +27,13 @@ local function perform_all(run)
     run.workload_opts, run.history, randoms.stream(run.opts.seed, "final"))
   local limit_us = world:now_us() + FINAL_LIMIT * 1e6
   local finishes = {} -- by worker
+  local instant_us, at_once = -1, 0
   run.when_free = function(worker)
     local f, value, wait = generate(worker)
+    instant_us, at_once = world:now_us(), world:now_us() == instant_us and at_once + 1 or 1
+    if f and at_once > MAX_AT_ONCE + #run.workers then
+      mistakes.raise(run.rules, "final never returns nil, so the run does not end")
+    end
     local function act()
       if f and world:now_us() < limit_us then
         run:invoke(worker, f, value, true)
