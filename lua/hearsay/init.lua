@@ -144,6 +144,10 @@ function node.on_init(fn)
   if type(fn) ~= "function" then
     error("node.on_init: expected a function, got " .. type(fn), 2)
   end
+  if rawget(node, "id") then
+    require("hearsay.expect").that("node.on_init", false,
+      "a call in the script's main part, since init has come and will not call it", fn)
+  end
   table.insert(dispatch.on_init, fn)
 end
 

@@ -143,3 +143,12 @@ describe("after an init as Maelstrom sends it", function()
     assert.same({ 7 }, nodes:ask("n2", { type = "read" }).value)
   end)
 end)
+
+describe("a part of the library that starts after init", function()
+  it("warns that it will never run", function()
+    local nodes = testing.start([[local node = require "hearsay"
+      node.on_init(function() require("hearsay.gossip").start({ policy = "push" }) end)]],
+      { strict = false })
+    assert.matches(":2: node.on_init: expected a call in the script's main part", nodes:log("n0"))
+  end)
+end)
