@@ -30,8 +30,10 @@ function ask.main(opts)
   if not body then
     id, body = clusters.ANY, id
   end
-  if not body or not json.decode(body) then
-    return nil, "expected a body, or a node and a body, as in " .. program.live
+  local value, why_no_json = json.decode(body or "")
+  if not value then
+    return nil, (body and body:find("^%s*{") and ("the body is not JSON: %s; "):format(why_no_json)
+      or "") .. "expected a body, or a node and a body, as in " .. program.live
       .. [[ ask n1 '{"type": "read"}']], 254
   end
   local cluster, why = clusters.join(opts)
