@@ -1,7 +1,7 @@
 --- The values of a cluster, in the JetStream bucket `hearsay-CLUSTER`.
 --
 --     format             {"format": 2, "id": ..}. The id differs in each new bucket
---     seat.ID            the process that has a node's id, see live.seat
+--     seat.ID            the claim on a node's id; see live.claim
 --     formed             the number of nodes, once all have met; see live.peers
 --     SERVICE.HEX        a value as JSON; HEX is the JSON of its key
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
@@ -61,7 +61,7 @@ end
 ---@param tries integer
 ---@return boolean? is_same false if the server has lost the bucket that we knew
 ---@return string? why
----@return boolean? may_pass whether a later try may succeed
+---@return boolean? may_retry whether a later try may succeed
 function Bucket:find(tries)
   local reconnects = self.connection:reconnects()
   local text, why = self.connection:find_values(self.name, tries)
@@ -153,8 +153,8 @@ function Bucket:place(service, key)
   return service .. "." .. key:gsub(".", function(char) return ("%02x"):format(char:byte()) end), ""
 end
 
---- Makes the next check look at the server again.
-function Bucket:doubt()
+--- Makes the next call of `check` ask the server again.
+function Bucket:recheck_later()
   self.reconnects = nil
 end
 
@@ -164,7 +164,7 @@ end
 ---@return nil
 ---@return table error
 function Bucket:fail(kind, why)
-  self:doubt()
+  self:recheck_later()
   return nil, errors.new(kind, why)
 end
 

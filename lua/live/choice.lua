@@ -12,11 +12,11 @@ local peers = require "live.peers"
 
 ---@class live.Refusal
 ---@field text string
----@field may_pass? boolean
+---@field may_retry? boolean
 ---@field is_final? boolean whether other ids would fail in the same way
 
 ---@class live.Choice
----@field seat live.Seat
+---@field claim live.Claim
 ---@field places live.Place[] one for each id
 ---@field keeps_data boolean
 local Choice = {}
@@ -30,7 +30,7 @@ local choice = {}
 function Choice:is_replaced(place)
   local folder, disk = place.folder, place.holder.disk
   return disk ~= nil and disk ~= folder.disk
-    and (folder.disk == nil or folder.bucket == self.seat.bucket.id)
+    and (folder.disk == nil or folder.bucket == self.claim.bucket.id)
 end
 
 ---@param place live.Place
@@ -55,20 +55,20 @@ local function refusal_for(id, outcome, detail)
   if outcome == "taken" then
     return { text = ("%s is taken, by %s"):format(id, detail) }
   elseif outcome == "failed" then
-    return { text = "JetStream: " .. detail, may_pass = true }
+    return { text = "JetStream: " .. detail, may_retry = true }
   end
   return { text = ("%s on %s, which %s"):format(id, detail,
-    outcome == "draining" and "drains" or "does not answer"), may_pass = true }
+    outcome == "draining" and "drains" or "does not answer"), may_retry = true }
 end
 
 -- Explains a folder that another host has locked.
 ---@param place live.Place
 ---@return live.Refusal
 function Choice:in_use(place)
-  local presence = self.seat:probe(place.holder.name)
+  local presence = self.claim:probe(place.holder.name)
   if presence == "gone" then
     return { text = place.folder.path .. ", which another host on this machine has locked",
-      may_pass = true }
+      may_retry = true }
   elseif presence == "here" then
     return refusal_for(place.folder.id, "taken", place.holder.machine)
   end
@@ -94,13 +94,13 @@ function Choice:try(place, is_named)
     return nil, out_of_date(place)
   end
   local disk = is_locked ~= false and not self:is_replaced(place) and folder.disk or nil
-  local outcome, detail = self.seat:take(folder.id, holder, disk,
+  local outcome, detail = self.claim:take(folder.id, holder, disk,
     is_named or disk ~= nil and disk == holder.disk)
   if outcome ~= "ours" then
     folder:unlock()
     return nil, refusal_for(folder.id, outcome, detail)
   end
-  local ok, reason = folder:claim(self.seat.disk, self.seat.bucket.id)
+  local ok, reason = folder:write_claim(self.claim.disk, self.claim.bucket.id)
   if self.keeps_data and not ok then
     return nil, { text = reason, is_final = true }
   end
@@ -115,7 +115,7 @@ end
 function Choice:ambiguity(unclaimed)
   local is_spread = lists.find(self.places, function(place)
     return not place.folder:exists()
-      or (place.holder.machine or self.seat.machine) ~= self.seat.machine
+      or (place.holder.machine or self.claim.machine) ~= self.claim.machine
   end)
   if #unclaimed < 2 or not self.keeps_data or not is_spread then
     return nil
@@ -147,7 +147,7 @@ function Choice:take_own()
     for _, place in ipairs(group) do
       if place.folder:lock() ~= false then -- or another node of this machine has it
         local folder, refusal = self:try(place)
-        if folder or self.keeps_data and refusal and (refusal.may_pass or refusal.is_final) then
+        if folder or self.keeps_data and refusal and (refusal.may_retry or refusal.is_final) then
           return folder, refusal
         elseif self.keeps_data and place.folder:has_data() then
           binding = binding or refusal
@@ -165,7 +165,7 @@ end
 function Choice:look_at(place, vacant)
   if place.folder:exists() and not self:is_replaced(place) then
     return self:in_use(place)
-  elseif self.seat:probe(place.holder.name) ~= "here" then
+  elseif self.claim:probe(place.holder.name) ~= "here" then
     table.insert(vacant, place.folder.id)
   end
   return nil
@@ -186,11 +186,11 @@ function Choice:take_free(size)
           refusal = self:look_at(place, vacant)
         else
           folder, refusal = self:try(place)
-          place.folder.is_guess = self.keeps_data
+          place.folder.is_provisional = self.keeps_data
         end
         if folder or refusal and refusal.is_final then
           return folder, refusal
-        elseif refusal and refusal.may_pass then
+        elseif refusal and refusal.may_retry then
           passing = refusal
         end
       end
@@ -199,11 +199,11 @@ function Choice:take_free(size)
   if not passing and vacant[1] then
     return nil, { text = ("the cluster %s has run before, and there is no folder of it in %s. "
       .. "Start in the directory that has it; or, to replace a machine and its data, give --id "
-      .. "with one of: %s"):format(self.seat.cluster.name,
+      .. "with one of: %s"):format(self.claim.cluster.name,
       self.places[1].folder.path:match("^(.*)/"), table.concat(vacant, " ")) }
   end
   return nil, passing or { text = ("the cluster %s has its %d nodes"):format(
-    self.seat.cluster.name, #self.places) }
+    self.claim.cluster.name, #self.places) }
 end
 
 ---@param wanted string?
@@ -217,41 +217,41 @@ function Choice:take(wanted)
   if folder or refusal then
     return folder, refusal
   end
-  local size, why = peers.formed_size(self.seat, #self.places)
+  local size, why = peers.formed_size(self.claim, #self.places)
   if not size then
-    return nil, { text = "JetStream: " .. why, may_pass = true }
+    return nil, { text = "JetStream: " .. why, may_retry = true }
   end
   return self:take_free(size)
 end
 
 --- Claims an id, for waiting.retry.
----@param seat live.Seat
+---@param claim live.Claim
 ---@param ids string[] of all nodes
 ---@param root live.Root
 ---@param wanted string? the id that --id names
 ---@return live.Folder? folder of the id, locked
 ---@return string? why
----@return boolean? may_pass
-function choice.take(seat, ids, root, wanted)
-  local ok, why, may_pass = seat:listen()
+---@return boolean? may_retry
+function choice.take(claim, ids, root, wanted)
+  local ok, why, may_retry = claim:listen()
   if not ok then
-    return nil, why, may_pass
+    return nil, why, may_retry
   end
-  local self = setmetatable({ seat = seat, places = {}, keeps_data = root.keeps_data }, Choice)
+  local self = setmetatable({ claim = claim, places = {}, keeps_data = root.keeps_data }, Choice)
   for i, id in ipairs(wanted and { wanted } or ids) do
     local holder
-    why = seat.bucket:check()
+    why = claim.bucket:check()
     if not why then
-      holder, why = seat:holder(id)
+      holder, why = claim:holder(id)
     end
     if not holder then
-      seat.bucket:doubt()
+      claim.bucket:recheck_later()
       return nil, "JetStream: " .. why, true
     end
     self.places[i] = { folder = folders.of(root, id), holder = holder }
   end
   local folder, refusal = self:take(wanted)
-  return folder, refusal and refusal.text, refusal and refusal.may_pass
+  return folder, refusal and refusal.text, refusal and refusal.may_retry
 end
 
 return choice

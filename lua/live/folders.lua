@@ -4,7 +4,7 @@
 --     store/live/CLUSTER/ID.claim   {"disk": .., "bucket": ..}, locked while a host runs
 --
 -- `disk` is a random name for this copy of the node's data. The bucket with the id `bucket` has
--- recorded it (live.seat). Folders of 0.8.0 and earlier have no claim.
+-- recorded it (live.claim). Folders of 0.8.0 and earlier have no claim.
 --
 -- A program with `--data DIR` keeps its files itself, so its folder here stays empty. If the
 -- working directory is read-only, the claims of such a script are in DIR/.live/CLUSTER.
@@ -21,7 +21,7 @@ local system = require "sim.base.system"
 ---@field claim_path string
 ---@field disk? string
 ---@field bucket? string
----@field is_guess? boolean whether it is new, for data, and has its id only because that was free
+---@field is_provisional? boolean whether it is new, for data, and has its id only because that was free
 ---@field file? file* the claim, while we have its lock
 local Folder = {}
 Folder.__index = Folder
@@ -162,7 +162,7 @@ end
 ---@param bucket string
 ---@return boolean? ok
 ---@return string? why
-function Folder:claim(disk, bucket)
+function Folder:write_claim(disk, bucket)
   if not self.file or disk == self.disk and bucket == self.bucket then
     return true
   end

@@ -28,23 +28,23 @@ local host = {}
 
 --- Makes a host, whose program does not run yet.
 -- @tparam table parts
--- @tparam seat parts.seat which has the id, see live.seat
+-- @tparam claim parts.claim which has the id, see live.claim
 -- @tparam folder parts.folder see live.folders
 -- @tparam log parts.log
 -- @tparam {string,...} parts.ids of all nodes
 -- @tparam {string,...} parts.command
 -- @tparam table parts.opts of `./live node`
 function host.new(parts)
-  local seat, log, opts = parts.seat, parts.log, parts.opts
-  local self = setmetatable({ seat = seat, cluster = seat.cluster, id = seat.id, ids = parts.ids,
+  local claim, log, opts = parts.claim, parts.log, parts.opts
+  local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id, ids = parts.ids,
     folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
-    lease = leases.new(seat, log), program = programs.new(parts.command, seat, parts.ids, log),
+    lease = leases.new(claim, log), program = programs.new(parts.command, claim, parts.ids, log),
     services = children.new(clusters.command("services", opts),
       { name = "NATS_URL", value = opts.nats }),
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge }, Host)
   self.relay = relays.new(self)
-  self.peers = peers.new(seat, parts.ids, log, function(...) self.relay:tell(...) end)
+  self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:tell(...) end)
   return self
 end
 
@@ -96,12 +96,12 @@ function Host:give_up_id()
   self.folder:give_up()
   self.failure = ("the cluster %s has run before, as the data of %s shows, and this machine has no "
     .. "folder of it. To replace a machine and its data, give --id"):format(self.cluster.name,
-    self.peers.witness)
+    self.peers.earlier_member)
 end
 
 function Host:tend_program(now)
   local program, why = self.program, nil
-  if self.peers.witness and self.folder.is_guess then
+  if self.peers.earlier_member and self.folder.is_provisional then
     self:give_up_id()
   elseif program.child.process then
     why = program:watch(now)
@@ -149,8 +149,8 @@ function Host:tick(now)
   self.relay:watch()
   self:tend_services(now)
   if self.lease.is_valid then
-    self.peers:tend(now, self.lease.link, self.folder)
-    local _, why = self.folder:claim(self.seat.disk, self.seat.bucket_id)
+    self.peers:tick(now, self.lease.epoch, self.folder)
+    local _, why = self.folder:write_claim(self.claim.disk, self.claim.bucket_id)
     if why then
       self.log:say(why)
     end
@@ -193,11 +193,11 @@ function Host:run()
   self.failure = select(2, connection:subscribe(self.cluster:subject(self.id)))
   live.catch_signals()
   while not (self.is_over or self.failure) do
-    local goes_on, link = connection:wait(next_tick == 0 and 0 or 1, self.services.process,
+    local goes_on, epoch = connection:wait(next_tick == 0 and 0 or 1, self.services.process,
       self.program.child.process)
     local now = machine.now()
     self.is_over = not goes_on -- a signal came before we caught them
-    lease:update(now, link)
+    lease:update(now, epoch)
     self:carry()
     if lease.successor then
       self.failure = ("%s was replaced, by %s, and stops"):format(self.id, lease.successor)

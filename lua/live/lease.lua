@@ -1,26 +1,26 @@
 --- Decides whether a host may carry its program's messages.
 --
--- A host publishes a beat on its node's subject twice a second. A beat that comes back shows that
--- the host has seen every earlier probe of a rival (live.seat), so it extends the lease. The host
+-- A host publishes a heartbeat on its node's subject twice a second. A heartbeat that comes back shows that
+-- the host has seen every earlier probe of a rival (live.claim), so it extends the lease. The host
 -- checks its claim in the bucket only when the lease has run out, after a reconnect, or when it
--- hears the beat of another holder. So a node that stays connected does not need JetStream.
+-- hears the heartbeat of another holder. So a node that stays connected does not need JetStream.
 -- @module live.lease
 
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
-local seats = require "live.seat"
+local claims = require "live.claim"
 
-local BEAT = 0.5 -- seconds
+local HEARTBEAT = 0.5 -- seconds
 local RETRY = 0.5 -- seconds after a check that failed
 
 ---@class live.Lease
----@field seat live.Seat
+---@field claim live.Claim
 ---@field log live.Log
 ---@field is_valid boolean
 ---@field ends_at number by machine.now
 ---@field ends_by integer by os.time, which also runs while the machine is suspended
----@field link? integer the connection on which the lease holds
----@field next_beat number
+---@field epoch? integer the connection on which the lease holds
+---@field next_heartbeat number
 ---@field next_check number
 ---@field trouble? string why the last check failed
 ---@field successor? string the machine that has replaced this one
@@ -30,23 +30,23 @@ Lease.__index = Lease
 local leases = {}
 
 --- Makes a lease, which is valid after its first check.
----@param seat live.Seat
+---@param claim live.Claim
 ---@param log live.Log
 ---@return live.Lease
-function leases.new(seat, log)
-  return setmetatable({ seat = seat, log = log, is_valid = false, ends_at = 0, ends_by = 0,
-    next_beat = 0, next_check = 0 }, Lease)
+function leases.new(claim, log)
+  return setmetatable({ claim = claim, log = log, is_valid = false, ends_at = 0, ends_by = 0,
+    next_heartbeat = 0, next_check = 0 }, Lease)
 end
 
 ---@param from number the time at which we asked
 function Lease:extend(from)
-  self.ends_at = math.max(self.ends_at, from + seats.LEASE)
-  self.ends_by = os.time() + seats.LEASE
+  self.ends_at = math.max(self.ends_at, from + claims.LEASE)
+  self.ends_by = os.time() + claims.LEASE
 end
 
 function Lease:check()
   local asked_at = machine.now()
-  local is_ours, detail = self.seat:confirm()
+  local is_ours, detail = self.claim:confirm()
   self.is_valid = is_ours == true
   if is_ours then
     self:extend(asked_at)
@@ -66,31 +66,32 @@ end
 
 --- Updates `is_valid`. Call it after each wait, before any message is carried.
 ---@param now number
----@param link integer? the number of the connection; nil while there is none
-function Lease:update(now, link)
-  if link ~= self.link or now >= self.ends_at or os.time() > self.ends_by then
-    self.is_valid, self.link = false, link
+---@param epoch integer? the number of the connection; nil while there is none
+function Lease:update(now, epoch)
+  if epoch ~= self.epoch or now >= self.ends_at or os.time() > self.ends_by then
+    self.is_valid, self.epoch = false, epoch
   end
-  if not self.is_valid and link and now >= self.next_check and not self.successor then
+  if not self.is_valid and epoch and now >= self.next_check and not self.successor then
     self:check()
   end
-  if self.is_valid and now >= self.next_beat then
-    local cluster = self.seat.cluster
-    self.next_beat = now + BEAT
-    cluster.connection:send(cluster:subject(self.seat.id),
-      json.encode({ holder = self.seat.name, at = now }))
+  if self.is_valid and now >= self.next_heartbeat then
+    local cluster = self.claim.cluster
+    self.next_heartbeat = now + HEARTBEAT
+    cluster.connection:send(cluster:subject(self.claim.id),
+      json.encode({ holder = self.claim.name, at = now }))
   end
 end
 
---- Takes a text that may be a beat.
+--- Takes a text that may be a heartbeat.
 ---@param text string
----@return boolean is_beat
-function Lease:hear(text)
-  local beat = json.decode(text)
-  if type(beat) ~= "table" or type(beat.holder) ~= "string" or type(beat.at) ~= "number" then
+---@return boolean is_heartbeat
+function Lease:receive_heartbeat(text)
+  local heartbeat = json.decode(text)
+  if type(heartbeat) ~= "table" or type(heartbeat.holder) ~= "string"
+    or type(heartbeat.at) ~= "number" then
     return false
-  elseif self.is_valid and beat.holder == self.seat.name then
-    self:extend(math.min(beat.at, machine.now()))
+  elseif self.is_valid and heartbeat.holder == self.claim.name then
+    self:extend(math.min(heartbeat.at, machine.now()))
   elseif self.is_valid then
     self:check()
   end

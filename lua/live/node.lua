@@ -9,7 +9,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local logs = require "live.log"
 local program = require "cli.program"
-local seats = require "live.seat"
+local claims = require "live.claim"
 local waiting = require "live.waiting"
 
 local ENDED = 1
@@ -63,16 +63,16 @@ function node.main(opts)
   if not bucket then
     return not why and 0 or nil, why
   end
-  local seat = seats.new(bucket)
+  local claim = claims.new(bucket)
   local root, folder
-  root, why = folders.root(seat.cluster.name, opts.args)
+  root, why = folders.root(claim.cluster.name, opts.args)
   if not root then
     return nil, why
   elseif root.note and not opts.id then
     say(root.note)
   end
   folder, why = waiting.retry(bucket.connection, say, function()
-    return choice.take(seat, ids, root, opts.id)
+    return choice.take(claim, ids, root, opts.id)
   end)
   if not folder then
     return not why and 0 or nil, why
@@ -82,7 +82,7 @@ function node.main(opts)
     command[i] = word:gsub("{data}", folder.path)
   end
   local ok
-  ok, why = hosts.new({ seat = seat, folder = folder, log = log, ids = ids, command = command,
+  ok, why = hosts.new({ claim = claim, folder = folder, log = log, ids = ids, command = command,
     opts = opts }):run()
   return ok and 0, why, ENDED
 end

@@ -6,7 +6,7 @@
 
 local command_line = require "hearsay.command_line"
 
-local CALL = 1 -- seconds between two calls of a missing node
+local GREETING = 1 -- seconds between two calls of a missing node
 
 local peers = {
   RELEASE = command_line.node().version,
@@ -14,70 +14,70 @@ local peers = {
 }
 
 ---@class live.Peers
----@field seat live.Seat
+---@field claim live.Claim
 ---@field ids string[]
 ---@field log live.Log
----@field tell fun(dest: string, body: table)
+---@field send fun(dest: string, body: table)
 ---@field releases table<string, string|false> by id; false until the node has greeted us
 ---@field is_formed boolean
 ---@field is_forgotten? boolean whether our data shows an earlier start, and the bucket does not
----@field witness? string a node that said so of its data while we waited
+---@field earlier_member? string a node that said so of its data while we waited
 ---@field recorded_in? string the id of the bucket that is known to have `formed`
 ---@field is_looked_up? boolean
----@field greeted_on? integer the connection on which we greeted all
----@field next_call number
+---@field greeted_in? integer the connection on which we greeted all
+---@field next_greeting number
 ---@field said? string
 local Peers = {}
 Peers.__index = Peers
 
 --- The number of nodes with which the cluster has formed; 0 if it has not.
----@param seat live.Seat
----@param count integer of nodes. Releases without `formed` have left a seat for each
+---@param claim live.Claim
+---@param count integer of nodes. Releases without `formed` have left a claim for each
 ---@return integer?
 ---@return string? why
-function peers.formed_size(seat, count)
-  local text, why = seat.cluster.connection:get("formed")
+function peers.formed_size(claim, count)
+  local text, why = claim.cluster.connection:get("formed")
   if text then
     return math.tointeger(tonumber(text)) or 0
   elseif why then
     return nil, why
   end
-  local has_old_seat = false
+  local has_old_claim = false
   for i = 0, count - 1 do
-    local holder, reason = seat:holder("n" .. i)
+    local holder, reason = claim:holder("n" .. i)
     if not holder or not holder.name then
       return holder and 0, reason
     end
-    has_old_seat = has_old_seat or not holder.disk
+    has_old_claim = has_old_claim or not holder.disk
   end
-  return has_old_seat and count or 0
+  return has_old_claim and count or 0
 end
 
----@param seat live.Seat
+---@param claim live.Claim
 ---@param ids string[] of all nodes
 ---@param log live.Log
----@param tell fun(dest: string, body: table)
+---@param send fun(dest: string, body: table)
 ---@return live.Peers
-function peers.new(seat, ids, log, tell)
-  local self = setmetatable({ seat = seat, ids = ids, log = log, tell = tell, releases = {},
-    is_formed = false, next_call = 0 }, Peers)
+function peers.new(claim, ids, log, send)
+  local self = setmetatable({ claim = claim, ids = ids, log = log, send = send, releases = {},
+    is_formed = false, next_greeting = 0 }, Peers)
   for _, id in ipairs(ids) do
-    self.releases[id] = id == seat.id and peers.RELEASE
+    self.releases[id] = id == claim.id and peers.RELEASE
   end
   return self
 end
 
 ---@param id string
 ---@param is_answer? boolean
-function Peers:call(id, is_answer)
-  self.tell(id, { type = "live_here", is_answer = is_answer or false, release = peers.RELEASE,
+function Peers:greet(id, is_answer)
+  self.send(id, { type = "live_here", is_answer = is_answer or false, release = peers.RELEASE,
     formed = self.is_formed and #self.ids or nil, is_forgotten = self.is_forgotten })
 end
 
 --- Takes a `live_here`.
 ---@param src string
 ---@param body table
-function Peers:hear(src, body)
+function Peers:receive_greeting(src, body)
   if self.releases[src] == nil then
     return
   end
@@ -89,13 +89,13 @@ function Peers:hear(src, body)
   end
   self.releases[src] = release
   if body.is_forgotten == true and not self.is_formed then
-    self.witness = src
+    self.earlier_member = src
   end
   if body.formed == #self.ids and self:missing()[1] then
     self:form("the cluster has formed")
   end
   if not body.is_answer then
-    self:call(src, true)
+    self:greet(src, true)
   end
 end
 
@@ -121,7 +121,7 @@ end
 -- Looks for an earlier start. Data shows one even if NATS has lost its values.
 ---@param folder live.Folder
 function Peers:look_up(folder)
-  local size = peers.formed_size(self.seat, #self.ids)
+  local size = peers.formed_size(self.claim, #self.ids)
   self.is_looked_up = size ~= nil
   if size == #self.ids or size == 0 and folder:has_data() then
     self.is_forgotten = size == 0 or nil
@@ -135,10 +135,10 @@ function Peers:gather(now)
   local missing = self:missing()
   if not missing[1] then
     self:form("all nodes are here")
-  elseif now >= self.next_call then
-    self.next_call = now + CALL
+  elseif now >= self.next_greeting then
+    self.next_greeting = now + GREETING
     for _, id in ipairs(missing) do
-      self:call(id)
+      self:greet(id)
     end
     local text = "waits for " .. table.concat(missing, " ")
     if text ~= self.said then
@@ -150,23 +150,23 @@ end
 
 --- Does what is due. Call it only while the lease is valid.
 ---@param now number
----@param link integer? the number of the connection
+---@param epoch integer? the number of the connection
 ---@param folder live.Folder
-function Peers:tend(now, link, folder)
+function Peers:tick(now, epoch, folder)
   if not self.is_looked_up then
     self:look_up(folder)
   end
   if not self.is_formed then
     self:gather(now)
-  elseif link ~= self.greeted_on then
-    self.greeted_on = link
+  elseif epoch ~= self.greeted_in then
+    self.greeted_in = epoch
     for _, id in ipairs(self.ids) do
-      if id ~= self.seat.id then
-        self:call(id)
+      if id ~= self.claim.id then
+        self:greet(id)
       end
     end
   end
-  local bucket = self.seat.bucket
+  local bucket = self.claim.bucket
   if self.is_formed and self.recorded_in ~= bucket.id then
     self.recorded_in = bucket.id -- one try: it blocks, and every node writes it
     bucket.connection:put("formed", tostring(#self.ids))

@@ -35,12 +35,12 @@ local Program = {}
 Program.__index = Program
 
 ---@param command string[]
----@param seat live.Seat
+---@param claim live.Claim
 ---@param ids string[] of all nodes
 ---@param log live.Log
 ---@return live.Program
-function programs.new(command, seat, ids, log)
-  return setmetatable({ id = seat.id, ids = ids, connection = seat.cluster.connection, log = log,
+function programs.new(command, claim, ids, log)
+  return setmetatable({ id = claim.id, ids = ids, connection = claim.cluster.connection, log = log,
     child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
     read = 0, read_at = 0 }, Program)

@@ -172,7 +172,7 @@ function Relay:take_envelope(text)
   local host = self.host
   local src, _, body = live.envelope(text)
   if not src then
-    if text ~= "" and not host.lease:hear(text) then
+    if text ~= "" and not host.lease:receive_heartbeat(text) then
       self.drops:add(host.id, "it is not a message, and has no inbox for a reply")
     end
     return
@@ -181,7 +181,7 @@ function Relay:take_envelope(text)
   elseif body:find('"live_', 1, true) then
     local request = json.decode(body, false, true) or {}
     if request.type == "live_here" then
-      host.peers:hear(src, request)
+      host.peers:receive_greeting(src, request)
       return
     elseif type(request.type) == "string" and request.type:find("^live_") then
       self:obey(request)
@@ -286,7 +286,7 @@ function Relay:take_line(line)
     self.unanswered = self.unanswered - 1
   end
   if not lease.is_valid then
-    self.drops:add(dest, lease.link and NOT_CHECKED or "there is no server")
+    self.drops:add(dest, lease.epoch and NOT_CHECKED or "there is no server")
   elseif self:send(dest, line, body) then
     counts.sent, counts.sent_bytes = counts.sent + 1, counts.sent_bytes + #line
   end

@@ -37,8 +37,8 @@ end
 function waiting.retry(connection, say, try)
   local said, said_at
   repeat
-    local result, why, may_pass = try()
-    if result or not may_pass then
+    local result, why, may_retry = try()
+    if result or not may_retry then
       return result, why
     elseif why ~= said or machine.now() > said_at + REMINDER then
       said, said_at = why, machine.now()
@@ -56,16 +56,16 @@ end
 ---@return string? why as for `retry`
 function waiting.for_bucket(opts, say, say_later)
   local cluster, reason = waiting.retry(nil, say, function()
-    local joined, why, may_pass = clusters.try_to_join(opts)
-    return joined, may_pass and "NATS at " .. why or why, may_pass == true
+    local joined, why, may_retry = clusters.try_to_join(opts)
+    return joined, may_retry and "NATS at " .. why or why, may_retry == true
   end)
   if not cluster then
     return nil, reason
   end
   local bucket = buckets.new(cluster, say_later)
   return waiting.retry(cluster.connection, say, function()
-    local is_found, why, may_pass = bucket:find(2) -- another node may be creating it
-    return is_found ~= nil and bucket or nil, may_pass and "JetStream: " .. why or why, may_pass
+    local is_found, why, may_retry = bucket:find(2) -- another node may be creating it
+    return is_found ~= nil and bucket or nil, may_retry and "JetStream: " .. why or why, may_retry
   end)
 end
 

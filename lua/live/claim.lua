@@ -7,7 +7,7 @@
 --
 -- A holder that has a subscription and does not answer may be frozen, or cut off without the server
 -- knowing. A rival waits longer than the holder's lease (live.lease) before it takes that id.
--- @module live.seat
+-- @module live.claim
 
 local live = require "live.core"
 local machine = require "hearsay.machine"
@@ -24,10 +24,10 @@ local STATUS = { type = "live_status" }
 ---@field machine? string
 ---@field disk? string nil up to 0.8.0
 
----@class live.Seat
+---@class live.Claim
 ---@field bucket live.Bucket
 ---@field cluster table see live.cluster
----@field machine string the name of ours, as it stands in a seat
+---@field machine string the name of ours, as it appears in a claim
 ---@field process string our name, without the disk
 ---@field is_subscribed? boolean
 ---@field id? string once we hold one
@@ -35,25 +35,25 @@ local STATUS = { type = "live_status" }
 ---@field disk? string
 ---@field revision? integer of our last write
 ---@field bucket_id? string of the bucket that has that write
-local Seat = {}
-Seat.__index = Seat
+local Claim = {}
+Claim.__index = Claim
 
-local seats = { LEASE = LEASE }
+local claims = { LEASE = LEASE }
 
 ---@param bucket live.Bucket
----@return live.Seat
-function seats.new(bucket)
+---@return live.Claim
+function claims.new(bucket)
   local name, pid = live.whoami()
   name = name:gsub("[^%w-]", "-")
   return setmetatable({ bucket = bucket, cluster = bucket.cluster, machine = name,
-    process = ("%s-%d-%s"):format(name, pid, token()) }, Seat)
+    process = ("%s-%d-%s"):format(name, pid, token()) }, Claim)
 end
 
 --- Subscribes to our name, and waits until the servers know that.
 ---@return boolean? ok
 ---@return string? why
----@return boolean? may_pass
-function Seat:listen()
+---@return boolean? may_retry
+function Claim:listen()
   local connection = self.cluster.connection
   if not self.is_subscribed then
     local ok, why = connection:subscribe(self.cluster:subject(self.process .. ".*"))
@@ -80,7 +80,7 @@ end
 ---@param id string
 ---@return live.Holder?
 ---@return string? why
-function Seat:holder(id)
+function Claim:holder(id)
   local name, revision = self.cluster.connection:get("seat." .. id)
   if not name and revision then
     return nil, revision
@@ -97,7 +97,7 @@ end
 ---@param name string?
 ---@param seconds? number
 ---@return live.Presence
-function Seat:probe(name, seconds)
+function Claim:probe(name, seconds)
   if not name then
     return "gone"
   end
@@ -117,7 +117,7 @@ end
 ---@param may_evict boolean whether to take it from a silent holder
 ---@return live.Outcome
 ---@return string? detail who has it, or what failed
-function Seat:take(id, holder, disk, may_evict)
+function Claim:take(id, holder, disk, may_evict)
   may_evict = may_evict and holder.disk ~= nil -- earlier releases would not notice
   local presence = self:probe(holder.name, may_evict and LEASE + 1 or nil)
   if presence == "here" then
@@ -142,13 +142,13 @@ end
 --- the id again if the servers have lost our write.
 ---@return boolean? is_ours nil if that is unknown
 ---@return string? detail the machine that has it, or why it is unknown
-function Seat:confirm()
+function Claim:confirm()
   local why, holder = self.bucket:check(), nil
   if not why then
     holder, why = self:holder(self.id)
   end
   if not holder then
-    self.bucket:doubt()
+    self.bucket:recheck_later()
     return nil, why
   end
   local is_ours = holder.name == nil or holder.name == self.name
@@ -157,7 +157,7 @@ function Seat:confirm()
   local revision, reason = self.cluster.connection:put("seat." .. self.id,
     is_ours and self.name or holder.name, holder.revision)
   if not revision then
-    self.bucket:doubt()
+    self.bucket:recheck_later()
     return nil, reason or "another process writes it"
   elseif is_ours then
     self.revision, self.bucket_id = revision, self.bucket.id
@@ -165,4 +165,4 @@ function Seat:confirm()
   return is_ours, holder.machine
 end
 
-return seats
+return claims
