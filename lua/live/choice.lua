@@ -1,50 +1,49 @@
---- Chooses the id of a host: the one that it was given, that of a folder on this machine, or a free
---- one. A program that keeps data never gets an id that would hide data, or revive old data.
+--- Finds an id for a host: the one that --id names, that of a folder on this machine, or a free one.
+-- It locks folders, asks NATS, and explains refusals. live.id_rules makes the decisions.
 -- @module live.choice
 
 local folders = require "live.folders"
+local id_rules = require "live.id_rules"
 local lists = require "sim.base.lists"
 local peers = require "live.peers"
 
----@class live.Place
----@field folder live.Folder
----@field holder live.Holder
-
 ---@class live.Refusal
 ---@field text string
----@field may_retry? boolean
----@field is_final? boolean whether other ids would fail in the same way
+---@field may_retry? boolean whether a later try may succeed
+---@field is_fatal? boolean whether other ids would fail in the same way
 
 ---@class live.Choice
 ---@field claim live.Claim
----@field places live.Place[] one for each id
----@field keeps_data boolean
+---@field root live.Root
+---@field ids string[] among which to choose
+---@field folders table<string, live.Folder> by id
+---@field holders table<string, live.Holder> by id
 local Choice = {}
 Choice.__index = Choice
 
 local choice = {}
 
--- Whether another copy of the node's data has held the id since this one.
----@param place live.Place
----@return boolean
-function Choice:is_replaced(place)
-  local folder, disk = place.folder, place.holder.disk
-  return disk ~= nil and disk ~= folder.disk
-    and (folder.disk == nil or folder.bucket == self.claim.bucket.id)
+---@param id string
+---@return live.IdFacts
+function Choice:observe(id)
+  local folder = self.folders[id]
+  local exists = folder:exists() -- this comes first, since it reads the claim file again
+  return { id = id, exists = exists, has_data = folder:has_data(), disk = folder.disk,
+    is_same_bucket = folder.bucket == self.claim.bucket.id, holder = self.holders[id] }
 end
 
----@param place live.Place
+---@param folder live.Folder
+---@param holder live.Holder
 ---@return live.Refusal
-local function out_of_date(place)
-  local folder = place.folder
+local function out_of_date(folder, holder)
   if not folder.disk then
     return { text = ("%s is missing or damaged, so %s may be out of date: %s last ran on %s. "
       .. "If that folder has its latest data, give --id %s"):format(folder.claim_path, folder.path,
-      folder.id, place.holder.machine, folder.id) }
+      folder.id, holder.machine, folder.id) }
   end
   return { text = ("%s was replaced, by %s, so %s is out of date. To take the id back, empty that "
     .. "folder and give --id %s; to use its data anyway, delete %s and give --id %s"):format(
-    folder.id, place.holder.machine, folder.path, folder.id, folder.claim_path, folder.id) }
+    folder.id, holder.machine, folder.path, folder.id, folder.claim_path, folder.id) }
 end
 
 ---@param id string
@@ -62,148 +61,142 @@ local function refusal_for(id, outcome, detail)
 end
 
 -- Explains a folder that another host has locked.
----@param place live.Place
+---@param id string
 ---@return live.Refusal
-function Choice:in_use(place)
-  local presence = self.claim:probe(place.holder.name)
+function Choice:busy(id)
+  local holder = self.holders[id]
+  local presence = self.claim:probe(holder.name)
   if presence == "gone" then
-    return { text = place.folder.path .. ", which another host on this machine has locked",
+    return { text = self.folders[id].path .. ", which another host on this machine has locked",
       may_retry = true }
   elseif presence == "here" then
-    return refusal_for(place.folder.id, "taken", place.holder.machine)
+    return refusal_for(id, "taken", holder.machine)
   end
-  return refusal_for(place.folder.id, presence --[[@as live.Outcome]], place.holder.machine)
+  return refusal_for(id, presence --[[@as live.Outcome]], holder.machine)
 end
 
--- Locks the folder of an id, and takes the id.
----@param place live.Place
----@param is_named? boolean whether --id names it
+-- Claims an id in the bucket, and then records that in the claim file.
+---@param folder live.Folder
+---@param decision live.IdDecision
 ---@return live.Folder?
 ---@return live.Refusal?
-function Choice:try(place, is_named)
-  local folder, holder = place.folder, place.holder
-  local is_locked = folder:lock() -- nil if only the data itself can be written, as on a volume
-  local why = self.keeps_data and is_locked == nil and folder:why_unwritable()
-  if why then
-    return nil, { text = why, is_final = true }
-  elseif self.keeps_data and is_locked == false then
-    return nil, self:in_use(place)
-  elseif self.keeps_data and self:is_replaced(place) and folder:has_data()
-    and (folder.disk or not is_named) then
-    folder:unlock()
-    return nil, out_of_date(place)
-  end
-  local disk = is_locked ~= false and not self:is_replaced(place) and folder.disk or nil
-  local outcome, detail = self.claim:take(folder.id, holder, disk,
-    is_named or disk ~= nil and disk == holder.disk)
+function Choice:acquire(folder, decision)
+  local outcome, detail = self.claim:take(folder.id, self.holders[folder.id], decision.disk,
+    decision.may_evict == true)
   if outcome ~= "ours" then
     folder:unlock()
     return nil, refusal_for(folder.id, outcome, detail)
   end
-  local ok, reason = folder:write_claim(self.claim.disk, self.claim.bucket.id)
-  if self.keeps_data and not ok then
-    return nil, { text = reason, is_final = true }
+  local ok, why = folder:write_claim(self.claim.disk, self.claim.bucket.id)
+  if self.root.keeps_data and not ok then
+    return nil, { text = why, is_fatal = true }
   end
   folder:make()
   return folder
 end
 
--- Up to 0.8.0 a machine could take another id at each start, and got a folder for each. Several
--- such folders are unambiguous only if the whole cluster has run here.
----@param unclaimed live.Place[]
+-- Locks the folder of an id, and claims the id if the rules allow that.
+---@param id string
+---@param is_named boolean whether --id names it
+---@return live.Folder?
 ---@return live.Refusal?
-function Choice:ambiguity(unclaimed)
-  local is_spread = lists.find(self.places, function(place)
-    return not place.folder:exists()
-      or (place.holder.machine or self.claim.machine) ~= self.claim.machine
-  end)
-  if #unclaimed < 2 or not self.keeps_data or not is_spread then
-    return nil
+function Choice:try(id, is_named)
+  local folder, keeps_data = self.folders[id], self.root.keeps_data
+  local is_locked, unwritable = folder:lock(), nil
+  if keeps_data and is_locked == nil then -- the folder may be a volume in a read-only directory
+    unwritable = folder:why_unwritable()
   end
-  local paths = lists.map(unclaimed, function(place) return place.folder.path end)
+  local decision = id_rules.decide(self:observe(id), { keeps_data = keeps_data,
+    is_named = is_named, is_busy = is_locked == false, is_unwritable = unwritable ~= nil })
+  if decision.action == "unwritable" then
+    return nil, { text = unwritable, is_fatal = true }
+  elseif decision.action == "busy" then
+    return nil, self:busy(id)
+  elseif decision.action == "out_of_date" then
+    folder:unlock()
+    return nil, out_of_date(folder, self.holders[id])
+  end
+  return self:acquire(folder, decision)
+end
+
+---@param ambiguous live.IdFacts[]
+---@return live.Refusal
+function Choice:ambiguity(ambiguous)
+  local paths = lists.map(ambiguous, function(facts) return self.folders[facts.id].path end)
   return { text = ("this machine has the folders %s; say with --id which node this is")
     :format(table.concat(paths, ", ")) }
 end
 
--- Takes the id of a folder on this machine. Returns nothing if none binds this host.
+-- Takes the id of a folder on this machine. If it returns neither a folder nor a refusal, no data
+-- here lacks a host, so this host may take a free id.
 ---@return live.Folder?
 ---@return live.Refusal?
 function Choice:take_own()
-  local claimed, filled, empty, replaced = {}, {}, {}, {}
-  for _, place in ipairs(self.places) do
-    local folder = place.folder
-    if folder:exists() and not self:is_replaced(place) then
-      table.insert(folder.disk and claimed or folder:has_data() and filled or empty, place)
-    elseif self.keeps_data and folder:has_data() then
-      table.insert(replaced, place)
-    end
-  end
-  local ambiguity = self:ambiguity(filled[1] and filled or empty)
-  local binding
-  for _, group in ipairs({ claimed, filled, empty, replaced }) do
-    if group == filled and ambiguity then
-      return nil, binding or ambiguity
-    end
-    for _, place in ipairs(group) do
-      if place.folder:lock() ~= false then -- or another node of this machine has it
-        local folder, refusal = self:try(place)
-        if folder or self.keeps_data and refusal and (refusal.may_retry or refusal.is_final) then
-          return folder, refusal
-        elseif self.keeps_data and place.folder:has_data() then
-          binding = binding or refusal
-        end
+  local keeps_data, first_refusal = self.root.keeps_data, nil
+  local all = lists.map(self.ids, function(id) return self:observe(id) end)
+  local order, ambiguous = id_rules.own_order(all, keeps_data, self.claim.machine)
+  for _, facts in ipairs(order) do
+    if self.folders[facts.id]:lock() ~= false then -- skip those of other hosts on this machine
+      local folder, refusal = self:try(facts.id, false)
+      if not refusal then
+        return folder
+      elseif keeps_data and (refusal.may_retry or refusal.is_fatal) then
+        return nil, refusal
+      elseif keeps_data and facts.has_data then
+        first_refusal = first_refusal or refusal
       end
     end
   end
-  return nil, binding
+  return nil, first_refusal or ambiguous and self:ambiguity(ambiguous)
 end
 
--- Looks at an id that only --id may take, and lists it if its holder is away.
----@param place live.Place
----@param vacant string[]
----@return live.Refusal? refusal if the host of our own folder is about to leave it
-function Choice:look_at(place, vacant)
-  if place.folder:exists() and not self:is_replaced(place) then
-    return self:in_use(place)
-  elseif self.claim:probe(place.holder.name) ~= "here" then
-    table.insert(vacant, place.folder.id)
+-- The ids that were never held, and then the others.
+---@return string[]
+function Choice:free_order()
+  local unheld = lists.filter(self.ids, function(id) return self.holders[id].name == nil end)
+  lists.append(unheld, lists.filter(self.ids, function(id) return self.holders[id].name ~= nil end))
+  return unheld
+end
+
+-- Explains why there is no free id.
+---@param vacant string[] the ids that --id could take
+---@return live.Refusal
+function Choice:no_free_id(vacant)
+  local name = self.claim.cluster.name
+  if not vacant[1] then
+    return { text = ("the cluster %s has its %d nodes"):format(name, #self.ids) }
   end
-  return nil
+  return { text = ("the cluster %s has run before, and there is no folder of it in %s. "
+    .. "Start in the directory that has it; or, to replace a machine and its data, give --id "
+    .. "with one of: %s"):format(name, self.root.path, table.concat(vacant, " ")) }
 end
 
--- Takes an id that was never held. Without data to lose, one whose holder is gone will do.
--- If the cluster has formed with these ids, all were held, even if NATS has forgotten by whom.
----@param size integer with which the cluster has formed, or 0
+-- Takes an id that has no running holder, and no data on another machine.
+---@param formed_size integer see peers.formed_size
 ---@return live.Folder?
 ---@return live.Refusal?
-function Choice:take_free(size)
-  local passing, vacant = nil, {}
-  for _, was_held in ipairs({ false, true }) do
-    for _, place in ipairs(self.places) do
-      if (place.holder.name ~= nil) == was_held then
-        local folder, refusal
-        if self.keeps_data and (was_held and size > 0 or size == #self.places) then
-          refusal = self:look_at(place, vacant)
-        else
-          folder, refusal = self:try(place)
-          place.folder.is_provisional = self.keeps_data
-        end
-        if folder or refusal and refusal.is_final then
-          return folder, refusal
-        elseif refusal and refusal.may_retry then
-          passing = refusal
-        end
-      end
+function Choice:take_free(formed_size)
+  local cluster = { keeps_data = self.root.keeps_data, size = #self.ids, formed_size = formed_size }
+  local temporary, vacant = nil, {}
+  for _, id in ipairs(self:free_order()) do
+    local folder, refusal
+    if not id_rules.needs_name(self.holders[id], cluster) then
+      folder, refusal = self:try(id, false)
+    elseif id_rules.is_own(self:observe(id)) then
+      refusal = self:busy(id) -- take_own has skipped it, but its host may be about to end
+    elseif self.claim:probe(self.holders[id].name) ~= "here" then
+      table.insert(vacant, id)
+    end
+    if folder then
+      folder.is_provisional = cluster.keeps_data
+      return folder
+    elseif refusal and refusal.is_fatal then
+      return nil, refusal
+    elseif refusal and refusal.may_retry then
+      temporary = refusal
     end
   end
-  if not passing and vacant[1] then
-    return nil, { text = ("the cluster %s has run before, and there is no folder of it in %s. "
-      .. "Start in the directory that has it; or, to replace a machine and its data, give --id "
-      .. "with one of: %s"):format(self.claim.cluster.name,
-      self.places[1].folder.path:match("^(.*)/"), table.concat(vacant, " ")) }
-  end
-  return nil, passing or { text = ("the cluster %s has its %d nodes"):format(
-    self.claim.cluster.name, #self.places) }
+  return nil, temporary or self:no_free_id(vacant)
 end
 
 ---@param wanted string?
@@ -211,20 +204,20 @@ end
 ---@return live.Refusal?
 function Choice:take(wanted)
   if wanted then
-    return self:try(self.places[1], true)
+    return self:try(wanted, true)
   end
   local folder, refusal = self:take_own()
   if folder or refusal then
     return folder, refusal
   end
-  local size, why = peers.formed_size(self.claim, #self.places)
+  local size, why = peers.formed_size(self.claim, #self.ids)
   if not size then
     return nil, { text = "JetStream: " .. why, may_retry = true }
   end
   return self:take_free(size)
 end
 
---- Claims an id, for waiting.retry.
+--- Claims an id. The results are those that waiting.retry expects.
 ---@param claim live.Claim
 ---@param ids string[] of all nodes
 ---@param root live.Root
@@ -237,18 +230,14 @@ function choice.take(claim, ids, root, wanted)
   if not ok then
     return nil, why, may_retry
   end
-  local self = setmetatable({ claim = claim, places = {}, keeps_data = root.keeps_data }, Choice)
-  for i, id in ipairs(wanted and { wanted } or ids) do
-    local holder
-    why = claim.bucket:check()
-    if not why then
-      holder, why = claim:holder(id)
-    end
-    if not holder then
-      claim.bucket:recheck_later()
+  local self = setmetatable({ claim = claim, root = root, ids = wanted and { wanted } or ids,
+    folders = {}, holders = {} }, Choice)
+  for _, id in ipairs(self.ids) do
+    self.holders[id], why = claim:checked_holder(id)
+    if why then
       return nil, "JetStream: " .. why, true
     end
-    self.places[i] = { folder = folders.of(root, id), holder = holder }
+    self.folders[id] = folders.of(root, id)
   end
   local folder, refusal = self:take(wanted)
   return folder, refusal and refusal.text, refusal and refusal.may_retry

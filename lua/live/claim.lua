@@ -91,6 +91,21 @@ function Claim:holder(id)
   return { name = name, revision = revision, disk = disk, machine = on or name:match("^(.*)%-") }
 end
 
+--- Checks the bucket, and then reads who held an id last.
+---@param id string
+---@return live.Holder?
+---@return string? why
+function Claim:checked_holder(id)
+  local why, holder = self.bucket:check(), nil
+  if not why then
+    holder, why = self:holder(id)
+  end
+  if not holder then
+    self.bucket:recheck_later()
+  end
+  return holder, why
+end
+
 ---@alias live.Presence "gone"|"silent"|"draining"|"here"
 
 --- Asks whether a process or a node is there.
@@ -143,12 +158,8 @@ end
 ---@return boolean? is_ours nil if that is unknown
 ---@return string? detail the machine that has it, or why it is unknown
 function Claim:confirm()
-  local why, holder = self.bucket:check(), nil
-  if not why then
-    holder, why = self:holder(self.id)
-  end
+  local holder, why = self:checked_holder(self.id)
   if not holder then
-    self.bucket:recheck_later()
     return nil, why
   end
   local is_ours = holder.name == nil or holder.name == self.name
