@@ -90,7 +90,8 @@ static void compact_now(struct durable *d)
 static void compact_if_due(struct durable *d, int may_block)
 {
   struct error e;
-  const enum compaction_need need = compaction_need(&d->compaction, &d->wal);
+  const struct compaction_facts facts = compaction_observe(&d->compaction, &d->wal);
+  const enum compaction_need need = compaction_decide(&facts);
   if (need == COMPACTION_URGENT || (need == COMPACTION_DUE && may_block)) {
     compact_now(d);
   } else if (need == COMPACTION_DUE) {

@@ -1,11 +1,86 @@
 #include "store/compaction.h"
 
 enum {
-  SLACK_RECORDS = 1000,
+  SLACK_RECORDS = 1000,     /* so many obsolete records are tolerated however few are live */
   BLOCK_BYTES = 4096,       /* a disk gives out room in such units */
-  MEASURE_BYTES = 32 << 10, /* of appends between two looks at the disk's room, at most */
+  MEASURE_BYTES = 32 << 10, /* the most bytes that are appended between two measurements of room */
   SHARERS = 1024            /* other logs may fill the disk so many times as fast as this one */
 };
+
+/* --- deciding ------------------------------------------------------------------------- */
+
+/* Even on a full disk, a compaction must not copy much to gain little. */
+static int is_worthwhile(uint64_t garbage, uint64_t live)
+{
+  return garbage > live / 8 + BLOCK_BYTES;
+}
+
+/* If this is false, the disk's room does not matter. */
+static int is_candidate(const struct compaction_facts *f)
+{
+  return is_worthwhile(f->garbage_bytes, f->live_bytes) && !f->is_broken;
+}
+
+/* The room that a copy of the live records takes. */
+static uint64_t copy_bytes(uint64_t live)
+{
+  return live + BLOCK_BYTES;
+}
+
+/* Twice what the log can write before the room is measured again. */
+static uint64_t margin_bytes(const struct compaction_facts *f)
+{
+  return 2 * (f->largest_bytes + MEASURE_BYTES);
+}
+
+/* With less room than this, the next few appends could take the room for the copy. */
+static uint64_t urgent_room_bytes(const struct compaction_facts *f)
+{
+  return f->live_bytes + f->live_bytes / 16 + margin_bytes(f);
+}
+
+/* With less room than this, a compaction must start now to finish in the background. The file grows
+ * by about a third meanwhile: see step() in rewrite.c. */
+static uint64_t low_room_bytes(const struct compaction_facts *f)
+{
+  return f->live_bytes + f->live_bytes / 3 + 4 * margin_bytes(f);
+}
+
+/* The slack shrinks with the disk's room, since other logs need that room too. */
+static int is_mostly_garbage(const struct compaction_facts *f)
+{
+  const uint64_t share_of_room = f->room_bytes / 4;
+  const uint64_t max_records = 2 * f->live_records + SLACK_RECORDS;
+  if (f->garbage_bytes <= f->live_bytes)
+    return 0;
+  return f->garbage_bytes > COMPACTION_SLACK_BYTES || f->garbage_bytes > share_of_room ||
+         f->records > max_records;
+}
+
+/* Whether appends come faster than the compaction under way can copy them. */
+static int is_outrun(const struct compaction_facts *f)
+{
+  return f->appended_bytes > f->peak_bytes + COMPACTION_SLACK_BYTES;
+}
+
+enum compaction_need compaction_decide(const struct compaction_facts *f)
+{
+  if (!is_candidate(f))
+    return COMPACTION_NOT_DUE;
+  if (f->room_bytes < copy_bytes(f->live_bytes))
+    return f->is_under_way ? COMPACTION_NOT_DUE : COMPACTION_NO_ROOM;
+  if (f->is_backing_off)
+    return COMPACTION_NOT_DUE;
+  if (f->room_bytes < urgent_room_bytes(f))
+    return COMPACTION_URGENT;
+  if (f->is_under_way)
+    return is_outrun(f) ? COMPACTION_URGENT : COMPACTION_NOT_DUE;
+  if (is_mostly_garbage(f) || f->room_bytes < low_room_bytes(f))
+    return COMPACTION_DUE;
+  return COMPACTION_NOT_DUE;
+}
+
+/* --- observing ------------------------------------------------------------------------ */
 
 static uint64_t room_of(const struct wal *w)
 {
@@ -17,19 +92,6 @@ static uint64_t garbage_of(const struct wal *w, uint64_t live)
 {
   const uint64_t end = wal_file_end(&w->current);
   return end > live ? end - live : 0;
-}
-
-/* Even on a full disk, a compaction must not copy much to gain little. */
-static int is_worthwhile(uint64_t garbage, uint64_t live)
-{
-  return garbage > live / 8 + BLOCK_BYTES;
-}
-
-/* The slack shrinks with the disk's room, since other logs need that room too. */
-static int is_mostly_garbage(const struct wal *w, uint64_t garbage, uint64_t live, uint64_t room)
-{
-  return garbage > live && (garbage > COMPACTION_SLACK_BYTES || garbage > room / 4 ||
-                            w->current.records > 2 * log_live(w->log).records + SLACK_RECORDS);
 }
 
 /* A disk may report no room and still take writes: ext4 has a reserve for root. If the file grows on
@@ -45,49 +107,59 @@ static uint64_t measure_room(struct compaction *c, const struct wal *w)
   return c->has_reserve ? UINT64_MAX : room;
 }
 
-/* The room for a copy, including what the copy under way has taken. */
-static uint64_t room_for_copy(struct compaction *c, const struct wal *w, uint64_t live)
+/* Measuring the room costs a system call, so the last result is used while it is safe. Before the
+ * first measurement, that result is 0. */
+static int is_room_stale(const struct compaction *c, const struct wal *w, uint64_t live)
 {
   const uint64_t end = wal_file_end(&w->current);
   const uint64_t grown = end - c->measured_end;
-  if (c->measured_end == 0 || w->state == WAL_RENAMES || grown >= MEASURE_BYTES ||
-      c->room_bytes < live + BLOCK_BYTES + SHARERS * grown || w->current.bytes < end) {
-    const uint64_t room = measure_room(c, w);
-    c->room_bytes = room == UINT64_MAX ? room : room + w->rewrite.next.bytes;
-    c->measured_end = end;
-  }
-  return c->room_bytes;
+  const int has_refused_write = w->current.bytes < end;
+  if (w->state == WAL_RENAMES || has_refused_write)
+    return 1;
+  return grown >= MEASURE_BYTES || c->room_bytes < copy_bytes(live) + SHARERS * grown;
 }
 
-enum compaction_need compaction_need(struct compaction *c, const struct wal *w)
+static void update_room(struct compaction *c, const struct wal *w, uint64_t live)
 {
-  const uint64_t end = wal_file_end(&w->current);
+  if (is_room_stale(c, w, live)) {
+    const uint64_t room = measure_room(c, w);
+    c->room_bytes = room == UINT64_MAX ? room : room + w->rewrite.next.bytes;
+    c->measured_end = wal_file_end(&w->current);
+  }
+  if (c->room_bytes < copy_bytes(live))
+    c->retry_end = 0; /* try as soon as there is room */
+}
+
+static void update_maxima(struct compaction *c, uint64_t end, uint64_t live)
+{
   if (c->seen_end > 0 && end > c->seen_end + c->largest_bytes)
     c->largest_bytes = end - c->seen_end;
   c->seen_end = end;
-  const uint64_t live = wal_live_bytes(w), garbage = garbage_of(w, live);
   if (live > c->peak_bytes)
     c->peak_bytes = live;
-  if (!is_worthwhile(garbage, live) || w->failure.text[0] != '\0')
-    return COMPACTION_NOT_DUE;
-  const uint64_t room = room_for_copy(c, w, live);
-  const uint64_t margin = 2 * (c->largest_bytes + MEASURE_BYTES);
-  if (room < live + BLOCK_BYTES) {
-    c->retry_end = 0; /* try as soon as there is room */
-    return w->state == WAL_IDLE ? COMPACTION_NO_ROOM : COMPACTION_NOT_DUE;
-  }
-  if (end < c->retry_end && w->current.records < c->retry_records)
-    return COMPACTION_NOT_DUE;
-  if (room < live + live / 16 + margin)
-    return COMPACTION_URGENT;
-  if (w->state != WAL_IDLE) {
-    const int is_outrun = end - w->rewrite.first_end > c->peak_bytes + COMPACTION_SLACK_BYTES;
-    return is_outrun ? COMPACTION_URGENT : COMPACTION_NOT_DUE;
-  }
-  if (is_mostly_garbage(w, garbage, live, room) || room < live + live / 3 + 4 * margin)
-    return COMPACTION_DUE;
-  return COMPACTION_NOT_DUE;
 }
+
+struct compaction_facts compaction_observe(struct compaction *c, const struct wal *w)
+{
+  const uint64_t end = wal_file_end(&w->current), live = wal_live_bytes(w);
+  update_maxima(c, end, live);
+  struct compaction_facts f = {.live_bytes = live,
+                               .garbage_bytes = garbage_of(w, live),
+                               .live_records = log_live(w->log).records,
+                               .records = w->current.records,
+                               .largest_bytes = c->largest_bytes,
+                               .peak_bytes = c->peak_bytes,
+                               .appended_bytes = end - w->rewrite.first_end,
+                               .is_under_way = w->state != WAL_IDLE,
+                               .is_broken = w->failure.text[0] != '\0'};
+  if (is_candidate(&f))
+    update_room(c, w, live);
+  f.room_bytes = c->room_bytes;
+  f.is_backing_off = end < c->retry_end && f.records < c->retry_records;
+  return f;
+}
+
+/* --- failures ------------------------------------------------------------------------- */
 
 /* The next try must come while its copy still fits. */
 static uint64_t retry_bytes(const struct wal *w)
@@ -113,6 +185,6 @@ uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, int
   const uint64_t live = wal_live_bytes(w), room = room_of(w);
   uint64_t needed = wal_file_end(&w->current) - w->current.bytes + other_bytes + BLOCK_BYTES;
   if (has_failed || w->current.version != WAL_VERSION || is_worthwhile(garbage_of(w, live), live))
-    needed += live + BLOCK_BYTES;
+    needed += copy_bytes(live);
   return room < needed ? (needed - room + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES : 0;
 }
