@@ -149,7 +149,6 @@ int rewrite_now(struct wal *w, struct file *file)
       seal(w, &e) != 0 || file->vtable->flush(file, &e) != 0 || replace(w, &e) != 0 ||
       wal_flush(w, &e) != 0)
     return give_up(w, e.text);
-  w->synced_bytes = w->current.bytes;
   w->durable = w->last;
   return 0;
 }
