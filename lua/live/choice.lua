@@ -1,4 +1,4 @@
---- Finds an id for a host: the one that --id names, that of a folder on this machine, or a free one.
+--- Finds an id for a host: the one that --id names, that of a local folder, or a free one.
 -- It locks folders, asks NATS, and explains refusals. live.id_rules makes the decisions.
 -- @module live.choice
 

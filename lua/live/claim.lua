@@ -1,12 +1,8 @@
---- Claims a node's id in the bucket, so that it has one holder.
+--- A host's claim on a node id: see invariants 1 and 2 of live.host.
 --
--- `seat.ID` names the process that holds the id, as MACHINE-PID-RANDOM.DISK; see live.folders for
--- the disk. Up to 0.8.0 it was MACHINE-PID. A process subscribes to its name first. So a holder is
--- gone if its name has no subscriber. Writes are conditional, so only one of two rivals wins. A
--- server may have lost its values, so an id that answers is not free either.
---
--- A holder that has a subscription and does not answer may be frozen, or cut off without the server
--- knowing. A rival waits longer than the holder's lease (live.lease) before it takes that id.
+-- The key `seat.ID` in the bucket names the holder as MACHINE-PID-RANDOM.DISK. Up to 0.8.0 it was
+-- MACHINE-PID. A process subscribes to its name first, so a holder is gone if its name has no
+-- subscriber. A server may have lost its values, so an id that answers a probe is not free either.
 -- @module live.claim
 
 local live = require "live.core"
@@ -133,7 +129,7 @@ end
 ---@return live.Outcome
 ---@return string? detail who has it, or what failed
 function Claim:take(id, holder, disk, may_evict)
-  may_evict = may_evict and holder.disk ~= nil -- earlier releases would not notice
+  may_evict = may_evict and holder.disk ~= nil -- a holder of 0.8.0 or earlier has no lease
   local presence = self:probe(holder.name, may_evict and LEASE + 1 or nil)
   if presence == "here" then
     return "taken", holder.machine

@@ -3,11 +3,11 @@
 --     store/live/CLUSTER/ID         the program's files
 --     store/live/CLUSTER/ID.claim   {"disk": .., "bucket": ..}, locked while a host runs
 --
--- `disk` is a random name for this copy of the node's data. The bucket with the id `bucket` has
--- recorded it (live.claim). Folders of 0.8.0 and earlier have no claim.
+-- The second is the claim file. It has the disk id of this copy of the node's data, and the id of
+-- the bucket that has the claim (live.host). Folders of 0.8.0 and earlier have no claim file.
 --
 -- A program with `--data DIR` keeps its files itself, so its folder here stays empty. If the
--- working directory is read-only, the claims of such a script are in DIR/.live/CLUSTER.
+-- working directory is read-only, the claim files of such a script are in DIR/.live/CLUSTER.
 -- @module live.folders
 
 local json = require "hearsay.json"
@@ -21,16 +21,16 @@ local system = require "sim.base.system"
 ---@field claim_path string
 ---@field disk? string
 ---@field bucket? string
----@field is_provisional? boolean whether it is new, for data, and has its id only because that was free
----@field file? file* the claim, while we have its lock
+---@field is_provisional? boolean whether a program that keeps data got this id as a free one
+---@field file? file* the claim file, while we have its lock
 local Folder = {}
 Folder.__index = Folder
 
 local folders = {}
 
 ---@class live.Root
----@field path string of the folder that has those of the nodes
----@field keeps_data boolean whether the program's data binds it to an id
+---@field path string of the parent of the nodes' folders
+---@field keeps_data boolean whether the program stores data, and so must keep its id
 ---@field note? string for the log
 
 -- Makes a folder, and tries to write in it.
@@ -52,7 +52,7 @@ local function why_unwritable(path)
   return ("cannot write to %s: %s"):format(shown, assert(why):match("[^:%s][^:]*$"))
 end
 
--- What a program's arguments say about its data.
+-- Finds out from a program's arguments where it keeps its data.
 ---@param args string[]
 ---@return {uses_ours: boolean?, own: string?, is_script: boolean?}
 local function data_of(args)
@@ -65,7 +65,7 @@ local function data_of(args)
   return data
 end
 
---- Chooses where the folders and claims of a cluster are.
+--- Chooses where the folders and claim files of a cluster are.
 ---@param cluster string its name
 ---@param args string[] the program and its arguments
 ---@return live.Root?
@@ -109,7 +109,7 @@ function Folder:read_claim()
 end
 
 --- Whether the node has run here. Another host may just have claimed the folder and then made it,
---- so this reads the claim again, after it has looked for the folder.
+--- so this reads the claim file again, after it has looked for the folder.
 ---@return boolean
 function Folder:exists()
   local is_made = system.is_folder(self.path)
@@ -122,14 +122,14 @@ function Folder:has_data()
   return system.is_folder(self.path) and system.run("ls -A " .. kinds.quote(self.path)) ~= ""
 end
 
---- Makes the folder.
+--- Makes the folder, and tries to write in it.
 ---@return string? why it cannot be written
 function Folder:why_unwritable()
   return why_unwritable(self.path)
 end
 
---- Keeps other hosts of this machine away.
----@return boolean? is_locked false if another host has it; nil if the claim cannot be written
+--- Locks the claim file, so that no other host on this machine uses the folder.
+---@return boolean? is_locked false if another host has it; nil if the file cannot be written
 function Folder:lock()
   if self.file then
     return true
@@ -157,7 +157,7 @@ function Folder:unlock()
   end
 end
 
---- Writes the claim if it has changed, and if we have its lock.
+--- Writes the claim file if it has changed, and if we have its lock.
 ---@param disk string
 ---@param bucket string
 ---@return boolean? ok
@@ -175,7 +175,7 @@ function Folder:make()
   system.run("mkdir -p -- " .. kinds.quote(self.path))
 end
 
---- Removes the claim, and the folder if it is empty.
+--- Removes the claim file, and the folder if it is empty.
 function Folder:give_up()
   os.remove(self.path)
   os.remove(self.claim_path)

@@ -1,10 +1,54 @@
 --- Runs a program as a node, with the services beside it, until it is asked to end.
 --
---     lease     whether this host still has its id
---     peers     the other hosts
---     program   the node's program
---     relay     the messages between it and NATS
---     drain     the end after SIGTERM
+-- **The problem.** A host is the process that runs one node's program, and carries its messages
+-- over NATS. Every machine runs the same command, and machines reboot, freeze, lose their
+-- connection, or are replaced. Still, each node id must have one active host, and a node must not
+-- come back with old data or without its data, unless an operator asks for that.
+--
+-- **Terms.**
+--
+--     bucket     the cluster's key-value store in NATS (live.bucket)
+--     claim      the record in the bucket that names the holder of an id: a host, and its disk id
+--     disk id    a random name for one copy of a node's data. The claim file beside the data has it
+--     lease      the 2 s in which a host may act as the holder without further proof
+--     epoch      the number of a host's connection to NATS. Each reconnect begins a new one
+--     formed     a cluster is formed once all its hosts have met. The bucket records that
+--
+-- **States.** For a running host, `hearsay live status` shows the state of its program instead.
+--
+--     choosing     The host looks for an id, and writes its claim (live.choice, live.claim).
+--     unconfirmed  It has no valid lease, and checks its claim in the bucket (live.lease). It comes
+--                  back here whenever the lease ends. If the claim names another host, it exits.
+--     waiting      It has a lease, and the cluster has not formed yet (live.peers).
+--     running      It runs the program (live.program), and carries its messages (live.relay).
+--     draining     It got SIGTERM. It refuses clients, and ends when the node is idle (live.drain).
+--
+-- **Messages.**
+--
+--     probe      `live_status`, from a host that wants an id to its holder. The holder answers; or
+--                is silent, if it is frozen or cut off; or is gone, if NATS has no subscriber.
+--     heartbeat  `{holder, at}`, which a host sends to its own id twice a second. NATS keeps the
+--                order, so when a heartbeat comes back, the host has answered all earlier probes.
+--                That renews the lease. A heartbeat of another host makes it check its claim.
+--     greeting   `live_here`, between hosts. It has the sender's release, and says whether the
+--                cluster has formed, and whether only the sender's data still shows that.
+--
+-- **Invariants.** Each has a spec in tests/lua/live. 4 and 5 hold only while NATS keeps the bucket.
+--
+-- 1. If several hosts claim an id at the same time, only one succeeds, since a claim is written
+--    only if the record has not changed since it was read.
+-- 2. A host never takes an id from a holder that answers. It takes one from a silent holder only if
+--    it has --id or the holder's disk id, and only after a timeout that is longer than the lease.
+-- 3. A host carries its program's messages only while its lease is valid. The lease ends with the
+--    epoch, or 2 s after the host sent the last check or heartbeat that succeeded.
+-- 4. A host that has found a newer claim of another host on its id never gets a lease again.
+-- 5. Once another disk has held an id, a program that keeps data never starts on the old data,
+--    unless the operator deletes the claim file and gives --id.
+-- 6. A program that keeps data gets an id of a formed cluster only with that id's folder, or with
+--    --id. If NATS has lost the bucket, a host without a folder takes an id provisionally, and
+--    gives it up when a greeting shows that the cluster has run before.
+-- 7. No program starts before the cluster has formed. After that, a host waits for no other host.
+-- 8. A drain closes the program's input within --drain seconds, and ends a second later at most.
 -- @module live.host
 
 local children = require "live.child"
@@ -36,8 +80,8 @@ local host = {}
 -- @tparam table parts.opts of `./live node`
 function host.new(parts)
   local claim, log, opts = parts.claim, parts.log, parts.opts
-  local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id, ids = parts.ids,
-    folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
+  local self = setmetatable({ claim = claim, cluster = claim.cluster, id = claim.id,
+    ids = parts.ids, folder = parts.folder, log = log, opts = opts, started_at = machine.now(),
     lease = leases.new(claim, log), program = programs.new(parts.command, claim, parts.ids, log),
     services = children.new(clusters.command("services", opts),
       { name = "NATS_URL", value = opts.nats }),
@@ -90,8 +134,7 @@ function Host:lose_program(why)
   end
 end
 
--- Ends a host that took a free id for a first start, which it was not. The id may have data
--- elsewhere.
+-- Ends a host whose provisional id may have data on another machine: see invariant 6.
 function Host:give_up_id()
   self.folder:give_up()
   self.failure = ("the cluster %s has run before, as the data of %s shows, and this machine has no "

@@ -1,16 +1,14 @@
---- Decides whether a host may carry its program's messages.
+--- Decides whether a host may carry its program's messages: see invariants 3 and 4 of live.host.
 --
--- A host publishes a heartbeat on its node's subject twice a second. A heartbeat that comes back shows that
--- the host has seen every earlier probe of a rival (live.claim), so it extends the lease. The host
--- checks its claim in the bucket only when the lease has run out, after a reconnect, or when it
--- hears the heartbeat of another holder. So a node that stays connected does not need JetStream.
+-- The host checks its claim in the bucket only when the lease has ended, or when it receives the
+-- heartbeat of another host. So a node that stays connected does not need JetStream.
 -- @module live.lease
 
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local claims = require "live.claim"
 
-local HEARTBEAT = 0.5 -- seconds
+local HEARTBEAT = 0.5 -- seconds between two heartbeats
 local RETRY = 0.5 -- seconds after a check that failed
 
 ---@class live.Lease
@@ -19,7 +17,7 @@ local RETRY = 0.5 -- seconds after a check that failed
 ---@field is_valid boolean
 ---@field ends_at number by machine.now
 ---@field ends_by integer by os.time, which also runs while the machine is suspended
----@field epoch? integer the connection on which the lease holds
+---@field epoch? integer in which the lease holds; nil while there is no connection
 ---@field next_heartbeat number
 ---@field next_check number
 ---@field trouble? string why the last check failed
@@ -38,12 +36,13 @@ function leases.new(claim, log)
     next_heartbeat = 0, next_check = 0 }, Lease)
 end
 
----@param from number the time at which we asked
+---@param from number when we sent the check or heartbeat that has succeeded
 function Lease:extend(from)
   self.ends_at = math.max(self.ends_at, from + claims.LEASE)
   self.ends_by = os.time() + claims.LEASE
 end
 
+-- Checks the claim in the bucket.
 function Lease:check()
   local asked_at = machine.now()
   local is_ours, detail = self.claim:confirm()
@@ -66,7 +65,7 @@ end
 
 --- Updates `is_valid`. Call it after each wait, before any message is carried.
 ---@param now number
----@param epoch integer? the number of the connection; nil while there is none
+---@param epoch integer? nil while there is no connection
 function Lease:update(now, epoch)
   if epoch ~= self.epoch or now >= self.ends_at or os.time() > self.ends_by then
     self.is_valid, self.epoch = false, epoch
@@ -82,7 +81,7 @@ function Lease:update(now, epoch)
   end
 end
 
---- Takes a text that may be a heartbeat.
+--- Handles a text that came on the node's subject, if it is a heartbeat.
 ---@param text string
 ---@return boolean is_heartbeat
 function Lease:receive_heartbeat(text)

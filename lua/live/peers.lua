@@ -1,16 +1,14 @@
---- The other hosts of a cluster: whether all have met, and which releases they run.
---
--- Hosts greet each other with `live_here`. The first start waits until all have answered, and then
--- writes the number of nodes to `formed` in the bucket. Later starts wait for nobody.
+--- The other hosts of a cluster: whether all have met, and which releases they run. See invariant 7
+-- of live.host. Once all have met, each writes the number of nodes to `formed` in the bucket.
 -- @module live.peers
 
 local command_line = require "hearsay.command_line"
 
-local GREETING = 1 -- seconds between two calls of a missing node
+local GREETING = 1 -- seconds between two greetings to a missing host
 
 local peers = {
   RELEASE = command_line.node().version,
-  UNNAMED_RELEASE = "0.8.0 or earlier", -- those do not say theirs
+  UNNAMED_RELEASE = "0.8.0 or earlier", -- their greetings name no release
 }
 
 ---@class live.Peers
@@ -21,18 +19,19 @@ local peers = {
 ---@field releases table<string, string|false> by id; false until the node has greeted us
 ---@field is_formed boolean
 ---@field is_forgotten? boolean whether our data shows an earlier start, and the bucket does not
----@field earlier_member? string a node that said so of its data while we waited
+---@field earlier_member? string a node that greeted us with `is_forgotten` while we waited
 ---@field recorded_in? string the id of the bucket that is known to have `formed`
----@field is_looked_up? boolean
----@field greeted_in? integer the connection on which we greeted all
+---@field is_looked_up? boolean whether we have read `formed` from the bucket
+---@field greeted_in? integer the epoch in which we last greeted all hosts
 ---@field next_greeting number
----@field said? string
+---@field said? string the last line in the log about missing hosts
 local Peers = {}
 Peers.__index = Peers
 
---- The number of nodes with which the cluster has formed; 0 if it has not.
+--- The number of nodes with which the cluster has formed; 0 if it has not. Releases up to 0.8.0 did
+-- not write `formed`. Their cluster has formed if each id has a claim.
 ---@param claim live.Claim
----@param count integer of nodes. Releases without `formed` have left a claim for each
+---@param count integer of nodes
 ---@return integer?
 ---@return string? why
 function peers.formed_size(claim, count)
@@ -74,7 +73,7 @@ function Peers:greet(id, is_answer)
     formed = self.is_formed and #self.ids or nil, is_forgotten = self.is_forgotten })
 end
 
---- Takes a `live_here`.
+--- Handles a `live_here`.
 ---@param src string
 ---@param body table
 function Peers:receive_greeting(src, body)
@@ -118,7 +117,7 @@ function Peers:form(why)
   end
 end
 
--- Looks for an earlier start. Data shows one even if NATS has lost its values.
+-- Finds out whether the cluster has run before. Data in our folder proves that too.
 ---@param folder live.Folder
 function Peers:look_up(folder)
   local size = peers.formed_size(self.claim, #self.ids)
@@ -129,7 +128,7 @@ function Peers:look_up(folder)
   end
 end
 
--- Calls the missing nodes, or forms the cluster.
+-- Greets the missing hosts, or forms the cluster if none is missing.
 ---@param now number
 function Peers:gather(now)
   local missing = self:missing()
@@ -148,9 +147,9 @@ function Peers:gather(now)
   end
 end
 
---- Does what is due. Call it only while the lease is valid.
+--- Sends the greetings that are due, and writes `formed`. Call it only while the lease is valid.
 ---@param now number
----@param epoch integer? the number of the connection
+---@param epoch integer?
 ---@param folder live.Folder
 function Peers:tick(now, epoch, folder)
   if not self.is_looked_up then
@@ -168,7 +167,7 @@ function Peers:tick(now, epoch, folder)
   end
   local bucket = self.claim.bucket
   if self.is_formed and self.recorded_in ~= bucket.id then
-    self.recorded_in = bucket.id -- one try: it blocks, and every node writes it
+    self.recorded_in = bucket.id -- no retry: the write blocks, and every host makes it
     bucket.connection:put("formed", tostring(#self.ids))
   end
 end

@@ -1,0 +1,174 @@
+local worlds = dofile("tests/lua/live/world.lua")
+
+describe("the choice of an id in live", function()
+  local world, keeps_data, folder
+  before_each(function() world, keeps_data = worlds.new(), true end)
+
+  -- Returns the id; or why there is none, after "wait: " if a later try may succeed.
+  local function choose(wanted)
+    local why, may_retry
+    folder, why, may_retry = world:require("live.choice").take(world:claim(), { "n0", "n1" },
+      { path = "store", keeps_data = keeps_data }, wanted)
+    return folder and folder.id or (may_retry and "wait: " or "") .. why
+  end
+
+  local function lock(id)
+    world.locks["store/" .. id .. ".claim"] = "another host"
+  end
+
+  it("prefers an id that was never held, and takes it provisionally", function()
+    world:hold("n0", "d0")
+    assert.equal("n1", choose())
+    assert.is_true(folder.is_provisional)
+    assert.is_true(world.folders["store/n1"])
+    assert.equal('{"bucket":"today","disk":"f2"}', world.files["store/n1.claim"])
+  end)
+
+  it("takes the id of its folder with the same disk, even from a silent holder", function()
+    world:folder("n1", { disk = "d1", data = true })
+    world:hold("n1", "d1", "silent")
+    assert.equal("n1", choose())
+    assert.matches("^my%-vm.*%.d1$", world.values["seat.n1"])
+    assert.is_nil(folder.is_provisional)
+  end)
+
+  it("takes the id that --id names", function()
+    world:folder("n0", { disk = "d0" })
+    world:hold("n1", "d1", "silent")
+    assert.equal("n1", choose("n1"))
+  end)
+
+  it("invariant 5: refuses a replaced folder, and takes no free id instead", function()
+    world:folder("n0", { disk = "d0", data = true })
+    world:hold("n0", "d1")
+    assert.matches("^n0 was replaced, by other, so store/n0 is out of date", choose())
+    assert.same({}, world.locks)
+    world.files["store/n0.claim"] = nil
+    assert.matches("^store/n0.claim is missing or damaged.* give %-%-id n0$", choose())
+    assert.equal("n0", choose("n0"))
+  end)
+
+  it("invariant 6: takes no id of a formed cluster without its folder or --id", function()
+    world:put("formed", "2")
+    world:hold("n0", "d0", "ready")
+    world:hold("n1", "d1")
+    assert.matches("^the cluster demo has run before, .* in store%. .* one of: n1$", choose())
+    keeps_data = false
+    assert.equal("n1", choose())
+    assert.is_false(folder.is_provisional)
+  end)
+
+  it("refuses when all ids have running holders, and leaves no claim file", function()
+    world:hold("n0", "d0", "ready")
+    world:hold("n1", "d1", "ready")
+    assert.equal("the cluster demo has its 2 nodes", choose())
+    assert.same({}, world.files)
+  end)
+
+  it("waits for a holder that drains or is silent", function()
+    world:hold("n0", "d0", "draining")
+    world:hold("n1", "d1", "ready")
+    assert.equal("wait: n0 on other, which drains", choose())
+    world:hold("n0", "d0", "silent")
+    assert.equal("wait: n0 on other, which does not answer", choose())
+  end)
+
+  it("waits for the holder of its own folder, unless the program keeps no data", function()
+    world:folder("n0", { disk = "d0" })
+    world:hold("n0", "d0", "draining")
+    assert.equal("wait: n0 on other, which drains", choose())
+    keeps_data = false
+    assert.equal("n1", choose())
+  end)
+
+  for _, case in ipairs({
+    { "with data", data = true, keeps_data = true, result = "n0 is taken, by other" },
+    { "without data", keeps_data = true, result = "n1" },
+    { "of a program that keeps no data", data = true, keeps_data = false, result = "n1" },
+  }) do
+    it("finds the id of a folder " .. case[1] .. " taken: " .. case.result, function()
+      world:folder("n0", { disk = "d0", data = case.data })
+      world:hold("n0", "d0", "ready")
+      keeps_data = case.keeps_data
+      assert.equal(case.result, choose())
+    end)
+  end
+
+  it("tries its next folder if the id of the first is taken", function()
+    world:folder("n0", { disk = "d0", data = true })
+    world:folder("n1", { disk = "d1", data = true })
+    world:hold("n0", "d0", "ready")
+    assert.equal("n1", choose())
+  end)
+
+  it("skips the folder of another host on this machine", function()
+    world:folder("n0", { disk = "d0", data = true })
+    lock("n0")
+    assert.equal("n1", choose())
+  end)
+
+  it("says who has locked its folder", function()
+    world:put("formed", "2")
+    world:folder("n0", { disk = "d0" })
+    lock("n0")
+    assert.equal("wait: store/n0, which another host on this machine has locked", choose())
+    world:hold("n0", "d0", "draining")
+    assert.equal("wait: n0 on other, which drains", choose())
+    world:hold("n0", "d0", "ready")
+    assert.equal("n0 is taken, by other", choose("n0"))
+  end)
+
+  it("refuses to choose among folders without claim files", function()
+    world:folder("n0", { data = true })
+    world:folder("n1", { data = true })
+    world:hold("n0")
+    assert.equal("this machine has the folders store/n0, store/n1; say with --id which node this "
+      .. "is", choose())
+  end)
+
+  it("needs a writable folder only if the program keeps data", function()
+    world.read_only.store = true
+    assert.equal("cannot write to /work/store/n0: Read-only file system", choose())
+    keeps_data = false
+    assert.equal("n0", choose())
+  end)
+
+  it("makes no folder for a taken id if the program keeps no data", function()
+    world.read_only["store/n0.claim"], keeps_data = true, false
+    world:hold("n0", "d0", "ready")
+    assert.equal("n0 is taken, by other", choose("n0"))
+    assert.is_nil(world.folders["store/n0"])
+  end)
+
+  it("accepts a writable volume in a read-only directory", function()
+    world.read_only = { store = true, ["store/n1"] = false }
+    assert.equal("n1", choose("n1"))
+  end)
+
+  it("leaves it to the program to report a read-only folder with a writable claim file", function()
+    world.read_only["store/n0"] = true
+    assert.equal("n0", choose())
+  end)
+
+  it("stops at a claim file that cannot be written, if the program keeps data", function()
+    world:folder("n0", {})
+    world.failures.rewrite = "disk full"
+    assert.equal("store/n0.claim: disk full", choose())
+    assert.is_nil(world.values["seat.n1"])
+    keeps_data = false
+    assert.equal("n1", choose("n1"))
+  end)
+
+  for call, why in pairs({ subscribe = "NATS", ["get seat.n1"] = "JetStream",
+    ["get formed"] = "JetStream" }) do
+    it("waits if " .. call .. " fails", function()
+      world.failures[call] = "timeout"
+      assert.equal("wait: " .. why .. ": timeout", choose())
+    end)
+  end
+
+  it("waits if it cannot write its claim", function()
+    world.failures["put seat.n0"] = "timeout"
+    assert.equal("wait: JetStream: timeout", choose("n0"))
+  end)
+end)

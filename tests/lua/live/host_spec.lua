@@ -1,0 +1,60 @@
+local json = require "hearsay.json"
+local worlds = dofile("tests/lua/live/world.lua")
+
+describe("a host of live", function()
+  local world, host, input
+
+  before_each(function()
+    world, input = worlds.new(), {}
+    world.modules["live.core"].start = function()
+      return { feed = function(_, line)
+        table.insert(input, json.decode(line).body.type)
+        return 0
+      end }
+    end
+    world:folder("n0", { disk = "d1" })
+    host = world:require("live.host").new({ claim = world:claim("n0"), log = world.log,
+      folder = world:require("live.folders").of({ path = "store" }, "n0"), ids = { "n0", "n1" },
+      command = { "mine" }, opts = {} })
+    host.lease:update(world.now, 1)
+  end)
+
+  local function line(src, dest, body)
+    return json.encode({ src = src, dest = dest, body = body })
+  end
+
+  local function greet(body)
+    host.relay:take_envelope(line("n1", "n0", body))
+    host:tend_program(world.now)
+  end
+
+  it("invariant 7: starts its program only when the cluster has formed", function()
+    host:tend_program(world.now)
+    assert.same({}, input)
+    host.peers:receive_greeting("n1", {})
+    host.peers:tick(world.now, 1, host.folder)
+    host:tend_program(world.now)
+    assert.same({ "init" }, input)
+  end)
+
+  it("invariant 3: carries no message in either direction without a lease", function()
+    host.program:start()
+    local function exchange()
+      world.sent, input = {}, {}
+      host.relay:take_envelope(line("n1", "n0", { type = "gossip" }))
+      host.relay:take_envelope(line("c1", "n0", { type = "read" }))
+      host.relay:take_line(line("n0", "n1", { type = "gossip" }))
+      return { #input, #world.sent }
+    end
+    assert.same({ 2, 1 }, exchange())
+    host.lease:update(world.now, nil)
+    assert.same({ 0, 0 }, exchange())
+  end)
+
+  it("invariant 6: gives up a provisional id if the cluster has run before", function()
+    host.folder.is_provisional = true
+    greet({ type = "live_here", formed = 2, is_forgotten = true })
+    assert.matches("has run before, as the data of n1 shows", host.failure)
+    assert.same({ {}, {}, {} }, { input, world.files, world.folders })
+  end)
+end)

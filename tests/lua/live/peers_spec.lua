@@ -1,0 +1,145 @@
+local worlds = dofile("tests/lua/live/world.lua")
+
+describe("the peers of live", function()
+  local world, peers, release, greetings
+
+  local function tick(seconds, epoch)
+    world:pass(seconds)
+    peers:tick(world.now, epoch or 1, world:require("live.folders").of({ path = "store" }, "n0"))
+  end
+
+  local function receive(src, body)
+    body.release = body.release or release
+    peers:receive_greeting(src, body)
+  end
+
+  -- Whom the host has greeted since the last call.
+  local function greeted()
+    local ids = {}
+    for i, greeting in ipairs(greetings) do
+      ids[i] = greeting.dest
+    end
+    greetings = {}
+    return table.concat(ids, " ")
+  end
+
+  before_each(function()
+    world, greetings = worlds.new(), {}
+    local module = world:require("live.peers")
+    release = module.RELEASE
+    peers = module.new(world:claim("n0"), { "n0", "n1", "n2" }, world.log, function(dest, body)
+      table.insert(greetings, { dest = dest, body = body })
+    end)
+  end)
+
+  it("invariant 7: form the cluster only when all have met, and record that once", function()
+    tick(0)
+    receive("n1", {})
+    tick(1)
+    assert.same({ false }, { peers.is_formed, world.values.formed })
+    receive("n2", { formed = 3 })
+    tick(0)
+    assert.same({ true, "3" }, { peers.is_formed, world.values.formed })
+    assert.same({ "waits for n1 n2", "waits for n2", "starts: all nodes are here" }, world.said)
+    local revision = world.revision
+    tick(1)
+    assert.equal(revision, world.revision)
+  end)
+
+  it("invariant 7: wait for nobody once the cluster has formed", function()
+    world:put("formed", "3")
+    tick(0)
+    assert.same({ "starts: the cluster has run before" }, world.said)
+    assert.same({ type = "live_here", is_answer = false, release = release, formed = 3 },
+      greetings[1].body)
+  end)
+
+  it("greet the missing hosts once a second", function()
+    tick(0)
+    assert.equal("n1 n2", greeted())
+    tick(0.5)
+    assert.equal("", greeted())
+    tick(0.5)
+    assert.equal("n1 n2", greeted())
+    assert.same({ "waits for n1 n2" }, world.said)
+  end)
+
+  it("greet all others once in each epoch of a formed cluster", function()
+    world:put("formed", "3")
+    for _, epoch in ipairs({ 1, 1, 2 }) do
+      tick(1, epoch)
+    end
+    assert.equal("n1 n2 n1 n2", greeted())
+  end)
+
+  it("answer a greeting, but not an answer or a stranger", function()
+    receive("n1", {})
+    assert.is_true(greetings[1].body.is_answer)
+    receive("n2", { is_answer = true })
+    receive("n3", {})
+    assert.equal("n1", greeted())
+  end)
+
+  it("believe a host which says that a cluster of this size has formed", function()
+    receive("n1", { formed = 5 })
+    assert.is_false(peers.is_formed)
+    receive("n1", { formed = 3 })
+    receive("n1", { formed = 3, is_forgotten = true })
+    assert.same({ "starts: the cluster has formed" }, world.said)
+    assert.is_nil(peers.earlier_member)
+  end)
+
+  it("note a host whose data shows an earlier start", function()
+    receive("n1", { formed = 3, is_forgotten = true })
+    assert.equal("n1", peers.earlier_member)
+  end)
+
+  it("take data as proof of an earlier start that NATS has forgotten", function()
+    world:folder("n0", { data = true })
+    tick(0)
+    assert.same({ true, true }, { peers.is_formed, greetings[1].body.is_forgotten })
+  end)
+
+  it("wait if the cluster has formed with another size", function()
+    world:folder("n0", { data = true })
+    world:put("formed", "5")
+    tick(0)
+    assert.is_false(peers.is_formed)
+  end)
+
+  it("read `formed` until one read succeeds", function()
+    world:put("formed", "3")
+    world.failures["get formed"] = "timeout"
+    tick(0)
+    assert.is_false(peers.is_formed)
+    world.failures = {}
+    tick(0)
+    assert.is_true(peers.is_formed)
+  end)
+
+  it("do not take the data of this start for that of an earlier one", function()
+    tick(0)
+    world:folder("n0", { data = true })
+    tick(0)
+    assert.is_false(peers.is_formed)
+  end)
+
+  it("warn once of another release", function()
+    peers:receive_greeting("n1", {})
+    peers:receive_greeting("n1", {})
+    assert.same({ "warning: mixed releases may lose data: n1 runs 0.8.0 or earlier, and this node "
+      .. release }, world.said)
+  end)
+
+  it("count a cluster of 0.8.0 as formed if each id has a claim", function()
+    local function size() return { world:require("live.peers").formed_size(peers.claim, 3) } end
+    world:hold("n1")
+    assert.same({ 0 }, size())
+    world:hold("n2", "d2")
+    assert.same({ 3 }, size())
+    world:hold("n1", "d1")
+    assert.same({ 0 }, size())
+    world.failures["get seat.n1"] = "timeout"
+    assert.same({ nil, "timeout" }, size())
+  end)
+end)
