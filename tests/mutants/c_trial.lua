@@ -3,7 +3,7 @@
 local lists = require "hearsay.lists"
 local shell = dofile("tests/cli/shell.lua")
 
-local SECONDS = 30 -- of processor time, after which a program does not end
+local SECONDS = 5 -- of processor time, after which a program counts as an endless loop
 
 local trial = {}
 
@@ -30,8 +30,8 @@ function trial.open(subject, folder, job)
       :format(helpers, build))
     assert(os.execute(("$TEST_LINKER -o %s %s.o %s.o %s $TEST_LIBRARIES"):format(work, work,
       program, objects)))
-    return os.execute(("{ ulimit -t %d; CMOCKA_TEST_ABORT=1 %s; } >/dev/null 2>&1"):format(SECONDS,
-      work))
+    return os.execute(("{ ulimit -c 0; ulimit -t %d; CMOCKA_TEST_ABORT=1 %s; } >/dev/null 2>&1")
+      :format(SECONDS, work))
   end
   return function(mutant, hint)
     shell.write(work .. ".c", mutant.source())

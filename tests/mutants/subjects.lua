@@ -6,9 +6,9 @@ return {
   { name = "flow", files = "lua/hearsay/flow*.lua",
     specs = "tests/lua/hearsay/flow*_spec.lua tests/lua/hearsay/gossip/link*_spec.lua" },
   { name = "raft", files = "lua/hearsay/raft/*.lua", specs = "tests/lua/hearsay/raft/*_spec.lua" },
-  { name = "live", files = "lua/live/choice.lua lua/live/drain.lua lua/live/lease.lua "
-    .. "lua/live/peers.lua lua/live/seat.lua", specs = "tests/lua/live/*_spec.lua" },
+  { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "
+    .. "lua/live/lease.lua lua/live/peers.lua lua/live/drain.lua lua/live/folders.lua",
+    specs = "tests/lua/live/*_spec.lua" },
   { name = "compaction", files = "core/store/compaction.c core/store/rewrite.c",
-    programs = "tests/c/sim/test_compaction*.c tests/c/sim/test_wal.c tests/c/sim/test_durable.c "
-      .. "tests/c/sim/test_recovery.c" },
+    programs = "tests/c/test_compaction_rules.c tests/c/sim/test_rewrite.c" },
 }
