@@ -170,7 +170,7 @@ end
 ---@return number?
 function mistakes.timeout(workload, opts)
   local seconds = workload.timeout and workload.timeout(opts)
-  if seconds and not ((tonumber(seconds) or -1) >= 0) then
+  if seconds and (tonumber(seconds) or -1) < 0 then
     mistakes.raise(workload, ("timeout returned %s, not seconds"):format(tostring(seconds)))
   end
   return seconds
