@@ -67,7 +67,9 @@ end
 local workers, passed = {}, 0
 jobs = number("JOBS", shell.output("getconf _NPROCESSORS_ONLN"))
 for i = 1, jobs do
-  workers[i] = assert(io.popen(("./node --lua tests/endure/main.lua %d %d"):format(i - 1, jobs)))
+  -- The seed fixes the order of the fields in the clients' requests, and so the fingerprints.
+  workers[i] = assert(io.popen(("./node --seed 1 --lua tests/endure/main.lua %d %d"):format(i - 1,
+    jobs)))
 end
 for _, worker in ipairs(workers) do
   passed = passed + (worker:read("n") or 0)
