@@ -43,7 +43,7 @@ files.internal = {
   "raft.messages", "raft.replication", "raft.requests", "raft.sessions", "random_graphs",
   "raft.admission", "raft.intake", "raft.long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
   "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.checksums",
-  "raft.facts", "raft.send_window", "raft.state", "raft.state_checks",
+  "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.state_checks",
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "raft.tally", "digest",
   "crdt.changes", "crdt.map_deadlines", "crdt.map_delta", "crdt.map_disk", "crdt.map_retirement",
   "crdt.map_store", "crdt.map_sync",

@@ -68,14 +68,14 @@ plant("r08 a stale append truncates", RAFT,
     function Log:merge_new(prev, entries)]] })
 
 plant("r09 the leader reads locally", RAFT,
-  { REPLICATION, 'self:reached("answered", self.round)', "self.round" })
+  { REPLICATION, 'self:reached("acked_round", self.round)', "self.round" })
 
 plant("r10 reads before its first commit", RAFT,
   { REPLICATION, "server.commit >= self.first and", "" })
 
 plant("r12 commits past the match", RAFT,
-  { FOLLOWER, "math.min(self.committed, self.match or 0)",
-    "math.min(self.committed, server.log:last())" })
+  { FOLLOWER, "math.min(self.leader_commit, self.match or 0)",
+    "math.min(self.leader_commit, server.log:last())" })
 
 plant("r14 installs a stale snapshot", RAFT,
   { FOLLOWER, "if not self:agrees(body) then return",
@@ -87,7 +87,7 @@ plant("r15 applies a retry twice", RAFT,
   { "lua/hearsay/raft/sessions.lua", "or session.marks[number] then", "then" })
 
 plant("r16 half is a quorum", RAFT,
-  { "lua/hearsay/raft/init.lua", "#node.ids // 2 + 1", "(#node.ids + 1) // 2" })
+  { "lua/hearsay/raft/server.lua", "#node.ids // 2 + 1", "(#node.ids + 1) // 2" })
 
 plant("r19 ignores the previous term", RAFT,
   { FOLLOWER, "prev < log.snapshot.index or log:term_at(prev) == body.prev_term",
@@ -113,7 +113,7 @@ plant("r24 skips a change when short of memory", DURABLE,
 
 plant("r25 counts a new disk for a late answer", DURABLE,
   { PEER, "then note_new_disk(self)", "then" },
-  { PEER, "self.is_joining, self.answered = false,", "self.answered =" },
+  { PEER, "self.is_joining, self.acked_round = false,", "self.acked_round =" },
   { PEER, "then note_progress(self, body.stamp, reply)", [[then
     self.is_joining = reply.is_joining == true
     note_progress(self, body.stamp, reply)

@@ -1,9 +1,9 @@
--- Bounds the requests that are under way, so that those which are let in finish in time.
+-- Bounds the bytes of requests in flight, so that the admitted requests finish in time.
 --
--- A request that began behind `load` bytes and took `seconds` shows how fast the queue moves. The
--- bound is the load that would take a share of the deadline at that speed (Little's law).
--- Light traffic has no queue. It neither lowers the bound nor can raise it again, so the bound is
--- forgotten after a calm time.
+-- The duration of a request, and the bytes that were in flight at its start, show how fast the
+-- queue moves. At that speed, the bound takes a share of the request timeout (Little's law).
+-- Light traffic has no queue, so it can neither lower nor raise the bound. Therefore the bound is
+-- dropped after some time without overload.
 
 local node = require "hearsay"
 
@@ -12,70 +12,71 @@ local LIGHT = 32 << 10 -- bytes that are let in however slow the group is
 local CALM = 30 -- seconds without a slow or refused request
 
 ---@class raft.Admission
----@field server table see hearsay.raft
----@field share number of the deadline, that a request should take at most
----@field bound number bytes; the last request may exceed it
----@field strained_at number when a request was last slow or refused
----@field load integer bytes under way
----@field count integer requests under way
+---@field server raft.Server
+---@field share number A request should take at most this fraction of the request timeout.
+---@field bound number No request is admitted while so many bytes are in flight.
+---@field overloaded_at number A request was last slow or refused at this time.
+---@field in_flight integer The bytes of the requests that were admitted and have not ended.
+---@field count integer The number of those requests.
 local Admission = {}
 Admission.__index = Admission
 
 local admission = { OVERHEAD = OVERHEAD }
 
----@param server table
+---@param server raft.Server
 ---@param share number
 ---@return raft.Admission
 function admission.new(server, share)
-  return setmetatable({ server = server, share = share, bound = math.huge, strained_at = -math.huge,
-    load = 0, count = 0 }, Admission)
+  return setmetatable({ server = server, share = share, bound = math.huge,
+    overloaded_at = -math.huge, in_flight = 0, count = 0 }, Admission)
 end
 
 --- Whether a request may come in. There is always room for one.
 ---@param bytes integer
 ---@return boolean
 function Admission:has_room(bytes)
-  local load = self.load + bytes + OVERHEAD
-  if self.load >= self.bound and node.now() - self.strained_at > CALM then
+  local total = self.in_flight + bytes + OVERHEAD
+  if self.in_flight >= self.bound and node.now() - self.overloaded_at > CALM then
     self.bound = math.huge
   end
-  if self.count > 0 and (self.load >= self.bound or load > self.server.options.backlog) then
-    self.strained_at = node.now()
+  if self.count > 0
+    and (self.in_flight >= self.bound or total > self.server.options.backlog) then
+    self.overloaded_at = node.now()
     return false
   end
   return true
 end
 
---- Lets a request in. Call it after all that may raise, or that room is never free again.
+--- Admits a request. Call it after any step that may raise, or its bytes are never released.
 ---@param bytes integer
----@return integer load with this request
+---@return integer in_flight with this request
 function Admission:enter(bytes)
-  self.load, self.count = self.load + bytes + OVERHEAD, self.count + 1
-  return self.load
+  self.in_flight, self.count = self.in_flight + bytes + OVERHEAD, self.count + 1
+  return self.in_flight
 end
 
 ---@param bytes integer as for `enter`
 function Admission:leave(bytes)
-  self.load, self.count = self.load - bytes - OVERHEAD, self.count - 1
+  self.in_flight, self.count = self.in_flight - bytes - OVERHEAD, self.count - 1
 end
 
 --- Adapts the bound to the time that a request took.
----@param load integer from `enter`
+---@param in_flight integer from `enter`
 ---@param seconds number
-function Admission:adapt(load, seconds)
-  local target = self.share * self.server.timing.deadline + self.server.options.window
-  if seconds > target and load > LIGHT then
-    self.strained_at = node.now()
-    self.bound = math.max(LIGHT, math.min(self.bound, load * target / seconds))
+function Admission:adapt(in_flight, seconds)
+  local target = self.share * self.server.timing.request_timeout + self.server.options.window
+  if seconds > target and in_flight > LIGHT then
+    self.overloaded_at = node.now()
+    self.bound = math.max(LIGHT, math.min(self.bound, in_flight * target / seconds))
   elseif seconds > 0 and seconds <= target then
-    self.bound = math.max(self.bound, load * target / seconds)
+    self.bound = math.max(self.bound, in_flight * target / seconds)
   end
 end
 
 --- Whether so little is under way that it causes no queue.
 ---@return boolean
 function Admission:is_light()
-  return self.load <= LIGHT or self.count <= 1
+  return self.in_flight <= LIGHT or self.count <= 1
 end
 
 return admission

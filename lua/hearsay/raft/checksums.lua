@@ -5,9 +5,9 @@
 --              hearsay.raft.map; and any state at an entry that asks for that
 --     results  what `apply` has returned
 --
--- A follower with other changes is in doubt: it serves, applies and stores nothing. So is a leader
--- from which so many differ that it is in the minority. The leader's count ends the doubt
--- (hearsay.raft.tally):
+-- A follower with other changes is suspected: it serves, applies and stores nothing. So is a leader
+-- from which so many differ that it is in the minority. The leader counts the comparisons
+-- (hearsay.raft.tally), with one of three outcomes:
 --
 --     a majority agrees with the server   it goes on
 --     a majority agrees on another sum    it is outvoted, and stays stopped, also after a restart
@@ -29,26 +29,27 @@ local RULE = "only `apply` may change the state, and it must depend only on the 
 --- changes and of the results of the entries after `first` up to `last`
 
 ---@class raft.Checksums
----@field sums table<integer, integer> by index modulo KEPT + 1: of all entries up to there. The low
---- 32 bits are for the changes, so that no carry from the results reaches them
----@field open integer the same, of the entry that is being applied
----@field first integer the lowest index that has a sum
----@field last integer
----@field agreed integer up to this index, the last comparison has found no difference
----@field doubt false|[integer, integer] the range in which this server differs
----@field log table see hearsay.raft.log; it keeps whether this server is outvoted
----@field is_split boolean whether no majority has agreed. Then a difference causes no doubt
----@field has_warned boolean of other results
+---@field sums table<integer, integer> A ring of the running sums up to each index. The low 32 bits
+--- are for the changes, so that no carry from the results reaches them.
+---@field open integer The sum of the entry that is being applied.
+---@field first integer The lowest index that has a sum.
+---@field last integer The highest index that has a sum.
+---@field agreed integer The last comparison has found no difference up to this index.
+---@field suspected false|[integer, integer] This server's state may be wrong within this range.
+---@field log raft.Log It stores whether this server is outvoted.
+---@field is_split boolean No majority has agreed, so a difference no longer stops this server.
+---@field has_warned boolean The node's log has said that results differ.
 local Checksums = {}
 Checksums.__index = Checksums
 
 local checksums = {}
 
----@param log table
+---@param log raft.Log
 ---@return raft.Checksums
 function checksums.new(log)
   return setmetatable({ sums = { [0] = 0 }, open = 0, first = 0, last = 0, agreed = 0,
-    doubt = log.outvoted or false, log = log, is_split = false, has_warned = false }, Checksums)
+    suspected = log.outvoted or false, log = log, is_split = false, has_warned = false },
+    Checksums)
 end
 
 ---@param self raft.Checksums
@@ -98,15 +99,16 @@ end
 ---@param range raft.Range
 function Checksums:suspect(range)
   local first = self.agreed < range[2] and math.max(range[1], self.agreed) or range[1]
-  self.doubt = self.doubt or not self.is_split and { first, range[2] }
+  self.suspected = self.suspected or not self.is_split and { first, range[2] }
 end
 
 --- Notes that a leader, or a leader's majority, agrees in a range.
 ---@param range raft.Range
-function Checksums:confirm(range)
-  local doubt = self.doubt
-  if doubt and range[1] <= doubt[1] and range[2] >= doubt[2] and not self.log.outvoted then
-    self.doubt = false
+function Checksums:agree(range)
+  local suspected = self.suspected
+  if suspected and range[1] <= suspected[1] and range[2] >= suspected[2]
+    and not self.log.outvoted then
+    self.suspected = false
   end
   self.agreed = math.max(self.agreed, range[2])
 end
@@ -120,18 +122,18 @@ end
 
 --- Notes that a majority has another state. The caller syncs the log.
 function Checksums:outvote()
-  if self.doubt and not self.log.outvoted then
-    self.log:set_outvoted(self.doubt)
+  if self.suspected and not self.log.outvoted then
+    self.log:set_outvoted(self.suspected)
   end
 end
 
 --- Notes that no majority has the same state.
 function Checksums:split()
-  if self.doubt and not self.log.outvoted then
+  if self.suspected and not self.log.outvoted then
     node.log("raft: no majority of the nodes has the same state after %s, so their answers may "
       .. "differ. This node goes on, and no longer stops for a difference; %s",
-      entries_of(self.doubt), RULE)
-    self.doubt, self.is_split = false, true
+      entries_of(self.suspected), RULE)
+    self.suspected, self.is_split = false, true
   end
 end
 
@@ -161,19 +163,19 @@ function Checksums:compare(range)
     self:suspect(range)
     return false, nil, both & MASK
   end
-  self:confirm(range)
+  self:agree(range)
   return true, both >> 32 ~= range[4] or nil
 end
 
 --- Why this server does not serve, if it differs.
 ---@return string?
-function Checksums:trouble()
+function Checksums:why_unavailable()
   if self.log.outvoted then
     return ("differs from its group's majority in its state after %s; %s. Fix the script, delete "
       .. "raft.log of this node only, and restart it"):format(entries_of(self.log.outvoted), RULE)
   end
-  return self.doubt and ("waits until a majority has compared its states after %s, since two nodes "
-    .. "disagree. Keep its raft.log"):format(entries_of(self.doubt)) or nil
+  return self.suspected and ("waits until a majority has compared its states after %s, since two "
+    .. "nodes disagree. Keep its raft.log"):format(entries_of(self.suspected)) or nil
 end
 
 return checksums

@@ -11,13 +11,14 @@ local own = require "hearsay.own"
 
 local START_POLL = 0.02 -- seconds between two looks whether all nodes of a new group have started
 
+---@class raft.Election
 local Election = {}
 Election.__index = Election
 
 local election = {}
 
 --- Starts the election timer, and answers candidates.
--- @tparam table server see hearsay.raft
+-- @tparam table server see hearsay.raft.server
 function election.start(server)
   local self = setmetatable({
     server = server,
@@ -36,11 +37,11 @@ end
 -- Plans the next candidacy: after a random part of the election time-out.
 function Election:postpone(least, most)
   local part = least + node.random() * (most - least)
-  self.deadline = node.now() + part * self.server.timing.election
+  self.deadline = node.now() + part * self.server.timing.election_timeout
 end
 
---- Notes that a leader was heard.
-function Election:hear()
+--- Restarts the election timer, because a leader is active.
+function Election:reset_timer()
   self.heard_at = node.now()
   self:postpone(1, 1.5)
 end
@@ -72,10 +73,10 @@ function Election:stand()
   local server = self.server
   server.rejoin:wait()
   local term = server.term + 1
-  if server.rejoin:is_whole() and server:may_lead() and self:wins(term, true)
+  if server.rejoin:has_recovered() and server:may_lead() and self:wins(term, true)
     and server.term == term - 1 then
     local rounds = 3 + 4 * node.random() -- for the votes; random, or rivals would stay in step
-    self.deadline = math.max(self.deadline, node.now() + rounds * server.timing.round)
+    self.deadline = math.max(self.deadline, node.now() + rounds * server.timing.rtt)
     server:set_term(term, server.id)
     server:sync()
     if self:wins(term, false) and server.term == term then
@@ -93,7 +94,7 @@ function Election:wins(term, is_trial)
     node.spawn(function()
       local reply = node.rpc(id, { type = own.types.raft_vote, term = term, is_trial = is_trial,
         last_index = server.log:last(), last_term = server.log:term_at(server.log:last()),
-      }, server.timing:patience())
+      }, server.timing:rpc_timeout())
       if reply then
         server.timing:sample(id, node.now() - began)
         server:see_term(reply.term)
@@ -104,7 +105,7 @@ function Election:wins(term, is_trial)
     end)
   end
   while votes < server.quorum and votes + missing >= server.quorum do
-    if not answered:wait(2 * server.timing:patience()) then
+    if not answered:wait(2 * server.timing:rpc_timeout()) then
       return false -- an error has ended the task that asked
     end
   end
@@ -124,7 +125,7 @@ function Election:would_vote(id, body)
     and (body.last_term > last_term or (body.last_term == last_term and body.last_index >= last))
   if body.is_trial then -- a leader that asks for votes has stepped down
     return is_covered and body.term > server.term
-      and (id == server.leader or node.now() - self.heard_at >= server.timing.election)
+      and (id == server.leader or node.now() - self.heard_at >= server.timing.election_timeout)
   end
   return is_covered and body.term == server.term and (not server.vote or server.vote == id)
 end

@@ -1,6 +1,6 @@
 -- The invariants of Raft that span several servers (figure 3), as facts for the simulator. Election
--- Safety and Log Matching are stated in hearsay.raft and hearsay.raft.log, and State Machine Safety
--- here and in hearsay.raft.agreement.
+-- Safety and Log Matching are stated in hearsay.raft.server and hearsay.raft.log, and State
+-- Machine Safety here and in hearsay.raft.agreement.
 
 local dispatch = require "hearsay.dispatch"
 local log = require "hearsay.raft.log"
@@ -22,13 +22,13 @@ function facts.survives()
   dispatch.declare("recovery from low memory", "true")
 end
 
---- States that this server's disk has a log that ends so, and that it may be counted.
+--- States the last entry on this server's disk, and that the leader may count that disk.
 --- Once it has also caught up, another server may lose its disk.
----@param server table see hearsay.raft
+---@param server raft.Server
 ---@param term integer
 ---@param index integer
 function facts.stored(server, term, index)
-  if node.is_checked and not server.is_replaceable and server.rejoin:is_whole() then
+  if node.is_checked and not server.is_replaceable and server.rejoin:has_recovered() then
     server.is_replaceable = true
     dispatch.declare("a replaceable file at " .. server.id, log.FILE)
   end
@@ -39,7 +39,7 @@ function facts.stored(server, term, index)
 end
 
 --- States that the leader counts a server's disk for the entries up to an index.
----@param server table
+---@param server raft.Server
 ---@param id string
 ---@param index integer
 function facts.counted(server, id, index)
@@ -49,7 +49,7 @@ function facts.counted(server, id, index)
 end
 
 --- States that the leader commits the entries up to an index.
----@param replication table see hearsay.raft.replication
+---@param replication raft.Replication
 ---@param last integer
 function facts.commits(replication, last)
   local server, count = replication.server, replication.match >= last and 1 or 0
@@ -67,7 +67,7 @@ function facts.commits(replication, last)
 end
 
 --- Leader Completeness: no earlier leader commits an entry that a new leader lacks, not even later.
----@param server table
+---@param server raft.Server
 function facts.elected(server)
   local last = server.log:last()
   local last_term = server.log:term_at(last)
@@ -80,13 +80,13 @@ end
 --- State Machine Safety: all servers apply the same entry at an index, and each request once.
 ---@param index integer
 ---@param term integer
----@param command any[]|false false if the entry changes nothing
+---@param command raft.Command|false false if the entry changes nothing
 function facts.applied(index, term, command)
   node.claim("the term of committed entry", index, term)
-  node.claim("the request applied at entry", index, command and command[2])
+  node.claim("the request applied at entry", index, command and command.number)
   if command then
-    node.claim("the entry that applies request", command[2], "of", command[1], command[5] or 0,
-      index)
+    node.claim("the entry that applies request", command.number, "of", command.origin,
+      command.session, index)
   end
 end
 

@@ -7,17 +7,19 @@ local messages = require "hearsay.raft.messages"
 
 local MAX_EARLY = 256 -- appends
 
+---@class raft.Follower
+---@field leader_commit integer The highest commit index that a leader has sent.
 local Follower = {}
 Follower.__index = Follower
 
 local follower = {}
 
 --- Answers leaders.
--- @tparam table server see hearsay.raft
+-- @tparam table server see hearsay.raft.server
 function follower.start(server)
   local self = setmetatable({
     server = server,
-    committed = 0, -- the highest commit index that a leader has sent
+    leader_commit = 0,
     term = nil, -- of the leader that the other fields are about
     match = nil, -- the logs are known to agree up to here
     draft = nil, -- of its snapshot. Parts of two leaders are never mixed: their texts may differ
@@ -106,18 +108,18 @@ function Follower:on_append(id, body)
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
   end
   if body.stamp then
-    server.requests:hear(body.term, body.stamp, body.echo)
-    server.timing:tell((body.round_ms or 0) / 1000)
+    server.requests:set_leader_clock(body.term, body.stamp, body.echo)
+    server.timing:set_quorum_rtt((body.round_ms or 0) / 1000)
     server.rejoin:check(id, body.stored or 0)
   end
   server:follow(id)
-  server.election:hear()
+  server.election:reset_timer()
   local checksums = server.machine.checksums
-  if not checksums.doubt then
+  if not checksums.suspected then
     self:take_in_order(body)
   end
-  self.committed = math.max(self.committed, body.commit)
-  server:commit_to(math.min(self.committed, self.match or 0))
+  self.leader_commit = math.max(self.leader_commit, body.commit)
+  server:commit_to(math.min(self.leader_commit, self.match or 0))
   local is_same, has_other_results, changes
   if body.checksum then
     is_same, has_other_results, changes = checksums:compare(body.checksum)
@@ -136,10 +138,10 @@ function Follower:on_append(id, body)
   if not body.msg_id then
     return
   end
-  local reply = { type = "raft_appended", is_joining = not server.log.promise or nil,
+  local reply = { type = "raft_appended", is_joining = not server.log.vote_barrier or nil,
     is_same = is_same, has_other_results = has_other_results, changes = changes,
-    is_stopped = checksums.doubt and true or nil }
-  if body.checksum and not is_same or checksums.doubt then
+    is_stopped = checksums.suspected and true or nil }
+  if body.checksum and not is_same or checksums.suspected then
     reply.checked = { checksums.first, checksums.last }
   end
   if body.part and not self:agrees(body) then

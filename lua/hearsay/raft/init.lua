@@ -85,53 +85,23 @@
 -- such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
 -- replaces `save` and `load`, then `add` gets a snapshot of theirs as one part.
 --
--- Sources, whose sections the comments name: D. Ongaro and J. Ousterhout, In Search of an
--- Understandable Consensus Algorithm (extended version), 2014; and for "dissertation", D. Ongaro,
--- Consensus: Bridging Theory and Practice, 2014. The group has the nodes of init and never changes.
---
---     election     who leads
---     replication  the leader's part, with intake for requests and peer for each follower
---     follower     the followers' part
---     requests     the requests of this server's clients, with admission and send_window as bounds
---     rejoin       a server with an empty disk
---     log          term, vote and entries, in memory and on disk, with snapshots for their pieces
---     machine      applies the log to the state, with sessions against duplicates, and shortage
---     clock        the group's time, with schedule for the operations that wait for it
---     state        the script's state as text, with snapshot_text for its way to and from the log
---     checksums    compares replicas, with hashes, state_checks for whole states, and tally
---     facts        the invariants for the simulator, with agreement for results and states
---     timing       the time-outs
---     status       the node's log and measures
---     messages     what servers send each other
+-- The group has the nodes of init and never changes. `lua/hearsay/raft/server.lua` explains the
+-- protocol. It is that of D. Ongaro and J. Ousterhout, In Search of an Understandable Consensus
+-- Algorithm (extended version), 2014.
 -- @module hearsay.raft
 
+local Server = require "hearsay.raft.server" -- this file adds the methods that scripts call
 local brief = require "hearsay.brief"
 local dispatch = require "hearsay.dispatch"
-local election = require "hearsay.raft.election"
 local errors = require "hearsay.errors"
-local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
-local follower = require "hearsay.raft.follower"
 local json = require "hearsay.json"
-local log = require "hearsay.raft.log"
-local machine = require "hearsay.raft.machine"
 local node = require "hearsay"
-local rejoin = require "hearsay.raft.rejoin"
-local replication = require "hearsay.raft.replication"
-local requests = require "hearsay.raft.requests"
-local status = require "hearsay.raft.status"
 local take_options = require "hearsay.take_options"
-local timing = require "hearsay.raft.timing"
 
-local LOOK = 1 -- seconds between two looks whether the machine must be resumed
 local MAX_DELAY = 1e10 -- seconds, so that times in microseconds stay exact
 
-local Server = {}
-Server.__index = Server
-
 local raft = {}
-
-local has_group = false
 
 local OPTIONS = {
   apply = { "function", needed = true },
@@ -197,153 +167,10 @@ function raft.start(options)
   if type(options) == "table" and options.resend ~= nil then
     options = require("hearsay.compat.raft").options(options)
   end
-  local self = setmetatable({
-    options = take_options("raft.start", OPTIONS, options),
-    leader = nil, -- the id of the leader of this term, if it is known
-    watchers = {}, -- a list of {fn, leader}: the functions of `on_leader`, and what each last got
-    commit = 0, -- all entries up to this index are committed
-    replication = nil, -- of a leader
-  }, Server)
+  local self = Server.new(take_options("raft.start", OPTIONS, options))
   check_state(self.options)
   node.on_init(function() self:open() end)
   return self
-end
-
-function Server:open()
-  if has_group then
-    error("raft.start was called twice, but a node can have only one group. Keep both states in "
-      .. "it, and let each operation say which it changes", 0)
-  end
-  has_group = true
-  self.id, self.ids, self.quorum = node.id, node.ids, #node.ids // 2 + 1
-  self.log = log.open(self.options.durable)
-  self.term, self.vote, self.commit = self.log.term, self.log.vote, self.log.snapshot.index
-  if self.options.durable then
-    facts.survives()
-  end
-  self.timing = timing.new(self)
-  self.machine = machine.new(self)
-  self.requests = requests.start(self)
-  self.rejoin = rejoin.start(self)
-  self.election = election.start(self)
-  self.follower = follower.start(self)
-  self.status = status.start(self)
-  node.every(LOOK, function()
-    self:tell_watchers()
-    self.machine:look()
-  end)
-  if self.commit > 0 then
-    self.machine:load()
-  end
-end
-
--- Waits until the log is on disk.
-function Server:sync()
-  local began, last, counts = node.now(), self.log:last(), self.log.journal and self.log.promise
-  local term = self.log:term_at(last)
-  self.log:sync()
-  if counts then
-    facts.stored(self, term, last)
-  end
-  if node.now() > began then
-    self.timing:sample(self.id, node.now() - began)
-  end
-end
-
--- The bytes of entries, of requests or of a snapshot that a message may carry.
-function Server:limit()
-  return math.min(self.options.limit, flow.limit())
-end
-
--- Begins a term. Callers must sync the log before they tell others.
-function Server:set_term(term, vote)
-  self.log:set_term(term, vote)
-  self.term, self.vote = term, vote
-end
-
--- A newer term in any message ends the one here (section 5.1).
-function Server:see_term(term)
-  if term > self.term then
-    self:follow(nil) -- first, so that no error can leave a leader in another's term
-    self:set_term(term, false)
-  end
-end
-
--- Follows a leader, or nobody until one is heard.
-function Server:follow(leader)
-  local ended = self.replication
-  if ended then
-    self.replication, self.leader = nil, nil
-    ended:stop()
-    node.log("raft: no longer leads")
-  end
-  self:set_leader(leader)
-end
-
--- A leader whose state is in doubt would make no snapshots, and its log would grow without end.
-function Server:may_lead()
-  return not (self.machine.failure or self.log.outvoted) or not node.peers[1]
-end
-
-function Server:lead()
-  facts.elected(self)
-  self.election:hear() -- the next candidacy may be due before the first round
-  self.replication = replication.new(self)
-  self.replication:start()
-  self:set_leader(self.id)
-end
-
-function Server:set_leader(leader)
-  local is_new = leader and leader ~= self.leader
-  self.leader = leader
-  if is_new then
-    node.claim("the leader of term", self.term, leader)
-    self.status:note_leader()
-    self.requests:restart()
-  end
-  self:tell_watchers()
-end
-
--- If there is no task for a watcher, the next look tries again.
-function Server:tell_watchers()
-  for _, watcher in ipairs(self.watchers) do
-    if watcher.leader ~= self.leader and pcall(node.spawn, watcher.fn, self.leader) then
-      watcher.leader = self.leader
-    end
-  end
-end
-
--- Notes that the entries up to an index are committed, and applies them.
-function Server:commit_to(index)
-  if index > self.commit then
-    self.commit = index
-    self.machine:advance()
-  end
-end
-
--- Replaces the entries by a snapshot that this server has written.
-function Server:compact(snapshot)
-  local keep, oldest = snapshot.index, nil
-  if self.replication then
-    keep, oldest = self.replication:needs(snapshot)
-  end
-  self.log:compact(snapshot, oldest)
-  self.log:trim(keep)
-end
-
--- Replaces the log and the state by a newer snapshot of the leader (section 7).
-function Server:restore(snapshot)
-  node.sometimes(true, "raft: a follower installs a snapshot")
-  node.always(snapshot.index >= self.commit, "raft: the commit index never goes back", self.commit,
-    snapshot.index)
-  node.log("raft: installs a snapshot of %d bytes, up to entry %d", snapshot.size, snapshot.index)
-  local _ <close> = setmetatable({}, { __close = function()
-    if self.log.snapshot.index == snapshot.index then -- also if a later step has failed
-      self.commit = snapshot.index
-      self.machine:begin_load()
-    end
-  end })
-  self.log:compact(snapshot)
 end
 
 -- An operation as the other servers will get it, four levels deep in an append, and its bytes; or

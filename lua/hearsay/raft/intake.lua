@@ -1,9 +1,10 @@
--- The requests that a leader takes in its term, or refuses.
+-- Decides which requests a leader takes in its term, and which it refuses.
 --
 -- It decides once for each change, and gives a retry the same answer. So the log has a change at
 -- most once in a term, and a refused one never.
 
 local admission = require "hearsay.raft.admission"
+local codec = require "hearsay.raft.codec"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
@@ -11,34 +12,34 @@ local sessions = require "hearsay.raft.sessions"
 local SHARE = 0.5 -- of the deadline, for the commit
 
 ---@class raft.Sender
----@field session integer
----@field floor integer
+---@field session integer The run of the server that forwards requests.
+---@field floor integer That session waits for no request with a lower number.
 
 ---@class raft.Read
----@field origin string
----@field name integer[] its session and number
----@field expires number
----@field round integer confirms it, once a majority has answered
+---@field origin string The server whose client asks.
+---@field name integer[] The read's session and number, from codec.encode_read.
+---@field expires number The origin gives the read up at this time.
+---@field round integer The read is confirmed once a majority has acked this round.
 
 ---@class raft.Appended
----@field bytes integer
----@field load integer of the admission with this entry; 0 until it has entered
----@field at? number when it was appended, if that was in this term
+---@field bytes integer The size of the entry.
+---@field in_flight integer The uncommitted bytes with this entry. It is 0 after a failed append.
+---@field at? number The entry was appended at this time, if it is of this term.
 
 ---@class raft.Intake
----@field server table see hearsay.raft
----@field decided raft.Sessions marks each change with whether it was appended
----@field changes raft.Admission of the uncommitted entries
----@field appended table<integer, raft.Appended> those, by index
----@field reads table<integer, raft.Read> a queue
----@field first_read integer
----@field last_read integer
+---@field server raft.Server
+---@field decided raft.Sessions It marks each change as appended (true) or refused (false).
+---@field changes raft.Admission It bounds the bytes of uncommitted entries.
+---@field appended table<integer, raft.Appended> The uncommitted entries, by index.
+---@field reads table<integer, raft.Read> The queue of the reads that wait for a round.
+---@field first_read integer The position of the oldest read in that queue.
+---@field last_read integer The position of the newest.
 local Intake = {}
 Intake.__index = Intake
 
 local intake = {}
 
----@param server table
+---@param server raft.Server
 ---@return raft.Intake
 function intake.new(server)
   local self = setmetatable({ server = server, decided = sessions.new(),
@@ -50,7 +51,7 @@ function intake.new(server)
     if not self.changes:has_room(bytes) then
       break
     end
-    self.appended[index] = { bytes = bytes, load = self.changes:enter(bytes) }
+    self.appended[index] = { bytes = bytes, in_flight = self.changes:enter(bytes) }
   end
   return self
 end
@@ -69,16 +70,16 @@ function Intake:take_change(origin, sender, number, expires, operation)
   elseif session.marks[number] ~= nil then
     return session.marks[number]
   end
-  local entry = { self.server.term, { origin, number, sender.floor, operation, sender.session },
-    log.clock:now_us() }
+  local entry = codec.change_entry(self.server.term, log.clock:now_us(), { origin = origin,
+    session = sender.session, number = number, floor = sender.floor, operation = operation })
   local bytes = node.now() <= expires and #json.encode(entry) + 1
   local is_taken = bytes and self.changes:has_room(bytes)
   session:mark(number, is_taken) -- first: an error below must not let a retry be refused
   if bytes and is_taken then
-    local appended = { bytes = bytes, load = 0, at = node.now() }
+    local appended = { bytes = bytes, in_flight = 0, at = node.now() }
     self.appended[log:last() + 1] = appended
     log:append(entry, bytes)
-    appended.load = self.changes:enter(bytes)
+    appended.in_flight = self.changes:enter(bytes)
   end
   return is_taken
 end
@@ -88,10 +89,10 @@ end
 function Intake:committed(index)
   local entry = self.appended[index]
   self.appended[index] = nil
-  if entry and entry.load > 0 then
+  if entry and entry.in_flight > 0 then
     self.changes:leave(entry.bytes)
     if entry.at then
-      self.changes:adapt(entry.load, node.now() - entry.at)
+      self.changes:adapt(entry.in_flight, node.now() - entry.at)
     end
   end
 end
@@ -110,7 +111,7 @@ function Intake:take_read(read)
 end
 
 --- Takes the oldest read off the queue, if a round has confirmed it. Drops those that have expired.
----@param round integer the last one that a majority has answered
+---@param round integer the last one that a majority has acked
 ---@return raft.Read?
 function Intake:next_read(round)
   local read = self.reads[self.first_read]

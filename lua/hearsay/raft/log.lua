@@ -4,11 +4,7 @@
 --     index   1 .. snapshot.index           the snapshot
 --                base + 1 .. last           entries; base <= snapshot.index
 --
--- An entry is [term, command, time], here as in messages. The time is in microseconds
--- (hearsay.raft.clock); entries of 0.9.0 and before have none. The command is false in an entry of
--- the leader's own, with which it begins its term or lets time pass. Such an entry has a fourth
--- element, true, if it asks for a check of the state (hearsay.raft.state_checks). Index 0 has
--- term 0.
+-- Entries have the same layout here as in messages: see hearsay.raft.codec. Index 0 has term 0.
 --
 -- With a disk, each change is also a record in a journal, which is read from the front after a
 -- restart. Records are durable once `sync` returns, so a server syncs before it answers. A crash
@@ -16,7 +12,7 @@
 --
 --     ["version", 3]                    of these records; one that is missing counts as 2
 --     ["term", term, vote]              the vote is false if there is none in that term
---     ["promise", {term, index}]        see hearsay.raft.rejoin; false while it is unknown
+--     ["promise", {term, index}]        the vote barrier (hearsay.raft.rejoin), or false
 --     ["entries", first, [entry, ..]]   replace all entries from `first` on
 --     ["kept", first, [entry, ..]]      repeats entries, so that older records can be dropped
 --     ["snapshot", index, term, {offset, size, time_us}]
@@ -34,6 +30,7 @@
 -- @module hearsay.raft.log
 
 local clock = require "hearsay.raft.clock"
+local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local journals = require "hearsay.log"
@@ -49,6 +46,17 @@ local READ_BYTES = 1 << 20 -- of the records that are decoded at once
 -- grows by a further megabyte of entries and by the next snapshot before this is checked again.
 local SPARE_BYTES = 512 << 10
 
+---@class raft.Log
+---@field term integer The current term.
+---@field vote string|false The vote in that term.
+---@field vote_barrier raft.Position|false See hearsay.raft.rejoin. It is false while joining.
+---@field base integer The entries in memory begin after this index.
+---@field snapshot raft.Snapshot The newest complete snapshot.
+---@field snapshots raft.Snapshots The store of the snapshots' text.
+---@field clock raft.Clock The group's time.
+---@field journal? hearsay.log.log The file, if the server is durable.
+---@field failure string|false Why the journal cannot be written.
+---@field outvoted? [integer, integer] A majority has another state after these entries.
 local Log = {}
 Log.__index = Log
 
@@ -67,8 +75,8 @@ function replay.term(self, term, vote)
   self.term, self.vote = term, vote
 end
 
-function replay.promise(self, promise)
-  self.promise = promise
+function replay.promise(self, barrier)
+  self.vote_barrier = barrier
 end
 
 -- Drops the entries from an index on.
@@ -83,15 +91,16 @@ end
 -- a journal may have entries that an earlier snapshot record has replaced.
 function replay.entries(self, first, entries)
   if entries[1] and first > self.base then -- logs that share an entry agree before it (figure 3)
-    node.claim("the term before entry", first, "of term", entries[1][1], self:term_at(first - 1))
+    node.claim("the term before entry", first, "of term", codec.term(entries[1]),
+      self:term_at(first - 1))
   end
   truncate(self, first)
   for index = math.max(first, self.base + 1), first + #entries - 1 do
     local entry = entries[index - first + 1]
     self.entries[index] = entry
     self.top, self.written = index, index
-    if entry[3] then
-      self.clock:set(entry[3])
+    if codec.time_us(entry) then
+      self.clock:set(codec.time_us(entry))
     end
   end
 end
@@ -164,7 +173,7 @@ end
 -- @raise when there is no disk, or the file is damaged or of a newer version
 function log.open(is_durable)
   local self = setmetatable({
-    term = 0, vote = false, promise = nil,
+    term = 0, vote = false, vote_barrier = nil,
     entries = {}, sizes = {}, -- by index; a size is the entry's bytes in a message
     base = 0, base_term = 0, top = 0, -- the index before the entries, its term, and the last index
     written = 0, -- the journal has the entries up to here
@@ -182,8 +191,8 @@ function log.open(is_durable)
   end
   self.snapshots = snapshots.new(self.journal or journals.new())
   self:record("version", VERSION)
-  if self.promise == nil then -- an empty disk, or one of an earlier version
-    self:set_promise((self.term > 0 or not is_durable or dispatch.keeps_disks)
+  if self.vote_barrier == nil then -- an empty disk, or one of an earlier version
+    self:set_vote_barrier((self.term > 0 or not is_durable or dispatch.keeps_disks)
       and { term = 0, index = 0 })
   end
   if self.snapshot.text then
@@ -237,9 +246,9 @@ function Log:set_term(term, vote)
   self:record("term", term, vote)
 end
 
---- @tparam table|false promise see hearsay.raft.rejoin
-function Log:set_promise(promise)
-  self:record("promise", promise)
+--- @tparam table|false barrier see hearsay.raft.rejoin
+function Log:set_vote_barrier(barrier)
+  self:record("promise", barrier)
 end
 
 --- Notes for good that a majority has another state.
@@ -262,22 +271,22 @@ function Log:term_at(index)
     return self.base_term
   end
   local entry = self.entries[index]
-  return entry and entry[1]
+  return entry and codec.term(entry)
 end
 
---- The command at an index after the base.
+--- The decoded command at an index after the base; false if the entry has none.
 function Log:command_at(index)
-  return self.entries[index][2]
+  return codec.command(self.entries[index])
 end
 
 --- The time of the entry at an index after the base, in microseconds; nil if it has none.
 function Log:time_at(index)
-  return self.entries[index][3]
+  return codec.time_us(self.entries[index])
 end
 
 --- Whether the entry at an index after the base asks for a check of the state.
 function Log:is_check_at(index)
-  return self.entries[index][4] == true
+  return codec.is_check(self.entries[index])
 end
 
 --- The entries from one index to another, which are after the base.
@@ -316,7 +325,8 @@ function Log:append(entry, size)
   if size > flow.limit() then -- the journal may refuse it
     self:record("entries", index, json.array({ entry }))
   else
-    node.claim("the term before entry", index, "of term", entry[1], self:term_at(index - 1))
+    node.claim("the term before entry", index, "of term", codec.term(entry),
+      self:term_at(index - 1))
     self.entries[index] = entry
     self.top = index
   end
@@ -329,7 +339,7 @@ end
 function Log:merge(prev, entries)
   for i, entry in ipairs(entries) do
     local index = prev + i
-    if index > self.snapshot.index and self:term_at(index) ~= entry[1] then
+    if index > self.snapshot.index and self:term_at(index) ~= codec.term(entry) then
       node.sometimes(index <= self.top, "raft: a leader overwrites entries of a follower")
       truncate(self, index) -- first, so that memory never has an entry that the journal has lost
       self:record("entries", index, table.move(entries, i, #entries, 1, json.array()))
@@ -387,7 +397,7 @@ function Log:compact(draft, oldest)
   self:record("snapshot", draft.index, draft.term,
     { offset = draft.offset, size = draft.size, time_us = draft.time_us })
   self:record("term", self.term, self.vote)
-  self:record("promise", self.promise)
+  self:record("promise", self.vote_barrier)
   self:write("kept", draft.index + 1)
   self.snapshots:drop_before(oldest or draft)
   if place then

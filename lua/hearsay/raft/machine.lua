@@ -1,9 +1,7 @@
 --- The state machine of a server: applies committed entries in order, and each change once.
 --
 -- A change may be in the log twice, because a server forwards its requests again to a new leader.
--- So a command says whose request it is (hearsay.raft.sessions):
---
---     {origin, number, floor, operation, session}
+-- So a command says whose request it is (hearsay.raft.sessions).
 --
 -- An error of `apply` is the same at every server, and is the result of that change. A shortage is
 -- not: this node's memory or another of its limits may end `apply` at any line. Then the state is
@@ -38,14 +36,17 @@ local MAX_DUE = 1000 -- scheduled operations at one entry. All servers must have
 local PAUSE = 0.001 -- seconds between two steps
 local FIRST_RETRY, MAX_RETRY = 0.5, 16 -- seconds
 local MAX_RESULT = 500 -- values of a result that is compared
-local MAX_IDLE_LOOKS = 3 -- without progress, until a step counts as ended by the watchdog
+local MAX_IDLE_POLLS = 3 -- without progress, until a step counts as ended by the watchdog
 
+---@class raft.Machine
+---@field applied integer The state has the entries up to this index.
+---@field checksums raft.Checksums
 local Machine = {}
 Machine.__index = Machine
 
 local machine = {}
 
---- @tparam table server see hearsay.raft
+--- @tparam table server see hearsay.raft.server
 function machine.new(server)
   local own = state.new(server.options)
   return setmetatable({
@@ -59,11 +60,11 @@ function machine.new(server)
     time_us = 0, -- of the entry that is being applied, or else of the last
     is_in_apply = false, -- whether the script's `apply` runs
     phase = "ready",
-    applied = 0, -- the index of the last entry that the state has
+    applied = 0,
     first_state = nil, -- its lines before any change; false if there is no such copy
     step = STEP_ENTRIES,
     timer = false, -- of the next step
-    idle_looks = 0,
+    idle_polls = 0,
     loads = 0, -- how many have begun. An earlier one gives way
     failure = false, -- why it has stopped. It stays until the entry `failed_at` is applied
     failed_at = 0,
@@ -108,19 +109,19 @@ end
 
 --- Whether the state has exactly the entries up to `applied`, as far as this server knows.
 function Machine:is_usable()
-  return self.phase == "ready" and not self.checksums.doubt
+  return self.phase == "ready" and not self.checksums.suspected
 end
 
 --- Why this server cannot serve, if it cannot.
 -- @treturn ?string
-function Machine:trouble()
+function Machine:why_unavailable()
   if self.failure then
     local why = tostring(self.failure):match("[^\n]*")
     return ("cannot apply entry %d: %s; %s"):format(self.failed_at,
       why == "not enough memory" and why .. " (the limit is set by --max-memory)" or why,
       self:can_retry() and "it tries again" or "restart the node")
   end
-  return self.checksums:trouble()
+  return self.checksums:why_unavailable()
 end
 
 -- As pcall, but raises if a shortage may have caused the error.
@@ -199,7 +200,7 @@ end
 -- The hash of the whole state, or 0 if it cannot be saved.
 function Machine:check_state()
   local snapshots = self.server.log.snapshots
-  if snapshots.draft == self.draft and not self.state.is_whole then -- a state has one reader
+  if snapshots.draft == self.draft and not self.state.has_one_part then -- it has one reader
     snapshots.draft, self.is_save_owed = nil, true
   end
   local ok, hash = call(tostring, self.state.digest, self.state)
@@ -233,7 +234,7 @@ function Machine:apply(index)
   local count = self:apply_due(index)
   if is_new then
     count = count + 1
-    self.server.requests:applied(command, self:change(index, count, command[4]))
+    self.server.requests:applied(command, self:change(index, count, command.operation))
   end
   local state_hash = is_check and self:check_state() or self.state:checksum()
   self.checksums:add(state_hash, 0)
@@ -257,7 +258,7 @@ function Machine:apply_step()
       return -- `apply` has waited, although it must not
     end
     self.checksums:end_entry()
-    self.applied, self.idle_looks = index, 0
+    self.applied, self.idle_polls = index, 0
     if changes >= self.step then
       break
     end
@@ -285,7 +286,7 @@ function Machine:advance()
     return
   end
   local server = self.server
-  self.phase, self.idle_looks = "applying", 0
+  self.phase, self.idle_polls = "applying", 0
   local ok, why = pcall(self.apply_step, self)
   if not ok then
     return self:stop(why, math.max(self.failed_at, self.applied + 1))
@@ -323,7 +324,7 @@ function Machine:read(load)
   local log, head = self.server.log, {}
   local snapshot = log.snapshot
   local function goes_on()
-    self.idle_looks = 0
+    self.idle_polls = 0
     return self.loads == load and self.phase == "loading"
   end
   if snapshot.index > 0 then
@@ -348,7 +349,7 @@ end
 -- @raise if that fails. The machine then tries again later
 function Machine:load()
   local load = self.loads + 1
-  self.phase, self.loads, self.idle_looks = "loading", load, 0
+  self.phase, self.loads, self.idle_polls = "loading", load, 0
   local _ <close> = setmetatable({}, { __close = function(_, why)
     if self.loads == load and self.phase == "loading" then
       self:stop(why, math.max(self.failed_at, self.server.log.snapshot.index))
@@ -360,17 +361,17 @@ end
 
 --- As `load`, in the background.
 function Machine:begin_load()
-  self.phase, self.loads, self.idle_looks = "loading", self.loads + 1, 0
+  self.phase, self.loads, self.idle_polls = "loading", self.loads + 1, 0
   node.spawn(self.load, self)
 end
 
 --- Call this periodically. It resumes the work of a task that an error has ended.
-function Machine:look()
-  self.idle_looks = self.idle_looks + 1
+function Machine:poll()
+  self.idle_polls = self.idle_polls + 1
   if self.phase == "ready" then
     self.timer = false
     self:advance()
-  elseif self.phase ~= "stopped" and self.idle_looks > MAX_IDLE_LOOKS then
+  elseif self.phase ~= "stopped" and self.idle_polls > MAX_IDLE_POLLS then
     self:stop("it did not come to an end", math.max(self.failed_at, self.applied + 1))
   elseif self.phase == "stopped" and node.now() >= self.retry_at and self:can_retry() then
     self:begin_load()

@@ -4,8 +4,8 @@
 -- @module hearsay.raft.messages
 
 local brief = require "hearsay.brief"
+local codec = require "hearsay.raft.codec"
 local errors = require "hearsay.errors"
-local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local node = require "hearsay"
 local own = require "hearsay.own"
@@ -45,28 +45,12 @@ local fields = {
   raft_survey = {},
 }
 
-local function is_natural(value)
-  return math.type(value) == "integer" and value >= 0
-end
-
-local function is_command(value)
-  return json.is_array(value) and (#value == 4 or #value == 5 and is_natural(value[5]))
-    and type(value[1]) == "string" and is_natural(value[2]) and is_natural(value[3])
-end
-
 -- The lists in messages: the field, what each item must be, and a test for that.
 local lists = {
-  { "entries", "[term, command, time]", function(item)
-    return json.is_array(item) and is_natural(item[1]) and (item[2] == false or is_command(item[2]))
-      and (item[3] == nil or is_natural(item[3]))
-  end },
-  { "requests", "[number, expires_ms, operation]", function(item)
-    return json.is_array(item) and is_natural(item[1]) and type(item[2]) == "number"
-  end },
-  { "checksum", "integers from 0", is_natural },
-  { "reads", "[session, number]", function(item)
-    return json.is_array(item) and is_natural(item[1]) and is_natural(item[2])
-  end },
+  { "entries", "[term, command, time]", codec.is_entry },
+  { "requests", "[number, expires_ms, operation]", codec.is_request },
+  { "checksum", "integers from 0", codec.is_natural },
+  { "reads", "[session, number]", codec.is_read },
 }
 
 -- Checks the inside of a message. A malformed entry would stay in the log, and stop the server at

@@ -1,13 +1,14 @@
--- What a leader knows of one follower, and what it sends to it, under hearsay.flow.
+-- The leader's view of one follower (`nextIndex` and `matchIndex` in the paper). It sends entries
+-- to that follower, as many as hearsay.flow allows.
 --
--- The flow counts entries. If the follower needs entries that are gone, it counts the bytes of a
--- snapshot instead, until the follower has all of them (section 7).
+-- The flow counts entries. If the follower needs entries that a snapshot has replaced, the flow
+-- counts the bytes of that snapshot instead, until the follower has all of them (section 7).
 --
---     the answer has   which means                              and the flow
---     match            both logs agree up to there              is confirmed, or leaves a snapshot
---     conflict         they disagree before the append          goes back
---     received         the follower has so many snapshot bytes  is confirmed
---     is_stopped       it takes nothing: see raft.checksums     waits, as for a silent follower
+--     field of the ack  meaning                                 what the leader does
+--     match             Both logs are equal up to this index.   It goes on, with entries.
+--     conflict          The logs differ before the append.      It goes back to this index.
+--     received          The follower has these snapshot bytes.  It goes on with the snapshot.
+--     is_stopped        The follower's state may be wrong.      It treats the follower as silent.
 
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
@@ -18,67 +19,68 @@ local tally = require "hearsay.raft.tally"
 local text_parts = require "hearsay.text_parts"
 
 ---@class raft.Peer
----@field id string
----@field replication table see hearsay.raft.replication
----@field server table see hearsay.raft
----@field flow hearsay.flow.Flow
----@field snapshot? raft.Snapshot the one under way; it stays when the leader makes a newer one
----@field since number the stamp of the last change of course; older answers do not move the flow
----@field sent_at number
----@field heard_at number
----@field echo? number the stamp of the newest append that it has answered
----@field stored integer its disk has the log up to here
----@field is_joining boolean whether it must not be counted: see hearsay.raft.rejoin
----@field joining_at number the stamp of the moment at which it last said so. Answers come in any
---- order, and only an append that is sent later is sure to meet that disk or a newer one
----@field match integer the last entry that it has confirmed while it counted toward a majority
----@field checked [integer, integer] the range of entries for which it has checksums
----@field compared_at number when a round last brought it a checksum. One a heartbeat is enough
----@field is_stopped boolean whether it takes no entries, since it differed from a leader
----@field dissent raft.Dissent|false its last comparison, if that has found a difference
----@field differs_at integer the end of the first range of those comparisons
----@field agreed integer the end of the last range in which it does not
----@field answered integer the highest round that it has answered, and that counts
----@field counted_at number when it was last heard, and counted
+---@field id string The follower's id.
+---@field replication raft.Replication The leadership that this view belongs to.
+---@field server raft.Server The leader.
+---@field flow hearsay.flow.Flow It limits the bytes in flight, and stamps each append.
+---@field snapshot? raft.Snapshot The snapshot being sent. A newer snapshot does not replace it.
+---@field rewound_at number The flow was last rewound at this stamp. Older acks do not move it.
+---@field sent_at number The last append was sent at this time.
+---@field active_at number The follower last sent an ack or a request at this time.
+---@field voter_active_at number It last did so at this time while it counted toward a majority.
+---@field echo? number This is the stamp of the newest append that it has acked.
+---@field stored integer Its disk has the log up to this index.
+---@field match integer It has acked the log up to this index while it counted toward a majority.
+---@field acked_round integer This is the highest round that it has acked while it counted.
+---@field is_joining boolean It has a new disk, and does not count: see hearsay.raft.rejoin.
+---@field joining_at number It last said so at this stamp. Older acks may be from its old disk.
+---@field checked [integer, integer] It has checksums for this range of entries.
+---@field compared_at number It was last sent a checksum at this time. It gets one per heartbeat.
+---@field is_stopped boolean It takes no entries, because its checksum differed from a leader's.
+---@field mismatch raft.Mismatch|false Its last comparison of checksums, if they differed.
+---@field differs_at integer The first range in which it differed ends at this index.
+---@field agreed integer Its checksums equal the leader's up to this index.
 local Peer = {}
 Peer.__index = Peer
 
 local peer = {}
 
----@param replication table
+---@param replication raft.Replication
 ---@param id string
 ---@return raft.Peer
 function peer.new(replication, id)
   local self = setmetatable({
     id = id, replication = replication, server = replication.server, flow = flow.new(),
-    since = -math.huge, sent_at = -math.huge, heard_at = node.now(), stored = 0,
-    is_joining = false, joining_at = -math.huge, match = 0, answered = 0, counted_at = node.now(),
-    checked = { 0, 0 }, compared_at = -math.huge, is_stopped = false, dissent = false, agreed = 0,
-    differs_at = 0,
+    rewound_at = -math.huge, sent_at = -math.huge, active_at = node.now(),
+    voter_active_at = node.now(), stored = 0, match = 0, acked_round = 0, is_joining = false,
+    joining_at = -math.huge, checked = { 0, 0 }, compared_at = -math.huge, is_stopped = false,
+    mismatch = false, differs_at = 0, agreed = 0,
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
 end
 
---- Whether it has not answered for an election time-out. Then it gets only heartbeats.
+--- Whether the follower has been inactive for an election timeout. Then it gets only heartbeats.
 ---@return boolean
 function Peer:is_silent()
-  return node.now() - self.heard_at > math.max(self.server.timing.election, self.flow:timeout(0))
+  return node.now() - self.active_at
+    > math.max(self.server.timing.election_timeout, self.flow:timeout(0))
 end
 
---- Notes a sign that it follows this leader.
-function Peer:hear()
-  self.heard_at = node.now()
+--- Notes that the follower has sent an ack or a request in this term.
+function Peer:mark_active()
+  self.active_at = node.now()
   if not self.is_joining then
-    self.counted_at = self.heard_at
+    self.voter_active_at = self.active_at
   end
 end
 
+-- Continues at a position of a snapshot, or else of the log.
 ---@param self raft.Peer
 ---@param snapshot? raft.Snapshot
 ---@param position integer
-local function change_course(self, snapshot, position)
-  self.snapshot, self.since = snapshot, self.flow:stamp()
+local function rewind(self, snapshot, position)
+  self.snapshot, self.rewound_at = snapshot, self.flow:stamp()
   self.flow:rewind(position)
 end
 
@@ -93,7 +95,7 @@ local function note_progress(self, stamp, reply)
     if not self.snapshot then
       self.flow:confirm(reply.match, stamp)
     elseif reply.match >= self.snapshot.index then
-      change_course(self, nil, reply.match)
+      rewind(self, nil, reply.match)
     end
   elseif reply.received and self.snapshot then
     self.flow:confirm(reply.received, stamp)
@@ -101,7 +103,7 @@ local function note_progress(self, stamp, reply)
     local position = math.max(0, math.min(reply.conflict - 1, log:last()))
     self.stored = math.min(self.stored, position) -- less only if its disk was replaced
     self.match = math.min(self.match, position)
-    change_course(self, nil, position)
+    rewind(self, nil, position)
   end
 end
 
@@ -117,8 +119,8 @@ end
 local function note_checksum(self, body, reply)
   self.checked, self.is_stopped = reply.checked or self.checked, reply.is_stopped == true
   if body.checksum and reply.is_same ~= nil then
-    self.differs_at = self.dissent and self.differs_at or body.checksum[2]
-    self.dissent = not reply.is_same and { range = body.checksum, changes = reply.changes or 0 }
+    self.differs_at = self.mismatch and self.differs_at or body.checksum[2]
+    self.mismatch = not reply.is_same and { range = body.checksum, changes = reply.changes or 0 }
     self.agreed = reply.is_same and math.max(self.agreed, body.checksum[2]) or 0
     tally.count(self.replication, body.checksum)
     if reply.has_other_results then
@@ -133,19 +135,19 @@ end
 ---@param last integer
 ---@return raft.Range?
 function Peer:checksum(last)
-  return self.dissent and tally.disputed(self.replication)
+  return self.mismatch and tally.disputed(self.replication)
     or self.server.machine.checksums:range(self.checked[1],
       self.is_stopped and self.checked[2] or last)
 end
 
--- Sends an append, and takes the answer.
+-- Sends an append, and handles its ack.
 ---@param self raft.Peer
 ---@param body table
 ---@param round integer
 local function exchange(self, body, round)
   local server, replication = self.server, self.replication
   local began, is_light = node.now(), replication.intake.changes:is_light()
-  local reply = node.rpc(self.id, body, server.timing:patience())
+  local reply = node.rpc(self.id, body, server.timing:rpc_timeout())
   if not reply then
     return
   elseif is_light then
@@ -163,17 +165,17 @@ local function exchange(self, body, round)
   elseif reply.is_joining then
     note_new_disk(self)
   elseif body.stamp < self.joining_at then
-    return -- perhaps the answer of the disk before
+    return -- this ack may be from the follower's old disk
   else
-    self.is_joining, self.answered = false, math.max(self.answered, round)
+    self.is_joining, self.acked_round = false, math.max(self.acked_round, round)
   end
-  if body.stamp > self.since then
+  if body.stamp > self.rewound_at then
     note_progress(self, body.stamp, reply)
   end
   if node.is_checked and self.match > match then
     facts.counted(server, self.id, self.match)
   end
-  self:hear()
+  self:mark_active()
   replication:count()
   self:fill()
 end
@@ -187,7 +189,7 @@ local function send(self, room)
   local last, bytes = from, 0
   local body = { type = own.types.raft_append, term = server.term, commit = server.commit,
     stored = self.stored, echo = self.echo,
-    round_ms = math.floor(1000 * math.max(timing.network, timing:median(self.id) or 0)) }
+    round_ms = math.floor(1000 * math.max(timing.quorum_rtt, timing:median(self.id) or 0)) }
   if snapshot then
     local text = room > 0 and text_parts.at(log.snapshots:read(snapshot, from), 0, limit) or ""
     last, bytes = from + #text, #text
@@ -202,7 +204,7 @@ local function send(self, room)
     body.entries = log:slice(from + 1, last)
   end
   if node.now() - self.compared_at >= timing.heartbeat or self.is_stopped
-    or server.machine.checksums.doubt then
+    or server.machine.checksums.suspected then
     body.checksum, self.compared_at = self:checksum(snapshot and 0 or last), node.now()
     body.verdict = self.is_stopped and tally.verdict(self) or nil
   end
@@ -211,12 +213,12 @@ local function send(self, room)
   node.spawn(exchange, self, body, self.replication.round)
 end
 
---- Sends what the flow has room for.
+--- Sends entries or parts of the snapshot while the flow has room.
 ---@return boolean has_sent
 function Peer:fill()
   local log, has_sent = self.server.log, false
   if not self.snapshot and self.flow.sent < log.base then
-    change_course(self, log.snapshot, 0)
+    rewind(self, log.snapshot, 0)
   end
   local last = self.snapshot and self.snapshot.size or self.replication.released
   while self.flow.sent < last and self.flow:room() > 0 and not self:is_silent() do
@@ -226,7 +228,7 @@ function Peer:fill()
   return has_sent
 end
 
---- Sends its share of a round: the new entries, or else a heartbeat.
+--- Sends the follower the new entries of a round, or else a heartbeat.
 ---@param heartbeat number seconds between the messages to a silent peer
 function Peer:run_round(heartbeat)
   if not self:fill() and (not self:is_silent() or node.now() - self.sent_at > heartbeat / 2) then
@@ -240,7 +242,7 @@ function Peer:needs()
   if not self:is_silent() then
     return self.snapshot and self.snapshot.index or self.flow.confirmed
   elseif self.snapshot then
-    change_course(self, nil, 0)
+    rewind(self, nil, 0)
   end
 end
 

@@ -1,12 +1,12 @@
--- A server with an empty disk. It may be new, or it may have forgotten votes and confirmed entries.
+-- A server with an empty disk. It may be new, or it may have forgotten its votes and acked entries.
 --
 -- It follows a leader and serves clients at once. But it neither votes nor counts toward a majority
 -- until it has asked all other servers for their terms and the ends of their logs:
 --
 -- - A candidate that got its vote still has that term. So it takes the highest term, and gives no
 --   vote in it. A majority's answers would not do, since that candidate may be missing from them.
--- - Another server has each entry that it confirmed, and that was or can still be committed. So the
---   latest end of a log is its `promise`: it votes as if its own log reached there.
+-- - If an entry that it acked was or can still be committed, another server has that entry. So it
+--   stores the latest end of any log as its vote barrier, and votes as if its log reached there.
 --
 -- It asks twice. An entry may be committed, and lost by its leader, between the first answers.
 --
@@ -22,27 +22,31 @@ local own = require "hearsay.own"
 
 local QUIET = 2 -- seconds of waiting until the log names the missing servers
 
+---@class raft.Position
+---@field term integer The term of the last entry of a log.
+---@field index integer The index of that entry.
+
 ---@class raft.Rejoin
----@field server table see hearsay.raft
----@field is_asking boolean
----@field has_warned boolean of a majority that has forgotten
----@field obstacle? string what it waits for, as the log has said
----@field joined hearsay.condition
+---@field server raft.Server
+---@field is_asking boolean A survey is under way.
+---@field has_warned boolean The node's log has said that a majority has lost its data.
+---@field waits_for? string Why this server cannot join yet, for the node's status.
+---@field joined hearsay.condition It is notified when this server has joined.
 local Rejoin = {}
 Rejoin.__index = Rejoin
 
 local rejoin = {}
 
----@param a {term: integer, index: integer} the end of a log
----@param b {term: integer, index: integer}
+---@param a raft.Position
+---@param b raft.Position
 ---@return boolean
 local function is_before(a, b)
   return a.term < b.term or a.term == b.term and a.index < b.index
 end
 
---- Answers the questions of other servers. This one asks when it first hears of another, or when
---- it would stand for election.
----@param server table
+--- Answers the surveys of other servers. This server begins its own survey at the first message
+--- from another server, or at its first election timeout.
+---@param server raft.Server
 ---@return raft.Rejoin
 function rejoin.start(server)
   local self = setmetatable({ server = server, is_asking = false, has_warned = false,
@@ -50,7 +54,7 @@ function rejoin.start(server)
   messages.on("raft_survey", function()
     self:begin()
     local log = server.log
-    local reply = { type = "raft_surveyed", term = server.term, is_whole = self:is_whole(),
+    local reply = { type = "raft_surveyed", term = server.term, is_whole = self:has_recovered(),
       last = { term = log:term_at(log:last()), index = log:last() } }
     server:sync()
     return reply
@@ -58,29 +62,29 @@ function rejoin.start(server)
   return self
 end
 
---- Whether a log that ends so has all that this server may have confirmed on an earlier disk.
+--- Whether a log with this last entry reaches the vote barrier. False while this server joins.
 ---@param term integer
 ---@param index integer
 ---@return boolean
 function Rejoin:may_elect(term, index)
-  local promise = self.server.log.promise
-  return promise and not is_before({ term = term, index = index }, promise)
+  local barrier = self.server.log.vote_barrier
+  return barrier and not is_before({ term = term, index = index }, barrier)
 end
 
---- Whether the log here has that.
+--- Whether this server's own log reaches the vote barrier.
 ---@return boolean
-function Rejoin:is_whole()
+function Rejoin:has_recovered()
   local log = self.server.log
   return self:may_elect(log:term_at(log:last()), log:last())
 end
 
 -- Asks until each peer has answered.
----@param server table
+---@param server raft.Server
 ---@return table<string, table> replies by id
 local function ask_all(server)
   local replies, count, answered = {}, 0, node.condition()
   local function ask(id)
-    local reply = node.rpc(id, { type = own.types.raft_survey }, server.timing:patience())
+    local reply = node.rpc(id, { type = own.types.raft_survey }, server.timing:rpc_timeout())
     if reply and not replies[id] then
       replies[id] = reply
       count = count + 1
@@ -100,9 +104,9 @@ local function ask_all(server)
     end
     if node.now() - began >= QUIET and #missing ~= named then
       named = #missing
-      server.rejoin.obstacle = "this disk is new, so this node cannot vote until it has heard from "
-        .. table.concat(missing, ", ")
-      node.log("raft: %s", server.rejoin.obstacle)
+      server.rejoin.waits_for = "this disk is new, so this node cannot vote until it has heard "
+        .. "from " .. table.concat(missing, ", ")
+      node.log("raft: %s", server.rejoin.waits_for)
     end
     answered:wait(server.options.election / 5)
   end
@@ -110,16 +114,16 @@ local function ask_all(server)
 end
 
 ---@class raft.Survey
----@field term integer the highest
----@field last {term: integer, index: integer} the latest end of a log
----@field forgetful string[] the servers whose logs may lack what they confirmed
----@field best? string of the others, the one with the latest log
+---@field term integer The highest term of any server.
+---@field last raft.Position The latest end of any log.
+---@field incomplete string[] The logs of these servers may lack entries that they have acked.
+---@field best? string Of the other servers, this one has the latest log.
 
----@param server table
+---@param server raft.Server
 ---@return raft.Survey
 local function survey(server)
   local replies = ask_all(server)
-  local found = { term = 0, last = { term = 0, index = 0 }, forgetful = { server.id } }
+  local found = { term = 0, last = { term = 0, index = 0 }, incomplete = { server.id } }
   for _, id in ipairs(node.peers) do
     local reply = replies[id]
     found.term = math.max(found.term, reply.term)
@@ -127,7 +131,7 @@ local function survey(server)
       found.last = reply.last
     end
     if not reply.is_whole then
-      table.insert(found.forgetful, id)
+      table.insert(found.incomplete, id)
     elseif not found.best or is_before(replies[found.best].last, reply.last) then
       found.best = id
     end
@@ -137,7 +141,7 @@ end
 
 ---@param self raft.Rejoin
 local function join(self)
-  if self.is_asking or self.server.log.promise then
+  if self.is_asking or self.server.log.vote_barrier then
     return
   end
   local _ <close> = setmetatable({}, { __close = function() self.is_asking = false end })
@@ -147,14 +151,14 @@ local function join(self)
   if found.term > 0 then
     found = survey(server)
   end
-  while found.term > 0 and #found.forgetful >= server.quorum do
+  while found.term > 0 and #found.incomplete >= server.quorum do
     if not self.has_warned and node.now() - began >= QUIET then
       self.has_warned = true
       node.log("hearsay: warning raft: %s have lost their data, and they are a majority. To go on "
         .. "without the changes that only they had, stop all nodes, and copy %s to all",
-        table.concat(found.forgetful, ", "), "the raft.log of " .. (found.best or "one backup"))
+        table.concat(found.incomplete, ", "), "the raft.log of " .. (found.best or "one backup"))
     end
-    self.obstacle = table.concat(found.forgetful, ", ") .. " have lost their data"
+    self.waits_for = table.concat(found.incomplete, ", ") .. " have lost their data"
     node.sleep(server.options.election)
     found = survey(server)
   end
@@ -165,37 +169,37 @@ local function join(self)
     end
     node.log("raft: joins the group in term %d, and votes again", server.term)
   end
-  server.log:set_promise(found.last)
-  self.obstacle = nil
+  server.log:set_vote_barrier(found.last)
+  self.waits_for = nil
   self.joined:notify()
   server:sync()
 end
 
---- Begins to ask the others, if this server has to.
+--- Begins the survey, if this server is joining.
 function Rejoin:begin()
-  if not self.server.log.promise and not self.is_asking then
+  if not self.server.log.vote_barrier and not self.is_asking then
     node.spawn(join, self)
   end
 end
 
---- Waits a little for the answers. In a new group they are about to come.
+--- Waits briefly for the end of the survey, which takes only one round trip in a new group.
 function Rejoin:wait()
-  if not self.server.log.promise then
+  if not self.server.log.vote_barrier then
     self:begin()
     self.joined:wait(self.server.options.election / 5)
   end
 end
 
---- Takes a leader's word on what this server has confirmed. If the log here ends before that, the
---- disk was put back to an older state, and counts as an empty one.
+--- Compares the log with the last index that the leader says this server has acked. If the log
+--- ends earlier, the disk was restored from a backup, and counts as an empty one.
 ---@param leader string
 ---@param stored integer
 function Rejoin:check(leader, stored)
   local log = self.server.log
-  if stored > log:last() and self:is_whole() then
+  if stored > log:last() and self:has_recovered() then
     node.log("raft: this node has confirmed entry %d to %s, but its log ends at %d. It has lost "
       .. "data, as with a restored backup, and rejoins", stored, leader, log:last())
-    log:set_promise(false)
+    log:set_vote_barrier(false)
   end
   self:begin()
 end

@@ -17,6 +17,7 @@
 -- So reads need no entry in the log, and no clocks are compared.
 -- @module hearsay.raft.replication
 
+local codec = require "hearsay.raft.codec"
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local intake = require "hearsay.raft.intake"
@@ -32,21 +33,30 @@ local READ_BYTES = 32 -- of a read's session and number in a message
 local MAX_SILENCE_US = 10000000
 local MIN_TICK = 0.001 -- seconds between two such entries, if `window` is shorter
 
+---@class raft.Replication
+---@field server raft.Server
+---@field first integer The first entry of this term.
+---@field match integer The leader's own log is on disk up to this index.
+---@field round integer The number of the last round.
+---@field released integer The last entry of that round. Later entries wait for the next round.
+---@field peers raft.Peer[]
+---@field intake raft.Intake
+---@field state_checks raft.StateChecks
 local Replication = {}
 Replication.__index = Replication
 
 local replication = {}
 
 --- Begins to lead in the server's term.
--- @tparam table server see hearsay.raft
+-- @tparam table server see hearsay.raft.server
 function replication.new(server)
   local self = setmetatable({
     server = server,
-    first = server.log:last() + 1, -- the first entry of this term
-    match = 0, -- the log here is on disk up to this index
-    round = 0, -- the number of the last one
-    released = server.log:last(), -- the last entry of that round; later ones wait for the next
-    peers = {}, -- a list
+    first = server.log:last() + 1,
+    match = 0,
+    round = 0,
+    released = server.log:last(),
+    peers = {},
     intake = intake.new(server),
     state_checks = state_checks.new(),
     next_round = math.huge, -- when
@@ -60,7 +70,7 @@ end
 
 -- Appends an entry without a command.
 function Replication:append_own(is_check)
-  local entry = { self.server.term, false, self.server.log.clock:now_us(), is_check }
+  local entry = codec.empty_entry(self.server.term, self.server.log.clock:now_us(), is_check)
   self.server.log:append(entry, #json.encode(entry) + 1)
 end
 
@@ -118,13 +128,13 @@ function Replication:run_round()
   local heartbeat = server.timing.heartbeat
   self.next_round = math.huge
   self:plan(heartbeat)
-  if self:reached("counted_at", node.now()) < node.now() - server.timing.election then
-    node.log("raft: no majority has answered for %.2g s", server.timing.election)
+  if self:reached("voter_active_at", node.now()) < node.now() - server.timing.election_timeout then
+    node.log("raft: no majority has answered for %.2g s", server.timing.election_timeout)
     return server:follow(nil) -- dissertation, section 6.2
   elseif not server:may_lead() then
     return server:follow(nil)
   end
-  server.election:hear()
+  server.election:reset_timer()
   if self.state_checks:take(server.log) then
     self:append_own(true)
   elseif self:until_tick() == 0 then
@@ -147,10 +157,10 @@ function Replication:run_round()
 end
 
 --- Notes that a follower has sent requests. Under load, its answers wait behind them.
-function Replication:hear(id)
+function Replication:mark_active(id)
   for _, follower in ipairs(self.peers) do
     if follower.id == id then
-      follower:hear()
+      follower:mark_active()
     end
   end
 end
@@ -164,8 +174,8 @@ end
 function Replication:take(origin, sender, number, expires, operation)
   local is_taken
   if operation == nil then
-    is_taken = self.intake:take_read({ origin = origin, name = { sender.session, number },
-      expires = expires, round = self.round + 1 })
+    is_taken = self.intake:take_read({ origin = origin, expires = expires, round = self.round + 1,
+      name = codec.encode_read(sender.session, number) })
   else
     is_taken = self.intake:take_change(origin, sender, number, expires, operation)
   end
@@ -219,11 +229,11 @@ end
 
 --- The last round that a majority has answered.
 function Replication:confirmed()
-  return self:reached("answered", self.round)
+  return self:reached("acked_round", self.round)
 end
 
 -- Tells a follower the commit index, and which of its reads may be answered with it.
-function Replication:tell(follower, reads)
+function Replication:send_commit(follower, reads)
   local server, count = self.server, math.max(1, flow.limit() // READ_BYTES)
   local id, checksum = follower.id, follower:checksum(server.commit)
   for first = 1, math.max(1, #reads), count do
@@ -244,7 +254,7 @@ function Replication:count()
   for i = server.commit + 1, index do
     local command = server.log:command_at(i)
     if command then
-      told[command[1]] = told[command[1]] or {}
+      told[command.origin] = told[command.origin] or {}
     end
     self.intake:committed(i)
   end
@@ -252,14 +262,14 @@ function Replication:count()
   self:plan_tick()
   local round = server.commit >= self.first and self:confirmed() or 0
   for read in function() return self.intake:next_read(round) end do
-    node.always(not node.is_checked or self:reached("answered", read.round) >= read.round,
+    node.always(not node.is_checked or self:reached("acked_round", read.round) >= read.round,
       "raft: a read is confirmed only by a majority that answered after it came")
     told[read.origin] = told[read.origin] or {}
     table.insert(told[read.origin], read.name)
   end
   for _, follower in ipairs(self.peers) do
     if told[follower.id] then
-      self:tell(follower, told[follower.id])
+      self:send_commit(follower, told[follower.id])
     end
   end
   if told[server.id] then

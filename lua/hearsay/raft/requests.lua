@@ -10,6 +10,7 @@
 -- @module hearsay.raft.requests
 
 local admission = require "hearsay.raft.admission"
+local codec = require "hearsay.raft.codec"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local messages = require "hearsay.raft.messages"
@@ -21,6 +22,7 @@ local REQUEST_BYTES = 40 -- of a request in a message, besides its operation
 local SHARE = 0.7 -- of the deadline, that a request should take at most
 local BACKOFF = 1.5 -- factor from one wait to the next
 
+---@class raft.Requests
 local Requests = {}
 Requests.__index = Requests
 
@@ -32,7 +34,7 @@ local function new_session()
 end
 
 --- Answers the messages about requests, as a leader and as a follower.
--- @tparam table server see hearsay.raft
+-- @tparam table server see hearsay.raft.server
 function requests.start(server)
   local self = setmetatable({
     server = server,
@@ -41,9 +43,9 @@ function requests.start(server)
     floor = 1, -- no request below this number is open
     open = {}, -- by number
     admission = admission.new(server, SHARE), -- of the open ones
-    window = send_window.new(), -- of the changes
+    send_window = send_window.new(), -- of the changes
     confirmed = {}, -- a list of the reads that wait for the state
-    clock = { term = -1 }, -- {term, stamp, echo, at}: the leader's newest append, and its arrival
+    leader_clock = { term = -1 }, -- {term, stamp, echo, at} of the leader's newest append
     gathered = nil, -- {term, list, bytes, due} of the requests for the next message
   }, Requests)
   messages.on("raft_forward", function(id, body) self:take(id, body) end)
@@ -63,11 +65,12 @@ function Requests:take(id, body)
   if not replication or body.term ~= self.server.term then
     return
   end
-  replication:hear(id)
-  for _, request in ipairs(body.requests) do
-    if not replication:take(id, body, request[1], request[2] / 1000, request[3]) then
+  replication:mark_active(id)
+  for _, encoded in ipairs(body.requests) do
+    local request = codec.decode_request(encoded)
+    if not replication:take(id, body, request.number, request.expires, request.operation) then
       refused = refused or {}
-      table.insert(refused, request[1])
+      table.insert(refused, request.number)
     end
   end
   if refused then
@@ -93,7 +96,7 @@ function Request:__close()
   local owner = self.owner
   owner.open[self.number] = nil
   owner.admission:leave(self.bytes)
-  owner.window:leave(self, self.is_done and not self.is_refused)
+  owner.send_window:leave(self, self.is_done and not self.is_refused)
   while owner.floor <= owner.last and not owner.open[owner.floor] do
     owner.floor = owner.floor + 1
   end
@@ -127,12 +130,12 @@ end
 
 -- Forwards a request until it is done or its deadline has passed.
 function Requests:await(request)
-  local patience = math.max(self.server.options.retry, 2 * self.server.timing.round)
-  local wait = patience
+  local timeout = math.max(self.server.options.retry, 2 * self.server.timing.rtt)
+  local wait = timeout
   while not request.is_done and node.now() < request.deadline do
     if self:is_due(request) then
       self:forward(request)
-      wait, patience = patience, patience * BACKOFF
+      wait, timeout = timeout, timeout * BACKOFF
     else
       wait = math.min(wait, self.server.options.retry / 2)
     end
@@ -151,7 +154,7 @@ end
 -- @tparam integer bytes of the operation
 -- @return the result; or nil and an error
 function Requests:ask(operation, bytes)
-  local server, began, trouble = self.server, node.now(), self.server.machine:trouble()
+  local server, began, trouble = self.server, node.now(), self.server.machine:why_unavailable()
   if trouble then
     return nil, errors.new("temporarily_unavailable", "this node " .. trouble)
   elseif not self.admission:has_room(bytes) then
@@ -161,14 +164,14 @@ function Requests:ask(operation, bytes)
   local number = self.last + 1
   local request <close> = setmetatable({
     owner = self, number = number, operation = operation, bytes = bytes,
-    deadline = began + server.timing.deadline, changed = node.condition(), sent_at = false,
+    deadline = began + server.timing.request_timeout, changed = node.condition(), sent_at = false,
     is_dropped = false,
   }, Request)
-  local load = self.admission:enter(bytes)
+  local in_flight = self.admission:enter(bytes)
   self.last = number
   self.open[number] = request
   local leader, term = server.leader, server.term
-  if operation == nil or self.window:enter(request) then
+  if operation == nil or self.send_window:enter(request) then
     self:await(request)
   elseif server.leader then
     server.status:note_refusal()
@@ -176,9 +179,9 @@ function Requests:ask(operation, bytes)
   end
   local has_waited_for_election = not leader or server.leader ~= leader or server.term ~= term
   if not (request.is_refused or has_waited_for_election) then
-    self.admission:adapt(load, node.now() - began)
+    self.admission:adapt(in_flight, node.now() - began)
   end
-  if request.is_done and (request.is_refused or not server.machine.checksums.doubt) then
+  if request.is_done and (request.is_refused or not server.machine.checksums.suspected) then
     return request.result, request.err
   end
   server.status:note_expiry()
@@ -190,8 +193,8 @@ function Requests:ask(operation, bytes)
 end
 
 --- Notes the leader's clock, by which it will be told when a request expires.
-function Requests:hear(term, stamp, echo)
-  local clock = self.clock
+function Requests:set_leader_clock(term, stamp, echo)
+  local clock = self.leader_clock
   if term > clock.term or stamp > clock.stamp then
     clock.term, clock.stamp, clock.echo, clock.at = term, stamp, echo, node.now()
   end
@@ -207,11 +210,11 @@ function Requests:is_due(request)
     return true
   end
   return not request.is_settled
-    and (not request.stamp or (self.clock.echo or -math.huge) > request.stamp)
+    and (not request.stamp or (self.leader_clock.echo or -math.huge) > request.stamp)
 end
 
 function Requests:forward(request)
-  local server, clock = self.server, self.clock
+  local server, clock = self.server, self.leader_clock
   local term = server.term
   request.is_in_doubt = request.is_in_doubt or request.term and request.term ~= term
   request.term, request.is_settled = term, server.replication ~= nil
@@ -227,7 +230,8 @@ function Requests:forward(request)
   if request.stamp then
     expires_ms = math.ceil(1000 * (clock.stamp + request.deadline - clock.at))
   end
-  self:gather({ request.number, expires_ms, request.operation }, request.bytes + REQUEST_BYTES)
+  self:gather(codec.encode_request(request.number, expires_ms, request.operation),
+    request.bytes + REQUEST_BYTES)
 end
 
 -- Adds a request to the next message. If the leader changes meanwhile, `restart` sees to it.
@@ -264,15 +268,15 @@ end
 
 -- The open request that a command stands for, if any.
 function Requests:find(command)
-  return command and command[5] == self.session and command[1] == self.server.id
-    and self.open[command[2]]
+  return command and command.session == self.session and command.origin == self.server.id
+    and self.open[command.number]
 end
 
 --- Notes entries that have come from the leader: their changes need no retry.
 function Requests:logged(entries)
   for _, entry in ipairs(self.floor <= self.last and entries or {}) do
-    local request = self:find(entry[2])
-    if request and request.term == entry[1] then
+    local request = self:find(codec.command(entry))
+    if request and request.term == codec.term(entry) then
       request.is_settled = true
     end
   end
@@ -291,7 +295,8 @@ end
 -- @tparam integer index
 function Requests:confirm(reads, index)
   for _, read in ipairs(reads) do
-    local request = read[1] == self.session and self.open[read[2]]
+    local session, number = codec.decode_read(read)
+    local request = session == self.session and self.open[number]
     if request and request.operation == nil and not request.index then
       request.index, request.is_settled = index, true
       table.insert(self.confirmed, request)

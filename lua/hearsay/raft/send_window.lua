@@ -1,5 +1,5 @@
 -- Bounds the bytes of changes that a server has passed on, while it does not know how fast the
--- group is. What was sent cannot be called back, so a burst on a slow link would stall the group
+-- group is. A sent change cannot be withdrawn, so a burst on a slow link would stall the group
 -- long after its clients have given up. The other changes wait here, in order.
 --
 -- As in TCP's slow start, the window grows with each change that is done in time while others wait.
@@ -10,18 +10,18 @@ local FIRST_BYTES = 64 << 10
 local GROWTH = 3 -- bytes, for each byte of such a change
 
 ---@class raft.Sendable
----@field bytes integer
----@field deadline number
----@field changed hearsay.condition
----@field sent_at number|false when the window let it pass
----@field is_dropped boolean it will never pass
+---@field bytes integer The size of the change.
+---@field deadline number The change is given up at this time.
+---@field changed hearsay.condition It is notified when the change may be sent, or is dropped.
+---@field sent_at number|false The window let the change pass at this time.
+---@field is_dropped boolean The window will never let it pass.
 
 ---@class raft.SendWindow
----@field bytes number the last change may exceed it
----@field load integer bytes of the changes that have passed, and are not done
----@field waiting table<integer, raft.Sendable> a queue
----@field first integer
----@field last integer
+---@field bytes number The size of the window. The last change that passes may exceed it.
+---@field in_flight integer The bytes of the changes that have passed, and are not done.
+---@field waiting table<integer, raft.Sendable> The queue of the changes that have not passed.
+---@field first integer The position of the oldest change in that queue.
+---@field last integer The position of the newest.
 local Window = {}
 Window.__index = Window
 
@@ -29,7 +29,8 @@ local send_window = {}
 
 ---@return raft.SendWindow
 function send_window.new()
-  return setmetatable({ bytes = FIRST_BYTES, load = 0, waiting = {}, first = 1, last = 0 }, Window)
+  return setmetatable({ bytes = FIRST_BYTES, in_flight = 0, waiting = {}, first = 1, last = 0 },
+    Window)
 end
 
 -- Lets changes pass, and drops those whose deadline comes before some time.
@@ -40,8 +41,8 @@ local function let_pass(self, too_soon)
     local change = self.waiting[self.first]
     if change.is_dropped or change.deadline <= too_soon then
       change.is_dropped = true
-    elseif self.load < self.bytes then
-      change.sent_at, self.load = node.now(), self.load + change.bytes
+    elseif self.in_flight < self.bytes then
+      change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes
     else
       return
     end
@@ -72,7 +73,7 @@ function Window:leave(change, is_done)
     return
   end
   local now = node.now()
-  self.load = self.load - change.bytes
+  self.in_flight = self.in_flight - change.bytes
   if now >= change.deadline then -- the others would take as long
     self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
     let_pass(self, now + (now - change.sent_at) / 2)

@@ -10,10 +10,10 @@ local sorted = require "hearsay.sorted"
 local MIN_SWEEP = 16 -- marks
 
 ---@class raft.Session
----@field term integer of its last entry
----@field floor integer
----@field marks table<integer, boolean> by number. Those below the floor mean nothing
----@field until_sweep integer marks until those below the floor are dropped
+---@field term integer The term of the session's last entry.
+---@field floor integer The session waits for no request with a lower number.
+---@field marks table<integer, boolean> The outcomes by number. Those below the floor are stale.
+---@field until_sweep integer After so many more marks, the stale ones are dropped.
 local Session = {}
 Session.__index = Session
 
@@ -45,11 +45,11 @@ end
 ---@param floor integer
 ---@return raft.Session
 function Sessions:get(origin, name, floor)
-  local own = self.origins[origin] or {}
-  local session = own[name]
+  local by_name = self.origins[origin] or {}
+  local session = by_name[name]
   if not session then
     session = setmetatable({ term = 0, floor = 0, marks = {}, until_sweep = MIN_SWEEP }, Session)
-    self.origins[origin], own[name] = own, session
+    self.origins[origin], by_name[name] = by_name, session
   end
   session.floor = math.max(session.floor, floor)
   return session
@@ -75,29 +75,29 @@ end
 -- A leader takes only requests that were sent to it in its own term. Say that a session's last
 -- entry has term a, and another session of that server has one of term b > a. Then the first had
 -- ended before the other began, and it never heard of a leader after b.
----@param own table<integer, raft.Session>
+---@param by_name table<integer, raft.Session>
 ---@param term integer
-local function drop_ended(own, term)
+local function drop_ended(by_name, term)
   local latest = 0
-  for _, session in pairs(own) do
+  for _, session in pairs(by_name) do
     if session.term < term then
       latest = math.max(latest, session.term)
     end
   end
-  for name, session in pairs(own) do
+  for name, session in pairs(by_name) do
     if session.term < latest then
-      own[name] = nil
+      by_name[name] = nil
     end
   end
 end
 
 --- Notes the command of a committed entry.
 ---@param term integer of the entry
----@param command any[] see hearsay.raft.machine
+---@param command raft.Command
 ---@return boolean is_new false if it was applied before, or nobody waits for it
 function Sessions:apply(term, command)
-  local origin, number = command[1], command[2]
-  local session = self:get(origin, command[5] or 0, command[3])
+  local origin, number = command.origin, command.number
+  local session = self:get(origin, command.session, command.floor)
   if session.term < term then
     session.term = term
     drop_ended(self.origins[origin], term)

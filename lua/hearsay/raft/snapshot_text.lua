@@ -21,7 +21,7 @@ local PAUSE = 0.001 -- seconds between two steps
 local snapshot_text = {}
 
 -- Adds a line to a draft. Returns false if that draft was abandoned.
----@param server table
+---@param server raft.Server
 ---@param draft raft.Snapshot
 ---@param line string
 ---@return boolean
@@ -41,11 +41,11 @@ local function add_line(server, draft, line)
 end
 
 --- Writes a head, and the state as it is now.
----@param server table see hearsay.raft
+---@param server raft.Server
 ---@param draft raft.Snapshot
 ---@param head raft.SnapshotHead
 ---@param state raft.State
----@return boolean is_whole false if the draft was abandoned
+---@return boolean is_complete false if the draft was abandoned
 function snapshot_text.write(server, draft, head, state)
   local next_line = state:lines()
   local first = next_line()

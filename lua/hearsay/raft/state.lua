@@ -11,10 +11,10 @@ local ONE_PART = 64 << 10 -- bytes; a map of this size has one part, whatever th
 local MAX_DEPTH = 3 -- of the tables that `save` makes around those of the state
 
 ---@class raft.State
----@field own table has `parts`, `clear` and `add`
----@field load function the one of the script that takes a part
----@field is_whole boolean whether it stands for `save` and `load`
----@field is_map boolean whether it is a hearsay.raft.map
+---@field own table The script's state, which has `parts`, `clear` and `add`.
+---@field load function The script's function that takes a part.
+---@field has_one_part boolean The script gave `save` and `load`, and no `state`.
+---@field is_map boolean The script's state is a hearsay.raft.map.
 local State = {}
 State.__index = State
 
@@ -31,8 +31,9 @@ function state.new(options)
     clear = function() end,
     add = function(_, saved) options.load(saved) end,
   }
-  return setmetatable({ own = own, load = options.load or own.add, is_whole = not options.state,
-    is_map = getmetatable(own) == getmetatable(map.new()) }, State)
+  return setmetatable({ own = own, load = options.load or own.add,
+    has_one_part = not options.state, is_map = getmetatable(own) == getmetatable(map.new()),
+  }, State)
 end
 
 --- Returns an iterator over the parts of the state as it is now. Take the first before any wait,
@@ -105,7 +106,7 @@ end
 function State:exact_digest(lines)
   if self.is_map and lines[1] and not lines[2] and #lines[1] < ONE_PART then
     return 0, hashes.exact(lines[1]) or 0
-  elseif self.is_whole then
+  elseif self.has_one_part then
     local places, hash = shared_tables(self.own:parts()(), self.own:parts()(), "state", 0)
     return places ~= 0 and places or nil, hash
   end
@@ -121,7 +122,7 @@ end
 ---@param has_parts boolean
 function State:clear(has_parts)
   shortage.call(self.own.clear, self.own)
-  if self.is_whole and not has_parts then
+  if self.has_one_part and not has_parts then
     shortage.call(self.own.add, self.own, nil) -- `save` has returned nil, which is no part
   end
 end

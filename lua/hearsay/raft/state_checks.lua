@@ -10,9 +10,9 @@ local MAX_STATE = 4 << 20 -- bytes of the last snapshot
 local MIN_PAUSE, BYTES_A_SECOND = 1, 100000 -- between two checks
 
 ---@class raft.StateChecks
----@field index integer of the last check
----@field at number when it was appended
----@field is_wanted boolean
+---@field index integer The index of the last check.
+---@field at number The last check was appended at this time.
+---@field is_wanted boolean Results have differed since that check.
 local StateChecks = {}
 StateChecks.__index = StateChecks
 
@@ -30,7 +30,7 @@ function StateChecks:want(range)
 end
 
 --- Whether the next entry of a log is to be a check. If so, it counts as appended.
----@param log table see hearsay.raft.log
+---@param log raft.Log
 ---@return boolean
 function StateChecks:take(log)
   local bytes = log.snapshot.size

@@ -3,34 +3,34 @@
 local node = require "hearsay"
 
 local SEEKS, FOLLOWS, LEADS = 0, 1, 2 -- the roles, as a measure
-local PERIOD = 1 -- seconds between two looks
-local LEADERLESS = 4 -- election time-outs, after which a server says that it does not serve
+local PERIOD = 1 -- seconds between two polls
+local LEADERLESS = 4 -- election timeouts, after which a server says that it does not serve
 local SUMMARY = 10 -- seconds between two lines on failed requests
 local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 
 ---@class raft.Status
----@field server table see hearsay.raft
----@field commit integer the group's, at the last look. A server without that entry lags
----@field conditions table<string, string> by server: what the log has said last
----@field refused integer requests since the last line about them
----@field expired integer
----@field summed_at number
----@field election number the time-out that the log has named last
----@field is_too_slow boolean whether rounds take longer than the time-outs can follow
----@field has_large_part boolean
----@field led_at number when it last knew a leader
+---@field server raft.Server
+---@field commit integer The group's commit index at the last poll. A server behind it lags.
+---@field conditions table<string, string> The node's log has last said this of each server.
+---@field refused integer So many requests were refused since the last summary.
+---@field expired integer So many requests were given up since the last summary.
+---@field summed_at number The last summary was logged at this time.
+---@field logged_timeout number The node's log has last named this election timeout.
+---@field is_too_slow boolean The RTT is longer than the timeouts can follow.
+---@field has_large_part boolean The node's log has warned of a large part of the state.
+---@field led_at number This server last knew a leader at this time.
 local Status = {}
 Status.__index = Status
 
 local status = {}
 
----@param server table
+---@param server raft.Server
 ---@return raft.Status
 function status.start(server)
   local self = setmetatable({ server = server, commit = 0, conditions = {}, refused = 0,
-    expired = 0, summed_at = -math.huge, election = server.options.election, is_too_slow = false,
-    has_large_part = false, led_at = node.now() }, Status)
-  node.every(PERIOD, function() self:look() end)
+    expired = 0, summed_at = -math.huge, logged_timeout = server.options.election,
+    is_too_slow = false, has_large_part = false, led_at = node.now() }, Status)
+  node.every(PERIOD, function() self:poll() end)
   return self
 end
 
@@ -41,7 +41,7 @@ function Status:note_leader()
   else
     node.log("raft: follows %s in term %d", server.leader, server.term)
   end
-  self:look_at_service()
+  self:check_service()
 end
 
 function Status:note_refusal()
@@ -77,7 +77,7 @@ end
 
 ---@param self raft.Status
 ---@param peer raft.Peer
-local function look_at_peer(self, peer)
+local function check_peer(self, peer)
   local lag = math.max(0, self.server.commit - peer.stored)
   node.measure("raft lag of " .. peer.id, lag)
   if peer.is_stopped then
@@ -96,18 +96,19 @@ local function look_at_peer(self, peer)
 end
 
 ---@param self raft.Status
-local function look_at_timing(self)
-  local now = self.server.timing
-  if now.election > 2 * self.election or now.election < self.election / 2
-    or (now.election > 1.25 * self.election and self.election == self.server.options.election) then
-    self.election = now.election
+local function check_timing(self)
+  local timing = self.server.timing
+  local timeout, logged = timing.election_timeout, self.logged_timeout
+  if timeout > 2 * logged or timeout < logged / 2
+    or (timeout > 1.25 * logged and logged == self.server.options.election) then
+    self.logged_timeout = timeout
     node.log("raft: a sync or a round trip takes %.2g s, so `election` is %.2g s and `deadline` "
-      .. "%.2g s", now.round, now.election, now.deadline)
+      .. "%.2g s", timing.rtt, timeout, timing.request_timeout)
   end
-  local is_too_slow = 2 * now.round > math.min(now.election, now.deadline)
+  local is_too_slow = 2 * timing.rtt > math.min(timeout, timing.request_timeout)
   if is_too_slow and not self.is_too_slow then
     node.log("raft: a sync or a round trip takes %.2g s: raise `election` and `deadline` to %.0f s",
-      now.round, 4 * now.round)
+      timing.rtt, 4 * timing.rtt)
   end
   self.is_too_slow = is_too_slow
 end
@@ -123,30 +124,31 @@ local function sum_up(self)
   end
   if self.expired > 0 then
     node.log("raft: gave up %d requests after the `deadline` of %.2g s", self.expired,
-      self.server.timing.deadline)
+      self.server.timing.request_timeout)
   end
   self.refused, self.expired, self.summed_at = 0, 0, node.now()
 end
 
 --- Tells the host whether this server can serve its clients.
-function Status:look_at_service()
+function Status:check_service()
   local server = self.server
-  local trouble, failure = server.machine:trouble(), server.log.failure
+  local unavailable, failure = server.machine:why_unavailable(), server.log.failure
   if server.leader or not node.all_started() then
     self.led_at = node.now()
   end
-  local why = trouble and "this node " .. trouble
+  local why = unavailable and "this node " .. unavailable
     or failure and "this node cannot write its log: " .. tostring(failure)
-  if not why and node.now() - self.led_at > LEADERLESS * server.timing.election then
-    why = "there is no leader; " .. (server.rejoin.obstacle or "no majority answers")
+  if not why and node.now() - self.led_at > LEADERLESS * server.timing.election_timeout then
+    why = "there is no leader; " .. (server.rejoin.waits_for or "no majority answers")
   end
   node.set_serving(not why, why and "raft: " .. why or nil, "raft")
 end
 
-function Status:look()
+function Status:poll()
   local server = self.server
-  self:look_at_service()
-  local commit, applied = math.max(server.commit, server.follower.committed), server.machine.applied
+  self:check_service()
+  local commit = math.max(server.commit, server.follower.leader_commit)
+  local applied = server.machine.applied
   node.measure("raft role", server.replication and LEADS or server.leader and FOLLOWS or SEEKS)
   node.measure("raft term", server.term)
   node.measure("raft commit", server.commit)
@@ -156,9 +158,9 @@ function Status:look()
     report(self, server.id, "has caught up", 0)
   end
   for _, peer in ipairs(server.replication and server.replication.peers or {}) do
-    look_at_peer(self, peer)
+    check_peer(self, peer)
   end
-  look_at_timing(self)
+  check_timing(self)
   sum_up(self)
   self.commit = commit
 end

@@ -1,43 +1,45 @@
--- The time-outs of a server. They are those of the options, or some rounds if that is longer. A
--- round is the time in which a majority answers, or in which the own disk syncs.
+-- The timeouts of a server. Each is its option, or a multiple of the round-trip time (RTT) if that
+-- is longer. The RTT is the time until a majority has acked, or until this server's disk has
+-- synced, whichever is longer.
 --
--- Leaders and candidates measure the answers, and a leader tells its followers. Only answers under
--- a light load count: an overload must be refused, and not be given more time. A leader's own disk
--- counts for its followers only if a majority needs it, or they would wait long after its death.
+-- Leaders and candidates measure the RTT, and a leader sends it to its followers. Only acks under a
+-- light load count, because an overloaded group should refuse requests and not wait longer. A
+-- leader's slow disk counts for its followers only if the majority needs that disk. Otherwise they
+-- would wait too long to replace that leader.
 
 local node = require "hearsay"
 
-local ELECTION_ROUNDS, DEADLINE_ROUNDS = 4, 6 -- a request at a follower takes two
+local ELECTION_RTTS, DEADLINE_RTTS = 4, 6 -- a request at a follower takes two
 local MAX_TIMEOUT = 10 -- seconds
-local SAMPLES = 5 -- of which the median counts, so that one pause changes nothing
+local SAMPLES = 5 -- their median counts, so that one pause changes nothing
 local SPACING, LIFETIME = 0.05, 10 -- seconds between two samples, and until they are out of date
 
 ---@class raft.Samples
----@field list number[] seconds, the newest last
----@field median number
----@field at number when the last was taken
+---@field list number[] The last samples in seconds, with the newest at the end.
+---@field median number The median of that list.
+---@field at number The last sample was taken at this time.
 
 ---@class raft.Timing
----@field election number seconds without a leader until there is an election
----@field deadline number seconds until a request is given up
----@field heartbeat number seconds between a leader's rounds when there are no requests
----@field round number seconds
----@field peak number the longest recent round, since those of large entries are few
----@field peak_at number
----@field network number seconds in which a majority answers
----@field samples table<string, raft.Samples> by server; for this one, of its disk
----@field server table see hearsay.raft
+---@field server raft.Server
+---@field election_timeout number After so many seconds without a leader, an election begins.
+---@field request_timeout number After so many seconds, a client's request is given up.
+---@field heartbeat number An idle leader begins a round at this interval, in seconds.
+---@field quorum_rtt number A majority acks within so many seconds.
+---@field rtt number This is `quorum_rtt`, or the duration of a sync here if that is longer.
+---@field peak_rtt number The longest recent RTT. It covers large entries, which are rare.
+---@field peak_at number That RTT was measured at this time.
+---@field samples table<string, raft.Samples> The RTTs by peer, and under its own id its syncs.
 local Timing = {}
 Timing.__index = Timing
 
 local timing = {}
 
----@param server table
+---@param server raft.Server
 ---@return raft.Timing
 function timing.new(server)
-  local self = setmetatable({ server = server, network = 0, peak = 0, peak_at = 0, samples = {} },
-    Timing)
-  self:tell(0)
+  local self = setmetatable({ server = server, quorum_rtt = 0, peak_rtt = 0, peak_at = 0,
+    samples = {} }, Timing)
+  self:set_quorum_rtt(0)
   return self
 end
 
@@ -49,23 +51,25 @@ function Timing:median(id)
   return samples and node.now() - samples.at < LIFETIME and samples.median or nil
 end
 
---- Sets the seconds in which a majority answers.
----@param network number
-function Timing:tell(network)
+--- Sets the seconds in which a majority acks, and derives the timeouts.
+---@param quorum_rtt number
+function Timing:set_quorum_rtt(quorum_rtt)
   local options = self.server.options
-  self.network, self.round = network, math.max(network, self:median(self.server.id) or 0)
-  if self.round >= self.peak or node.now() - self.peak_at > LIFETIME then
-    self.peak, self.peak_at = self.round, node.now()
+  self.quorum_rtt, self.rtt = quorum_rtt, math.max(quorum_rtt, self:median(self.server.id) or 0)
+  if self.rtt >= self.peak_rtt or node.now() - self.peak_at > LIFETIME then
+    self.peak_rtt, self.peak_at = self.rtt, node.now()
   end
-  self.election = math.max(options.election, math.min(ELECTION_ROUNDS * self.round, MAX_TIMEOUT))
-  self.deadline = math.max(options.deadline, math.min(DEADLINE_ROUNDS * self.peak, MAX_TIMEOUT))
+  self.election_timeout = math.max(options.election,
+    math.min(ELECTION_RTTS * self.rtt, MAX_TIMEOUT))
+  self.request_timeout = math.max(options.deadline,
+    math.min(DEADLINE_RTTS * self.peak_rtt, MAX_TIMEOUT))
   self.heartbeat = options.heartbeat
-    or math.max(options.election / 5, math.min(ELECTION_ROUNDS * network, MAX_TIMEOUT) / 10)
+    or math.max(options.election / 5, math.min(ELECTION_RTTS * quorum_rtt, MAX_TIMEOUT) / 10)
 end
 
 ---@param self raft.Timing
 ---@return number seconds in which the fastest majority has an entry, or else all that answer
-local function of_majority(self)
+local function majority_rtt(self)
   local medians = { self:median(self.server.id) or 0 }
   for _, id in ipairs(node.peers) do
     local median = self:median(id)
@@ -93,13 +97,13 @@ function Timing:sample(id, seconds)
   local ordered = table.move(list, 1, #list, 1, {})
   table.sort(ordered)
   self.samples[id], samples.median, samples.at = samples, ordered[(#list + 1) // 2], node.now()
-  self:tell(id == self.server.id and self.network or of_majority(self))
+  self:set_quorum_rtt(id == self.server.id and self.quorum_rtt or majority_rtt(self))
 end
 
---- The seconds for which an answer is awaited. Even a very late one shows how long rounds take.
+--- The seconds to wait for a reply. It is long, because even a late reply is a sample of the RTT.
 ---@return number
-function Timing:patience()
-  return math.max(MAX_TIMEOUT, 2 * self.election)
+function Timing:rpc_timeout()
+  return math.max(MAX_TIMEOUT, 2 * self.election_timeout)
 end
 
 return timing

@@ -88,24 +88,9 @@
 ---such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
 ---replaces `save` and `load`, then `add` gets a snapshot of theirs as one part.
 ---
----Sources, whose sections the comments name: D. Ongaro and J. Ousterhout, In Search of an
----Understandable Consensus Algorithm (extended version), 2014; and for "dissertation", D. Ongaro,
----Consensus: Bridging Theory and Practice, 2014. The group has the nodes of init and never changes.
----
----    election     who leads
----    replication  the leader's part, with intake for requests and peer for each follower
----    follower     the followers' part
----    requests     the requests of this server's clients, with admission and send_window as bounds
----    rejoin       a server with an empty disk
----    log          term, vote and entries, in memory and on disk, with snapshots for their pieces
----    machine      applies the log to the state, with sessions against duplicates, and shortage
----    clock        the group's time, with schedule for the operations that wait for it
----    state        the script's state as text, with snapshot_text for its way to and from the log
----    checksums    compares replicas, with hashes, state_checks for whole states, and tally
----    facts        the invariants for the simulator, with agreement for results and states
----    timing       the time-outs
----    status       the node's log and measures
----    messages     what servers send each other
+---The group has the nodes of init and never changes. `lua/hearsay/raft/server.lua` explains the
+---protocol. It is that of D. Ongaro and J. Ousterhout, In Search of an Understandable Consensus
+---Algorithm (extended version), 2014.
 ---@class hearsay.raft
 local raft = {}
 

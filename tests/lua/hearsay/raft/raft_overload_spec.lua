@@ -83,7 +83,7 @@ describe("a follower", function()
     assert.equal(11, answer.err.code)
   end)
 
-  it("does not call a change refused that an earlier leader may have", function()
+  it("invariant 7: does not call a change refused that an earlier leader may have", function()
     local one = start()
     local answer = change(one, "a")
     local first = one:take_last("raft_forward")

@@ -36,7 +36,7 @@ describe("a server with an empty disk", function()
     return one:take_last("raft_voted").is_granted
   end
 
-  it("neither votes nor stands until all have answered, also after a restart", function()
+  it("invariant 9: neither votes nor stands until all have answered, even restarted", function()
     local one, log = start(5), { 3, 3, 7 }
     one:append("n1", 3, 0, 0, lab.entries({ 3, false }))
     one:restart()
@@ -57,7 +57,7 @@ describe("a server with an empty disk", function()
     assert.is_true(votes(one, 6, 7, 3))
   end)
 
-  it("elects nobody who lacks an entry that it may have confirmed, not even itself", function()
+  it("invariant 9: elects nobody who lacks an entry that it may have acked, nor itself", function()
     local one = start(3)
     answer(one, { n1 = { 3, 3, 5 }, n2 = { 3, 3, 7 } })
     one:restart()
@@ -82,7 +82,7 @@ describe("a server with an empty disk", function()
     assert.is_nil(one:append("n1", 1, 1, 1).is_joining)
   end)
 
-  it("does not count for a leader's commits, nor for its reads", function()
+  it("invariant 9: does not count for a leader's commits, nor for its reads", function()
     local one = lab.leader(3)
     one:confirm("n2")
     local change, read = one:ask({ type = "change", value = "a" }), one:ask({ type = "read" })

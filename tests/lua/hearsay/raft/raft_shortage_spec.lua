@@ -68,7 +68,7 @@ describe("a server whose `apply` meets a shortage", function()
     end)
   end
 
-  it("does not serve after a `load` that has caught one", function()
+  it("invariant 12: does not serve after a `load` that has caught one", function()
     local nodes = start({ snapshot = 2 })
     nodes:ask("n2", { type = "lack", what = "memory" })
     nodes:ask("n1", { type = "change" })

@@ -16,7 +16,7 @@ describe("a server that was killed", function()
     assert.is_false(one:vote("n2", 3, 0, 0).is_granted)
   end)
 
-  it("knows its own vote before it asks for others", function()
+  it("invariant 2: knows its own vote before it asks for others", function()
     local one = lab.start(3, DURABLE, { sync_time = 30 })
     one:run(0.035)
     one:answer(one:take("raft_vote")[1], { term = 0, is_granted = true })
@@ -39,7 +39,7 @@ describe("a server that was killed", function()
     end
   end)
 
-  it("confirms nothing before it is synced", function()
+  it("invariant 2: confirms nothing before it is synced", function()
     local one = lab.start(3, DURABLE, { sync_time = 50 })
     assert.is_nil(one:append("n1", 1, 0, 0, entries({ 1, false })))
     assert.is_nil(one:vote("n2", 2, 9, 1))
@@ -94,7 +94,9 @@ end)
 describe("the sessions of a server", function()
   it("are kept for as long as a retry of theirs can follow", function()
     local all = require("hearsay.raft.sessions").new()
-    local function apply(term, session) return all:apply(term, { "n1", 1, 1, "x", session }) end
+    local function apply(term, session)
+      return all:apply(term, { origin = "n1", session = session, number = 1, floor = 1 })
+    end
     assert.same({ true, true, false }, { apply(1, 70), apply(2, 60), apply(2, 70) })
     assert.same({ false, false }, { apply(3, 60), apply(3, 70) })
     for term = 4, 20 do
@@ -120,7 +122,7 @@ describe("a snapshot", function()
     assert.equal(12, #one:look().list)
   end)
 
-  it("comes in parts, and replaces the state only when it is whole", function()
+  it("invariant 10: comes in parts, and replaces the state only when it is whole", function()
     local one = lab.start(3, DURABLE)
     one:append("n1", 1, 0, 0, entries({ 1, command(1, "x") }))
     local text = '{"sessions":[]}\n["a","b"]\n'

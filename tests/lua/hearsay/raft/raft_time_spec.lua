@@ -47,7 +47,7 @@ describe("a script on Raft", function()
 end)
 
 describe("the group's time", function()
-  it("keeps pace across leaders whose wall clocks differ by hours", function()
+  it("invariant 11: keeps pace across leaders whose wall clocks differ by hours", function()
     local nodes = start()
     nodes.world:skew("n1", 7200)
     nodes.world:skew("n2", -7200)

@@ -1,0 +1,140 @@
+-- Encodes and decodes the arrays that Raft sends and stores. No other module knows their layout.
+--
+--     entry     [term, command, time_us, is_check]
+--     command   [origin, number, floor, operation, session]
+--     request   [number, expires_ms, operation]
+--     read      [session, number]
+--
+-- The command is false in an entry with which a leader begins its term or lets time pass. Only such
+-- an entry can have `is_check`, which asks for a check of the state (hearsay.raft.state_checks).
+-- Entries of 0.9.0 and before have no time. Commands of version 2 of the log have no session, which
+-- counts as session 0.
+
+local json = require "hearsay.json"
+
+---@alias raft.Entry any[] An encoded entry, as the log and the messages have it.
+
+---@class raft.Command
+---@field origin string The server whose client asked for the change.
+---@field session integer The run of that server: see hearsay.raft.sessions.
+---@field number integer The request's number within the session.
+---@field floor integer The session waits for no request with a lower number.
+---@field operation any The value that `apply` gets.
+
+---@class raft.Forwarded
+---@field number integer The request's number within its session.
+---@field expires number The origin gives the request up at this time, by the leader's clock.
+---@field operation any The value that `apply` gets, or nil for a read.
+
+local codec = {}
+
+---@param value any
+---@return boolean
+function codec.is_natural(value)
+  return math.type(value) == "integer" and value >= 0
+end
+
+local is_natural = codec.is_natural
+
+--- Encodes the entry for a client's change.
+---@param term integer
+---@param time_us integer
+---@param command raft.Command
+---@return raft.Entry
+function codec.change_entry(term, time_us, command)
+  return { term,
+    { command.origin, command.number, command.floor, command.operation, command.session }, time_us }
+end
+
+--- Encodes an entry without a command.
+---@param term integer
+---@param time_us integer
+---@param is_check? true
+---@return raft.Entry
+function codec.empty_entry(term, time_us, is_check)
+  return { term, false, time_us, is_check }
+end
+
+---@param entry raft.Entry
+---@return integer
+function codec.term(entry)
+  return entry[1]
+end
+
+---@param entry raft.Entry
+---@return raft.Command|false
+function codec.command(entry)
+  local list = entry[2]
+  return list and { origin = list[1], number = list[2], floor = list[3], operation = list[4],
+    session = list[5] or 0 }
+end
+
+---@param entry raft.Entry
+---@return integer? time_us the group's time: see hearsay.raft.clock
+function codec.time_us(entry)
+  return entry[3]
+end
+
+---@param entry raft.Entry
+---@return boolean
+function codec.is_check(entry)
+  return entry[4] == true
+end
+
+---@param value any
+---@return boolean
+local function is_command(value)
+  return json.is_array(value) and (#value == 4 or #value == 5 and is_natural(value[5]))
+    and type(value[1]) == "string" and is_natural(value[2]) and is_natural(value[3])
+end
+
+---@param value any
+---@return boolean
+function codec.is_entry(value)
+  return json.is_array(value) and is_natural(value[1])
+    and (value[2] == false or is_command(value[2])) and (value[3] == nil or is_natural(value[3]))
+end
+
+--- Encodes a request on its way to the leader.
+---@param number integer
+---@param expires_ms integer by the leader's clock
+---@param operation any nil for a read
+---@return any[]
+function codec.encode_request(number, expires_ms, operation)
+  return { number, expires_ms, operation }
+end
+
+---@param list any[]
+---@return raft.Forwarded
+function codec.decode_request(list)
+  return { number = list[1], expires = list[2] / 1000, operation = list[3] }
+end
+
+---@param value any
+---@return boolean
+function codec.is_request(value)
+  return json.is_array(value) and is_natural(value[1]) and type(value[2]) == "number"
+end
+
+--- Encodes the name under which the leader confirms a read.
+---@param session integer
+---@param number integer
+---@return integer[]
+function codec.encode_read(session, number)
+  return { session, number }
+end
+
+---@param list integer[]
+---@return integer session
+---@return integer number
+function codec.decode_read(list)
+  return list[1], list[2]
+end
+
+---@param value any
+---@return boolean
+function codec.is_read(value)
+  return json.is_array(value) and is_natural(value[1]) and is_natural(value[2])
+end
+
+return codec
