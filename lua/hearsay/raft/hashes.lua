@@ -7,6 +7,7 @@ local json = require "hearsay.json"
 local MAX_TEXT = 64 << 10 -- bytes of a string that is decoded as JSON
 local TABLE, STRING, LIST_ITEM = 1, 2, 3
 local ODD = 0x9e3779b97f4a7c15
+local RAW = getmetatable(json.raw("0"))
 
 local hashes = {}
 
@@ -69,7 +70,7 @@ end
 ---@param value any
 ---@return integer
 function hashes.stored(value)
-  if type(value) == "userdata" then -- such as json.raw, which a snapshot gives back decoded
+  if type(value) == "userdata" or getmetatable(value) == RAW then -- a snapshot returns it decoded
     local ok, text = pcall(json.encode, value)
     value = not ok and {} or json.decode(text)
   end

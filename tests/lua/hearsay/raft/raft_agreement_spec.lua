@@ -149,6 +149,7 @@ describe("replicas agree", function()
     local RAW = [[require("hearsay.json").raw('{"b": 1.50, "a":2}')]]
     serves_with("state.n, state.raw = op[1], state.raw or " .. RAW .. " return state.raw")
     serves_with('values:set("k" .. op[1], ' .. RAW .. ")", "state = values")
+    serves_with('values:set("k" .. op[1], require("hearsay.json").raw("5"))', "state = values")
   end)
 
   it("if `save` makes a list in any order", function()
