@@ -23,7 +23,7 @@ end
 hashes.pair = pair
 
 -- The order of a string's words does not count.
----@param value string|number|boolean|userdata|table no table but json.null
+---@param value string|number|boolean|userdata
 ---@return integer
 local function of_scalar(value)
   if type(value) == "string" then
@@ -46,7 +46,7 @@ end
 ---@param path integer a hash of the keys that lead to it
 ---@return integer
 local function of_leaves(value, path)
-  if type(value) ~= "table" or value == json.null then
+  if type(value) ~= "table" then
     return pair(path, of_scalar(value))
   end
   local sum = 0
@@ -77,7 +77,7 @@ function hashes.stored(value)
   if type(value) == "string" then
     return #value <= MAX_TEXT and value:find("^[[{]") and hashes.exact(value) or of_scalar(value)
   end
-  return type(value) == "table" and value ~= json.null and pair(TABLE, 0) or of_scalar(value)
+  return type(value) == "table" and pair(TABLE, 0) or of_scalar(value)
 end
 
 return hashes

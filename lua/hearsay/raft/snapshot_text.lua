@@ -84,7 +84,6 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
   if head.origins then -- version 2 has all in one line
     head.sessions = require("hearsay.compat.raft_origins")(head.origins)
     state.own:add(head.state)
-    head.state = nil
   end
   for line in next_line do
     state:add(line)
