@@ -71,7 +71,8 @@ local function read_outcomes(path)
 end
 
 local function trial_of(subject)
-  return dofile(subject.specs and "tests/mutants/lua_trial.lua" or "tests/mutants/c_trial.lua")
+  local kind = subject.units and "unit" or subject.specs and "lua" or "c"
+  return dofile(("tests/mutants/%s_trial.lua"):format(kind))
 end
 
 -- Each job takes runs of neighbouring mutants, since the same test often catches them.

@@ -1,0 +1,329 @@
+-- How Raft compares replicas (checksums, agreement), and what it states for the simulator (facts).
+
+local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
+
+local entries, entry = bench.entries, bench.entry
+
+describe("Raft's checksums", function()
+  -- Checksums of five entries, and a range with other changes.
+  local function new()
+    local host, server = bench.start()
+    local checksums = server.machine.checksums
+    for index = 1, 5 do
+      checksums:add(index, index)
+      checksums:end_entry()
+    end
+    return checksums, host
+  end
+
+  it("depend only on the entries of a range", function()
+    local checksums, other = new(), new()
+    other:add(9, 9)
+    other:restart(4)
+    other:add(5, 5)
+    other:end_entry()
+    assert.same(checksums:range(4, 5), other:range(0, 9))
+    assert.is_nil(other:range(5, 5))
+    assert.is_nil(other:compare(checksums:range(3, 5)))
+    assert.is_nil(other:compare({ 5, 5, 0, 0 }))
+    other:restart(7)
+    other:end_entry()
+    assert.same({ 7, 8, 0, 0 }, other:range(0, 9))
+    other.sums[2], other.first, other.last = 0, 2, 2
+    other:restart(9000)
+    other:end_entry()
+    assert.same({ 9000, 9001, 0, 0 }, other:range(0, 9999))
+  end)
+
+  it("invariant 12: suspect the entries after the last agreement, until they agree", function()
+    local checksums = new()
+    checksums:compare(checksums:range(0, 2))
+    checksums:compare({ 0, 4, 0, 0 })
+    assert.matches("after entries 3 to 4", checksums:why_unavailable())
+    checksums:compare(checksums:range(3, 5))
+    checksums:compare(checksums:range(0, 3))
+    assert.truthy(checksums.suspected)
+    checksums:compare(checksums:range(2, 4))
+    assert.is_nil(checksums:why_unavailable())
+  end)
+
+  it("invariant 12: stay outvoted, whatever comes later", function()
+    local checksums, host = new()
+    checksums:outvote()
+    checksums:split()
+    assert.same({ nil, {} }, { checksums.log.outvoted, host.lines })
+    checksums:suspect({ 0, 1 })
+    checksums:outvote()
+    checksums.log.set_outvoted = error
+    checksums:outvote()
+    checksums:split()
+    checksums:agree({ 0, 5 })
+    assert.is_nil(checksums:compare(checksums:range(0, 5)))
+    assert.same({ 0, 1 }, checksums.suspected)
+    assert.matches("majority in its state after entry 1;", checksums:why_unavailable())
+  end)
+
+  it("warn once of other results", function()
+    local checksums, host = new()
+    checksums:warn({ 0, 1 }, "n1")
+    checksums:warn({ 0, 1 }, "n1")
+    assert.equal(1, #host.lines)
+  end)
+end)
+
+describe("a Raft replica in the simulator", function()
+  local function replica(options, before)
+    local host, server = bench.follower(options, { before = function(own, ...)
+      own.node.is_checked = true
+      if before then
+        before(own, ...)
+      end
+    end })
+    return host, server
+  end
+
+  local function first(host) host.node.ids = { "n0", "n1", "n2" } end
+
+  local function commit(host, count, list)
+    local last = host.server.log:last()
+    host:append({ prev_index = last, prev_term = last > 0 and 1 or 0, commit = last + count,
+      entries = list or entries(1, last + 1, last + count) })
+  end
+
+  -- The statements whose names match a pattern.
+  local function stated(host, pattern)
+    local found = {}
+    for _, statement in ipairs(host.replicas) do
+      if statement.name:find(pattern) then
+        table.insert(found, statement)
+      end
+    end
+    return found
+  end
+
+  local function indexes(host)
+    local list = {}
+    for i, statement in ipairs(stated(host, "^the state")) do
+      list[i] = statement.name:match("%d+")
+    end
+    return table.concat(list, " ")
+  end
+
+  it("states each result and state, with what a finding shows", function()
+    local host = replica({}, first)
+    commit(host, 2, { entry(1, 1, "a"), { 1, false } })
+    assert.equal(3, #host.replicas)
+    local result, state, tables = table.unpack(host.replicas)
+    assert.same({ "result 1 of entry 1", 1, '"a"', "result", "1" },
+      { result.name, result.entry, result.operation, result.what, result.text })
+    assert.same({ "the state after entry 1", "state", '["a"]' },
+      { state.name, state.what, state.text })
+    assert.matches("^the tables %x+ after entry 1", tables.name)
+    commit(host, 1, { entry(1, 2, "b") })
+    assert.are_not.equal(state.hash, stated(host, "^the state")[2].hash)
+    assert.is_nil(host.replicas[4].has_loaded)
+    host:part(5, bench.snapshot_text({}))
+    commit(host, 1)
+    assert.is_true(table.remove(host.replicas).has_loaded)
+  end)
+
+  it("states the checksum of a map, or at a check, and what was scheduled", function()
+    local host, server
+    host, server = replica({ apply = function() server:schedule("a", 9, 1) end }, bench.MAP.before)
+    commit(host, 2, { entry(1, 1), { 1, false } })
+    assert.matches("^true %(and schedules 1", host.replicas[1].text)
+    local sums = stated(host, "^the checksum")
+    assert.same({ "1", 2, "none", "state's checksum", "0" },
+      { sums[1].operation, sums[2].entry, sums[2].operation, sums[2].what, sums[2].text })
+    host = replica({ save = function() return { 1 } end })
+    commit(host, 2, { entry(1, 1), { 1, false, 0, true } })
+    assert.same({ 1, 0 }, { #stated(host, "^the checksum"), #stated(host, "^the tables") })
+  end)
+
+  it("notes no input of `save` as one of `apply` or `load`", function()
+    for _, is_reloaded in ipairs({ false, true }) do
+      local read, is_reading = load("local node = ...\nnode.now()", "=script"), false
+      local host
+      host = replica({ load = error, save = function() return is_reading and read(host.node) end })
+      host.server.machine.agreement.period = is_reloaded and 1 or math.huge
+      commit(host, 1)
+      is_reading = true
+      commit(host, 1, { { 1, false, 0, true } })
+      assert.equal("save", table.remove(host.replicas).reader)
+    end
+  end)
+
+  it("compares states ever less often, and a large one rarely", function()
+    local host = replica({ save = function() return 1 end }, first)
+    commit(host, 72)
+    assert.matches("^1 2 3 .* 15 16 18 20 .* 62 64 68 72$", indexes(host))
+    host = replica({ save = function() return ("x"):rep(100) end }, first)
+    commit(host, 9)
+    assert.equal("1 4 8", indexes(host))
+    host = replica({ save = function() return 1 end }, first)
+    host.server.machine.agreement.period = 4
+    commit(host, 6)
+    assert.equal("4 5 6", indexes(host))
+    host = replica({ save = function() return 1 end }, first)
+    host.server.machine.agreement.entries = 1 << 20
+    commit(host, 64)
+    assert.equal("1 32 64", indexes(host))
+  end)
+
+  it("compares no state that cannot be saved, is too large, or is being saved", function()
+    for _, saved in ipairs({ print, ("x"):rep(4 << 20) }) do
+      local saves = 0
+      local host = replica({ save = function()
+        saves = saves + 1
+        return saved
+      end })
+      commit(host, 3)
+      assert.same({ "", 2 }, { indexes(host), saves })
+    end
+    local host, server = replica()
+    server.machine.draft = {}
+    commit(host, 1)
+    assert.equal("", indexes(host))
+  end)
+
+  it("reloads two states after 1, 2, 4 .. changes, unless it is the first server", function()
+    local function loads(before)
+      local list = {}
+      local host
+      host = replica({ load = function(saved)
+        table.insert(list, #saved)
+        host.list = saved
+      end }, before)
+      host.server.machine.agreement.period = 64
+      commit(host, 5)
+      assert.same({}, host.reported)
+      return table.concat(list, " "), host.replicas[#host.replicas].has_loaded
+    end
+    assert.same({ "1 1 2 2 4", true }, { loads() })
+    assert.same({ "" }, { loads(first) })
+  end)
+
+  it("reports a `load` that does nothing, or raises", function()
+    local host
+    host = replica({ load = function() end })
+    commit(host, 2)
+    assert.same({ 1, 1 }, { #host.reported, host:count("but [1] became [1,2]", host.reported) })
+    host = replica({ load = function() host.list = { ("x"):rep(8 << 20) } end })
+    commit(host, 1)
+    assert.same({}, host.reported) -- a state of that size is not compared
+    assert.is_nil(host.server.machine:why_unavailable())
+    host = replica({ load = error })
+    commit(host, 4)
+    assert.same({ 1, "1" }, { #host.reported, indexes(host) })
+  end)
+
+  it("stops for a shortage in `load`, and only skips a comparison for one in `save`", function()
+    local host, server
+    host, server = replica({ load = function() host.shortages = host.shortages + 1 end })
+    commit(host, 1)
+    assert.matches("not enough memory", server.machine:why_unavailable())
+    for failing = 2, 5 do
+      local saves = 0
+      host, server = replica({ save = function()
+        saves = saves + 1
+        host.shortages = host.shortages + (saves == failing and 1 or 0)
+        return host.list
+      end })
+      commit(host, 2)
+      assert.same({ 0, 2, "2" },
+        { host:count("`load` must", host.reported), server.machine.applied, indexes(host):sub(-1) })
+      assert.equal((failing < 5 and 1 or 2), #stated(host, "^the tables"))
+    end
+  end)
+
+  it("reports an `apply` that waits", function()
+    local host
+    host = replica({ apply = function(operation) host.time = host.time + (operation - 1) end })
+    host:run(0.1)
+    commit(host, 1)
+    assert.same({}, host.reported)
+    commit(host, 1)
+    assert.equal(1, host:count("`apply` must not wait", host.reported))
+  end)
+
+  it("notes where the script reads the clock: in `apply`, else in `save`, not in `load`", function()
+    local function note(callers, code)
+      local host, read = nil, load(code or "local node = ...\nnode.now()", "=script")
+      local function reader(name)
+        return function(value)
+          if callers:find(name) then
+            read(host.node)
+          end
+          return name == "save" and 1 or value
+        end
+      end
+      host = replica({ apply = reader("apply"), save = reader("save"), load = reader("load") })
+      local now = host.node.now
+      commit(host, 2)
+      assert.same({ now, {} }, { host.node.now, host.reported })
+      local last = table.remove(host.replicas)
+      return { last.reader, last.input, last.place }
+    end
+    assert.same({ "apply", "the clock", "script:2" }, note("apply save"))
+    assert.same({ "save", "the clock", "script:2" }, note("save"))
+    assert.same({}, note("load"))
+    assert.same({ "apply", "the clock", "a `return`" }, note("apply", "return (...).now()"))
+    assert.same({}, note("apply", "pcall((...).now)"))
+    assert.same({}, note("apply", "assert(coroutine.wrap((...).now)())"))
+  end)
+
+  it("leaves a function alone that the script has replaced", function()
+    local host
+    host = replica({ apply = function() host.node.wall_time = print end })
+    commit(host, 1)
+    assert.equal(print, host.node.wall_time)
+  end)
+end)
+
+describe("Raft's facts", function()
+  it("name what a leader stores, counts, commits and applies, once each", function()
+    local host = bench.start({ durable = true }, bench.CHECKED)
+    host:append({ entries = entries(1, 1, 1) })
+    host:elect()
+    host:ack("n2", { match = 1 })
+    host:ack("n1")
+    host:forward(1, "a")
+    host:serve(0.3, "n1")
+    for fact, count in pairs({ ["declare replaceable files"] = 1, ["a replaceable file at n0"] = 1,
+      ["stored the entries of term 1 1"] = 1, ["stored the entries of term 2 3"] = 1,
+      ["term 2 2 n0"] = 1, ["term 2 3 n1"] = 1, ["counted"] = 4, ["term 2 commits anything"] = 1,
+      ["term 2 commits entry"] = 2, ["term 1 commits entry 2 false"] = 1,
+      ["applies request 1 of n1 1 3"] = 1, ["applies request"] = 2, ["the leader of term 2 n0"] = 1,
+    }) do
+      assert.same({ fact, count }, { fact, host:count(fact, host.facts) })
+    end
+  end)
+
+  it("name an entry that replaces another at the same index", function()
+    local host = bench.start({ durable = true }, bench.CHECKED)
+    host:append({ entries = entries(1, 1, 1) })
+    host:append({ term = 2, entries = entries(2, 1, 1) })
+    assert.equal(2, host:count("stored the", host.facts))
+  end)
+
+  it("are not stated outside the simulator, nor of a disk that does not count", function()
+    local function count(host, ...)
+      local sum = 0
+      for _, text in ipairs({ ... }) do
+        sum = sum + host:count(text, host.facts)
+      end
+      return sum
+    end
+    assert.equal(0, count(bench.leader({ durable = true }), "stored", "counted", "file at",
+      "commits anything", "committed entry"))
+    assert.equal(0, count(bench.leader({}, bench.CHECKED), "stored", "counted", "declare"))
+    local host, server = bench.start({ durable = true }, { before = function(own)
+      own.node.is_checked, own.dispatch.keeps_disks = true, false
+    end })
+    host:append({})
+    assert.equal(0, count(host, "stored"))
+    server.log:set_vote_barrier({ term = 1, index = 1 })
+    host:append({})
+    assert.same({ 1, 0 }, { count(host, "stored"), count(host, "file at") })
+  end)
+end)

@@ -1,0 +1,175 @@
+-- What scripts and operators see of a Raft server: init, server and status.
+
+local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
+local json = require "hearsay.json"
+
+local DEEP = { json.raw(("["):rep(128) .. ("]"):rep(128)) } -- can be encoded, but not decoded
+
+describe("raft.start", function()
+  local function start(options)
+    return function() bench.host():require("hearsay.raft").start(options) end
+  end
+
+  it("refuses options that do not give the state in exactly one way", function()
+    local state = { parts = print, clear = print, add = print }
+    assert.error_matches(start({ apply = print, state = state, save = print }), "either state")
+    assert.error_matches(start({ apply = print, state = state, load = print }), "either state")
+    assert.error_matches(start({ apply = print, save = print }), "load must be a function")
+    assert.error_matches(start({ apply = print, state = {} }), "state.parts must be")
+    assert.error_matches(start(nil), "raft.start")
+  end)
+
+  it("takes `resend` for `retry`, and loads that code only then", function()
+    assert.equal(2, select(2, bench.start({ resend = 2 })).options.retry)
+    assert.is_nil(bench.start().modules["hearsay.compat.raft"])
+  end)
+
+  it("refuses a second group", function()
+    local host = bench.start()
+    assert.error_matches(host.init, "called twice")
+  end)
+
+  it("does not load a state before there is a snapshot", function()
+    assert.equal(0, select(2, bench.start()).machine.loads)
+  end)
+end)
+
+describe("a Raft group", function()
+  it("refuses an operation that no message can carry", function()
+    local host, server = bench.follower()
+    assert.error_matches(function() server:change(nil) end, "got nil")
+    host.dispatch.max_line = 1024
+    for expected, operation in pairs({ ["has room for"] = ("x"):rep(600), ["function"] = print }) do
+      local err = host:change(operation).err
+      assert.same({ 12, expected }, { err.code, err.text:match(expected) })
+    end
+    assert.equal(12, host:change(DEEP).err.code)
+  end)
+
+  it("calls a callback with the result", function()
+    local host, server = bench.start({}, { count = 1 })
+    local results = {}
+    server:change("a", function(result) table.insert(results, result) end)
+    server:read(function(result) table.insert(results, result) end)
+    host:run(0.1)
+    assert.same({ 1, true }, results)
+  end)
+
+  it("tells a watcher of each new leader once, later if no task is free", function()
+    local host, server = bench.follower({ election = 5 })
+    local seen, spawn = {}, host.node.spawn
+    assert.error_matches(function() server:on_leader(1) end, "expected a function")
+    server:on_leader(function(id) table.insert(seen, id or "none") end)
+    host:append({})
+    host:append({ term = 2, from = "n2" })
+    host:append({ term = 2, from = "n2" })
+    assert.same({ "none", "n2" }, seen)
+    assert.same({ 1, 1 }, { host:count("follows n1 in term 1"), host:count("follows n2") })
+    host.node.spawn = error
+    server:follow(nil)
+    host.node.spawn = spawn
+    host:run(1)
+    assert.same({ "none", "n2", "none" }, seen)
+  end)
+
+  it("lets only `apply` schedule, and only what is valid", function()
+    local host, server = bench.follower()
+    local function refuses(expected, ...)
+      local arguments = table.pack(...)
+      assert.error_matches(function() server:schedule(table.unpack(arguments, 1, 3)) end, expected)
+    end
+    refuses("only `apply`", "a", 1, 1)
+    server.machine.is_in_apply = true
+    refuses("expected a name", 1, 1, 1)
+    refuses("expected a name", "\xff", 1, 1)
+    refuses("expected seconds", "a", -1, 1)
+    refuses("got nil", "a", 1, nil)
+    refuses("function", "a", 1, print)
+    refuses("is not JSON", "a", 1, DEEP)
+    server:schedule("a", 0, false)
+    assert.same({ 1, true }, { server.machine.schedule:next_us(), server:cancel("a") })
+    server = host:require("hearsay.raft").start({ apply = print, save = print, load = print })
+    refuses("only `apply`", "a", 1, 1)
+  end)
+end)
+
+describe("a Raft server's status", function()
+  it("says once how each follower is doing", function()
+    local host, server = bench.leader()
+    local peer = server.replication.peers[1]
+    local function line(field, value)
+      local before = peer[field]
+      peer[field], host.lines = value, {}
+      server.status:poll()
+      server.status:poll()
+      peer[field] = before
+      return table.concat(host.lines, "|")
+    end
+    assert.equal(1, host:count("leads in term 1"))
+    assert.equal("", line("stored", 1))
+    assert.equal("raft: n1 lags, 1 entries behind", line("stored", 0))
+    assert.equal("raft: n1 has stopped, since states differ", line("is_stopped", true))
+    assert.equal("raft: n1 does not answer", line("active_at", -1000))
+    assert.equal("raft: n1 lags, and gets a snapshot", line("snapshot", {}))
+    assert.equal("raft: n1 has a new disk, and does not count yet", line("is_joining", true))
+    assert.equal("raft: n1 has caught up", line("stored", 1))
+    assert.same({ 2, 0 }, { host.measures["raft role"], host.measures["raft lag of n1"] })
+  end)
+
+  it("says that this node lags", function()
+    local host = bench.follower({ election = 5 })
+    host:append({ commit = 2 })
+    host:run(2)
+    assert.equal(1, host:count("this node lags, 2 entries behind"))
+  end)
+
+  it("names a timeout that has changed much, and an RTT that is too long", function()
+    local host, server = bench.start()
+    local function counts(rtt)
+      host.lines = {}
+      server.timing:set_quorum_rtt(rtt)
+      server.status:poll()
+      return host:count("so `election` is") .. host:count("raise `election`")
+    end
+    assert.same({ "00", "10", "00", "10", "00", "11", "00", "10" }, { counts(0.15), counts(0.2),
+      counts(0.3), counts(0.5), counts(0.5), counts(6), counts(6), counts(0.2) })
+  end)
+
+  it("sums up failed requests at most every 10 s", function()
+    local host, server = bench.start()
+    host:run(1)
+    server.status:note_refusal()
+    host:run(1)
+    server.status:note_expiry()
+    host:run(9)
+    assert.same({ 1, 0 }, { host:count("refused"), host:count("gave up") })
+    host:run(1)
+    assert.same({ 1, 1 }, { host:count("refused"), host:count("gave up") })
+  end)
+
+  it("warns once of a large part", function()
+    local host, server = bench.start()
+    server.status:note_part(1)
+    assert.same({}, host.lines)
+    server.status:note_part(17 << 20)
+    server.status:note_part(17 << 20)
+    assert.equal(1, #host.lines)
+  end)
+
+  it("says why it does not serve", function()
+    local host, server = bench.start({}, { before = function(own) own.has_started = false end })
+    host:run(3)
+    assert.is_nil(host.not_serving)
+    host.has_started = true
+    host:run(2)
+    assert.is_nil(host.not_serving)
+    host:run(1)
+    assert.equal("raft: there is no leader; no majority answers", host.not_serving)
+    server.log.failure = "full"
+    host:run(1)
+    assert.equal("raft: this node cannot write its log: full", host.not_serving)
+    server.log.failure = false
+    host:append({})
+    assert.is_nil(host.not_serving)
+  end)
+end)
