@@ -2,13 +2,17 @@
 
 local cells = require "sim.verdict.cells"
 local decide = require "sim.verdict.decide"
+local description = require "sim.options.description"
 local draw = require "sim.explore.draw"
+local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local policy = require "sim.verdict.policy"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
+local runner = require "sim.run.runner"
+local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Outcome
@@ -62,15 +66,36 @@ end
 ---@param run sim.Run
 ---@param outcome sim.Outcome
 local function check_that_it_repeats(run, outcome)
+  local parting, is_known = repetition.check(run)
+  outcome.parting, outcome.provenance = parting, provenance.of(run)
+  outcome.may_not_repeat = not (run.opts.engine.is_virtual and is_known) or nil
+end
+
+-- A doubt gets a command without faults, if that run raises the same kind of doubt.
+---@param run sim.Run
+---@param outcome sim.Outcome
+local function leave_out_faults(run, outcome)
+  local opts = description.vary(run.opts, sources.none({ ["nemesis-interval"] = false }))
+  local calm = failure.catch(runner.run, opts, nil, true)
+  local _ <close> = calm and calm.world
+  local other = calm and not calm.interrupted and summarize(calm)
+  if calm and other and other.doubt and other.verdict.kind == outcome.verdict.kind then
+    outcome.doubt, outcome.command = other.doubt, calm.command
+  end
+end
+
+---@param run sim.Run
+---@param outcome sim.Outcome
+local function review(run, outcome)
   if outcome.verdict.valid == false then
-    local parting, is_known = repetition.check(run)
-    outcome.parting, outcome.provenance = parting, provenance.of(run)
-    outcome.may_not_repeat = not (run.opts.engine.is_virtual and is_known) or nil
+    check_that_it_repeats(run, outcome)
+  elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway then
+    leave_out_faults(run, outcome)
   end
 end
 
 ---@type sim.Task
 return {
   vary = vary, on_start = repetition.record, without_spread = true, summarize = summarize,
-  review = check_that_it_repeats,
+  review = review,
 }

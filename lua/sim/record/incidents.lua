@@ -32,6 +32,7 @@ local warnings = require "sim.base.warnings"
 ---@field rule string? of a broken fact, as in sim.Problem
 ---@field name string? of a limit
 ---@field excuses sim.Excuses? of a limit
+---@field needs_no_fault true? the nodes are degraded without any fault too
 
 ---@alias sim.Note fun(incident: sim.Incident)
 

@@ -4,7 +4,6 @@
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local sources = require "sim.nemesis.sources"
-local timeline = require "sim.record.timeline"
 
 ---@class sim.Control
 ---@field is_interrupted boolean?
@@ -55,17 +54,6 @@ end
 function Control:why_failed()
   local problem = self.run and self.run.problems[1]
   return problem and problem.summary or self.ending
-end
-
---- If nodes are stuck after faults, finds out whether they are without them too.
----@param run sim.Driver that has made its checks
-function Control:review(run)
-  local problem = run.problems[1]
-  if problem and problem.code == "stuck" and timeline.struck(run)[1]
-    and self:try(function(calm) return calm.problems[1] end) then
-    problem.needs_no_fault = true
-    problem.summary = problem.summary .. "; the same run without faults gets stuck too"
-  end
 end
 
 function Control:__close()

@@ -16,6 +16,7 @@ local workloads = require "sim.workloads"
 ---@field last_index integer how often an operation has begun or ended
 ---@field round integer? from 2, while the final reads are repeated for late values
 ---@field serving string[]? the nodes that have answered every probe of --recovery
+---@field unserved sim.Unserved? if a node has not
 ---@field probes sim.Operation[]? the operations after the history, if the workload can judge them
 ---@field has_whole_probes boolean? they have ended, with final reads if the workload needs those
 ---@field control sim.Control? the same run without faults

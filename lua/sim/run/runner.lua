@@ -36,6 +36,7 @@ local run_load = require "sim.run.load"
 local second_chance = require "sim.run.settle.second_chance"
 local settle = require "sim.run.settle"
 local stale = require "sim.services.stale"
+local stuck = require "sim.run.settle.stuck"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
@@ -107,7 +108,7 @@ local function drive(run)
     message = why_failed(settle.run, run, settle.AFTER_HISTORY)
   end
   if control and not message then
-    control:review(run)
+    message = why_failed(stuck.review, run)
   end
   run.interrupted = message and select(2, world:ending()) or control and control.is_interrupted
   diagnosis.conclude(run, message)

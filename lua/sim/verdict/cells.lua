@@ -3,6 +3,7 @@
 
 local faults = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
+local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
@@ -34,7 +35,8 @@ local timeline = require "sim.record.timeline"
 ---@class sim.Aftermath
 ---@field struck string[] the faults that have struck
 ---@field is_cut_short boolean? the first fault ended before it had reached all its nodes
----@field needs_no_fault boolean? the run fails without its faults too
+---@field needs_no_fault boolean? the run fails without its faults too, or none has struck
+---@field is_degraded_anyway boolean? its nodes are degraded without any fault too
 ---@field load integer operations of the load that began after the last fault
 ---@field successes integer operations that began after it and succeeded, the final ones too
 
@@ -82,7 +84,7 @@ cells.suspects_schema = schema.list(schema.object({ fault = schema.text, role = 
 ---@return boolean?
 local function needs_no_fault(run)
   local fatal = finding.fatal(run.findings or {})
-  return fatal and fatal.evidence.problem.needs_no_fault
+  return timeline.is_calm(run) or fatal and fatal.evidence.problem.needs_no_fault
 end
 
 --- What followed the faults of a run.
@@ -98,6 +100,7 @@ function cells.aftermath(run)
   local successes = lists.filter(later, function(op) return op.outcome == "ok" end)
   return { struck = lists.map(timeline.struck(run), function(window) return window.fault end),
     needs_no_fault = needs_no_fault(run),
+    is_degraded_anyway = (incidents.first(run, "degraded") or {}).needs_no_fault,
     is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
 end
 
@@ -151,8 +154,11 @@ end
 ---@param fault string that of the cell; another only prepares it, or follows it up
 ---@return sim.CellMark
 function cells.mark_of(verdict, aftermath, fault)
-  if verdict.mark == "INVALID" then
-    return aftermath and aftermath.needs_no_fault and "unknown" or "failed"
+  if aftermath and (aftermath.needs_no_fault and verdict.mark ~= "VALID"
+    or aftermath.is_degraded_anyway and verdict.mark == "DOUBT") then
+    return "unknown"
+  elseif verdict.mark == "INVALID" then
+    return "failed"
   elseif verdict.mark == "DOUBT" or verdict.mark == "DEFECT" then
     return "doubt"
   elseif verdict.mark == "UNKNOWN" or not aftermath or aftermath.is_cut_short

@@ -13,11 +13,10 @@ local rounds = require "sim.run.settle.rounds"
 local shares = require "sim.run.settle.shares"
 local timeline = require "sim.record.timeline"
 
-local SAMPLE = 20 -- operations at the start of the load, and at its end
-local PROBES, GAP = 30, 2 -- and the seconds between two
-local IN_A_ROW = 5 -- successes that clear a service
-local MOST_GOOD = 0.75 -- the share of successes above which nothing is probed
-local CHANCE = 1e-4
+local SAMPLE = 20 -- operations at the start of the load, at least, and at its end
+local PROBES, GAP = 60, 4 -- and the seconds between two
+local IN_A_ROW = 5 -- successes that clear a service, at least
+local CHANCE, CHANCE_OF_FALL, CHANCE_OF_RISE = 1e-4, 0.05, 1e-3
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 ---@alias sim.Attempted {f: string, node: string, error: table?, invoke_us: integer}
@@ -41,9 +40,25 @@ local function share_of(run, ops, first, last)
     good = #lists.filter(part, function(op) return not has_failed(run, op) end) }
 end
 
+-- Whether the last probes have all succeeded, and are too many for that to be luck.
 ---@param run sim.Driver
+---@param probes sim.Attempted[]
+---@param late sim.Share of the requests before them
+---@return boolean
+local function has_risen(run, probes, late)
+  local count = 0
+  while count < #probes and not has_failed(run, probes[#probes - count]) do
+    count = count + 1
+  end
+  local before = shares.sum({ late, share_of(run, probes, 1, #probes - count) })
+  return count >= IN_A_ROW
+    and shares.chance(before, { good = count, count = count }) < CHANCE_OF_RISE
+end
+
+---@param run sim.Driver
+---@param late sim.Share of its latest requests
 ---@return sim.Attempted[] probes none if the service is cleared, or cannot be probed
-local function probe_slowly(run)
+local function probe_slowly(run, late)
   local plan, draw, probes = rounds.plan(run), continued.drawer(run), {}
   for turn = 0, plan.samples[1] and PROBES - 1 or -1 do
     run:wait(GAP)
@@ -63,11 +78,23 @@ local function probe_slowly(run)
     end)
     client:close()
     table.insert(probes, probe)
-    if share_of(run, probes, #probes - IN_A_ROW + 1, #probes).good == IN_A_ROW then
+    if has_risen(run, probes, late) then
       return {}
     end
   end
   return probes
+end
+
+-- The requests before the first failure, or the first few if those are more.
+---@param run sim.Driver
+---@param ops sim.Attempted[]
+---@return sim.Share
+local function early_share(run, ops)
+  local count = 0
+  while count < #ops and not has_failed(run, ops[count + 1]) do
+    count = count + 1
+  end
+  return share_of(run, ops, 1, math.max(SAMPLE, count))
 end
 
 ---@param calm sim.Driver a run without faults
@@ -78,12 +105,12 @@ local function find_decay(calm, last_round)
     return nil
   end
   local ops = lists.filter(calm.history, function(op) return op.outcome and not op.planned end)
-  local early = share_of(calm, ops, 1, SAMPLE)
+  local early = early_share(calm, ops)
   local late = last_round or share_of(calm, ops, #ops - SAMPLE + 1, #ops)
-  if late.good > MOST_GOOD * late.count or not shares.is_smaller(late, early) then
+  if shares.chance(late, early) >= CHANCE_OF_FALL then
     return nil
   end
-  local probes = probe_slowly(calm)
+  local probes = probe_slowly(calm, late)
   local slow = share_of(calm, probes, 1, #probes)
   if not probes[1] or shares.chance(slow, early) >= CHANCE then
     return nil
@@ -111,7 +138,8 @@ return {
     end
     if found then
       incidents.add(run, { kind = "degraded", name = "decay", node = found.node,
-        time = run:time_us() * 1000, text = "without any fault, " .. found.text,
+        needs_no_fault = true, time = run:time_us() * 1000,
+        text = "without any fault, " .. found.text,
         summary = ("%s decays without any fault: %s"):format(found.node, found.text) })
     end
     return not found

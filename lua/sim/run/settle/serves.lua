@@ -4,7 +4,15 @@ local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local probing = require "sim.run.settle.probing"
+local timeline = require "sim.record.timeline"
+local timers = require "sim.run.settle.timers"
 local warnings = require "sim.base.warnings"
+
+--- The probes that a node has failed.
+---@class sim.Unserved
+---@field began_us integer since the load began
+---@field timers number[] of all nodes at that time, see sim.run.settle.timers
+---@field probe sim.Probe
 
 -- An operation of a user's workload may wait or be refused by design, like taking a lock.
 ---@param run sim.Driver
@@ -65,17 +73,20 @@ local function attempt(run, progress)
     return true
   end
   local samples, seconds = probing.samples(run.history), progress.seconds
+  local began_us, pending = run:time_us(), timers.of(run)
   local probes = probing.run(run, samples, seconds, function(all)
     return not first_stuck(run, all)
   end)
   local stuck = first_stuck(run, probes)
   if stuck then
     local problem = probing.add_stuck(run, stuck.node,
-      ("no %s succeeds there, %g s after the last fault"):format(stuck.f, seconds),
+      ("no %s succeeds there, %g s after the %s"):format(stuck.f, seconds,
+        timeline.is_calm(run) and "load" or "last fault"),
       ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
         stuck.err and tostring(stuck.err) or "no reply"))
     local is_served = probing.are_all_served({ stuck }, probes)
     problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
+    run.unserved = { began_us = began_us, timers = pending, probe = stuck }
     return false
   end
   run.has_recovered = probing.are_all_served(samples, probes) or nil

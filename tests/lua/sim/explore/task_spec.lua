@@ -1,9 +1,11 @@
 -- How ./sim explore judges the run of a seed.
 
 local bench = dofile("tests/sim/bench.lua")
+local cells = require "sim.verdict.cells"
 local options = require "sim.options"
 local plans = require "sim.explore.plan"
 local sweep = require "sim.batch.sweep"
+local task = require "sim.explore.task"
 local traits = require "sim.explore.traits"
 
 -- Runs a script with some seeds; returns how many runs were valid, invalid and unknown.
@@ -32,6 +34,37 @@ describe("explore", function()
 
   it("does not blame nodes when there is nothing to judge", function()
     assert.equal(0, count("challenges/txn_6a.lua", "loss", 5, "txn-rw-register", "0.1")[false])
+  end)
+
+  describe("blames no fault", function()
+    -- The outcome of a script that refuses requests if a condition holds.
+    local function outcome_of(condition, fault)
+      local script = ([[local node, errors, n = require "hearsay", require "hearsay.errors", 0
+        node.on("generate", function()
+          n = n + 1
+          if %s then return nil, errors.new(11, "no") end
+          return { type = "generate_ok", id = n }
+        end)]]):format(condition)
+      return bench.with_script(script, function(path)
+        local run = bench.run(path, "--node-count 1 --rate 20 --time-limit 8 --strict "
+          .. "--recovery 20 --faults " .. fault .. ":n0@1-2")
+        local outcome = task.summarize(run)
+        task.review(run, outcome)
+        return outcome, cells.mark_of(outcome.verdict, outcome.aftermath, fault)
+      end)
+    end
+
+    it("that has struck nothing", function()
+      local outcome, mark = outcome_of("n > 50", "skew")
+      assert.same({ "INVALID", "unknown" }, { outcome.verdict.mark, mark })
+      assert.matches("20 s after the load", outcome.verdict.headline)
+    end)
+
+    it("for a decay, and leaves it out of the command", function()
+      local outcome, mark = outcome_of("n > 50 and n % 2 == 0", "pause")
+      assert.same({ "DOUBT", "unknown" }, { outcome.verdict.mark, mark })
+      assert.not_matches("pause", outcome.command)
+    end)
   end)
 
   it("finds wrong answers among those of paused nodes", function()

@@ -142,6 +142,35 @@ describe("a script", function()
       "node.every(1, function() calls = math.min(calls, 20) - 1 end)"), CUT)))
   end)
 
+  it("is doubted if a small share fails for good, but not for a slow limit on the rate", function()
+    local CALM = "--time-limit 20 --recovery 20"
+    for _, condition in ipairs({ "calls % 3 == 0", "node.random(4) == 1" }) do
+      assert.same({ "DOUBT", "degraded" }, (judge(ids("calls > 50 and " .. condition), CALM)))
+    end
+    local line = select(2, judge(ids("calls > 50",
+      "node.every(7, function() calls = math.min(calls, 50) - 1 end)"), CALM))
+    assert.not_matches("decays", line)
+  end)
+
+  it("gets the time until its quota is renewed, unless only a fault makes it refuse", function()
+    local RENEWAL = "node.every(600, function() calls, is_hurt = 0, false end)"
+    for _, options in ipairs({ CUT, "--time-limit 8 --recovery 20" }) do
+      local verdict, line = judge(ids("calls > 30", RENEWAL), options)
+      assert.equal("DOUBT", verdict[1])
+      assert.matches("without any fault, n. refuses .* after a timer of 600 s", line)
+    end
+    assert.same({ "INVALID", "stuck" }, (judge(ids("is_hurt", RENEWAL), CUT)))
+    local verdict, line = judge(ids("calls > 30", "node.every(600, function() end)"), CUT)
+    assert.same({ "INVALID", "stuck" }, verdict)
+    assert.matches("gets stuck too", line)
+  end)
+
+  it("has no fault blamed if a late timer breaks it without faults too", function()
+    local script = ids("calls < 0", "node.after(100, function() calls = -1e6 end)")
+    local line = select(2, judge(script, CUT .. " --outlast-timers"))
+    assert.matches("failed again within .*; the same run without faults gets stuck too", line)
+  end)
+
   it("is doubted if only the end of a load without faults fails", function()
     local verdict, line = judge(ids("calls > 40"), "--time-limit 11")
     assert.same({ "DOUBT", "mostly fails" }, verdict)
@@ -153,7 +182,7 @@ describe("a script", function()
     local verdict, line = judge(ids("is_hurt and node.now() > began + 100",
       "node.every(40, function() end)"), "--time-limit 14 --recovery 5 --faults partition:n0@1-12")
     assert.same({ "INVALID", "stuck" }, verdict)
-    assert.matches("failed again within 120 s", line)
+    assert.matches("failed again within 120 s$", line)
   end)
 
   it("outlasts long timers on request, after any fault, or says that it is too busy", function()

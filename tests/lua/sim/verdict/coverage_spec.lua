@@ -32,8 +32,8 @@ describe("a seed of the checklist", function()
         table.insert(history, { outcome = outcome, invoke_us = time * 1000000 })
       end
     end
-    local window = { fault = "pause", to_us = 3000000, effects = case.effects or 1,
-      is_cut_short = case.is_short }
+    local window = { fault = "pause", from_us = 0, to_us = 3000000,
+      effects = case.effects or 1, is_cut_short = case.is_short }
     return cells.mark_of({ mark = case.mark or "VALID" },
       cells.aftermath({ history = history, faults = { window }, opts = { time_limit = 7 } }),
       "pause")

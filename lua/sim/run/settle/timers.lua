@@ -1,0 +1,57 @@
+--- The timers that nodes have set, and which of them a run can afford to wait for.
+
+local lists = require "sim.base.lists"
+
+local timers = {
+  MAX = 3600, -- seconds; a longer timer stands for "never"
+}
+
+local MAX_TURNS = { scripts = 100000, programs = 10000 } -- of all nodes, in one long wait
+
+--- The pending timers of scripts, and the long waits that other programs have begun.
+---@param run sim.Driver
+---@return number[] seconds
+function timers.of(run)
+  local all = {}
+  for _, id in ipairs(run.opts.nodes) do
+    lists.append(all, run.world:timers(id))
+    lists.append(all, lists.map(run.world:notes(id, "timer"), function(note)
+      return tonumber(note.text)
+    end))
+  end
+  return all
+end
+
+---@param list number[]
+---@param limit number
+---@return number seconds 0 if none is within the limit
+function timers.longest(list, limit)
+  local seconds = 0
+  for _, timer in ipairs(list) do
+    seconds = timer <= limit and math.max(seconds, timer) or seconds
+  end
+  return seconds
+end
+
+---@param run sim.Driver
+---@return integer
+local function count_turns(run)
+  local turns = 0
+  for _, id in ipairs(run.opts.nodes) do
+    turns = turns + run.world:activity(id).turns
+  end
+  return turns
+end
+
+--- Waits, and measures meanwhile how busy the nodes are.
+---@param run sim.Driver
+---@param seconds number
+---@return number seconds for how much longer the run can afford to wait
+function timers.wait(run, seconds)
+  local turns = count_turns(run)
+  run:wait(seconds)
+  local budget = MAX_TURNS[run.opts.engine.is_script and "scripts" or "programs"]
+  return seconds * budget / math.max(1, count_turns(run) - turns)
+end
+
+return timers
