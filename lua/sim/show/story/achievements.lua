@@ -43,21 +43,36 @@ local function read_raft(messages)
   return steps
 end
 
--- Each piece of news is told once, when it is first sent.
+---@param message sim.Message
+---@return hearsay.swim.News[]
+local function news_in(message)
+  return lists.filter(type(message.body.news) == "table" and message.body.news or {}, function(news)
+    return type(news) == "table" and type(news.id) == "string"
+      and math.type(news.incarnation) == "integer"
+  end)
+end
+
+-- Each piece of bad news is told once, when it is first sent. So is its refutation, when that
+-- reaches a node which has said such a thing.
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_swim(messages)
   local steps, is_told = {}, {}
+  local doubted = {} -- by a node and the one that it doubts: the incarnation
   local verbs = { suspect = "says that %s is suspect", dead = "says that %s is dead",
-    alive = "says that %s is alive", left = "says that %s has left" }
+    left = "says that %s has left" }
   for _, message in ipairs(messages) do
-    for _, news in ipairs(type(message.body.news) == "table" and message.body.news or {}) do
-      local is_news = type(news) == "table" and verbs[news.state] and type(news.id) == "string"
-        and (news.state ~= "alive" or news.incarnation ~= 0)
-      local key = is_news and ("%s %s %s"):format(news.id, news.state, news.incarnation)
-      if key and not is_told[key] then
-        is_told[key] = true
+    for _, news in ipairs(news_in(message)) do
+      local key = ("%s %s %d"):format(news.id, news.state, news.incarnation)
+      local view = message.dest .. " " .. news.id
+      if verbs[news.state] and not is_told[key] then
+        is_told[key], doubted[message.src .. " " .. news.id] = true, news.incarnation
         table.insert(steps, by_sender(message, verbs[news.state]:format(news.id)))
+      elseif news.state == "alive" and message.received_us
+        and news.incarnation > (doubted[view] or math.huge) then
+        doubted[view] = nil
+        table.insert(steps, { time_us = message.received_us, node = message.dest,
+          text = ("%s sees that %s is alive again"):format(message.dest, news.id) })
       end
     end
   end
@@ -88,7 +103,7 @@ end
 return {
   { read = read_raft, types = { "raft_append", "raft_appended", "raft_forward", "raft_refused",
     "raft_survey", "raft_surveyed", "raft_vote", "raft_voted" } },
-  { read = read_swim, types = { "swim_ping", "swim_ping_for", "swim_ack" }, tells_losses = true },
+  { read = read_swim, types = { "swim_ping", "swim_ping_for", "swim_ack" } },
   { read = read_links, types = { "link_ack", "link_compare", "link_compare_ok", "link_done" },
     tells_losses = true },
 }

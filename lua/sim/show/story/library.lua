@@ -38,6 +38,16 @@ function library.is_folded(run)
   return not (broken and broken.kind ~= "replica" and facts.is_librarys(broken))
 end
 
+--- Whether a story leaves out messages of this type, since they are the library's.
+---@param run sim.Run
+---@param message sim.Message
+---@return boolean
+function library.folds(run, message)
+  return library.is_folded(run) and lists.find(protocols, function(protocol)
+    return lists.contains(protocol.types, message.body.type)
+  end) ~= nil
+end
+
 --- Marks the events of the library's messages, and tells its steps.
 ---@param run sim.Run
 ---@param events sim.Event[]

@@ -21,8 +21,13 @@ local STAMPS = { "^%[?%d%d%d%d[-/]%d%d[-/]%d%d[T ]%d%d:%d%d:%d%d[.,]?%d*Z?[+-]?[
   "^%[?%d%d:%d%d:%d%d[.,]?%d*%]?%s+", "^%[%s*%d+%.%d+ ?s?%]%s+" }
 
 ---@param text string
+---@param id string of the node that has written it
 ---@return string
-local function without_stamp(text)
+local function without_stamp(text, id)
+  local writer, logged = text:match("^ *%d+%.%d%d%d (%S+) (.*)") -- as node.log writes it
+  if writer == id then
+    return logged
+  end
   for _, stamp in ipairs(STAMPS) do
     local rest, count = text:gsub(stamp, "")
     if count > 0 then
@@ -50,7 +55,7 @@ function logs.read(run)
   local lines = {}
   for _, id in ipairs(run.opts.nodes) do
     for _, line in ipairs(run.world:timed_log(id)) do
-      local text = without_stamp(line.text:gsub("\27%[[%d;]*m", ""):match("[^\r\n]*"))
+      local text = without_stamp(line.text:gsub("\27%[[%d;]*m", ""):match("[^\r\n]*"), id)
       local time_us = line.time_us - run.start_us
       if text:find("%S") and text:sub(1, #OWN) ~= OWN and not is_at_crash(run, id, time_us) then
         lines[#lines + 1] = { node = id, time_us = time_us, text = text, place = #lines }

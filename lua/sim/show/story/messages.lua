@@ -4,6 +4,7 @@
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
+local library = require "sim.show.story.library"
 local lineage = require "sim.diagnosis.lineage"
 local lists = require "sim.base.lists"
 local repeats = require "sim.diagnosis.repeats"
@@ -19,7 +20,7 @@ local value = require "sim.base.value"
 ---@field received integer? nil if it never arrived
 
 ---@alias sim.Add fun(time_us: integer, kind: string, text: string, node: string?,
----  arrows: sim.Arrow[]?)
+---  arrows: sim.Arrow[]?): sim.Event?
 
 ---@class sim.MessageTeller
 ---@field journal sim.Journal
@@ -227,6 +228,19 @@ function Teller:first_difference(passing, run)
   end
 end
 
+-- Counts some messages that differ. If all are the library's, the line is folded like them.
+---@private
+---@param list sim.Message[]
+---@param run sim.Run
+function Teller:left_out(list, run)
+  local event = self.add(list[1].sent_us, "message",
+    ("%d messages that differ from a run that passes, not shown"):format(#list))
+  if event and not lists.find(list, function(message) return not library.folds(run, message) end)
+  then
+    event["is-folded"] = true
+  end
+end
+
 --- Follows the difference: tells the messages that differ and can have reached some events. If a
 --- message that both runs have has set one off, it was handled differently, so that comes too.
 ---@param anchors sim.Anchor[]
@@ -247,7 +261,7 @@ function Teller:differences(anchors, run, until_us)
   for at, first in ipairs(lines) do
     if left_out > 1 and at > FIRST_DIFFERENCES and at <= FIRST_DIFFERENCES + left_out then
       if at == FIRST_DIFFERENCES + 1 then
-        self.add(first.sent_us, "message", ("%d more messages differ"):format(left_out))
+        self:left_out(table.move(lines, at, at + left_out - 1, 1, {}), run)
       end
     else
       local cause = lineage.triggers(self.journal, first, run)[1]
