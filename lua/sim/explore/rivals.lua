@@ -44,6 +44,21 @@ local function kinds_beyond(run, other)
   return kinds
 end
 
+-- Whether the shrinker may have put a kind of fault in the place of an outage of a run. It then
+-- has only a part of that one's effect: a node that is down is cut off too.
+---@param kind string
+---@param run sim.Run
+---@return boolean
+local function stands_in(kind, run)
+  return lists.find(run.faults, function(window)
+    local name = window.fault ---@type string|false?
+    while name and name ~= kind do
+      name = faults.get(name).shrink.simpler
+    end
+    return name == kind and faults.get(window.fault).erases_memory
+  end) ~= nil
+end
+
 -- Whether the first run still fails with only the faults that are unlike those of the shrunk one.
 ---@param trials sim.Trials
 ---@param first sim.Scenario
@@ -84,7 +99,9 @@ end
 ---@param original sim.Run the same
 ---@return string?
 function rivals.find(trials, first, original)
-  local new = kinds_beyond(trials.run, original)
+  local new = lists.filter(kinds_beyond(trials.run, original), function(kind)
+    return not stands_in(kind, original)
+  end)
   if new[1] then
     return ("the first run fails without any %s"):format(format.join(new, " or "))
   end
