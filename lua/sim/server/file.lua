@@ -71,13 +71,7 @@ end
 ---@param name any
 ---@return nil, string source, string path
 function File:find_beside(name)
-  local path = type(name) == "string" and name:find("^[%w_][%w_.-]*$")
-    and (self.path:match("^.*/") or "") .. name:gsub("%.", "/") .. ".lua"
-  local source = path and server_source.read(path)
-  if not path or not source then
-    error(("no module %s: a server file can require %s, hearsay.json and the Lua files beside it")
-      :format(tostring(name), server_source.MODULE), 0)
-  end
+  local source, path = server_source.beside(self.path, name)
   table.insert(self.modules, path)
   return nil, source, path
 end

@@ -15,6 +15,22 @@ function source.read(path)
   return bundle.read(path) or system.read(path)
 end
 
+--- Finds a module that a server file requires. Raises an error if it is not beside that file.
+---@param file string its path
+---@param name any
+---@return string text
+---@return string path
+function source.beside(file, name)
+  local path = type(name) == "string" and name:find("^[%w_][%w_.-]*$")
+    and (file:match("^.*/") or "") .. name:gsub("%.", "/") .. ".lua"
+  local text = path and source.read(path)
+  if not path or not text then
+    error(("no module %s: a server file can require %s, hearsay.json and the Lua files beside it")
+      :format(tostring(name), source.MODULE), 0)
+  end
+  return text, path
+end
+
 --- Whether a Lua file is a server file: it requires sim.server when it runs in their sandbox.
 ---@param path string
 ---@return boolean
@@ -24,7 +40,10 @@ function source.is_server_file(path)
     return false
   end
   local sandbox = require("sim.server.sandbox").new(0, function(name)
-    has_asked = name == source.MODULE
+    if name ~= source.MODULE then
+      return nil, source.beside(path, name)
+    end
+    has_asked = true
     error("this is enough", 0)
   end)
   local chunk = sandbox:load(text, path)

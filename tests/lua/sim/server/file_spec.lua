@@ -21,6 +21,8 @@ describe("a server file", function()
     local is_one = source.is_server_file
     assert.is_true(is_one(sh:write("a.lua", "local s = require('sim.server') error()")))
     assert.is_false(is_one(sh:write("b.lua", '-- require "sim.server"\nrequire "hearsay"')))
+    sh:write("common.lua", "return function(server) return server end")
+    assert.is_true(is_one(sh:write("c.lua", "return require('common')(require 'sim.server')")))
     assert.is_false(is_one(sh:path("missing.lua")))
     for _, name in ipairs({ "etcd", "redis", "sentinel", "serf" }) do
       assert.is_table(files.run("challenges/servers/" .. name .. ".lua", {}, 1).fields.packages)
