@@ -47,7 +47,7 @@ return function(plan, opts)
   for i, seat in ipairs(dealer.seats(plan)) do
     styles[i] = { name = seat.style.name, seeds = 0, ["why-off"] = seat.why_off or seat.conflict }
     if seat.conflict and not seat.why_off then
-      table.insert(left_out, { name = seat.style.name, why = seat.conflict })
+      table.insert(left_out, { name = seat.style.noun or seat.style.name, why = seat.conflict })
     end
     if seat.style.left_out and not seat.conflict then
       lists.append(left_out, seat.style.left_out(plan))

@@ -5,6 +5,7 @@ local swarm = require "sim.explore.styles.swarm"
 ---@type sim.Style
 return {
   name = "one node alone",
+  noun = "run on one node alone",
   help = "a swarm on one node. The search prints such a failure, and goes on with larger clusters",
   needs = "any number of nodes",
   weight = { cheap = 2, moderate = 2, costly = 1 }, is_late = true,

@@ -32,6 +32,7 @@ end
 ---@type sim.Style
 return {
   name = "each fault",
+  noun = "run for each fault",
   help = "each fault of `--also` alone, and then four at a time of those that the checklist lacks",
   opening = function(plan) return #groups_of(plan) end,
   weight = {},

@@ -53,6 +53,7 @@ end
 ---@type sim.Style
 return {
   name = "each node in turn",
+  noun = "faults at each node in turn",
   help = "one kind of fault affects one node after the other, for up to 6 s",
   needs = "[roles](server-files.md#roles)",
   weight = { costly = 12 },

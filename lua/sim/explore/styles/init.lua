@@ -12,6 +12,7 @@
 
 ---@class sim.Style
 ---@field name string
+---@field noun string? stands for it after "No", if its name cannot
 ---@field help string what happens in its seeds, for the manual
 ---@field needs string? what it needs of a program, for the manual
 ---@field opening? fun(plan: sim.Plan, players: sim.Style[]): integer how many seeds it gets before

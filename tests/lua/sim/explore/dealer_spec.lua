@@ -155,6 +155,8 @@ describe("the dealer", function()
       end), "\n")
     end
     assert.matches("crowd of clients: %-%-rate is given", left_out(PROGRAMS[1], { rate = 3 }))
+    assert.matches("run for each fault: %-%-nemesis is given",
+      left_out(PROGRAMS[1], { nemesis = { "skew" } }))
     assert.matches("idle run: %-%-operations", left_out(PROGRAMS[1], { operations = 30 }))
     assert.matches("sparse load: that needs a built%-in", left_out(PROGRAMS[#PROGRAMS], {}))
     assert.matches("variations: this workload", left_out(PROGRAMS[3], {}))
