@@ -53,7 +53,7 @@ files.internal = {
   "spelling", "gossip.misspelt", "stderr",
   "given_neighbours", "own", "text_parts", "outbox_inbox", "outbox_queue", "arrivals", "channel",
   "gossip.link_receiver", "gossip.link_repair", "gossip.link_sender", "gossip.link_turns",
-  "gossip.link_group", "gossip.link_handover",
+  "gossip.link_group", "gossip.link_handover", "flow_drain", "flow_rtt", "flow_window",
 }
 
 local function exists(path)

@@ -2,10 +2,9 @@
 -- The tests are `specs` (lua_trial.lua), `units` (unit_trial.lua) or `programs` (c_trial.lua).
 
 return {
-  { name = "link", files = "lua/hearsay/gossip/link*.lua",
-    specs = "tests/lua/hearsay/gossip/*_spec.lua" },
-  { name = "flow", files = "lua/hearsay/flow*.lua",
-    specs = "tests/lua/hearsay/flow*_spec.lua tests/lua/hearsay/gossip/link*_spec.lua" },
+  { name = "link", files = "lua/hearsay/gossip/link*.lua lua/hearsay/compat/link.lua",
+    specs = "tests/lua/hearsay/gossip/link_*_spec.lua" },
+  { name = "flow", files = "lua/hearsay/flow*.lua", specs = "tests/lua/hearsay/flow*_spec.lua" },
   { name = "raft", files = "lua/hearsay/raft/*.lua",
     units = "tests/lua/hearsay/raft/units/*_spec.lua" },
   { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "

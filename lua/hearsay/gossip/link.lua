@@ -1,6 +1,8 @@
 --- A link sends the values of a set to one other node, and repeats them until they are confirmed.
 --
--- The policies of hearsay.gossip are built on it, and yours can be. This one sends each neighbour
+-- The network may lose, delay, duplicate or reorder messages, and a node may restart with an empty
+-- set. A link decides what to send to its *peer* in spite of that, and a *policy* decides when. The
+-- policies of hearsay.gossip are built on links, and yours can be. This one sends each neighbour
 -- once a second what it lacks:
 --
 --     local links = link.all(values)
@@ -13,39 +15,65 @@
 --
 --     link.on(links, "news")
 --
--- The version of a hearsay.seen set numbers its values. A message says which versions its values
--- have, and confirms how much of the receiver's set has arrived:
+-- The *version* of a hearsay.seen set numbers its values. Versions count within a *session*, which
+-- lasts until the node restarts. The policy's messages carry *news*, the values that were not sent
+-- yet, and an *ack* for the other direction. Fields that begin with `link_` are the link's own.
 --
 --     { values = [..], from = 3, version = 5,    values 4 and 5 of the sender's set
---       session = s,                             the sender's run; a restart begins another one
---       got = 7, of = t }                        the sender has 7 values of the receiver's run t
+--       session = s,                             the sender's session
+--       got = 7, of = t }                        it has 7 values of the receiver's session t
 --
--- A link decides what to send, and the policy when. Each value is sent once, unless it is lost, and
--- never back to where it came from. Messages may arrive late, twice or out of order.
+-- hearsay.flow bounds each message, and the bytes in flight. If the values do not fit one message,
+-- or some were lost, the link goes on by itself, with the type and the fields of the policy's last
+-- message. A peer that does not ack gets probes, which have no values.
 --
--- hearsay.flow bounds each message, and what is in flight. If the values do not fit one message, or
--- some were lost, the link goes on by itself at the speed of the network. Its further messages have
--- the type and the fields of the policy's last one, and the receiver paces it with `link_ack`.
--- A node that does not answer gets messages without values.
+-- After a restart or an outage, each neighbour would send a node the same old values. So if more
+-- than 4 KiB of old values wait, the link *repairs*: it compares the two sets, and sends the
+-- difference in *parts*: messages with the field `link_repair`. A repair has these states:
 --
--- After a restart both sides begin again. If more than 4 KiB of old values wait, as after a restart
--- or an outage, the link *repairs*: it compares the two sets (`link_compare`), and sends the
--- difference. A node lets its neighbours repair it in turn, so it gets each value once. New values
--- do not wait for that. Fields that begin with `link_` are the link's own.
+--     idle        no old values wait
+--     wanted      some do, so a message of the policy is due
+--     offered     that message has asked for an ack, which begins an attempt
+--     waiting     the attempt waits until the peer gives it a turn
+--     comparing   it compares the sets, unless their sizes show that the peer lacks nearly all
+--     sending     it sends the parts, and then the repair is idle or wanted again
 --
--- A script may take the messages itself, without `link.on`, and call `confirm`. Each message then
--- has all unconfirmed values, up to the longest line of the transport, and there is no repair.
+-- Links handle three types of messages themselves:
+--
+--     link_ack       acks at once: a part, or news that asks for it or follows a gap
+--     link_compare   asks for a turn, and for summaries of the peer's set
+--     link_done      ends the turn
+--
+-- The arguments of `link.all` choose the mode:
+--
+--     one_set     news and repairs come from the same set: link.all(set)
+--     two_sets    news comes from one set, repairs from another: link.all(set, into, whole)
+--     no_repair   all values travel as news: link.all(set, into)
+--
+-- Invariants:
+--
+-- 1. A new value is sent once, unless an ack shows its loss, and never back to its sender.
+-- 2. `confirmed` reaches a version only when the peer has every value up to it. The exception is a
+--    value that no message can carry, which is skipped with a warning.
+-- 3. `got` reaches a version only when every value of the peer's set up to it is here.
+-- 4. A message for an earlier session of this node moves neither `confirmed` nor `got`.
+-- 5. When the peer has a new session, the link begins again at version 0, and its repair stops.
+-- 6. If an attempt fails or is stopped, the next one takes over its unconfirmed values.
+-- 7. A part and its ack count only for the attempt whose number they carry.
+-- 8. A new value never waits for a repair.
+-- 9. A node gives one peer at a time a turn, unless that peer is silent, slow or has nothing new.
 -- @module hearsay.gossip.link
 
--- This file has the messages, and tells a policy when one is due. The state is in the files
--- link_*.lua beside it: a sender, a receiver and a repair, each for one run of the other node.
+-- This file sends and receives news, and tells a policy when a message is due. The files link_*.lua
+-- have the rest. Those of the repair load on first use, since most nodes never need them.
 
+local arrivals = require "hearsay.arrivals"
 local channel = require "hearsay.channel"
 local dispatch = require "hearsay.dispatch"
 local groups = require "hearsay.gossip.link_group"
+local handover = require "hearsay.gossip.link_handover"
 local node = require "hearsay"
 local own = require "hearsay.own"
-local receivers = require "hearsay.gossip.link_receiver"
 local senders = require "hearsay.gossip.link_sender"
 
 local QUIET = 2 -- seconds in which a busy cluster greets by itself
@@ -53,6 +81,7 @@ local PAUSE = 0.1 -- seconds that `request` waits while the link goes on by itse
 
 local NO_VALUES = senders.NO_VALUES
 
+-- link_group.lua describes the fields.
 local Link = {}
 Link.__index = Link
 
@@ -64,15 +93,10 @@ local greet_at
 local is_received = {} -- by a script's kind: whether links take these messages, and not the script
 local own_kinds = {} -- by a table of links: the set of its kinds that the library has chosen
 
---- Identifies this run of the node: versions from before a restart mean nothing. Call after init.
+--- The session of this node: versions from before a restart mean nothing. Call after init.
 -- @treturn integer the same number until the node ends
 function link.session()
   return groups.session()
-end
-
--- A node with small sets seldom needs this code, so it loads on first use.
-local function handover()
-  return require "hearsay.gossip.link_handover"
 end
 
 --- Makes a table of links to the nodes of the cluster. It creates each link on first use. Call it
@@ -89,8 +113,7 @@ end
 --   with its values have the field `link_repair`
 -- @treturn table node id to link
 function link.all(set, into, whole)
-  into = into or set
-  local group = groups.new(set, into, into == set and set or whole)
+  local group = groups.new(set, into or set, whole)
   group.links = setmetatable({}, {
     __index = function(links, id)
       local place = dispatch.place_of(id)
@@ -98,10 +121,10 @@ function link.all(set, into, whole)
         return nil
       end
       local new = setmetatable({ id = id, place = place, set = set, group = group,
-        heard_at = -math.huge, is_greeting = link.always_greet, sender = false, receiver = false,
-        confirmed = 0, sent = 0, sent_at = 0, got = 0, told = 0, answered = 0 }, Link)
+        heard_at = -math.huge, is_greeting = link.always_greet }, Link)
+      new:reset()
+      handover.after_creation(new)
       links[id], group.list[#group.list + 1] = new, new
-      new:reset(group.whole ~= set and group.recovered or 0) -- its news do not have those
       return new
     end,
   })
@@ -125,7 +148,7 @@ local function listen(on, links, kind, after, more)
       after(peer, body, count)
     end
     if rawget(body, "msg_id") then
-      return { type = reply_type, session = groups.session(), got = peer.receiver.news.got }
+      return { type = reply_type, session = groups.session(), got = peer.news.got }
     end
   end)
 end
@@ -163,31 +186,25 @@ end
 
 -- Sessions --------------------------------------------------------------------------------------
 
--- Forgets all that depends on the other node's session. A repair takes the values of the whole set
--- up to `repaired`.
-function Link:reset(repaired)
-  if self.sender then
-    channel.stop(self.sender)
-  end
-  if self.repair then
-    self.repair:close()
-  end
-  self.sender, self.receiver, self.repair = senders.new(self.set, self), receivers.new(), nil
-  self.confirmed, self.sent, self.sent_at, self.waits_since = 0, 0, -math.huge, nil
-  self.answered = 0 -- as `confirmed`, but only by messages of the other node's policy
-  self.got, self.told, self.met_at = 0, 0, #self.set
-  if repaired > 0 then
-    handover().range(self, 0, repaired, true)
-  end
+-- Forgets all that depends on the other node's session.
+function Link:reset()
+  self.sender, self.news = senders.new(self.set, self), arrivals.new()
+  self.repair, self.parts, self.first_version = nil, nil, #self.set
+  self.confirmed, self.sent, self.sent_at = 0, 0, -math.huge
+  self.answered, self.waits_since = 0, nil
+  self.got, self.complete_to, self.told = 0, 0, 0
 end
 
--- Takes the session of the other node from one of its messages. A late message of an earlier run
--- looks like a restart too. The present run then goes on confirming versions that have passed over
--- the values of an unfinished repair, so that repair must begin again.
+-- Takes the session of the other node from one of its messages.
 function Link:meet(theirs)
   if self.theirs and theirs ~= self.theirs then
-    local whole = self.group.whole
-    self:reset(whole and (whole ~= self.set or self:is_repairing()) and #whole or 0)
+    local was_repairing = self:is_repairing()
+    channel.stop(self.sender)
+    if self.repair then
+      self.repair:close()
+    end
+    self:reset()
+    handover.after_restart(self, was_repairing)
     self.has_restarted = true
   end
   self.theirs, self.is_greeting = theirs, nil
@@ -206,33 +223,33 @@ function Link:is_repairing()
   return self.repair ~= nil and self.repair.state ~= "idle"
 end
 
-function Link:needs_repair()
-  return self.repair ~= nil and self.repair.state == "wanted"
-end
-
 -- Brings the two public versions up to date. `confirmed` waits for a repair to end.
 function Link:publish()
-  local sender, repair = self.sender, self.repair
-  self.sent = sender.sent
-  if not repair or repair.state == "idle" then
-    self.confirmed = sender.confirmed
+  self.sent = self.sender.sent
+  if not self:is_repairing() then
+    self.confirmed = self.sender.confirmed
   end
+end
+
+-- The values after one version, up to another, need not be sent as news.
+function Link:drop(from, to)
+  self.sender:drop(from, to)
+  self:publish()
 end
 
 -- Drops the values that the other node has, by its summaries of some ranges. If they do not settle
 -- that, many values go to a repair. Returns false if the summaries are malformed.
 function Link:compare(ranges, summaries)
-  local sender, open = self.sender, {}
+  local backlog, open = self.sender.backlog, {}
   self.is_compared = true
-  sender.backlog:begin()
-  if not sender.backlog:compare(ranges, summaries, open) then
+  backlog:begin()
+  if not backlog:compare(ranges, summaries, open) then
     return false
-  elseif not open[1] then
-    sender.backlog:finish()
-    sender:drop(0, 0)
-    self:publish()
-  elseif self.group.whole then
-    handover().if_many(self, #self.set, true)
+  elseif open[1] then
+    handover.if_many(self, #self.set, true)
+  else
+    backlog:finish()
+    self:drop(0, 0) -- moves the versions past what `finish` has dropped
   end
   return true
 end
@@ -244,22 +261,18 @@ function Link:new_body()
   local more = self.more
   local body = type(more) == "function" and more(self) or more
     or { type = false, values = false, from = 0, version = 0, session = 0, got = 0, of = 0 }
-  local got = self.receiver.news.got
   body.type, body.session = self.type, groups.session()
-  body.got, body.of = got, self.theirs
-  if more or self.repair then -- the policy may use one table for all messages
-    body.link_repair, body.link_ask, body.link_owes = nil, nil, self:is_repairing() or nil
-  end
-  self.told = got
+  body.got, body.of, self.told = self.news.got, self.theirs, self.news.got
+  body.link_owes = self:is_repairing() or nil
+  body.link_repair, body.link_ask = nil, nil -- the policy may use one table for all messages
   return body
 end
 
--- Whether the link needs an answer to a message at once: to send more, to begin a repair, to
--- measure the round trip, or to learn what became of messages that went unanswered.
+-- Whether the link needs an ack of a message at once: to begin a repair, to send more, to measure
+-- the RTT, or because the message is a probe.
 function Link:must_ask(values)
-  local sender = self.sender
-  local flow = sender.flow
-  if self.repair and self.repair:offer() or sender.sent < sender.goal then
+  local flow = self.sender.flow
+  if self.repair and self.repair:offer() or self.sender:has_more() then
     return true
   elseif values ~= NO_VALUES then
     return flow:needs_answer()
@@ -271,57 +284,37 @@ end
 -- Makes the next message with news.
 function Link:next_body()
   local sender, body = self.sender, self:new_body()
-  local flow = sender.flow
   local values
   if self.is_received then
-    body.from = flow.sent
+    body.from = sender.flow.sent
     values, body.link_stamp = sender:take()
-    body.version = flow.sent
+    body.version = sender.flow.sent
     body.link_ask = self:must_ask(values) or nil
   else
-    body.from = flow.confirmed
-    values, body.version = sender:take_unconfirmed()
-    sender.goal = body.version
+    values = require("hearsay.compat.link").take_unconfirmed(sender, body)
   end
-  local now = node.now()
+  body.values, self.sent, self.sent_at, self.is_asked = values, sender.sent, node.now(), false
   if values ~= NO_VALUES then
-    self.waits_since = self.waits_since or now
+    self.waits_since = self.waits_since or self.sent_at
   end
-  body.values, self.sent, self.sent_at, self.is_asked = values, sender.sent, now, false
   return body
 end
 
-function Link:carry()
+function Link:transmit()
   node.send(self.id, self:next_body())
 end
 
--- Sends a part of a repair: {its number, from, version, whether it takes turns}. It has no news.
-function Link:send_part(values, stamp, part)
-  local body, position = self:new_body(), self.sender.flow.confirmed
-  body.values, body.link_stamp, body.link_repair = values, stamp, part
-  body.from, body.version = position, position
-  node.send(self.id, body)
-end
-
 -- Notes that the policy wants to send all present values.
-function Link:aim(kind, more)
+function Link:prepare(kind, more)
   if kind ~= self.kind then
-    local is_own = (own_kinds[self.group.links] or NO_VALUES)[kind]
+    local is_own = (own_kinds[self.group.links] or {})[kind]
     self.kind, self.type = kind, is_own and own.types[kind] or kind
     self.is_received = is_own or is_received[kind]
     groups.sending[self.type] = self.group
   end
-  local group, sender = self.group, self.sender
-  self.more, sender.goal = more, #self.set
-  if self.is_received and group.whole then
-    local old = group:old_version()
-    if self.sent_at == -math.huge and sender.sent < sender.goal then
-      handover().at_first(self)
-    elseif sender.sent < old then
-      handover().if_stalled(self, old)
-    else
-      self.lags_since = nil
-    end
+  self.more, self.sender.goal = more, #self.set
+  if self.is_received then
+    handover.before_send(self)
   end
 end
 
@@ -330,8 +323,8 @@ end
 -- @tparam[opt] table|function more further fields of the message; or a function that gets the link
 --   and returns them, if they must be fresh in each message
 function Link:send(kind, more)
-  self:aim(kind, more)
-  self:carry()
+  self:prepare(kind, more)
+  self:transmit()
   channel.fill(self.sender)
 end
 
@@ -341,12 +334,12 @@ end
 -- @treturn boolean whether the other node has answered
 function Link:request(kind, timeout)
   local sender = self.sender
-  if self.repair and self:is_repairing() and not self:needs_repair()
+  if self:is_repairing() and not self.repair:is_pending()
     and sender.confirmed >= #self.set and not self.is_greeting then
-    node.sleep(PAUSE)
+    node.sleep(PAUSE) -- only the repair is left, and it goes on by itself
     return true
   end
-  self:aim(kind)
+  self:prepare(kind)
   self.retry = timeout
   local body = self:next_body()
   local stamp = not body.link_ask and body.link_stamp or nil -- else link_ack brings it back
@@ -358,11 +351,11 @@ function Link:request(kind, timeout)
     return false
   end
   self:meet(reply.session)
-  if sender == self.sender then -- or the reply is from another run than the message was for
+  if sender == self.sender then -- or the reply is from another session than the message was for
     sender:confirm(reply.got, stamp)
     self:publish()
     self:note_answer(reply.got)
-    if sender.confirmed < sender.goal then
+    if not sender:is_done() then
       channel.fill(sender)
       node.sleep(PAUSE)
     end
@@ -376,7 +369,7 @@ end
 -- @treturn ?integer the other node's
 -- @treturn integer how many of its values have arrived
 function Link:receipt()
-  self.told = self.receiver.news.got
+  self.told = self.news.got
   return groups.session(), self.theirs, self.told
 end
 
@@ -390,31 +383,30 @@ end
 --- Whether there is a value that the other node was not sent yet.
 -- @treturn boolean
 function Link:has_news()
-  return self.sent < #self.set or self:needs_repair() and not self.repair.is_offered
+  return self.sent < #self.set or self.repair ~= nil and self.repair.state == "wanted"
 end
 
 --- Whether the other node may lack a value, or has not answered a greeting.
 -- @treturn boolean
 function Link:is_behind()
   return self.confirmed < #self.set or self.is_greeting and node.all_started()
-    or self.repair ~= nil and self:is_repairing()
+    or self:is_repairing()
 end
 
 --- Whether the other node waits for a confirmation.
 -- @treturn boolean
 function Link:owes()
-  return self.told < self.receiver.news.got
+  return self.told < self.news.got
 end
 
 --- Whether the last message was sent long ago and is still unconfirmed.
 -- @tparam number retry seconds; more if the measured round trips need that
 -- @treturn boolean
 function Link:is_overdue(retry)
-  local sender = self.sender
   self.retry = retry
-  if self.waits_since or sender.confirmed < sender.goal or self.is_greeting and node.all_started()
-    or self.repair and self:needs_repair() then
-    return node.now() - self.sent_at >= sender.flow:timeout(retry)
+  if self.waits_since or not self.sender:is_done() or self.is_greeting and node.all_started()
+    or self.repair and self.repair:is_pending() then
+    return node.now() - self.sent_at >= self.sender.flow:timeout(retry)
   end
   return false
 end
@@ -459,7 +451,7 @@ function Link:note_answer(got)
   end
 end
 
---- Takes a confirmation, and ignores one that is about an earlier run of either side.
+--- Takes a confirmation, and ignores one that is about an earlier session of either side.
 -- @tparam integer theirs the other node's session
 -- @tparam[opt] integer of the session of ours that it means
 -- @tparam integer got how many of our values it has
@@ -474,76 +466,51 @@ function Link:confirm(theirs, of, got)
   self:note_answer(got)
 end
 
--- Takes an answer that the other node has sent at once. It does not end `silence`: policies use
--- that to learn whether the other policy still talks to them.
-function Link:take_ack(body)
+-- Takes a `link_ack`. It does not end `silence`: policies use that to learn whether the other
+-- node's policy still talks to them.
+function Link:take_ack(ack)
   local sender = self.sender
-  self:meet(body.session)
+  self:meet(ack.session)
   if sender ~= self.sender then
     return
-  elseif body.repair then
-    return self.repair and self.repair:confirm(body.repair, body.got, body.stamp,
-      body.must_stop)
+  elseif ack.repair then
+    return self.repair and self.repair:take_ack(ack)
   end
-  sender:confirm(body.got, body.stamp)
+  sender:confirm(ack.got, ack.stamp)
   self:publish()
   if self.repair then
-    self.repair:begin(body.size, self.group.whole == self.set and self.confirmed or 0)
+    self.repair:begin(ack.size)
   end
   channel.fill(sender)
 end
 
 -- Receiving -------------------------------------------------------------------------------------
 
-function Link:acknowledge(body, got, repair, must_stop)
+function Link:send_ack(body, got, attempt, must_stop)
   local stamp = body.link_stamp
   node.send(self.id, { type = own.types.link_ack, kind = body.type, session = groups.session(),
-    of = body.session, got = got, size = #self.group.filled,
-    stamp = type(stamp) == "number" and stamp or nil, repair = repair, must_stop = must_stop })
-end
-
-function Link:receive_part(body, is_for_us)
-  local whole, part = self.group.filled, body.link_repair
-  if not (type(part) == "table" and math.type(part[1]) == "integer"
-    and math.type(part[2]) == "integer" and math.type(part[3]) == "integer") then
-    error(select(2, require("hearsay.malformed")(body.type, '"link_repair" to be three integers',
-      part)), 0)
-  end
-  local before, count = #whole, whole:merge(body.values)
-  if whole == self.set then
-    self:skip(before)
-  end
-  local takes_turns = part[4] == true
-  if takes_turns or whole ~= self.set then -- what a slow link brings is still news to the others
-    groups.note_recovered(whole, before, self.id)
-  end
-  local must_stop = takes_turns and #body.values > 0
-    and self.group:turns():note(self.id, #body.values, count)
-  local got = 0
-  if is_for_us then
-    got = self.receiver:take_part(part[1], part[2], part[3])
-  end
-  if got then
-    self:acknowledge(body, got, part[1], must_stop or nil)
-  end
-  return count
+    of = body.session, got = got, size = #self.group.whole,
+    stamp = type(stamp) == "number" and stamp or nil, repair = attempt, must_stop = must_stop })
 end
 
 -- Sets `is_asked` when the other node needs an answer although nothing is new: it greets, it
 -- probes, or it believes that we have more than we do.
 function Link:receive_news(body, is_for_us)
-  local into, receiver = self.group.into, self.receiver
+  local into, news = self.group.into, self.news
   local count = into:merge(body.values)
-  if count > 0 and into == self.set then
+  if into == self.set then
     self:skip(#into - count)
   end
   if is_for_us then
-    receiver:take_news(body.from, body.version, body.link_owes)
-    self.got = receiver:version()
+    news:take(body.from, body.version)
+    if not body.link_owes then -- or its versions include values that its repair has yet to send
+      self.complete_to = math.max(self.complete_to, body.version)
+    end
+    self.got = math.min(news.got, self.complete_to)
   end
-  if body.link_ask or not is_for_us or body.from > receiver.news.got then
+  if body.link_ask or not is_for_us or body.from > news.got then
     self.is_asked = true
-    self:acknowledge(body, receiver.news.got)
+    self:send_ack(body, news.got)
   elseif body.of == nil and #body.values == 0 then
     self.is_asked = true
   end
@@ -556,12 +523,11 @@ function Link:receive(body)
   groups.receiving[body.type], self.heard_at = self.group, node.now()
   self:meet(body.session)
   self:confirm(body.session, body.of, body.got)
-  local is_for_us = body.of == nil or body.of == groups.session() -- and not for an earlier run
-  local count = body.link_repair and self:receive_part(body, is_for_us)
+  local is_for_us = body.of == nil or body.of == groups.session() -- and not for an earlier session
+  local count = body.link_repair
+    and require("hearsay.gossip.link_receiver").take_part(self, body, is_for_us)
     or self:receive_news(body, is_for_us)
-  if self.sender:has_more() then
-    channel.fill(self.sender)
-  end
+  channel.fill(self.sender)
   return count
 end
 
@@ -569,8 +535,7 @@ end
 -- @tparam integer before a version of our set
 function Link:skip(before)
   if before < #self.set and self.theirs then -- or we would not notice that it has lost them
-    self.sender:drop(before, #self.set)
-    self:publish()
+    self:drop(before, #self.set)
   end
 end
 

@@ -1,29 +1,48 @@
---- What the links of one `link.all` share, and the messages that no policy sees:
----
----     link_ack       confirms news or a part of a repair at once
----     link_compare   asks for summaries of the set, and perhaps for a turn to repair it
----     link_done      ends that turn
+--- What the links of one `link.all` share, and the handlers of the messages that no policy sees.
 
-local backlog = require "hearsay.backlog"
+local handover = require "hearsay.gossip.link_handover"
 local node = require "hearsay"
 local own = require "hearsay.own"
 
-local OLD = 2 -- seconds after which a value is old, at least; at most twice as long
-local MAX_PATIENCE = 10 -- seconds that a request may wait for a turn
-
 ---@class hearsay.gossip.Group
+---@field mode "one_set"|"two_sets"|"no_repair" see hearsay.gossip.link
 ---@field set hearsay.seen.seen the news to send
----@field into hearsay.seen.seen takes the news that arrive
----@field whole? hearsay.seen.seen what repairs send; nil if these links do not repair
----@field filled hearsay.seen.seen takes the repairs that arrive
----@field links table<string, table?> by id; it makes a link on first use
----@field list table[] the links so far
+---@field into hearsay.seen.seen takes the news that arrives
+---@field whole hearsay.seen.seen the set that repairs compare and fill
+---@field links table<string, hearsay.gossip.Link?> by id; it makes a link on first use
+---@field list hearsay.gossip.Link[] the links so far
 ---@field recovered integer the last version of `whole` that came from the disk or from a repair
 ---@field old integer a version of `set` whose values are old
----@field mark integer the next such version
----@field marked_at number
-local Group = {}
-Group.__index = Group
+---@field next_old integer the version that replaces `old` next
+---@field aged_at number when `old` was last replaced
+
+--- A link of link.lua. See link.all for the first four fields.
+---@class hearsay.gossip.Link
+---@field id string
+---@field theirs? integer
+---@field confirmed integer
+---@field sent_at number
+---@field group hearsay.gossip.Group
+---@field kind? string the policy's name for its last message; nil until it has sent one
+---@field type string that message's type on the wire
+---@field sender hearsay.gossip.Sender of the news
+---@field repair? hearsay.gossip.Repair
+---@field news hearsay.arrivals.Arrivals of the peer's news, which skips what its repair sends
+---@field complete_to integer the peer's highest version in a message without `link_owes`
+---@field parts? { attempt: integer, arrivals: hearsay.arrivals.Arrivals } of the peer's repair
+---@field told integer the last ack that a message of the policy has carried
+---@field answered integer the highest ack that a message of the peer's policy has carried
+---@field waits_since? number when `silence` began
+---@field lags_since? number since when old values wait to be sent
+---@field first_version integer of the set, when the link was made or noticed a restart
+---@field has_restarted? boolean whether the peer has had an earlier session
+---@field is_compared? boolean whether the policy compares the sets before it sends
+---@field transmit fun(self: hearsay.gossip.Link, is_probe?: boolean)
+---@field new_body fun(self: hearsay.gossip.Link): table
+---@field publish fun(self: hearsay.gossip.Link)
+---@field drop fun(self: hearsay.gossip.Link, from: integer, to: integer)
+---@field skip fun(self: hearsay.gossip.Link, before: integer)
+---@field send_ack fun(self: hearsay.gossip.Link, body: table, got: integer, ...: any)
 
 local groups = {
   sending = {}, ---@type table<string, hearsay.gossip.Group?> by the type of their messages
@@ -40,72 +59,43 @@ function groups.session()
   return session
 end
 
----@return hearsay.gossip.Turns
-function Group:turns()
-  return require("hearsay.gossip.link_turns").of(self.filled)
-end
-
---- Returns a version of the set whose values are old.
----@return integer
-function Group:old_version()
-  local now = node.now()
-  if now >= self.marked_at + OLD then
-    self.old, self.mark, self.marked_at = self.mark, #self.set, now
-  end
-  return self.old
-end
-
 ---@param msg table
 local function take_ack(msg)
   local group = groups.sending[msg.body.kind]
-  local peer = group and rawget(group.links, msg.src)
-  if peer and peer.kind and msg.body.of == session then
-    peer:take_ack(msg.body)
+  local link = group and rawget(group.links, msg.src)
+  if link and link.kind and msg.body.of == session then
+    link:take_ack(msg.body)
   end
 end
 
----@param msg table
----@return table
-local function answer_comparison(msg)
-  local group, body = groups.receiving[msg.body.kind], msg.body
-  local reply = { type = "link_compare_ok", session = groups.session() }
-  if not group or not group.links[msg.src] then
-    return reply
-  end
-  local turns = group:turns()
-  if body.patience and not turns:enter(msg.src, math.min(body.patience, MAX_PATIENCE)) then
-    reply.is_busy = true
-  else
-    turns:renew(msg.src)
-    reply.size, reply.summaries = #group.filled, backlog.summarize(group.filled, body.ranges)
-  end
-  return reply
+local function listen()
+  own.on("link_ack", { kind = "string", session = "integer", of = "integer", got = "natural",
+    size = "natural", stamp = "number?", repair = "integer?", must_stop = "boolean?" }, take_ack)
+  own.on("link_compare", { kind = "string", ranges = "array", patience = "seconds?" }, function(msg)
+    return require("hearsay.gossip.link_receiver").answer_comparison(msg.src, msg.body)
+  end)
+  own.on("link_done", { kind = "string" }, function(msg)
+    require("hearsay.gossip.link_receiver").end_turn(msg.src, msg.body)
+  end)
 end
 
----@param msg table
-local function end_turn(msg)
-  local group = groups.receiving[msg.body.kind]
-  if group then
-    group:turns():leave(msg.src)
-  end
-end
-
---- The caller sets `links`.
+--- Takes the arguments of `link.all`, and chooses the mode. The caller sets `links`.
 ---@param set hearsay.seen.seen
 ---@param into hearsay.seen.seen
 ---@param whole? hearsay.seen.seen
 ---@return hearsay.gossip.Group
 function groups.new(set, into, whole)
   if not all[1] then
-    own.on("link_ack", { kind = "string", session = "integer", of = "integer", got = "natural",
-      size = "natural", stamp = "number?", repair = "integer?", must_stop = "boolean?" },
-      take_ack)
-    own.on("link_compare", { kind = "string", ranges = "array", patience = "seconds?" },
-      answer_comparison)
-    own.on("link_done", { kind = "string" }, end_turn)
+    listen()
   end
-  local group = setmetatable({ set = set, into = into, whole = whole, filled = whole or into,
-    links = {}, list = {}, recovered = 0, old = 0, mark = 0, marked_at = -math.huge }, Group)
+  local mode = "two_sets"
+  if into == set or whole == set then
+    mode, whole = "one_set", set
+  elseif not whole then
+    mode, whole = "no_repair", into
+  end
+  local group = { mode = mode, set = set, into = into, whole = whole, links = {}, list = {},
+    recovered = 0, old = 0, next_old = 0, aged_at = -math.huge }
   table.insert(all, group)
   return group
 end
@@ -117,11 +107,11 @@ end
 ---@param source? string the node that sent them
 function groups.note_recovered(set, before, source)
   for _, group in ipairs(all) do
-    if group.whole == set and before < #set then
+    if group.mode ~= "no_repair" and group.whole == set and before < #set then
       group.recovered = #set
-      for _, peer in ipairs(group.list) do
-        if peer.id ~= source then
-          require("hearsay.gossip.link_handover").recovered(peer, before)
+      for _, link in ipairs(group.list) do
+        if link.id ~= source then
+          handover.after_recovery(link, before)
         end
       end
     end

@@ -1,65 +1,89 @@
---- The receiving side of a link: counts what has arrived from one run of the peer.
----
---- News and repairs are numbered apart. The peer's news pass over the values that it has left to a
---- repair, so the receiver is in one of two states:
----
----     complete   it has every value of the peer's set up to `news.got`
----     owed       a repair has yet to bring some of them
----
---- Invariants:
----
---- * Every value of the peer's set up to `version()` is here, and that version never goes back.
---- * A message that was meant for an earlier run of this node counts for nothing: it begins where
----   that run had got to, and passes over what that run had.
+--- The receiving side of a link's repair: answers comparisons, and takes the parts.
 
 local arrivals = require "hearsay.arrivals"
+local backlog = require "hearsay.backlog"
+local groups = require "hearsay.gossip.link_group"
+local turns = require "hearsay.gossip.link_turns"
 
----@class hearsay.gossip.Receiver
----@field news hearsay.arrivals.Arrivals
----@field complete_to integer the highest version up to which the peer has said that it owes nothing
----@field repair? integer the number of the peer's latest repair
----@field parts? hearsay.arrivals.Arrivals of that repair
-local Receiver = {}
-Receiver.__index = Receiver
+local MAX_WAIT = 10 -- seconds that a request may wait for a turn
 
 local receiver = {}
 
----@return hearsay.gossip.Receiver
-function receiver.new()
-  return setmetatable({ news = arrivals.new(), complete_to = 0 }, Receiver)
+--- Answers `link_compare`. With `patience` it first waits that many seconds for a turn.
+---@param src string
+---@param body table
+---@return table reply
+function receiver.answer_comparison(src, body)
+  local group = groups.receiving[body.kind]
+  local reply = { type = "link_compare_ok", session = groups.session() }
+  if not group or not group.links[src] then
+    return reply
+  end
+  local its_turns = turns.of(group.whole)
+  if body.patience and not its_turns:enter(src, math.min(body.patience, MAX_WAIT)) then
+    reply.is_busy = true
+  else
+    its_turns:renew(src)
+    reply.size, reply.summaries = #group.whole, backlog.summarize(group.whole, body.ranges)
+  end
+  return reply
 end
 
---- The version of the peer's set that is here.
+--- Takes `link_done`.
+---@param src string
+---@param body table
+function receiver.end_turn(src, body)
+  local group = groups.receiving[body.kind]
+  if group then
+    turns.of(group.whole):leave(src)
+  end
+end
+
+-- Adds the values of a part to the whole set. Returns how many were new.
+---@param link hearsay.gossip.Link
+---@param values any[]
+---@param has_turn boolean
 ---@return integer
-function Receiver:version()
-  local got = self.news.got
-  return got < self.complete_to and got or self.complete_to
+local function merge(link, values, has_turn)
+  local whole, is_one_set = link.group.whole, link.group.mode == "one_set"
+  local before, count = #whole, whole:merge(values)
+  if is_one_set then
+    link:skip(before)
+  end
+  if has_turn or not is_one_set then -- a slow link's repair has no turn, and its values are news
+    groups.note_recovered(whole, before, link.id)
+  end
+  return count
 end
 
---- Counts a message with news, which was meant for this run.
----@param from integer
----@param version integer
----@param is_owed? boolean whether the peer has left values to a repair
-function Receiver:take_news(from, version, is_owed)
-  self.news:take(from, version)
-  if not is_owed and version > self.complete_to then
-    self.complete_to = version
+--- Takes a part, and acks it unless a later attempt has begun.
+---@param link hearsay.gossip.Link
+---@param body table whose `link_repair` is {attempt, from, version, whether it has a turn}
+---@param is_for_us boolean false if it was meant for an earlier session of this node
+---@return integer count of the new values
+function receiver.take_part(link, body, is_for_us)
+  local part = body.link_repair
+  if not (type(part) == "table" and math.type(part[1]) == "integer"
+    and math.type(part[2]) == "integer" and math.type(part[3]) == "integer") then
+    error(select(2, require("hearsay.malformed")(body.type, '"link_repair" to be three integers',
+      part)), 0)
   end
-end
-
---- Counts a part of a repair, which was meant for this run.
----@param repair integer its number; a later repair has a higher one
----@param from integer
----@param version integer
----@return integer? got of that repair; nil if a later one has begun
-function Receiver:take_part(repair, from, version)
-  if not self.repair or repair > self.repair then
-    self.repair, self.parts = repair, arrivals.new()
-  elseif repair < self.repair then
-    return nil
+  local attempt, from, version, has_turn = part[1], part[2], part[3], part[4] == true
+  local count = merge(link, body.values, has_turn)
+  local must_stop = has_turn and #body.values > 0
+    and turns.of(link.group.whole):note_part(link.id, #body.values, count) or nil
+  if not is_for_us then
+    link:send_ack(body, 0, attempt, must_stop)
+    return count
   end
-  self.parts:take(from, version)
-  return self.parts.got
+  if not link.parts or attempt > link.parts.attempt then
+    link.parts = { attempt = attempt, arrivals = arrivals.new() }
+  end
+  if attempt == link.parts.attempt then
+    link.parts.arrivals:take(from, version)
+    link:send_ack(body, link.parts.arrivals.got, attempt, must_stop)
+  end
+  return count
 end
 
 return receiver

@@ -1,22 +1,5 @@
---- A link's repair: finds out which of many old values the peer lacks, and sends them beside the
---- news. One run of the peer has one of these.
----
----     idle --want--> wanted --the peer answers--> waiting --> comparing --> sending --> idle
----                      ^                             |            |            |
----                      '-----------------------------'------------'------------'
----                        no answer, another node is faster, or more is wanted
----
----     wanted      each message of the link asks for an answer
----     waiting     for this node's own repair, and then for a turn (hearsay.gossip.link_turns)
----     comparing   the two sets, unless their sizes show that the peer lacks nearly all
----     sending     the difference, with a sender and a window of its own
----
---- Invariants:
----
---- * Each value that the link has handed over is in `wanted`, in `taken`, or at the peer.
---- * `taken` is set while it compares or sends. It is cleared when the peer has confirmed all of
----   it, and otherwise goes back into `wanted`.
---- * A repair that is closed sends nothing more.
+--- The sending side of a link's repair: finds out which of many old values the peer lacks, and
+--- sends them beside the news. The header of hearsay.gossip.link has the states.
 
 local channel = require "hearsay.channel"
 local json = require "hearsay.json"
@@ -30,48 +13,37 @@ local turns = require "hearsay.gossip.link_turns"
 local ALL = { 1 } -- the range of all hashes
 local DIFFERENCE_BYTES = 75 -- the summaries that finding one difference takes
 local SAMPLE_BYTES = 4096 -- of values, to estimate their size
-local FIRST_PATIENCE, MAX_PATIENCE = 1, 4 -- seconds that one request waits for a turn
-local FILL_GAP = 2 -- seconds without a part, after which this node's own repair counts as over
+local FIRST_WAIT, MAX_WAIT = 1, 4 -- seconds that one request waits for a turn
+local FILL_GAP = 2 -- seconds without a part, after which a repair of this node counts as over
 
----@class hearsay.gossip.Range
----@field from integer a version
----@field to integer
+---@class hearsay.gossip.Span
+---@field from integer the values after this version
+---@field to integer and up to this one
 ---@field needs_turn boolean whether other nodes may be about to send the peer the same values
 
---- What a repair needs of its link.
----@class hearsay.gossip.repair.Link
----@field id string
----@field theirs integer the peer's session
----@field type string of its messages, by which the peer finds its set
----@field sender hearsay.gossip.Sender of its news
----@field send_part fun(self: hearsay.gossip.repair.Link, values: any[], stamp: number, part: table)
----@field publish fun(self: hearsay.gossip.repair.Link)
-
----@class hearsay.gossip.Repair: hearsay.gossip.Carrier
----@field link hearsay.gossip.repair.Link
----@field set hearsay.seen.seen
----@field state "idle"|"wanted"|"waiting"|"comparing"|"sending"|"closed"
----@field is_offered? boolean whether the policy has sent a message since it became wanted
----@field wanted? hearsay.gossip.Range
----@field taken? hearsay.gossip.Range
----@field number integer of the latest range that was taken
----@field flow? hearsay.flow.Flow of the latest range
+---@class hearsay.gossip.Repair
+---@field link hearsay.gossip.Link
+---@field set hearsay.seen.seen the whole set
+---@field state "idle"|"wanted"|"offered"|"waiting"|"comparing"|"sending"|"closed"
+---@field wanted? hearsay.gossip.Span the values for the next attempt
+---@field taken? hearsay.gossip.Span the values of the attempt that compares or sends
+---@field attempt? integer the number of the latest attempt that has sent
+---@field flow? hearsay.flow.Flow of the latest attempt
 ---@field sender? hearsay.gossip.Sender while it sends
 local Repair = {}
 Repair.__index = Repair
 
 local repair = {}
 
-local count = 0 -- of the ranges that this node has taken
+local attempts = 0 -- of all links, so that the numbers also rise when a link replaces its repair
 
----@param link hearsay.gossip.repair.Link
----@param set hearsay.seen.seen
+---@param link hearsay.gossip.Link
 ---@return hearsay.gossip.Repair
-function repair.new(link, set)
-  return setmetatable({ link = link, set = set, state = "idle", number = 0 }, Repair)
+function repair.new(link)
+  return setmetatable({ link = link, set = link.group.whole, state = "idle" }, Repair)
 end
 
---- Takes over the values from one version to another.
+--- Takes over the values after one version, up to another.
 ---@param from integer
 ---@param to integer
 ---@param needs_turn boolean
@@ -84,11 +56,28 @@ function Repair:want(from, to, needs_turn)
   end
 end
 
---- Call it for each message with news. Returns whether that must ask for an answer.
----@return boolean
+---@return boolean # whether it needs a message of the policy, or the ack of one, to begin
+function Repair:is_pending()
+  return self.state == "wanted" or self.state == "offered"
+end
+
+--- Call it for each message with news.
+---@return boolean # whether that message must ask for an ack
 function Repair:offer()
-  self.is_offered = self.state == "wanted"
-  return self.is_offered
+  if self.state == "wanted" then
+    self.state = "offered"
+  end
+  return self.state == "offered"
+end
+
+--- Call it for each ack of news.
+---@param size integer of the peer's set
+function Repair:begin(size)
+  if self.state == "offered" then
+    local known = self.link.group.mode == "one_set" and self.link.confirmed or 0
+    node.spawn(self.run, self, size, known)
+    self.state = "waiting"
+  end
 end
 
 --- Ends it for good, since the peer has restarted.
@@ -99,167 +88,160 @@ function Repair:close()
   end
 end
 
--- Returns the peer's reply, or nil. With `patience` the request asks for a turn.
----@param self hearsay.gossip.Repair
+-- Sends `link_compare`, and returns the reply of the same session, or nil.
 ---@param ranges integer[]
----@param patience? number seconds
+---@param wait? number seconds that the request may wait for a turn; nil if it asks for none
 ---@return table?
-local function ask(self, ranges, patience)
+function Repair:ask(ranges, wait)
   local link = self.link
   local reply = self.state ~= "closed" and node.rpc(link.id, { type = own.types.link_compare,
-    kind = link.type, ranges = json.array(ranges), patience = patience },
-    link.sender.flow:timeout() + (patience or 0))
+    kind = link.type, ranges = json.array(ranges), patience = wait },
+    link.sender.flow:timeout() + (wait or 0))
   return self.state ~= "closed" and reply and reply.session == link.theirs and reply or nil
 end
 
 -- A peer with a larger set may be about to fill ours. Comparing before that would cost a summary
 -- for each value that we lack.
----@param self hearsay.gossip.Repair
 ---@param size integer of the peer's set
-local function wait_until_filled(self, size)
+function Repair:wait_until_filled(size)
   local ours, began_at = turns.of(self.set), node.now()
   while #self.set < size and node.now() - math.max(began_at, ours.filled_at) < FILL_GAP do
     node.sleep(FILL_GAP / 20)
   end
 end
 
--- Returns the peer's size and the summary of its set, once it is our turn.
----@param self hearsay.gossip.Repair
----@return table? reply
-local function wait_for_turn(self)
-  local patience = self.wanted.needs_turn and FIRST_PATIENCE or nil
-  local reply = ask(self, ALL, patience)
-  while patience and reply and reply.is_busy do
-    patience = math.min(2 * patience, MAX_PATIENCE)
-    reply = ask(self, ALL, patience)
+---@return table? reply with the size and the summary of the peer's set, once it is our turn
+function Repair:wait_for_turn()
+  local wait = self.wanted.needs_turn and FIRST_WAIT or nil
+  local reply = self:ask(ALL, wait)
+  while wait and reply and reply.is_busy do
+    wait = math.min(2 * wait, MAX_WAIT)
+    reply = self:ask(ALL, wait)
   end
   return reply and math.type(reply.size) == "integer" and reply or nil
 end
 
 -- Whether the values that the peer may have cost more than finding those that it must lack.
----@param sender hearsay.gossip.Sender
----@param range hearsay.gossip.Range
----@param others integer the peer's values beside those that it is known to have
+---@param backlog hearsay.Backlog
+---@param span hearsay.gossip.Span
+---@param unknown integer how many values the peer has beside those that it has confirmed
 ---@return boolean
-local function is_worth_comparing(sender, range, others)
-  local values, _, bytes = sender.backlog:take(range.from, SAMPLE_BYTES)
-  local maybe_there = math.min(range.to - range.from, others)
+local function is_worth_comparing(backlog, span, unknown)
+  local values, _, bytes = backlog:take(span.from, SAMPLE_BYTES)
+  local maybe_there = math.min(span.to - span.from, unknown)
   return maybe_there * bytes / math.max(#values, 1)
-    > (range.to - range.from - maybe_there) * DIFFERENCE_BYTES
+    > (span.to - span.from - maybe_there) * DIFFERENCE_BYTES
 end
 
 -- Drops the values that the peer has. Returns false if it does not answer.
----@param self hearsay.gossip.Repair
 ---@param backlog hearsay.Backlog
 ---@param summary any of the peer's whole set
 ---@return boolean
-local function compare(self, backlog, summary)
+function Repair:compare(backlog, summary)
   local open = {}
   backlog:begin()
   if not backlog:compare(ALL, summary, open) then
     return false
   end
   return reconcile.run(backlog, open, function(ranges)
-    local reply = ask(self, ranges)
+    local reply = self:ask(ranges)
     return reply and reply.summaries
   end)
 end
 
--- Sends more, or ends when the peer has all.
----@param self hearsay.gossip.Repair
-local function proceed(self)
-  local sender = assert(self.sender)
-  channel.fill(sender)
-  if sender:state() == "idle" then
-    channel.stop(sender)
-    if self.taken.needs_turn then
-      node.send(self.link.id, { type = own.types.link_done, kind = self.link.type })
-    end
-    self.sender, self.taken, self.state = nil, nil, self.wanted and "wanted" or "idle"
-    self.link:publish()
-  end
-end
-
----@param self hearsay.gossip.Repair
-local function give_up(self)
+-- Puts back the values of an attempt that has ended before it could send. The policy's next probe
+-- begins another attempt.
+function Repair:retry_later()
   if self.state == "waiting" or self.state == "comparing" then
     if self.taken then
       self:want(self.taken.from, self.taken.to, self.taken.needs_turn)
     end
-    self.state, self.taken, self.is_offered = "wanted", nil, true -- the policy probes later
+    self.state, self.taken = "offered", nil
   end
 end
 
----@param self hearsay.gossip.Repair
----@param size integer
----@param known integer
-local function run(self, size, known)
-  local _ <close> = scope.on_exit(function() give_up(self) end)
+-- One attempt, up to its first parts.
+---@param size integer of the peer's set
+---@param known integer how many of our values the peer has confirmed
+function Repair:run(size, known)
+  local _ <close> = scope.on_exit(function() self:retry_later() end)
   if self.wanted.needs_turn then
-    wait_until_filled(self, size)
+    self:wait_until_filled(size)
   end
-  local reply, range = wait_for_turn(self), assert(self.wanted)
+  local reply, span = self:wait_for_turn(), assert(self.wanted)
   if not reply then
     return
   end
-  self.state, self.taken, self.wanted = "comparing", range, nil
-  local flow, earlier = self.link.sender.flow, self.flow
-  if earlier and earlier.window > flow.window then -- it has seen more of the link
-    flow = earlier
+  self.state, self.taken, self.wanted = "comparing", span, nil
+  local flow = self.link.sender.flow
+  if self.flow and self.flow.window.bytes > flow.window.bytes then
+    flow = self.flow -- the previous attempt has measured more of the route than the news has
   end
   self.flow = flow:fork()
   local sender = senders.new(self.set, self, self.flow)
-  if is_worth_comparing(sender, range, reply.size - known)
-    and not compare(self, sender.backlog, reply.summaries) then
+  if is_worth_comparing(sender.backlog, span, reply.size - known)
+    and not self:compare(sender.backlog, reply.summaries) then
     return
   end
-  count = count + 1
-  sender.goal, sender.is_persistent = range.to, true
-  sender:drop(0, range.from)
-  self.state, self.number, self.sender = "sending", count, sender
-  proceed(self)
+  attempts = attempts + 1
+  sender.goal, sender.is_persistent = span.to, true
+  sender:drop(0, span.from)
+  self.state, self.attempt, self.sender = "sending", attempts, sender
+  self:proceed(sender)
 end
 
---- Begins, if it is wanted. Call it when the peer has answered.
----@param size integer of the peer's set
----@param known integer how many of our values the peer is known to have
-function Repair:begin(size, known)
-  if self.state == "wanted" and self.is_offered then
-    node.spawn(run, self, size, known)
-    self.state, self.is_offered = "waiting", false
+---@param sender hearsay.gossip.Sender
+function Repair:end_attempt(sender)
+  channel.stop(sender)
+  self.sender, self.taken, self.state = nil, nil, self.wanted and "wanted" or "idle"
+  self.link:publish()
+end
+
+-- Sends more parts, or ends the attempt when the peer has all.
+---@param sender hearsay.gossip.Sender
+function Repair:proceed(sender)
+  channel.fill(sender)
+  if sender:is_done() then
+    if self.taken.needs_turn then
+      node.send(self.link.id, { type = own.types.link_done, kind = self.link.type })
+    end
+    self:end_attempt(sender)
   end
 end
 
+--- Sends the next part. Its `from` and `version` are equal, since it has no news.
 ---@param is_probe? boolean
-function Repair:carry(is_probe)
-  local sender = assert(self.sender)
-  local flow = sender.flow
-  local from, values, stamp = flow.sent, senders.NO_VALUES, nil
-  if not is_probe then
+function Repair:transmit(is_probe)
+  local link, sender = self.link, assert(self.sender)
+  local from = sender.flow.sent
+  local values, stamp
+  if is_probe then
+    values, stamp = senders.NO_VALUES, sender.flow:stamp()
+  else
     sender:drop(sender.goal, #self.set) -- later values are news
     values, stamp = sender:take()
   end
-  self.link:send_part(values, stamp or flow:stamp(),
-    { self.number, from, flow.sent, self.taken.needs_turn })
+  local body, position = link:new_body(), link.sender.flow.confirmed
+  body.link_repair = { self.attempt, from, sender.flow.sent, self.taken.needs_turn }
+  body.values, body.link_stamp = values, stamp
+  body.from, body.version = position, position
+  node.send(link.id, body)
 end
 
---- Takes the acknowledgement of a part.
----@param number integer of its repair
----@param got integer
----@param stamp? number
----@param must_stop? boolean whether the peer gets these values faster from another node
-function Repair:confirm(number, got, stamp, must_stop)
-  local sender, taken = self.sender, self.taken
-  if self.state ~= "sending" or number ~= self.number or not sender or not taken then
+--- Takes the `link_ack` of a part. With `must_stop`, another node sends the peer these values
+--- faster, so the rest waits for another turn.
+---@param ack table
+function Repair:take_ack(ack)
+  local sender = self.sender
+  if not sender or ack.repair ~= self.attempt then
     return
   end
-  sender:confirm(got, stamp)
-  if must_stop and sender:state() ~= "idle" then
-    channel.stop(sender)
-    self:want(sender.confirmed, taken.to, true)
-    self.sender, self.taken, self.state = nil, nil, "wanted"
+  sender:confirm(ack.got, ack.stamp)
+  if ack.must_stop and not sender:is_done() then
+    self:want(sender.confirmed, self.taken.to, true)
+    self:end_attempt(sender)
   else
-    proceed(self)
+    self:proceed(sender)
   end
 end
 

@@ -3,7 +3,7 @@
 ---
 --- One peer at a time has a turn, with these exceptions:
 ---
---- * When turns bring nothing, the set is whole, and twice as many peers may check that together.
+--- * When turns bring nothing, the set lacks nothing, so more and more peers may check at once.
 --- * A peer that sends no values for a while loses its turn.
 --- * A long turn may be on a slow link, so another peer is let in, after 2, 6, 18, .. seconds. A
 ---   peer whose values come too late loses its turn, unless it is much faster than the others.
@@ -12,20 +12,20 @@ local node = require "hearsay"
 
 local LEASE = 4 -- seconds without values
 local MAX_TURNS = 16
-local FIRST_RACE, RACE_GROWTH = 2, 3 -- seconds until a further peer is let in, and their factor
-local MIN_RACE = 1 -- seconds in which that peer can open its window
-local LOOK = 0.5 -- seconds from one look for a free turn to the next
+local FIRST_DELAY, BACKOFF = 2, 3 -- seconds until a further peer is let in, and their factor
+local GRACE = 1 -- seconds in which that peer can open its window
+local POLL = 0.5 -- seconds from one look for a free turn to the next
 
 ---@class hearsay.gossip.Turn
----@field active_at number
+---@field active_at number when its lease was last renewed
 ---@field parts integer the messages that have brought new values
 
 ---@class hearsay.gossip.Turns
 ---@field held table<string, hearsay.gossip.Turn?> by peer
----@field carried table<string, integer?> by peer: its values since a turn was last given
+---@field received table<string, integer?> by peer: its values since a turn was last given
 ---@field allowed integer turns at a time
 ---@field given_at number when a turn was last given
----@field race number seconds from then until a further peer is let in
+---@field delay number seconds from then until a further peer is let in
 ---@field waiting integer peers that wait for a turn
 ---@field filled_at number when a repair last brought new values
 ---@field ended table a condition
@@ -40,14 +40,14 @@ local turns = {}
 ---@param set hearsay.seen.seen
 ---@return hearsay.gossip.Turns
 function turns.of(set)
-  by_set[set] = by_set[set] or setmetatable({ held = {}, carried = {}, allowed = 1, given_at = 0,
-    race = FIRST_RACE, waiting = 0, filled_at = -math.huge, ended = node.condition() }, Turns)
+  by_set[set] = by_set[set] or setmetatable({ held = {}, received = {}, allowed = 1, given_at = 0,
+    delay = FIRST_DELAY, waiting = 0, filled_at = -math.huge, ended = node.condition() }, Turns)
   return by_set[set]
 end
 
----@param self hearsay.gossip.Turns
+-- Ends the turns whose lease has expired, and counts the others.
 ---@return integer
-local function count_held(self)
+function Turns:count_held()
   local count = 0
   for id, turn in pairs(self.held) do
     if node.now() - turn.active_at > LEASE then
@@ -59,40 +59,39 @@ local function count_held(self)
   return count
 end
 
----@param self hearsay.gossip.Turns
 ---@param id string
 ---@return boolean # whether the peer has got a turn
-local function try_to_give(self, id)
-  local count, now = count_held(self), node.now()
+function Turns:try_to_give(id)
+  local count, now = self:count_held(), node.now()
   if count == 0 then
-    self.race = FIRST_RACE
+    self.delay = FIRST_DELAY
   elseif count >= self.allowed then
-    if now - self.given_at < self.race then
+    if now - self.given_at < self.delay then
       return false
     end
-    self.race = RACE_GROWTH * self.race
+    self.delay = BACKOFF * self.delay
   end
-  self.held[id], self.carried, self.given_at = { active_at = now, parts = 0 }, {}, now
+  self.held[id], self.received, self.given_at = { active_at = now, parts = 0 }, {}, now
   return true
 end
 
 --- Waits for a turn.
 ---@param id string the peer
----@param patience number seconds
+---@param timeout number seconds
 ---@return boolean # whether it has got one
-function Turns:enter(id, patience)
-  local deadline = node.now() + patience
+function Turns:enter(id, timeout)
+  local deadline = node.now() + timeout
   self.held[id], self.waiting = nil, self.waiting + 1
-  local has_turn = try_to_give(self, id)
+  local has_turn = self:try_to_give(id)
   while not has_turn and node.now() < deadline do
-    self.ended:wait(math.min(LOOK, math.max(deadline - node.now(), 1e-3)))
-    has_turn = try_to_give(self, id)
+    self.ended:wait(math.min(POLL, math.max(deadline - node.now(), 1e-3)))
+    has_turn = self:try_to_give(id)
   end
   self.waiting = self.waiting - 1
   return has_turn
 end
 
---- Notes that a peer goes on comparing.
+--- Renews the lease of a peer, if it has a turn.
 ---@param id string
 function Turns:renew(id)
   if self.held[id] then
@@ -101,15 +100,14 @@ function Turns:renew(id)
 end
 
 -- Whether another peer with a turn has lately sent at least half as much.
----@param self hearsay.gossip.Turns
 ---@param id string
 ---@return boolean
-local function is_outrun(self, id)
-  if node.now() - self.given_at < MIN_RACE or count_held(self) == 0 then
+function Turns:has_rival(id)
+  if node.now() - self.given_at < GRACE or self:count_held() == 0 then
     return false
   end
   for other in pairs(self.held) do
-    if other ~= id and 2 * (self.carried[other] or 0) >= self.carried[id] then
+    if other ~= id and 2 * (self.received[other] or 0) >= self.received[id] then
       return true
     end
   end
@@ -121,7 +119,7 @@ end
 ---@param count integer its values
 ---@param new integer those that the set lacked
 ---@return boolean # whether the peer should stop, since another one is faster
-function Turns:note(id, count, new)
+function Turns:note_part(id, count, new)
   local turn = self.held[id]
   self:renew(id)
   if new > 0 then
@@ -131,8 +129,8 @@ function Turns:note(id, count, new)
     turn.parts = turn.parts + 1
     self.allowed = turn.parts > 1 and 1 or self.allowed
   end
-  self.carried[id] = (self.carried[id] or 0) + count
-  if 2 * new < count and is_outrun(self, id) then
+  self.received[id] = (self.received[id] or 0) + count
+  if 2 * new < count and self:has_rival(id) then
     self.held[id] = nil
     return true
   end

@@ -3,8 +3,9 @@
 
 ---Flow control: decides how much a peer may be sent.
 ---
----A flow is the sender's side of a numbered sequence, such as the values of a set. It sends nothing
----itself. Links (hearsay.gossip.link) and outboxes have one for each peer:
+---A node that sends faster than the network carries builds a queue, which delays all its messages.
+---A flow prevents that for one numbered sequence of items, such as the values of a set. It sends
+---nothing itself. Links (hearsay.gossip.link) and outboxes have one for each peer:
 ---
 ---    local peer = flow.new()
 ---
@@ -21,20 +22,34 @@
 ---      send(msg.src, items)
 ---    end)
 ---
----A time-out repeats nothing, since the data may be queued on a slow link. The sender only probes:
----it sends a stamp without items. If the answer to a stamp does not confirm what was sent before,
----that is lost, and `sent` goes back to `confirmed`.
+---Each message has a *stamp*, the time at which it was sent. An *ack* says up to which position the
+---peer has all items. If the peer acks at once, it echoes the stamp, which gives a sample of the
+---round-trip time (RTT). After a timeout the sender sends a *probe*: a stamp without items. If an
+---ack echoes a stamp and does not cover what was sent well before it, those items are lost.
 ---
----The congestion window bounds the bytes in flight. It grows while acknowledgements come quickly,
----and shrinks when they are delayed or data is lost. So it also adapts to weights that a script
----cannot see, such as those of `--payload`.
+---The *window* bounds the bytes in flight. It follows the *queueing delay*, which is the RTT minus
+---the minimum RTT, and aims at half a second. So it also adapts to weights that a script cannot
+---see, such as those of `--payload`. A loss halves it. The window is in one of three states:
 ---
----The delay counts from the least round trip, and a route may get slower. So a flow that stays
----delayed measures that again, every 10 s. It first lets its queue drain, or it would take its own
----queue for the route. The node's other flows with long round trips join in, since they may share
----that queue. After 30 s without a measurement a flow starts over.
+---    slow_start   no sample has shown a queue; the window grows up to eightfold in an RTT
+---    congested    the latest sample showed a queue; the window shrinks if that is too long
+---    steady       the queue has gone; the window grows with more care than in slow_start
 ---
----Sources: RFC 6298 for the time-out, RFC 8985 for detecting loss by time, FAST TCP for a window
+---After 30 s without a sample, a flow returns to slow_start with 4 KiB. A route that has become
+---slower looks like a queue, so a flow that stays congested *drains*, at most every 10 s: it uses
+---the smallest window until its queue is empty, and then measures the minimum RTT again.
+---
+---Invariants:
+---
+---1. The bytes in flight are those of the messages that end after `confirmed`, up to `sent`.
+---2. `room` is at most `flow.limit()`, and it is 0 while the bytes in flight fill the window.
+---3. A timeout never moves `sent` back, since the items may be queued. Only an echoed stamp does.
+---4. A late or repeated ack never moves `confirmed` back.
+---5. Delay and loss never shrink the window below 512 bytes. It never grows beyond 32 messages.
+---6. A peer that has acked nothing for 4 s has a window of 4 KiB at most.
+---7. Each stamp of a flow is greater than the one before.
+---
+---Sources: RFC 6298 for the timeout, RFC 8985 for detecting loss by time, FAST TCP for a window
 ---that follows the queueing delay, and BBR for draining the queue.
 ---@class hearsay.flow
 local flow = {}
@@ -70,27 +85,26 @@ local a_flow = {}
 ---@return hearsay.flow.Flow
 function a_flow:fork() end
 
----Forgets what is in flight, and goes on from a position. Keeps the window and the round trip.
+---Forgets what is in flight, and goes on from a position. Keeps the window and the RTT.
 ---@param position integer the peer has all items up to here
 function a_flow:rewind(position) end
 
----The seconds to wait for an answer, by the measured round trips.
+---The seconds to wait for an ack, by the measured RTT.
 ---@param min? number the least that it returns; default 1
 ---@return number
 function a_flow:timeout(min) end
 
----Whether items are in flight, and the peer has confirmed none for a time-out. Then probe it.
+---Whether items are in flight, and the peer has acked none for a timeout. Then probe it.
 ---@param min? number as for `timeout`
 ---@return boolean
 function a_flow:is_silent(min) end
 
----The bytes of items that the next message may carry; 0 if the sender must wait. A silent peer has
----a window of 4 KiB at most.
+---The bytes of items that the next message may carry; 0 if the sender must wait.
 ---@return integer
 function a_flow:room() end
 
----Whether the next message should ask for an answer at once, since much is in flight and the round
----trip has not been measured lately.
+---Whether the next message should ask for an ack at once: the flow drains, or much is in flight
+---and the RTT has not been measured lately.
 ---@return boolean
 function a_flow:needs_answer() end
 
@@ -104,9 +118,9 @@ function a_flow:stamp() end
 ---@return number # stamp for the message
 function a_flow:record(last, bytes) end
 
----Takes an acknowledgement. Late and repeated ones do no harm.
+---Takes an ack. Late and repeated ones do no harm.
 ---@param got integer the peer has all items up to this position
----@param stamp? number of the message that the peer has answered without waiting. Only such an answer shows the round trip and losses
+---@param stamp? number of the message that the peer has acked without waiting. Only such an ack shows the RTT and losses
 function a_flow:confirm(got, stamp) end
 
 return flow

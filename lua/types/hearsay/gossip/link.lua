@@ -3,7 +3,9 @@
 
 ---A link sends the values of a set to one other node, and repeats them until they are confirmed.
 ---
----The policies of hearsay.gossip are built on it, and yours can be. This one sends each neighbour
+---The network may lose, delay, duplicate or reorder messages, and a node may restart with an empty
+---set. A link decides what to send to its *peer* in spite of that, and a *policy* decides when. The
+---policies of hearsay.gossip are built on links, and yours can be. This one sends each neighbour
 ---once a second what it lacks:
 ---
 ---    local links = link.all(values)
@@ -16,32 +18,57 @@
 ---
 ---    link.on(links, "news")
 ---
----The version of a hearsay.seen set numbers its values. A message says which versions its values
----have, and confirms how much of the receiver's set has arrived:
+---The *version* of a hearsay.seen set numbers its values. Versions count within a *session*, which
+---lasts until the node restarts. The policy's messages carry *news*, the values that were not sent
+---yet, and an *ack* for the other direction. Fields that begin with `link_` are the link's own.
 ---
 ---    { values = [..], from = 3, version = 5,    values 4 and 5 of the sender's set
----      session = s,                             the sender's run; a restart begins another one
----      got = 7, of = t }                        the sender has 7 values of the receiver's run t
+---      session = s,                             the sender's session
+---      got = 7, of = t }                        it has 7 values of the receiver's session t
 ---
----A link decides what to send, and the policy when. Each value is sent once, unless it is lost, and
----never back to where it came from. Messages may arrive late, twice or out of order.
+---hearsay.flow bounds each message, and the bytes in flight. If the values do not fit one message,
+---or some were lost, the link goes on by itself, with the type and the fields of the policy's last
+---message. A peer that does not ack gets probes, which have no values.
 ---
----hearsay.flow bounds each message, and what is in flight. If the values do not fit one message, or
----some were lost, the link goes on by itself at the speed of the network. Its further messages have
----the type and the fields of the policy's last one, and the receiver paces it with `link_ack`.
----A node that does not answer gets messages without values.
+---After a restart or an outage, each neighbour would send a node the same old values. So if more
+---than 4 KiB of old values wait, the link *repairs*: it compares the two sets, and sends the
+---difference in *parts*: messages with the field `link_repair`. A repair has these states:
 ---
----After a restart both sides begin again. If more than 4 KiB of old values wait, as after a restart
----or an outage, the link *repairs*: it compares the two sets (`link_compare`), and sends the
----difference. A node lets its neighbours repair it in turn, so it gets each value once. New values
----do not wait for that. Fields that begin with `link_` are the link's own.
+---    idle        no old values wait
+---    wanted      some do, so a message of the policy is due
+---    offered     that message has asked for an ack, which begins an attempt
+---    waiting     the attempt waits until the peer gives it a turn
+---    comparing   it compares the sets, unless their sizes show that the peer lacks nearly all
+---    sending     it sends the parts, and then the repair is idle or wanted again
 ---
----A script may take the messages itself, without `link.on`, and call `confirm`. Each message then
----has all unconfirmed values, up to the longest line of the transport, and there is no repair.
+---Links handle three types of messages themselves:
+---
+---    link_ack       acks at once: a part, or news that asks for it or follows a gap
+---    link_compare   asks for a turn, and for summaries of the peer's set
+---    link_done      ends the turn
+---
+---The arguments of `link.all` choose the mode:
+---
+---    one_set     news and repairs come from the same set: link.all(set)
+---    two_sets    news comes from one set, repairs from another: link.all(set, into, whole)
+---    no_repair   all values travel as news: link.all(set, into)
+---
+---Invariants:
+---
+---1. A new value is sent once, unless an ack shows its loss, and never back to its sender.
+---2. `confirmed` reaches a version only when the peer has every value up to it. The exception is a
+---   value that no message can carry, which is skipped with a warning.
+---3. `got` reaches a version only when every value of the peer's set up to it is here.
+---4. A message for an earlier session of this node moves neither `confirmed` nor `got`.
+---5. When the peer has a new session, the link begins again at version 0, and its repair stops.
+---6. If an attempt fails or is stopped, the next one takes over its unconfirmed values.
+---7. A part and its ack count only for the attempt whose number they carry.
+---8. A new value never waits for a repair.
+---9. A node gives one peer at a time a turn, unless that peer is silent, slow or has nothing new.
 ---@class hearsay.gossip.link
 local link = {}
 
----Identifies this run of the node: versions from before a restart mean nothing. Call after init.
+---The session of this node: versions from before a restart mean nothing. Call after init.
 ---@return integer # the same number until the node ends
 function link.session() end
 
@@ -140,7 +167,7 @@ function a_link:silence() end
 ---Lets `silence` count from the next message with values.
 function a_link:forget_silence() end
 
----Takes a confirmation, and ignores one that is about an earlier run of either side.
+---Takes a confirmation, and ignores one that is about an earlier session of either side.
 ---@param theirs integer the other node's session
 ---@param of? integer the session of ours that it means
 ---@param got integer how many of our values it has

@@ -1,0 +1,87 @@
+--- The RTT estimator of hearsay.flow. All times are seconds.
+
+local MIN_TIMEOUT, MAX_TIMEOUT = 1, 4 -- an early timeout only costs a probe
+local EXPIRY = 30 -- without a sample, after which the estimates are forgotten
+local HALF_LIFE = 10 -- of `reordering`
+
+---@class hearsay.flow.Rtt
+---@field latest number the latest sample; 0 if there is none
+---@field sampled_at? number when it was taken
+---@field smoothed? number the moving average of the samples
+---@field deviation number their mean deviation
+---@field min number the lowest sample since the latest drain
+---@field drained? number the moving average of the samples that drains have given
+---@field newest_stamp number the highest stamp that an ack has echoed
+---@field reordering number how far messages have lately overtaken each other. A queue keeps their
+---   order, so this is the network's own jitter
+---@field reordering_at number when it was last seen or halved
+local Rtt = {}
+Rtt.__index = Rtt
+
+local rtts = { MAX_TIMEOUT = MAX_TIMEOUT }
+
+---@return hearsay.flow.Rtt
+function rtts.new()
+  return setmetatable({ latest = 0, deviation = 0, min = math.huge, newest_stamp = -math.huge,
+    reordering = 0, reordering_at = 0 }, Rtt)
+end
+
+---@param now number
+---@return boolean
+function Rtt:is_expired(now)
+  return self.sampled_at ~= nil and now - self.sampled_at > EXPIRY
+end
+
+---@param keeps_min boolean true while bytes are in flight: the next sample includes their queue
+function Rtt:reset(keeps_min)
+  self.latest, self.deviation, self.reordering = 0, 0, 0
+  self.sampled_at, self.smoothed, self.drained = nil, nil, nil
+  if not keeps_min then
+    self.min = math.huge
+  end
+end
+
+--- Takes the stamp that an ack has echoed.
+---@param stamp number
+---@param now number
+function Rtt:sample(stamp, now)
+  local seconds = math.max(0, now - stamp)
+  self.latest, self.sampled_at, self.min = seconds, now, math.min(self.min, seconds)
+
+  local capped = math.min(seconds, MAX_TIMEOUT) -- a paused peer says nothing about the network
+  if self.smoothed then
+    self.deviation = 0.75 * self.deviation + 0.25 * math.abs(self.smoothed - capped)
+    self.smoothed = 0.875 * self.smoothed + 0.125 * capped
+  else
+    self.smoothed, self.deviation = capped, capped / 4
+  end
+
+  local overtaken_by = math.min(self.newest_stamp - stamp, MAX_TIMEOUT)
+  if overtaken_by > self.reordering / 2 then
+    self.reordering, self.reordering_at = math.max(overtaken_by, self.reordering), now
+  elseif now - self.reordering_at > HALF_LIFE then
+    self.reordering, self.reordering_at = self.reordering / 2, now
+  end
+  self.newest_stamp = math.max(self.newest_stamp, stamp)
+end
+
+--- Takes the latest sample as the new minimum. Call it if that message has met no queue.
+function Rtt:replace_min()
+  self.min, self.drained = self.latest, (self.latest + (self.drained or self.latest)) / 2
+end
+
+---@param min? number the least that it returns
+---@return number
+function Rtt:timeout(min)
+  local estimate = 1.25 * (self.smoothed or 0) + 4 * self.deviation
+  return math.max(min or MIN_TIMEOUT, math.min(estimate, MAX_TIMEOUT))
+end
+
+--- A message is lost if one that was sent this much later has arrived. Call it after a sample.
+---@return number
+function Rtt:reordering_window()
+  local by_rtt = math.min(math.max(self.smoothed / 4, 2 * self.deviation), MIN_TIMEOUT)
+  return math.max(by_rtt, 1.5 * self.reordering)
+end
+
+return rtts
