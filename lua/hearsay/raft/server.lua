@@ -51,7 +51,8 @@
 -- 10. A follower installs a snapshot only when it has all its parts, and all from one leader.
 -- 11. The group's time, which each entry carries, never goes back.
 -- 12. A server answers no client while its state may be wrong: while it loads a snapshot, after
---     `apply` has run out of memory, and while its checksums differ from the leader's.
+--     `apply` has run out of memory, and from a difference in checksums until the leader's count
+--     has cleared it (hearsay.raft.checksums).
 --
 -- The modules.
 --
@@ -89,13 +90,19 @@ local timing = require "hearsay.raft.timing"
 
 local POLL_INTERVAL = 1 -- seconds
 
+--- The options of raft.start, with the defaults filled in.
+---@class raft.Options: hearsay.raft.start.options
+---@field election number The election timeout is at least so many seconds.
+---@field deadline number The request timeout is at least so many seconds.
+---@field limit integer A message carries at most so many bytes of entries.
+
 ---@class raft.Watcher
 ---@field fn fun(leader: string?) The function that the script gave to `on_leader`.
 ---@field leader? string The leader that its last call got.
 
 --- The fields from `id` on exist once `open` has run.
 ---@class raft.Server
----@field options hearsay.raft.start.options The options of raft.start, with their defaults.
+---@field options raft.Options The script has given these to raft.start.
 ---@field watchers raft.Watcher[] These are called whenever the leader changes.
 ---@field leader? string The leader of the current term, if this server knows it.
 ---@field commit integer The entries up to this index are committed, and this server has them.
@@ -121,7 +128,7 @@ Server.__index = Server
 
 local has_group = false
 
----@param options hearsay.raft.start.options
+---@param options raft.Options
 ---@return raft.Server
 function Server.new(options)
   return setmetatable({ options = options, watchers = {}, commit = 0 }, Server)
