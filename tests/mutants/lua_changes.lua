@@ -9,7 +9,8 @@ local parser = require "luacheck.parser"
 local NEUTRAL = { ["and"] = "true", ["or"] = "false" }
 
 -- Returns a list of {from, to, text, scope}: the bytes to replace, by what, and in which function.
-return function(source)
+-- With `has_results`, it also removes operands in a `return`, and in a local named `is_..`.
+return function(source, has_results)
   local changes = {}
 
   local function range(node) -- the parser counts characters
@@ -18,7 +19,9 @@ return function(source)
 
   local function add(node, text, scope)
     local from, to = range(node)
-    table.insert(changes, { from = from, to = to, text = text, scope = scope })
+    if source:sub(from, to) ~= text then
+      table.insert(changes, { from = from, to = to, text = text, scope = scope })
+    end
   end
 
   local function add_operands(node, scope, neutral)
@@ -46,6 +49,10 @@ return function(source)
       scope = source:sub(range(node[1][1]))
     elseif node.tag == "Set" and not is_definition and scope ~= "main" then
       add(node, "do end", scope)
+    elseif has_results and node.tag == "Return" and node[1] and scope ~= "main" then
+      add_operands(node[1], scope)
+    elseif has_results and node.tag == "Local" and node[2] and node[1][1][1]:find("^is_") then
+      add_operands(node[2][1], scope)
     elseif node.tag == "If" then
       for i = 1, #node - 1, 2 do
         add_condition(node[i], scope, { "false", "true" })

@@ -17,9 +17,10 @@ local function lines_of(path)
 end
 
 -- A name stays the same when other lines change.
-local function mutants_of(file)
+local function mutants_of(subject, file)
   local original, mutants, counts = shell.read(file), {}, {}
-  local changes = dofile(("tests/mutants/%s_changes.lua"):format(file:match("%a+$")))(original)
+  local changes = dofile(("tests/mutants/%s_changes.lua"):format(file:match("%a+$")))(original,
+    subject.has_results)
   local function line_at(at) return select(2, original:sub(1, at):gsub("\n", "")) + 1 end
   for i, change in ipairs(changes) do
     local code = original:sub(change.from, change.to):gsub("%s+", " "):match("^ ?(.-) ?$")
@@ -40,7 +41,7 @@ local function chosen_mutants(subject)
   local all = {}
   for _, file in ipairs(shell.lines(shell.output("ls " .. subject.files))) do
     if subject.name:find(only, 1, true) or file:find(only, 1, true) then
-      lists.append(all, mutants_of(file))
+      lists.append(all, mutants_of(subject, file))
     end
   end
   return all

@@ -21,6 +21,16 @@ describe("Raft's admission", function()
     assert.same({ 0, 0 }, { admission.in_flight, admission.count })
   end)
 
+  it("calls a load light if it is one request, or small", function()
+    local admission = new()
+    admission:enter(K)
+    admission:enter(K)
+    assert.is_true(admission:is_light())
+    admission = new()
+    admission:enter(99 * K)
+    assert.is_true(admission:is_light())
+  end)
+
   it("lowers its bound only for a slow request under load, and raises it for a fast one", function()
     local admission = new()
     local function bound_after(in_flight, seconds)
@@ -106,6 +116,8 @@ describe("Raft's timeouts", function()
     assert.same({ 4, 6, 0.4 },
       { server.timing.election_timeout, server.timing.request_timeout, server.timing.heartbeat })
     assert.equal(0.01, samples(host, "n1", 0.01, 0.01, 0.01))
+    host.time = host.time + 11
+    assert.is_nil(server.timing:median("n1"))
   end)
 
   it("keep the request timeout long for 10 s after the longest RTT", function()
@@ -156,5 +168,7 @@ describe("Raft's checks of the state", function()
     end
     assert.same({ true, false, false, true },
       { takes(4, 0), takes(5, 2), takes(6, 0) and takes(6, 0.5), takes(0, 0.5) })
+    log.snapshot.size = 5 << 20
+    assert.is_false(takes(9, 1000))
   end)
 end)

@@ -122,6 +122,8 @@ describe("a Raft replica in the simulator", function()
     commit(host, 1, { entry(1, 2, "b") })
     assert.are_not.equal(state.hash, stated(host, "^the state")[2].hash)
     assert.is_nil(host.replicas[4].has_loaded)
+    commit(host, 1, { entry(1, 3, ("x"):rep(500)) })
+    assert.matches('^"x+%.%.$', table.remove(host.replicas).operation)
     host:part(5, bench.snapshot_text({}))
     commit(host, 1)
     assert.is_true(table.remove(host.replicas).has_loaded)
@@ -187,20 +189,25 @@ describe("a Raft replica in the simulator", function()
   end)
 
   it("reloads two states after 1, 2, 4 .. changes, unless it is the first server", function()
-    local function loads(before)
+    local function loads(before, is_alone, applied)
       local list = {}
       local host
       host = replica({ load = function(saved)
         table.insert(list, #saved)
         host.list = saved
       end }, before)
-      host.server.machine.agreement.period = 64
-      commit(host, 5)
+      local agreement = host.server.machine.agreement
+      agreement.period, agreement.entries = 64, applied or 0
+      host:append({ entries = entries(1, 1, 5) })
+      host.node.peers = is_alone and {} or host.node.peers
+      host.server:commit_to(5)
       assert.same({}, host.reported)
       return table.concat(list, " "), host.replicas[#host.replicas].has_loaded
     end
     assert.same({ "1 1 2 2 4", true }, { loads() })
     assert.same({ "" }, { loads(first) })
+    assert.equal("1 1 2 2 4", (loads(function(host) host.node.ids = { "n0" } end, true)))
+    assert.same({ "" }, { loads(nil, false, 511) })
   end)
 
   it("reports a `load` that does nothing, or raises", function()

@@ -101,6 +101,13 @@ describe("a Raft follower", function()
     assert.equal(0, server.commit)
   end)
 
+  it("invariant 10: begins anew if its own snapshot has replaced the draft", function()
+    local host, server = bench.start()
+    host:part(5, TEXT, 0, 4)
+    server.log.snapshots:begin(1, 1, 0)
+    assert.equal(0, host:part(5, TEXT, 4).received)
+  end)
+
   it("drops a part of a snapshot that the leader has replaced", function()
     local host, server = bench.start()
     host:part(5, TEXT, 0, 4)
@@ -146,6 +153,8 @@ describe("a Raft follower that gets a checksum", function()
     assert.same({ 0, 2 }, host:append(after(2, 1, entries(1, 3, 3))).checked)
     assert.equal(2, server.log:last())
     assert.matches("waits until a majority", host:read().err.text)
+    server:commit_to(3)
+    assert.same({ 2, "ready" }, { server.machine.applied, server.machine.phase })
     host:append({ verdict = "outvoted" })
     assert.is_nil(host:append({ checksum = same }).is_stopped)
   end)
@@ -160,6 +169,20 @@ describe("a Raft follower that gets a checksum", function()
 end)
 
 describe("a message of Raft", function()
+  it("has entries, requests and reads only of the right shape", function()
+    local codec = bench.host():require("hearsay.raft.codec")
+    for name, texts in pairs({
+      is_entry = { "5", "[-1,false]", "[1,5]", '[1,["n",1,1,1,1,1]]', '[1,["n",1,1,1,-1]]',
+        "[1,[0,1,1,1]]", '[1,["n",-1,1,1]]', '[1,["n",1,-1,1]]', "[1,false,-1]" },
+      is_request = { "5", "[-1,1]", '[1,"a"]' },
+      is_read = { "5", "[-1,1]", "[1,-1]" },
+    }) do
+      for _, text in ipairs(texts) do
+        assert.is_false(codec[name](json.decode(text)), text)
+      end
+    end
+  end)
+
   it("is refused if it is malformed, or not from a server of the group", function()
     local host = bench.follower()
     for expected, fields in pairs({

@@ -490,6 +490,18 @@ describe("a Raft leader that compares checksums", function()
     end
   end)
 
+  it("asks about that range only those that differ, and only if it is in the minority", function()
+    local host, server = bench.leader({}, { count = 5 })
+    host:forward(1, "a")
+    host:serve(0.04, "n1", "n2")
+    local peers = server.replication.peers
+    for i = 1, 3 do
+      assert.is_nil(host:require("hearsay.raft.tally").disputed(server.replication))
+      peers[i].mismatch, peers[i].checked = { range = { 0, 1 }, changes = 5 }, { 0, 1 }
+    end
+    assert.same({ 1, 2 }, { peers[1]:checksum(2)[2], peers[4]:checksum(2)[2] })
+  end)
+
   it("outvotes nobody who has not differed from it, nor while it is suspected itself", function()
     local host, server = bench.leader()
     compare(host, { n1 = { is_stopped = true, checked = { 0, 1 } }, n2 = true })

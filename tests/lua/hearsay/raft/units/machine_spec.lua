@@ -115,7 +115,12 @@ describe("Raft's state machine", function()
     end
     assert.equal(sum({ 1 }), sum({ 2 }))
     assert.are_not.equal(sum({ 1 }, true), sum({ 2 }, true))
-    assert.equal(0, sum({ print }, true))
+    local host, server = bench.follower()
+    host.list = { print }
+    assert.equal(0, server.machine:check_state())
+    server.machine.check_state = error
+    commit(host, { { 1, { "n9", 1, 1, 1 }, 0, true } }) -- only an entry without a command can ask
+    assert.equal(1, server.machine.applied)
   end)
 
   it("reports at the first change that the state cannot be saved", function()

@@ -161,7 +161,8 @@ describe("the text of Raft's state", function()
     cycle[1] = cycle
     for expected, value in pairs({ ["key 7, a number"] = { 1, 2, [7] = 3 },
       ["key true, a boolean"] = { a = { b = 1, [true] = 1 } }, ["key 1, a"] = { 1, a = 1 },
-      ["key 0, a"] = { [0] = 1 }, ["cannot save the state"] = cycle }) do
+      ["key 0, a"] = { [0] = 1 }, ["key 3, a"] = { 1, nil, 3, a = 1 },
+      ["cannot save the state"] = cycle }) do
       assert.error_matches(function() long_json(value) end, expected)
     end
   end)
@@ -204,7 +205,8 @@ describe("the text of Raft's state", function()
     for _, lines in ipairs({ {}, { "{}", "{}" }, { (" "):rep(64 << 10) } }) do
       assert.is_nil(state:exact_digest(lines))
     end
-    state = states.new({ state = { clear = function() end, add = error } })
+    state = states.new({ state = { clear = function() end, add = error, checksum = 5 } })
+    assert.equal(0, state:checksum())
     assert.is_nil(state:exact_digest({ "{}" }))
     state:restore({})
   end)
@@ -224,7 +226,7 @@ describe("Raft's hashes", function()
     assert.are_not.equal(saved("null"), saved("[]"))
     assert.equal(saved('[1,"a b"]'), saved('["b a",1.0]'))
     for _, text in ipairs({ "[1]", "[2]", "[1.5]", '["a"]', '["b"]', "[null]", "[true]", "[false]",
-      "[]", '{"a":1}', '{"b":1}' }) do
+      "[]", '{"a":1}', '{"b":1}', "[9007199254740992]", "[9007199254740993]", "{a", "{b" }) do
       assert.is_nil(seen[saved(text)])
       seen[saved(text)] = true
     end
@@ -238,7 +240,13 @@ describe("Raft's hashes", function()
     local stored = module("hashes").stored
     assert.equal(stored(5), stored(json.raw("5")))
     assert.equal(stored('{"a":1,"b":2}'), stored('{"b":2, "a":1}'))
-    assert.are_not.equal(stored("[1,2]"), stored("[2,1]"))
+    local space = (" "):rep(64 << 10) -- so long a string is not decoded
+    for a, b in pairs({ ["[1,2]"] = "[2,1]", ['"a"'] = '"\\u0061"', ["[a"] = "[b", [1] = 2,
+      ['["a"]' .. space] = '["\\u0061"]' .. space }) do
+      assert.are_not.equal(stored(a), stored(b))
+    end
+    assert.equal("integer", math.type(stored({})))
+    assert.is_nil(module("hashes").exact("{"))
     assert.same({ stored({ 1 }), stored({ 1 }) }, { stored({ print }), stored(io.stdout) })
   end)
 end)
