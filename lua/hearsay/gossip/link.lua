@@ -81,8 +81,9 @@ local PAUSE = 0.1 -- seconds that `request` waits while the link goes on by itse
 
 local NO_VALUES = senders.NO_VALUES
 
--- link_group.lua describes the fields.
-local Link = {}
+-- link_group.lua describes the fields. A link reads these here until it has used them.
+local Link = { confirmed = 0, sent = 0, got = 0, told = 0, sent_at = -math.huge,
+  heard_at = -math.huge }
 Link.__index = Link
 
 local link = {
@@ -121,8 +122,7 @@ function link.all(set, into, whole)
         return nil
       end
       local new = setmetatable({ id = id, place = place, set = set, group = group,
-        heard_at = -math.huge, is_greeting = link.always_greet }, Link)
-      new:reset()
+        first_version = #set, is_greeting = link.always_greet }, Link)
       handover.after_creation(new)
       links[id], group.list[#group.list + 1] = new, new
       return new
@@ -186,23 +186,32 @@ end
 
 -- Sessions --------------------------------------------------------------------------------------
 
+-- Creates the state for sending and receiving, which an unused link does without. Returns the
+-- sender.
+function Link:open()
+  self.answered, self.complete_to = 0, 0
+  self.sender, self.news = senders.new(self.set, self), arrivals.new()
+  return self.sender
+end
+
 -- Forgets all that depends on the other node's session.
 function Link:reset()
-  self.sender, self.news = senders.new(self.set, self), arrivals.new()
+  channel.stop(self.sender)
+  if self.repair then
+    self.repair:close()
+  end
+  self:open()
   self.repair, self.parts, self.first_version = nil, nil, #self.set
-  self.confirmed, self.sent, self.sent_at = 0, 0, -math.huge
-  self.answered, self.waits_since = 0, nil
-  self.got, self.complete_to, self.told = 0, 0, 0
+  self.confirmed, self.sent, self.sent_at, self.waits_since = 0, 0, -math.huge, nil
+  self.got, self.told = 0, 0
 end
 
 -- Takes the session of the other node from one of its messages.
 function Link:meet(theirs)
-  if self.theirs and theirs ~= self.theirs then
+  if not self.sender then
+    self:open()
+  elseif self.theirs and theirs ~= self.theirs then
     local was_repairing = self:is_repairing()
-    channel.stop(self.sender)
-    if self.repair then
-      self.repair:close()
-    end
     self:reset()
     handover.after_restart(self, was_repairing)
     self.has_restarted = true
@@ -240,12 +249,12 @@ end
 -- Drops the values that the other node has, by its summaries of some ranges. If they do not settle
 -- that, many values go to a repair. Returns false if the summaries are malformed.
 function Link:compare(ranges, summaries)
-  local backlog, open = self.sender.backlog, {}
+  local backlog, unsettled = (self.sender or self:open()).backlog, {}
   self.is_compared = true
   backlog:begin()
-  if not backlog:compare(ranges, summaries, open) then
+  if not backlog:compare(ranges, summaries, unsettled) then
     return false
-  elseif open[1] then
+  elseif unsettled[1] then
     handover.if_many(self, #self.set, true)
   else
     backlog:finish()
@@ -306,13 +315,14 @@ end
 
 -- Notes that the policy wants to send all present values.
 function Link:prepare(kind, more)
+  local sender = self.sender or self:open()
   if kind ~= self.kind then
     local is_own = (own_kinds[self.group.links] or {})[kind]
     self.kind, self.type = kind, is_own and own.types[kind] or kind
     self.is_received = is_own or is_received[kind]
     groups.sending[self.type] = self.group
   end
-  self.more, self.sender.goal = more, #self.set
+  self.more, sender.goal = more, #self.set
   if self.is_received then
     handover.before_send(self)
   end
@@ -333,7 +343,7 @@ end
 -- @tparam number timeout seconds; it waits longer if the measured round trips need that
 -- @treturn boolean whether the other node has answered
 function Link:request(kind, timeout)
-  local sender = self.sender
+  local sender = self.sender or self:open()
   if self:is_repairing() and not self.repair:is_pending()
     and sender.confirmed >= #self.set and not self.is_greeting then
     node.sleep(PAUSE) -- only the repair is left, and it goes on by itself
@@ -369,7 +379,7 @@ end
 -- @treturn ?integer the other node's
 -- @treturn integer how many of its values have arrived
 function Link:receipt()
-  self.told = self.news.got
+  self.told = self.news and self.news.got or 0
   return groups.session(), self.theirs, self.told
 end
 
@@ -396,17 +406,18 @@ end
 --- Whether the other node waits for a confirmation.
 -- @treturn boolean
 function Link:owes()
-  return self.told < self.news.got
+  return self.news ~= nil and self.told < self.news.got
 end
 
 --- Whether the last message was sent long ago and is still unconfirmed.
 -- @tparam number retry seconds; more if the measured round trips need that
 -- @treturn boolean
 function Link:is_overdue(retry)
+  local sender = self.sender
   self.retry = retry
-  if self.waits_since or not self.sender:is_done() or self.is_greeting and node.all_started()
+  if self.waits_since or sender and not sender:is_done() or self.is_greeting and node.all_started()
     or self.repair and self.repair:is_pending() then
-    return node.now() - self.sent_at >= self.sender.flow:timeout(retry)
+    return not sender or node.now() - self.sent_at >= sender.flow:timeout(retry)
   end
   return false
 end
@@ -421,7 +432,8 @@ end
 --- Whether there is news, and the link is not waiting for room already.
 -- @treturn boolean
 function Link:can_send()
-  return self:has_news() and (not self.sender:has_more() or self.sender.flow:room() > 0)
+  local sender = self.sender
+  return self:has_news() and (not sender or not sender:has_more() or sender.flow:room() > 0)
 end
 
 --- Makes one message due, even if there is nothing to say.
@@ -456,11 +468,12 @@ end
 -- @tparam[opt] integer of the session of ours that it means
 -- @tparam integer got how many of our values it has
 function Link:confirm(theirs, of, got)
+  local sender = self.sender or self:open()
   self.theirs = self.theirs or theirs
   if theirs ~= self.theirs or of ~= groups.session() then
     return
-  elseif got > self.sender.flow.confirmed then
-    self.sender:confirm(got)
+  elseif got > sender.flow.confirmed then
+    sender:confirm(got)
     self:publish()
   end
   self:note_answer(got)

@@ -25,7 +25,7 @@ local own = require "hearsay.own"
 ---@field group hearsay.gossip.Group
 ---@field kind? string the policy's name for its last message; nil until it has sent one
 ---@field type string that message's type on the wire
----@field sender hearsay.gossip.Sender of the news
+---@field sender hearsay.gossip.Sender of the news. It and `news` are made on first use
 ---@field repair? hearsay.gossip.Repair
 ---@field news hearsay.arrivals.Arrivals of the peer's news, which skips what its repair sends
 ---@field complete_to integer the peer's highest version in a message without `link_owes`
