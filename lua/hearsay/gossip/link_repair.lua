@@ -173,9 +173,9 @@ function Repair:run(size, known)
     return
   end
   self.state, self.taken, self.wanted = "comparing", span, nil
-  local flow = self.link.sender.flow
-  if self.flow and self.flow.window.bytes > flow.window.bytes then
-    flow = self.flow -- the previous attempt has measured more of the route than the news has
+  local flow, previous = self.link.sender.flow, self.flow
+  if previous and previous.window.bytes > flow.window.bytes then
+    flow = previous -- that attempt has measured more of the route than the news has
   end
   self.flow = flow:fork()
   local sender = senders.new(self.set, self, self.flow)
