@@ -31,7 +31,7 @@
 --                order, so when a heartbeat comes back, the host has answered all earlier probes.
 --                That renews the lease. A heartbeat of another host makes it check its claim.
 --     greeting   `live_here`, between hosts. It has the sender's release, and says whether the
---                cluster has formed, and whether only the sender's data still shows that.
+--                cluster has formed: by the bucket, or by the sender's data if the bucket was lost.
 --
 -- **Invariants.** Each has a spec in tests/lua/live. 4 and 5 hold only while NATS keeps the bucket.
 --
@@ -48,7 +48,7 @@
 --    --id. If NATS has lost the bucket, a host without a folder takes an id provisionally, and
 --    gives it up when a greeting shows that the cluster has run before.
 -- 7. No program starts before the cluster has formed. After that, a host waits for no other host.
--- 8. A drain closes the program's input within --drain seconds, and ends a second later at most.
+-- 8. A drain closes the program's input within --drain seconds, and kills the program 1 s later.
 -- @module live.host
 
 local children = require "live.child"

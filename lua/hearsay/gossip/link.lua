@@ -6,14 +6,14 @@
 -- once a second what it lacks:
 --
 --     local links = link.all(values)
+--     link.on(links, "news")
 --
 --     node.every(1, function()
 --       for _, id in ipairs(neighbours) do
+--         links[id]:greet() -- or the neighbours of a restarted node may never notice it
 --         if links[id]:is_due(2) then links[id]:send("news") end
 --       end
 --     end)
---
---     link.on(links, "news")
 --
 -- The *version* of a hearsay.seen set numbers its values. Versions count within a *session*, which
 -- lasts until the node restarts. The policy's messages carry *news*, the values that were not sent
@@ -25,22 +25,22 @@
 --
 -- hearsay.flow bounds each message, and the bytes in flight. If the values do not fit one message,
 -- or some were lost, the link goes on by itself, with the type and the fields of the policy's last
--- message. A peer that does not ack gets probes, which have no values.
+-- message. A peer that does not ack gets *probes*: messages without values that ask for an ack.
 --
 -- After a restart or an outage, each neighbour would send a node the same old values. So if more
 -- than 4 KiB of old values wait, the link *repairs*: it compares the two sets, and sends the
 -- difference in *parts*: messages with the field `link_repair`. A repair has these states:
 --
---     idle        no old values wait
+--     idle        no *old* values wait: those older than 2 to 4 s, or than the link
 --     wanted      some do, so a message of the policy is due
---     offered     that message has asked for an ack, which begins an attempt
---     waiting     the attempt waits until the peer gives it a turn
+--     offered     that message has asked for an ack. When the ack comes, an *attempt* begins
+--     waiting     the attempt waits for its *turn*, so that the peer gets each value only once
 --     comparing   it compares the sets, unless their sizes show that the peer lacks nearly all
 --     sending     it sends the parts, and then the repair is idle or wanted again
 --
 -- Links handle three types of messages themselves:
 --
---     link_ack       acks at once: a part, or news that asks for it or follows a gap
+--     link_ack       is an immediate ack: of a part, or of news that asks for one or follows a gap
 --     link_compare   asks for a turn, and for summaries of the peer's set
 --     link_done      ends the turn
 --
@@ -106,7 +106,7 @@ end
 -- Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
 -- session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, the version of
 -- its set that is here; `is_asked`, whether it waits for a message; and versions of our set:
--- `sent`, and `confirmed`.
+-- `sent`, and `confirmed`. A link's other fields are private, so keep your own data elsewhere.
 -- @tparam seen set the values to send
 -- @tparam[opt=set] seen into takes the values that arrive
 -- @tparam[opt] seen whole the set that repairs compare and fill, if `into` is not `set`; without it

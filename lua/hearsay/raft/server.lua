@@ -18,14 +18,14 @@
 --     leader         It appends changes, and sends new entries or a heartbeat to each follower in
 --                    numbered rounds. It steps down if no majority acks for an election timeout.
 --
--- A follower with an empty disk is also "joining": it may have lost its votes and entries, so it
--- first asks all other servers how far their terms and logs reach.
+-- A durable follower with an empty disk is also "joining", except under Maelstrom. It may have lost
+-- votes and entries, so before it votes, it asks all others how far their terms and logs reach.
 --
 -- The messages. hearsay.raft.messages has their fields.
 --
 --     raft_vote     asks for a vote or a pre-vote (RequestVote). The reply is raft_voted.
 --     raft_append   carries entries (AppendEntries) or a part of a snapshot (InstallSnapshot), the
---                   commit index and confirmed reads. The reply, raft_appended, is the ack.
+--                   commit index, and which reads may be answered. Its ack is raft_appended.
 --     raft_forward  carries clients' requests from a follower to the leader.
 --     raft_refused  names the requests that an overloaded leader will never append.
 --     raft_survey   is the question of a joining server. The reply is raft_surveyed.
@@ -34,7 +34,7 @@
 --
 --  1. A server votes for at most one candidate in a term, so a term has at most one leader.
 --  2. A durable server syncs its term, its vote and its entries before it votes or acks.
---  3. A follower stores entries only from the leader of its current term, and only behind an entry
+--  3. A follower stores entries only from the leader of its current term, and only after an entry
 --     that both logs have. So two logs that share an entry are equal up to that entry.
 --  4. A server votes only for a candidate whose log is at least as up to date as its own. So a
 --     leader has all committed entries.
@@ -51,13 +51,13 @@
 -- 10. A follower installs a snapshot only when it has all its parts, and all from one leader.
 -- 11. The group's time, which each entry carries, never goes back.
 -- 12. A server answers no client while its state may be wrong: while it loads a snapshot, after
---     `apply` has run out of memory, and from a difference in checksums until the leader's count
---     has cleared it (hearsay.raft.checksums).
+--     `apply` has run out of memory, and while its checksum differs from the leader's, unless a
+--     majority agrees with it or with nobody (hearsay.raft.checksums).
 --
 -- The modules.
 --
 --     election     votes and the election timer
---     replication  the leader's rounds and commits, with intake for requests and peer per follower
+--     replication  the leader's rounds and commits; intake takes requests, peer tracks a follower
 --     follower     takes appends and snapshots
 --     requests     the requests of this server's clients, bounded by admission and send_window
 --     rejoin       a joining server

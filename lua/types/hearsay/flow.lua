@@ -24,8 +24,8 @@
 ---
 ---Each message has a *stamp*, the time at which it was sent. An *ack* says up to which position the
 ---peer has all items. If the peer acks at once, it echoes the stamp, which gives a sample of the
----round-trip time (RTT). After a timeout the sender sends a *probe*: a stamp without items. If an
----ack echoes a stamp and does not cover what was sent well before it, those items are lost.
+---round-trip time (RTT). When `is_silent`, the caller must send a *probe*: a stamp without items.
+---If an ack echoes a stamp but lacks items that were sent well before it, `sent` goes back to them.
 ---
 ---The *window* bounds the bytes in flight. It follows the *queueing delay*, which is the RTT minus
 ---the minimum RTT, and aims at half a second. So it also adapts to weights that a script cannot
@@ -44,9 +44,9 @@
 ---1. The bytes in flight are those of the messages that end after `confirmed`, up to `sent`.
 ---2. `room` is at most `flow.limit()`, and it is 0 while the bytes in flight fill the window.
 ---3. A timeout never moves `sent` back, since the items may be queued. Only an echoed stamp does.
----4. A late or repeated ack never moves `confirmed` back.
----5. Delay and loss never shrink the window below 512 bytes. It never grows beyond 32 messages.
----6. A peer that has acked nothing for 4 s has a window of 4 KiB at most.
+---4. A late or repeated ack never moves `confirmed` back. A new one can, if the peer lost items.
+---5. Delay and loss never shrink the window below 512 bytes. It is at most 32 times `flow.limit()`.
+---6. A peer that acks none of the items in flight for 4 s has a window of 4 KiB at most.
 ---7. Each stamp of a flow is greater than the one before.
 ---
 ---Sources: RFC 6298 for the timeout, RFC 8985 for detecting loss by time, FAST TCP for a window
