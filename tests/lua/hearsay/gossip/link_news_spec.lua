@@ -11,6 +11,14 @@ before_each(function()
   peer = lab.peer
 end)
 
+it("a link that has sent nothing ignores an ack", function()
+  lab.set:add(1)
+  lab.links.n2:send("news")
+  assert.equal(1, #lab.sent())
+  assert.same({}, lab.ack({ dest = "n1", version = 1 }))
+  assert.same({ 0 }, { peer.confirmed, peer.theirs })
+end)
+
 it("the arguments of link.all choose the mode", function()
   local function mode(...)
     return lab.link.all(...).n1.group.mode
