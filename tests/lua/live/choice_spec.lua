@@ -128,7 +128,7 @@ describe("the choice of an id in live", function()
 
   it("needs a writable folder only if the program keeps data", function()
     world.read_only.store = true
-    assert.equal("cannot write to /work/store/n0: Read-only file system", choose())
+    assert.equal("cannot write to /srv/store/n0: Read-only file system", choose())
     keeps_data = false
     assert.equal("n0", choose())
   end)

@@ -43,7 +43,7 @@ describe("the folders of live", function()
   it("ask another program for --id if the working directory is read-only", function()
     world.read_only.store = true
     assert.same({ path = "store/live/demo", keeps_data = false, note = "cannot write to "
-      .. "/work/store/live/demo: Read-only file system; so it cannot note which id its data has. "
+      .. "/srv/store/live/demo: Read-only file system; so it cannot note which id its data has. "
       .. "Give --id at each start" }, root("mine", "--data", "/db"))
   end)
 

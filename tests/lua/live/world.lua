@@ -104,7 +104,7 @@ end
 local function run(world, command)
   local program, path = command:gsub("'", ""):match("^(%S+).-(%S*)$")
   if program == "pwd" then
-    return "/work"
+    return "/srv"
   elseif program == "ls" then
     return has_files(world, path) and "file" or ""
   elseif not world.folders[path] and not is_writable(world, path) then
