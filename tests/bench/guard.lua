@@ -40,9 +40,10 @@ local function key()
   }, ", ")
 end
 
+-- A user's run does not read its store back, as one under test does.
 local function instructions(command)
-  local text = output("valgrind --tool=callgrind --callgrind-out-file=/dev/null " .. command
-    .. " 2>&1 >/dev/null")
+  local text = output("env -u HEARSAY_CHECK_STORE valgrind --tool=callgrind "
+    .. "--callgrind-out-file=/dev/null " .. command .. " 2>&1 >/dev/null")
   return tonumber(text:match("Collected : (%d+)")) or error("valgrind did not count: " .. text, 0)
 end
 
