@@ -204,7 +204,8 @@ static int drift(lua_State *L)
   const lua_Number rate = luaL_checknumber(L, 3);
   luaL_argcheck(L, rate >= 0.1 && rate <= 10, 3, "expected a rate from 0.1 to 10");
   luaL_argcheck(L, m->vtable->follow_clock != NULL, 2, "a process has the clock of this machine");
-  sim_clock_set_rate(&m->clock, m->world->schedule.now_us, llround(rate * SIM_CLOCK_RATE_UNIT));
+  sim_clock_set_rate(&m->clock, m->world->schedule.now_us,
+                     llround(rate * (double)SIM_CLOCK_RATE_UNIT));
   m->vtable->follow_clock(m);
   return 0;
 }
