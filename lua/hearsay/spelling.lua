@@ -39,13 +39,13 @@ end
 ---@return table object
 function spelling.alias(object, is_settable, watcher)
   local index = (watcher or getmetatable(object) or {}).__index
-  local is_own = false
+  local is_own, is_function = false, type(index) == "function" -- each call of a method comes here
   return setmetatable(object, {
     __hearsay_watch = watcher and true,
     __index = function(_, key)
       if key == "neighbors" and not is_own then
         return object.neighbours
-      elseif type(index) == "function" then
+      elseif is_function then
         return index(object, key)
       end
       return index and index[key]
