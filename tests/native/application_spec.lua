@@ -165,6 +165,19 @@ describe("an application", function()
     assert.equal("8\n16\n", (select(2, sh.test("mine.lua --time-limit 1 --faults power@0.1-0.2"))))
   end)
 
+  it("may end with status 0 while a run waits for its long sleep, but with no other", function()
+    local function outcome(status)
+      write(("programs = { 'sleep 1000; exit %d' }, %s"):format(status, ECHO))
+      local ran = sh.sim("test mine.lua --time-limit 1 --strict --recovery 60 --outlast-timers")
+      assert.equal(ran.status, sh.sim("check").status)
+      return ran.status, (ran.out:gsub("%s+", " "))
+    end
+    local status, text = outcome(0)
+    assert.equal(0, status)
+    assert.matches("outlast their timers.* ends with status 0 after", text)
+    assert.equal(1, (outcome(3)))
+  end)
+
   it("starts on a fast network, whatever explore draws", function()
     write(([[nodes = { 2 }, files = { ["s.py"] = "import socket, time\n"
       .. "s = socket.create_server(('', 1))\ntime.sleep(1)\n"

@@ -18,6 +18,7 @@ local workloads = require "sim.workloads"
 ---@field serving string[]? the nodes that have answered every probe of --recovery
 ---@field unserved sim.Unserved? if a node has not
 ---@field probes sim.Operation[]? the operations after the history, if the workload can judge them
+---@field has_finished boolean? a program has ended as it may, so no further check can run
 ---@field has_whole_probes boolean? they have ended, with final reads if the workload needs those
 ---@field control sim.Control? the same run without faults
 ---@field control_share sim.Share? the successes in the last round of probes that it got

@@ -19,6 +19,7 @@ local timeline = require "sim.record.timeline"
 ---@field is_memory_fault boolean? SIGSEGV or the like has ended the program
 ---@field is_abort boolean? another signal that dumps core has ended it
 ---@field is_calm boolean? no fault has struck yet
+---@field is_late boolean? in the wait of --outlast-timers, after the time to recover
 
 ---@class sim.ExitRule
 ---@field when sim.Circumstances
@@ -46,6 +47,7 @@ local RULES = {
   { when = { is_memory_fault = true }, cause = "memory", code = "exited" },
   { when = { is_stopping = true, is_abort = true }, cause = "shutdown", code = "unclean shutdown" },
   { when = { is_stopping = true }, cause = "shutdown" },
+  { when = { is_late = true, is_clean = true }, cause = "finished" }, -- as after `sleep 1000`
   { when = { is_restarted = false }, cause = "no restart", code = "exited" },
   { when = { is_set_up = false }, cause = "start" },
   { when = { is_clean = true }, cause = "finished" }, -- sim.run.settle.steady looks for a loop
@@ -113,6 +115,8 @@ function exits.judge(run)
       is_memory_fault = lists.contains(MEMORY_FAULTS, event.signal),
       is_abort = lists.contains(ABORTS, event.signal),
       is_calm = timeline.is_calm(run, event.time_us - run.start_us),
+      is_late = run.opts.outlast_timers == true and event.time_us - run.start_us
+        > (run.duration_us or math.huge) + (run.opts.recovery or math.huge) * 1e6,
     }
     local rule = assert(lists.find(RULES, function(one) return fits(one, seen) end))
     return { event = event, cause = rule.cause, code = rule.code,

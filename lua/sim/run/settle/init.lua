@@ -66,7 +66,7 @@ end
 ---@param checks sim.Check[]
 function settle.run(run, checks)
   for _, check in ipairs(checks) do
-    if not run.problems[1] and check.applies(run) then
+    if not (run.problems[1] or run.has_finished) and check.applies(run) then
       make(run, check)
     end
   end

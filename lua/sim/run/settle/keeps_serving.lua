@@ -2,6 +2,8 @@
 --- then serve once more. A thread that died in the outage is missed only when the lease ends that
 --- it should have renewed.
 
+local exits = require "sim.verdict.exits"
+local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local serves = require "sim.run.settle.serves"
 local timeline = require "sim.record.timeline"
@@ -41,6 +43,22 @@ local function wait_for_timers(run)
   return math.max(seconds, TIMERS * timer)
 end
 
+-- A program may stay up by a long sleep, and end after it. Then nothing more can be checked.
+---@param run sim.Driver
+---@return boolean
+local function has_finished(run)
+  run.cluster:take_notes(run.opts.nodes)
+  local all = exits.judge(run)
+  local last = all[#all]
+  if select(3, run.world:ending()).code ~= "exited" or not last or last.cause ~= "finished"
+    or lists.find(all, function(exit) return exit.is_fatal end) then
+    return false
+  end
+  warnings.add(run.warnings, "checks off", "whether the nodes outlast their timers", nil,
+    ("%s ends with status 0 after %.0f s"):format(last.event.node, run:time_us() / 1e6))
+  return true
+end
+
 ---@type sim.Check
 return {
   applies = function(run)
@@ -49,8 +67,11 @@ return {
   end,
   seconds = serves.seconds,
   attempt = function(run, progress)
-    local seconds = wait_for_timers(run)
-    if serves.attempt(run, progress) then
+    local seconds, why, status = failure.catch(wait_for_timers, run)
+    if why then
+      run.has_finished = failure.need(has_finished(run), why, status)
+      return true
+    elseif serves.attempt(run, progress) then
       return true
     end
     local problem = run.problems[#run.problems]
