@@ -328,6 +328,8 @@ function Link:prepare(kind, more)
   end
 end
 
+Link.aim = Link.prepare -- the copies of anti_entropy that 0.8.0 wrote use this name
+
 --- Sends the values that the other node was not sent yet, and confirms what has arrived.
 -- @tparam string kind type of the message
 -- @tparam[opt] table|function more further fields of the message; or a function that gets the link
