@@ -61,12 +61,15 @@ local gossip = {}
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,fn:function) on_change calls `fn(value)` once for each further value,
---   from a client, a peer or the disk, within 50 ms and in order. `fn` may wait or fail
+--   from a client, a peer or the disk, within 50 ms and in order. `fn` may wait or fail. With your
+--   own policy, call `gossip.on_change(spread, fn)`
 -- @tfield fun(self:spread,msg:table) take_topology takes a topology message, and uses its graph if
 --   the option `topology` is "given". A message of the type topology gets there without this call
 
--- It only warns, since a user's policy may call an optional field of this name with a value.
-local function on_change(spread, fn)
+--- As `spread:on_change`, also for a policy of your own, whose object gets no such method.
+-- @tparam spread spread
+-- @tparam fun(value:any) fn
+function gossip.on_change(spread, fn)
   require("hearsay.expect").that("spread:on_change", type(fn) == "function", "a function", fn)
   if type(fn) == "function" then
     require("hearsay.crdt.changes").follow(function() return spread.values end, fn)
@@ -141,7 +144,9 @@ function gossip.start(options)
     error("gossip.start: the policy's start must return a table with values and a method add", 2)
   end
   spread.sends_to_all = policy.sends_to_all
-  spread.on_change = spread.on_change or on_change
+  if name then -- a user's own object stays as it is
+    spread.on_change = gossip.on_change
+  end
   if type(options.policy) == "string" then
     dispatch.declare("policy", name or options.policy)
   end

@@ -6,7 +6,7 @@
 ---@field values hearsay.seen.seen all values that this node has
 ---@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours. The option `topology` sets them first, so what the handler of the topology message sets wins. With a built-in policy, `neighbors` is a second name for it, until you store something there that is no list of nodes
 ---@field add fun(self:hearsay.gossip.spread,value:any):boolean takes a value from a client; returns whether it is new
----@field on_change fun(self:hearsay.gossip.spread,fn:function) calls `fn(value)` once for each further value, from a client, a peer or the disk, within 50 ms and in order. `fn` may wait or fail
+---@field on_change fun(self:hearsay.gossip.spread,fn:function) calls `fn(value)` once for each further value, from a client, a peer or the disk, within 50 ms and in order. `fn` may wait or fail. With your own policy, call `gossip.on_change(spread, fn)`
 ---@field take_topology fun(self:hearsay.gossip.spread,msg:table) takes a topology message, and uses its graph if the option `topology` is "given". A message of the type topology gets there without this call
 
 ---Gossip: ways to spread values so that in the end every node has them all.
@@ -54,6 +54,11 @@
 ---it survives. `hearsay new policy` writes one of your own: see `hearsay help policies`.
 ---@class hearsay.gossip
 local gossip = {}
+
+---As `spread:on_change`, also for a policy of your own, whose object gets no such method.
+---@param spread hearsay.gossip.spread
+---@param fn fun(value:any)
+function gossip.on_change(spread, fn) end
 
 ---Starts a policy. Call once, in the script's main part.
 ---

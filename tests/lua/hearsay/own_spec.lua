@@ -152,3 +152,17 @@ describe("a part of the library that starts after init", function()
     assert.matches(":2: node.on_init: expected a call in the script's main part", nodes:log("n0"))
   end)
 end)
+
+describe("a user's own policy", function()
+  it("gets no method on_change, but gossip.on_change follows its values", function()
+    local nodes = testing.start([[local node, gossip = require "hearsay", require "hearsay.gossip"
+      local spread = gossip.start({ policy = { start = function()
+        return { values = require("hearsay.seen").new(),
+          add = function(self, value) return self.values:add(value) end }
+      end } })
+      gossip.on_change(spread, function(value) print("got", value, spread.on_change) end)
+      node.on_init(function() spread:add(7) end)]], { strict = true })
+    nodes:run(1)
+    assert.matches("got%s+7%s+nil", nodes:log("n0"))
+  end)
+end)
