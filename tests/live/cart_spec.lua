@@ -1,6 +1,7 @@
 -- The commands with which lua/docs/cart.md runs its script over NATS. Its blocks are marked as
 -- text, so that tests/docs does not run them without a server of its own.
 
+local json = require "hearsay.json"
 local page = dofile("tests/docs/page.lua")
 local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -40,8 +41,12 @@ describe("the manual's cart", function()
       return table.concat(pids, " ")
     end
 
+    -- The order of a reply's fields differs from process to process.
     local function await_reply(command, reply)
-      lab.await(reply, function() return sh:run("sh -c " .. shell.quote(command)).out == reply end)
+      lab.await(reply, function()
+        local got = json.decode(sh:run("sh -c " .. shell.quote(command)).out)
+        return got and json.encode(got, true) == json.encode(json.decode(reply), true)
+      end)
     end
 
     local pids = start_nodes("first.out")
