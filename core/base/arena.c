@@ -219,7 +219,7 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
     a->was_refused = 0;
     a->failures++;
   }
-  if (to > from)
+  if (to > from && (moved == NULL || a->retry_bytes != 0)) /* else there is nothing to count */
     count_request(a, to, moved != NULL);
   return moved;
 }
