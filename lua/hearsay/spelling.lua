@@ -39,17 +39,22 @@ end
 ---@return table object
 function spelling.alias(object, is_settable, watcher)
   local index = (watcher or getmetatable(object) or {}).__index
-  local is_own, is_function = false, type(index) == "function" -- each call of a method comes here
+  local is_own, is_function = false, type(index) == "function"
+  local function find(methods, key)
+    if key == "neighbors" and not is_own then
+      return object.neighbours
+    elseif is_function then
+      return index(object, key)
+    end
+    local found = index and index[key]
+    if found and type(found) == "function" then
+      methods[key] = found -- the library never replaces a method, so later calls need not come here
+    end
+    return found
+  end
   return setmetatable(object, {
     __hearsay_watch = watcher and true,
-    __index = function(_, key)
-      if key == "neighbors" and not is_own then
-        return object.neighbours
-      elseif is_function then
-        return index(object, key)
-      end
-      return index and index[key]
-    end,
+    __index = setmetatable({}, { __index = find }),
     __newindex = function(_, key, value)
       local is_alias = key == "neighbors" and not is_own and is_settable
       if is_alias and spelling.is_list_of_nodes(value) then

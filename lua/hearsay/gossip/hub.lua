@@ -209,8 +209,9 @@ end
 
 -- A hub looks at all nodes, a leaf only at those that it has a link to.
 function Hub:send_due()
+  local links, is_hub = self.links, self.hub == self.here
   for _, id in ipairs(node.peers) do
-    local peer = self.hub == self.here and self.links[id] or rawget(self.links, id)
+    local peer = is_hub and links[id] or rawget(links, id)
     if peer and self:is_due(peer) then
       self:send(peer)
     end
