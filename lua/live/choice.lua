@@ -28,8 +28,9 @@ local choice = {}
 function Choice:observe(id)
   local folder = self.folders[id]
   local exists = folder:exists() -- this comes first, since it reads the claim file again
-  return { id = id, exists = exists, has_data = folder:has_data(), disk = folder.disk,
-    is_same_bucket = folder.bucket == self.claim.bucket.id, holder = self.holders[id] }
+  return { id = id, exists = exists, has_data = exists and folder:may_have_data(),
+    disk = folder.disk, is_same_bucket = folder.bucket == self.claim.bucket.id,
+    holder = self.holders[id] }
 end
 
 ---@param folder live.Folder
@@ -38,12 +39,12 @@ end
 local function out_of_date(folder, holder)
   if not folder.disk then
     return { text = ("%s is missing or damaged, so %s may be out of date: %s last ran on %s. "
-      .. "If that folder has its latest data, give --id %s"):format(folder.claim_path, folder.path,
-      folder.id, holder.machine, folder.id) }
+      .. "If that folder has its latest data, give --id %s"):format(folder.claim_path,
+      folder.data_path, folder.id, holder.machine, folder.id) }
   end
   return { text = ("%s was replaced, by %s, so %s is out of date. To take the id back, empty that "
     .. "folder and give --id %s; to use its data anyway, delete %s and give --id %s"):format(
-    folder.id, holder.machine, folder.path, folder.id, folder.claim_path, folder.id) }
+    folder.id, holder.machine, folder.data_path, folder.id, folder.claim_path, folder.id) }
 end
 
 ---@param id string

@@ -19,6 +19,7 @@ local system = require "sim.base.system"
 ---@field id string
 ---@field path string
 ---@field claim_path string
+---@field data_path string where the program's files are: `path`, or where `--data DIR` puts them
 ---@field disk? string
 ---@field bucket? string
 ---@field is_provisional? boolean whether a program that keeps data got this id as a free one
@@ -32,6 +33,8 @@ local folders = {}
 ---@field path string of the parent of the nodes' folders
 ---@field keeps_data boolean whether the program stores data, and so must keep its id
 ---@field note? string for the log
+---@field own? string the DIR of `--data DIR`
+---@field is_script? boolean whether the program keeps each node's files in a folder DIR/ID
 
 -- Makes a folder, and tries to write in it.
 ---@param path string
@@ -75,19 +78,23 @@ function folders.root(cluster, args)
   if data.uses_ours or not data.own then
     return { path = path, keeps_data = data.uses_ours == true }
   end
+  local function root_at(place)
+    return { path = place, keeps_data = true, own = data.own ~= "" and data.own or nil,
+      is_script = data.is_script or nil }
+  end
   local beside_data = data.is_script and data.own ~= "" and data.own .. "/.live/" .. cluster
   if beside_data and system.is_folder(beside_data) then
-    return { path = beside_data, keeps_data = true }
+    return root_at(beside_data)
   end
   local why = why_unwritable(path)
   if not why then
-    return { path = path, keeps_data = true }
+    return root_at(path)
   elseif not beside_data then
     return { path = path, keeps_data = false,
       note = why .. "; so it cannot note which id its data has. Give --id at each start" }
   end
   why = why_unwritable(data.own)
-  return not why and { path = beside_data, keeps_data = true } or nil, why
+  return not why and root_at(beside_data) or nil, why
 end
 
 --- The folder of a node, which need not exist.
@@ -96,7 +103,9 @@ end
 ---@return live.Folder
 function folders.of(root, id)
   local path = root.path .. "/" .. id
-  local folder = setmetatable({ id = id, path = path, claim_path = path .. ".claim" }, Folder)
+  local own = root.own and root.is_script and root.own .. "/" .. id or root.own
+  local folder = setmetatable({ id = id, path = path, claim_path = path .. ".claim",
+    data_path = own or path }, Folder)
   folder:read_claim()
   return folder
 end
@@ -117,9 +126,22 @@ function Folder:exists()
   return self.disk ~= nil or is_made
 end
 
+---@param path string
+---@return boolean
+local function has_files(path)
+  return system.is_folder(path) and system.run("ls -A -- " .. kinds.quote(path)) ~= ""
+end
+
+--- Whether the folder has files. Only a program that has run can have put them there.
 ---@return boolean
 function Folder:has_data()
-  return system.is_folder(self.path) and system.run("ls -A " .. kinds.quote(self.path)) ~= ""
+  return has_files(self.path)
+end
+
+--- Whether the program would find files at its start. Those in a DIR may be from anybody.
+---@return boolean
+function Folder:may_have_data()
+  return has_files(self.data_path)
 end
 
 --- Makes the folder, and tries to write in it.

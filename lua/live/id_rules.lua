@@ -7,7 +7,7 @@ local lists = require "sim.base.lists"
 ---@class live.IdFacts what a host knows about one id
 ---@field id string
 ---@field exists boolean whether this machine has a folder or a claim file for the id
----@field has_data boolean whether that folder has any files
+---@field has_data boolean whether it exists, and the program would find files at its start
 ---@field disk? string the disk id in the claim file; nil if that file is missing or damaged
 ---@field is_same_bucket boolean whether the claim file names today's bucket
 ---@field holder live.Holder the last one, according to the bucket

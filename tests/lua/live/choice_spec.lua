@@ -1,14 +1,15 @@
 local worlds = dofile("tests/lua/live/world.lua")
 
 describe("the choice of an id in live", function()
-  local world, keeps_data, folder
-  before_each(function() world, keeps_data = worlds.new(), true end)
+  local world, keeps_data, own, folder
+  before_each(function() world, keeps_data, own = worlds.new(), true, {} end)
 
   -- Returns the id; or why there is none, after "wait: " if a later try may succeed.
   local function choose(wanted)
     local why, may_retry
     folder, why, may_retry = world:require("live.choice").take(world:claim(), { "n0", "n1" },
-      { path = "store", keeps_data = keeps_data }, wanted)
+      { path = "store", keeps_data = keeps_data, own = own.path, is_script = own.is_script },
+      wanted)
     return folder and folder.id or (may_retry and "wait: " or "") .. why
   end
 
@@ -46,6 +47,29 @@ describe("the choice of an id in live", function()
     world.files["store/n0.claim"] = nil
     assert.matches("^store/n0.claim is missing or damaged.* give %-%-id n0$", choose())
     assert.equal("n0", choose("n0"))
+  end)
+
+  for data, program in pairs({ db = { path = "db" },
+    ["db/n0"] = { path = "db", is_script = true } }) do
+    it("invariant 5: refuses the replaced data of --data, in " .. data, function()
+      own = program
+      world:folder("n0", { disk = "d0" })
+      world:hold("n0", "d1")
+      world.folders[data], world.files[data .. "/raft.log"] = true, "old"
+      local refusal = "^n0 was replaced, by other, so " .. data .. " is out of date"
+      assert.matches(refusal, choose())
+      assert.matches(refusal, choose("n0"))
+      world.files[data .. "/raft.log"] = nil
+      assert.equal("n0", choose("n0"))
+    end)
+  end
+
+  it("takes a free id although the folder of --data has files before the first start", function()
+    own = { path = "db" }
+    world:hold("n0", "d0")
+    world.folders.db, world.files["db/settings"] = true, ""
+    assert.equal("n1", choose())
+    assert.is_false(folder:has_data())
   end)
 
   it("invariant 6: takes no id of a formed cluster without its folder or --id", function()

@@ -16,13 +16,16 @@ describe("the folders of live", function()
   end
 
   local WITH_DATA = { path = "store/live/demo", keeps_data = true }
-  local BESIDE_DATA = { path = "/db/.live/demo", keeps_data = true }
+  local BESIDE_DATA = { path = "/db/.live/demo", keeps_data = true, own = "/db", is_script = true }
 
   it("know from its arguments whether a program keeps data", function()
     assert.same({ path = "store/live/demo", keeps_data = false }, root("mine"))
     assert.same(WITH_DATA, root("mine", "--dir={data}", "x"))
-    assert.same(WITH_DATA, root("a.lua", "--data", "/db", "x"))
-    assert.same(WITH_DATA, root("mine", "--data=/db"))
+    assert.same({ path = "store/live/demo", keeps_data = true, own = "/db", is_script = true },
+      root("a.lua", "--data", "/db", "x"))
+    assert.same({ path = "store/live/demo", keeps_data = true, own = "/db" },
+      root("mine", "--data=/db"))
+    assert.same(WITH_DATA, root("mine", "--data"))
     assert.same({}, world.files)
   end)
 
