@@ -56,7 +56,8 @@
 -- 2. `confirmed` reaches a version only when the peer has every value up to it. The exception is a
 --    value that no message can carry, which is skipped with a warning.
 -- 3. `got` reaches a version only when every value of the peer's set up to it is here.
--- 4. A message for an earlier session of this node moves neither `confirmed` nor `got`.
+-- 4. Of a message for an earlier session of this node, only the values count: not its ack, and not
+--    its versions.
 -- 5. When the peer has a new session, the link begins again at version 0, and its repair stops.
 -- 6. If an attempt fails or is stopped, the next one takes over its unconfirmed values.
 -- 7. A part and its ack count only for the attempt whose number they carry.

@@ -7,9 +7,9 @@
 ---A flow prevents that for one numbered sequence of items, such as the values of a set. It sends
 ---nothing itself. Links (hearsay.gossip.link) and outboxes have one for each peer:
 ---
----    local peer = flow.new()
+---    local peer, items = flow.new(), {}
 ---
----    local function send(id, items)
+---    local function send(id)
 ---      while peer.sent < #items and peer:room() > 0 do
 ---        local item, from = items[peer.sent + 1], peer.sent
 ---        local stamp = peer:record(from + 1, #item)
@@ -19,7 +19,11 @@
 ---
 ---    node.on("ack", function(msg)
 ---      peer:confirm(msg.body.got, msg.body.stamp)
----      send(msg.src, items)
+---      send(msg.src)
+---    end)
+---
+---    node.every(1, function()
+---      if peer:is_silent() then node.send("n1", { type = "probe", stamp = peer:stamp() }) end
 ---    end)
 ---
 ---Each message has a *stamp*, the time at which it was sent. An *ack* says up to which position the

@@ -92,11 +92,16 @@ describe("new values", function()
     assert.same({ 9, false }, { peer.got, peer:owes() })
   end)
 
-  it("invariant 4: move no version if they are for an earlier session", function()
+  it("invariant 4: ignore the ack and the versions of an earlier session", function()
     local message = lab.send({ 1 })[1]
     local ack = lab.news({ of = 99, got = 1, values = { 2 }, version = 1 })[1]
     lab.ack(message, { of = 99 })
     assert.same({ 0, 0, 0, 2 }, { peer.confirmed, peer.got, ack.got, #lab.set })
+  end)
+
+  it("invariant 4: keep the values of an earlier session, and never send them back", function()
+    lab.news({ of = 99, values = { 1, 2 }, version = 2 })
+    assert.same({ 2, 0, false }, { #lab.set, peer.got, peer:has_news() })
   end)
 
   it("invariant 5: begin again for the next session of the peer", function()
