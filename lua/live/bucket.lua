@@ -103,7 +103,7 @@ function buckets.open(cluster)
 end
 
 --- Checks the bucket again after an error or a change of server. While that fails, it refuses at
--- once for a second, so that requests do not pile up behind time-outs.
+-- once for a second, so that requests do not pile up behind timeouts.
 ---@return string? why the bucket cannot serve this request
 function Bucket:check()
   if not self.connection:server() then
