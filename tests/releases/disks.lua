@@ -15,6 +15,8 @@ local CASES = {
   { "kafka_5a.lua", "durable=true", kind = "kafka", nodes = 1, writes = 200 },
   { "kafka_5c.lua", "durable=true", kind = "kafka", nodes = 3, writes = 200 },
   { "variants/kafka_5c_durable.lua", "copies=1", kind = "kafka", nodes = 3, writes = 200 },
+  { "examples/cart.lua", kind = "cart", nodes = 3, writes = 1100 }, -- a map's log
+  { "examples/lock.lua", "snapshot=20", kind = "lock", nodes = 3, writes = 50 }, -- Raft's timers
 }
 
 local disks = {}
@@ -47,7 +49,7 @@ function disks.write(release)
   for _, case in ipairs(CASES) do
     local path = "challenges/" .. case[1]
     if release:read(path)
-      and release:run("old", "./node --check " .. path .. " " .. case[2]).status == 0 then
+      and release:run("old", "./node --check " .. path .. " " .. (case[2] or "")).status == 0 then
       release:note(name_of(case), run_cluster(release, "old", case, release.tree))
     end
   end
