@@ -35,15 +35,27 @@ local function generator(add)
   end
 end
 
+--- What reads showed of a lost value after it was known. It is known when an operation ends, and a
+-- read counts from when it begins. So the last read that shows it may begin before it is known.
+---@param lost table an entry of worst-lost
+---@return string
+local function describe_seen(lost)
+  local seen = lost["last-present"]
+  if not seen then
+    return "no read ever showed it"
+  elseif seen.index < lost.known.index then
+    return "no read that began later showed it"
+  end
+  return seen.node .. " still showed it at " .. format.seconds(seen.time)
+end
+
 -- "value 7: n1 acknowledged it at 1.000 s; no read ever showed it; the read at n2 .. misses it."
 local function describe_lost(lost, page)
-  local known, missed, seen = lost.known, lost["last-absent"], lost["last-present"]
+  local known, missed = lost.known, lost["last-absent"]
   local cause = page.why_lost and (page.why_lost(lost))
   return ("value %s: %s %s it at %s; %s; the read at %s that began at %s misses it%s."):format(
     format.short(lost.element), known.node, known.f == "read" and "showed" or "acknowledged",
-    format.seconds(known.time),
-    seen and seen.node .. " still showed it at " .. format.seconds(seen.time)
-      or "no read ever showed it",
+    format.seconds(known.time), describe_seen(lost),
     missed.node, format.seconds(missed.time), cause and "; " .. cause or "")
 end
 

@@ -129,6 +129,18 @@ describe("the screen", function()
     assert.not_matches("value 1:", text)
   end)
 
+  it("tells the events of a lost value in order, also if they overlap", function()
+    local h = history.new()
+    h:ok(h:invoke(10, "n1", "broadcast", 1), 150)
+    h:ok(h:invoke(20, "n2", "broadcast", 2), 101)
+    h:ok(h:invoke(100, "n3", "read"), 105, { 1, 2 })
+    h:did(200, "n4", "read", nil, {})
+    local text = render(history.number(h.ops))
+    local rest = "; no read that began later showed it; the read at n4 that began at 0.200 s misses"
+    has(text, "value 1: n3 showed it at 0.105 s" .. rest)
+    has(text, "value 2: n2 acknowledged it at 0.101 s" .. rest)
+  end)
+
   it("says what was twice, and what nobody sent", function()
     local h = history.new()
     h:did(10, "n1", "broadcast", 1)
