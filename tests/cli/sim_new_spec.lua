@@ -32,6 +32,18 @@ describe("./sim new", function()
     assert.matches("caspaxos.lua exists, and stays as it is", new("caspaxos").err, 1, true)
   end)
 
+  it("points from each example to a page about it", function()
+    local ABOUT = { ["go-bug"] = "new go-bug", caspaxos = "new caspaxos", adapters = "new adapters",
+      cart = "carts.log", ["cart-workload"] = "new cart-workload",
+      registry = "Time to live", ["registry-workload"] = "generator =",
+      lock = "group:schedule", ["lock-workload"] = "generator =" }
+    for _, example in ipairs(require("sim.grade.examples").all) do
+      local name = example.name
+      local topic = sim(("new %s pointed_%s"):format(name, name)).out:match(" help (%S+)\n$")
+      assert.matches(ABOUT[name], require("sim.cli.topics").show(topic), 1, true)
+    end
+  end)
+
   it("takes the first challenge of a workload, and names the others", function()
     assert.matches("^This is challenge 3a; the others for broadcast are 3b, 3c, 3d, 3e.\n"
       .. "Wrote mine_3a.py", sim("new broadcast --lang python").out)

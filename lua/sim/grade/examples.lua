@@ -5,21 +5,23 @@ local assets = require "sim.base.assets"
 ---@class sim.Example
 ---@field name string
 ---@field source string a Lua file or a folder, by its path in a clone
----@field topic string the guide that uses it
+---@field topic string the page or section of the manual that helps with it
 
 local examples = {}
 
 ---@type sim.Example[]
 examples.all = {
   { name = "go-bug", source = "challenges/examples/go-bug", topic = "go-bug" },
-  { name = "caspaxos", source = "challenges/examples/caspaxos.lua", topic = "testing" },
+  { name = "caspaxos", source = "challenges/examples/caspaxos.lua",
+    topic = "testing#keep-a-finding-as-a-test" },
   { name = "cart-workload", source = "challenges/examples/cart_workload.lua", topic = "cart" },
   { name = "cart", source = "challenges/examples/cart.lua", topic = "cart" },
-  { name = "registry", source = "challenges/examples/registry.lua", topic = "cart" },
+  { name = "registry", source = "challenges/examples/registry.lua", topic = "hearsay.crdt.map" },
   { name = "registry-workload", source = "challenges/examples/registry_workload.lua",
-    topic = "cart" },
-  { name = "lock", source = "challenges/examples/lock.lua", topic = "cart" },
-  { name = "lock-workload", source = "challenges/examples/lock_workload.lua", topic = "cart" },
+    topic = "extending#a-workload" },
+  { name = "lock", source = "challenges/examples/lock.lua", topic = "hearsay.raft" },
+  { name = "lock-workload", source = "challenges/examples/lock_workload.lua",
+    topic = "extending#a-workload" },
   { name = "adapters", source = "challenges/examples/adapters", topic = "libraries" },
 }
 
