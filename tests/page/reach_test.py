@@ -30,6 +30,12 @@ class ReachTest(DiagramCase):
             x, y, circle = (left + right) / 2, (top + bottom) / 2, circles[i % 8]
             self.assertTrue(circle[0] < x < circle[2] and circle[1] < y < circle[3], i)
 
+    def test_no_link_or_message_is_drawn_over_a_name(self):
+        self.open("world")
+        are_names = self.all(".cluster :is(line, path, text)", "e.tagName === 'text'")
+        self.assertEqual({False, True}, set(are_names))
+        self.assertEqual(sorted(are_names), are_names)  # SVG paints in the order of the document
+
     def test_a_large_run_has_curves_and_a_sample_in_place_of_its_messages(self):
         self.open("many")
         self.assertEqual([1, 0], [self.count(".sample .route"), self.count("#spread")])

@@ -141,12 +141,14 @@ hearsay.panel({
       const regions = layout.regions.map((region) => {
         const x = (width - across * wide) / 2 + region.x * across, y = 40 + region.y * down;
         const r = region.radius * down;
-        return s("g", {}, s("circle", { class: "region", cx: x, cy: y, r }),
-          s("text", { class: "name", x, y: region.y < 0.5 ? y - r - 6 : y + r + 15,
-            "text-anchor": "middle" }, region.name));
+        return { circle: s("circle", { class: "region", cx: x, cy: y, r }),
+          label: s("text", { class: "name", x, y: region.y < 0.5 ? y - r - 6 : y + r + 15,
+            "text-anchor": "middle" }, region.name) };
       });
+      // All that has text comes last, so that no link or message hides it.
       stage.replaceChildren(s("svg", { viewBox: `0 0 ${width} ${height}`, class: "cluster",
-        "aria-hidden": true }, regions, lines, ways, marks, flying));
+        "aria-hidden": true }, regions.map((r) => r.circle), lines, ways, flying,
+      regions.map((r) => r.label), marks));
 
       // Messages under way, in the order of KINDS: a path of dots or crosses for each kind, and a
       // path of the ways that they have come. Crosses stay for a while.
