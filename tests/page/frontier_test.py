@@ -52,6 +52,20 @@ class FrontierTest(PageCase):
                                       if box[0] < right and box[2] > left
                                       and box[1] < bottom - 3 and box[3] > top + 3])
 
+    def test_names_cover_no_mark_and_stay_in_the_picture(self):
+        page = comparison("windows", "challenges/broadcast_3e.lua", "window=0.1..3",
+                          "--node-count", "25", "--rate", "100", "--latency", "100",
+                          "--time-limit", "2", "--limits", "max=2000")
+        for width in (390, 800, 1280):
+            self.open(page, width)
+            self.assertEqual(1, self.count(".picture circle.best"))
+            edge = self.boxes(".picture svg")[0][2]
+            marks = self.boxes(".picture :is(.point, circle.best)")
+            for left, top, right, bottom in self.boxes(".picture .name"):
+                self.assertLessEqual(right, edge)
+                self.assertEqual([], [box for box in marks if box[0] < right and box[2] > left
+                                      and box[1] < bottom - 3 and box[3] > top + 3])
+
     def test_arrow_keys_go_from_point_to_point(self):
         b = self.open(broadcasts())
         b.run("document.querySelector('.picture svg').focus()")

@@ -78,15 +78,30 @@
   /** Boxes are [left, top, right, bottom]. @param {number[]} a @param {number[]} b */
   const overlap = (a, b) => a[0] < b[2] && a[2] > b[0] && a[1] < b[3] && a[3] > b[1];
 
+  const ruler = /** @type {CanvasRenderingContext2D} */ (
+    document.createElement("canvas").getContext("2d"));
+
+  /**
+   * The width in pixels of a text of the class `name`, in the font that this browser has.
+   * @param {string} text @param {boolean} isStrong
+   * @returns {number}
+   */
+  function nameWidth(text, isStrong) {
+    ruler.font = `${isStrong ? 600 : 400} 11px ${getComputedStyle(document.body).fontFamily}`;
+    return ruler.measureText(text.replace(/\d/g, "0")).width; // plots have tabular digits
+  }
+
   /**
    * Finds room for a label beside a point. Returns its box, and a line to it if it is not next to
    * the point; or nothing.
    * @param {number[]} point @param {string} text
-   * @param {{bounds: number[], taken: number[][], reach: number}} room `reach` is in pixels
+   * @param {{bounds: number[], taken: number[][], reach: number, isStrong: boolean}} options
+   *   `reach` is in pixels
    * @returns {{box: number[], line?: string}|undefined}
    */
-  function placeLabel([x, y], text, { bounds, taken, reach }) {
-    const long = text.length * 6.5 + 2, WAYS = [[1, -1], [1, 1], [-1, -1], [-1, 1], [1, 0], [-1, 0],
+  function placeLabel([x, y], text, { bounds, taken, reach, isStrong }) {
+    const long = nameWidth(text, isStrong) + 2;
+    const WAYS = [[1, -1], [1, 1], [-1, -1], [-1, 1], [1, 0], [-1, 0],
       [0, -1], [0, 1], [1, -0.4], [1, 0.4], [-1, -0.4], [-1, 0.4]];
     for (let gap = 9; gap <= reach; gap += 11) {
       for (const [dx, dy] of WAYS) {

@@ -21,6 +21,7 @@ hearsay.panel({
       points.push(...published.map((p) => ({ ...p, kind: "published" })));
     }
     const WIDE = 12; // figures that differ by this factor get a logarithmic axis
+    const RING = 11; // the radius of the ring around the best point
 
     data.forEach(({ title, unit, options, points, limits = [], axis: first,
       cost = { name: "messages", about: "messages per operation" } }, number) => {
@@ -167,11 +168,13 @@ hearsay.panel({
             : s("circle", { cx: x, cy: y, r: p.kind === "ours" ? 6 : 4.5, ...attributes })];
         }));
         // Each point has its name. Where there is no room for that, it has its number in the table.
-        const taken = [...names, ...shown.map((p) => // boxes where no label may be
-          [px(p) - 6, py(p) - 6, px(p) + 6, py(p) + 6])];
-        const bounds = [f.left + 1, f.top - 8, width, f.bottom - 1], labels = [];
+        const taken = [...names, ...shown.map((p) => { // boxes where no label may be
+          const r = p.limits === "best" ? RING + 1 : 6;
+          return [px(p) - r, py(p) - r, px(p) + r, py(p) + r];
+        })];
+        const bounds = [f.left + 1, f.top - 8, width, f.bottom + 1], labels = [];
         const label = (p, text, reach, lines) => {
-          const found = placeLabel([px(p), py(p)], text, { bounds, reach,
+          const found = placeLabel([px(p), py(p)], text, { bounds, reach, isStrong: isOwn(p),
             taken: [...taken, ...lines] });
           if (!found) return false;
           taken.push(found.box);
@@ -192,7 +195,8 @@ hearsay.panel({
         f.area.append(...shown.flatMap((p) => [["x", axis], ["y", "servers"]].map(([along, name]) =>
           errorBar(f, [px(p), py(p)], along, p[name], p.errors?.[name], ""))),
         ...shown.filter((p) => p.limits === "best").map((p) =>
-          s("circle", { class: "best", cx: px(p), cy: py(p), r: 11 })), ...labels, ...marks.values());
+          s("circle", { class: "best", cx: px(p), cy: py(p), r: RING })),
+        ...labels, ...marks.values());
 
         f.svg.setAttribute("tabindex", "0");
         const along = [...shown].sort((a, b) => a[axis] - b[axis] || a.servers - b.servers);
