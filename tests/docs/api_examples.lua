@@ -29,8 +29,9 @@ return {
   ["durable.set("] = { before = "local values = seen.new()",
     request = { type = "add", element = "LIFE" }, state = "#values", kept = 2, keepers = { "n0" } },
   ["errors.new("] = { before = 'local key = "x"', reply = { code = 20 } },
-  ["flow.new()"] = { before = 'local items = { "a" }; node.on("item", function() end)',
-    after = 'node.on("go", function() send("n1", items) return { type = "ok", n = peer.sent } end)',
+  ["flow.new()"] = { before = 'node.on("item", function() end); node.on("probe", function() end)',
+    after = [[table.insert(items, "a")
+      node.on("go", function() send("n1") return { type = "ok", n = peer.sent } end)]],
     request = { type = "go" }, reply = { n = 1 } },
   ['policy = "anti_entropy"'] = { state = "#spread.values", kept = 2,
     after = 'node.on("add", function(m) spread:add(m.body.value) return { type = "ok" } end)',
