@@ -19,6 +19,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 enum {
   URL_BYTES = 4096,
@@ -41,6 +42,8 @@ static struct connection *check(lua_State *L)
 static const char *reason(natsStatus status)
 {
   natsStatus last = NATS_OK;
+  if (status == NATS_SECURE_CONNECTION_WANTED)
+    return "tls:// and --ca need a server that requires TLS, and this one does not";
   const char *why = nats_GetLastError(&last), *place = why == NULL ? NULL : strstr(why, "): ");
   if (place != NULL)
     why = place + 3;
@@ -112,6 +115,15 @@ static int64_t delay_ms(natsConnection *nats, int attempts, void *self)
   return FIRST_DELAY_MS << (attempts < MOST_DOUBLINGS ? attempts : MOST_DOUBLINGS);
 }
 
+/* The library ignores a URL's scheme, and by default uses TLS only if the server asks for it. */
+static int requires_tls(const struct connection *c)
+{
+  for (int i = 1; i <= c->server_count; i++)
+    if (strncasecmp(c->servers[i], "tls://", strlen("tls://")) == 0)
+      return 1;
+  return c->authorities != NULL;
+}
+
 /* Connects one half. It tries the server `first` before the others, unless that is NULL. */
 static natsStatus open_half(struct connection *c, natsConnection **half, const char *first)
 {
@@ -121,6 +133,8 @@ static natsStatus open_half(struct connection *c, natsConnection **half, const c
   if (s == NATS_OK)
     s = natsOptions_SetServers(options, c->servers + (first == NULL),
                                c->server_count + (first != NULL));
+  if (s == NATS_OK && requires_tls(c))
+    s = natsOptions_SetSecure(options, true);
   if (s == NATS_OK && c->credentials != NULL)
     s = natsOptions_SetUserCredentialsFromFiles(options, c->credentials, NULL);
   if (s == NATS_OK && c->authorities != NULL)

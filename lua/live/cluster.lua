@@ -46,7 +46,7 @@ cluster.options = {
     shown = "none", help = "NATS credentials. NATS_CREDS sets the default" },
   { name = "ca", takes = "FILE", default = os.getenv("NATS_CA"),
     shown = "those of the system",
-    help = "Trusted certificates for tls://. NATS_CA sets the default" },
+    help = "Require TLS, and trust these certificates. NATS_CA sets the default" },
 }
 
 --- The options of a command: its own, and those of the cluster.
