@@ -4,7 +4,7 @@
 .PHONY: docs test-slow test-times test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
   combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
-  test-native test-suites releases bench bench-guard bench-steady bench-large dist rockspec cross site \
+  test-native test-suites releases upgrade bench bench-guard bench-steady bench-large dist rockspec cross site \
   test-site test-dist survive-servers
 
 # These store runs, and do not go through scripts/env, which says why this is set.
@@ -276,6 +276,13 @@ releases: ## check that programs and data of earlier releases still work (ONLY=t
 	@scripts/deps build
 	@$(MAKE) -s all
 	@. scripts/env && ./node --lua tests/releases/main.lua "$(ONLY)"
+
+upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/upgrade/old_tree.lua)) && \
+	  if [ -n "$$old" ] && command -v node >/dev/null; then node tests/upgrade/main.mjs "$$old" "$(ONLY)"; \
+	  else echo "no git history or no Node.js: skipped"; fi
 
 twice: ## run the same seeds in other processes, address layouts, threads and builds, and compare
 	@scripts/deps build

@@ -8,7 +8,7 @@ const ROOT = process.cwd();
 const DRAIN = "3"; // seconds; Raft is never quiet, and would take the whole default
 const running = new Set();
 
-function start(command, words, folder) {
+export function start(command, words, folder) {
   fs.mkdirSync(folder, { recursive: true });
   const log = fs.openSync(`${folder}/log`, "a");
   const child = spawn(command, words, { cwd: folder, stdio: ["ignore", log, log] });
@@ -19,7 +19,7 @@ function start(command, words, folder) {
   return child;
 }
 
-function stop(child, signal) {
+export function stop(child, signal) {
   child.kill(signal);
   return child.ended;
 }

@@ -35,6 +35,9 @@ function releases.build(commit)
   local log = tree .. ".log"
   local script = ([[
     set -e
+    mkdir -p build/releases
+    exec 9>$tree.lock # `make upgrade` and `make releases` may run side by side
+    if command -v flock >/dev/null; then flock 9; fi
     [ ! -e $tree/built ] || exit 0
     rm -rf $tree && mkdir -p $tree/vendor
     exec >$log 2>&1
