@@ -8,6 +8,7 @@
 #include "node/timer.h"
 #include "script/sandbox.h"
 #include "script/shared.h"
+#include "script/watchdog.h"
 
 /* --- for lua/hearsay/dispatch.lua ----------------------------------------------- */
 
@@ -60,12 +61,19 @@ static int load_file(lua_State *L)
   return sandbox_load_file(L, luaL_checkstring(L, 1));
 }
 
-/* shortages(): how often the node has lacked memory, a coroutine or a timer. */
+/* shortages(): how often the node has lacked memory, a coroutine, a timer or instructions. */
 static int shortages(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)state_data(L)->memory.unmet +
                        (lua_Integer)node_of(L)->limits_reached);
   return 1;
+}
+
+/* next_slice(is_bulk): see script/watchdog.h. */
+static int next_slice(lua_State *L)
+{
+  watchdog_next_slice(lua_toboolean(L, 1));
+  return 0;
 }
 
 /* --- for scripts ---------------------------------------------------------------- */
@@ -277,6 +285,7 @@ int bind_core(lua_State *L)
                                        {"load_file", load_file},
                                        {"report_error", task_handle_error},
                                        {"log", print},
+                                       {"next_slice", next_slice},
                                        {"now", now},
                                        {"refuse", refuse},
                                        {"serve", serve},

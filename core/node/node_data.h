@@ -54,7 +54,7 @@ struct node {
   uint64_t sent_count;               /* of messages */
   uint64_t bad_lines;                /* that were no messages */
   uint64_t other_errors;             /* of timers and spawned functions */
-  uint64_t limits_reached;           /* calls that --max-tasks or --max-timers has refused */
+  uint64_t limits_reached;           /* calls refused or ended at a limit other than memory */
   struct collection *collections;    /* its sets and logs */
 
   /* References in the registry. Addresses as keys would differ from run to run. */

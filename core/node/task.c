@@ -160,6 +160,7 @@ int task_run(struct task *t, int arguments, struct error *e)
   n->current = NULL;
   if (run_away != NULL) {
     error_set(&n->run_away, "%s", run_away);
+    n->limits_reached++;
     t->is_known = 1; /* so that it is not reused: it has lost the script's hook */
   }
   if (status == LUA_YIELD)

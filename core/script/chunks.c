@@ -78,3 +78,8 @@ void chunks_free(struct chunk *chunks)
     free(c);
   }
 }
+
+int chunks_is_library(const lua_Debug *info)
+{
+  return strstr(info->source, "lua/hearsay/") != NULL && strstr(info->source, "_spec.lua") == NULL;
+}

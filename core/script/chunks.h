@@ -19,4 +19,7 @@ int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const cha
 
 void chunks_free(struct chunk *chunks);
 
+/* Whether a function is our library's. `info` is from lua_getinfo with "S". */
+int chunks_is_library(const lua_Debug *info);
+
 #endif

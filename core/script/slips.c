@@ -1,5 +1,6 @@
 #include "script/slips.h"
 
+#include "script/chunks.h"
 #include "script/state_data.h"
 
 #include <lauxlib.h>
@@ -12,12 +13,6 @@ enum { MAX_LEVELS = 40, MAX_CLASSES = 20 }; /* of the stack, and of a chain of _
 
 enum slip { NO_SLIP, NEEDS_COLON, NEEDS_DOT };
 
-static int is_library(const lua_Debug *frame)
-{
-  return strstr(frame->source, "lua/hearsay/") != NULL &&
-         strstr(frame->source, "_spec.lua") == NULL;
-}
-
 static int get_frame(lua_State *L, int level, lua_Debug *frame)
 {
   return lua_getstack(L, level, frame) && lua_getinfo(L, "nSl", frame);
@@ -25,14 +20,14 @@ static int get_frame(lua_State *L, int level, lua_Debug *frame)
 
 static int is_users(const lua_Debug *frame)
 {
-  return frame->currentline > 0 && !is_library(frame);
+  return frame->currentline > 0 && !chunks_is_library(frame);
 }
 
 int slips_is_users_function(lua_State *L)
 {
   lua_Debug info;
   lua_pushvalue(L, -1);
-  return lua_getinfo(L, ">S", &info) && strcmp(info.what, "C") != 0 && !is_library(&info);
+  return lua_getinfo(L, ">S", &info) && strcmp(info.what, "C") != 0 && !chunks_is_library(&info);
 }
 
 /* Whether the value at the top lacks a field. It calls no metamethod, and says no if in doubt. */
@@ -75,10 +70,10 @@ static int has_wrong_self(lua_State *L, const lua_Debug *callee, int is_users_ca
 {
   const int is_field = strcmp(callee->namewhat, "field") == 0;
   if (lua_istable(L, -1) || lua_type(L, -1) == LUA_TUSERDATA)
-    return is_field && is_users_call && is_library(callee) && lacks(L, callee->name);
+    return is_field && is_users_call && chunks_is_library(callee) && lacks(L, callee->name);
   if (is_field)
     return lua_isfunction(L, -1) || lacks(L, callee->name);
-  return is_library(callee);
+  return chunks_is_library(callee);
 }
 
 static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_call)
@@ -88,7 +83,8 @@ static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_cal
   if (first == NULL)
     return NO_SLIP;
   const int takes_self = /* the library calls it _ where a method ignores it */
-    strcmp(first, "self") == 0 || (strcmp(first, "_") == 0 && is_users_call && is_library(callee));
+    strcmp(first, "self") == 0 ||
+    (strcmp(first, "_") == 0 && is_users_call && chunks_is_library(callee));
   if (strcmp(callee->namewhat, "method") != 0) {
     if (takes_self && has_wrong_self(L, callee, is_users_call))
       slip = NEEDS_COLON;

@@ -3,6 +3,7 @@
 #include "script/watchdog.h"
 
 #include "base/system.h"
+#include "script/chunks.h"
 #include "script/coverage.h"
 
 #include <signal.h>
@@ -12,13 +13,19 @@
 /* Instructions between two calls of the hook. A prime, so that samples move through a loop. */
 enum { STEP = 997 };
 
+/* Instructions that the library may run in one slice, for each byte of the node's memory. */
+enum { ALLOWANCE = 32 };
+
 static _Thread_local struct {
   lua_State *volatile running;
   volatile sig_atomic_t seconds; /* of processor time since the code began */
   volatile sig_atomic_t silent;  /* seconds since the last call of the hook */
   volatile sig_atomic_t has_hook;
-  int is_counted; /* the hook is always on */
-  uint64_t instructions;
+  int is_counted;        /* the hook is always on */
+  uint64_t instructions; /* of this slice, that count towards the limit */
+  uint64_t exempt;       /* its other instructions */
+  size_t peak_bytes;     /* of memory in this slice */
+  int is_bulk;           /* the script's code has the allowance too */
   const struct limits *limits;
   char error[LUA_IDSIZE + 128]; /* why the watchdog stops the code, or empty */
   int has_timer;
@@ -28,7 +35,7 @@ static _Thread_local struct {
 /* The innermost line of Lua. Changes nothing in the state. */
 static lua_Debug find_line(lua_State *L)
 {
-  lua_Debug at = {.short_src = "?", .currentline = -1};
+  lua_Debug at = {.source = "?", .short_src = "?", .currentline = -1};
   for (int level = 0; at.currentline < 0 && lua_getstack(L, level, &at); level++)
     (void)lua_getinfo(L, "Sl", &at);
   return at;
@@ -64,13 +71,28 @@ void watchdog_interject(void (*fn)(lua_State *L))
     lua_sethook(L, call_and_unhook, LUA_MASKCOUNT, 1);
 }
 
+/* Whether the allowance covers the running code. Short calls skip the look. */
+static int is_exempt(lua_State *L)
+{
+  if (watch.instructions < watch.limits->instructions / 16)
+    return 0;
+  if (watch.peak_bytes < state_data(L)->memory.used_bytes)
+    watch.peak_bytes = state_data(L)->memory.used_bytes;
+  const lua_Debug at = find_line(L);
+  return watch.exempt < (uint64_t)watch.peak_bytes * ALLOWANCE &&
+         (watch.is_bulk || chunks_is_library(&at));
+}
+
 /* Counts instructions, and raises at a limit. */
 static void check(lua_State *L, int instructions)
 {
   watch.silent = 0;
-  watch.instructions += (uint64_t)instructions;
   if (watch.running == NULL)
     return;
+  if (is_exempt(L))
+    watch.exempt += (uint64_t)instructions;
+  else
+    watch.instructions += (uint64_t)instructions;
   int is_late = !watch.is_counted && (uint64_t)watch.seconds > watch.limits->stuck_s;
   if (watch.instructions < watch.limits->instructions && !is_late)
     return;
@@ -158,16 +180,25 @@ void watchdog_stop(void)
   watch.has_timer = 0;
 }
 
+void watchdog_next_slice(int is_bulk)
+{
+  if (watch.error[0] != '\0')
+    return;
+  watch.seconds = watch.silent = 0;
+  watch.instructions = watch.exempt = 0;
+  watch.peak_bytes = 0;
+  watch.is_bulk = is_bulk;
+}
+
 void watchdog_begin(lua_State *L, const struct limits *limits)
 {
   if (!watch.has_timer)
     start_timer();
   watch.is_counted = lua_gethook(L) == count;
   watch.has_hook = watch.is_counted;
-  watch.seconds = watch.silent = 0;
-  watch.instructions = 0;
   watch.limits = limits;
   watch.error[0] = '\0';
+  watchdog_next_slice(0);
   watch.running = L;
 }
 

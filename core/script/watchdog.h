@@ -3,6 +3,10 @@
  * A hook counts instructions. At the limit it raises an error that names file and line. It keeps
  * raising the error until the code has ended, so pcall cannot suppress it.
  *
+ * The limit holds for a slice: the work up to the next wait or watchdog_next_slice. It is meant for
+ * the script's code. One call of the library may go through all data of the node, and must not end
+ * halfway. So the library's instructions count only beyond an allowance that grows with the memory.
+ *
  * Counting makes Lua slower. In virtual time it is always on, so that code ends at the same
  * instruction on every machine. In a process a timer switches it on after a second.
  *
@@ -24,6 +28,10 @@ void watchdog_check(lua_State *L, int instructions);
 
 /* Starts to watch a call of L on this thread. The limits must stay valid. */
 void watchdog_begin(lua_State *L, const struct limits *limits);
+
+/* Counts instructions and seconds from 0 again, unless the code is being stopped already. In a bulk
+ * slice the script's own code goes through all data, and so has the library's allowance. */
+void watchdog_next_slice(int is_bulk);
 
 /* Stops watching. Returns why it stopped the call, valid until the next begin; or NULL. */
 const char *watchdog_end(void);

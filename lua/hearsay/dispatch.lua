@@ -22,12 +22,17 @@ local dispatch = {
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
-  shortages = node.shortages, -- counts how often the node has lacked memory, a coroutine or a timer
+  shortages = node.shortages, -- counts how often a limit of the node has ended some work
   report_error = node.report_error, -- for xpcall: reports an error as one that nobody has caught
   replica = node.replica, stored = node.stored, counted = node.counted, -- core/node/statement.h
+  -- Restarts the count of instructions, and lets no other task run. Call it for each item in a loop
+  -- that reads a disk or calls the script, but only in the library's own tasks: in a function that
+  -- a script calls, it would hide the script's endless loop. Pass true before a function of the
+  -- script that must go through all its data, such as `snapshot`: see core/script/watchdog.h.
+  next_slice = node.next_slice,
 }
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
-node.replica, node.stored, node.counted = nil, nil, nil
+node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
 
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are
@@ -55,6 +60,11 @@ function dispatch.watch(fields, owner)
     setmetatable(fields, dispatch.watcher(owner))
   end
   return fields
+end
+
+-- A node that finds data on its disk calls this: the cluster has run, so all nodes have started.
+function dispatch.note_earlier_run()
+  dispatch.all_started_at = -math.huge
 end
 
 local watched, watched_types = nil, 0 -- by type; nil on a node that watches no messages
@@ -134,17 +144,19 @@ end
 
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 local function start(msg)
-  local failure
-  local watch = { __close = function(_, err) failure = err end }
+  -- A function in C collects the error, since no Lua code runs in a call that the watchdog ends.
+  -- The list has room for it, since memory may be short.
+  local failures = setmetatable({ nil }, { __close = table.insert })
   for _, fn in ipairs(dispatch.on_init) do
     spawn_next(function()
-      if not failure then
-        local _ <close> = setmetatable({}, watch)
+      if not failures[1] then
+        local _ <close> = failures
         fn()
       end
     end)
   end
   spawn_next(function()
+    local failure = failures[1]
     if failure then
       active, init_error = {}, "a function given to on_init failed: " .. first_line(failure)
     end

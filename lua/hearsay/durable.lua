@@ -24,7 +24,6 @@ local replicas = require "hearsay.crdt.replica"
 local KEY = "data"
 local PERIOD = 0.25 -- seconds from one write in the background to the next
 local ENTRY_BYTES = 64 << 10 -- of the values in one entry of a set's log
-local VALUES_AT_ONCE = 100000 -- that are loaded before other tasks get a turn
 local IN_MAIN_PART = "a call in the script's main part, since a later one opens no file"
 
 local durable = {}
@@ -62,30 +61,27 @@ end
 ---@param self hearsay.durable.Set
 ---@param on_load? fun(before: integer)
 local function load_values(self, on_load)
-  local values, count, before = self.values, 0, #self.values
+  local values, before = self.values, #self.values
   local insert = on_load and function(value) return values:add(value) end or self.insert
-  on_load = on_load or function() end
   for offset = 0, self.logs:last(KEY) or -1 do
-    dispatch.all_started_at = -math.huge -- a client has stored this, so the cluster has run before
+    dispatch.note_earlier_run()
     for _, value in ipairs(self.logs:entries(KEY, offset, 1)[1][2]) do
+      dispatch.next_slice()
       insert_stored(self, value, insert)
-      count = count + 1
-      if count % VALUES_AT_ONCE == 0 then
-        on_load(before)
-        node.sleep(0)
-        before = #values
-      end
     end
   end
-  on_load(before)
+  if on_load then
+    on_load(before)
+  end
 end
 
---- Stores a set, and fills it from the disk at init. Call it in the script's main part.
+--- Stores a set, and fills it from the disk before the node answers init. Call it in the script's
+--- main part.
 ---@param file string the name of its log
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`
 ---@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`.
----   It is called when some are in the set, with the version before them
+---   It is called once they are in the set, with the version before them
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load)
   expect.that("durable.set", not node.id, IN_MAIN_PART, file)
@@ -171,7 +167,7 @@ function durable.replica(file, replica)
     self.logs = assert(log.open(file))
     for _, entry in ipairs(self.logs:entries(KEY)) do
       local is_changed, err = replica:merge(entry[2])
-      dispatch.all_started_at = -math.huge -- the cluster has run before
+      dispatch.note_earlier_run()
       if is_changed == nil then
         error(("%s has the state of another type: %s"):format(file, err), 0)
       end

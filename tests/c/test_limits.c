@@ -18,7 +18,7 @@ TEST(each_limit_is_an_option)
     {"--max-timers", "1", &l.timers, 1},
     {"--max-tasks", "1", &l.tasks, 1},
     {"--max-memory", "1048576", &l.memory_bytes, 1048576},
-    {"--max-instructions", "1000000", &l.instructions, 1000000},
+    {"--max-instructions", "10000", &l.instructions, 10000},
     {"--max-stuck", "2", &l.stuck_s, 2},
   };
   for (size_t i = 0; i < COUNT_OF(cases); i++) {

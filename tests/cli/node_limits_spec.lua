@@ -185,6 +185,15 @@ describe("limits of ./node:", function()
     assert.matches("script.lua:2: over 1000000 instructions", bodies[1].text)
     assert.matches("script.lua:2: over 1000000 instructions", bodies[2].text)
   end)
+
+  it("instructions of a function of on_init, which fail the init", function()
+    sh:write("init.lua", 'require("hearsay").on_init(function() while true do end end)')
+    sh:write("input", talk.message({ type = "init", msg_id = 1, node_id = "n1",
+      node_ids = { "n1" } }) .. "\n")
+    local said = sh:run(("./node --max-instructions 1000000 %s <%s"):format(
+      shell.quote(sh:path("init.lua")), shell.quote(sh:path("input"))))
+    assert.matches("on_init failed: .*init.lua:1: over 1000000 instructions", said.out)
+  end)
 end)
 
 describe("limits of nodes in the #simulator", function()

@@ -34,11 +34,17 @@ local function check_function(fn)
   end
 end
 
+-- Calls a callback. A change that a callback has caused gets no slice of its own, so that the
+-- watchdog ends a callback that triggers itself for ever.
+---@param is_own_slice boolean
 ---@param fn function
 ---@param ... any
-local function call(fn, ...)
+local function call(is_own_slice, fn, ...)
   local dispatch = package.loaded["hearsay.dispatch"]
   if dispatch then
+    if is_own_slice then
+      dispatch.next_slice()
+    end
     xpcall(fn, dispatch.report_error, ...)
   else
     fn(...)
@@ -92,6 +98,7 @@ end
 ---@param self hearsay.crdt.changes.Changes
 local function drain(self)
   self.is_running, self.planned_at = true, nil
+  local last = self.last
   while self.first <= self.last do
     local change = self.queue[self.first]
     self.queue[self.first], self.first = nil, self.first + 1
@@ -101,7 +108,7 @@ local function drain(self)
         self.latest[change.key] = nil
       end
       for _, fn in ipairs(self.callbacks) do
-        call(fn, self.arguments(change.key, change.new, change.old))
+        call(change.place <= last, fn, self.arguments(change.key, change.new, change.old))
       end
     end
   end
@@ -155,9 +162,10 @@ function changes.follow(get_values, fn)
   local done, state = #get_values(), {}
   local function call_for_news()
     state.is_running = true
+    local last = #get_values()
     while done < #get_values() do
       done = done + 1
-      call(fn, get_values()[done])
+      call(done <= last, fn, get_values()[done])
     end
   end
   local function look()

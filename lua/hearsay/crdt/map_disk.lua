@@ -119,7 +119,8 @@ local function load(self, file)
       ~= "integer" or type(entry[3]) ~= "string" then
       error(file .. " has the state of another type than a map", 0)
     end
-    dispatch.all_started_at = -math.huge -- the cluster has run before
+    dispatch.note_earlier_run()
+    dispatch.next_slice()
     local before, total, part = entry[1], entry[2], entry[3]
     parts = before == 0 and {} or parts
     table.insert(parts, part)
