@@ -1,11 +1,14 @@
-// Three real nodes. pipes.mjs and hosts.mjs add `open`, `start`, `stop`, `ask` and `close`.
+// Three real nodes. pipes.mjs and hosts.mjs add `open`, `start`, `stop`, `ask` and `close`, and
+// `expectRest`, which checks the cluster while all nodes run and nobody writes.
 import fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const IDS = ["n0", "n1", "n2"];
 
 const PATIENCE_MS = 1000 * (process.env.PATIENCE || 120); // only a hang takes so long
-const ALARM = /^.*(\n.*stack traceback|differ|expected .*, got ).*/m; // in a node's log
+
+// In a log: a script error, differing replicas, a malformed message, a greeting without a release.
+const ALARM = /^.*(\n.*stack traceback|differ|expected .*, got |0\.8\.0 or earlier).*/m;
 
 export class Cluster {
   failure; // the first error that happened in the background

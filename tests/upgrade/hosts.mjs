@@ -1,7 +1,12 @@
 // A cluster of `live node` on its own server of NATS. A host is upgraded together with its node.
+import { execFile } from "node:child_process";
+import net from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../live/client.mjs";
 import { Server, start, stop } from "../live/processes.mjs";
 import { Cluster, IDS } from "./cluster.mjs";
+
+const LISTEN_MS = 300;
 
 export class Hosts extends Cluster {
   hosts = new Map(); // by id, those that run
@@ -11,10 +16,11 @@ export class Hosts extends Cluster {
     this.server = new Server(this.folder);
     this.client = new Client(this.server);
     await this.server.start();
+    this.url = `nats://127.0.0.1:${this.server.port}`;
   }
 
   async start(id, { tree, words }) {
-    const options = ["--nats", `nats://127.0.0.1:${this.server.port}`, "--drain", "1"];
+    const options = ["--nats", this.url, "--drain", "1"];
     if (!this.named.has(id)) options.push("--id", id);
     this.named.add(id);
     const node = [`${tree}/node`, "--data", "{data}", ...words];
@@ -23,8 +29,7 @@ export class Hosts extends Cluster {
     this.hosts.set(id, host);
     await this.until(async () => {
       const status = await this.ask(id, { type: "live_status" });
-      const isReady = status.is_ready && status.node_ids?.length === IDS.length;
-      return !isReady && `${id} is not ready: ${JSON.stringify(status)}`;
+      return !status.is_ready && `${id} is not ready: ${JSON.stringify(status)}`;
     });
   }
 
@@ -37,6 +42,31 @@ export class Hosts extends Cluster {
   async close() {
     await Promise.all([...this.hosts.keys()].map((id) => this.stop(id, "SIGKILL")));
     await this.server.stop();
+  }
+
+  // Only while all run: with a listener, NATS no longer says that a stopped host is absent.
+  async overhear() {
+    let heard = "";
+    const socket = net.connect(this.server.port, "127.0.0.1");
+    socket.on("data", (data) => (heard += data)).on("error", (error) => this.fail(error.message));
+    socket.write('CONNECT {"verbose":false}\r\nSUB hearsay.demo.* 1\r\n');
+    await sleep(LISTEN_MS);
+    socket.destroy();
+    return heard;
+  }
+
+  complainOfStatus() {
+    return new Promise((resolve) => {
+      const words = ["status", "--nats", this.url];
+      execFile("./live", words, (error, out) => resolve(error && error.message + out));
+    });
+  }
+
+  async expectRest() {
+    await this.until(() => this.complainOfStatus());
+    await this.until(
+      async () => (await this.overhear()).includes("live_here") && "the hosts keep greeting",
+    );
   }
 
   ask(id, body) {

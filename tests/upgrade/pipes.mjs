@@ -6,6 +6,7 @@ import { Cluster, IDS } from "./cluster.mjs";
 
 const MALFORMED = 12;
 const TIMEOUT_MS = 10_000;
+const QUIET_MS = 1200;
 const FAULT_MS = 1200; // how long a node is cut off or paused
 
 export class Pipes extends Cluster {
@@ -28,7 +29,7 @@ export class Pipes extends Cluster {
     ended.then((status) => this.nodes.has(id) && this.fail(`${id} exits with status ${status}`));
     child.stdin.on("error", () => {}); // its exit is reported
     readline.createInterface({ input: child.stdout }).on("line", (line) => this.route(id, line));
-    this.nodes.set(id, { child, ended, tree });
+    this.nodes.set(id, { child, ended });
     await this.insist(id, { type: "init", node_id: id, node_ids: IDS, all_started_in: 0 });
   }
 
@@ -44,6 +45,12 @@ export class Pipes extends Cluster {
 
   close() {
     return Promise.all([...this.nodes.keys()].map((id) => this.stop(id)));
+  }
+
+  async expectRest({ goesQuiet }) {
+    await this.until(
+      () => goesQuiet && Date.now() - this.lastMessageAt < QUIET_MS && "idle nodes keep sending",
+    );
   }
 
   route(src, line) {

@@ -3,8 +3,6 @@
 import { IDS } from "./cluster.mjs";
 import { Load } from "./load.mjs";
 
-const QUIET_MS = 1200;
-
 // n0 is the hub, so it meets leaves of the other release before and after its upgrade. The restarts
 // of n2 make an old node catch up from new ones. They also force an election between two releases,
 // and then a new leader with an old follower.
@@ -42,11 +40,7 @@ export class Upgrade {
     await this.load.stop(IDS);
     await this.expectAt(IDS, this.workload.check, this.load);
     for (const id of IDS) await this.workload.probe?.(this.cluster, id, `probe ${this.probes++}`);
-    if (this.subject.goesQuiet && this.cluster.lastMessageAt) {
-      await this.cluster.until(
-        () => Date.now() - this.cluster.lastMessageAt < QUIET_MS && "idle nodes keep sending",
-      );
-    }
+    await this.cluster.expectRest(this.subject);
   }
 
   async restart(id, side) {
