@@ -3,6 +3,7 @@
 -- @module live.peers
 
 local command_line = require "hearsay.command_line"
+local releases = require "live.releases"
 
 local GREETING = 1 -- seconds between two greetings to a missing host
 
@@ -83,8 +84,9 @@ function Peers:receive_greeting(src, body)
   local release = type(body.release) == "string" and body.release:sub(1, 40)
     or peers.UNNAMED_RELEASE
   if release ~= peers.RELEASE and release ~= self.releases[src] then
-    self.log:say(("warning: mixed releases may lose data: %s runs %s, and this node %s"):format(src,
-      release, peers.RELEASE))
+    local news = releases.can_mix({ release, peers.RELEASE }) and "an upgrade is under way"
+      or "warning: mixed releases may lose data"
+    self.log:say(("%s: %s runs %s, and this node %s"):format(news, src, release, peers.RELEASE))
   end
   self.releases[src] = release
   if body.is_forgotten == true and not self.is_formed then

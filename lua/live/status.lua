@@ -6,6 +6,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local machine = require "hearsay.machine"
 local peers = require "live.peers"
+local releases = require "live.releases"
 local token = require "live.token"
 local views = require "live.status_views"
 
@@ -17,7 +18,7 @@ local status = {
   usage = { "[OPTIONS]" },
   about = { "Shows each node's state, machine, release, uptime, restarts, traffic, drops and "
     .. "memory, and the measures of its program. The cluster is healthy if all nodes are ready "
-    .. "and run one release." },
+    .. "and run one release, or two consecutive ones." },
   examples = { { "how is the cluster?", "status" }, { "for Prometheus", "status --prometheus" } },
   options = clusters.with_options({
     { name = "json", help = "Print JSON" },
@@ -32,6 +33,7 @@ local status = {
 ---@field cluster string its name
 ---@field is_healthy boolean
 ---@field problems string[]
+---@field upgrade? string which nodes run which release, if these differ and can mix
 ---@field nodes table[] see live.report
 
 ---@param text string
@@ -73,6 +75,7 @@ end
 ---@param nodes table[]
 ---@param field string
 ---@return string?
+---@return any[] values each once
 local function differences(nodes, field)
   local values, ids = {}, {}
   for _, node in ipairs(nodes) do
@@ -84,10 +87,11 @@ local function differences(nodes, field)
       table.insert(ids[value], node.node_id)
     end
   end
+  local parts = {}
   for i, value in ipairs(values) do
-    values[i] = ("%s on %s"):format(value, table.concat(ids[value], " "))
+    parts[i] = ("%s on %s"):format(value, table.concat(ids[value], " "))
   end
-  return values[2] and table.concat(values, "; ")
+  return parts[2] and table.concat(parts, "; "), values
 end
 
 ---@param cluster table
@@ -110,10 +114,14 @@ local function survey(cluster, seconds)
     end
     nodes[i] = node
   end
-  local releases, sizes = differences(nodes, "release"), differences(nodes, "cluster_size")
-  if releases then
-    table.insert(problems, "mixed releases may lose data: " .. releases)
+  local mix, running = differences(nodes, "release")
+  local upgrade
+  if releases.can_mix(running) then
+    upgrade = mix
+  else
+    table.insert(problems, "mixed releases may lose data: " .. mix)
   end
+  local sizes = differences(nodes, "cluster_size")
   if sizes then
     table.insert(problems, "--nodes differs: " .. sizes)
   end
@@ -121,7 +129,7 @@ local function survey(cluster, seconds)
     table.insert(problems, ("no node of the cluster %s answers"):format(cluster.name))
   end
   return { cluster = cluster.name, is_healthy = not problems[1], problems = problems,
-    nodes = nodes }
+    upgrade = upgrade, nodes = nodes }
 end
 
 ---@param opts table

@@ -90,6 +90,9 @@ function views.screen(survey)
       lines[#lines + 1], gap = gap .. line, ""
     end
   end
+  if survey.upgrade then
+    lines[#lines + 1] = "\nan upgrade is under way: " .. survey.upgrade
+  end
   lines[#lines + 1] = (lines[1] and "\n" or "") .. (survey.is_healthy and "healthy"
     or "not healthy:\n  " .. table.concat(survey.problems, "\n  "))
   return table.concat(lines, "\n") .. "\n"
@@ -162,7 +165,7 @@ function views.prometheus(survey)
       sample(node, function(labels, value) add(label("node", node.node_id) .. labels, value) end)
     end
   end
-  family("healthy", "Whether all nodes are ready, and run one release.")("",
+  family("healthy", "Whether all nodes are ready, and their releases can run together.")("",
     survey.is_healthy and 1 or 0)
   of_nodes("node_ready", "Whether the node serves clients.", function(node, add)
     add("", node.is_ready and 1 or 0)

@@ -1,7 +1,9 @@
 -- The folders and seats that the release's hosts left are there for today's. A cluster of both is
--- named as mixed, once the version has changed. The check starts a server of its own.
+-- named as an upgrade or as mixed, once the version has changed. The check starts its own server.
 
 local json = require "hearsay.json"
+local live_releases = require "live.releases"
+local releases = dofile("tests/releases/release.lua")
 
 local AWAIT = "for i in $(seq 600); do %s && exit; sleep 0.1; done; tail */log; exit 1"
 
@@ -59,8 +61,14 @@ return function(release)
     release:expect(get_status().is_healthy, "a cluster of one version is not healthy")
     return "a node keeps its id and folder, starts alone, and joins the release's node"
   end
-  await("b", "mixed releases")
   local status = get_status()
+  if release.commit == table.remove(releases.list())
+    or live_releases.can_mix({ status.nodes[1].release, status.nodes[2].release }) then
+    await("b", "an upgrade is under way")
+    release:expect(status.is_healthy and status.upgrade, "status does not name a healthy upgrade")
+    return "a node keeps its id and folder, starts alone, and names the upgrade"
+  end
+  await("b", "mixed releases")
   release:expect(not status.is_healthy and status.problems[1]:find("^mixed releases"),
     "status does not name mixed releases")
   return "a node keeps its id and folder, starts alone, and names the other release"

@@ -131,6 +131,13 @@ describe("the peers of live", function()
       .. release }, world.said)
   end)
 
+  it("take the next release for an upgrade", function()
+    local later = release:gsub("%.(%d+)%.", function(minor) return "." .. minor + 1 .. "." end)
+    receive("n1", { release = later })
+    assert.same({ ("an upgrade is under way: n1 runs %s, and this node %s"):format(later,
+      release) }, world.said)
+  end)
+
   it("count a cluster of 0.8.0 as formed if each id has a claim", function()
     local function size() return { world:require("live.peers").formed_size(peers.claim, 3) } end
     world:hold("n1")

@@ -1,0 +1,43 @@
+--- Which releases can run in one cluster: two consecutive ones, from 0.10.0 on, with any patches.
+-- @module live.releases
+
+local FIRST_MINOR = 10 -- of the major version 0
+
+local releases = {}
+
+---@param release any from a message
+---@return number? major nil if this release can run only with itself
+---@return number? minor
+local function numbers_of(release)
+  local major, minor = tostring(release):match("^(%d+)%.(%d+)%.%d+$")
+  major, minor = tonumber(major), tonumber(minor)
+  if major == 0 and minor < FIRST_MINOR then
+    return nil
+  end
+  return major, minor
+end
+
+---@param a string
+---@param b string
+---@return boolean
+local function is_pair(a, b)
+  local major_a, minor_a = numbers_of(a)
+  local major_b, minor_b = numbers_of(b)
+  return major_a ~= nil and major_a == major_b and math.abs(minor_a - minor_b) <= 1
+end
+
+--- Whether each of these releases can run with each other one.
+---@param list string[] such as "0.10.0"
+---@return boolean
+function releases.can_mix(list)
+  for _, a in ipairs(list) do
+    for _, b in ipairs(list) do
+      if a ~= b and not is_pair(a, b) then
+        return false
+      end
+    end
+  end
+  return true
+end
+
+return releases
