@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import fs from "node:fs";
 import readline from "node:readline";
 import { Cluster, IDS } from "./cluster.mjs";
+import { Fields } from "./fields.mjs";
 
 const MALFORMED = 12;
 const TIMEOUT_MS = 10_000;
@@ -12,6 +13,7 @@ const FAULT_MS = 1200; // how long a node is cut off or paused
 export class Pipes extends Cluster {
   nodes = new Map(); // by id, those that run
   waiting = new Map(); // by msg_id
+  fields = new Fields();
   count = 0;
   lastMessageAt = 0;
 
@@ -29,7 +31,7 @@ export class Pipes extends Cluster {
     ended.then((status) => this.nodes.has(id) && this.fail(`${id} exits with status ${status}`));
     child.stdin.on("error", () => {}); // its exit is reported
     readline.createInterface({ input: child.stdout }).on("line", (line) => this.route(id, line));
-    this.nodes.set(id, { child, ended });
+    this.nodes.set(id, { child, ended, tree });
     await this.insist(id, { type: "init", node_id: id, node_ids: IDS, all_started_in: 0 });
   }
 
@@ -62,6 +64,7 @@ export class Pipes extends Cluster {
       this.fail(`${src} refuses a message of ${dest}: ${body.text}`);
     } else {
       this.lastMessageAt = Date.now();
+      this.fields.record(this.nodes.get(src).tree, body);
       this.carry(src, dest, line);
     }
   }

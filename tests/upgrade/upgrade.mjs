@@ -69,6 +69,8 @@ export class Upgrade {
       if (!cannotRestart) {
         for (const [id, side] of RESTARTS) await this.restart(id, side);
       }
+      const dropped = cluster.fields?.dropped(programs.old.tree, programs.new.tree) ?? [];
+      if (dropped.length > 0) throw new Error(`only old nodes know these fields: ${dropped}`);
       return this.load.acknowledged.length;
     } catch (error) {
       throw new Error(`${this.step}: ${error.message}`, { cause: error });
