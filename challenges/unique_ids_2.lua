@@ -6,6 +6,9 @@
 --   counter   text: node id, a random number for this start of the node, a counter
 --   uuid7     RFC 9562: milliseconds and randomness; needs no node id
 --
+-- A flake can repeat if a node restarts on a clock that was set back to the time of an earlier
+-- life. The other two survive any clock.
+--
 --   ./node challenges/unique_ids_2.lua counter
 
 local ids = require "hearsay.ids"

@@ -63,8 +63,9 @@ static int refuse_date(lua_State *L)
 
 /*** The next id as a positive 64-bit integer: milliseconds since 2024, the node's place, a random
  * part that each start of the node draws, and a counter. Ids grow, even if the clock goes back.
+ * While the clock shows a date before 2024, a random time in that year takes its place.
  * @treturn integer
- * @raise if the date of the clock does not fit */
+ * @raise if the clock shows a date from September 2093 on */
 static int flake(lua_State *L)
 {
   struct generator *g = ready(L); /* raises unless there is a node, which wall_us needs */

@@ -9,6 +9,7 @@
 enum {
   INCARNATION_BITS = 46,
   FLAKE_MS_BITS = 41,
+  FLAKE_UNSET_MS_BITS = 34,
   FLAKE_ORIGIN_BITS = 12,
   FLAKE_SEQUENCE_BITS = 10,
   UUID7_MS_BITS = 48,
@@ -68,8 +69,10 @@ static int advance(_Atomic uint64_t *tick, int64_t ms, unsigned ms_bits, unsigne
 int64_t ids_flake(struct ids *ids, int64_t wall_us)
 {
   uint64_t tick;
-  if (advance(&ids->flake, wall_us / 1000 - FLAKE_EPOCH_MS, FLAKE_MS_BITS, FLAKE_SEQUENCE_BITS,
-              &tick) != 0)
+  int64_t ms = wall_us / 1000 - FLAKE_EPOCH_MS;
+  if (ms < 0)
+    ms = (int64_t)(ids->incarnation >> (INCARNATION_BITS - FLAKE_UNSET_MS_BITS));
+  if (advance(&ids->flake, ms, FLAKE_MS_BITS, FLAKE_SEQUENCE_BITS, &tick) != 0)
     return -1;
   const uint64_t sequence = tick & ((1 << FLAKE_SEQUENCE_BITS) - 1);
   return (int64_t)((tick - sequence) << FLAKE_ORIGIN_BITS | ids->origin << FLAKE_SEQUENCE_BITS |

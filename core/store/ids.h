@@ -19,6 +19,9 @@
  * 1,024,000 ids a second. It must also draw the same incarnation, a chance of 1 in 128 with 25
  * nodes. If that is too likely, use another form.
  *
+ * A clock before 2024 is not set, and may show the same time after each boot. In its place each
+ * incarnation takes a random one of the first 2^34 ms of 2024, which no right clock shows any more.
+ *
  * uuid7: RFC 9562 section 5.7, with the counter of section 6.2, method 1
  *   48 bits ms since 1970 | 0111 | 12 bits counter | 10 | 62 bits pseudo-random
  *

@@ -22,8 +22,9 @@ function ids.counter() end
 
 ---The next id as a positive 64-bit integer: milliseconds since 2024, the node's place, a random
 ---part that each start of the node draws, and a counter. Ids grow, even if the clock goes back.
+---While the clock shows a date before 2024, a random time in that year takes its place.
 ---
----Raises if the date of the clock does not fit
+---Raises if the clock shows a date from September 2093 on
 ---@return integer
 function ids.flake() end
 
