@@ -19,6 +19,9 @@
 -- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
 -- other node sends it all that it knows; until then, clients of the killed node may read old
 -- values. Writes that it had not sent yet are lost.
+--
+-- A write after a restart beats all earlier ones. If a node has started with a wrong clock, that
+-- holds only once the restarted node has heard from the others.
 
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"

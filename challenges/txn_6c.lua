@@ -22,6 +22,9 @@
 -- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
 -- others send it all that they know; until then, its clients may read old values. Writes that it
 -- had sent to nobody are lost.
+--
+-- A write after a restart beats all earlier ones. If a node has started with a wrong clock, that
+-- holds only once the restarted node has heard from the others.
 
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"

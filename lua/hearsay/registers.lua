@@ -11,7 +11,9 @@
 -- merged the same ones have the same values. `merge` does not wait, so nobody reads half a unit.
 --
 -- Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
--- could give two writes the same stamp, and nodes would keep different ones.
+-- could give two writes the same stamp, and nodes would keep different ones. It also counts from
+-- the wall clock, so its writes beat all writes from before that start. That fails only until it
+-- has heard from the others, and only if its clock is behind, or a clock was ahead at a start.
 -- @module hearsay.registers
 
 local brief = require "hearsay.brief"
@@ -21,6 +23,9 @@ local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local old_names = require "hearsay.old_names"
+local replica = require "hearsay.crdt.replica"
+
+local UNWRITTEN = {} -- holds the place of a key's first write
 
 local Registers = {}
 Registers.__index = Registers
@@ -46,12 +51,27 @@ function Registers:get(key)
   return write and write[2]
 end
 
-function Registers:put(write)
-  local key = write[1]
-  if not self.latest[key] then
-    self.keys[#self.keys + 1] = key
+-- Compares a write with the present one of its key, if there is one.
+local function order(write, here)
+  return here and here ~= UNWRITTEN and lamport.compare(write[3], here[3]) or 1
+end
+
+-- Stores all writes or none: the first loop takes the memory, and the second needs no more.
+local function put_all(self, writes)
+  local latest = self.latest
+  for i = 1, #writes do
+    local key = writes[i][1]
+    if not latest[key] then
+      self.keys[#self.keys + 1] = key
+      latest[key] = UNWRITTEN
+    end
   end
-  self.latest[key] = write
+  for i = 1, #writes do
+    local write = writes[i]
+    if order(write, latest[write[1]]) >= 0 then -- a unit may have a key twice
+      latest[write[1]] = write
+    end
+  end
 end
 
 --- Writes some keys in one step. The node must have its id, so call it in a handler.
@@ -63,12 +83,14 @@ function Registers:write(changes)
   if not changes[1] then
     return json.array()
   end
-  self.writer = self.writer or ids.counter()
+  if not self.writer then
+    self.writer, self.clock.time = ids.counter(), math.max(self.clock.time, replica.first_time())
+  end
   local unit, stamp = json.array(), self.clock:stamp(self.writer)
   for i, change in ipairs(changes) do
     unit[i] = json.array({ change[1], change[2], stamp })
-    self:put(unit[i])
   end
+  put_all(self, unit)
   return unit
 end
 
@@ -92,15 +114,14 @@ function Registers:merge(unit)
   end
   local news = json.array()
   for _, write in ipairs(unit) do
-    local here = self.latest[write[1]]
     if write[3][1] > self.clock.time then -- later writes here get greater stamps
       self.clock:receive(write[3])
     end
-    if not here or lamport.compare(write[3], here[3]) > 0 then
-      self:put(write)
+    if order(write, self.latest[write[1]]) > 0 then
       news[#news + 1] = write
     end
   end
+  put_all(self, news)
   return news
 end
 
@@ -108,8 +129,10 @@ end
 -- @treturn unit
 function Registers:all()
   local unit = json.array()
-  for i, key in ipairs(self.keys) do
-    unit[i] = self.latest[key]
+  for _, key in ipairs(self.keys) do
+    if self.latest[key] ~= UNWRITTEN then
+      unit[#unit + 1] = self.latest[key]
+    end
   end
   return unit
 end

@@ -193,8 +193,8 @@ plant("t01 replicates a part of a transaction", TXN,
     "box:add({ values:write(writes)[1] })" })
 
 plant("t02 ignores ties between stamps", TXN,
-  { "lua/hearsay/registers.lua", "lamport.compare(write[3], here[3]) > 0",
-    "write[3][1] > here[3][1]" })
+  { "lua/hearsay/registers.lua", "lamport.compare(write[3], here[3])",
+    "write[3][1] - here[3][1]" })
 
 plant("t03 reads without the leader", "challenges/txn_list_append.lua -w txn-list-append",
   { "challenges/txn_list_append.lua", "local ok, err = group:read()", "local ok, err = true" })

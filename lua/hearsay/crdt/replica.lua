@@ -36,6 +36,27 @@ function replica.life()
   return life
 end
 
+---@type integer?
+local first_time
+
+--- The logical time above which this life stamps its writes: the wall clock in microseconds at the
+--- first call. Logical clocks tick more slowly than that, so it exceeds the stamps of all earlier
+--- writes, also those that the node has not heard of. It is 0 before init.
+---@return integer
+function replica.first_time()
+  if not first_time and node_id() then
+    first_time = math.floor(package.loaded.hearsay.wall_time() * 1e6)
+  end
+  return first_time or 0
+end
+
+--- Whether a name is that of this life.
+---@param name string
+---@return boolean
+function replica.is_life(name)
+  return name == life
+end
+
 --- The name that a script has given, or else that of this life. Nil before init.
 ---@param name any
 ---@return any

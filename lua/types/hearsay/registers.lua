@@ -14,7 +14,9 @@
 ---merged the same ones have the same values. `merge` does not wait, so nobody reads half a unit.
 ---
 ---Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
----could give two writes the same stamp, and nodes would keep different ones.
+---could give two writes the same stamp, and nodes would keep different ones. It also counts from
+---the wall clock, so its writes beat all writes from before that start. That fails only until it
+---has heard from the others, and only if its clock is behind, or a clock was ahead at a start.
 ---@class hearsay.registers
 local registers = {}
 

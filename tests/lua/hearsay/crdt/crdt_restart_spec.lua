@@ -34,6 +34,17 @@ describe("after a restart,", function()
     end
   end
 
+  it("a write to a register beats the earlier ones, of which the node has not heard", function()
+    local nodes = start("lww_register", "set(value)")
+    for value = 1, 3 do
+      assert(nodes:ask("n1", { type = "change", value = value }))
+    end
+    nodes:run(10)
+    nodes:restart("n0")
+    assert(nodes:ask("n0", { type = "change", value = "new" }))
+    assert_everywhere(nodes, "new")
+  end)
+
   for _, case in ipairs({
     { "or_set", "add(value)", { 1, 2 } }, { "or_set", "add(node.id, value)", { 1, 2 } },
     { "g_counter", "add(value)", 3 }, { "pn_counter", "add(-value)", -3 },
