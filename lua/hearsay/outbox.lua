@@ -41,6 +41,7 @@
 -- @module hearsay.outbox
 
 local channel = require "hearsay.channel"
+local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local inbox = require "hearsay.outbox_inbox"
 local json = require "hearsay.json"
@@ -79,7 +80,8 @@ local outbox = {}
 -- @tparam table options
 -- @tparam string options.name the type of its messages; each outbox of a script needs another
 -- @tparam fun(src:string,entries:table) options.receive gets new entries of a peer, an array, in
---   the order in which the peer added them. They do not come again if it raises
+--   the order in which the peer added them. They do not come again if it raises, unless a limit
+--   of the node, such as its memory, has ended it
 -- @tparam[opt] fun():table options.snapshot returns a list of entries with the whole state of this
 --   node; must not wait
 -- @tparam[opt=0.05] number options.window seconds from one message to a peer to the next
@@ -120,7 +122,8 @@ function Outbox:connect(peer, session)
   peer.is_restarted = session > 0 and peer.session > 0 or nil
   peer.session, peer.flow, peer.told, peer.probed_at = session, flow.new(), nil, -math.huge
   peer.snapshot_end = 0 -- the number of the last item of its latest snapshot
-  peer.inbox = inbox.new(function(count, last)
+  peer.inbox = peer.inbox or inbox.new(function(entries) self.options.receive(peer.id, entries) end)
+  peer.inbox:begin(function(count, last)
     taken = taken + count
     self:claim(taken, peer.id, session, node.id, self.session, last)
   end)
@@ -134,6 +137,7 @@ end
 
 -- Fills the empty queue of a peer. If `snapshot` raises, the peer's next message tries it again.
 function Outbox:push_snapshot(peer)
+  dispatch.next_slice(true)
   local entries = self.options.snapshot()
   for i, entry in ipairs(entries) do
     peer.queue:push(queue.items_of(entry, i == #entries and self.added or nil))
@@ -153,8 +157,9 @@ function Outbox:trim(peer)
     return
   end
   peer.snapshot_bytes = 0 -- the state may have grown
+  dispatch.next_slice(true)
   for _, entry in ipairs(self.options.snapshot()) do
-    peer.snapshot_bytes = peer.snapshot_bytes + #json.encode(entry)
+    peer.snapshot_bytes = peer.snapshot_bytes + #queue.encode(entry)
   end
   if peer.queue.bytes > 2 * peer.snapshot_bytes then
     peer.queue:drop_unsent(peer.snapshot_end)
@@ -169,6 +174,10 @@ function Outbox:tick()
   local retry = self.options.retry
   for _, id in ipairs(node.peers) do
     local peer = self.peers[id]
+    peer.inbox:recover()
+    if peer.inbox.count > 0 and not peer.inbox:is_paused() then
+      node.spawn(peer.inbox.deliver, peer.inbox)
+    end
     local is_owed = peer.told ~= peer.inbox.got
     local is_absent = peer.session == 0 or peer.flow:is_silent(retry)
     if is_absent or peer.behind_since and node.now() - peer.behind_since >= retry then
@@ -255,18 +264,21 @@ function Outbox:take(peer, body)
   end
   self.was_restarted = self.was_restarted or body.again
   self:confirm(peer, body)
-  local has_gap, news = body.from > peer.inbox.got, {}
+  peer.inbox:recover()
+  if peer.inbox:is_paused() then
+    return
+  end
+  local has_gap = body.from > peer.inbox.got
   node.sometimes(has_gap, "outbox: entries arrive after a gap")
   if body.part or #body.entries > 0 then
-    news, peer.told = peer.inbox:take(body), nil
+    peer.told = nil
+    peer.inbox:take(body)
   end
   peer.was_complete = peer.was_complete or not has_gap and not body.more
   if body.stamp and (body.urgent or has_gap) then
     self:send(peer, { echo = body.stamp })
   end
-  if #news > 0 then
-    self.options.receive(peer.id, news)
-  end
+  peer.inbox:deliver()
 end
 
 --- Adds an entry to the next message for each peer.

@@ -1,60 +1,130 @@
--- The receiving side of an outbox, for one peer: puts its messages in order, and joins the parts of
--- long entries.
+-- The receiving side of an outbox, for one peer: puts its messages in order, joins the parts of
+-- long entries, and hands the entries to the script.
+--
+-- A limit of the node may end that work anywhere. An item counts only once it is in `news`, and
+-- entries go back there if `receive` was ended. The inbox then pauses, and the peer keeps the rest.
 
 local arrivals = require "hearsay.arrivals"
+local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
+local node = require "hearsay"
+
+local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
+
+--- Its first element is the error that ended it. A function in C notes that, since no Lua code runs
+--- in a call that the watchdog ends.
+---@alias outbox.Attempt { [1]: any, shortages: integer, entries: any[]? }
+local Attempt = { __close = table.insert }
 
 ---@class outbox.Inbox
 ---@field got integer the items that have arrived, without a gap
 ---@field has_more? boolean the peer had further items when it sent the last of them
 ---@field arrivals hearsay.arrivals.Arrivals
 ---@field texts string[] the parts of the current entry
+---@field before_parts integer `got` before the first of them
+---@field news any[] the entries for `receive`
+---@field count integer how many of those are counted in `got`
+---@field attempt? outbox.Attempt the latest
+---@field pause number seconds after the next failure
+---@field paused_until? number
+---@field receive fun(entries: any[])
 ---@field on_items fun(count: integer, last: any)
 local Inbox = {}
 Inbox.__index = Inbox
 
 local inbox = {}
 
----@param on_items fun(count: integer, last: any) called for the new items of each message
+---@param receive fun(entries: any[])
 ---@return outbox.Inbox
-function inbox.new(on_items)
-  return setmetatable({ got = 0, arrivals = arrivals.new(), texts = {}, on_items = on_items },
+function inbox.new(receive)
+  return setmetatable({ receive = receive, news = json.array(), count = 0, pause = FIRST_PAUSE },
     Inbox)
+end
+
+--- Counts from 0, for a new pair of sessions.
+---@param on_items fun(count: integer, last: any) called for the new items of each message
+function Inbox:begin(on_items)
+  self.got, self.arrivals, self.on_items, self.has_more = 0, arrivals.new(), on_items, nil
+  self.texts, self.before_parts = {}, 0
+end
+
+---@param entries any[]? that the attempt hands to the script
+---@return outbox.Attempt
+function Inbox:new_attempt(entries)
+  if self.paused_until then
+    self.paused_until = nil
+    collectgarbage() -- table.concat fails at the memory limit without doing so
+  end
+  self.attempt = setmetatable({ nil, shortages = dispatch.shortages(), entries = entries }, Attempt)
+  return self.attempt
+end
+
+--- Takes back the latest attempt, if a limit has ended it. Call it before `take` and `deliver`.
+function Inbox:recover()
+  local attempt = self.attempt
+  if not attempt or not attempt[1] then
+    return
+  elseif attempt.shortages < dispatch.shortages() then
+    if attempt.entries then
+      self.news, self.count = attempt.entries, #attempt.entries
+    end
+    for i = #self.news, self.count + 1, -1 do
+      self.news[i] = nil
+    end
+    self.arrivals.got = self.got
+    self.paused_until, self.pause = node.now() + self.pause, math.min(2 * self.pause, MAX_PAUSE)
+  end
+  self.got, self.attempt = self.arrivals.got, nil
+end
+
+---@return boolean
+function Inbox:is_paused()
+  return self.paused_until ~= nil and node.now() < self.paused_until
 end
 
 --- A sender may abandon an entry for a snapshot, so a first part drops the parts before it.
 ---@param part { offset: integer, total: integer, text: string }
----@param news any[] gets the entry, once it is whole
-function Inbox:join(part, news)
+function Inbox:join(part)
   if part.offset == 0 then
-    self.texts = {}
+    self.texts, self.before_parts = {}, self.got
   end
-  table.insert(self.texts, part.text)
+  self.texts[self.got - self.before_parts + 1] = part.text
   if part.offset + #part.text == part.total then
     local entry, why = json.decode(table.concat(self.texts), false, true)
-    self.texts = {}
     assert(entry ~= nil, why)
-    table.insert(news, entry)
+    self.news[self.count + 1] = entry
+    self.texts = {}
   end
 end
 
 --- Takes a message that has items.
 ---@param message table its body
----@return any[] # the entries that are new, in order
 function Inbox:take(message)
-  local news = json.array()
+  local _ <close> = self:new_attempt()
   local count = message.part and 1 or #message.entries
   self.arrivals:take(message.from, message.from + count, message, function(body, known)
     local items = body.part and { body.part } or body.entries
-    self.got, self.has_more = self.arrivals.got, body.more
-    self.on_items(#items - known, items[#items])
     if body.part then
-      self:join(body.part, news)
+      self:join(body.part)
     else
-      table.move(items, known + 1, #items, #news + 1, news)
+      table.move(items, known + 1, #items, self.count + 1, self.news)
     end
+    self.got, self.count, self.has_more = self.arrivals.got, #self.news, body.more
+    self.on_items(#items - known, items[#items])
   end)
-  return news
+end
+
+--- Hands the new entries to the script, which may wait.
+function Inbox:deliver()
+  if self.count == 0 then
+    return
+  end
+  local entries, empty = self.news, json.array()
+  local attempt <close> = self:new_attempt(entries)
+  self.news, self.count = empty, 0
+  dispatch.next_slice(true)
+  self.receive(entries)
+  attempt.entries, self.pause = nil, FIRST_PAUSE
 end
 
 return inbox

@@ -1,0 +1,62 @@
+local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
+
+local SCRIPT = [[
+  local json, node = require "hearsay.json", require "hearsay"
+  local got, ballast = json.array(), {}
+  local box = require("hearsay.outbox").start { name = "box", receive = function(_, entries)
+    for _, entry in ipairs(entries) do
+      assert(entry.name ~= "bad", "a mistake of the script")
+      local _ = ("x"):rep(entry.needs or 0)
+      table.insert(got, entry.name)
+    end
+  end }
+  node.on("add", function(msg)
+    local entry = { name = msg.body.name, needs = msg.body.needs, pad = json.array() }
+    for i = 1, msg.body.kb or 0 do entry.pad[i] = ("x"):rep(1000) end
+    box:add(entry)
+    return { type = "add_ok" }
+  end)
+  node.on("hold", function(msg)
+    ballast = {}
+    for i = 1, msg.body.kb do ballast[i] = ("x"):rep(1000) end
+    return { type = "hold_ok" }
+  end)
+  node.on("look", function() return { type = "look_ok", got = got } end)
+]]
+
+describe("an outbox", function()
+  local nodes
+
+  local function start(...)
+    nodes = limits_lab.start({ ... }, SCRIPT, { nodes = 2, strict = false })
+  end
+
+  -- Returns what n1 has a while after a request.
+  local function after(id, body)
+    assert(nodes:ask(id, body))
+    nodes:run(20)
+    return nodes:ask("n1", { type = "look" }).got
+  end
+
+  for _, case in ipairs({ { "in receive", needs = 1000000 }, { "for its parts", kb = 600 } }) do
+    it("delivers an entry later, and in order, if memory lacks " .. case[1], function()
+      start("--max-memory", "5000000")
+      after("n1", { type = "hold", kb = 3400 })
+      assert.same({}, after("n0", { type = "add", name = "a", needs = case.needs, kb = case.kb }))
+      assert.same({}, after("n0", { type = "add", name = "b" }))
+      after("n1", { type = "hold", kb = 0 })
+      assert.same({ "a", "b", "c" }, after("n0", { type = "add", name = "c" }))
+    end)
+  end
+
+  it("does not repeat an entry after an error of the script", function()
+    start()
+    after("n0", { type = "add", name = "bad" })
+    assert.same({ "b" }, after("n0", { type = "add", name = "b" }))
+  end)
+
+  it("sends an entry that is longer than json.encode allows", function()
+    start("--max-line", "16384")
+    assert.same({ "a" }, after("n0", { type = "add", name = "a", kb = 100 }))
+  end)
+end)
