@@ -2,9 +2,12 @@
 --- Challenge 5a, a log for each key, on a single node.
 --
 -- The logs are in C (hearsay.log), and offsets count from 0. A poll returns at most `most` messages
--- of a key, and 512 KiB in all. With `durable` the logs are on disk, and each reply waits for
--- a sync, so a kill loses nothing that a client has seen. With `keep` the node drops old committed
--- messages, and polls begin at the first message that is left.
+-- of a key, and 512 KiB in all. With `keep` the node drops old committed messages, and polls begin
+-- at the first message that is left.
+--
+-- With `durable` the logs are on disk. Clients see only what is synced, so a kill loses nothing
+-- that they have seen, and polls go on while the disk is full. A single node cannot notice that its
+-- disk is an old copy: it then gives out the later offsets again.
 
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
@@ -17,13 +20,19 @@ local parameters = node.parameters({
 }, ...)
 
 local logs = log.new()
+-- By key, once it was changed: its last and its committed offset on the disk, or -1.
+local synced_last, synced_commit = {}, {}
 
--- Returns a result once the logs are on disk.
-local function synced(result, err)
-  if parameters.durable then
-    assert(logs:sync())
-  end
-  return result, err
+-- Waits for the disk, and then lets clients see an offset.
+local function publish(offsets, key, offset)
+  assert(logs:sync())
+  offsets[key] = math.max(offsets[key], offset)
+end
+
+local synced_logs = {} -- as `logs`, for kafka.read
+
+function synced_logs.read(_, key, from, max, _, max_bytes)
+  return logs:read(key, from, max, synced_last[key] and synced_last[key] + 1, max_bytes)
 end
 
 node.on_init(function()
@@ -32,20 +41,25 @@ end)
 
 kafka.serve {
   send = function(key, message)
-    return synced(logs:append(key, message))
+    synced_last[key] = synced_last[key] or logs:last(key) or -1
+    local offset = assert(logs:append(key, message))
+    publish(synced_last, key, offset)
+    return offset
   end,
 
   poll_all = function(offsets, keys)
-    return (synced(kafka.read(logs, offsets, keys, parameters.most)))
+    return kafka.read(synced_logs, offsets, keys, parameters.most)
   end,
 
   commit = function(key, offset)
+    synced_commit[key] = synced_commit[key] or logs:committed(key) or -1
     logs:commit(key, offset)
     kafka.retain(logs, key, parameters.keep)
-    synced()
+    publish(synced_commit, key, offset)
   end,
 
   committed = function(key)
-    return synced(logs:committed(key))
+    local offset = synced_commit[key] or logs:committed(key)
+    return offset ~= -1 and offset or nil
   end,
 }
