@@ -8,7 +8,7 @@
 --
 -- A node appends a batch of messages with one compare-and-set of the head, so every offset has its
 -- message. If the reply is lost, `last` in the head shows whether the batch was appended. The logs
--- survive a crash of all nodes.
+-- survive a crash of all nodes. The head also has the size of the blocks, so all nodes cut alike.
 
 local errors = require "hearsay.errors"
 local ids = require "hearsay.ids"
@@ -22,14 +22,14 @@ local scope = require "hearsay.scope"
 local parameters = node.parameters({
   window = 0.0045, -- seconds in which messages collect for a batch
   refresh = 0.05, -- seconds that polls may lag
-  block = 64, -- records in a block
+  block = 64, -- records in a block of a new store; an existing one keeps its size
   most = 200, -- messages of a key in a poll
 }, ...)
 
-local BLOCK = parameters.block
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
 local logs, known, looked_at = log.new(), 0, -math.huge -- what was read, how much, and when
+local next_block, block_size = 0, parameters.block -- where to go on reading; the last block's size
 local batch, is_appending, appended = nil, false, node.condition() -- `batch` collects records
 
 -- Reads the records that are new here: blocks, then the head's. Returns true, or nil and an error.
@@ -38,7 +38,7 @@ local function catch_up(head)
   while known < head.base + #head.records do
     local base, records, err = head.base, head.records, nil
     if known < base then
-      base = known // BLOCK * BLOCK
+      base = next_block
       records, err = store:read("kafka block " .. base)
     end
     if not records then
@@ -54,7 +54,10 @@ local function catch_up(head)
         end
       end
     end
-    known = base + #records
+    known, next_block = base + #records, base
+    if base < head.base then
+      next_block, block_size = known, #records
+    end
   end
   looked_at = node.now()
   return true
@@ -62,7 +65,7 @@ end
 
 -- Appends a batch. Returns the offset of its first record, or nil and an error.
 local function append_batch(records)
-  local id, first = ids.flake(), nil
+  local id, first = ids.counter(), nil
   local head, err = store:ensure(HEAD, function(head)
     local ok, problem = catch_up(head)
     local last = head.last[node.id]
@@ -70,11 +73,13 @@ local function append_batch(records)
       first = last.first
       return nil -- an earlier try has appended it
     end
-    while ok and #head.records >= BLOCK do
-      local block = json.array(table.move(head.records, 1, BLOCK, 1, {}))
+    local size = head.block -- a new head has none, and neither has one of release 0.10.0 or earlier
+    head.block = size or block_size
+    while ok and size and #head.records >= size do
+      local block = json.array(table.move(head.records, 1, size, 1, {}))
       ok, problem = store:write("kafka block " .. head.base, block)
-      head.base = head.base + BLOCK
-      head.records = json.array(table.move(head.records, BLOCK + 1, #head.records, 1, {}))
+      head.base = head.base + size
+      head.records = json.array(table.move(head.records, size + 1, #head.records, 1, {}))
     end
     first = head.base + #head.records
     table.move(records, 1, #records, #head.records + 1, head.records)
