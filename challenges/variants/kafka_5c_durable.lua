@@ -2,13 +2,16 @@
 --- Kafka as in challenge 5c, but with the logs on disk, so that nodes may be killed.
 --
 -- Idea: offsets and watermark are those of kafka_5c.lua. A node announces a message only after
--- syncing it. So after a kill its log has every offset that it gave out, and it continues above
--- them without asking the others.
+-- syncing it. Its disk may be an old copy, though. So after a restart it first hears from all other
+-- nodes, and fetches back its messages that only they have. Until then it refuses to send.
 -- Cost: the messages of 5c, and a wait for the disk, which sends share. After a restart the nodes
--- send each other their own messages again from the first one on.
--- Weakness: the logs only grow. A node that has lost its disk must not return under its old name,
--- because it would give out offsets a second time.
+-- send each other their own messages again from the first one on, and need memory for them.
+-- Weakness: the logs only grow. An old copy loses the messages that no other node has, and their
+-- offsets are given out again; `copies=2` prevents that. An empty disk counts as a first start, so
+-- give a new machine a copy of any node's kafka.log.
 
+local errors = require "hearsay.errors"
+local flow = require "hearsay.flow"
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
 local node = require "hearsay"
@@ -20,6 +23,8 @@ local parameters = node.parameters({
   copies = 1, -- disks that must have a message before its send is answered: 2 of 3 are a majority
 }, ...)
 
+local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
+
 local logs, box, me -- this node is node.ids[me]
 local place = {} -- by node id, its place in node.ids
 local clock = 0 -- of the newest message in the logs
@@ -27,7 +32,11 @@ local clocks = {} -- by place: all messages of that node up to this clock are he
 local copied = {} -- by node id: that node has all of our messages up to this clock on its disk
 local synced -- `clocks` as the disk has them, and as the other nodes were told
 local waiting = {} -- lists of entries for the other nodes, until the disk has them
-local changed = node.condition() -- of `copied`
+local recovered = 0 -- no message of this node's earlier lives has a later clock
+local heard = {} -- by node id: its clock, once this life has got all that it had
+local lost = {} -- of {id, key}: that node has messages of ours that the disk lacks
+local behind -- after a restart: the node that this one waits for
+local changed = node.condition() -- of `copied`, `heard` and `behind`
 
 -- Waits for the disk, and then sends entries to the other nodes. The queue keeps them in order,
 -- and keeps those of a failed sync for the next one.
@@ -44,18 +53,25 @@ local function tell(entries)
   end
 end
 
--- This node's own messages up to a clock, and all committed offsets.
+local function owner(offset)
+  return node.ids[offset % #clocks + 1]
+end
+
+-- This node's own messages up to a clock, and for each key its committed offset and each node's
+-- last offset.
 local function own_entries(upto)
   local entries = {}
   for _, key in ipairs(logs:keys()) do
-    for _, pair in ipairs(logs:entries(key, 0, nil, (upto + 1) * #clocks)) do
-      if pair[1] % #clocks == me - 1 then
+    local last = {}
+    for _, pair in ipairs(logs:entries(key)) do
+      last[owner(pair[1])] = pair[1]
+      if owner(pair[1]) == node.id and pair[1] // #clocks <= upto then
         entries[#entries + 1] = { key = key, offset = pair[1], message = pair[2] }
       end
     end
-    entries[#entries + 1] = { key = key, committed = logs:committed(key) }
+    entries[#entries + 1] = { key = key, committed = logs:committed(key), last = last }
   end
-  entries[#entries + 1] = { clock = upto, clocks = synced }
+  entries[#entries + 1] = { clock = clocks[me], clocks = synced }
   return entries
 end
 
@@ -68,6 +84,56 @@ local function copies(upto)
   return count
 end
 
+local function insert(key, offset, message)
+  local is_new, conflict = logs:insert(key, offset, message)
+  if conflict then
+    node.log("%s has given out offset %d of %s twice: did it lose its disk?", owner(offset), offset,
+      key)
+  end
+  clock = math.max(clock, offset // #clocks)
+  return is_new
+end
+
+-- Takes back our messages of a key from another node, and passes them on to the rest.
+local function fetch_back(id, key)
+  local from = 0
+  repeat
+    local reply = node.rpc(id, { type = "fetch", key = key, from = from }, 5)
+    for _, pair in ipairs(reply and reply.pairs or {}) do
+      from = pair[1] + 1
+      if owner(pair[1]) == node.id and insert(key, pair[1], pair[2]) then
+        recovered = clock
+        box:add({ key = key, offset = pair[1], message = pair[2] })
+      end
+    end
+    node.sleep(reply and 0 or 1)
+  until reply and not reply.pairs[1]
+end
+
+node.on("fetch", { key = "string", from = "natural" }, function(msg)
+  local found = logs:read(msg.body.key, msg.body.from, parameters.most, nil, flow.limit())
+  return { type = "fetch_ok", pairs = found }
+end)
+
+-- The node announces no clock until it has all messages of its earlier lives, so polls wait too.
+local function catch_up()
+  box:add({}) -- makes the outbox greet the others at once
+  for _, id in ipairs(node.peers) do
+    behind = id
+    while not heard[id] do
+      changed:wait()
+    end
+    clock = math.max(clock, heard[id])
+  end
+  for _, gap in ipairs(lost) do
+    behind = gap.id
+    fetch_back(gap.id, gap.key)
+  end
+  behind = nil
+  changed:notify()
+  tell({ { clock = clock, clocks = { table.unpack(clocks) } } })
+end
+
 box = outbox.start {
   name = "replicate",
   window = parameters.window,
@@ -76,20 +142,24 @@ box = outbox.start {
     local before = clocks[from]
     for _, entry in ipairs(entries) do
       if entry.offset then
-        logs:insert(entry.key, entry.offset, entry.message)
-        clock = math.max(clock, entry.offset // #clocks)
+        insert(entry.key, entry.offset, entry.message)
       elseif entry.committed then
         logs:commit(entry.key, entry.committed)
       end
+      local last = behind and entry.last and entry.last[node.id]
+      if last and not logs:entries(entry.key, last, 1, last + 1)[1] then
+        table.insert(lost, { id = src, key = entry.key })
+      end
+      heard[src] = entry.clock or heard[src]
       clocks[from] = math.max(clocks[from], entry.clock or 0)
       copied[src] = entry.clocks and entry.clocks[me] or copied[src]
     end
     changed:notify()
     if clocks[from] > before then
-      tell({ { clock = clock, clocks = { table.unpack(clocks) } } })
+      tell({ { clock = behind and 0 or clock, clocks = { table.unpack(clocks) } } })
     end
   end,
-  snapshot = function() return own_entries(clocks[me]) end,
+  snapshot = function() return own_entries(math.max(clocks[me], recovered)) end,
 }
 
 node.on_init(function()
@@ -102,12 +172,20 @@ node.on_init(function()
     clock = math.max(clock, (logs:last(key) or 0) // #clocks)
   end
   if logs:keys()[1] then -- else this is the first start, and others may not be there yet
-    tell(own_entries(clock))
+    recovered = clock
+    catch_up()
   end
 end)
 
 kafka.serve {
   send = function(key, message)
+    local deadline = node.now() + PATIENCE
+    while behind do
+      if not changed:wait(deadline - node.now()) and behind then
+        return nil, errors.new("temporarily_unavailable", ("%s has restarted, and must first hear "
+          .. "from %s which offsets it has given out"):format(node.id, behind))
+      end
+    end
     clock = clock + 1
     local upto, offset = clock, clock * #clocks + me - 1
     logs:insert(key, offset, message)
