@@ -17,6 +17,7 @@ local dispatch = {
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
   give_way = {}, -- by type: a function that moves the library's handler, see hearsay.own
+  explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
   keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
@@ -210,6 +211,9 @@ local function without_handler(msg)
     refuse(PRECONDITION_FAILED, ("a second init: this node is %s already"):format(node.id))
   elseif not body.in_reply_to then -- a late reply is dropped
     dispatch.report_refusal(msg)
+    if dispatch.explain and dispatch.explain(msg) then
+      return body.msg_id and { type = "error", code = NOT_SUPPORTED, text = "another policy" }
+    end
     refuse(NOT_SUPPORTED, ('no handler for message type "%s"; this script handles: %s')
       :format(body.type, dispatch.types[1] and table.concat(dispatch.types, ", ") or "none"))
   end

@@ -75,6 +75,8 @@ local function new(options, values)
       end
       if self.here then
         self:receive(peer, body, count)
+      else
+        require("hearsay.gossip.mismatch").warn(peer.id, kind, "batch")
       end
     end, FIELDS)
   end
@@ -131,6 +133,7 @@ function hub.start_without_star(options)
       return warn_of_hub_options(options)
     elseif not rounds.here then
       rounds:begin(centre)
+      self.policy_without_star = nil
       self.add = function(_, value) return (rounds:add(value)) end -- a tail call would hide a slip
       self:stop(function(id)
         rounds:send(rounds.links[id])

@@ -153,6 +153,10 @@ function gossip.start(options)
   if spread.policy_without_star then
     dispatch.declare("policy without a star", spread.policy_without_star)
   end
+  function dispatch.explain(msg)
+    return require("hearsay.gossip.mismatch").warn(msg.src, msg.body.type,
+      name and (spread.policy_without_star or name) or options.policy)
+  end
   graph.follow(name and spelling.alias(spread, true) or spread, wanted)
   if not name then
     graph.on_change(function() spelling.check_soon(spread, policy) end)

@@ -1,0 +1,42 @@
+--- Warns once when another node gossips by a policy that this node cannot talk to.
+
+local dispatch = require "hearsay.dispatch"
+local node = require "hearsay"
+
+--- By the type of a message, the built-in policy that sends it.
+---@type table<string, string?>
+local SENDERS = {
+  flood = "flood", push = "push", batch = "batch", rumor = "rumor",
+  hub_up = "hub", hub_down = "hub",
+  direct = "direct", receipts = "direct",
+  push_pull = "push_pull", anti_entropy = "anti_entropy",
+  plum_values = "plumtree", plum_ihave = "plumtree", plum_repair = "plumtree",
+  plum_prune = "plumtree", plum_graft = "plumtree",
+  mesh_value = "gossipsub", mesh_graft = "gossipsub", mesh_prune = "gossipsub",
+  mesh_ihave = "gossipsub", mesh_iwant = "gossipsub",
+}
+
+local mismatch = {}
+
+local has_warned = {} ---@type table<string, true?> by the other policy
+
+--- Takes a message that this node's policy does not handle.
+---@param src string
+---@param message_type string
+---@param ours string|table this node's policy
+---@return boolean # whether it is from another policy
+function mismatch.warn(src, message_type, ours)
+  local theirs = dispatch.place_of(src) and SENDERS[(message_type:gsub("^hearsay%.", ""))]
+  if not theirs or theirs == ours then
+    return false
+  elseif not has_warned[theirs] then
+    has_warned[theirs] = true
+    node.log("hearsay: warning %s runs the gossip policy %s, and this node runs %s. They cannot "
+      .. "exchange values until both run the same one.%s", src, theirs,
+      type(ours) == "string" and ours or "the script's own",
+      (theirs == "batch" or ours == "batch") and " Without a star, hub becomes batch" or "")
+  end
+  return true
+end
+
+return mismatch
