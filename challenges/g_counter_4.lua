@@ -6,7 +6,7 @@
 -- or duplicated messages do no harm (lua/hearsay/crdt/g_counter.lua).
 --
 -- No request waits, even in a partition: there is no key-value store, and adds and reads are
--- answered at once. A read lags by a window or two.
+-- answered at once. A read lags by a window or two on 3 nodes, and by up to ten on 25.
 --
 -- Without `durable`, a killed node loses the adds of its last window, which it had not sent yet.
 -- The others still have its old count. So the library gives each life of a node a new name.
@@ -19,7 +19,7 @@ local pn_counter = require "hearsay.crdt.pn_counter"
 
 local parameters = node.parameters({
   window = 1, -- seconds from one message of a node to the next: longer is cheaper, reads are older
-  negative = false, -- whether deltas may be below 0, as in pn_counter.lua
+  negative = false, -- whether deltas may be below 0, as in pn_counter.lua; fixed once it is stored
   durable = false, -- stores each add before the reply; for ./node in the folder that --data gives
 }, ...)
 

@@ -8,7 +8,7 @@
 ---
 ---A message brings all changes that the sender knows, so it also passes on what others said. The
 ---nodes form a ring. In turn each sends to the nodes 1, 2, 4, .. places ahead, so a change reaches
----everybody within about log2(n) windows (the dissemination algorithm of
+---everybody within about 2 log2(n) windows (the dissemination algorithm of
 ---D. Hensgen, R. Finkel, U. Manber, Two Algorithms for Barrier Synchronization, 1988).
 ---
 ---A g_set sends only its new elements (hearsay.gossip.link). Any other replica sends its state, and
