@@ -1,8 +1,8 @@
 -- A simulated cluster under a load that does not wait for replies.
 
+local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
 local lists = require "hearsay.lists"
 local randoms = require "hearsay.random"
-local testing = require "hearsay.testing"
 
 local CLIENT, STORE = "c-load", "lin-kv"
 
@@ -41,8 +41,8 @@ function cluster.start(plan, latency)
   if plan.topology then
     table.insert(args, "topology=" .. plan.topology)
   end
-  local nodes = testing.start(subject.script, { nodes = plan.nodes, args = args, seed = plan.seed,
-    latency = latency, latency_dist = plan.latency_dist, strict = true })
+  local nodes = limits_lab.start(plan.limits, subject.script, { nodes = plan.nodes, args = args,
+    seed = plan.seed, latency = latency, latency_dist = plan.latency_dist, strict = true })
   local self = setmetatable({ plan = plan, nodes = nodes, world = nodes.world, ids = nodes.ids,
     latency = latency, random = randoms.stream(plan.seed, "load"), load_factor = 1,
     filler = ("x"):rep(plan.bytes - 6), writes = {}, acknowledged = {}, refills = 0 }, Cluster)
@@ -108,6 +108,15 @@ function Cluster:kill(id, loses_disk)
   if forgets or subject.resends_all then
     self.refills = self.refills + 1
   end
+end
+
+--- A copy of a node's disk: the bytes of each file, by name.
+function Cluster:back_up(id)
+  local copy = {}
+  for _, name in ipairs(self.nodes:files(id)) do
+    copy[name] = self.nodes:file(id, name)
+  end
+  return copy
 end
 
 --- The most memory and the most disk that a node uses now, in bytes.

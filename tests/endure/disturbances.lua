@@ -7,6 +7,7 @@
 --   prepare(plan, step)   notes a lasting change in the plan, so that the control has it too
 
 local earlier_life = require "sim.nemesis.earlier_life"
+local sorted = require "hearsay.sorted"
 
 local disturbances = { names = {} }
 
@@ -130,6 +131,15 @@ add("restart", { needs = "restart",
     return function() cluster.nodes:start(step.victim) end
   end })
 
+-- The clock shows a date before 2024 or far in the future, until it is set.
+add("start with a wrong clock", { needs = "restart", touches = "clock",
+  begin = function(cluster, step)
+    cluster:kill(step.victim)
+    cluster.world:skew(step.victim, cluster.random:upto(2) == 1 and -1e9 or 1e9)
+    cluster.nodes:start(step.victim)
+    return function() cluster.world:skew(step.victim, 0) end
+  end })
+
 add("crash loop", { needs = "restart",
   begin = function(cluster, step)
     for _ = 1, 4 do
@@ -166,6 +176,18 @@ add("new disk", { needs = "new_disk",
   begin = function(cluster, step)
     cluster:kill(step.victim, true)
     return function() cluster.nodes:start(step.victim) end
+  end })
+
+add("old disk", { needs = "old_disk",
+  begin = function(cluster, step)
+    local copy = cluster:back_up(step.victim)
+    return function()
+      cluster:kill(step.victim, true)
+      for _, name in ipairs(sorted.keys(copy)) do
+        cluster.nodes:file(step.victim, name, copy[name])
+      end
+      cluster.nodes:start(step.victim)
+    end
   end })
 
 -- Its disk is replaced a few times, and messages of each life reach the next.

@@ -4,6 +4,8 @@
 --   SEEDS=200 FROM=1   the seeds to run. Each takes the next subject
 --   ONLY=text          only the subjects with that text in their names
 --   SUBJECT=name       only this one
+--   MAX_INSTRUCTIONS=n the nodes' limit. At 20000, a small state shows work that grows with it
+--   FIRST=name         begin with this disturbance, if the subject survives it
 --   VERBOSE=1          also the figures of the seeds that pass
 --   JOBS=n             processes; default: one for each processor
 
@@ -15,6 +17,10 @@ local trial = dofile("tests/endure/trial.lua")
 local function setting(name, default)
   local value = os.getenv(name)
   return value ~= "" and value or default
+end
+
+local function repeated(name)
+  return setting(name) and (" %s=%s"):format(name, shell.quote(setting(name))) or ""
 end
 
 local function number(name, default)
@@ -36,7 +42,9 @@ end
 
 -- Returns whether the seed has passed.
 local function run(seed)
-  local plan = plans.draw(seed, subjects[seed % #subjects + 1])
+  local plan = plans.draw(seed, subjects[seed % #subjects + 1], setting("FIRST"))
+  plan.limits = setting("MAX_INSTRUCTIONS")
+    and { "--max-instructions", setting("MAX_INSTRUCTIONS") }
   local problems, result, control = trial.judge(plan)
   local lines = lists.append({ ("%s seed %d: %s"):format(problems[1] and "FAIL" or "ok  ", seed,
     plans.describe(plan)) }, problems)
@@ -44,8 +52,8 @@ local function run(seed)
     lists.append(lines, { "run:     " .. figures(result), "control: " .. figures(control) })
   end
   if problems[1] then
-    table.insert(lines, ("make endure SUBJECT=%s FROM=%d SEEDS=1"):format(
-      shell.quote(plan.subject.name), seed))
+    table.insert(lines, ("make endure SUBJECT=%s FROM=%d SEEDS=1%s%s"):format(
+      shell.quote(plan.subject.name), seed, repeated("FIRST"), repeated("MAX_INSTRUCTIONS")))
   end
   if problems[1] or setting("VERBOSE") then
     io.stderr:write(table.concat(lines, "\n     ") .. "\n")

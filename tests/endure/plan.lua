@@ -15,18 +15,19 @@ local NODES = { 2, 3, 3, 3, 4, 5, 9 }
 local LOADS = { { 20, 5 }, { 20, 40 }, { 300, 20 }, { 2000, 4 }, { 2000, 30 }, { 10000, 10 },
   { 100000, 1 } } -- bytes of a value, and values a second
 
-local function draw_step(self, pick)
-  local name = pick(lists.filter(disturbances.names, function(name)
+local function draw_step(self, pick, wanted)
+  local names = lists.filter(disturbances.names, function(name)
     local needs = disturbances[name].needs
     return not needs or self.subject.survives[needs]
-  end))
+  end)
+  local name = lists.contains(names, wanted) and wanted or pick(names)
   return { name = name, victim = "n" .. pick({ 0, pick(self.places) }),
     seconds = pick({ 3, 10, 30 }) }
 end
 
 -- One disturbance, or a second one of the network or the load beside it.
-local function draw_steps(self, pick)
-  local first, second = draw_step(self, pick), draw_step(self, pick)
+local function draw_steps(self, pick, wanted)
+  local first, second = draw_step(self, pick, wanted), draw_step(self, pick)
   if pick({ true, false }) and disturbances[second.name].can_overlap
     and disturbances[second.name].touches ~= disturbances[first.name].touches then
     second.seconds = first.seconds
@@ -37,7 +38,9 @@ end
 
 --- The plan of a seed for a subject. `latency` is that of the start, and `last_latency` that after
 -- the disturbances; both in ms. `rounds` are lists of disturbances that happen together.
-function plan.draw(seed, subject)
+-- `first` may name the first disturbance.
+function plan.draw(seed, subject, first)
+  assert(not first or disturbances[first], "no disturbance has that name")
   local random = randoms.stream(seed, "endure")
   local function pick(list) return list[random:upto(#list)] end
   local self = { seed = seed, subject = subject, nodes = pick(subject.nodes or NODES),
@@ -55,7 +58,7 @@ function plan.draw(seed, subject)
     * (self.rate * (self.bytes + MESSAGE_BYTES) + IDLE_BYTES)
   self.last_latency = self.latency
   for i = 1, random:upto(3) do
-    self.rounds[i] = draw_steps(self, pick)
+    self.rounds[i] = draw_steps(self, pick, i == 1 and first)
     for _, step in ipairs(self.rounds[i]) do
       local prepare = disturbances[step.name].prepare
       if prepare then

@@ -3,6 +3,7 @@
 -- files by their names; with TOGETHER each run has all faults that its node survives. Prints a
 -- table, and for each finding the command that repeats it; the exit status is 1 then.
 -- MAX_LINE=1024 makes the nodes split their messages at 64 bytes, and fails any longer line.
+-- MAX_INSTRUCTIONS=20000 lowers that limit, so that a small state shows work that grows with it.
 
 local json = require "hearsay.json"
 local lists = require "hearsay.lists"
@@ -12,6 +13,7 @@ local solutions = dofile("tests/sim/solutions.lua")
 local ONLY = os.getenv("ONLY")
 local IS_TOGETHER = (os.getenv("TOGETHER") or "") ~= ""
 local MAX_LINE = (os.getenv("MAX_LINE") or ""):gsub(".+", "--max-line %0 ")
+local MAX_INSTRUCTIONS = os.getenv("MAX_INSTRUCTIONS") or ""
 local DISK_FAULTS = "stuck-disk,power-at,zero-tail,disk-error,full-disk,flip-bit,cut-file"
 
 -- Explores a node, and returns the results.
@@ -23,7 +25,11 @@ local function explore(node, seeds)
   if case.also then
     survived = survived .. "," .. case.also
   end
-  local command = ("./sim explore %s %s--seeds %d --json --no-shrink %s %s -- %s"):format(node.path,
+  local program = node.path
+  if MAX_INSTRUCTIONS ~= "" then
+    program = ("--bin './node --max-instructions %s %s'"):format(MAX_INSTRUCTIONS, node.path)
+  end
+  local command = ("./sim explore %s %s--seeds %d --json --no-shrink %s %s -- %s"):format(program,
     (case.has_long_lines and "" or MAX_LINE) .. (case.options or ""), seeds,
     IS_TOGETHER and "--time-limit 20 --nemesis " .. survived or "--also " .. survived,
     case.but ~= "" and "--without " .. case.but:gsub(" ", ",") or "", case.arguments or "")

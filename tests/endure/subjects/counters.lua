@@ -13,7 +13,8 @@ for _, name in ipairs({ "g_counter_4", "pn_counter" }) do
     table.insert(subjects, {
       name = name .. (is_durable and " durable" or ""), script = "challenges/" .. name .. ".lua",
       args = { "durable=" .. tostring(is_durable) }, max_bytes = 20,
-      survives = { loss = true, restart = true, disk = is_durable, new_disk = is_durable },
+      survives = { loss = true, restart = true, disk = is_durable, new_disk = is_durable,
+        old_disk = is_durable },
       write = function() return { type = "add", delta = 1 } end,
       lacks = function(cluster, id, acknowledged) -- a sum does not say which, so the newest
         return table.move(acknowledged, read(cluster, id) + 1, #acknowledged, 1, {})

@@ -1,8 +1,8 @@
 -- The nodes that must get back to normal. Each file of this folder returns a list of subjects:
 --
 --   name, script, args   `ONLY=` matches the name
---   survives             a set of: loss, restart, disk (it has one), new_disk, late_messages (of
---                        the life before a new disk), low_memory
+--   survives             a set of: loss, restart, disk (it has one), new_disk, old_disk,
+--                        late_messages (of the life before a new disk), low_memory
 --   write(write, text)   the body of a request. `write` has `serial` and `node`; the text begins
 --                        with the serial
 --   lacks(cluster, id, acknowledged)   those of these writes that a node does not show

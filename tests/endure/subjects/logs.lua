@@ -31,6 +31,6 @@ return {
   { name = "kafka_5c", script = "challenges/kafka_5c.lua", write = write, lacks = lacks,
     survives = { loss = true }, grows = true },
   { name = "kafka_5c_durable", script = "challenges/variants/kafka_5c_durable.lua", write = write,
-    lacks = lacks, survives = { loss = true, restart = true, disk = true }, grows = true,
-    resends_all = true },
+    lacks = lacks, survives = { loss = true, restart = true, disk = true, old_disk = true },
+    grows = true, resends_all = true },
 }

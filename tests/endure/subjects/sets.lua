@@ -4,7 +4,7 @@ local lists = require "hearsay.lists"
 
 local GRAPHS = { "star", "ring", "line", "grid", "tree2", "total" }
 local IN_MEMORY = { loss = true, restart = true }
-local ON_DISK = { loss = true, restart = true, disk = true, new_disk = true }
+local ON_DISK = { loss = true, restart = true, disk = true, new_disk = true, old_disk = true }
 
 local subjects = {}
 

@@ -1,0 +1,245 @@
+-- What the solutions do after a restart: with a large state, an old disk, a wrong clock, or another
+-- parameter.
+
+local json = require "hearsay.json"
+local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
+local testing = require "hearsay.testing"
+
+local function start(script, options)
+  options.strict, options.latency = options.strict ~= false, 10
+  return limits_lab.start(limits_lab.FEW_INSTRUCTIONS, "challenges/" .. script .. ".lua", options)
+end
+
+local function send(nodes, id, message)
+  return nodes:ask(id, { type = "send", key = "k", msg = message })
+end
+
+local function messages(nodes, id)
+  local all, from = {}, 0
+  repeat
+    local pairs = assert(nodes:ask(id, { type = "poll", offsets = { k = from } })).msgs.k
+    for _, pair in ipairs(pairs or {}) do
+      all[#all + 1], from = pair[2], pair[1] + 1
+    end
+  until not pairs
+  return all
+end
+
+local function upto(count)
+  local list = {}
+  for i = 1, count do
+    list[i] = i
+  end
+  return list
+end
+
+for _, script in ipairs({ "txn_6b", "txn_6c" }) do
+  describe("a restarted node of " .. script, function()
+    local function run(nodes, id, ...)
+      return assert(nodes:ask(id, { type = "txn", txn = { { ... } } })).txn[1][3]
+    end
+
+    it("gets back more keys than one call may merge #slow", function()
+      local nodes = start(script, { nodes = 3 })
+      for key = 1, 3000 do
+        run(nodes, "n0", "w", key, key)
+      end
+      nodes:run(2)
+      nodes:restart("n1")
+      nodes:run(5)
+      assert.equal(1, run(nodes, "n1", "r", 1, json.null))
+      assert.equal(3000, run(nodes, "n1", "r", 3000, json.null))
+    end)
+
+    it("beats earlier writes before it has heard of them", function()
+      local nodes = start(script, { nodes = 3 })
+      for value = 1, 5 do
+        run(nodes, "n1", "w", "x", value)
+      end
+      nodes:run(2)
+      nodes:isolate("n0")
+      nodes:restart("n0")
+      run(nodes, "n0", "w", "x", "new")
+      nodes:heal()
+      nodes:run(5)
+      for _, id in ipairs(nodes.ids) do
+        assert.equal("new", run(nodes, id, "r", "x", json.null))
+      end
+    end)
+  end)
+end
+
+describe("a restored node of durable 5c", function()
+  local nodes
+
+  -- n1 has the messages 1 to 3 of n0. n2 and the disk of n0 have only the first.
+  before_each(function()
+    nodes = start("variants/kafka_5c_durable", { nodes = 3 })
+    assert(send(nodes, "n0", 1))
+    nodes:run(2)
+    local copy = nodes:file("n0", "kafka.log")
+    nodes:isolate("n2")
+    assert(send(nodes, "n0", 2))
+    assert(send(nodes, "n0", 3))
+    nodes:run(2)
+    nodes:kill("n0")
+    nodes:file("n0", "kafka.log", copy)
+    nodes:heal()
+  end)
+
+  local function assert_goes_on()
+    assert(send(nodes, "n0", 4))
+    nodes:run(5)
+    for _, id in ipairs(nodes.ids) do
+      assert.same(upto(4), messages(nodes, id))
+    end
+  end
+
+  it("fetches its messages back, and passes them on", function()
+    nodes:start("n0")
+    assert_goes_on()
+  end)
+
+  it("refuses to send until it has heard from every node, also after a second restart", function()
+    nodes:isolate("n1")
+    nodes:start("n0")
+    local _, err = send(nodes, "n0", "refused")
+    assert.equal(11, err.code)
+    assert.matches("must first hear from n1", err.text)
+    nodes:restart("n0")
+    nodes:heal()
+    nodes:run(5)
+    assert_goes_on()
+  end)
+
+  it("may have the file of another node", function()
+    nodes:file("n0", "kafka.log", nodes:file("n2", "kafka.log"))
+    nodes:start("n0")
+    assert_goes_on()
+  end)
+end)
+
+describe("5b", function()
+  local function store(nodes, body)
+    return assert(nodes:ask("lin-kv", body))
+  end
+
+  for _, has_size in ipairs({ true, false }) do
+    for _, block in ipairs({ 3, 9 }) do
+      it(("keeps blocks of 4 under block=%d, %s that size in the head"):format(block,
+        has_size and "with" or "without"), function()
+        local before = start("kafka_5b", { args = { block = 4 } })
+        local nodes = start("kafka_5b", { nodes = 2, args = { block = block }, seed = 2 })
+        for i = 1, 10 do
+          assert(send(before, "n0", i))
+        end
+        for _, key in ipairs({ "kafka head", "kafka block 0", "kafka block 4" }) do
+          local value = store(before, { type = "read", key = key }).value
+          value.block = has_size and value.block or nil
+          store(nodes, { type = "write", key = key, value = value })
+        end
+        for i = 11, 20 do
+          assert(send(nodes, "n0", i))
+        end
+        assert.same(upto(20), messages(nodes, "n1"))
+        assert.equal(4, #store(nodes, { type = "read", key = "kafka block 12" }).value)
+      end)
+    end
+  end
+end)
+
+describe("durable 5a", function()
+  it("answers polls on a full disk, with only what is synced", function()
+    local nodes = start("kafka_5a", { args = { durable = true }, strict = false })
+    assert(send(nodes, "n0", 1))
+    nodes.world:disk_rule("n0", "append", "full")
+    assert.is_nil((send(nodes, "n0", ("x"):rep(100000))))
+    assert.is_nil((nodes:ask("n0", { type = "commit_offsets", offsets = { k = 0 } })))
+    assert.same({ 1 }, messages(nodes, "n0"))
+    assert.same({}, nodes:ask("n0", { type = "list_committed_offsets", keys = { "k" } }).offsets)
+  end)
+end)
+
+describe("flake ids", function()
+  it("do not repeat on a clock before 2024 #slow", function()
+    local nodes, is_given = start("unique_ids_2", { nodes = 64 }), {}
+    nodes.world:skew("n0", -1e9)
+    for _ = 1, 65 do -- one more than there are incarnations
+      nodes:restart("n0")
+      local id = nodes:ask("n0", { type = "generate" }).id
+      assert.is_nil(is_given[id])
+      is_given[id] = true
+    end
+  end)
+end)
+
+describe("the counter", function()
+  for _, case in ipairs({ { nodes = 3, windows = 2 }, { nodes = 25, windows = 10 } }) do
+    it(("lags by %d windows at most on %d nodes #slow"):format(case.windows, case.nodes), function()
+      local nodes = start("g_counter_4", { nodes = case.nodes })
+      for adds = 1, 8 do
+        nodes:ask(nodes.ids[adds % 3 + 1], { type = "add", delta = 1 })
+        nodes:run(case.windows + 0.3)
+        for _, id in ipairs(nodes.ids) do
+          assert.equal(adds, nodes:ask(id, { type = "read" }).value)
+        end
+      end
+    end)
+  end
+
+  it("refuses the file of a counter with another `negative`, and keeps it", function()
+    for _, negative in ipairs({ true, false }) do
+      local before = start("g_counter_4", { args = { durable = true, negative = negative } })
+      before:ask("n0", { type = "add", delta = 1 })
+      local nodes = start("g_counter_4", { args = { durable = true, negative = not negative },
+        strict = false })
+      nodes:kill("n0")
+      nodes:file("n0", "counter.log", before:file("n0", "counter.log"))
+      pcall(nodes.start, nodes, "n0")
+      assert.matches("counter.log has the state of another type", nodes.world:log("n0"))
+      assert.equal(before:file("n0", "counter.log"), nodes:file("n0", "counter.log"))
+    end
+  end)
+end)
+
+describe("nodes with different gossip policies", function()
+  local function warnings(nodes, id)
+    local found = {}
+    for line in nodes.world:log(id):gmatch("[^\n]+") do
+      table.insert(found, line:match("runs the gossip policy (.-)%. They") or line)
+    end
+    return found
+  end
+
+  -- A node that starts after the first seconds has the new options.
+  local function change(from, to)
+    local nodes = testing.start("tests/lua/fixtures/changed_policy.lua",
+      { nodes = 3, args = { from, to }, strict = false, latency = 10 })
+    nodes:run(5)
+    for round, restarted in ipairs({ "n1", "n2", "n0" }) do
+      nodes:restart(restarted)
+      for i, id in ipairs(nodes.ids) do
+        assert(nodes:ask(id, { type = "broadcast", message = 10 * round + i }))
+      end
+      nodes:run(10)
+    end
+    for _, id in ipairs(nodes.ids) do
+      assert.equal(9, #nodes:ask(id, { type = "read" }).messages)
+    end
+    return nodes
+  end
+
+  it("name both once, and with disks lose nothing in the change #slow", function()
+    local nodes = change("hub ring", "hub star")
+    assert.same({ "hub, and this node runs batch" }, warnings(nodes, "n0"))
+    assert.same({ "batch, and this node runs hub" }, warnings(nodes, "n1"))
+    for _, name in ipairs({ "push", "plumtree", "direct", "push_pull", "anti_entropy" }) do
+      assert.same({ name .. ", and this node runs batch" },
+        warnings(change(name .. " total", "batch total"), "n1"))
+    end
+  end)
+
+  it("say nothing if only the graph changes", function()
+    assert.same({}, warnings(change("batch line", "batch ring"), "n0"))
+  end)
+end)
