@@ -10,7 +10,7 @@ local measures = require "live.measures"
 local proc = require "live.proc"
 local sorted = require "hearsay.sorted"
 
-local INIT_TIMEOUT = 10 -- seconds
+local INIT_TIMEOUT = 10 -- seconds. A script has none: it may load much data, and has a watchdog
 local STALL = 5 -- seconds without reading, after which a program is not ready
 local FULL_BYTES = 16 << 20 -- of unread input. Then clients are refused
 local MOST_BYTES = 32 << 20 -- then the messages of other nodes are dropped too
@@ -46,16 +46,21 @@ function programs.new(command, claim, ids, log)
     read = 0, read_at = 0 }, Program)
 end
 
+---@return boolean
+function Program:is_script()
+  for _, word in ipairs(self.child.command) do
+    if word:find("%.lua$") then
+      return true
+    end
+  end
+  return false
+end
+
 --- The longest message, for hearsay.flow. Only a script is told: another program may refuse an
 --- unknown field of init.
 ---@return integer?
 function Program:max_line()
-  for _, word in ipairs(self.child.command) do
-    if word:find("%.lua$") then
-      return self.connection:max_payload()
-    end
-  end
-  return nil
+  return self:is_script() and self.connection:max_payload() or nil
 end
 
 --- Starts the program and sends it init.
@@ -135,7 +140,8 @@ function Program:watch(now)
     self.read_at = now
   end
   self.read, self.unread = read, unread
-  if not self.has_answered and now > self.child.started_at + INIT_TIMEOUT then
+  if not self.has_answered and now > self.child.started_at + INIT_TIMEOUT
+    and not self:is_script() then
     return ("did not answer init within %d s"):format(INIT_TIMEOUT)
   end
   return nil

@@ -37,6 +37,15 @@ describe("a host of live", function()
     assert.same({ "init" }, input)
   end)
 
+  it("waits for a script that loads its data, but not for another silent program", function()
+    local program = host.program
+    program:start()
+    function program.child.process.progress() return 0, 0 end
+    assert.equal("did not answer init within 10 s", program:watch(world.now + 100))
+    program.child.command = { "hearsay", "node", "mine.lua" }
+    assert.is_nil(program:watch(world.now + 100))
+  end)
+
   it("invariant 3: carries no message in either direction without a lease", function()
     host.program:start()
     local function exchange()
