@@ -3,32 +3,28 @@
  * It has two halves. One carries messages, and the owner polls it, so they pass through no other
  * thread. The other sends requests and blocks for the answers.
  *
- * The library reconnects the second half. It must not reconnect the first: with an event loop of
- * ours, nats.c 3.4 keeps its parser's state, and after half a message it never hears again. So we
- * open a new one as soon as the other half has a server. We also replace a half that the library
- * has closed for good, as it does after most errors from the server.
+ * When either half is lost, we close both, and open them at the next server. The library must not
+ * reconnect: with an event loop of ours, nats.c 3.4 keeps its parser's state, and after half a
+ * message it never hears again. Its own thread can also hang in a TLS handshake, with a lock held.
  * @module live.connection */
 #include "live/connection.h"
 
 #include "base/system.h"
 #include "bind/bind.h"
 #include "live/live.h"
+#include "live/unblock.h"
 #include "sim/interrupt.h"
 #include "sim/members/process.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 enum {
-  URL_BYTES = 4096,
   PROCESSES_MAX = 2,
   ANSWER_MS = 2000,
-  PING_MS = 4000, /* a server that misses two pings counts as lost */
-  FIRST_DELAY_MS = 50,
-  MOST_DOUBLINGS = 5,
-  RETRY_US = 500 * 1000,   /* between two tries to replace a half */
+  PING_MS = 4000,          /* a server that misses two pings counts as lost */
+  STALL_MS = 10000,        /* so does one that blocks us for about as long */
+  RETRY_US = 250 * 1000,   /* the pause after all servers have failed */
   UNSENT_BYTES = 64 << 20, /* the most that may wait for a slow server */
   LOOK_US = 50 * 1000      /* the longest wait before a check for interrupts */
 };
@@ -78,6 +74,7 @@ static natsStatus attach(void **self, void *loop, natsConnection *nats, natsSock
   (void)nats;
   *self = c;
   c->wants_to_write = 1;
+  c->is_detached = 0;
   c->socket = fd;
   c->fd = fd;
   return NATS_OK;
@@ -108,61 +105,23 @@ static natsStatus detach(void *self)
 
 /* --- opening ------------------------------------------------------------ */
 
-static int64_t delay_ms(natsConnection *nats, int attempts, void *self)
-{
-  (void)nats;
-  (void)self;
-  return FIRST_DELAY_MS << (attempts < MOST_DOUBLINGS ? attempts : MOST_DOUBLINGS);
-}
-
-/* The library ignores a URL's scheme, and by default uses TLS only if the server asks for it. */
-static int requires_tls(const struct connection *c)
-{
-  for (int i = 1; i <= c->server_count; i++)
-    if (strncasecmp(c->servers[i], "tls://", strlen("tls://")) == 0)
-      return 1;
-  return c->authorities != NULL;
-}
-
-/* Connects one half. It tries the server `first` before the others, unless that is NULL. */
-static natsStatus open_half(struct connection *c, natsConnection **half, const char *first)
+/* Connects one half to the current server. */
+static natsStatus open_half(struct connection *c, natsConnection **half)
 {
   natsOptions *options = NULL;
   natsStatus s = natsOptions_Create(&options);
-  c->servers[0] = first;
   if (s == NATS_OK)
-    s = natsOptions_SetServers(options, c->servers + (first == NULL),
-                               c->server_count + (first != NULL));
-  if (s == NATS_OK && requires_tls(c))
-    s = natsOptions_SetSecure(options, true);
-  if (s == NATS_OK && c->credentials != NULL)
-    s = natsOptions_SetUserCredentialsFromFiles(options, c->credentials, NULL);
-  if (s == NATS_OK && c->authorities != NULL)
-    s = natsOptions_LoadCATrustedCertificates(options, c->authorities);
-  if (s == NATS_OK && half == &c->messages)
-    s = natsOptions_SetEventLoop(options, c, attach, want_read, want_write, detach);
+    s = half == &c->messages
+          ? natsOptions_SetEventLoop(options, c, attach, want_read, want_write, detach)
+          : natsOptions_SetWriteDeadline(options, STALL_MS);
   if (s == NATS_OK) {
-    (void)natsOptions_SetNoRandomize(options, first != NULL);
     (void)natsOptions_SetPingInterval(options, PING_MS);
-    (void)natsOptions_SetAllowReconnect(options, half != &c->messages);
-    (void)natsOptions_SetMaxReconnect(options, -1);
-    (void)natsOptions_SetCustomReconnectDelay(options, delay_ms, NULL);
+    (void)natsOptions_SetAllowReconnect(options, false);
     (void)natsOptions_SetSendAsap(options, true);
-    s = natsConnection_Connect(half, options);
+    s = servers_connect(&c->servers, options, half);
   }
   natsOptions_Destroy(options);
   return s;
-}
-
-static uint64_t count_reconnects(const struct connection *c)
-{
-  natsStatistics *statistics = NULL;
-  uint64_t count = 0;
-  if (natsStatistics_Create(&statistics) == NATS_OK &&
-      natsConnection_GetStats(c->requests, statistics) == NATS_OK)
-    (void)natsStatistics_GetCounts(statistics, NULL, NULL, NULL, NULL, &count);
-  natsStatistics_Destroy(statistics);
-  return c->replacements + count;
 }
 
 /* Opens the half for requests, in place of the one that is there. */
@@ -173,15 +132,14 @@ static natsStatus open_requests(struct connection *c)
   jsOptions options;
   (void)jsOptions_Init(&options);
   options.Wait = ANSWER_MS;
-  natsStatus s = open_half(c, &requests, NULL);
+  natsStatus s = open_half(c, &requests);
   if (s == NATS_OK)
     s = natsConnection_JetStream(&values, requests, &options);
   if (s != NATS_OK) {
     natsConnection_Destroy(requests);
     return s;
   }
-  if (c->requests != NULL)
-    c->replacements = count_reconnects(c) + 1;
+  c->openings++;
   jsCtx_Destroy(c->values);
   natsConnection_Destroy(c->requests);
   c->requests = requests;
@@ -225,29 +183,33 @@ static void close_messages(struct connection *c)
   c->is_detached = 0;
 }
 
-/* The host and port of a URL, and what follows. */
-static const char *host_of(const char *url)
+/* NATS_SYS_ERROR is a name that does not resolve, as early in a boot. */
+static int is_unreachable(natsStatus s)
 {
-  const char *at = strrchr(url, '@'), *scheme = strstr(url, "://");
-  return at != NULL ? at + 1 : scheme != NULL ? scheme + 3 : url;
+  return s == NATS_NO_SERVER || s == NATS_TIMEOUT || s == NATS_IO_ERROR || s == NATS_SYS_ERROR ||
+         s == NATS_CONNECTION_CLOSED || s == NATS_CONNECTION_DISCONNECTED;
 }
 
-/* Opens the half for messages, at the server of the other half. The cluster may have told the
- * library about that server, and then it gets the password of the first one. */
-static natsStatus open_messages(struct connection *c)
+static void disconnect(struct connection *c)
 {
-  char found[2 * URL_BYTES] = "", url[3 * URL_BYTES];
-  const char *first = c->servers[1];
-  natsStatus s = natsConnection_GetConnectedUrl(c->requests, found, sizeof found);
-  const char *front = strchr(found, '@') == NULL && strchr(first, '@') != NULL ? first : found;
-  (void)snprintf(url, sizeof url, "%.*s%s", (int)(host_of(front) - front), front, host_of(found));
+  close_messages(c);
+  natsConnection_Close(c->requests);
+}
+
+/* Opens both halves at the next server, or neither. Notes a refusal in `trouble`. */
+static natsStatus try_next_server(struct connection *c)
+{
+  servers_advance(&c->servers);
+  natsStatus s = open_requests(c);
   if (s == NATS_OK)
-    s = open_half(c, &c->messages, found[0] != '\0' ? url : NULL);
+    s = open_half(c, &c->messages);
   for (int i = 0; i < c->subscription_count && s == NATS_OK; i++)
     s = listen_to(c, &c->subscriptions[i]);
+  if (!is_unreachable(s))
+    error_set(&c->trouble, "%s", s == NATS_OK ? "" : reason(s));
   if (s != NATS_OK)
-    close_messages(c);
-  c->openings++;
+    disconnect(c);
+  c->heard_us = system_clock_us(CLOCK_MONOTONIC);
   return s;
 }
 
@@ -265,26 +227,20 @@ static int has_requests(const struct connection *c)
   return natsConnection_Status(c->requests) == NATS_CONN_STATUS_CONNECTED;
 }
 
-/* Replaces the halves that are closed. */
+/* Takes one step towards a working connection, so that the owner sees each loss. */
 static void restore(struct connection *c)
 {
-  natsStatus s = NATS_OK;
-  int is_closed = natsConnection_IsClosed(c->requests);
-  if (c->is_detached) {
+  if (c->messages != NULL && (c->is_detached || !has_requests(c))) {
+    note_trouble(c, c->requests);
     note_trouble(c, c->messages);
-    close_messages(c);
-    return; /* so that the owner sees it */
+    servers_learn(&c->servers, c->requests);
+    disconnect(c);
+  } else if (c->messages == NULL && system_clock_us(CLOCK_MONOTONIC) >= c->next_try_us) {
+    if (try_next_server(c) == NATS_OK || ++c->failures >= servers_count(&c->servers)) {
+      c->failures = 0;
+      c->next_try_us = system_clock_us(CLOCK_MONOTONIC) + RETRY_US;
+    }
   }
-  if ((c->messages != NULL && !is_closed) || system_clock_us(CLOCK_MONOTONIC) < c->next_try_us)
-    return;
-  if (is_closed)
-    s = open_requests(c);
-  else if (!has_requests(c))
-    return;
-  if (s == NATS_OK && c->messages == NULL)
-    s = open_messages(c);
-  error_set(&c->trouble, "%s", s == NATS_OK ? "" : reason(s));
-  c->next_try_us = system_clock_us(CLOCK_MONOTONIC) + RETRY_US;
 }
 
 static void close_halves(struct connection *c)
@@ -292,6 +248,7 @@ static void close_halves(struct connection *c)
   close_messages(c);
   jsCtx_Destroy(c->values);
   natsConnection_Destroy(c->requests);
+  servers_forget(&c->servers);
   *c = (struct connection){.fd = -1};
 }
 
@@ -301,13 +258,6 @@ static int close_connection(lua_State *L)
   return 0;
 }
 
-/* NATS_SYS_ERROR is a name that does not resolve, as early in a boot. */
-static int is_unreachable(natsStatus s)
-{
-  return s == NATS_NO_SERVER || s == NATS_TIMEOUT || s == NATS_IO_ERROR || s == NATS_SYS_ERROR ||
-         s == NATS_CONNECTION_CLOSED || s == NATS_CONNECTION_DISCONNECTED;
-}
-
 /*** Connects to NATS. The connection finds a server again when it loses one.
  * @tparam {string,...} urls of the servers
  * @tparam[opt] string creds file with credentials
@@ -315,7 +265,7 @@ static int is_unreachable(natsStatus s)
  * @treturn[1] connection
  * @treturn[2] nil
  * @treturn[2] string why not
- * @treturn[2] boolean true if no server answers, so that a later try may succeed */
+ * @treturn[2] boolean true if a server did not answer, so that a later try may succeed */
 static int connect_to(lua_State *L)
 {
   struct error e;
@@ -327,25 +277,36 @@ static int connect_to(lua_State *L)
   lua_newtable(L);
   lua_setiuservalue(L, -2, 1);
   lua_insert(L, 1); // connection urls creds ca
-  c->credentials = connection_keep(L, 3);
-  c->authorities = connection_keep(L, 4);
-  for (; lua_geti(L, 2, c->server_count + 1) == LUA_TSTRING; lua_pop(L, 1)) {
-    if (c->server_count == SERVERS_MAX || lua_rawlen(L, -1) >= URL_BYTES)
+  struct servers *servers = &c->servers;
+  servers->credentials = connection_keep(L, 3);
+  servers->authorities = connection_keep(L, 4);
+  for (; lua_geti(L, 2, servers->given_count + 1) == LUA_TSTRING; lua_pop(L, 1)) {
+    if (servers->given_count == SERVERS_MAX || lua_rawlen(L, -1) >= URL_BYTES)
       return bind_push_result(
         L, error_set(&e, "expected up to %d URLs, each below %d bytes", SERVERS_MAX, URL_BYTES),
         &e);
-    c->servers[++c->server_count] = connection_keep(L, lua_gettop(L));
+    servers->given[servers->given_count++] = connection_keep(L, lua_gettop(L));
   }
-  luaL_argcheck(L, c->server_count > 0, 1, "expected a URL");
-  natsStatus s = open_requests(c);
-  if (s == NATS_OK)
-    s = open_messages(c);
+  if (servers->given_count == 0)
+    return luaL_argerror(L, 1, "expected a URL");
+  const int failure = unblock_start();
+  if (failure != 0)
+    return bind_push_result(L, error_set(&e, "cannot start a thread: %s", strerror(failure)), &e);
+  /* An arbitrary start spreads the hosts over the servers. */
+  servers->current = (int)(system_clock_us(CLOCK_MONOTONIC) % servers->given_count);
+  natsStatus s = NATS_NO_SERVER;
+  int may_retry = 0;
+  for (int i = 0; i < servers->given_count && s != NATS_OK; i++) {
+    s = try_next_server(c);
+    may_retry |= is_unreachable(s);
+  }
   lua_settop(L, 1);
   if (s == NATS_OK)
     return 1;
-  (void)bind_push_result(L, error_set(&e, "%s", reason(s)), &e);
+  error_set(&e, "%s", c->trouble.text[0] != '\0' ? c->trouble.text : reason(s));
+  (void)bind_push_result(L, -1, &e);
   close_halves(c);
-  lua_pushboolean(L, is_unreachable(s));
+  lua_pushboolean(L, may_retry);
   return 3;
 }
 
@@ -370,7 +331,7 @@ static int server(lua_State *L)
  * @treturn integer */
 static int reconnects(lua_State *L)
 {
-  lua_pushinteger(L, (lua_Integer)count_reconnects(check(L)));
+  lua_pushinteger(L, check(L)->openings - 1);
   return 1;
 }
 
@@ -392,6 +353,17 @@ static int unsent(lua_State *L)
   const int count = c->messages == NULL ? 0 : natsConnection_Buffered(c->messages);
   lua_pushinteger(L, count < 0 ? 0 : count);
   return 1;
+}
+
+/* Lets the library read or write. With TLS that can block, and then its pings stop too. So the
+ * deadline ends the connection at about the time when they would have. */
+static void process_event(struct connection *c, void (*process)(natsConnection *))
+{
+  const int64_t stale_us = c->heard_us + STALL_MS * INT64_C(1000);
+  const int64_t earliest_us = system_clock_us(CLOCK_MONOTONIC) + ANSWER_MS * INT64_C(1000);
+  unblock_at(stale_us > earliest_us ? stale_us : earliest_us);
+  process(c->messages);
+  unblock_never();
 }
 
 /*** Writes what is queued, waits for a message, a line or the time-out, and reads.
@@ -417,15 +389,17 @@ static int wait(lua_State *L)
     }
   restore(c);
   if (c->wants_to_write && c->fd >= 0)
-    natsConnection_ProcessWriteEvent(c->messages);
+    process_event(c, natsConnection_ProcessWriteEvent);
   fds[0] = (struct pollfd){.fd = c->fd, .events = c->wants_to_write ? POLLIN | POLLOUT : POLLIN};
   (void)system_poll(fds, 1 + PROCESS_FDS * (nfds_t)count, wait_us < LOOK_US ? wait_us : LOOK_US);
   for (int i = 0; i < count; i++)
     for (int stream = 0; stream < PROCESS_STREAMS; stream++)
       if (fds[1 + PROCESS_FDS * i + stream].revents != 0)
         (void)process_read(processes[i], (enum process_stream)stream);
-  if (fds[0].revents & (POLLIN | POLLERR | POLLHUP))
-    natsConnection_ProcessReadEvent(c->messages);
+  if (fds[0].revents & (POLLIN | POLLERR | POLLHUP)) {
+    c->heard_us = system_clock_us(CLOCK_MONOTONIC);
+    process_event(c, natsConnection_ProcessReadEvent);
+  }
   lua_pushboolean(L, !interrupt_came());
   if (c->fd < 0)
     return 1;

@@ -3,13 +3,14 @@
 #define HEARSAY_LIVE_CONNECTION_H
 
 #include "base/error.h"
+#include "live/servers.h"
 
 #include <lua.h>
 #include <nats/nats.h>
 
 #define CONNECTION_TYPE "live.connection"
 
-enum { SERVERS_MAX = 64, SUBSCRIPTIONS_MAX = 4 };
+enum { SUBSCRIPTIONS_MAX = 4 };
 
 struct subscription {
   const char *subject, *group; /* group may be NULL */
@@ -19,14 +20,11 @@ struct subscription {
 
 /* Its strings are in the table that is its user value. */
 struct connection {
-  const char *servers[1 + SERVERS_MAX]; /* URLs, from index 1 */
-  int server_count;
-  const char *credentials, *authorities; /* files, or NULL */
+  struct servers servers;
 
   natsConnection *requests; /* never NULL once connect has returned it */
   jsCtx *values;
-  const char *bucket;    /* the name of the stream with the values, without KV_ */
-  uint64_t replacements; /* the reconnects of earlier `requests`, and one for each of them */
+  const char *bucket; /* the name of the stream with the values, without KV_ */
 
   natsConnection *messages; /* NULL while there is no server */
   struct subscription subscriptions[SUBSCRIPTIONS_MAX];
@@ -36,7 +34,9 @@ struct connection {
   _Atomic int wants_to_write;
   _Atomic int is_detached; /* the library has closed `messages` */
 
-  int64_t openings; /* of `messages` */
+  int64_t openings; /* of `requests` */
+  int64_t heard_us; /* when `messages` last had something to read */
+  int failures;     /* tries to connect since the last pause */
   int64_t next_try_us;
   struct error trouble; /* why the server last closed or refused a connection, or empty */
 };

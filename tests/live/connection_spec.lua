@@ -19,6 +19,7 @@ describe("the connection to NATS", function()
   local CA = " --ca " .. sh:path("cert.pem")
   local NO_TLS = "tls:// and --ca need a server that requires TLS"
 
+  local ECHO = ("%s %s/challenges/echo_1.lua"):format(machines.NODE, sh.root)
   local SCRIPT = machines.NODE .. " " .. sh:write("node.lua", [[
     local node = require "hearsay"
     local text = ("x"):rep(500000)
@@ -44,10 +45,56 @@ describe("the connection to NATS", function()
   end)
 
   it("refuses a server that comes back without TLS", function()
-    local cluster = start("back", true)
+    local cluster, host = start("back", true)
     lab.stop(cluster.server)
     lab.serve("bare", "-DV", cluster.server.port)
-    lab.await("a try", function() return sh:read("bare/log"):find("Client connection closed") end)
+    host:said("NATS: " .. NO_TLS)
     assert.not_matches("CONNECT", sh:read("bare/log"))
+  end)
+
+  it("notices a frozen server, with and without TLS, and goes on when it thaws", function()
+    local plain, plain_host = start("frozen", false)
+    local secure, secure_host = start("frozen-tls", true)
+    local pids = plain.server.pid .. " " .. secure.server.pid
+    sh:run("kill -STOP " .. pids)
+    plain_host:said("the server is gone")
+    secure_host:said("the server is gone")
+    sh:run("kill -CONT " .. pids)
+    lab.await("both nodes", function()
+      return plain_host:log():find("is gone.*connected to nats://")
+        and secure_host:log():find("is gone.*connected to tls://")
+    end)
+  end)
+
+  it("gives up a server that stalls in a TLS handshake, or within a record", function()
+    if not os.execute("command -v node >/dev/null") then
+      return pending("skipped: there is no Node.js")
+    end
+    local function stall(file, target)
+      local pid = lab.spawn("node tests/live/stalling.mjs " .. target, file)
+      local port = lab.await("a port", function() return (sh:read(file) or ""):match("(%d+)\n") end)
+      return "--nats tls://localhost:" .. port .. CA, pid
+    end
+    local cluster = machines.cluster("stalls", { nodes = 1, program = ECHO,
+      server = "-js -sd " .. sh:path("stalls/js") .. TLS })
+    local options, pid = stall("record.out", cluster.server.port)
+    local host = cluster:boot("a", options):said(" runs\n")
+    sh:run("kill -HUP " .. pid)
+    cluster:boot("b", (stall("handshake.out", ""))):said("waits for NATS"):said("Timeout")
+    host:said("the server is gone")
+  end)
+
+  it("moves to an advertised server with TLS, the password and the given host name", function()
+    local servers = lab.serve_cluster("three", 3, "--user me --pass secret" .. TLS)
+    local function place(server)
+      return "--nats tls://me:secret@localhost:" .. server.port .. CA
+    end
+    local cluster = machines.cluster("moves", { nodes = 1, program = ECHO, on = servers[1] })
+    local host = cluster:boot("a", place(servers[1])):said(" runs\n")
+    lab.stop(servers[1])
+    host:said("connected to tls://127.0.0.1:")
+    lab.await("a healthy node", function()
+      return sh:run("./live status " .. place(servers[2])).status == 0
+    end)
   end)
 end)

@@ -42,6 +42,27 @@ return function(sh)
     return { url = url, port = url:match("%d+$"), pid = pid }
   end
 
+  -- Starts a cluster of servers with JetStream, and waits until it has a leader.
+  function lab.serve_cluster(name, count, options)
+    local servers, routes = {}, {}
+    for i = 1, count do -- JetStream wants the routes in advance, so these servers find free ports
+      servers[i] = lab.serve(name .. i)
+      routes[i] = servers[i].url
+    end
+    for i = 1, count do
+      lab.stop(servers[i])
+    end
+    for i = 1, count do
+      servers[i] = lab.serve(name .. i, ("-js -sd %s -n s%d --cluster_name c --cluster %s "
+        .. "--routes %s %s"):format(sh:path(name .. i), i, routes[i], table.concat(routes, ","),
+        options or ""))
+    end
+    lab.await("a leader", function()
+      return sh:run("cat " .. sh:path(name) .. "?/log").out:find("new metadata leader")
+    end)
+    return servers
+  end
+
   -- Kills a server, and waits until its port is free.
   function lab.stop(server)
     sh:run("kill -9 " .. server.pid)

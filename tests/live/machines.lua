@@ -129,7 +129,11 @@ return function(sh, lab)
   function machines.cluster(name, options)
     local cluster = setmetatable({ name = name, boots = 0, nodes = options.nodes or 3,
       program = options.program, prefix = options.prefix or "" }, Cluster)
-    cluster:serve(options.server)
+    if options.on then -- a server that runs already
+      cluster.server = options.on
+    else
+      cluster:serve(options.server)
+    end
     return cluster
   end
 

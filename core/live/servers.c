@@ -1,0 +1,141 @@
+#include "live/servers.h"
+
+#include "base/system.h"
+#include "live/unblock.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum { CONNECT_US = 4 * 1000 * 1000 }; /* the library's own 2 s do not cover the TLS handshake */
+
+static const char *after_scheme(const char *url)
+{
+  const char *end = strstr(url, "://");
+  return end != NULL ? end + strlen("://") : url;
+}
+
+/* The host and port of a URL, and what follows. */
+static const char *host_of(const char *url)
+{
+  const char *at = strrchr(after_scheme(url), '@');
+  return at != NULL ? at + 1 : after_scheme(url);
+}
+
+/* The library ignores a URL's scheme, and by default uses TLS only if the server asks for it. */
+static int requires_tls(const struct servers *servers)
+{
+  for (int i = 0; i < servers->given_count; i++)
+    if (strncasecmp(servers->given[i], "tls://", strlen("tls://")) == 0)
+      return 1;
+  return servers->authorities != NULL;
+}
+
+static int is_advertised(const struct servers *servers)
+{
+  return servers->current >= servers->given_count;
+}
+
+/* Writes the current server's URL. If it has no login, it gets the first one that was given. */
+static void write_url(const struct servers *servers, char *url, size_t size)
+{
+  const char *server = is_advertised(servers)
+                         ? servers->advertised[servers->current - servers->given_count]
+                         : servers->given[servers->current];
+  const char *login = server;
+  for (int i = 0; i < servers->given_count && strchr(login, '@') == NULL; i++)
+    login = servers->given[i];
+  (void)snprintf(url, size, "%s://%.*s%s", requires_tls(servers) ? "tls" : "nats",
+                 (int)(host_of(login) - after_scheme(login)), after_scheme(login), host_of(server));
+}
+
+static natsStatus connect_in_time(natsOptions *options, natsConnection **connection)
+{
+  const int64_t deadline_us = system_clock_us(CLOCK_MONOTONIC) + CONNECT_US;
+  unblock_at(deadline_us);
+  const natsStatus s = natsConnection_Connect(connection, options);
+  unblock_never();
+  return s == NATS_SSL_ERROR && system_clock_us(CLOCK_MONOTONIC) >= deadline_us ? NATS_TIMEOUT : s;
+}
+
+/* Servers advertise IP addresses, which certificates rarely list. So, like the library, we also
+ * accept a certificate for the host of a given URL. */
+static natsStatus connect_by_given_names(const struct servers *servers, natsOptions *options,
+                                         natsConnection **connection)
+{
+  natsStatus s = NATS_SSL_ERROR;
+  for (int i = 0; i < servers->given_count && s == NATS_SSL_ERROR; i++) {
+    char name[URL_BYTES];
+    const char *host = host_of(servers->given[i]);
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(host, ":/ "), host);
+    if (name[0] != '\0' && natsOptions_SetExpectedHostname(options, name) == NATS_OK)
+      s = connect_in_time(options, connection);
+  }
+  return s;
+}
+
+natsStatus servers_connect(const struct servers *servers, natsOptions *options,
+                           natsConnection **connection)
+{
+  char url[2 * URL_BYTES];
+  write_url(servers, url, sizeof url);
+  natsStatus s = natsOptions_SetURL(options, url);
+  if (s == NATS_OK && requires_tls(servers))
+    s = natsOptions_SetSecure(options, true);
+  if (s == NATS_OK && servers->credentials != NULL)
+    s = natsOptions_SetUserCredentialsFromFiles(options, servers->credentials, NULL);
+  if (s == NATS_OK && servers->authorities != NULL)
+    s = natsOptions_LoadCATrustedCertificates(options, servers->authorities);
+  if (s != NATS_OK)
+    return s;
+  s = connect_in_time(options, connection);
+  if (s == NATS_SSL_ERROR && is_advertised(servers))
+    return connect_by_given_names(servers, options, connection);
+  return s;
+}
+
+int servers_count(const struct servers *servers)
+{
+  return servers->given_count + servers->advertised_count;
+}
+
+void servers_advance(struct servers *servers)
+{
+  servers->current = (servers->current + 1) % servers_count(servers);
+}
+
+static int is_given(const struct servers *servers, const char *url)
+{
+  for (int i = 0; i < servers->given_count; i++)
+    if (strcmp(host_of(servers->given[i]), host_of(url)) == 0)
+      return 1;
+  return 0;
+}
+
+void servers_learn(struct servers *servers, natsConnection *connection)
+{
+  char **urls = NULL;
+  int count = 0;
+  if (natsConnection_GetServers(connection, &urls, &count) != NATS_OK)
+    return;
+  servers_forget(servers);
+  servers->advertised = urls;
+  for (int i = 0; i < count; i++) {
+    if (is_given(servers, urls[i]))
+      free(urls[i]);
+    else
+      urls[servers->advertised_count++] = urls[i];
+  }
+  if (is_advertised(servers)) /* the library lists the current server first */
+    servers->current = servers->given_count % servers_count(servers);
+}
+
+void servers_forget(struct servers *servers)
+{
+  for (int i = 0; i < servers->advertised_count; i++)
+    free(servers->advertised[i]);
+  free(servers->advertised);
+  servers->advertised = NULL;
+  servers->advertised_count = 0;
+}

@@ -1,0 +1,36 @@
+/* servers.h - the NATS servers that we know, and how to log in to each. */
+#ifndef HEARSAY_LIVE_SERVERS_H
+#define HEARSAY_LIVE_SERVERS_H
+
+#include <nats/nats.h>
+
+enum { SERVERS_MAX = 64, URL_BYTES = 4096 };
+
+/* A ring of the given servers, and then the advertised ones. It owns only `advertised`. */
+struct servers {
+  const char *given[SERVERS_MAX]; /* the user's URLs */
+  int given_count;
+  char **advertised; /* the URLs of the cluster's other servers */
+  int advertised_count;
+  int current;                           /* a position in the ring */
+  const char *credentials, *authorities; /* files, or NULL */
+};
+
+int servers_count(const struct servers *servers);
+
+/* Makes the next server the current one. */
+void servers_advance(struct servers *servers);
+
+/* Connects to the current server within a few seconds. Adds its URL, the login and TLS to the
+ * options. Call unblock_start first. */
+natsStatus servers_connect(const struct servers *servers, natsOptions *options,
+                           natsConnection **connection);
+
+/* Replaces the advertised servers with those that the current server has named on a connection,
+ * which may be closed. */
+void servers_learn(struct servers *servers, natsConnection *connection);
+
+/* Frees the advertised servers. */
+void servers_forget(struct servers *servers);
+
+#endif
