@@ -12,11 +12,18 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-static _Atomic int has_term, has_int, has_usr1;
+static _Atomic int has_term, has_int, has_usr1, has_hup;
 
 static void take_note(int number)
 {
-  *(number == SIGTERM ? &has_term : number == SIGINT ? &has_int : &has_usr1) = 1;
+  if (number == SIGTERM)
+    has_term = 1;
+  else if (number == SIGINT)
+    has_int = 1;
+  else if (number == SIGHUP)
+    has_hup = 1;
+  else
+    has_usr1 = 1;
 }
 
 static void catch_signal(int number)
@@ -31,10 +38,14 @@ void os_catch_usr1(void)
   catch_signal(SIGUSR1);
 }
 
-/*** From now on SIGTERM and SIGINT interrupt nothing, and only `signals` reports them. */
+/*** From now on SIGTERM, SIGINT and SIGHUP interrupt nothing, and only `signals` reports them.
+ * Under nohup, SIGHUP stays ignored. */
 static int catch_signals(lua_State *L)
 {
+  struct sigaction inherited;
   (void)L;
+  if (sigaction(SIGHUP, NULL, &inherited) == 0 && inherited.sa_handler != SIG_IGN)
+    catch_signal(SIGHUP);
   catch_signal(SIGTERM);
   catch_signal(SIGINT);
   return 0;
@@ -43,13 +54,15 @@ static int catch_signals(lua_State *L)
 /*** The signals that have come since the last call.
  * @treturn boolean SIGTERM
  * @treturn boolean SIGINT
- * @treturn boolean SIGUSR1 */
+ * @treturn boolean SIGUSR1
+ * @treturn boolean SIGHUP */
 static int signals(lua_State *L)
 {
   lua_pushboolean(L, atomic_exchange(&has_term, 0));
   lua_pushboolean(L, atomic_exchange(&has_int, 0));
   lua_pushboolean(L, atomic_exchange(&has_usr1, 0));
-  return 3;
+  lua_pushboolean(L, atomic_exchange(&has_hup, 0));
+  return 4;
 }
 
 static FILE *check_file(lua_State *L)

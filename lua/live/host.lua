@@ -21,7 +21,8 @@
 --                  back here whenever the lease ends. If the claim names another host, it exits.
 --     waiting      It has a lease, and the cluster has not formed yet (live.peers).
 --     running      It runs the program (live.program), and carries its messages (live.relay).
---     draining     It got SIGTERM. It refuses clients, and ends when the node is idle (live.drain).
+--     draining     It got SIGTERM or SIGHUP. It refuses clients, and ends when the node is idle
+--                  (live.drain).
 --
 -- **Messages.**
 --
@@ -159,7 +160,7 @@ function Host:tend_program(now)
 end
 
 function Host:take_signals(now)
-  local is_term, is_int, is_usr1 = live.signals()
+  local is_term, is_int, is_usr1, is_hup = live.signals()
   if is_usr1 then
     self.program:pass_on_usr1()
   end
@@ -167,7 +168,7 @@ function Host:take_signals(now)
     self.is_over = true
   elseif is_term and self.drain then
     self.drain:hurry(now)
-  elseif is_term then
+  elseif (is_term or is_hup) and not self.drain then -- a terminal that closes may send two SIGHUPs
     self.log:say(("drains, for up to %g s"):format(self.opts.drain))
     self.drain = drains.new(now, self.opts.drain)
   end

@@ -128,6 +128,17 @@ describe("a host of ./live", function()
     assert.equal(0, (hosts[2]:signal("TERM"):ended()))
   end)
 
+  it("drains at SIGHUP, unless it runs under nohup", function()
+    local cluster = machines.cluster("hangup", { nodes = 1, program = SCRIPT, prefix = "nohup" })
+    local host = cluster:boot_all({ "a" })[1]:signal("HUP")
+    cluster:insist("n0", { type = "slow" })
+    assert.not_matches("drains", host:log())
+    host:signal("INT"):ended()
+    -- The tests themselves may run under nohup, and a shell cannot undo that.
+    cluster.prefix = [[perl -e '$SIG{HUP} = "DEFAULT"; exec @ARGV']]
+    assert.equal(0, (cluster:boot_all({ "a" })[1]:signal("HUP"):said("drains"):ended()))
+  end)
+
   it("drains to the limit while NATS is gone", function()
     local cluster = machines.cluster("outage", { nodes = 2, program = SCRIPT })
     local host = cluster:boot_all({ "a", "b" }, "--drain 5")[1]
