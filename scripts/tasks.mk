@@ -301,14 +301,29 @@ $(BUILD)/hearsay-static: $(addprefix $(BUILD)/core/main/,hearsay.o node_main.o p
 	@$(LINK) -static -s -Wl,--gc-sections,--wrap=dlopen,--wrap=dlerror -o $@ $(filter %.o,$^) \
 	  $(LIBRARY) @$(BUILD)/lua-test.libs $(SYSTEM_LIBS)
 
-PORTABLE = $(BUILD)/hearsay$(if $(filter Linux,$(shell uname)),-static)
+# Debian has no static libnats, so the tarball has the shared one in lib/. Unlike a RUNPATH, an RPATH
+# also finds the libraries of that library.
+$(BUILD)/hearsay-live-portable: $(addprefix $(BUILD)/core/main/,live.o program.o) $(LIVE_OBJECTS) \
+  $(BUILD)/embedded.o $(LIBRARY) $(BUILD)/lua.libs
+	@echo "  link    $@"
+	@$(LINK) -s -Wl,--disable-new-dtags,-rpath,'$$ORIGIN/lib' -o $@ $(filter %.o,$^) $(LIBRARY) \
+	  @$(BUILD)/lua.libs @$(BUILD)/nats.libs $(SYSTEM_LIBS)
+
+PACKAGED = $(BUILD)/hearsay $(BUILD)/hearsay-live
+PORTABLE = $(if $(filter Linux,$(shell uname)),$(BUILD)/hearsay-static $(BUILD)/hearsay-live-portable,$(PACKAGED))
+
+# For LuaRocks, which names the folder.
+.PHONY: install-rock
+install-rock: $(EXECUTABLES)
+	@mkdir -p "$(BINDIR)" && cp $^ "$(BINDIR)"
+	@$(if $(LIVE),,echo "For hearsay live: install libnats-dev (cnats in Homebrew) and then this rock again")
 
 dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/dist
 	@scripts/deps build dist
-	@$(MAKE) -s $(PORTABLE) $(BUILD)/hearsay rockspec
+	@$(MAKE) -s $(PORTABLE) $(PACKAGED) rockspec
 	@scripts/package/tarball $(PORTABLE)
 	@scripts/package/formula "$(GIT_URL)"
-	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(BUILD)/hearsay
+	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(PACKAGED)
 
 rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by default, origin's)
 	@scripts/package/rockspec "$(GIT_URL)"
@@ -319,7 +334,7 @@ cross: ## build the one executable for macOS and for Linux on arm64, and run the
 	@$(MAKE) -s all $(BUILD)/embed
 	+@scripts/cross $(BUILD)
 
-test-dist: dist ## install each package, and pass a challenge with it (ROOT: a bare Debian for chroot)
-	@scripts/deps packages test
+test-dist: dist ## install each package, and run a challenge and the cart (ROOT: a bare Debian for chroot)
+	@scripts/deps packages test live
 	@$(MAKE) -s all
 	@. scripts/env && scripts/package/try "$(ROOT)"

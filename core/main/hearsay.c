@@ -19,8 +19,9 @@ static int run_live(char **argv)
   char live[PATH_MAX];
   struct error e;
   if (paths_find(argv[0], live, &e) != 0 || paths_live(live) != 0) {
-    fputs("hearsay: this installation has no hearsay live, which needs the library of NATS. "
-          "Install libnats-dev, and run make install in a clone\n",
+    fputs("hearsay: this installation has no hearsay live. Install the library of NATS "
+          "(libnats-dev on Debian, cnats in Homebrew), and build Hearsay again. If it came from "
+          "the tarball, link to hearsay in the unpacked folder instead of copying it\n",
           stderr);
     return EXIT_COULD_NOT_RUN;
   }

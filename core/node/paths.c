@@ -89,7 +89,7 @@ const char *paths_name(void)
 
 int paths_live(char *found)
 {
-  static const char *const places[] = {"../lib/hearsay/live", "live"};
+  static const char *const places[] = {"hearsay-live", "../lib/hearsay/live", "live"};
   const char *slash = strrchr(program, '/');
   for (size_t i = 0; slash != NULL && i < sizeof places / sizeof *places; i++) {
     int length = snprintf(found, PATH_MAX, "%.*s/%s", (int)(slash - program), program, places[i]);

@@ -18,7 +18,7 @@ const char *paths_program(void);
  * relative path such as ./hearsay if it was started by one. */
 const char *paths_name(void);
 
-/* After paths_find: finds the executable `live`, beside this one or where make install puts it.
+/* After paths_find: finds the executable of `live`, beside this one or where make install puts it.
  * Returns 0 with the path in `found` (PATH_MAX bytes), or -1. */
 int paths_live(char *found);
 

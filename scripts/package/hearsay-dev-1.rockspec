@@ -9,14 +9,15 @@ description = {
   detailed = [[
 Hearsay runs a cluster of nodes in virtual time, under partitions and other faults, and checks what
 the clients saw. A node is a short Lua script, or any program that speaks Maelstrom's protocol.
-The rock is one executable with its own Lua 5.4, so it installs for any version of Lua.]],
+The rock has its own Lua 5.4, so it installs for any version of Lua. For hearsay live, install the
+library of NATS first: libnats-dev on Debian, cnats in Homebrew.]],
   license = "MIT",
 }
 supported_platforms = { "unix" }
 build = {
   type = "make",
-  build_target = "hearsay",
-  install_pass = false,
-  install = { bin = { hearsay = "hearsay" } },
+  build_target = "executables",
+  install_target = "install-rock",
+  install_variables = { BINDIR = "$(BINDIR)" },
   copy_directories = {},
 }

@@ -1,5 +1,7 @@
 -- The commands with which lua/docs/cart.md runs its script over NATS. Its blocks are marked as
 -- text, so that tests/docs does not run them without a server of its own.
+--
+-- If HEARSAY names an installed executable, this runs the whole page with it, and never as root.
 
 local json = require "hearsay.json"
 local page = dofile("tests/docs/page.lua")
@@ -7,9 +9,10 @@ local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local PAGE = "lua/docs/cart.md"
+local INSTALLED = os.getenv("HEARSAY")
 
 describe("the manual's cart", function()
-  if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
+  if not INSTALLED and not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
     pending("skipped: there is no ./live or no nats-server")
     return
   end
@@ -18,14 +21,46 @@ describe("the manual's cart", function()
   local lab = dofile("tests/live/lab.lua")(sh)
   after_each(lab.close)
 
+  -- The command that runs a line of the page in the reader's folder.
+  local function typed(line)
+    local user, path = "", os.getenv("PATH")
+    if INSTALLED then
+      path = "/usr/local/bin:/usr/bin:/bin"
+      if shell.output("id -u") == "0" then
+        user = "setpriv --reuid 65534 --regid 65534 --clear-groups "
+      end
+      user = user .. "env -i HOME=" .. sh.folder
+    end
+    return ("%s env PATH=%s sh -c %s"):format(user, shell.quote(sh:path(".bin:") .. path),
+      shell.quote(("cd %s && %s"):format(sh.folder, line)))
+  end
+
+  -- Starts the page's server, but on a free port. Returns its URL.
+  local function serve(text)
+    lab.spawn(typed(("exec env %s -p -1 --ports_file_dir ."):format(
+      text:match("\n([^\n]*nats%-server %-a 127%.0%.0%.1 [^\n]*)"))), "nats.out")
+    return lab.await("the start of NATS", function()
+      local ports = json.decode(sh:run("cat *.ports", { cwd = sh.folder }).out)
+      return ports and ports.nats[1]
+    end)
+  end
+
   it("answers as the page shows, also after all nodes have stopped", function()
     local blocks, text = page.blocks(shell.read(PAGE)), shell.read(PAGE)
     sh:write(blocks[1].name, blocks[1].text)
-    local server = lab.serve("nats", "-js -sd " .. sh:path("nats-data"))
-    local prefix = reader.move_in(PAGE, sh.folder) .. "export NATS_URL=" .. server.url .. " && "
+    reader.move_in(PAGE, sh.folder)
+    if INSTALLED then
+      sh:run("[ $(id -u) != 0 ] || chown -hR 65534 " .. sh.folder)
+      local correct, hasty = text:match("```sh\n(.-)```.-```sh\n(.-)```")
+      for _, step in ipairs({ { lines = correct, status = 0 }, { lines = hasty, status = 1 } }) do
+        local ran = sh:run(typed(step.lines))
+        assert.equal(step.status, ran.status, ran.out .. ran.err)
+      end
+    end
+    local url = serve(text)
     local commands = {}
     for words in text:gmatch("\nhearsay live ([^\n]*)") do
-      table.insert(commands, ("%sexec %s/live %s"):format(prefix, sh.root, words))
+      table.insert(commands, typed(("exec env NATS_URL=%s hearsay live %s"):format(url, words)))
     end
     local start, add, read = table.unpack(commands)
     local added, items = text:match("```text\n({.-\n)(.-\n)```")
@@ -33,7 +68,7 @@ describe("the manual's cart", function()
     local function start_nodes(file)
       local pids = {}
       for i = 1, 3 do
-        pids[i] = lab.spawn("sh -c " .. shell.quote(start), file)
+        pids[i] = lab.spawn(start, file)
       end
       lab.await("the start of all nodes", function()
         return select(2, (sh:read(file) or ""):gsub(" runs\n", "")) == 3
@@ -44,7 +79,7 @@ describe("the manual's cart", function()
     -- The order of a reply's fields differs from process to process.
     local function await_reply(command, reply)
       lab.await(reply, function()
-        local got = json.decode(sh:run("sh -c " .. shell.quote(command)).out)
+        local got = json.decode(sh:run(command).out)
         return got and json.encode(got, true) == json.encode(json.decode(reply), true)
       end)
     end
