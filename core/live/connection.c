@@ -55,6 +55,15 @@ int connection_push_result(lua_State *L, const char *what, natsStatus status)
   return 2;
 }
 
+const char *connection_denial(const struct connection *c, const char *subject, natsStatus status)
+{
+  const char *why = NULL;
+  if (status != NATS_TIMEOUT ||
+      natsConnection_GetLastError(c->requests, &why) != NATS_NOT_PERMITTED)
+    return NULL;
+  return strstr(why, subject) != NULL || strstr(why, "_INBOX.") != NULL ? why : NULL;
+}
+
 const char *connection_keep(lua_State *L, int index)
 {
   const char *text = luaL_optstring(L, index, NULL);
@@ -536,7 +545,8 @@ static int send(lua_State *L)
  * @treturn[1] string the answer
  * @treturn[2] nil
  * @treturn[2] string why there is none
- * @treturn[2] boolean true if the subject has no subscriber */
+ * @treturn[2] boolean true if the subject has no subscriber
+ * @treturn[2] boolean true if a permission is missing */
 static int ask(lua_State *L)
 {
   natsMsg *answer = NULL;
@@ -546,10 +556,12 @@ static int ask(lua_State *L)
   natsStatus s = natsConnection_Request(&answer, c->requests, subject, text.data, (int)text.length,
                                         bind_check_duration_us(L, 4) / 1000 + 1);
   if (s != NATS_OK) {
+    const char *denial = connection_denial(c, subject, s);
     lua_pushnil(L);
-    lua_pushstring(L, natsStatus_GetText(s));
+    lua_pushstring(L, denial != NULL ? denial : natsStatus_GetText(s));
     lua_pushboolean(L, s == NATS_NO_RESPONDERS);
-    return 3;
+    lua_pushboolean(L, denial != NULL);
+    return 4;
   }
   push_text(L, answer);
   return 1;
@@ -558,7 +570,6 @@ static int ask(lua_State *L)
 void bind_connection(lua_State *L)
 {
   static const luaL_Reg methods[] = {{"ask", ask},
-                                     {"find_values", values_find},
                                      {"get", values_get},
                                      {"max_payload", max_payload},
                                      {"next", next},
@@ -570,6 +581,7 @@ void bind_connection(lua_State *L)
                                      {"subscribe", subscribe},
                                      {"unsent", unsent},
                                      {"unsubscribe", unsubscribe},
+                                     {"use_bucket", values_use_bucket},
                                      {"wait", wait},
                                      {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", close_connection}, {NULL, NULL}};

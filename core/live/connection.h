@@ -45,11 +45,15 @@ struct connection {
  * values. */
 int connection_push_result(lua_State *L, const char *what, natsStatus status);
 
+/* The server's complaint if a request to this subject has failed for lack of permission, or NULL.
+ * The request itself only times out. */
+const char *connection_denial(const struct connection *c, const char *subject, natsStatus status);
+
 /* Keeps the string at an index for as long as the connection at index 1 lives. NULL for nil. */
 const char *connection_keep(lua_State *L, int index);
 
 /* The methods in values.c. */
-int values_find(lua_State *L);
+int values_use_bucket(lua_State *L);
 int values_get(lua_State *L);
 int values_put(lua_State *L);
 int values_purge(lua_State *L);

@@ -4,9 +4,7 @@
 #include "bind/bind.h"
 #include "live/connection.h"
 
-#include <stdlib.h>
-
-enum { FIRST_WAIT_MS = 300 };
+#include <string.h>
 
 static struct connection *check(lua_State *L)
 {
@@ -17,61 +15,48 @@ static struct connection *check(lua_State *L)
 static const char *push_subject(lua_State *L, const char *key)
 {
   const struct connection *c = check(L);
-  luaL_argcheck(L, c->bucket != NULL, 1, "call find_values first");
+  luaL_argcheck(L, c->bucket != NULL, 1, "call use_bucket first");
   return lua_pushfstring(L, "$KV.%s.%s", c->bucket, key);
 }
 
-/* Creates the bucket, with three replicas if there are enough servers. */
-static natsStatus begin_values(struct connection *c, const char *name, kvStore **store)
-{
-  enum { REPLICAS = 3 };
-  char **servers = NULL;
-  int count = 0;
-  kvConfig config;
-  (void)natsConnection_GetServers(c->requests, &servers, &count);
-  for (int i = 0; i < count; i++)
-    free(servers[i]);
-  free(servers);
-  (void)kvConfig_Init(&config);
-  config.Bucket = name;
-  config.Replicas = count < REPLICAS ? 1 : REPLICAS;
-  return js_CreateKeyValue(store, c->values, &config);
-}
-
-/*** Opens the key-value bucket with this name, or creates it.
- * @tparam string name
- * @tparam integer tries
- * @treturn[1] boolean true
- * @treturn[2] nil
- * @treturn[2] string why not, as when the servers have no JetStream */
-int values_find(lua_State *L)
+/*** Names the key-value bucket of the other methods. live.stream creates it.
+ * @tparam string name */
+int values_use_bucket(lua_State *L)
 {
   struct connection *c = check(L);
-  const char *name = luaL_checkstring(L, 2);
-  const lua_Integer tries = luaL_checkinteger(L, 3);
-  kvStore *store = NULL;
-  natsStatus s = NATS_ERR;
-  if (c->bucket == NULL || strcmp(c->bucket, name) != 0)
-    c->bucket = connection_keep(L, 2);
-  /* Retry until a put succeeds, since new servers must elect a leader first. Do not probe with a
-   * get: it crashes nats-server 2.9 while another node is still creating the bucket. */
-  for (int i = 0; i < tries && s != NATS_OK; i++) {
-    if (i > 0)
-      nats_Sleep(FIRST_WAIT_MS);
-    s = store != NULL ? NATS_OK : js_KeyValue(&store, c->values, name);
-    if (s == NATS_NOT_FOUND)
-      s = begin_values(c, name, &store);
-    if (s == NATS_OK)
-      s = kvStore_PutString(NULL, store, "ready", "");
-  }
-  const int is_there = store != NULL;
-  kvStore_Destroy(store);
-  if (is_there || (s != NATS_NO_RESPONDERS && s != NATS_TIMEOUT))
-    return connection_push_result(L, name, s);
+  luaL_checktype(L, 2, LUA_TSTRING);
+  c->bucket = connection_keep(L, 2);
+  return 0;
+}
+
+/* The limit that the last put has reached, or NULL. A stream's limits have no codes of their own. */
+static const char *reached_limit(jsErrCode code)
+{
+  const char *text = nats_GetLastError(NULL);
+  if (code == JSInsufficientResourcesErr)
+    return "the server's max_file_store or max_memory_store";
+  if (code == JSAccountResourcesExceededErr)
+    return "the account's storage limit";
+  if (code != JSStreamStoreFailedErr || text == NULL)
+    return NULL;
+  if (strstr(text, "maximum bytes exceeded") != NULL)
+    return "the stream's max_bytes";
+  return strstr(text, "maximum messages exceeded") != NULL ? "the stream's max_msgs" : NULL;
+}
+
+static int push_put_error(lua_State *L, const char *subject, natsStatus status, jsErrCode code)
+{
+  const struct connection *c = check(L);
+  const char *limit = reached_limit(code), *denial = connection_denial(c, subject, status);
+  if (limit == NULL && denial == NULL)
+    return connection_push_result(L, c->bucket, status);
   lua_pushnil(L);
-  lua_pushliteral(L, "the server keeps no values: start it with JetStream, as in nats-server -js, "
-                     "and a majority of the servers if there are several");
-  return 2;
+  if (limit != NULL)
+    lua_pushfstring(L, "the store of the bucket %s is full: raise %s", c->bucket, limit);
+  else
+    lua_pushstring(L, denial);
+  lua_pushboolean(L, limit != NULL);
+  return 3;
 }
 
 /*** Reads a key from the leader. A deposed leader may return a stale value. To be sure, put the
@@ -110,7 +95,8 @@ int values_get(lua_State *L)
  * @treturn[1] integer the new revision
  * @treturn[2] boolean false the key has another revision
  * @treturn[3] nil
- * @treturn[3] string an error, after which the outcome is unknown */
+ * @treturn[3] string an error, after which the outcome is unknown
+ * @treturn[3] ?boolean true if the store is full */
 int values_put(lua_State *L)
 {
   struct connection *c = check(L);
@@ -136,7 +122,7 @@ int values_put(lua_State *L)
   else if (s == NATS_OK)
     lua_pushinteger(L, (lua_Integer)done->Sequence);
   else
-    return connection_push_result(L, c->bucket, s);
+    return push_put_error(L, subject, s, code);
   jsPubAck_Destroy(done);
   return 1;
 }

@@ -11,11 +11,14 @@
 -- we only add `format` to such a bucket.
 --
 -- A read may be stale, since a deposed leader can still answer. So every request, even a read, ends
--- with a write at the revision that it saw, and starts over if the revision has changed.
+-- with a write at the revision that it saw, and starts over if the revision has changed. A full
+-- store takes no write, so then only a bucket with one replica, which has no leaders, can be read.
 -- @module live.bucket
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
+local machine = require "hearsay.machine"
+local streams = require "live.stream"
 local token = require "live.token"
 
 local FORMAT = 2
@@ -23,12 +26,15 @@ local NONE = ""
 local SUBJECT_BYTES = 511 -- format 1 stored keys whole up to this length of their subject
 local HEADROOM = 2048 -- bytes of a message that are left for headers, or for a reply's envelope
 local FIRST_TRIES = 10 -- new servers must elect a leader first
+local PAUSE = 0.3 -- seconds between two tries
 local MOST_CONFLICTS, MOST_SECONDS = 200, 4 -- for one request
 
 ---@class live.Bucket
 ---@field cluster table see live.cluster
 ---@field connection table see live.connection
 ---@field name string
+---@field stream live.Stream
+---@field info? table of the stream, when we last found it
 ---@field say fun(text: string)
 ---@field id? string of the bucket that we know
 ---@field reconnects? integer of the connection when we last checked the bucket; nil: check it
@@ -57,17 +63,42 @@ function Bucket:read_format()
   return nil, self.name .. ": cannot read its format"
 end
 
---- Finds the bucket, or creates it, and checks its format.
+-- Opens the stream, and checks that it has a leader. Do not probe with a get: it crashes
+-- nats-server 2.9 while another node is still creating the bucket.
+---@return boolean? ok
+---@return string? why
+---@return boolean? may_retry
+function Bucket:reach()
+  local info, why = self.stream:open()
+  if not info then
+    return nil, why, true
+  end
+  local defect = self.stream:defect(info)
+  if defect and not self.id then -- a process that runs already goes on, and `status` reports it
+    return nil, defect, false
+  end
+  self.info = info
+  local revision, reason, is_full = self.stream:probe()
+  if revision or is_full then
+    return true
+  end
+  return nil, self.stream:outage(info) or reason, true
+end
+
+--- Finds the bucket, or creates it, and checks its settings and format.
 ---@param tries integer
 ---@return boolean? is_same false if the server has lost the bucket that we knew
 ---@return string? why
 ---@return boolean? may_retry whether a later try may succeed
 function Bucket:find(tries)
   local reconnects = self.connection:reconnects()
-  local text, why = self.connection:find_values(self.name, tries)
-  if text then
-    text, why = self:read_format()
+  local ok, reason, may_retry = self:reach()
+  if may_retry and tries > 1 and machine.wait(PAUSE) then
+    return self:find(tries - 1)
+  elseif not ok then
+    return nil, reason, may_retry
   end
+  local text, why = self:read_format()
   if not text then
     return nil, why, true
   end
@@ -88,8 +119,9 @@ end
 ---@param say? fun(text: string) prints what happens to the bucket later
 ---@return live.Bucket
 function buckets.new(cluster, say)
-  return setmetatable({ cluster = cluster, connection = cluster.connection,
-    name = "hearsay-" .. cluster.name, say = say or function() end, next_check = 0 }, Bucket)
+  local stream = streams.of(cluster)
+  return setmetatable({ cluster = cluster, connection = cluster.connection, stream = stream,
+    name = stream.bucket, say = say or function() end, next_check = 0 }, Bucket)
 end
 
 --- Opens the bucket of a cluster, or creates it.
@@ -160,12 +192,24 @@ end
 
 --- Returns the error of a call that failed. The next request checks the bucket.
 ---@param kind string the name of the error
----@param why string
+---@param why string?
 ---@return nil
 ---@return table error
 function Bucket:fail(kind, why)
   self:recheck_later()
   return nil, errors.new(kind, why)
+end
+
+--- Writes a key as connection:put does.
+---@param name string
+---@param text string
+---@param revision? integer
+---@return integer|false|nil revision
+---@return string? why
+---@return boolean? is_read_only the store is full, nothing was written, and reads are current
+function Bucket:put(name, text, revision)
+  local done, why, is_full = self.connection:put(name, text, revision)
+  return done, why, is_full and self.stream:is_unreplicated()
 end
 
 --- Reads and changes the value of a key in one atomic step.
@@ -193,10 +237,12 @@ function Bucket:update(service, key, change)
       return nil, errors.new("malformed_request", ("the key and value have %d bytes, and the "
         .. "server's max_payload leaves room for %d"):format(#key + #new, most))
     end
-    local done, reason = self.connection:put(name, new and prefix .. new or stored or NONE,
+    local done, reason, is_read_only = self:put(name, new and prefix .. new or stored or NONE,
       revision or 0)
-    if done then
+    if done or is_read_only and not new then
       return reply
+    elseif is_read_only then
+      return nil, errors.new("temporarily_unavailable", reason)
     elseif done == nil then
       return self:fail("timeout", reason)
     elseif os.time() > deadline then
@@ -215,9 +261,9 @@ function Bucket:next_number(service)
   if why then
     return nil, errors.new("temporarily_unavailable", why)
   end
-  local revision, reason = self.connection:put(service .. ".ts", NONE)
+  local revision, reason, is_read_only = self:put(service .. ".ts", NONE)
   if not revision then
-    return self:fail("timeout", reason)
+    return self:fail(is_read_only and "temporarily_unavailable" or "timeout", reason)
   end
   return revision
 end

@@ -161,9 +161,11 @@ function Claim:confirm()
   local is_ours = holder.name == nil or holder.name == self.name
     or self.bucket_id == self.bucket.id and holder.revision < self.revision
     and self:probe(holder.name) ~= "here"
-  local revision, reason = self.cluster.connection:put("seat." .. self.id,
+  local revision, reason, is_read_only = self.bucket:put("seat." .. self.id,
     is_ours and self.name or holder.name, holder.revision)
-  if not revision then
+  if is_read_only and holder.name == self.name then
+    return true
+  elseif not revision then
     self.bucket:recheck_later()
     return nil, reason or "another process writes it"
   elseif is_ours then

@@ -92,7 +92,8 @@ function cluster.try_to_join(opts)
     return nil, ("%s: %s"):format(urls.hide(opts.nats), why),
       may_pass and (not opts.creds or system.is_file(opts.creds))
   end
-  return setmetatable({ connection = connection, name = opts.cluster, subjects = {} }, Cluster)
+  return setmetatable({ connection = connection, name = opts.cluster, subjects = {},
+    server_count = #servers }, Cluster)
 end
 
 -- Returns the subject; or nil if it would break the protocol, or has an empty part.

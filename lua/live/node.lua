@@ -63,6 +63,9 @@ function node.main(opts)
   if not bucket then
     return not why and 0 or nil, why
   end
+  for _, warning in ipairs(bucket.stream:warnings(bucket.info)) do
+    say("warning: " .. warning)
+  end
   local claim = claims.new(bucket)
   local root, folder
   root, why = folders.root(claim.cluster.name, opts.args)

@@ -7,6 +7,7 @@ local kinds = require "sim.base.kinds"
 local machine = require "hearsay.machine"
 local peers = require "live.peers"
 local releases = require "live.releases"
+local streams = require "live.stream"
 local token = require "live.token"
 local views = require "live.status_views"
 
@@ -124,6 +125,10 @@ local function survey(cluster, seconds)
   local sizes = differences(nodes, "cluster_size")
   if sizes then
     table.insert(problems, "--nodes differs: " .. sizes)
+  end
+  local store_problem = streams.of(cluster):problem()
+  if store_problem then
+    table.insert(problems, store_problem)
   end
   if count == 0 then
     table.insert(problems, ("no node of the cluster %s answers"):format(cluster.name))

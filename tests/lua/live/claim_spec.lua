@@ -110,6 +110,16 @@ describe("a claim of live", function()
       assert.same({ claim.name, "new" }, { world.values["seat.n0"], claim.bucket_id })
     end)
 
+    it("its id by a read if the store is full, unless that read may be stale", function()
+      world.is_full = true
+      assert.same({ true }, { claim:confirm() })
+      world.replicas = 3
+      assert.same({ nil, "full" }, { claim:confirm() })
+      world.replicas = 1
+      world:hold("n0")
+      assert.same({ nil, "full" }, { claim:confirm() })
+    end)
+
     it("nothing without a server", function()
       world.is_down = true
       assert.same({ nil, "there is no server" }, { claim:confirm() })

@@ -21,7 +21,7 @@ end
 
 function Connection.reconnects() return 0 end
 function Connection.max_payload() return 1 << 20 end
-function Connection.find_values() return true end
+function Connection.use_bucket() end
 
 function Connection:subscribe(subject)
   if self.world.failures.subscribe then
@@ -54,6 +54,10 @@ function Connection:next()
 end
 
 function Connection:ask(subject, _, seconds)
+  if subject:find("^%$JS%.API%.STREAM%.INFO") then
+    return json.encode({ config = { retention = "limits", max_msgs_per_subject = 1,
+      num_replicas = self.world.replicas or 1 } })
+  end
   local presence = self.world.presence[subject:match("^hearsay%.demo%.(.*)")]
   if presence == "silent" then
     self.world:pass(seconds)
@@ -76,6 +80,10 @@ function Connection:put(key, value, revision)
   local world = self.world
   if world.failures["put " .. key] then
     return nil, world.failures["put " .. key]
+  elseif world.is_full then
+    return nil, "full", true
+  elseif key == "ready" then -- the specs count the revisions of the other keys
+    return 0
   elseif revision and revision ~= (world.revisions[key] or 0) then
     return false
   end

@@ -1,0 +1,172 @@
+--- Finds, creates and checks the JetStream stream behind a cluster's bucket.
+--
+-- It sends the requests of JetStream's API itself, since the key-value functions of libnats hide
+-- the settings and the error codes.
+-- @module live.stream
+
+local json = require "hearsay.json"
+local machine = require "hearsay.machine"
+local rules = require "live.stream_rules"
+
+local TIMEOUT = 2 -- seconds for an answer
+local GATHERING = 10 -- seconds for a new cluster of NATS to find its third server
+local NOT_FOUND, NOT_CLUSTERED = 10059, 10074
+local TRANSIENT = { [10008] = true, [10058] = true } -- no leader; another host has created it
+local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in nats-server -js, "
+  .. "and a majority of the servers if there are several"
+
+---@class live.Stream
+---@field cluster table see live.cluster
+---@field bucket string the name of the bucket
+---@field name string
+---@field refused_at? number when the servers first refused three replicas
+local Stream = {}
+Stream.__index = Stream
+
+local streams = {}
+
+---@param cluster table see live.cluster; its connection uses this stream from now on
+---@return live.Stream
+function streams.of(cluster)
+  local bucket = "hearsay-" .. cluster.name
+  cluster.connection:use_bucket(bucket)
+  return setmetatable({ cluster = cluster, bucket = bucket, name = "KV_" .. bucket }, Stream)
+end
+
+---@param request string
+---@param body? table
+---@return table? answer
+---@return string? why
+---@return integer? code of JetStream's error
+function Stream:call(request, body)
+  local text, why, _, is_denied = self.cluster.connection:ask("$JS.API." .. request,
+    body and json.encode(body) or "", TIMEOUT)
+  local answer = text and json.decode(text)
+  if type(answer) ~= "table" then
+    return nil, is_denied and why or NO_JETSTREAM
+  elseif answer.error then
+    return nil, ("%s: %s"):format(self.bucket, answer.error.description), answer.error.err_code
+  end
+  return answer
+end
+
+--- Returns the stream's settings and state, as `call` does.
+---@return table? info
+---@return string? why
+---@return integer? code
+function Stream:info()
+  return self:call("STREAM.INFO." .. self.name)
+end
+
+--- Whether the account's storage is known to be limited.
+---@return boolean
+function Stream:has_quota()
+  local account = self:call("INFO") or {}
+  for _, tier in pairs(account.tiers or { account }) do
+    if tier.limits and tier.limits.max_storage > 0 then
+      return true
+    end
+  end
+  return false
+end
+
+---@param replicas integer
+---@return table? info
+---@return string? why
+---@return integer? code
+function Stream:create_with(replicas)
+  return self:call("STREAM.CREATE." .. self.name, { name = self.name, num_replicas = replicas,
+    subjects = { ("$KV.%s.>"):format(self.bucket) }, storage = "file", retention = "limits",
+    discard = "new", max_msgs_per_subject = 1,
+    allow_rollup_hdrs = true, deny_delete = true, allow_direct = true })
+end
+
+-- Servers need not advertise each other, so only a try shows whether there are three. If the user
+-- has named three, we never settle for one replica.
+---@return table? info
+---@return string? why
+function Stream:create()
+  local info, why, code = self:create_with(rules.REPLICAS)
+  if not code or TRANSIENT[code] then
+    return info, why
+  end
+  self.refused_at = self.refused_at or machine.now()
+  if self.cluster.server_count >= rules.REPLICAS
+    or code ~= NOT_CLUSTERED and machine.now() < self.refused_at + GATHERING then
+    return nil, why .. " (three replicas need three servers in one cluster)"
+  end
+  info, why = self:create_with(1)
+  return info, why
+end
+
+--- Finds the stream, or creates it.
+---@return table? info
+---@return string? why
+function Stream:open()
+  local info, why, code = self:info()
+  if code == NOT_FOUND then
+    info, why = self:create()
+  end
+  if info then
+    self.refused_at = nil
+  end
+  return info, why
+end
+
+--- Explains why the cluster should not start on this stream.
+---@param info table
+---@return string?
+function Stream:defect(info)
+  local defect = rules.defect(info.config)
+  return defect and ("the bucket %s has %s. Change that in the stream %s, or choose another "
+    .. "--cluster"):format(self.bucket, defect, self.name)
+end
+
+---@param info table
+---@return string[] sentences about the risks
+function Stream:warnings(info)
+  local warnings = {}
+  for _, risk in ipairs(rules.risks(info, self:has_quota())) do
+    table.insert(warnings, ("the bucket %s has %s"):format(self.bucket, risk))
+  end
+  return warnings
+end
+
+--- Explains why the stream has no leader, if so. Servers whose store is full elect none.
+---@param info table
+---@return string?
+function Stream:outage(info)
+  if info.cluster and info.cluster.name and not info.cluster.leader then
+    return ("the bucket %s has no leader: most of its servers are down, or their store is full "
+      .. "(it has %d bytes; see max_file_store)"):format(self.bucket, info.state.bytes)
+  end
+  return nil
+end
+
+--- Writes a key that means nothing.
+---@return integer? revision
+---@return string? why
+---@return boolean? is_full
+function Stream:probe()
+  return self.cluster.connection:put("ready", "")
+end
+
+--- Whether only one server has the stream. Then no read is stale, and a refusal is definite.
+---@return boolean
+function Stream:is_unreplicated()
+  local info = self:info()
+  return info ~= nil and info.config.num_replicas == 1
+end
+
+--- Names a defect, a full store or a missing leader, for `status`. Creates nothing.
+---@return string?
+function Stream:problem()
+  local info = self:info()
+  if not info then
+    return nil
+  end
+  local _, why, is_full = self:probe()
+  return self:defect(info) or is_full and why or self:outage(info)
+end
+
+return streams

@@ -1,0 +1,64 @@
+--- What the cluster assumes about the JetStream stream behind its bucket. An operator may have
+-- created or changed that stream. These are pure functions of the server's STREAM.INFO.
+-- @module live.stream_rules
+
+local MIN_DUPLICATE_WINDOW_NS = 10e9 -- longer than any request; see values_put in core/live
+
+local rules = { REPLICAS = 3 }
+
+---@param limit number? 0 and -1 mean that there is none
+---@return boolean
+local function is_set(limit)
+  return limit ~= nil and limit > 0
+end
+
+--- Names a setting with which the bucket loses acknowledged writes, or takes none.
+---@param config table of the stream
+---@return string?
+function rules.defect(config)
+  if is_set(config.max_age) then
+    return "max_age, so its values expire"
+  elseif config.retention ~= "limits" then
+    return ("retention %s, so it drops values"):format(config.retention)
+  elseif config.discard ~= "new" and (is_set(config.max_msgs) or is_set(config.max_bytes)) then
+    return ("%s with discard old, so it drops values"):format(
+      is_set(config.max_msgs) and "max_msgs" or "max_bytes")
+  elseif not is_set(config.max_msgs_per_subject) then
+    return "no max_msgs_per_subject, so every request makes it grow"
+  end
+  for _, name in ipairs({ "sealed", "mirror", "no_ack", "discard_new_per_subject" }) do
+    if config[name] then
+      return name .. " set, so writes fail"
+    end
+  end
+  return nil
+end
+
+--- Names the settings that work until something else goes wrong.
+---@param info table
+---@param has_quota boolean whether the account's storage is limited
+---@return string[]
+function rules.risks(info, has_quota)
+  local config, risks = info.config, {}
+  if info.cluster and info.cluster.name and config.num_replicas < rules.REPLICAS then
+    table.insert(risks, ("num_replicas %d, so the loss of one server can stop it. With three "
+      .. "servers, run: nats stream edit %s --replicas 3"):format(config.num_replicas, config.name))
+  end
+  if config.storage == "memory" then
+    table.insert(risks, "storage memory, so a restart of NATS loses its values")
+  end
+  if config.sources then
+    table.insert(risks, "sources, so other streams can overwrite its values")
+  end
+  if config.num_replicas > 1 and (config.duplicate_window or 0) < MIN_DUPLICATE_WINDOW_NS then
+    table.insert(risks, "a duplicate_window below 10 s, so NATS 2.9 may accept conflicting writes")
+  end
+  -- NATS 2.9 stores the new value, drops the old one, and only then checks the account's limit.
+  if has_quota and config.num_replicas == 1 and not is_set(config.max_bytes) then
+    table.insert(risks, "no max_bytes, so a write over the account's storage limit can erase its "
+      .. "key. Set max_bytes below that limit")
+  end
+  return risks
+end
+
+return rules

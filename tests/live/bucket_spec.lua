@@ -1,0 +1,158 @@
+-- Buckets that an operator has made, their replicas, and stores that are full.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+
+describe("the bucket of a cluster", function()
+  if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
+    pending("skipped: there is no ./live or no nats-server")
+    return
+  end
+
+  local sh = shell.open(teardown)
+  local lab = dofile("tests/live/lab.lua")(sh)
+  local machines = dofile("tests/live/machines.lua")(sh, lab)
+  after_each(lab.close)
+
+  local ECHO = ("%s %s/challenges/echo_1.lua"):format(machines.NODE, sh.root)
+  local FULL = "the store of the bucket hearsay-demo is full: raise "
+  local LARGE = ("x"):rep(20000)
+
+  local function configured(name, text)
+    local options = ("-js -sd %s -c %s"):format(sh:path(name .. "/js"),
+      sh:write(name .. ".conf", text or "debug: false"))
+    return machines.cluster(name, { nodes = 1, program = ECHO, server = options }), options
+  end
+
+  local function clustered(name, count, options)
+    return machines.cluster(name, { nodes = 1, program = ECHO,
+      on = lab.serve_cluster(name, count, options)[1] })
+  end
+
+  -- Creates or updates the stream of a cluster, as an operator would.
+  local function set_stream(cluster, verb, name, settings)
+    local config = { name = "KV_hearsay-" .. name, subjects = { "$KV.hearsay-" .. name .. ".>" },
+      max_msgs_per_subject = 1, discard = "new", deny_delete = true }
+    for key, value in pairs(settings) do
+      config[key] = value
+    end
+    assert.matches('"created"', cluster:publish(("$JS.API.STREAM.%s.%s"):format(verb, config.name),
+      json.encode(config), "_INBOX.1"))
+  end
+
+  -- Writes new keys until the store is full, and returns the error.
+  local function fill(cluster)
+    local key = 0
+    cluster:insist("lin-kv", { type = "write", key = "kept", value = 7 })
+    return lab.await("a full store", function()
+      key = key + 1
+      local reply = cluster:ask("lin-kv", { type = "write", key = key, value = LARGE })
+      return (reply.text or ""):find(" is full") and reply
+    end)
+  end
+
+  local function read(cluster)
+    return cluster:insist("lin-kv", { type = "read", key = "kept" }).value
+  end
+
+  it("has three replicas on servers that do not advertise each other", function()
+    local cluster = clustered("hidden", 3, "--no_advertise")
+    assert.not_matches("warning", cluster:boot("a"):said(" runs\n"):log())
+    assert.matches('"num_replicas":3',
+      cluster:publish("$JS.API.STREAM.INFO.KV_hearsay-demo", "", "_INBOX.1"))
+    set_stream(cluster, "CREATE", "old", { num_replicas = 1 })
+    cluster:boot("b", "--cluster old"):said("hearsay-old has num_replicas 1"):said(" runs\n")
+    set_stream(cluster, "CREATE", "brief", { num_replicas = 3, duplicate_window = 1000000000 })
+    cluster:boot("c", "--cluster brief"):said("has a duplicate_window"):said(" runs\n")
+  end)
+
+  it("has one replica, and a warning, on two servers", function()
+    clustered("two", 2):boot("a"):said("has num_replicas 1"):said(" runs\n")
+  end)
+
+  it("is refused with the name of a setting that loses writes", function()
+    local cluster = configured("settings")
+    for name, settings in pairs({ max_age = { max_age = 5000000000 }, no_ack = { no_ack = true },
+      retention = { retention = "interest" }, max_msgs = { max_msgs = 9, discard = "old" },
+      max_bytes = { max_bytes = 9999, discard = "old" },
+      discard_new_per_subject = { discard_new_per_subject = true } }) do
+      set_stream(cluster, "CREATE", name, settings)
+      local status, why = cluster:boot("a", "--cluster " .. name):ended()
+      assert.equal(255, status)
+      assert.matches(" has " .. name, why)
+    end
+    set_stream(cluster, "CREATE", "demo", { storage = "memory" })
+    cluster:boot("a"):said("warning: the bucket hearsay-demo has storage memory"):said(" runs\n")
+  end)
+
+  it("stops no running node when it gets such a setting, and status names it", function()
+    local cluster, options = configured("later")
+    local host = cluster:boot("a"):said(" runs\n")
+    assert.not_matches("warning", host:log())
+    set_stream(cluster, "UPDATE", "demo", { max_age = 3600000000000 })
+    lab.stop(cluster.server)
+    cluster:serve(options)
+    cluster:insist("n0", { type = "echo", echo = 1 })
+    assert.matches("has max_age", cluster:live("status").out)
+  end)
+
+  it("can be read and reset while the store is full, which status and errors name", function()
+    local cluster, options = configured("full", "jetstream { max_file_store: 100KB }")
+    cluster:boot("a", "--allow-faults"):said(" runs\n")
+    local refusal = fill(cluster)
+    assert.equal(11, refusal.code)
+    assert.matches("max_file_store", refusal.text)
+    assert.equal(7, read(cluster))
+    assert.equal(20, cluster:ask("lin-kv", { type = "read", key = "none" }).code)
+    assert.matches(FULL, cluster:ask("lin-tso", { type = "ts" }).text, 1, true)
+    local status = cluster:live("status")
+    assert.equal(1, status.status)
+    assert.matches("is full", status.out)
+    cluster:boot("b", "--nodes 2 --id n1"):said(FULL):signal("INT"):ended()
+
+    sh:run(("kill -STOP %s; sleep 3; kill -CONT %s"):format(cluster.server.pid, cluster.server.pid))
+    cluster:insist("n0", { type = "echo", echo = "the lease is renewed" })
+    assert.equal(0, cluster:live("reset").status)
+    sh:run("kill -INT " .. cluster.server.pid) -- NATS 2.9 counts purged bytes until it restarts
+    lab.await("its end", function() return sh:read("full/log"):find("Server Exiting") end)
+    lab.stop(cluster.server)
+    cluster:serve(options)
+    cluster:insist("lin-kv", { type = "write", key = 1, value = LARGE })
+  end)
+
+  it("names a full store on three servers", function()
+    local cluster = clustered("full3", 3,
+      "-c " .. sh:write("full3.conf", "jetstream { max_file_store: 100KB }"))
+    cluster:boot("a"):said(" runs\n")
+    assert.matches("max_file_store", fill(cluster).text)
+    lab.await("the status", function() return cluster:live("status").out:find("is full") end)
+  end)
+
+  it("names its own limit", function()
+    local cluster = configured("bytes")
+    set_stream(cluster, "CREATE", "demo", { max_bytes = 50000 })
+    cluster:boot("a")
+    assert.matches("max_bytes", fill(cluster).text)
+    assert.equal(11, cluster:ask("lin-kv", { type = "write", key = "kept", value = LARGE }).code)
+    assert.equal(7, read(cluster))
+  end)
+
+  it("warns of the account's limit, and names it when it is reached", function()
+    local cluster = configured("quota", [[
+      accounts { A { jetstream { max_file: 100KB }, users = [{ user: a, password: a }] } }
+      no_auth_user: a]])
+    cluster:boot("a"):said("warning: the bucket hearsay-demo has no max_bytes")
+    assert.matches("account", fill(cluster).text)
+    assert.equal(7, read(cluster))
+  end)
+
+  it("names a missing permission", function()
+    for _, name in ipairs({ "JS", "KV" }) do
+      local cluster = configured("denied" .. name, ([[
+        authorization { users = [{ user: a, password: a,
+          permissions: { publish: { deny: "$%s.>" } } }] }
+        no_auth_user: a]]):format(name))
+      cluster:boot("a"):said('Permissions Violation for Publish to "$' .. name)
+    end
+  end)
+end)
