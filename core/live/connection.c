@@ -82,7 +82,7 @@ static natsStatus attach(void **self, void *loop, natsConnection *nats, natsSock
   struct connection *c = loop;
   (void)nats;
   *self = c;
-  c->wants_to_write = 1;
+  c->wants_to_write = 0; /* the library takes a write of no bytes for a closed socket */
   c->is_detached = 0;
   c->socket = fd;
   c->fd = fd;

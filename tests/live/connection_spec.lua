@@ -52,6 +52,15 @@ describe("the connection to NATS", function()
     assert.not_matches("CONNECT", sh:read("bare/log"))
   end)
 
+  it("stays connected while it has nothing to send", function()
+    machines.cluster("idle", { nodes = 1, program = ECHO, server = "-V" }):boot("a")
+    local function count(pattern)
+      return select(2, sh:read("idle/log"):gsub(pattern, ""))
+    end
+    lab.await("several tries", function() return count("PUB $JS.API.STREAM.INFO") >= 6 end)
+    assert.equal(2, count("CONNECT {"))
+  end)
+
   it("notices a frozen server, with and without TLS, and goes on when it thaws", function()
     local plain, plain_host = start("frozen", false)
     local secure, secure_host = start("frozen-tls", true)
