@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@v4
       - name: Install what the tests need
         run: |
-          brew install cmocka coreutils lua@5.4 luarocks
+          brew install cmocka cnats coreutils lua@5.4 luarocks
           luarocks --lua-version=5.4 --lua-dir="$(brew --prefix lua@5.4)" --tree="$(brew --prefix)" install busted
       - run: make test test-slow
       - run: make dist
