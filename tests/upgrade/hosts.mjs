@@ -4,7 +4,7 @@ import net from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "../live/client.mjs";
 import { Server, start, stop } from "../live/processes.mjs";
-import { Cluster, IDS } from "./cluster.mjs";
+import { Cluster } from "./cluster.mjs";
 
 const LISTEN_MS = 300;
 
