@@ -7,7 +7,8 @@ local shell = dofile("tests/cli/shell.lua")
 local PAGE = "lua/hearsay/compat/README.md"
 
 -- Modules that only the simulator has.
-local OUTSIDE = { ["hearsay.testing"] = true, ["hearsay.random"] = true, ["hearsay.world"] = true }
+local OUTSIDE = { ["hearsay.testing"] = true, ["hearsay.random"] = true, ["hearsay.world"] = true,
+  ["sim.base.schema"] = true, ["sim.workloads"] = true }
 
 local INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,"node_id":"n0",'
   .. '"node_ids":["n0"]}}\n'
