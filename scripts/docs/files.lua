@@ -50,7 +50,7 @@ files.internal = {
   "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
-  "spelling", "gossip.misspelt", "stderr",
+  "spelling", "gossip.misspelt", "gossip.mismatch", "stderr",
   "given_neighbours", "own", "text_parts", "outbox_inbox", "outbox_queue", "arrivals", "channel",
   "gossip.link_receiver", "gossip.link_repair", "gossip.link_sender", "gossip.link_turns",
   "gossip.link_group", "gossip.link_handover", "flow_drain", "flow_rtt", "flow_window",
