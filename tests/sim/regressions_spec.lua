@@ -31,7 +31,7 @@ describe("once", function()
   it("a node with an empty disk told a leap of its clock, which its next restart forgot", function()
     -- It then gave offsets below what it had told, and polls had shown what is after them.
     local run = bench.valid("challenges/variants/kafka_5c_durable.lua", "--node-count 2 "
-      .. "--time-limit 3 --faults kill:n1@1-1.2,partition:n1@1-2.5 "
+      .. "--time-limit 3 --faults kill:n1@1-1.2,partition:n1@1-2.1 "
       .. [=[--load '[[0.1,0,"send",{"key":"k","msg":1}],[0.2,0,"send",{"key":"k","msg":2}],]=]
       .. [=[[2,1,"send",{"key":"k","msg":3}]]']=])
     assert.is_true(run.history[3].result > run.history[2].result)
