@@ -3,6 +3,7 @@
 #include "bind/bind.h"
 #include "script/lazy.h"
 #include "script/value.h"
+#include "wire/json_hash.h"
 
 enum { BYTES_A_VALUE = 128 }; /* a long string counts as several values */
 
@@ -14,34 +15,21 @@ static int of_bytes(lua_State *L)
   return 1;
 }
 
-static int is_separator(char c)
-{
-  return (unsigned char)c <= ' ' || c == '"' || c == ',' || c == ':' || c == '[' || c == '\\' ||
-         c == ']' || c == '{' || c == '}' || c == ';' || c == '|' || c == '&' || c == '=';
-}
-
-/* The bytes of the separator at an offset: more than one for an escape of JSON. */
-static size_t separator_length(struct slice text, size_t at)
-{
-  if (at + 1 >= text.length || text.data[at] != '\\')
-    return 1;
-  return text.data[at + 1] == 'u' ? sizeof "\\u0000" - 1 : 2;
-}
-
-/* words(text): an integer that does not depend on the order of the text's words. The punctuation of
- * JSON separates them, as do its escapes and the usual marks between fields. */
+/* words(text): an integer that does not depend on the order of the text's words. */
 static int of_words(lua_State *L)
 {
-  const struct slice text = bind_check_slice(L, 1);
-  uint64_t sum = 0;
-  for (size_t start = 0, end = 0; start < text.length; start = end) {
-    while (end < text.length && !is_separator(text.data[end]))
-      end++;
-    if (end > start)
-      sum += hash_bytes(text.data + start, end - start, 0);
-    end += separator_length(text, end);
-  }
-  lua_pushinteger(L, (lua_Integer)sum);
+  lua_pushinteger(L, (lua_Integer)json_hash_words(bind_check_slice(L, 1)));
+  return 1;
+}
+
+/* unordered(text, splits_items): an integer, see json_hash. Raises. */
+static int of_unordered(lua_State *L)
+{
+  uint64_t hash;
+  const char *why = json_hash(bind_check_slice(L, 1), lua_toboolean(L, 2), &hash);
+  if (why != NULL)
+    return luaL_error(L, "cannot hash a JSON text: %s", why);
+  lua_pushinteger(L, (lua_Integer)hash);
   return 1;
 }
 
@@ -108,8 +96,9 @@ static int of_value(lua_State *L)
 
 int bind_digest(lua_State *L)
 {
-  static const luaL_Reg functions[] = {
-    {"bytes", of_bytes}, {"json", of_json}, {"value", of_value}, {"words", of_words}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"bytes", of_bytes},         {"json", of_json},
+                                       {"unordered", of_unordered}, {"value", of_value},
+                                       {"words", of_words},         {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }
