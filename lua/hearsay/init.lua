@@ -24,6 +24,7 @@ local parameters = require "hearsay.parameters"
 
 local core_rpc, core_log, suggest = node.rpc, node.log, node.suggest
 local is_checked, report_serving = node.is_checked, node.report_serving
+dispatch.report_serving = report_serving
 dispatch.declare, node.declare, node.suggest, node.report_serving = node.declare, nil, nil, nil
 
 rawset(_G, "print", core_log) -- standard output is the network

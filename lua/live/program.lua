@@ -26,6 +26,7 @@ local programs = { INIT = "live" } -- who sends init
 ---@field log live.Log
 ---@field measures live.Measures of its current run
 ---@field outages table<string, string> why each part of its script does not serve
+---@field problems table<string, string> what is wrong with each part that does serve
 ---@field has_answered boolean whether this run has answered init
 ---@field has_run boolean whether any has
 ---@field unread integer bytes
@@ -43,7 +44,7 @@ function programs.new(command, claim, ids, log)
   return setmetatable({ id = claim.id, ids = ids, connection = claim.cluster.connection, log = log,
     child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
-    read = 0, read_at = 0 }, Program)
+    read = 0, read_at = 0, problems = {} }, Program)
 end
 
 ---@return boolean
@@ -70,7 +71,7 @@ function Program:start()
   local ok, why = self.child:start()
   if ok then
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
-    self.outages = {}
+    self.outages, self.problems = {}, {}
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       all_started_in = self:max_line() and 0 } })) -- NATS does not mind a node that is not there
@@ -115,20 +116,33 @@ function Program:take_diagnostics()
     local text, kind, subject, value = live.diagnostic(line)
     if kind == "serving" then
       self.outages[subject] = value:match("^false ?(.*)")
+      self.problems[subject] = value:match("^true (.+)")
     elseif not (kind == "measure" and self.measures:take(subject, value)) and text then
       self.log:say(text)
     end
   end
 end
 
+---@param by_part table<string, string>
+---@return string?
+local function joined(by_part)
+  local reasons = {}
+  for i, part in ipairs(sorted.keys(by_part)) do
+    reasons[i] = by_part[part]
+  end
+  return reasons[1] and layout.cut(layout.clean(table.concat(reasons, "; ")), OUTAGE_COLUMNS)
+end
+
 --- Why the script does not serve, as it has told `node.set_serving`.
 ---@return string? why nil if it serves
 function Program:outage()
-  local reasons = {}
-  for i, part in ipairs(sorted.keys(self.outages)) do
-    reasons[i] = self.outages[part]
-  end
-  return reasons[1] and layout.cut(layout.clean(table.concat(reasons, "; ")), OUTAGE_COLUMNS)
+  return joined(self.outages)
+end
+
+--- A problem that the library has reported, and that does not stop the script.
+---@return string?
+function Program:problem()
+  return joined(self.problems)
 end
 
 --- Notes how far the running program has read.

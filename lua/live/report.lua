@@ -34,6 +34,7 @@ function report.of(host)
     allows_faults = host.opts.allow_faults, has_run = program.has_run,
     state = state, is_ready = state == "ready",
     why = state == "unavailable" and program:outage() or nil,
+    problem = process and program:problem(),
     machine = utf8.len(name) and name or host.claim.machine, pid = pid, release = peers.RELEASE,
     uptime_seconds = math.floor(machine.now() - host.started_at),
     restarts = math.max(0, program.child.starts - 1),

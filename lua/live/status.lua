@@ -18,8 +18,8 @@ local status = {
   summary = "list the nodes, and check the cluster's health",
   usage = { "[OPTIONS]" },
   about = { "Shows each node's state, machine, release, uptime, restarts, traffic, drops and "
-    .. "memory, and the measures of its program. The cluster is healthy if all nodes are ready "
-    .. "and run one release, or two consecutive ones." },
+    .. "memory, and the measures of its program. The cluster is healthy if all nodes are ready, "
+    .. "report no problem, and run one release or two consecutive ones." },
   examples = { { "how is the cluster?", "status" }, { "for Prometheus", "status --prometheus" } },
   options = clusters.with_options({
     { name = "json", help = "Print JSON" },
@@ -112,6 +112,9 @@ local function survey(cluster, seconds)
     if not node.is_ready then
       table.insert(problems, ("%s is %s%s"):format(id, node.state,
         node.why and ": " .. node.why or ""))
+    end
+    if node.problem then
+      table.insert(problems, ("%s reports: %s"):format(id, node.problem))
     end
     nodes[i] = node
   end

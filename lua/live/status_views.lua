@@ -165,7 +165,7 @@ function views.prometheus(survey)
       sample(node, function(labels, value) add(label("node", node.node_id) .. labels, value) end)
     end
   end
-  family("healthy", "Whether all nodes are ready, and their releases can run together.")("",
+  family("healthy", "Whether all nodes are ready, report no problem, and can run together.")("",
     survey.is_healthy and 1 or 0)
   of_nodes("node_ready", "Whether the node serves clients.", function(node, add)
     add("", node.is_ready and 1 or 0)
