@@ -2,8 +2,10 @@
 --
 --     ./sim explore challenges/examples/lock.lua -w challenges/examples/lock_workload.lua
 --
--- A client holds a lock for some seconds, counted from when it sent its last acquire or renew.
--- It may pause and act too late. So each grant has a higher token than all before it, and a
+-- A client holds a lock for some seconds, counted from when it sent an acquire or a renew. A renew
+-- never shortens a lease: one that has timed out may arrive after a longer one.
+--
+-- A client may pause and act too late. So each grant has a higher token than all before it, and a
 -- resource that the lock guards must refuse a token below the highest that it has seen.
 
 local errors = require "hearsay.errors"
@@ -13,7 +15,8 @@ local raft = require "hearsay.raft"
 local policy = node.parameters({ snapshot = 1000 }, ...) -- entries between two snapshots
 node.worth_trying({ snapshot = { 3, 20 } })
 
-local state = { holders = {}, last_token = 0 } -- `holders` has the token of each lock that is held
+-- For each lock that is held, `holders` has its token and `ends` the time at which its lease ends.
+local state = { holders = {}, ends = {}, last_token = 0 }
 local group
 
 local function apply(op)
@@ -27,19 +30,25 @@ local function apply(op)
     return nil, errors.new("precondition_failed", "this token does not hold the lock")
   end
   if op.kind == "release" then
-    state.holders[op.name] = nil
+    state.holders[op.name], state.ends[op.name] = nil, nil
     group:cancel(op.name)
     return { type = "release_ok" }
   end
   state.holders[op.name] = holder
-  group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
+  if group:time() + op.seconds >= (state.ends[op.name] or 0) then
+    state.ends[op.name] = group:time() + op.seconds
+    group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
+  end
   return { type = op.kind .. "_ok", token = holder }
 end
 
 group = raft.start {
   apply = apply, durable = true, snapshot = policy.snapshot,
   save = function() return state end,
-  load = function(saved) state = saved end,
+  load = function(saved)
+    state = saved
+    state.ends = saved.ends or {} -- an earlier version of this script has saved none
+  end,
 }
 
 local function change(msg)
