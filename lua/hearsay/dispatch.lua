@@ -20,6 +20,7 @@ local dispatch = {
   explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
   keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to
+  skips_reloads = nil, -- from init: no trial of `save` and `load`, see sim.diagnosis.reloads
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
@@ -40,6 +41,7 @@ local watchers = {} -- metatables, by what their tables are
 
 -- Only the sandbox hides the metatable of a watched table from scripts.
 local may_watch = node.is_checked and not getmetatable(setmetatable({}, { __hearsay_watch = true }))
+dispatch.may_watch = may_watch
 
 local function call_module(name, ...)
   return require(name)(...)
@@ -176,6 +178,7 @@ local function init(msg)
   node.id, node.ids, node.peers = id, ids, peers
   set_id(id, place - 1, #ids, ids)
   active, dispatch.graphs = until_first_message, msg.body.graphs
+  dispatch.skips_reloads = msg.body.skips_reloads
   if type(msg.body.all_started_in) == "number" then
     dispatch.all_started_at = node.now() + msg.body.all_started_in
   else

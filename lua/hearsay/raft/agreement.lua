@@ -1,13 +1,16 @@
 -- In the simulator, states what each entry has done at this replica, so that a difference between
--- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early.
+-- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early:
+-- it gives `load` the state that `save` has just returned, and states that (sim.diagnosis.reloads).
 --
 -- Results are compared exactly, except that `{}` and `[]` are alike: a list that has been through
 -- `load` has the mark of an array, also once it is empty. A saved state is compared without regard
 -- to order, since `save` may list the keys of a table as `pairs` gives them. But the tables that
 -- `save` only passes on are compared exactly. Soon states are compared only at some entries.
 
+local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local hashes = require "hearsay.raft.hashes"
+local json = require "hearsay.json"
 local node = require "hearsay"
 local shortage = require "hearsay.raft.shortage"
 local text_parts = require "hearsay.text_parts"
@@ -16,6 +19,8 @@ local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on av
 local EARLY, MAX_PERIOD = 16, 32 -- changes that are all compared; entries between later comparisons
 local MAX_STATE = 4 << 20 -- bytes; a larger one is not compared
 local LAST_RELOAD = 256 -- changes
+local MAX_RESULT = 500 -- values of a result that is compared
+local MAX_MISSING = 5 -- fields that a reload names
 local SHOWN = 400 -- bytes of an operation, a result or a state
 
 -- The functions whose results differ from node to node.
@@ -27,8 +32,6 @@ local SOURCES = {
 ---@class raft.Agreement
 ---@field state raft.State
 ---@field apply function
----@field began number when `apply` was last called
----@field earlier string[]? the state at the last reload
 ---@field entries integer with changes, that were applied in this run
 ---@field period number entries between two comparisons of the state, a power of two
 ---@field note table what a finding tells besides the difference
@@ -65,12 +68,13 @@ local function blame(fn, text)
   xpcall(error, dispatch.report_error, message, 0)
 end
 
+---@param state raft.State
 ---@param lines string[]
 ---@return integer
-local function hash_of(lines)
+local function hash_of(state, lines)
   local sum = 0
   for _, line in ipairs(lines) do
-    sum = sum + shortage.call(hashes.saved, line)
+    sum = sum + state:hash(line)
   end
   return sum
 end
@@ -91,7 +95,7 @@ end
 ---@param apply function
 ---@return raft.Agreement
 function agreement.new(state, apply)
-  local self = setmetatable({ state = state, apply = apply, began = 0, entries = 0, period = 1,
+  local self = setmetatable({ state = state, apply = apply, entries = 0, period = 1,
     note = {}, caller = "save", spies = {}, originals = {} }, Agreement)
   for i, source in ipairs(SOURCES) do
     local original = source[1][source[2]]
@@ -148,37 +152,56 @@ local function try(self, caller, method, ...)
   return ok, result, more
 end
 
--- Replaces the state by a saved one. Returns false if that has raised, or given another state.
----@param self raft.Agreement
+-- Returns a function for State:add, which lists the fields that `load` reads and does not find.
+---@param missing string[]
+---@return fun(part: any): table?
+local function watch_reads(missing)
+  local watcher = { __hearsay_watch = true, __index = function(_, name)
+    if type(name) == "string" and utf8.len(name) and #missing < MAX_MISSING then
+      table.insert(missing, cut(name))
+    end
+  end }
+  return function(part)
+    if dispatch.may_watch and type(part) == "table" and not getmetatable(part) then
+      setmetatable(part, watcher) -- `getmetatable` shows only one that the script sets
+      return setmetatable({}, { __close = function()
+        pcall(setmetatable, part, getmetatable(part))
+      end })
+    end
+  end
+end
+
 ---@param lines string[]
----@return boolean
-local function load_and_check(self, lines)
-  local ok, why = try(self, "load", self.state.restore, lines)
+---@return string
+local function shown(lines)
+  return (cut(lines[1] or "nil"):gsub("\n", ""))
+end
+
+-- Replaces the state by its saved form. If that loses something, this replica then differs from the
+-- first one, which never does so.
+---@param self raft.Agreement
+---@param index integer
+---@param lines string[]
+local function reload(self, index, lines)
+  local state, missing, subject = self.state, json.array(), ("%s %d"):format(node.id, index)
+  node.log("hearsay: the simulator tries `save` and `load` after entry %d", index)
+  dispatch.declare("a reload at " .. subject, json.encode({ entry = index, saved = shown(lines) }))
+  local ok, why = try(self, "load", state.restore, lines, watch_reads(missing))
+  if missing[1] then
+    dispatch.declare("fields missing in a reload at " .. subject, json.encode(missing))
+  end
   self.note.has_loaded = true
   if ok == nil then
     error(why, 0)
   elseif not ok then
     self.period = math.huge
-    return false
+    return
   end
-  local has_saved, again = try(self, "save", self.state.copy, 2 * MAX_STATE)
-  if has_saved and again and hash_of(again) ~= hash_of(lines) then
-    local saved, loaded = cut(lines[1] or "nil"):gsub("\n", ""), cut(again[1] or "nil")
-    blame(self.state.load, ("`load` must replace the state by what `save` has returned, but %s "
-      .. "became %s"):format(saved, (loaded:gsub("\n", ""))))
-    return false
+  local has_saved, again = try(self, "save", state.copy, 2 * MAX_STATE)
+  if has_saved and again and hash_of(state, again) ~= hash_of(state, lines) then
+    blame(state.load, ("`load` must replace the state by what `save` has returned, but %s "
+      .. "became %s"):format(shown(lines), shown(again)))
   end
-  return true
-end
-
--- Replaces the state by an earlier one, which shows a `load` that merges or does nothing, and then
--- by its own saved form. If that loses something, this replica then differs from the first one,
--- which never does so.
----@param self raft.Agreement
----@param lines string[]
-local function reload(self, lines)
-  local is_right = not self.earlier or load_and_check(self, self.earlier)
-  self.earlier = load_and_check(self, lines) and is_right and lines or nil
 end
 
 --- States what the state is after an entry with changes, if that is due. No snapshot may be reading
@@ -188,7 +211,7 @@ function Agreement:compare_state(index)
   self.entries = self.entries + 1
   local count = self.entries
   local is_reload_due = count <= LAST_RELOAD and count & count - 1 == 0
-    and (node.id ~= node.ids[1] or not node.peers[1])
+    and (node.id ~= node.ids[1] or not node.peers[1]) and not dispatch.skips_reloads
   if self.period == math.huge or index % self.period ~= 0 and not is_reload_due then
     return
   end
@@ -198,7 +221,7 @@ function Agreement:compare_state(index)
     return
   end
   local text = table.concat(lines)
-  local sum = hash_of(lines)
+  local sum = hash_of(self.state, lines)
   self.note.what, self.note.text = "state", cut(text:sub(1, -2))
   dispatch.replica("the state after entry " .. index, sum, self.note)
   local has_saved, places, exact = try(self, "save", self.state.exact_digest, lines)
@@ -211,19 +234,8 @@ function Agreement:compare_state(index)
     self.period = 2 * self.period
   end
   if is_reload_due then
-    reload(self, lines)
+    reload(self, index, lines)
   end
-end
-
---- States the hash of the state that real nodes compare, so that no node stops without a finding.
----@param index integer
----@param hash integer
----@param has_changes boolean whether the entry has
-function Agreement:summed(index, hash, has_changes)
-  local note = self.note
-  note.entry, note.operation = index, has_changes and note.operation or "none"
-  note.what, note.text = "state's checksum", ("%x"):format(hash)
-  dispatch.replica("the checksum after entry " .. index, hash, note)
 end
 
 --- Notes that a snapshot has replaced the state.
@@ -231,25 +243,59 @@ function Agreement:loaded()
   self.note.has_loaded = true
 end
 
---- Notes that `apply` is called next.
-function Agreement:applying()
-  self.caller, self.began = "apply", now()
+-- The hash of a result, and its text. An error's own text is for people: it may name the node, or
+-- have the address of a table.
+---@param result any
+---@param err table?
+---@return integer
+---@return string
+local function digest_of(result, err)
+  local hash, text = digest.value(err and ("error %s"):format(err.code) or result, MAX_RESULT)
+  if hash and (type(result) == "table" or type(result) == "userdata") and not err then
+    hash = hashes.exact(text) -- it may have a json.raw here, and that value decoded elsewhere
+  end
+  return hash or 0, err and text:sub(2, -2) or text
 end
 
---- States what a change has done.
+--- Calls `machine:run`, and states what the change has returned and scheduled.
+---@param machine raft.Machine
 ---@param index integer of its entry
 ---@param n integer its place among the changes of that entry
----@param operation string as JSON
----@param hash integer of the result
----@param result string as JSON, or the error
-function Agreement:applied(index, n, operation, hash, result)
-  local note = self.note
+---@param operation any
+---@return any result
+---@return table? err
+function Agreement:run(machine, index, n, operation)
+  local note, schedule, began = self.note, machine.schedule, now()
+  local _, operation_text = assert(digest.value(operation))
+  self.caller, schedule.checksum = "apply", 0
+  local result, err = machine:run(operation)
   self.caller = "save"
-  if now() > self.began then
+  if now() > began then
     blame(self.apply, "`apply` must not wait, since requests would see a half applied change")
   end
-  note.entry, note.operation, note.what, note.text = index, cut(operation), "result", cut(result)
-  dispatch.replica(("result %d of entry %d"):format(n, index), hash, note)
+  local shortages = dispatch.shortages()
+  local hash, text = digest_of(result, err)
+  shortage.check(shortages, "not enough memory")
+  if schedule.checksum ~= 0 then
+    text = ("%s (and %s)"):format(text, schedule:describe_last())
+  end
+  note.entry, note.operation, note.what, note.text = index, cut(operation_text), "result", cut(text)
+  dispatch.replica(("result %d of entry %d"):format(n, index), hash + schedule.checksum, note)
+  return result, err
+end
+
+--- States what the changes of an entry have done to the state.
+---@param index integer
+---@param has_reader boolean whether a snapshot or a comparison is reading the state
+function Agreement:end_entry(index, has_reader)
+  local note, checksum = self.note, self.state.is_map and self.state.own.checksum
+  if not has_reader then
+    self:compare_state(index)
+  end
+  if checksum then
+    note.what, note.text = "state's checksum", ("%x"):format(checksum)
+    dispatch.replica("the checksum after entry " .. index, checksum, note)
+  end
 end
 
 return agreement

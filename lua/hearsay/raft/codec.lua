@@ -1,12 +1,13 @@
 -- Encodes and decodes the arrays that Raft sends and stores. No other module knows their layout.
 --
---     entry     [term, command, time_us, is_check]
+--     entry     [term, command, time_us, ties]
 --     command   [origin, number, floor, operation, session]
 --     request   [number, expires_ms, operation]
 --     read      [session, number]
 --
 -- The command is false in an entry with which a leader begins its term or lets time pass. Only such
--- an entry can have `is_check`, which asks for a check of the state (hearsay.raft.state_checks).
+-- an entry has `ties`: "name" or "call" sets that rule of hearsay.raft.schedule, and "keep" leaves
+-- it. A leader of 0.10.0 writes nothing or true there, which counts as "call".
 -- Entries of 0.9.0 and before have no time. Commands of version 2 of the log have no session, which
 -- counts as session 0.
 
@@ -49,10 +50,10 @@ end
 --- Encodes an entry without a command.
 ---@param term integer
 ---@param time_us integer
----@param is_check? true
+---@param ties? raft.Ties
 ---@return raft.Entry
-function codec.empty_entry(term, time_us, is_check)
-  return { term, false, time_us, is_check }
+function codec.empty_entry(term, time_us, ties)
+  return { term, false, time_us, ties or "keep" }
 end
 
 ---@param entry raft.Entry
@@ -75,10 +76,12 @@ function codec.time_us(entry)
   return entry[3]
 end
 
----@param entry raft.Entry
----@return boolean
-function codec.is_check(entry)
-  return entry[4] == true
+---@param entry raft.Entry one without a command
+---@return raft.Ties? ties nil if the rule stays
+function codec.ties(entry)
+  if entry[4] ~= "keep" then
+    return entry[4] == "name" and "name" or "call"
+  end
 end
 
 ---@param value any

@@ -73,7 +73,7 @@ function Election:stand()
   local server = self.server
   server.rejoin:wait()
   local term = server.term + 1
-  if server.rejoin:has_recovered() and server:may_lead() and self:wins(term, true)
+  if server.rejoin:has_recovered() and server.machine:may_lead() and self:wins(term, true)
     and server.term == term - 1 then
     local rounds = 3 + 4 * node.random() -- for the votes; random, or rivals would stay in step
     self.deadline = math.max(self.deadline, node.now() + rounds * server.timing.rtt)
@@ -92,13 +92,17 @@ function Election:wins(term, is_trial)
   local votes, missing, began = 1, #node.peers, node.now()
   for _, id in ipairs(node.peers) do
     node.spawn(function()
+      local log, last = server.log, server.log:last()
+      local last_term = log:term_at(last)
       local reply = node.rpc(id, { type = own.types.raft_vote, term = term, is_trial = is_trial,
-        last_index = server.log:last(), last_term = server.log:term_at(server.log:last()),
-      }, server.timing:rpc_timeout())
+        last_index = last, last_term = last_term }, server.timing:rpc_timeout())
       if reply then
         server.timing:sample(id, node.now() - began)
         server:see_term(reply.term)
         votes = votes + (reply.is_granted and 1 or 0)
+        if reply.time_us and log:last() == last and log:term_at(last) == last_term then
+          log.clock:catch_up(reply.time_us)
+        end
       end
       missing = missing - 1
       answered:notify()
@@ -149,7 +153,9 @@ function Election:on_vote(id, body)
   if is_granted and not body.is_trial then
     node.claim("the vote of", server.id, "in term", body.term, id)
   end
-  return { type = "raft_voted", term = server.term, is_granted = is_granted }
+  local has_its_log = server.log:term_at(body.last_index) == body.last_term
+  return { type = "raft_voted", term = server.term, is_granted = is_granted,
+    time_us = has_its_log and server.log.clock:now_us() or nil }
 end
 
 return election

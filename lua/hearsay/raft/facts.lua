@@ -10,6 +10,9 @@ local SKIPPED_TERMS = 16 -- of which a new leader says that they commit nothing
 
 local facts = {}
 
+local is_replaceable = false -- the simulator was told that this server's disk may be replaced
+local stated_term, stated_index -- it was last told that the stored log ends there
+
 ---@param term integer
 ---@return string
 local function entries_of(term)
@@ -28,14 +31,14 @@ end
 ---@param term integer
 ---@param index integer
 function facts.stored(server, term, index)
-  if node.is_checked and not server.is_replaceable and server.rejoin:has_recovered() then
-    server.is_replaceable = true
+  if node.is_checked and not is_replaceable and server.rejoin:has_recovered() then
+    is_replaceable = true
     dispatch.declare("a replaceable file at " .. server.id, log.FILE)
   end
-  if node.is_checked and (term ~= server.stated_term or index ~= server.stated_index) then
+  if node.is_checked and (term ~= stated_term or index ~= stated_index) then
     dispatch.stored(entries_of(term), index)
   end
-  server.stated_term, server.stated_index = term, index
+  stated_term, stated_index = term, index
 end
 
 --- States that the leader counts a server's disk for the entries up to an index.

@@ -6,6 +6,7 @@
 local messages = require "hearsay.raft.messages"
 
 local MAX_EARLY = 256 -- appends
+local VERSION = 2 -- of the protocol. A server of 0.10.0 names none
 
 ---@class raft.Follower
 ---@field leader_commit integer The highest commit index that a leader has sent.
@@ -99,12 +100,10 @@ function Follower:take_in_order(body)
   end
 end
 
-function Follower:on_append(id, body)
+-- Becomes a follower of the sender of an append, which leads in the current term.
+function Follower:accept_leader(id, body)
   local server = self.server
-  server:see_term(body.term)
-  if body.term < server.term then
-    return { type = "raft_appended", term = server.term } -- a newer term ended its leadership
-  elseif body.term ~= self.term then
+  if body.term ~= self.term then
     self.term, self.match, self.draft, self.early = body.term, nil, nil, {}
   end
   if body.stamp then
@@ -114,36 +113,29 @@ function Follower:on_append(id, body)
   end
   server:follow(id)
   server.election:reset_timer()
-  local checksums = server.machine.checksums
-  if not checksums.suspected then
-    self:take_in_order(body)
+end
+
+function Follower:take_time(body)
+  local log = self.server.log
+  if body.time_us and self.match == log:last() then
+    log.clock:catch_up(body.time_us)
   end
+end
+
+function Follower:take_commit(body)
+  local server = self.server
   self.leader_commit = math.max(self.leader_commit, body.commit)
   server:commit_to(math.min(self.leader_commit, self.match or 0))
-  local is_same, has_other_results, changes
-  if body.checksum then
-    is_same, has_other_results, changes = checksums:compare(body.checksum)
-  end
-  if has_other_results then
-    checksums:warn(body.checksum, id)
-  end
-  if body.verdict == "split" then
-    checksums:split()
-  elseif body.verdict == "outvoted" and is_same == false then
-    checksums:outvote()
-  end
   if body.reads then
     server.requests:confirm(body.reads, body.commit)
   end
-  if not body.msg_id then
-    return
-  end
-  local reply = { type = "raft_appended", is_joining = not server.log.vote_barrier or nil,
-    is_same = is_same, has_other_results = has_other_results, changes = changes,
-    is_stopped = checksums.suspected and true or nil }
-  if body.checksum and not is_same or checksums.suspected then
-    reply.checked = { checksums.first, checksums.last }
-  end
+end
+
+-- Returns the ack of an append, once all that it confirms is on disk.
+function Follower:ack(body)
+  local server = self.server
+  local reply = { type = "raft_appended", version = VERSION,
+    is_joining = not server.log.vote_barrier or nil }
   if body.part and not self:agrees(body) then
     reply.received = self:received(body)
   elseif self.match then
@@ -154,6 +146,21 @@ function Follower:on_append(id, body)
   server:sync()
   reply.term = server.term
   return reply
+end
+
+function Follower:on_append(id, body)
+  local server = self.server
+  server:see_term(body.term)
+  if body.term < server.term then
+    return { type = "raft_appended", term = server.term } -- a newer term ended its leadership
+  end
+  self:accept_leader(id, body)
+  self:take_in_order(body)
+  self:take_time(body)
+  self:take_commit(body)
+  if body.msg_id then
+    return self:ack(body)
+  end
 end
 
 return follower

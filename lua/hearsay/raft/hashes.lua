@@ -1,11 +1,11 @@
--- Hashes by which replicas are compared. Each is the same for a value and for what a snapshot gives
--- back of it, and ignores the orders that `pairs` may have chosen in a correct script.
+-- Hashes by which the simulator compares each entry. Each is the same for a value and for what a
+-- snapshot gives back of it, and ignores the orders that `pairs` may have chosen.
 
 local digest = require "hearsay.digest"
 local json = require "hearsay.json"
 
 local MAX_TEXT = 64 << 10 -- bytes of a string that is decoded as JSON
-local TABLE, STRING, LIST_ITEM = 1, 2, 3
+local TABLE, STRING = 1, 2
 local ODD = 0x9e3779b97f4a7c15
 local RAW = getmetatable(json.raw("0"))
 
@@ -40,30 +40,6 @@ end
 function hashes.exact(text)
   local value = json.decode(text)
   return value ~= nil and digest.value(value) or nil
-end
-
----@param value any decoded JSON
----@param path integer a hash of the keys that lead to it
----@return integer
-local function of_leaves(value, path)
-  if type(value) ~= "table" then
-    return pair(path, of_scalar(value))
-  end
-  local sum = 0
-  for key, item in pairs(value) do
-    local step = type(key) == "string" and digest.words(key) or LIST_ITEM
-    sum = sum + of_leaves(item, pair(path, step))
-  end
-  return sum
-end
-
---- A hash of a saved state: of each scalar, with the keys that lead to it. It does not depend on
---- the order of lists, nor on how the state is split into parts.
----@param line string one part
----@return integer to be added to those of the other parts
-function hashes.saved(line)
-  local part = json.decode(line)
-  return part == nil and digest.words(line) or of_leaves(part, 0)
 end
 
 --- A hash of a value in a hearsay.raft.map. Tables count as alike, since their size has no bound.

@@ -59,9 +59,9 @@
 -- The group's time never goes back, and uses no wall clock. The leader advances it by its
 -- `node.now()`, and a new leader counts on from when it got its last entry. So a lease never ends
 -- early because clocks are set differently, or jump. A clock that runs 1% fast shortens it by up to
--- 1%. A lease can end late, since its end needs a leader. And if the next leader has restarted, the
--- time from its last entry to that restart does not count. While operations are scheduled, there is
--- an entry at least every 10 s.
+-- 1%. A lease can end late, since its end needs a leader. And if a majority restarts at once, the
+-- time since the last entry may not count. While operations are scheduled, there is an entry at
+-- least every 10 s.
 --
 -- Cost: with n nodes, 2(n-1) messages for all requests of a `window`; and for each request at a
 -- follower one message to the leader and at most one back.
@@ -77,9 +77,9 @@
 --
 -- Replicas must not differ. The simulator compares their results and states, and tries `save` and
 -- `load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
--- compare checksums: other results cause a warning, and a node whose state differs from a
--- majority's stops serving. One that runs out of memory in `apply` stops too, even if a `pcall`
--- catches that, and tries again from its last snapshot.
+-- compare their whole states now and then, report a difference, and go on serving. A node that runs
+-- out of memory in `apply` stops, even if a `pcall` catches that, and tries again from its last
+-- snapshot.
 --
 -- `save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
 -- such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
@@ -98,6 +98,7 @@ local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
+local watchers = require "hearsay.raft.watchers"
 
 local MAX_DELAY = 1e10 -- seconds, so that times in microseconds stay exact
 
@@ -167,7 +168,8 @@ function raft.start(options)
   if type(options) == "table" and options.resend ~= nil then
     options = require("hearsay.compat.raft").options(options)
   end
-  local self = Server.new(take_options("raft.start", OPTIONS, options))
+  options = take_options("raft.start", OPTIONS, options)
+  local self = setmetatable({ options = options, commit = 0 }, Server)
   check_state(self.options)
   node.on_init(function() self:open() end)
   return self
@@ -238,13 +240,14 @@ function Server:is_leader()
 end
 
 --- Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
--- wait.
+-- wait. The state may still be behind then: after a restart, the log is applied only once there is
+-- a leader. So call `group:read()` until it succeeds, before you use the state.
 -- @tparam fun(leader:string?) fn gets the new leader's id, or nil if none is known
 function Server:on_leader(fn)
   if type(fn) ~= "function" then
     error("group:on_leader: expected a function, got " .. type(fn), 2)
   end
-  table.insert(self.watchers, { fn = fn, leader = self.leader })
+  watchers.add(fn, self.leader)
 end
 
 --- The time of the entry that `apply` is working on, which is the same at all nodes. Elsewhere it
@@ -267,8 +270,10 @@ end
 -- in `apply`. The schedule is a part of the replicated state: each node applies the operation once,
 -- at the same entry, also after restarts and snapshots. Its result is dropped.
 --
--- Operations that are due come before the change of an entry, in the order of their times. If more
--- than 1,000 are due at once, the others wait for the next entries.
+-- Operations that are due come before the change of an entry, in the order of their times. Those
+-- for the same time come in the order of the changes that scheduled them, and within one change in
+-- the byte order of their names. If more than 1,000 are due at once, the others wait for the next
+-- entries.
 -- @tparam string name replaces the operation that was scheduled under this name, if there is one
 -- @tparam number seconds from `group:time()`
 -- @param operation what `apply` gets: any JSON value, but not nil

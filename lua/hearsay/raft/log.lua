@@ -19,9 +19,6 @@
 --                                       replaces the entries up to `index` (section 7). Its text
 --                                       is in the same file: see hearsay.raft.snapshots
 --
--- Another key, which earlier releases ignore, has the entries in which a majority has another
--- state: see hearsay.raft.checksums.
---
 -- Version 2 has the text in the record. Version 1 has no version record either, but one called
 -- "start". hearsay.compat.raft_state reads it.
 --
@@ -40,7 +37,7 @@ local snapshots = require "hearsay.raft.snapshots"
 local text_parts = require "hearsay.text_parts"
 
 local FILE, KEY, VERSION = "raft.log", "raft", 3
-local OUTVOTED = "outvoted"
+local OUTVOTED = "outvoted" -- a key with which 0.10.0 has stopped a server for good
 local READ_BYTES = 1 << 20 -- of the records that are decoded at once
 -- Of dropped records, for which no new file is written. Only a snapshot drops records, so the file
 -- grows by a further megabyte of entries and by the next snapshot before this is checked again.
@@ -56,7 +53,6 @@ local SPARE_BYTES = 512 << 10
 ---@field clock raft.Clock The group's time.
 ---@field journal? hearsay.log.log The file, if the server is durable.
 ---@field failure string|false Why the journal cannot be written.
----@field outvoted? [integer, integer] A majority has another state after these entries.
 local Log = {}
 Log.__index = Log
 
@@ -139,6 +135,7 @@ local function read_records(self, journal)
     return
   end
   while pairs_read[1] do
+    dispatch.next_slice()
     for _, pair in ipairs(pairs_read) do
       self:record(table.unpack(pair[2]))
     end
@@ -186,8 +183,10 @@ function log.open(is_durable)
     local journal = open_journal()
     read_records(self, journal)
     self.journal = journal
-    local mark = journal:entries(OUTVOTED, 0, 1)[1]
-    self.outvoted = mark and mark[2]
+    if journal:last(OUTVOTED) then
+      node.log("hearsay: warning raft: release 0.10.0 had stopped this node, since its state "
+        .. "differed from a majority's. It serves again, and reports if the states still differ")
+    end
   end
   self.snapshots = snapshots.new(self.journal or journals.new())
   self:record("version", VERSION)
@@ -251,15 +250,6 @@ function Log:set_vote_barrier(barrier)
   self:record("promise", barrier)
 end
 
---- Notes for good that a majority has another state.
--- @tparam table range of entries
-function Log:set_outvoted(range)
-  if self.journal then
-    need(self, self.journal:append(OUTVOTED, range))
-  end
-  self.outvoted = range
-end
-
 --- The index of the last entry.
 function Log:last()
   return self.top
@@ -284,9 +274,9 @@ function Log:time_at(index)
   return codec.time_us(self.entries[index])
 end
 
---- Whether the entry at an index after the base asks for a check of the state.
-function Log:is_check_at(index)
-  return codec.is_check(self.entries[index])
+--- The schedule's rule from an entry without a command on; nil if that keeps the rule.
+function Log:ties_at(index)
+  return codec.ties(self.entries[index])
 end
 
 --- The entries from one index to another, which are after the base.

@@ -13,12 +13,10 @@
 --     stopped    the state must be replaced before anybody uses it
 -- @module hearsay.raft.machine
 
-local checksums = require "hearsay.raft.checksums"
-local digest = require "hearsay.digest"
+local comparison = require "hearsay.raft.comparison"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local facts = require "hearsay.raft.facts"
-local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local schedule = require "hearsay.raft.schedule"
@@ -35,12 +33,17 @@ local STEP_ENTRIES = 5000
 local MAX_DUE = 1000 -- scheduled operations at one entry. All servers must have the same limit
 local PAUSE = 0.001 -- seconds between two steps
 local FIRST_RETRY, MAX_RETRY = 0.5, 16 -- seconds
-local MAX_RESULT = 500 -- values of a result that is compared
+local SAVE_RETRY, MAX_SAVE_RETRY = 10, 300 -- seconds, for each failed snapshot in a row
 local MAX_IDLE_POLLS = 3 -- without progress, until a step counts as ended by the watchdog
 
 ---@class raft.Machine
 ---@field applied integer The state has the entries up to this index.
----@field checksums raft.Checksums
+---@field comparison raft.Comparison
+---@field state raft.State
+---@field schedule raft.Schedule
+---@field reader thread|false
+---@field loads integer
+---@field failure any
 local Machine = {}
 Machine.__index = Machine
 
@@ -49,12 +52,15 @@ local machine = {}
 --- @tparam table server see hearsay.raft.server
 function machine.new(server)
   local own = state.new(server.options)
+  if own.is_map and not node.is_checked then
+    own.own.checksum = nil
+  end
   return setmetatable({
     server = server,
     state = own,
     agreement = node.is_checked
       and require("hearsay.raft.agreement").new(own, server.options.apply),
-    checksums = checksums.new(server.log),
+    comparison = comparison.start(server),
     sessions = sessions.new(),
     schedule = schedule.new(),
     time_us = 0, -- of the entry that is being applied, or else of the last
@@ -62,7 +68,7 @@ function machine.new(server)
     phase = "ready",
     applied = 0,
     first_state = nil, -- its lines before any change; false if there is no such copy
-    step = STEP_ENTRIES,
+    step = STEP_ENTRIES, -- entries or changes between two pauses
     timer = false, -- of the next step
     idle_polls = 0,
     loads = 0, -- how many have begun. An earlier one gives way
@@ -70,10 +76,13 @@ function machine.new(server)
     failed_at = 0,
     retry_at = 0,
     retry_after = FIRST_RETRY,
+    reader = false, -- the task of a snapshot or a comparison. The state can have only one
     draft = false, -- of the snapshot that is being written
     saved = 0, -- the index of the last snapshot that was begun or loaded
     applied_bytes = 0, -- of the entries since then
-    is_save_owed = false, -- whether that snapshot has given way to a check of the state
+    failed_saves = 0, -- in a row
+    save_error = false, -- of the last one
+    save_retry_at = math.huge,
   }, Machine)
 end
 
@@ -96,7 +105,6 @@ function Machine:stop(why, index)
   self.is_in_apply = false
   self.retry_at = node.now() + self.retry_after
   self.retry_after = math.min(2 * self.retry_after, MAX_RETRY)
-  self.step = math.max(1, self.step // 8) -- the watchdog counts the instructions of a whole step
   if snapshots.draft == self.draft then
     snapshots.draft = nil
   end
@@ -109,19 +117,38 @@ end
 
 --- Whether the state has exactly the entries up to `applied`, as far as this server knows.
 function Machine:is_usable()
-  return self.phase == "ready" and not self.checksums.suspected
+  return self.phase == "ready"
+end
+
+function Machine:can_read_state()
+  return self:is_usable() and not self.reader
+end
+
+--- A leader whose machine has stopped would make no snapshots, so its log would grow without end.
+function Machine:may_lead()
+  return not self.failure or not node.peers[1]
+end
+
+local function describe(err)
+  local why = tostring(err):match("[^\n]*")
+  return why == "not enough memory" and why .. " (the limit is set by --max-memory)" or why
 end
 
 --- Why this server cannot serve, if it cannot.
 -- @treturn ?string
 function Machine:why_unavailable()
   if self.failure then
-    local why = tostring(self.failure):match("[^\n]*")
-    return ("cannot apply entry %d: %s; %s"):format(self.failed_at,
-      why == "not enough memory" and why .. " (the limit is set by --max-memory)" or why,
+    return ("cannot apply entry %d: %s; %s"):format(self.failed_at, describe(self.failure),
       self:can_retry() and "it tries again" or "restart the node")
   end
-  return self.checksums:why_unavailable()
+end
+
+--- Why snapshots keep failing, if they do.
+-- @treturn ?string
+function Machine:why_unsaved()
+  if self.failed_saves > 1 then
+    return "snapshots keep failing, so the log grows: " .. describe(self.save_error)
+  end
 end
 
 -- As pcall, but raises if a shortage may have caused the error.
@@ -138,6 +165,8 @@ end
 -- raised or returned instead. That is the same at every server. Raises after a shortage.
 function Machine:run(operation)
   local shortages = dispatch.shortages()
+  dispatch.next_slice()
+  self.schedule:begin_change()
   self.is_in_apply = true
   local ok, result, err = xpcall(self.server.options.apply, dispatch.report_error, operation)
   self.is_in_apply = false
@@ -161,50 +190,20 @@ function Machine:copy_state(handler)
   return ok and lines or false
 end
 
--- The hash of a result as replicas compare it, and its text. An error's own text is for people: it
--- may name the node, or have the address of a table.
-local function digest_of(result, err)
-  local shortages = dispatch.shortages()
-  local hash, text = digest.value(err and ("error %s"):format(err.code) or result, MAX_RESULT)
-  if hash and (type(result) == "table" or type(result) == "userdata") and not err then
-    hash = hashes.exact(text) -- it may have a json.raw here, and that value decoded elsewhere
-  end
-  shortage.check(shortages, "not enough memory")
-  return hash or 0, err and text:sub(2, -2) or text
-end
-
--- Makes a change, the n-th of its entry, and adds it to the checksums. Returns as `run`.
+-- Makes a change, the n-th of its entry. Returns as `run`.
 function Machine:change(index, n, operation)
-  local is_first, agreement = self.first_state == nil, self.agreement
+  local is_first = self.first_state == nil
   if is_first then
-    self.first_state = not self.draft and self:copy_state(tostring)
+    self.first_state = not self.reader and self:copy_state(tostring)
   end
-  local operation_hash, operation_text = assert(digest.value(operation))
-  local scheduled = self.schedule.checksum
-  if agreement then
-    agreement:applying()
+  if self.agreement then
+    return self.agreement:run(self, index, n, operation)
   end
-  local result, err = self:run(copy(operation))
-  scheduled = self.schedule.checksum - scheduled
-  local hash, text = digest_of(result, err)
-  self.checksums:add(operation_hash + scheduled, hash)
-  if agreement then
-    text = scheduled ~= 0 and ("%s (and %s)"):format(text, self.schedule:describe_last()) or text
-    agreement:applied(index, n, operation_text, hash + scheduled, text)
-  elseif is_first and self.first_state then
+  local result, err = self:run(operation)
+  if is_first and self.first_state then
     self:copy_state(dispatch.report_error) -- so that a state which cannot be saved fails at once
   end
   return result, err
-end
-
--- The hash of the whole state, or 0 if it cannot be saved.
-function Machine:check_state()
-  local snapshots = self.server.log.snapshots
-  if snapshots.draft == self.draft and not self.state.has_one_part then -- it has one reader
-    snapshots.draft, self.is_save_owed = nil, true
-  end
-  local ok, hash = call(tostring, self.state.digest, self.state)
-  return ok and hash or 0
 end
 
 -- Applies the scheduled operations that are due. Returns their count.
@@ -225,7 +224,9 @@ function Machine:apply(index)
   local term, command = log:term_at(index), log:command_at(index)
   local is_new = command and self.sessions:apply(term, command)
   local time_us = log:time_at(index) or self.time_us
-  local is_check = not command and log:is_check_at(index)
+  if not command then
+    self.schedule.ties = log:ties_at(index) or self.schedule.ties
+  end
   if node.is_checked then
     facts.applied(index, term, is_new and command)
     node.always(time_us >= self.time_us, "raft: the time never goes back", self.time_us, time_us)
@@ -234,15 +235,10 @@ function Machine:apply(index)
   local count = self:apply_due(index)
   if is_new then
     count = count + 1
-    self.server.requests:applied(command, self:change(index, count, command.operation))
+    self.server.requests:applied(command, self:change(index, count, copy(command.operation)))
   end
-  local state_hash = is_check and self:check_state() or self.state:checksum()
-  self.checksums:add(state_hash, 0)
-  if self.agreement and count > 0 and not self.draft then
-    self.agreement:compare_state(index)
-  end
-  if self.agreement and (is_check or self.state.is_map) then
-    self.agreement:summed(index, state_hash, count > 0)
+  if self.agreement and count > 0 then
+    self.agreement:end_entry(index, self.reader ~= false)
   end
   return count
 end
@@ -252,12 +248,14 @@ function Machine:apply_step()
   local last = math.min(self.server.commit, self.applied + self.step)
   local _ <close> = self.agreement and last > self.applied and self.agreement:watch()
   for index = self.applied + 1, last do
+    if self.applied == self.comparison.index then
+      break
+    end
     self.applied_bytes = self.applied_bytes + log:size_at(index) + ENTRY_OVERHEAD
     changes = changes + self:apply(index)
     if self.loads ~= loads or self.phase ~= "applying" then
       return -- `apply` has waited, although it must not
     end
-    self.checksums:end_entry()
     self.applied, self.idle_polls = index, 0
     if changes >= self.step then
       break
@@ -266,8 +264,6 @@ function Machine:apply_step()
   self.phase = "ready"
   if self.failure and self.applied >= self.failed_at then
     self.failure, self.retry_after = false, FIRST_RETRY
-  elseif not self.failure then
-    self.step = math.min(self.step + 1, STEP_ENTRIES)
   end
 end
 
@@ -277,7 +273,17 @@ function Machine:is_snapshot_due()
   local count, size = self.server.options.snapshot, self.server.log.snapshot.size
   local is_long = (self.applied - self.saved >= count or self.applied_bytes >= count * USUAL_ENTRY)
     and (size <= SMALL_SNAPSHOT or self.applied_bytes >= size)
-  return (is_long or self.is_save_owed) and self:is_usable() and not self.draft
+  return (is_long or node.now() >= self.save_retry_at) and self:can_read_state()
+end
+
+--- Has the next step run in some seconds, if there are entries to apply.
+function Machine:plan_step(seconds)
+  if self.applied < self.server.commit and not self.timer then
+    self.timer = node.after(seconds, function()
+      self.timer = false
+      self:advance()
+    end)
+  end
 end
 
 --- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
@@ -292,36 +298,48 @@ function Machine:advance()
     return self:stop(why, math.max(self.failed_at, self.applied + 1))
   end
   server.requests:answer_reads()
-  if self.applied < server.commit and not self.timer then
-    self.timer = node.after(PAUSE, function()
-      self.timer = false
-      self:advance()
-    end)
+  local compared = self.comparison
+  if self.applied ~= compared.index then
+    self:plan_step(PAUSE)
+  elseif not pcall(node.spawn, compared.run, compared) then
+    compared.index = false
+    self:plan_step(PAUSE)
   end
   if self:is_snapshot_due() then
     node.spawn(self.save, self)
   end
 end
 
--- Writes a snapshot of the state as it is now. After a failure, the next one is due as usual.
+-- After a failure, the next snapshot is tried ever later.
+function Machine:end_save(why)
+  self.reader, self.draft = false, false
+  if why then
+    self.failed_saves, self.save_error = self.failed_saves + 1, why
+    self.save_retry_at = node.now() + math.min(SAVE_RETRY * self.failed_saves, MAX_SAVE_RETRY)
+  end
+end
+
+-- Writes a snapshot of the state as it is now.
 function Machine:save()
   local server, log = self.server, self.server.log
   if not self:is_snapshot_due() or self.applied <= log.snapshot.index then
     return
   end
-  local _ <close> = setmetatable({}, { __close = function() self.draft = false end })
-  self.saved, self.applied_bytes, self.is_save_owed = self.applied, 0, false
+  local _ <close> = setmetatable({}, { __close = function(_, why) self:end_save(why) end })
+  self.reader = coroutine.running()
+  self.saved, self.applied_bytes = self.applied, 0
   self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied), self.time_us)
-  local head = { sessions = self.sessions:save(), schedule = self.schedule:save() }
+  local head = { sessions = self.sessions:save(), schedule = self.schedule:save(),
+    ties = self.schedule.ties }
   if snapshot_text.write(server, self.draft, head, self.state) then
     server:compact(self.draft)
-    self.first_state = false
+    self.first_state, self.failed_saves, self.save_retry_at = false, 0, math.huge
   end
 end
 
 -- Replaces the state by the snapshot of the log. Gives way to a later load.
 function Machine:read(load)
-  local log, head = self.server.log, {}
+  local log, head = self.server.log, { ties = "name" }
   local snapshot = log.snapshot
   local function goes_on()
     self.idle_polls = 0
@@ -334,9 +352,9 @@ function Machine:read(load)
     self.state:restore(self.first_state)
   end
   if head and goes_on() then
-    self.sessions, self.schedule = sessions.new(head.sessions), schedule.new(head.schedule)
+    self.sessions = sessions.new(head.sessions)
+    self.schedule = schedule.new(head.schedule, head.ties or "call")
     self.time_us = snapshot.time_us
-    self.checksums:restart(snapshot.index)
     if self.agreement then
       self.agreement:loaded()
     end
@@ -368,6 +386,9 @@ end
 --- Call this periodically. It resumes the work of a task that an error has ended.
 function Machine:poll()
   self.idle_polls = self.idle_polls + 1
+  if self.reader and coroutine.status(self.reader) == "dead" then -- the watchdog runs no __close
+    self:end_save(self.draft and "it did not come to an end")
+  end
   if self.phase == "ready" then
     self.timer = false
     self:advance()
@@ -376,6 +397,7 @@ function Machine:poll()
   elseif self.phase == "stopped" and node.now() >= self.retry_at and self:can_retry() then
     self:begin_load()
   end
+  self.comparison:poll()
 end
 
 return machine

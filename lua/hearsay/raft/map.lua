@@ -29,7 +29,7 @@ local hash = digest.bytes
 ---@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
 ---@field mask integer of the bits of a hash that choose the shard
 ---@field room integer new keys until the only shard is split
----@field checksum integer of its present keys and values, for hearsay.raft.checksums
+---@field checksum? integer of its keys and values, for the simulator. A real node removes it
 local Map = {}
 Map.__index = Map
 
@@ -91,7 +91,9 @@ function Map:set(key, value)
   local key_hash = hash(key)
   local place = (key_hash & self.mask) + 1
   local changes = self.changes[place]
-  self.checksum = self.checksum - share(key_hash, self:get(key)) + share(key_hash, value)
+  if self.checksum then
+    self.checksum = self.checksum - share(key_hash, self:get(key)) + share(key_hash, value)
+  end
   if changes == nil then
     self.shards[place][key] = value
     return
@@ -149,7 +151,8 @@ end
 
 --- Removes all keys.
 function Map:clear()
-  self.shards, self.changes, self.mask, self.room, self.checksum = { {} }, {}, 0, SPLIT_AT, 0
+  self.shards, self.changes, self.mask, self.room = { {} }, {}, 0, SPLIT_AT
+  self.checksum = self.checksum and 0
 end
 
 --- Sets all keys of a part.

@@ -16,7 +16,8 @@ local NONE = {}
 local messages = {}
 
 local fields = {
-  -- RequestVote. `is_trial` asks for a pre-vote. The reply has `term` and `is_granted`.
+  -- RequestVote. `is_trial` asks for a pre-vote. The reply has `term` and `is_granted`, and
+  -- `time_us` if the voter has the candidate's last entry.
   raft_vote = {
     term = "natural", is_trial = "boolean", last_index = "natural", last_term = "natural",
   },
@@ -27,13 +28,12 @@ local fields = {
   --   echo      the stamp of the newest append whose answer it has
   --   round_ms  see hearsay.raft.timing
   --   stored    the last entry that the follower has confirmed
-  --   checksum  see hearsay.raft.checksums
-  --   verdict   see hearsay.raft.tally
+  --   time_us   the group's time: see hearsay.raft.clock
   raft_append = {
     term = "natural", prev_index = "natural", prev_term = "natural", entries = "array",
     commit = "natural", reads = "array?", part = "object?", stamp = "number?",
-    echo = "number?", round_ms = "natural?", stored = "natural?", checksum = "array?",
-    prev_time_us = "natural?", verdict = "string?",
+    echo = "number?", round_ms = "natural?", stored = "natural?", time_us = "natural?",
+    prev_time_us = "natural?",
   },
   -- Requests of clients, on their way to the leader of `term`. A change is [number, expires_ms,
   -- operation], and a read has no operation. The sender waits for it until `expires_ms` on the
@@ -43,13 +43,17 @@ local fields = {
   raft_refused = { term = "natural", session = "natural", numbers = "array" },
   -- The question of a server with an empty disk: see hearsay.raft.rejoin.
   raft_survey = {},
+  -- Begins a comparison of states, or has the sender's hash: see hearsay.raft.comparison.
+  raft_compare = {
+    term = "natural", number = "natural", index = "natural", ids = "array", hash = "integer?",
+  },
 }
 
 -- The lists in messages: the field, what each item must be, and a test for that.
 local lists = {
   { "entries", "[term, command, time]", codec.is_entry },
   { "requests", "[number, expires_ms, operation]", codec.is_request },
-  { "checksum", "integers from 0", codec.is_natural },
+  { "ids", "a string", function(id) return type(id) == "string" end },
   { "reads", "[session, number]", codec.is_read },
 }
 
@@ -63,9 +67,6 @@ local function check(kind, body)
         return malformed(kind, ("each of the %s to be %s"):format(name, expected), item)
       end
     end
-  end
-  if fields[kind].checksum and body.checksum and #body.checksum ~= 4 then
-    return malformed(kind, '"checksum" to be [first, last, changes, results]', body.checksum)
   end
   local part = fields[kind].part and body.part
   if part and not text_parts.is_part(part) then

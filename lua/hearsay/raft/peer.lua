@@ -8,14 +8,13 @@
 --     match             Both logs are equal up to this index.   It goes on, with entries.
 --     conflict          The logs differ before the append.      It goes back to this index.
 --     received          The follower has these snapshot bytes.  It goes on with the snapshot.
---     is_stopped        The follower's state may be wrong.      It treats the follower as silent.
+--     is_stopped        It is of 0.10.0, and takes no entries.  It treats the follower as silent.
 
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
-local tally = require "hearsay.raft.tally"
 local text_parts = require "hearsay.text_parts"
 
 ---@class raft.Peer
@@ -34,12 +33,8 @@ local text_parts = require "hearsay.text_parts"
 ---@field acked_round integer This is the highest round that it has acked while it counted.
 ---@field is_joining boolean It has a new disk, and does not count: see hearsay.raft.rejoin.
 ---@field joining_at number It last said so at this stamp. Older acks may be from its old disk.
----@field checked [integer, integer] It has checksums for this range of entries.
----@field compared_at number It was last sent a checksum at this time. It gets one per heartbeat.
----@field is_stopped boolean It takes no entries, because its checksum differed from a leader's.
----@field mismatch raft.Mismatch|false Its last comparison of checksums, if they differed.
----@field differs_at integer The first range in which it differed ends at this index.
----@field agreed integer Its checksums equal the leader's up to this index.
+---@field is_old? boolean It runs 0.10.0 or earlier. This is nil until its first ack.
+---@field is_stopped? true It runs 0.10.0, and its state has differed from an earlier leader's.
 local Peer = {}
 Peer.__index = Peer
 
@@ -53,8 +48,7 @@ function peer.new(replication, id)
     id = id, replication = replication, server = replication.server, flow = flow.new(),
     rewound_at = -math.huge, sent_at = -math.huge, active_at = node.now(),
     voter_active_at = node.now(), stored = 0, match = 0, acked_round = 0, is_joining = false,
-    joining_at = -math.huge, checked = { 0, 0 }, compared_at = -math.huge, is_stopped = false,
-    mismatch = false, differs_at = 0, agreed = 0,
+    joining_at = -math.huge,
   }, Peer)
   self.flow:rewind(self.server.log:last())
   return self
@@ -113,33 +107,6 @@ local function note_new_disk(self)
   self.is_joining, self.joining_at, self.match = true, self.flow:stamp(), 0
 end
 
----@param self raft.Peer
----@param body table
----@param reply table
-local function note_checksum(self, body, reply)
-  self.checked, self.is_stopped = reply.checked or self.checked, reply.is_stopped == true
-  if body.checksum and reply.is_same ~= nil then
-    self.differs_at = self.mismatch and self.differs_at or body.checksum[2]
-    self.mismatch = not reply.is_same and { range = body.checksum, changes = reply.changes or 0 }
-    self.agreed = reply.is_same and math.max(self.agreed, body.checksum[2]) or 0
-    tally.count(self.replication, body.checksum)
-    if reply.has_other_results then
-      self.server.machine.checksums:warn(body.checksum, self.id)
-      self.replication.state_checks:want(body.checksum)
-    end
-  end
-end
-
---- The leader's checksum of the entries that the follower can compare once it has those up to an
---- index.
----@param last integer
----@return raft.Range?
-function Peer:checksum(last)
-  return self.mismatch and tally.disputed(self.replication)
-    or self.server.machine.checksums:range(self.checked[1],
-      self.is_stopped and self.checked[2] or last)
-end
-
 -- Sends an append, and handles its ack.
 ---@param self raft.Peer
 ---@param body table
@@ -159,7 +126,7 @@ local function exchange(self, body, round)
   end
   local match = self.match
   self.echo = math.max(self.echo or body.stamp, body.stamp)
-  note_checksum(self, body, reply)
+  self.is_old, self.is_stopped = not reply.version, reply.is_stopped
   if reply.is_stopped then
     return
   elseif reply.is_joining then
@@ -203,10 +170,11 @@ local function send(self, room)
     body.prev_index, body.prev_term = from, log:term_at(from)
     body.entries = log:slice(from + 1, last)
   end
-  if node.now() - self.compared_at >= timing.heartbeat or self.is_stopped
-    or server.machine.checksums.suspected then
-    body.checksum, self.compared_at = self:checksum(snapshot and 0 or last), node.now()
-    body.verdict = self.is_stopped and tally.verdict(self) or nil
+  if server.machine.schedule:next_us() then
+    body.time_us = log.clock:now_us()
+  end
+  if self.is_stopped then
+    body.verdict = "split" -- or it would wait for a verdict for good
   end
   body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
   self.sent_at = node.now()

@@ -155,7 +155,8 @@ local function join(self)
     if not self.has_warned and node.now() - began >= QUIET then
       self.has_warned = true
       node.log("hearsay: warning raft: %s have lost their data, and they are a majority. To go on "
-        .. "without the changes that only they had, stop all nodes, and copy %s to all",
+        .. "without the changes that only they had, stop all nodes, keep a copy of each raft.log, "
+        .. "and copy %s to all",
         table.concat(found.incomplete, ", "), "the raft.log of " .. (found.best or "one backup"))
     end
     self.waits_for = table.concat(found.incomplete, ", ") .. " have lost their data"

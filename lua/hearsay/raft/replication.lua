@@ -25,7 +25,6 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 local own = require "hearsay.own"
 local peer = require "hearsay.raft.peer"
-local state_checks = require "hearsay.raft.state_checks"
 
 local READ_BYTES = 32 -- of a read's session and number in a message
 -- While operations are scheduled, an entry notes the time so often. A restart of all servers loses
@@ -41,7 +40,7 @@ local MIN_TICK = 0.001 -- seconds between two such entries, if `window` is short
 ---@field released integer The last entry of that round. Later entries wait for the next round.
 ---@field peers raft.Peer[]
 ---@field intake raft.Intake
----@field state_checks raft.StateChecks
+---@field ties? raft.Ties The schedule's rule, if an entry of this term has set one.
 local Replication = {}
 Replication.__index = Replication
 
@@ -58,7 +57,6 @@ function replication.new(server)
     released = server.log:last(),
     peers = {},
     intake = intake.new(server),
-    state_checks = state_checks.new(),
     next_round = math.huge, -- when
     timer = nil, -- of the next round
   }, Replication)
@@ -69,9 +67,27 @@ function replication.new(server)
 end
 
 -- Appends an entry without a command.
-function Replication:append_own(is_check)
-  local entry = codec.empty_entry(self.server.term, self.server.log.clock:now_us(), is_check)
+function Replication:append_own(ties)
+  local entry = codec.empty_entry(self.server.term, self.server.log.clock:now_us(), ties)
   self.server.log:append(entry, #json.encode(entry) + 1)
+  self.ties = ties or self.ties
+end
+
+-- The schedule's rule that all servers know, if it is not in force. It takes every server's ack to
+-- leave the rule of 0.10.0.
+function Replication:new_ties()
+  local machine, ties = self.server.machine, "name"
+  for _, follower in ipairs(self.peers) do
+    if follower.is_old then
+      ties = "call"
+      break
+    elseif follower.is_old == nil then
+      ties = nil
+    end
+  end
+  if machine.applied >= self.first and ties ~= (self.ties or machine.schedule.ties) then
+    return ties
+  end
 end
 
 --- Begins with an entry of its own term, because only that commits older entries (section 8).
@@ -131,14 +147,13 @@ function Replication:run_round()
   if self:reached("voter_active_at", node.now()) < node.now() - server.timing.election_timeout then
     node.log("raft: no majority has answered for %.2g s", server.timing.election_timeout)
     return server:follow(nil) -- dissertation, section 6.2
-  elseif not server:may_lead() then
+  elseif not server.machine:may_lead() then
     return server:follow(nil)
   end
   server.election:reset_timer()
-  if self.state_checks:take(server.log) then
-    self:append_own(true)
-  elseif self:until_tick() == 0 then
-    self:append_own()
+  local ties = self:new_ties()
+  if ties or self:until_tick() == 0 then
+    self:append_own(ties)
   end
   local last = server.log:last()
   node.always(last >= self.released, "raft: a leader only appends to its log", self.released, last)
@@ -235,12 +250,11 @@ end
 -- Tells a follower the commit index, and which of its reads may be answered with it.
 function Replication:send_commit(follower, reads)
   local server, count = self.server, math.max(1, flow.limit() // READ_BYTES)
-  local id, checksum = follower.id, follower:checksum(server.commit)
+  local id = follower.id
   for first = 1, math.max(1, #reads), count do
     node.send(id, { type = own.types.raft_append, term = server.term, prev_index = server.commit,
       prev_term = server.log:term_at(server.commit), entries = json.array(), commit = server.commit,
-      reads = table.move(reads, first, math.min(#reads, first + count - 1), 1, json.array()),
-      checksum = checksum })
+      reads = table.move(reads, first, math.min(#reads, first + count - 1), 1, json.array()) })
   end
 end
 

@@ -181,7 +181,7 @@ function Requests:ask(operation, bytes)
   if not (request.is_refused or has_waited_for_election) then
     self.admission:adapt(in_flight, node.now() - began)
   end
-  if request.is_done and (request.is_refused or not server.machine.checksums.suspected) then
+  if request.is_done then
     return request.result, request.err
   end
   server.status:note_expiry()

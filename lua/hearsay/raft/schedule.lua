@@ -1,5 +1,9 @@
 -- The operations that `apply` has scheduled for later. They are a part of the replicated state, so
 -- all servers apply each at the same entry: the first one whose time has reached its own.
+--
+-- Those of one time come in the order of the calls of `apply` that have scheduled them, and then of
+-- their names. Servers of 0.10.0 use the order of the calls of `set` instead. All must do the same,
+-- also when they replay a log, so the entries say which rule holds (hearsay.raft.codec).
 
 local digest = require "hearsay.digest"
 local hashes = require "hearsay.raft.hashes"
@@ -11,11 +15,14 @@ local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4
 --- A row never changes.
 ---@alias raft.Scheduled [string, integer, integer, string]
 
+---@alias raft.Ties "name"|"call"
+
 ---@class raft.Schedule
 ---@field heap raft.Scheduled[] a binary heap; the first is due first
 ---@field places table<string, integer> in the heap, by name
 ---@field serial integer the highest so far
----@field checksum integer changes by what `set` and `cancel` add and remove
+---@field ties raft.Ties the rule for new rows
+---@field checksum? integer of what `set` and `cancel` have done since the simulator set it to 0
 ---@field last_name string that of the last such call
 local Schedule = {}
 Schedule.__index = Schedule
@@ -23,10 +30,11 @@ Schedule.__index = Schedule
 local schedule = {}
 
 ---@param saved? raft.Scheduled[] from `save`
+---@param ties? raft.Ties
 ---@return raft.Schedule
-function schedule.new(saved)
-  local self = setmetatable({ heap = {}, places = {}, serial = 0, checksum = 0, last_name = "" },
-    Schedule)
+function schedule.new(saved, ties)
+  local self = setmetatable({ heap = {}, places = {}, serial = 0, ties = ties or "name",
+    last_name = "" }, Schedule)
   for place, row in ipairs(saved or {}) do
     self.heap[place], self.places[row[NAME]] = row, place
     self.serial = math.max(self.serial, row[SERIAL])
@@ -39,11 +47,31 @@ function Schedule:save()
   return self.heap[1] and table.move(self.heap, 1, #self.heap, 1, {})
 end
 
+--- Returns an iterator over the operations as they are now, as JSON that all servers share.
+---@return fun(): string?
+function Schedule:lines()
+  local rows = self:save() or {}
+  return function()
+    local row = table.remove(rows)
+    return row and ('{%s:{"%d":[0,%s]}}'):format(json.encode(row[NAME]), row[DUE], row[TEXT])
+  end
+end
+
+--- Notes that `apply` is called next.
+function Schedule:begin_change()
+  self.serial = self.serial + 1
+end
+
 ---@param a raft.Scheduled
 ---@param b raft.Scheduled
 ---@return boolean
 local function is_before(a, b)
-  return a[DUE] < b[DUE] or a[DUE] == b[DUE] and a[SERIAL] < b[SERIAL]
+  if a[DUE] ~= b[DUE] then
+    return a[DUE] < b[DUE]
+  elseif a[SERIAL] ~= b[SERIAL] then
+    return a[SERIAL] < b[SERIAL]
+  end
+  return a[NAME] < b[NAME]
 end
 
 -- Puts a row at a place of the heap, and moves it up or down to where it belongs.
@@ -93,9 +121,11 @@ end
 ---@param due_us integer
 ---@param text string the operation as JSON
 function Schedule:set(name, due_us, text)
-  self.serial = self.serial + 1
+  if self.ties == "call" then
+    self.serial = self.serial + 1
+  end
   local item, place = { name, due_us, self.serial, text }, self.places[name] or #self.heap + 1
-  self.checksum = self.checksum - share(self.heap[place]) + share(item)
+  self.checksum = self.checksum and self.checksum - share(self.heap[place]) + share(item)
   put(self, item, place)
   self.last_name = name
 end
@@ -105,7 +135,7 @@ end
 function Schedule:cancel(name)
   local place = self.places[name]
   if place then
-    self.checksum, self.last_name = self.checksum - share(self.heap[place]), name
+    self.checksum, self.last_name = self.checksum and self.checksum - share(self.heap[place]), name
     remove(self, place)
   end
   return place ~= nil

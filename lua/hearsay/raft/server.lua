@@ -29,6 +29,7 @@
 --     raft_forward  carries clients' requests from a follower to the leader.
 --     raft_refused  names the requests that an overloaded leader will never append.
 --     raft_survey   is the question of a joining server. The reply is raft_surveyed.
+--     raft_compare  begins a comparison of the servers' states, or carries the hash of one.
 --
 -- The invariants. For each, a spec in tests/lua/hearsay/raft has its number in the title.
 --
@@ -50,9 +51,9 @@
 --     still had every entry that it may have acked.
 -- 10. A follower installs a snapshot only when it has all its parts, and all from one leader.
 -- 11. The group's time, which each entry carries, never goes back.
--- 12. A server answers no client while its state may be wrong: while it loads a snapshot, after
---     `apply` has run out of memory, and while its checksum differs from the leader's, unless a
---     majority agrees with it or with nobody (hearsay.raft.checksums).
+-- 12. A server answers no client while its state is incomplete: while it loads a snapshot, and
+--     after `apply` has run out of memory.
+-- 13. A comparison of states stops no server and refuses no request, whatever it finds.
 --
 -- The modules.
 --
@@ -65,10 +66,10 @@
 --     machine      applies the log to the state; sessions detects retries, and shortage low memory
 --     clock        the group's time; schedule has the operations that wait for it
 --     state        the script's state as text; snapshot_text writes and reads it in steps
---     checksums    compares replicas, with hashes, state_checks and tally
+--     comparison   reports servers whose states differ
 --     facts        states invariants for the simulator; agreement does so for results and states
 --     timing       derives the timeouts from round-trip times (RTT)
---     status       the node's log and measures
+--     status       the node's log and measures; watchers tells the script who leads
 --     messages     checks what arrives; codec has the layout of entries, commands and requests
 --
 -- Comments name sections of D. Ongaro and J. Ousterhout, In Search of an Understandable Consensus
@@ -87,6 +88,7 @@ local replication = require "hearsay.raft.replication"
 local requests = require "hearsay.raft.requests"
 local status = require "hearsay.raft.status"
 local timing = require "hearsay.raft.timing"
+local watchers = require "hearsay.raft.watchers"
 
 local POLL_INTERVAL = 1 -- seconds
 
@@ -96,14 +98,11 @@ local POLL_INTERVAL = 1 -- seconds
 ---@field deadline number The request timeout is at least so many seconds.
 ---@field limit integer A message carries at most so many bytes of entries.
 
----@class raft.Watcher
----@field fn fun(leader: string?) The function that the script gave to `on_leader`.
----@field leader? string The leader that its last call got.
-
+--- The script gets this object as its group, and may keep its own data in it. So add no field or
+--- private method: put them into a part.
 --- The fields from `id` on exist once `open` has run.
 ---@class raft.Server
 ---@field options raft.Options The script has given these to raft.start.
----@field watchers raft.Watcher[] These are called whenever the leader changes.
 ---@field leader? string The leader of the current term, if this server knows it.
 ---@field commit integer The entries up to this index are committed, and this server has them.
 ---@field replication? raft.Replication The leader's state. It exists only while this server leads.
@@ -120,19 +119,10 @@ local POLL_INTERVAL = 1 -- seconds
 ---@field election raft.Election It runs the election timer, and answers candidates.
 ---@field follower raft.Follower It answers the leader's appends.
 ---@field status raft.Status It writes the node's log and measures.
----@field is_replaceable? true The simulator was told that this server's disk may be replaced.
----@field stated_term? integer The simulator was last told that the stored log ends in this term.
----@field stated_index? integer The simulator was last told that it ends at this index.
 local Server = {}
 Server.__index = Server
 
 local has_group = false
-
----@param options raft.Options
----@return raft.Server
-function Server.new(options)
-  return setmetatable({ options = options, watchers = {}, commit = 0 }, Server)
-end
 
 --- Reads the log, and starts all parts. Call it at init.
 function Server:open()
@@ -155,7 +145,7 @@ function Server:open()
   self.follower = follower.start(self)
   self.status = status.start(self)
   node.every(POLL_INTERVAL, function()
-    self:notify_watchers()
+    watchers.notify(self.leader)
     self.machine:poll()
   end)
   if self.commit > 0 then
@@ -212,12 +202,6 @@ function Server:follow(leader)
   self:set_leader(leader)
 end
 
---- A leader whose machine has stopped would make no snapshots, so its log would grow without end.
----@return boolean
-function Server:may_lead()
-  return not (self.machine.failure or self.log.outvoted) or not node.peers[1]
-end
-
 --- Becomes the leader of the current term.
 function Server:lead()
   facts.elected(self)
@@ -236,16 +220,7 @@ function Server:set_leader(leader)
     self.status:note_leader()
     self.requests:restart()
   end
-  self:notify_watchers()
-end
-
---- If no task can be started for a watcher, the next poll tries again.
-function Server:notify_watchers()
-  for _, watcher in ipairs(self.watchers) do
-    if watcher.leader ~= self.leader and pcall(node.spawn, watcher.fn, self.leader) then
-      watcher.leader = self.leader
-    end
-  end
+  watchers.notify(self.leader)
 end
 
 --- Notes that the entries up to an index are committed, and applies them.

@@ -16,15 +16,4 @@ function shortage.check(before, why)
   end
 end
 
---- Calls a function that does not wait, and raises if it has met a shortage.
----@param fn function
----@param ... any
----@return any its first result
-function shortage.call(fn, ...)
-  local before = dispatch.shortages()
-  local result = fn(...)
-  shortage.check(before)
-  return result
-end
-
 return shortage

@@ -1,9 +1,10 @@
 -- Writes a state into a snapshot, and reads it back. Both work in steps, between which the server
 -- answers its messages.
 --
--- The text of a snapshot has one JSON value a line: first {sessions, schedule}, then each part of
--- the state. An empty schedule is left out.
+-- The text of a snapshot has one JSON value a line: first {sessions, schedule, ties}, then each
+-- part of the state. An empty schedule is left out.
 
+local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local long_json = require "hearsay.raft.long_json"
@@ -11,12 +12,14 @@ local node = require "hearsay"
 local text_parts = require "hearsay.text_parts"
 
 local STEP_BYTES = 512 << 10
+local OLD_START = '{"origins":'
 local MIN_PIECE = 4096 -- bytes
 local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.SnapshotHead
 ---@field sessions any[][] as from Sessions:save
 ---@field schedule? raft.Scheduled[]
+---@field ties? raft.Ties Snapshots of 0.10.0 have none, which counts as "call".
 
 local snapshot_text = {}
 
@@ -60,12 +63,15 @@ function snapshot_text.write(server, draft, head, state)
   return true
 end
 
+-- A snapshot may come from another server, so the version of this log says nothing about it. But
+-- its keys are sorted, so one of version 2 begins with "origins", which no later head has.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@param state raft.State
 ---@return fun(): string?
 local function lines_of(snapshots, snapshot, state)
-  local may_be_old = state.is_map and not snapshots:read(snapshot, 0):find('^{"s')
+  local start = snapshots:read(snapshot, 0):sub(1, #OLD_START)
+  local may_be_old = state.is_map and start == OLD_START:sub(1, #start)
   return may_be_old and require("hearsay.compat.raft_map_text")(snapshots, snapshot)
     or snapshots:lines(snapshot)
 end
@@ -83,6 +89,7 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
   state:clear(head.origins ~= nil or #first < snapshot.size)
   if head.origins then -- version 2 has all in one line
     head.sessions = require("hearsay.compat.raft_origins")(head.origins)
+    dispatch.next_slice(true)
     state.own:add(head.state)
   end
   for line in next_line do

@@ -1,6 +1,7 @@
 -- The script's state, as lines of JSON. The options `save` and `load` are a state of one part.
 
 local digest = require "hearsay.digest"
+local dispatch = require "hearsay.dispatch"
 local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 local long_json = require "hearsay.raft.long_json"
@@ -19,6 +20,18 @@ local State = {}
 State.__index = State
 
 local state = {}
+
+-- Calls a function of the script that may go through the whole state. Raises after a shortage.
+---@param fn function
+---@param ... any
+---@return any its first result
+local function call(fn, ...)
+  local before = dispatch.shortages()
+  dispatch.next_slice(true)
+  local result = fn(...)
+  shortage.check(before)
+  return result
+end
 
 ---@param options table of raft.start
 ---@return raft.State
@@ -40,9 +53,9 @@ end
 --- since `save` returns the state and not a copy.
 ---@return fun(): string?
 function State:lines()
-  local next_part = shortage.call(self.own.parts, self.own)
+  local next_part = call(self.own.parts, self.own)
   return function()
-    local part = shortage.call(next_part)
+    local part = call(next_part)
     if part ~= nil then
       return long_json(part)
     end
@@ -64,14 +77,12 @@ function State:copy(max_bytes)
   return lines
 end
 
---- A hash of the whole state. It ignores order, since `save` may list keys as `pairs` gives them.
+--- A hash of one line, to be added to those of the others. It ignores order, since `save` may list
+--- keys as `pairs` gives them. A script's own `state` may also split its parts anywhere.
+---@param line string
 ---@return integer
-function State:digest()
-  local sum = 0
-  for line in self:lines() do
-    sum = sum + shortage.call(hashes.saved, line)
-  end
-  return sum
+function State:hash(line)
+  return digest.unordered(line, not (self.has_one_part or self.is_map))
 end
 
 -- Finds the tables that two results of `save` share. Returns the sum of the hashes of their paths,
@@ -107,39 +118,36 @@ function State:exact_digest(lines)
   if self.is_map and lines[1] and not lines[2] and #lines[1] < ONE_PART then
     return 0, hashes.exact(lines[1]) or 0
   elseif self.has_one_part then
-    local places, hash = shared_tables(self.own:parts()(), self.own:parts()(), "state", 0)
+    local places, hash = shared_tables(call(self.own.parts)(), call(self.own.parts)(), "state", 0)
     return places ~= 0 and places or nil, hash
   end
-end
-
---- A hash of the state if it is a hearsay.raft.map; else 0.
----@return integer
-function State:checksum()
-  return self.is_map and self.own.checksum or 0
 end
 
 --- Begins to replace the state.
 ---@param has_parts boolean
 function State:clear(has_parts)
-  shortage.call(self.own.clear, self.own)
+  call(self.own.clear, self.own)
   if self.has_one_part and not has_parts then
-    shortage.call(self.own.add, self.own, nil) -- `save` has returned nil, which is no part
+    call(self.own.add, self.own, nil) -- `save` has returned nil, which is no part
   end
 end
 
 ---@param line string
-function State:add(line)
+---@param watch? fun(part: any): any its result is closed once the script has taken the part
+function State:add(line, watch)
   local part, why = json.decode(line)
   assert(part ~= nil, why)
-  shortage.call(self.own.add, self.own, part)
+  local _ <close> = watch and watch(part)
+  call(self.own.add, self.own, part)
 end
 
 --- Replaces the state by a copy.
 ---@param lines string[]
-function State:restore(lines)
+---@param watch? fun(part: any): any as for `add`
+function State:restore(lines, watch)
   self:clear(lines[1] ~= nil)
   for _, line in ipairs(lines) do
-    self:add(line)
+    self:add(line, watch)
   end
 end
 

@@ -1,5 +1,6 @@
 -- Tells the operator how a server is doing: changes in the node's log, and figures as measures.
 
+local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
 local SEEKS, FOLLOWS, LEADS = 0, 1, 2 -- the roles, as a measure
@@ -19,6 +20,7 @@ local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 ---@field is_too_slow boolean The RTT is longer than the timeouts can follow.
 ---@field has_large_part boolean The node's log has warned of a large part of the state.
 ---@field led_at number This server last knew a leader at this time.
+---@field problem string The host was last told of this problem. It is empty if there is none.
 local Status = {}
 Status.__index = Status
 
@@ -29,7 +31,7 @@ local status = {}
 function status.start(server)
   local self = setmetatable({ server = server, commit = 0, conditions = {}, refused = 0,
     expired = 0, summed_at = -math.huge, logged_timeout = server.options.election,
-    is_too_slow = false, has_large_part = false, led_at = node.now() }, Status)
+    is_too_slow = false, has_large_part = false, led_at = node.now(), problem = "" }, Status)
   node.every(PERIOD, function() self:poll() end)
   return self
 end
@@ -81,7 +83,7 @@ local function check_peer(self, peer)
   local lag = math.max(0, self.server.commit - peer.stored)
   node.measure("raft lag of " .. peer.id, lag)
   if peer.is_stopped then
-    report(self, peer.id, "has stopped, since states differ", lag)
+    report(self, peer.id, "has stopped; upgrade it from 0.10.0", lag)
   elseif peer:is_silent() then
     report(self, peer.id, "does not answer", lag)
   elseif peer.snapshot then
@@ -144,6 +146,21 @@ function Status:check_service()
   node.set_serving(not why, why and "raft: " .. why or nil, "raft")
 end
 
+-- Tells the host of the problems in spite of which this server serves.
+---@param self raft.Status
+local function check_health(self)
+  local machine = self.server.machine
+  local problems, why = { machine.comparison.difference }, machine:why_unsaved()
+  if why then
+    table.insert(problems, why)
+  end
+  local problem = table.concat(problems, "; ")
+  if problem ~= self.problem then
+    dispatch.report_serving("raft health", problems[1] and "true raft: " .. problem or "true")
+    self.problem = problem
+  end
+end
+
 function Status:poll()
   local server = self.server
   self:check_service()
@@ -160,6 +177,7 @@ function Status:poll()
   for _, peer in ipairs(server.replication and server.replication.peers or {}) do
     check_peer(self, peer)
   end
+  check_health(self)
   check_timing(self)
   sum_up(self)
   self.commit = commit

@@ -5,7 +5,7 @@ local testing = require "hearsay.testing"
 
 local SCRIPT = [[
   local node = require "hearsay"
-  local p, state, hidden = node.parameters({ bug = "none", odd = "none" }, ...), { count = 0 }, 0
+  local p, state, hidden = node.parameters({ bug = "none" }, ...), { count = 0 }, 0
   local group = require("hearsay.raft").start {
     apply = function()
       state.count, hidden = state.count + 1, hidden + 1
@@ -13,7 +13,6 @@ local SCRIPT = [[
       if p.bug == "result" then return node.now() end
       if p.bug == "key" then state[7] = true end
       if p.bug == "typo" then return state.cuont + 1 end
-      if node.id == p.odd then state.count = state.count + 100 end
       return p.bug == "save" and hidden or state.count
     end,
     save = function()
@@ -42,7 +41,7 @@ describe("the simulator", function()
     { "state", 'at entry 2, the operation "up": its state is .*`apply` reads the clock at .*:6' },
     { "result", "at entry 2, .*`apply` reads the clock at a `return`" },
     { "save", "at entry 3, .*its result is 1, and that of n0 is 2.*`save` and `load` lose" },
-    { "stamp", "at entry 2, .*Likely cause: `save` reads the clock at .*:14" },
+    { "stamp", "at entry 2, .*Likely cause: `save` reads the clock at .*:13" },
     { "key", "script error.*It has the key 7" },
     { "typo", "script error.*:9: .*cuont" },
   }) do
@@ -110,16 +109,31 @@ describe("replicas differ", function()
         select(2, pcall(serves_with, case[1], case[2])))
     end)
   end
+
+  for name, load in pairs({ ["does nothing"] = "", merges = "state[next(saved)] = true" }) do
+    it("after a snapshot, if `load` " .. name, function()
+      local nodes = start_with('state = { ["k" .. op[1]] = true }', "snapshot = 2, "
+        .. "save = function() return state end, load = function(saved) " .. load .. " end", true)
+      nodes:ask("n2", { type = "change", op = { 1 } })
+      nodes:isolate("n2")
+      nodes:run(3)
+      nodes:ask("n0", { type = "change", op = { 2 } })
+      nodes:heal()
+      assert.error_matches(function()
+        nodes:run(1)
+        nodes:ask("n2", { type = "change", op = "nothing" })
+      end, "`save` and `load` lose")
+    end)
+  end
 end)
 
 describe("the simulator names the line of", function()
-  for name, load in pairs({ ["does nothing"] = "", merges = "state[next(saved)] = true" }) do
-    it("a `load` that " .. name, function()
-      local _, why = pcall(serves_with, 'state = { ["k" .. op[1]] = true }',
-        "save = function() return state end, load = function(saved) " .. load .. " end")
-      assert.matches(":4: raft: `load` must replace", why)
-    end)
-  end
+  it("a `load` that appends", function()
+    local nodes = start_with("table.insert(state, op[1])", "save = function() return state end, "
+      .. "load = function(saved) table.insert(state, saved[1]) end", false)
+    nodes:ask("n1", { type = "change", op = { 1 } })
+    assert.matches(":4: raft: `load` must replace", nodes:log("n1"))
+  end)
 
   it("an `apply` that waits", function()
     assert.matches(":4: raft: `apply` must not wait",
@@ -131,6 +145,18 @@ describe("replicas agree", function()
   it("whatever a map has held in between", function()
     serves_with([[values:set("k", node.id) values:set(node.id, 1) values:set(node.id)
       values:set("k", op[1])]], "state = values")
+  end)
+
+  it("if `load` asserts that the state never goes back", function()
+    serves_with("state.n = op[1]", [[save = function() return state end,
+      load = function(saved) assert(saved.n >= state.n) state = saved end]])
+  end)
+
+  it("on timers that they set in different orders", function()
+    serves_with([[if type(op) == "string" then table.insert(state, op) return end
+      for name in (node.id == "n2" and "abc" or "cab"):gmatch(".") do
+        group:schedule(name, 0, name)
+      end]])
   end)
 
   it("whatever was scheduled in between", function()
@@ -192,45 +218,6 @@ describe("replicas agree", function()
   end)
 end)
 
-describe("a replica with other results but the same state", function()
-  for name, case in pairs({
-    ["its id"] = { "state.n = op[1] return node.id" },
-    ["its id, with a map"] = { 'values:set("k" .. op[1], { op[1] }) return node.id',
-      "state = values" },
-    ["a table that handlers change"] = { "return shared" },
-  }) do
-    it("warns once, and goes on: " .. name, function()
-      local nodes = start_with(case[1], case[2], false)
-      for i = 1, 12 do
-        assert.is_true(nodes:ask("n" .. i % 3, { type = "change", op = { i } }).is_served)
-        nodes:run(0.3)
-      end
-      assert.equal(1, select(2, nodes:log("n1"):gsub("`apply` has other results here", "")))
-      assert.not_matches("does not serve", nodes:log("n0") .. nodes:log("n1") .. nodes:log("n2"))
-    end)
-  end
-
-  it("begins a snapshot anew that a comparison of states has interrupted", function()
-    local own = dofile("tests/lua/hearsay/raft/raft_lab.lua")
-    own.SCRIPT = "tests/lua/fixtures/raft_counts.lua"
-    local one, first, second, twos = own.start(3, nil, { sync_time = 20 }), {}, {}, {}
-    for i = 1, 20 do
-      first[i], twos[i] = { 1, lab.command(i, "k" .. i) }, 2
-      second[i] = { 1, lab.command(20 + i, "k" .. i) }
-    end
-    table.insert(second, { 1, false, 0, true })
-    one:append("n1", 1, 0, 0, lab.entries(table.unpack(first)), 20)
-    one:append("n1", 1, 20, 1, lab.entries(table.unpack(second)), 41)
-    one:run(1.5)
-    assert.equal(41, one:look().base)
-    one:append("n1", 1, 41, 1, nil, 41)
-    one:run(0.1)
-    one:restart()
-    one:run(1)
-    assert.same(twos, one:look().counts)
-  end)
-end)
-
 describe("a replica with another state", function()
   for name, body in pairs({
     ["a boolean"] = 'values:set("k", odd)',
@@ -241,53 +228,12 @@ describe("a replica with another state", function()
     ["clear"] = 'values:set("k", 1) if odd then values:clear() end',
     ["a saved state"] = "state = odd and { a = 1, b = 2 } or { a = 2, b = 1 } return node.id",
   }) do
-    it("stops, with a finding: " .. name, function()
+    it("is a finding at once: " .. name, function()
       local nodes = start_with('local odd = node.id == "n2" ' .. body,
         body:find("values") and "state = values", false)
       nodes:ask("n0", { type = "change", op = { 1 } })
       nodes:run(2)
-      assert.matches("does not serve: raft: this node differs", nodes:log("n2"))
       assert.is_not_nil(nodes.world:broken().first)
-    end)
-  end
-
-  for _, odd in ipairs({ "n0", "n1", "n2" }) do
-    it("stays stopped after all have restarted, and no other is blamed: " .. odd, function()
-      local nodes = start_with(('state.odd = node.id == "%s" return node.id'):format(odd),
-        [[durable = true, snapshot = 1,
-        save = function() return state end, load = function(saved) state = saved end]], false)
-      nodes:run(1)
-      nodes:ask("n0", { type = "change", op = { 1 } })
-      nodes:run(4)
-      for _, id in ipairs(testing.ids(3)) do
-        assert.matches("has other results", nodes:log(id))
-        nodes:restart(id)
-      end
-      nodes:run(3)
-      for _, id in ipairs(testing.ids(3)) do
-        assert.equal(id ~= odd or nil, nodes:ask(id, { type = "change", op = "nothing" }).is_served)
-        assert.equal(id == odd, nodes:log(id):find("this node differs") ~= nil)
-      end
-    end)
-  end
-
-  it("warns and goes on if no majority agrees", function()
-    local nodes = start_with('values:set("k", node.id)', "state = values", false)
-    nodes:ask("n0", { type = "change", op = { 1 } })
-    nodes:run(2)
-    for _, id in ipairs(testing.ids(3)) do
-      assert.matches("no majority of the nodes has the same state", nodes:log(id))
-      assert.is_true(nodes:ask(id, { type = "change", op = { 2 } }).is_served)
-    end
-  end)
-
-  for _, odd in ipairs({ "n0", "n2" }) do
-    it("stops serving, and the others go on: " .. odd, function()
-      local nodes = after_changes({ odd = odd }, false)
-      nodes:run(3)
-      assert.matches("differs from its", select(2, nodes:ask(odd, { type = "change" })).text)
-      assert.matches("does not serve: raft: this node differs", nodes:log(odd))
-      assert(nodes:ask("n1", { type = "change" }).count > 0)
     end)
   end
 end)

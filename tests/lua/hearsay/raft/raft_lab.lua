@@ -93,7 +93,7 @@ end
 
 -- Answers a request that `take` has returned.
 function Lab:answer(request, fields)
-  fields.in_reply_to = request.msg_id
+  fields.in_reply_to, fields.version = request.msg_id, 2
   self:tell(request.to, request.type == "raft_vote" and "raft_voted" or "raft_appended", fields)
 end
 

@@ -154,12 +154,30 @@ describe("a scheduled operation", function()
     assert.same({ "lease" }, (applied(nodes, "n0")))
   end)
 
+  for name, victim in pairs({
+    ["in turn"] = function(nodes, turn) return nodes.ids[turn % 3 + 1] end,
+    ["whenever they lead"] = function(nodes) return look(nodes, "n0").leader end,
+  }) do
+    it("is on time although nodes restart " .. name, function()
+      local nodes = start()
+      change(nodes, "n0", { name = "lease", after = 29 })
+      for turn = 1, 9 do
+        nodes:run(3)
+        nodes:restart(victim(nodes, turn))
+      end
+      nodes:run(1.5)
+      assert.same({}, (applied(nodes, "n0")))
+      nodes:run(1)
+      assert.same({ "lease" }, (applied(nodes, "n0")))
+    end)
+  end
+
   it("waits for the next entry if more than 1,000 are due", function()
     local nodes = start(nil, 1)
     change(nodes, "n0", { many = 2500 })
     nodes:run(2)
     local names, times = applied(nodes, "n0")
-    assert.same({ 2500, 1, 2500 }, { #names, names[1], names[2500] })
+    assert.same({ 2500, 1, 999 }, { #names, names[1], names[2500] })
     assert(times[1] == times[1000] and times[1000] < times[1001])
   end)
 
@@ -202,6 +220,7 @@ describe("a schedule", function()
       local name, choice = "k" .. random:upto(40), random:upto(10)
       if choice <= 6 then
         model[name] = { due = random:upto(20), serial = serial }
+        own:begin_change()
         own:set(name, model[name].due, ('"%s"'):format(name))
       elseif choice == 7 then
         assert.equal(model[name] ~= nil, own:cancel(name))

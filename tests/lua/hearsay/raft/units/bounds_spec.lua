@@ -1,4 +1,4 @@
--- The parts of Raft that bound load and time: admission, send_window, timing and state_checks.
+-- The parts of Raft that bound load and time: admission, send_window and timing.
 
 local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
@@ -153,22 +153,5 @@ describe("Raft's timeouts", function()
       host:ack(host:take("raft_append", "n1")[1])
     end
     assert.is_true(server.timing:median("n1") > 0)
-  end)
-end)
-
-describe("Raft's checks of the state", function()
-  it("are wanted only for results after the last check, and are a second apart", function()
-    local host = bench.host()
-    local checks = host:require("hearsay.raft.state_checks").new()
-    local log = { snapshot = { size = 0 }, last = function() return 4 end }
-    local function takes(last, seconds)
-      host:run(seconds)
-      checks:want({ 0, last })
-      return checks:take(log)
-    end
-    assert.same({ true, false, false, true },
-      { takes(4, 0), takes(5, 2), takes(6, 0) and takes(6, 0.5), takes(0, 0.5) })
-    log.snapshot.size = 5 << 20
-    assert.is_false(takes(9, 1000))
   end)
 end)

@@ -1,75 +1,8 @@
--- How Raft compares replicas (checksums, agreement), and what it states for the simulator (facts).
+-- What Raft states for the simulator: of its replicas (agreement), and of its protocol (facts).
 
 local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 
 local entries, entry = bench.entries, bench.entry
-
-describe("Raft's checksums", function()
-  -- Checksums of five entries, and a range with other changes.
-  local function new()
-    local host, server = bench.start()
-    local checksums = server.machine.checksums
-    for index = 1, 5 do
-      checksums:add(index, index)
-      checksums:end_entry()
-    end
-    return checksums, host
-  end
-
-  it("depend only on the entries of a range", function()
-    local checksums, other = new(), new()
-    other:add(9, 9)
-    other:restart(4)
-    other:add(5, 5)
-    other:end_entry()
-    assert.same(checksums:range(4, 5), other:range(0, 9))
-    assert.is_nil(other:range(5, 5))
-    assert.is_nil(other:compare(checksums:range(3, 5)))
-    assert.is_nil(other:compare({ 5, 5, 0, 0 }))
-    other:restart(7)
-    other:end_entry()
-    assert.same({ 7, 8, 0, 0 }, other:range(0, 9))
-    other.sums[2], other.first, other.last = 0, 2, 2
-    other:restart(9000)
-    other:end_entry()
-    assert.same({ 9000, 9001, 0, 0 }, other:range(0, 9999))
-  end)
-
-  it("invariant 12: suspect the entries after the last agreement, until they agree", function()
-    local checksums = new()
-    checksums:compare(checksums:range(0, 2))
-    checksums:compare({ 0, 4, 0, 0 })
-    assert.matches("after entries 3 to 4", checksums:why_unavailable())
-    checksums:compare(checksums:range(3, 5))
-    checksums:compare(checksums:range(0, 3))
-    assert.truthy(checksums.suspected)
-    checksums:compare(checksums:range(2, 4))
-    assert.is_nil(checksums:why_unavailable())
-  end)
-
-  it("invariant 12: stay outvoted, whatever comes later", function()
-    local checksums, host = new()
-    checksums:outvote()
-    checksums:split()
-    assert.same({ nil, {} }, { checksums.log.outvoted, host.lines })
-    checksums:suspect({ 0, 1 })
-    checksums:outvote()
-    checksums.log.set_outvoted = error
-    checksums:outvote()
-    checksums:split()
-    checksums:agree({ 0, 5 })
-    assert.is_nil(checksums:compare(checksums:range(0, 5)))
-    assert.same({ 0, 1 }, checksums.suspected)
-    assert.matches("majority in its state after entry 1;", checksums:why_unavailable())
-  end)
-
-  it("warn once of other results", function()
-    local checksums, host = new()
-    checksums:warn({ 0, 1 }, "n1")
-    checksums:warn({ 0, 1 }, "n1")
-    assert.equal(1, #host.lines)
-  end)
-end)
 
 describe("a Raft replica in the simulator", function()
   local function replica(options, before)
@@ -129,30 +62,17 @@ describe("a Raft replica in the simulator", function()
     assert.is_true(table.remove(host.replicas).has_loaded)
   end)
 
-  it("states the checksum of a map, or at a check, and what was scheduled", function()
+  it("states the checksum of a map, and what was scheduled", function()
     local host, server
     host, server = replica({ apply = function() server:schedule("a", 9, 1) end }, bench.MAP.before)
     commit(host, 2, { entry(1, 1), { 1, false } })
     assert.matches("^true %(and schedules 1", host.replicas[1].text)
     local sums = stated(host, "^the checksum")
-    assert.same({ "1", 2, "none", "state's checksum", "0" },
-      { sums[1].operation, sums[2].entry, sums[2].operation, sums[2].what, sums[2].text })
+    assert.same({ 1, "1", "state's checksum", "0" },
+      { #sums, sums[1].operation, sums[1].what, sums[1].text })
     host = replica({ save = function() return { 1 } end })
     commit(host, 2, { entry(1, 1), { 1, false, 0, true } })
-    assert.same({ 1, 0 }, { #stated(host, "^the checksum"), #stated(host, "^the tables") })
-  end)
-
-  it("notes no input of `save` as one of `apply` or `load`", function()
-    for _, is_reloaded in ipairs({ false, true }) do
-      local read, is_reading = load("local node = ...\nnode.now()", "=script"), false
-      local host
-      host = replica({ load = error, save = function() return is_reading and read(host.node) end })
-      host.server.machine.agreement.period = is_reloaded and 1 or math.huge
-      commit(host, 1)
-      is_reading = true
-      commit(host, 1, { { 1, false, 0, true } })
-      assert.equal("save", table.remove(host.replicas).reader)
-    end
+    assert.same({ 0, 0 }, { #stated(host, "^the checksum"), #stated(host, "^the tables") })
   end)
 
   it("compares states ever less often, and a large one rarely", function()
@@ -183,12 +103,12 @@ describe("a Raft replica in the simulator", function()
       assert.same({ "", 2 }, { indexes(host), saves })
     end
     local host, server = replica()
-    server.machine.draft = {}
+    server.machine.reader = coroutine.running()
     commit(host, 1)
     assert.equal("", indexes(host))
   end)
 
-  it("reloads two states after 1, 2, 4 .. changes, unless it is the first server", function()
+  it("reloads its state after 1, 2, 4 .. changes, unless it is the first server", function()
     local function loads(before, is_alone, applied)
       local list = {}
       local host
@@ -204,17 +124,34 @@ describe("a Raft replica in the simulator", function()
       assert.same({}, host.reported)
       return table.concat(list, " "), host.replicas[#host.replicas].has_loaded
     end
-    assert.same({ "1 1 2 2 4", true }, { loads() })
+    assert.same({ "1 2 4", true }, { loads() })
     assert.same({ "" }, { loads(first) })
-    assert.equal("1 1 2 2 4", (loads(function(host) host.node.ids = { "n0" } end, true)))
+    assert.same({ "" }, { loads(function(host) host.dispatch.skips_reloads = true end) })
+    assert.equal("1 2 4", (loads(function(host) host.node.ids = { "n0" } end, true)))
     assert.same({ "" }, { loads(nil, false, 511) })
   end)
 
-  it("reports a `load` that does nothing, or raises", function()
+  it("states each reload, with the first fields that `load` misses", function()
+    local function missing(saved, may_watch)
+      local host = replica({ save = function() return saved end, load = function(part)
+        for _, key in ipairs({ 1, "\xff", "a", "b", "c", "d", "e", "f", "g" }) do
+          local _ = part[key]
+        end
+      end }, function(own) own.dispatch.may_watch = may_watch end)
+      commit(host, 1)
+      assert.same({ 1, 1, {} }, { host:count("declare a reload at n0 1", host.facts),
+        host:count("tries `save` and `load` after entry 1"), host.reported })
+      return table.concat(host.facts, " "):match("missing in a reload at n0 1 (%S+)")
+    end
+    assert.equal('["b","c","d","e","f"]', missing({ a = 1 }, true))
+    assert.same({}, { missing({ a = 1 }, false), missing({ 1 }, true), missing("a", true) })
+  end)
+
+  it("reports a `load` that appends, or raises", function()
     local host
-    host = replica({ load = function() end })
-    commit(host, 2)
-    assert.same({ 1, 1 }, { #host.reported, host:count("but [1] became [1,2]", host.reported) })
+    host = replica({ load = function(saved) table.insert(host.list, saved[1]) end })
+    commit(host, 1)
+    assert.same({ 1, 1 }, { #host.reported, host:count("but [1] became [1,1]", host.reported) })
     host = replica({ load = function() host.list = { ("x"):rep(8 << 20) } end })
     commit(host, 1)
     assert.same({}, host.reported) -- a state of that size is not compared

@@ -294,3 +294,43 @@ describe("a Raft server with a new disk", function()
     assert.same({ term = 1, index = 1 }, server.log.vote_barrier)
   end)
 end)
+
+describe("a Raft server that answers a survey", function()
+  it("invariant 9: first syncs the term and the entries that it names", function()
+    local host = bench.follower({ durable = true })
+    host:append({ term = 2, entries = bench.entries(2, 1, 1), msg_id = false })
+    host.disk.sync_seconds = 0.05
+    local call = host:deliver("n2", "raft_survey", {})
+    assert.same({ true }, { host.disk.unsynced > 0, call.is_done })
+    host:run(0.05)
+    assert.same({ 0, { term = 2, index = 1 } }, { host.disk.unsynced, call.result.last })
+  end)
+end)
+
+describe("the group's time in an election", function()
+  local function start()
+    local host, server = bench.follower()
+    host:append({ entries = { bench.entry(1, 1, 1, 500) } })
+    return host, server
+  end
+
+  it("goes to a candidate whose last entry the voter has", function()
+    local host = start()
+    local function time_for(last_term)
+      return host:deliver("n2", "raft_vote",
+        { term = 3, is_trial = true, last_index = 1, last_term = last_term }).result.time_us
+    end
+    assert.same({ 500 }, { time_for(1), time_for(2) })
+  end)
+
+  it("invariant 11: is taken from a voter, unless the log has changed meanwhile", function()
+    for i, append in ipairs({ {}, { entries = bench.entries(1, 1, 2) },
+      { term = 2, entries = bench.entries(2, 1, 1) } }) do
+      local host, server = start()
+      local request = host:await("raft_vote")[1]
+      host:append(append)
+      host:reply(request, { term = 1, time_us = 9000000 })
+      assert.equal(i == 1, server.log.clock:now_us() == 9000000)
+    end
+  end)
+end)

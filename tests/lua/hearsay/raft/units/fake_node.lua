@@ -132,6 +132,7 @@ local function add_statements(host, node)
   function node.log(format, ...) table.insert(host.lines, format:format(...)) end
   function node.measure(name, value) host.measures[name] = value end
   function node.set_serving(_, why) host.not_serving = why end
+  function host.dispatch.report_serving(_, value) table.insert(host.health, value) end
   function host.dispatch.replica(name, hash, note)
     local copy = { name = name, hash = hash }
     for key, value in pairs(note) do
@@ -149,7 +150,7 @@ end
 local function new(ids, stored)
   local host = setmetatable({ time = 0, events = {}, sent = {}, repliers = {}, errors = {},
     facts = {}, lines = {}, measures = {}, replicas = {}, reported = {}, shortages = 0,
-    has_started = true, math = environment.math }, Host)
+    health = {}, has_started = true, math = environment.math }, Host)
   local node = { id = "n0", ids = ids, peers = {}, is_checked = false,
     random = function(max) return max and 77 or 0.5 end,
     wall_time = function() return 0 end,
@@ -161,7 +162,7 @@ local function new(ids, stored)
     end
   end
   host.node, host.disk = node, new_disk(host, stored)
-  host.dispatch = { handlers = {}, give_way = {}, keeps_disks = true,
+  host.dispatch = { handlers = {}, give_way = {}, keeps_disks = true, next_slice = function() end,
     shortages = function() return host.shortages end }
   host.modules = { hearsay = node, ["hearsay.dispatch"] = host.dispatch,
     ["hearsay.log"] = { new = journals.new, open = function() return host.disk end } }

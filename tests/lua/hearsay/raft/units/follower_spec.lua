@@ -17,7 +17,7 @@ describe("a Raft follower", function()
     assert.is_nil(call.result)
     host:append({ term = 2 })
     host:run(0.01)
-    assert.same({ type = "raft_appended", term = 2, match = 1 }, call.result)
+    assert.same({ type = "raft_appended", version = 2, term = 2, match = 1 }, call.result)
     assert.same({ is_done = true }, select(2, host:append({ term = 2, msg_id = false })))
   end)
 
@@ -25,7 +25,7 @@ describe("a Raft follower", function()
     local host, server = bench.start()
     host:append({ term = 2, entries = entries(1, 1, 2) })
     assert.same({ type = "raft_appended", term = 2 }, (host:append(after(2, 1, entries(1, 3, 3)))))
-    assert.same({ type = "raft_appended", term = 3, conflict = 1 },
+    assert.same({ type = "raft_appended", version = 2, term = 3, conflict = 1 },
       (host:append({ term = 3, prev_index = 2, prev_term = 2, entries = entries(3, 3, 3) })))
     assert.equal(2, server.log:last())
   end)
@@ -128,43 +128,24 @@ describe("a Raft follower", function()
   end)
 end)
 
-describe("a Raft follower that gets a checksum", function()
-  local function start()
-    local host, server = bench.start({ durable = true })
-    host:append(after(0, 1, entries(1, 1, 2), 2))
-    local same = server.machine.checksums:range(0, 2)
-    return host, server, same, { 0, 2, same[3] + 1, same[4] }
-  end
-
-  it("says whether it is the same, or which range it can compare", function()
-    local host, _, same = start()
-    assert.same({ type = "raft_appended", term = 1, match = 2, is_same = true },
-      (host:append({ checksum = same })))
-    assert.same({ 0, 2 }, host:append({ checksum = { 0, 3, 0, 0 } }).checked)
-    assert.equal(0, host:count("other results"))
-    assert.is_true(host:append({ checksum = { 0, 2, same[3], same[4] + 1 } }).has_other_results)
-    assert.equal(1, host:count("other results here than at n1"))
+describe("a Raft follower of 0.10.0's leader", function()
+  it("takes no part in its checksums", function()
+    local host = bench.follower()
+    assert.same({ type = "raft_appended", term = 1, match = 2, version = 2 },
+      (host:append({ entries = entries(1, 1, 2), commit = 2, checksum = { 0, 2, 5, 5 },
+        verdict = "outvoted" })))
+    assert.same({ 1, 2 }, host.list)
   end)
+end)
 
-  it("invariant 12: stores and serves nothing after a difference, until it agrees", function()
-    local host, server, same, other = start()
-    local reply = host:append({ checksum = other })
-    assert.same({ false, true, same[3] }, { reply.is_same, reply.is_stopped, reply.changes })
-    assert.same({ 0, 2 }, host:append(after(2, 1, entries(1, 3, 3))).checked)
-    assert.equal(2, server.log:last())
-    assert.matches("waits until a majority", host:read().err.text)
-    server:commit_to(3)
-    assert.same({ 2, "ready" }, { server.machine.applied, server.machine.phase })
-    host:append({ verdict = "outvoted" })
-    assert.is_nil(host:append({ checksum = same }).is_stopped)
-  end)
-
-  it("stops for good if it is outvoted, and goes on if no majority agrees", function()
-    local host, server, _, other = start()
-    host:append({ checksum = other, verdict = "outvoted" })
-    assert.same({ 0, 2 }, server.log.outvoted)
-    host, _, _, other = start()
-    assert.is_nil(host:append({ checksum = other, verdict = "split" }).is_stopped)
+describe("a Raft follower's clock", function()
+  it("invariant 11: catches up with a leader that has its whole log", function()
+    local host, server = bench.follower()
+    host:append({ entries = { bench.entry(1, 1, 1, 100) }, time_us = 500 })
+    host:append({ time_us = 300 })
+    assert.equal(500, server.log.clock:now_us())
+    host:append({ term = 2, time_us = 900 })
+    assert.equal(500, server.log.clock:now_us())
   end)
 end)
 
@@ -189,14 +170,13 @@ describe("a message of Raft", function()
       ["a server of the group"] = { from = "c1" },
       ["each of the entries"] = { entries = { { 1, { "n1", 1 } } } },
       ["each of the reads"] = { reads = { { 1 } } },
-      ["each of the checksum"] = { checksum = { 1, 2, 3, -4 } },
-      ['"checksum" to be'] = { checksum = { 1 } },
       ['"part" to be'] = { part = { offset = 0 } },
     }) do
       assert.matches(expected, select(2, host:append(fields)).err.text, 1, true)
     end
     assert.matches("each of the requests", host:deliver("n1", "raft_forward",
       { requests = { json.array() } }).err.text)
-    assert.is_nil(host:deliver("n1", "raft_survey", { checksum = { 1 }, part = {} }).err)
+    assert.matches("each of the ids", host:deliver("n1", "raft_compare", { ids = { 1 } }).err.text)
+    assert.is_nil(host:deliver("n1", "raft_survey", { reads = { 1 }, part = {} }).err)
   end)
 end)

@@ -311,16 +311,17 @@ describe("a Raft leader's view of a follower", function()
     assert.same({ nil, 1 }, { peer:needs(), peer.flow.sent })
   end)
 
-  it("sends an active follower every round, but a checksum only once per heartbeat", function()
+  it("sends an active follower every round", function()
     local host = bench.leader()
     host:serve(0.1, "n1", "n2")
-    local checksums = 0
     for number = 1, 10 do
       host:forward(number, nil)
       host:run(0.031)
-      checksums = checksums + (host:ack("n2").checksum and 1 or 0)
+      assert.is_nil(host:ack("n2").time_us)
     end
-    assert.is_true(checksums >= 2 and checksums <= 4)
+    host.server.machine.schedule:set("a", 1 << 40, "1")
+    host:run(0.1)
+    assert.near(host.time, host:ack("n2").time_us / 1e6, 0.1)
   end)
 
   it("invariant 9: counts neither a joining follower, nor a late ack of its old disk", function()
@@ -436,144 +437,51 @@ describe("a Raft leader with a snapshot", function()
   end)
 end)
 
-describe("a Raft leader that compares checksums", function()
-  -- An answer is true for an equal checksum, or else another checksum, or the fields of the ack.
-  local function reply_for(answer)
-    if type(answer) == "number" then
-      return { is_same = false, changes = answer, is_stopped = true, checked = { 0, 1 } }
-    end
-    return answer == true and { is_same = true } or answer
-  end
+describe("a Raft leader with followers of 0.10.0", function()
+  local OLD = { version = false }
 
-  -- Runs a round, and has some followers answer its checksum.
-  local function compare(host, answers)
-    host.sent = {}
-    for _, peer in ipairs(host.server.replication.peers) do
-      peer.compared_at = peer.compared_at - 0.001 -- so that no rounding error skips the checksum
-    end
-    host:run(0.101)
-    local appends = {}
-    for _, id in ipairs(host.node.peers) do
-      local answer = answers[id]
-      appends[id] = host:last_append(id)
-      if answer then
-        host:ack(appends[id], reply_for(answer))
+  -- Runs rounds in which some followers ack, each with its fields.
+  local function rounds(host, acks)
+    for _ = 1, 3 do
+      host:run(0.101)
+      for id, fields in pairs(acks) do
+        host:ack(id, fields)
       end
     end
-    return appends
+    return { host.server.machine.schedule.ties, host.server.log:last() }
   end
 
-  it("counts only answers to a checksum, and sends a stopped follower one in each round", function()
-    local host, server = bench.leader()
-    compare(host, { n1 = {}, n2 = {} })
-    assert.is_nil(server.machine:why_unavailable())
-    compare(host, { n1 = 5 })
-    host:forward(1, nil)
-    host:run(0.03)
-    assert.truthy(host:last_append("n1").checksum)
-    assert.is_nil(host:ack("n2", { is_same = false }).checksum)
-    assert.is_nil(server.machine:why_unavailable())
+  it("orders timers as they do, until all are upgraded", function()
+    local host = bench.leader()
+    assert.same({ "name", 1 }, rounds(host, { n1 = {}, n2 = {} }))
+    assert.same({ "call", 2 }, rounds(host, { n1 = OLD, n2 = {} }))
+    assert.same({ "call", 2 }, rounds(host, { n2 = {} }))
+    host:ack("n1")
+    assert.same({ "call", 3 }, rounds(host, {}))
+    assert.same({ "name", 3 }, rounds(host, { n1 = {} }))
   end)
 
-  it("asks all that differ about one range, and counts only the answers to it", function()
-    for _, earlier in ipairs({ { 0, 2 }, { 1, 3 } }) do
-      local host, server = bench.leader()
-      host:forward(1, "a")
-      host:forward(2, "b")
-      host:serve(0.04, "n1", "n2")
-      local tally, peers = host:require("hearsay.raft.tally"), server.replication.peers
-      peers[1].mismatch, peers[1].checked = { range = earlier, changes = 5 }, { 1, 3 }
-      peers[2].mismatch, peers[2].checked = { range = { 1, 2 }, changes = 5 }, { 0, 2 }
-      assert.same(server.machine.checksums:range(1, 2), tally.disputed(server.replication))
-      tally.count(server.replication, { 1, 2 })
-      assert.same({ nil, false }, { server.log.outvoted, server.machine.checksums.is_split })
+  it("keeps the order of its log while it has not heard from a follower", function()
+    for ties, first in pairs({ call = { 1, false, 0 }, name = { 1, false, 0, "keep" } }) do
+      local host = bench.follower()
+      host:append({ entries = { first } })
+      host:elect()
+      assert.same({ ties, 2 }, rounds(host, { n1 = {} }))
     end
   end)
 
-  it("asks about that range only those that differ, and only if it is in the minority", function()
-    local host, server = bench.leader({}, { count = 5 })
-    host:forward(1, "a")
-    host:serve(0.04, "n1", "n2")
-    local peers = server.replication.peers
-    for i = 1, 3 do
-      assert.is_nil(host:require("hearsay.raft.tally").disputed(server.replication))
-      peers[i].mismatch, peers[i].checked = { range = { 0, 1 }, changes = 5 }, { 0, 1 }
-    end
-    assert.same({ 1, 2 }, { peers[1]:checksum(2)[2], peers[4]:checksum(2)[2] })
+  it("sets no order before it has applied its log", function()
+    local host = bench.follower()
+    host:append({ entries = { { 1, false, 0 } } })
+    host:elect()
+    assert.same({ "name", 2 }, rounds(host, { n1 = { version = false, match = 1 } }))
   end)
 
-  it("outvotes nobody who has not differed from it, nor while it is suspected itself", function()
-    local host, server = bench.leader()
-    compare(host, { n1 = { is_stopped = true, checked = { 0, 1 } }, n2 = true })
-    assert.is_nil(compare(host, { n1 = 5 }).n1.verdict)
-    server.machine.checksums:suspect({ 0, 1 })
-    assert.is_nil(compare(host, {}).n1.verdict)
-  end)
-
-  it("tells a follower that it is outvoted once a majority agrees", function()
-    local host, server = bench.leader()
-    assert.is_nil(compare(host, { n1 = 5 }).n1.verdict)
-    assert.is_nil(compare(host, { n2 = true }).n1.verdict)
-    host:forward(1, "a")
-    host:serve(0.04, "n2")
-    local appends = compare(host, { n1 = { is_stopped = true } })
-    assert.same({ "outvoted", 1, 1 },
-      { appends.n1.verdict, appends.n1.checksum[2], server.replication.peers[1].match })
-    assert.is_nil(appends.n2.verdict)
-    assert.is_nil(server.machine:why_unavailable())
-    assert.equal(0, host:count("other results"))
-  end)
-
-  it("invariant 12: stops for good when a majority has one other checksum", function()
-    local host, server = bench.leader({ durable = true })
-    compare(host, { n1 = 5, n2 = 5 })
-    assert.same({ { 0, 1 }, 0 }, { server.log.outvoted, host.disk.unsynced })
-    host:run(0.1)
-    assert.is_false(server:is_leader())
-  end)
-
-  it("goes on and says so when no majority agrees", function()
-    local host, server = bench.leader()
-    compare(host, { n1 = 5, n2 = 6 })
-    assert.equal("split", compare(host, {}).n1.verdict)
-    assert.same({ 1, false }, { host:count("no majority of"), server.machine.checksums.suspected })
-  end)
-
-  it("invariant 12: waits for the followers that can still decide", function()
-    local host, server = bench.leader({}, { count = 5 })
-    local checksums = server.machine.checksums
-    compare(host, { n1 = 5, n2 = 5, n3 = 6 })
-    assert.same({ { 0, 1 }, false }, { checksums.suspected, checksums.is_split })
-    host:forward(1, nil)
-    host.sent = {}
-    host:run(0.03)
-    assert.truthy(host:last_append("n4").checksum)
-    compare(host, { n4 = true })
-    assert.is_true(checksums.is_split)
-  end)
-
-  it("invariant 12: serves again once a majority agrees with it after all", function()
-    local host, server = bench.leader({}, { count = 5 })
-    compare(host, { n1 = 5, n2 = 5, n3 = 6 })
-    compare(host, { n3 = true })
-    assert.truthy(server.machine:why_unavailable())
-    compare(host, { n4 = true })
-    assert.is_nil(server.machine:why_unavailable())
-  end)
-
-  it("appends one check of the state after other results, and no second too soon", function()
-    local host, server = bench.leader()
-    local other = { is_same = true, has_other_results = true }
-    compare(host, { n1 = other })
-    compare(host, { n1 = true })
-    assert.same({ 2, true }, { server.log:last(), server.log:is_check_at(2) })
-    assert.equal(1, host:count("other results here than at n1"))
-    host:forward(1, "a")
-    host:serve(0.2, "n1")
-    compare(host, { n1 = other })
-    host:serve(0.3, "n1")
-    assert.equal(3, server.log:last())
-    host:serve(1.5, "n1")
-    assert.equal(4, server.log:last())
+  it("does not count one that has stopped, and tells it to go on", function()
+    local host, server = bench.start()
+    host:elect()
+    assert.is_nil(host:ack("n1", { version = false, is_stopped = true }).verdict)
+    host:run(0.101)
+    assert.same({ 0, "split" }, { server.commit, host:last_append("n1").verdict })
   end)
 end)

@@ -57,7 +57,6 @@ describe("Raft's state machine", function()
     assert.same({ 3, 3, 3 }, { server.commit, server.machine.applied, server:time() })
     commit(again, { entry(1, 2), entry(1, 3), { 1, { "n9", 5, 5, 5, 5 } }, entry(1, 4) })
     assert.same({ 1, 2, 3, 5 }, again.list)
-    assert.same({ 3, 7 }, { server.machine.checksums.first, server.machine.checksums.last })
   end)
 
   it("gives `apply` a copy of the operation", function()
@@ -82,13 +81,16 @@ describe("Raft's state machine", function()
     assert.same({ nil, nil, 1 }, { calls[3].result, calls[4].result, host:count("not be applied") })
   end)
 
-  it("has equal checksums exactly for equal results, schedules and maps", function()
+  it("states equal hashes exactly for equal results, schedules and maps", function()
     local function sums(fn, has_map)
       local host, server
       host, server = bench.follower({ apply = function() return fn(server) end },
-        has_map and bench.MAP)
+        { before = function(...)
+          bench.CHECKED.before(...)
+          return has_map and bench.MAP.before(...)
+        end })
       commit(host, entries(1, 1, 1))
-      return server.machine.checksums:range(0, 1)
+      return host.replicas[has_map and #host.replicas or 1].hash
     end
     local function of(...)
       local results = table.pack(...)
@@ -103,24 +105,34 @@ describe("Raft's state machine", function()
     assert.same(of(print), of({ print }))
     assert.are_not.same(of(1), of(2))
     assert.are_not.same(of(), sums(function(server) server:schedule("a", 1, 1) end))
-    assert.are_not.same(of(), sums(function(server) server.options.state:set("a", 1) end, true))
+    assert.are_not.same(sums(function() end, true),
+      sums(function(server) server.options.state:set("a", 1) end, true))
   end)
 
-  it("hashes the whole state only at an entry that asks for it", function()
-    local function sum(list, is_check)
-      local host, server = bench.follower()
-      host.list = list
-      commit(host, { { 1, false, 0, is_check } })
-      return server.machine.checksums:range(0, 1)[3]
+  it("keeps no checksum on a real node", function()
+    local host, server
+    host, server = with_apply(function() server:schedule("a", 1, 1) end, {}, bench.MAP)
+    commit(host, entries(1, 1, 1))
+    server.options.state:clear()
+    server.options.state:set("a", 1)
+    assert.same({}, { server.options.state.checksum, server.machine.schedule.checksum })
+  end)
+
+  it("fires the timers of one change by name, or by call in a log of 0.10.0", function()
+    local function set(host, operation)
+      for _, name in ipairs(({ { "z", "y" }, { "b", "a" } })[operation] or {}) do
+        host.server:schedule(name, 1, name)
+      end
     end
-    assert.equal(sum({ 1 }), sum({ 2 }))
-    assert.are_not.equal(sum({ 1 }, true), sum({ 2 }, true))
-    local host, server = bench.follower()
-    host.list = { print }
-    assert.equal(0, server.machine:check_state())
-    server.machine.check_state = error
-    commit(host, { { 1, { "n9", 1, 1, 1 }, 0, true } }) -- only an entry without a command can ask
-    assert.equal(1, server.machine.applied)
+    for expected, ties in pairs({ ["12yzab"] = "keep", ["12zyba"] = true }) do
+      local host = with_apply(set, { durable = true, snapshot = 2 })
+      commit(host, { { 1, false, 0, ties }, entry(1, 1) })
+      host = with_apply(set, { durable = true }, { stored = host.disk.stored })
+      commit(host, { entry(1, 2), { 1, false, 1000000, "name" } })
+      assert.equal(expected, table.concat(host.list))
+      host:part(9, bench.snapshot_text({}))
+      assert.equal("call", host.server.machine.schedule.ties)
+    end
   end)
 
   it("reports at the first change that the state cannot be saved", function()
@@ -140,9 +152,9 @@ describe("Raft's state machine", function()
     assert.equal(1, #host.list)
     machine:advance()
     host:run(0.0015)
-    assert.equal(6, #host.list)
+    assert.equal(3, #host.list)
     machine.timer:cancel()
-    host:run(1.01)
+    host:run(1.03)
     assert.same({ 20, false }, { #host.list, machine.timer })
   end)
 
@@ -171,7 +183,7 @@ describe("a Raft machine that runs out of memory", function()
       .. "--max-memory); it tries again", host:read().err.text)
     commit(host, entries(1, 4, 4))
     host:run(7.5)
-    assert.same({ 4, 1, { 1 } }, { host.shortages, machine.step, host.list })
+    assert.same({ 4, { 1 } }, { host.shortages, host.list })
     host.has_room = true
     host:run(4)
     assert.same({ 1, 2, 3, 4 }, host.list)
@@ -366,27 +378,26 @@ describe("a Raft machine's snapshots", function()
     assert.equal(5, host:part(5, text, 4).match)
   end)
 
-  it("give way to a stop, and to a check of the state, after which they begin anew", function()
+  it("give way to a stop", function()
     local host, server = saving(large_state(1))
     server.machine:stop("a test", 1)
     host:run(0.01)
     assert.equal(0, server.log.snapshot.index)
-    host, server = saving(large_state(1))
-    server.options.snapshot = 1000
-    commit(host, { { 1, false, 0, true } })
-    host:run(0.01)
-    assert.equal(0, server.log.snapshot.index)
-    host:run(1)
-    assert.equal(2, server.log.snapshot.index)
   end)
 
-  it("of `save` go on during a check, since they have a copy", function()
-    local host, server = bench.follower({ snapshot = 1 })
-    host.list = { ("x"):rep(520 << 10) }
+  it("are tried again after a failure, and are a problem from the second one on", function()
+    local host, server = bench.follower({ snapshot = 1, election = 100 })
+    host.list, host.expects_errors = { print }, true
     commit(host, { { 1, false } })
-    commit(host, { { 1, false, 0, true } })
-    host:run(0.01)
-    assert.equal(1, server.log.snapshot.index)
+    host:run(9.5)
+    assert.same({ 1, {} }, { #host.errors, host.health })
+    host:run(19)
+    assert.same({ 2, 1 }, { #host.errors, #host.health, host.not_serving })
+    assert.matches("^true raft: snapshots keep failing.*cannot save the state", host.health[1])
+    host.list = {}
+    host:run(4)
+    assert.same({ 1, "true" }, { server.log.snapshot.index, host.health[2] })
+    assert.is_false(server.machine:is_snapshot_due())
   end)
 
   it("leave the draft of the leader's snapshot alone", function()

@@ -148,18 +148,6 @@ describe("a change at a Raft follower", function()
     assert.equal(0, adaptations(bench.follower, function(host) host:run(0.91) end))
     assert.equal(0, adaptations(bench.start, function(host) host:run(0.91) end))
   end)
-
-  it("invariant 12: gets no result if the checksums differ at its entry", function()
-    local host, server = bench.follower()
-    local call, refused = host:change("a"), host:change("b")
-    server.requests.open[2]:refuse(1)
-    server.machine.checksums:suspect({ 0, 1 })
-    host:run()
-    assert.matches("too many requests", refused.err.text)
-    server.machine.checksums.suspected = false
-    host:append({ commit = 1, entries = { host:own_entry(1, 1, "a") }, checksum = { 0, 1, 0, 0 } })
-    assert.equal("the change may yet be made", call.err.text)
-  end)
 end)
 
 describe("the requests of a Raft follower", function()

@@ -111,7 +111,7 @@ describe("a Raft server's status", function()
     assert.equal(1, host:count("leads in term 1"))
     assert.equal("", line("stored", 1))
     assert.equal("raft: n1 lags, 1 entries behind", line("stored", 0))
-    assert.equal("raft: n1 has stopped, since states differ", line("is_stopped", true))
+    assert.equal("raft: n1 has stopped; upgrade it from 0.10.0", line("is_stopped", true))
     assert.equal("raft: n1 does not answer", line("active_at", -1000))
     assert.equal("raft: n1 lags, and gets a snapshot", line("snapshot", {}))
     assert.equal("raft: n1 has a new disk, and does not count yet", line("is_joining", true))
@@ -174,5 +174,23 @@ describe("a Raft server's status", function()
     server.log.failure = false
     host:append({})
     assert.is_nil(host.not_serving)
+  end)
+end)
+
+describe("a Raft group", function()
+  it("has no private name that 0.9.0 has left to scripts", function()
+    local TAKEN = " __index open sync limit set_term see_term follow lead set_leader commit_to "
+      .. "compact restore options id ids quorum log term vote commit leader timing machine "
+      .. "requests rejoin election follower status replication "
+      .. "change read leader_id is_leader on_leader time schedule cancel "
+    local host, server = bench.leader({ durable = true }, bench.CHECKED)
+    server:on_leader(function() end)
+    host:change("a")
+    host:serve(1.1, "n1")
+    for _, object in ipairs({ server, getmetatable(server) }) do
+      for name in pairs(object) do
+        assert.matches(" " .. name .. " ", TAKEN, 1, true)
+      end
+    end
   end)
 end)

@@ -46,7 +46,7 @@ describe("Raft's sessions", function()
 end)
 
 describe("Raft's schedule", function()
-  it("gives operations in the order of their times, and then of their calls", function()
+  it("gives operations in the order of their times, and then of their changes", function()
     local schedule = module("schedule")
     local own, expected, seed = schedule.new(), {}, 1
     for serial = 1, 300 do
@@ -56,6 +56,7 @@ describe("Raft's schedule", function()
         assert.equal(expected[name] ~= nil, own:cancel(name))
         expected[name] = nil
       else
+        own:begin_change()
         own:set(name, due, tostring(serial))
         expected[name] = 1000 * due + serial
       end
@@ -76,6 +77,7 @@ describe("Raft's schedule", function()
 
   it("has a checksum of what is scheduled, and describes the last call", function()
     local own = module("schedule").new()
+    own.checksum = 0
     own:set("a", 1000000, "1")
     own:set("b", 1000000, "1")
     assert.equal('schedules 1 as "b" at 1.000000', own:describe_last())
@@ -205,8 +207,7 @@ describe("the text of Raft's state", function()
     for _, lines in ipairs({ {}, { "{}", "{}" }, { (" "):rep(64 << 10) } }) do
       assert.is_nil(state:exact_digest(lines))
     end
-    state = states.new({ state = { clear = function() end, add = error, checksum = 5 } })
-    assert.equal(0, state:checksum())
+    state = states.new({ state = { clear = function() end, add = error } })
     assert.is_nil(state:exact_digest({ "{}" }))
     state:restore({})
   end)
@@ -222,18 +223,39 @@ end)
 
 describe("Raft's hashes", function()
   it("of a saved state ignore order, and nothing else", function()
-    local saved, seen = module("hashes").saved, {}
+    local saved, seen = require("hearsay.digest").unordered, {}
     assert.are_not.equal(saved("null"), saved("[]"))
     assert.equal(saved('[1,"a b"]'), saved('["b a",1.0]'))
     for _, text in ipairs({ "[1]", "[2]", "[1.5]", '["a"]', '["b"]', "[null]", "[true]", "[false]",
-      "[]", '{"a":1}', '{"b":1}', "[9007199254740992]", "[9007199254740993]", "{a", "{b" }) do
+      "[]", '{"a":1}', '{"b":1}', "[9007199254740992]", "[9007199254740993]", "[1,1]", "[[1]]",
+      '["1"]', '["a "]', "[[1,2],[3,4]]", "[[1,4],[3,2]]", '{"a":1,"b":2}', '{"a":2,"b":1}',
+      '"[1"', '"[1]"', "[1e300]" }) do
       assert.is_nil(seen[saved(text)])
       seen[saved(text)] = true
     end
   end)
 
   it("are the same in all releases, since servers compare them", function()
-    assert.equal(0xe17515278a88dfaa, module("hashes").pair(1, 2))
+    assert.equal(0x9415b5ff94341734,
+      module("state").new({}):hash('{"a b":[1,1.5,null,true,false,"c d",{"e":"[2]"}]}'))
+  end)
+
+  it("of parts add up, however a state is split", function()
+    local host = bench.host()
+    local states = host:require("hearsay.raft.state")
+    local own = states.new({ state = {} })
+    assert.equal(own:hash('[["a","b"],[1,2]]'), own:hash('[["b"],[2]]') + own:hash('[["a"],[1]]'))
+    for _, options in ipairs({ {}, { state = host:require("hearsay.raft.map").new() } }) do
+      own = states.new(options)
+      assert.equal(own:hash('{"a":[1],"b":2,"c":{}}'), own:hash('{"b":2}') + own:hash('{"a":[1]}'))
+      assert.are_not.equal(own:hash("[[1,2],[3,4]]"), own:hash("[[1,4],[3,2]]"))
+    end
+  end)
+
+  it("refuse a text that is not JSON", function()
+    for _, text in ipairs({ "", "{a", "[1,", '"a', "nul", "1 2", "-", ("["):rep(5000) }) do
+      assert.error_matches(function() module("state").new({}):hash(text) end, "cannot hash")
+    end
   end)
 
   it("of a map's value are those of what a snapshot gives back", function()
