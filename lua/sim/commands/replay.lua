@@ -11,6 +11,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local provenance = require "sim.run.provenance"
+local reloads = require "sim.diagnosis.reloads"
 local runner = require "sim.run.runner"
 local stale = require "sim.services.stale"
 local story = require "sim.show.story"
@@ -60,12 +61,15 @@ local function text_of(v)
   return v == nil and "" or " " .. value.text(v)
 end
 
--- Operations and faults.
+-- Operations, faults, and trials of `save` and `load`.
 local function each_event(run, say)
   for _, fault in ipairs(run.faults) do
     local name = ("fault %d, %s: %s"):format(fault.number, fault.fault, fault.text)
     say(fault.from_us, "yellow", name .. " begins")
     say(fault.to_us, "yellow", name .. " ends")
+  end
+  for _, reload in ipairs(run.reloads) do
+    say(reload.time_us - run.start_us, "yellow", reloads.describe(reload))
   end
   for _, op in ipairs(run.history) do
     local who = ("client %d"):format(op.process)

@@ -11,6 +11,7 @@
 ---   floats     why a script has sent 5.0 for 5
 ---   misreads   which fields were nil, beside one of nearly that name
 ---   refusals   which messages had no handler, or lacked a field
+---   reloads    when the simulator has tried a Raft script's `save` and `load`
 ---   shortfall  whether the run did less than its options asked for
 ---   lineage    which messages of the `journal` led to an event; `repeats`: which go on and on
 ---   reach      whether Maelstrom could produce the run
@@ -28,6 +29,7 @@ local incidents = require "sim.record.incidents"
 local misreads = require "sim.diagnosis.misreads"
 local our_limits = require "sim.diagnosis.our_limits"
 local refusals = require "sim.diagnosis.refusals"
+local reloads = require "sim.diagnosis.reloads"
 local replies = require "sim.diagnosis.replies"
 local shortfall = require "sim.diagnosis.shortfall"
 local storms = require "sim.diagnosis.storms"
@@ -131,6 +133,7 @@ function diagnosis.conclude(run, message)
   warn_of_early_messages(run)
   warn_of_c_modules(run)
   facts.collect(run)
+  run.reloads = reloads.read(run.world)
   refusals.collect(run)
   misreads.collect(run)
   explain_floats(run)

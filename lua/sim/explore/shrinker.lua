@@ -13,6 +13,7 @@ local lookahead = require "sim.explore.lookahead"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
+local reloads = require "sim.diagnosis.reloads"
 local repetition = require "sim.run.repetition"
 local rivals = require "sim.explore.rivals"
 local run_passes = require "sim.explore.passes"
@@ -96,9 +97,20 @@ local function passing_run(trials)
   end
 end
 
+-- Whether the bug is known to show without the simulator's trials of `save` and `load`.
+local function fails_without_reloads(trials)
+  if not trials.run.reloads[1] then
+    return true
+  end
+  local run = machine.wait(0)
+    and runner.run(description.vary(trials.run.opts, { skips_reloads = true }))
+  local _ <close> = run and run.world or nil
+  return run and not run.interrupted and trials:shows_bug(run)
+end
+
 -- Runs the best scenario once more, to see its messages. Without time for that, the story has none.
 -- Also returns where two runs of it part, if it does not repeat.
-local function story_of(trials)
+local function story_of(trials, needs_reloads)
   local passing = passing_run(trials)
   local run = machine.wait(0) and runner.run(trials.run.opts, keep_journal)
   local _ <close> = run and run.world or nil
@@ -106,7 +118,7 @@ local function story_of(trials)
     if repetition.needs_check(run.opts) and run.fingerprint ~= trials.run.fingerprint then
       return story.tell(trials.run, false), repetition.compare(trials.run, run)
     end
-    return story.tell(run, true, passing)
+    return story.tell(run, true, passing, not needs_reloads)
   end
   return story.tell(trials.run, false)
 end
@@ -171,14 +183,15 @@ function shrinker.run(opts, limits, shown)
   local found, why, status = failure.catch(function()
     return begin(trials, opts) and shrink_on_threads(trials, limits)
   end)
-  if opts.engine.is_script and limits.deadline then -- its story takes two short runs
+  if opts.engine.is_script and limits.deadline then -- its story takes a few short runs
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING))
   elseif opts.engine.server and limits.deadline then -- without them it would have no logs
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING_OF_SERVERS))
   end
-  local events, parting
+  local events, parting, needs_reloads
   if trials.run then
-    events, parting = story_of(trials)
+    needs_reloads = not fails_without_reloads(trials)
+    events, parting = story_of(trials, needs_reloads)
   end
   machine.deadline()
   machine.keep_code(false)
@@ -189,6 +202,9 @@ function shrinker.run(opts, limits, shown)
     return nil
   end
   found = found or ablation.unknown(run)
+  if needs_reloads then
+    table.insert(found.beyond, reloads.NAME)
+  end
   local verdict = verdicts.plain(verdicts.of(run))
   local notices = verdicts.limits(verdict)
   local swallowed = run.cluster.servers and run.cluster.servers.swallowed[1]

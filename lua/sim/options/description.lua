@@ -16,6 +16,7 @@ local roles = require "sim.server.roles"
 ---@field mix sim.Mixed[]?
 ---@field nodes string[] their ids
 ---@field client_nodes string[] those that get the workload's requests
+---@field skips_reloads true? no command has it: see sim.diagnosis.reloads
 ---@field roles sim.RoleNodes[]? of a server file
 ---@field node_count integer
 ---@field live {place: string, nodes: string[]}?
@@ -81,7 +82,7 @@ local roles = require "sim.server.roles"
 
 local description = {}
 
-local OTHER_FIELDS = { "args", "program", "engine", "roles" }
+local OTHER_FIELDS = { "args", "program", "engine", "roles", "skips_reloads" }
 
 local options = {} -- by name
 for _, option in ipairs(option_table.of_run) do
@@ -116,7 +117,7 @@ end
 ---@return sim.Description
 function description.new(values, given)
   local fields = { given = read_only(given), args = values.args or {}, program = values.program,
-    engine = values.engine }
+    engine = values.engine, skips_reloads = values.skips_reloads }
   for name, option in pairs(options) do
     local value = values[name]
     if value == nil then

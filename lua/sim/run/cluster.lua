@@ -252,6 +252,7 @@ function Cluster:init_one(id, done, all_started_in)
     body.max_line = self.max_line -- see hearsay.flow
     body.all_started_in = all_started_in or 0 -- see node.all_started
   end
+  body.skips_reloads = self.is_script(id) and self.opts.skips_reloads or nil
   for name, value in pairs(self.servers and self.servers.init_fields[id] or {}) do
     body[name] = value
   end

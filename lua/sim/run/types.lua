@@ -81,6 +81,7 @@
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
 ---@field broken table see world:broken
+---@field reloads sim.Reload[]
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.settle
 ---@field has_no_read_back true? no node answered the last reads of --read-back

@@ -102,7 +102,7 @@ end
 ---@type sim.Protocol[]
 return {
   { read = read_raft, types = { "raft_append", "raft_appended", "raft_forward", "raft_refused",
-    "raft_survey", "raft_surveyed", "raft_vote", "raft_voted" } },
+    "raft_survey", "raft_surveyed", "raft_vote", "raft_voted", "raft_compare" } },
   { read = read_swim, types = { "swim_ping", "swim_ping_for", "swim_ack" } },
   { read = read_links, types = { "link_ack", "link_compare", "link_compare_ok", "link_done" },
     tells_losses = true },

@@ -13,6 +13,7 @@ local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
+local reloads = require "sim.diagnosis.reloads"
 local replicas = require "sim.diagnosis.replicas"
 local roles = require "sim.server.roles"
 local servers = require "sim.show.story.servers"
@@ -45,6 +46,7 @@ local story = {}
 
 local MAX_OPERATIONS, MAX_FAULTS, MAX_CLAIMS = 12, 24, 5
 local MAX_ANCHORS = 4 -- operations whose messages are told
+local MAX_RELOADS = 3
 local TRIGGER_US = 1000 -- a fault that begins so soon after a message is said to follow it
 -- The order of events at one time.
 local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, difference = 3,
@@ -294,6 +296,17 @@ local function tell_claims(run, claims, add)
   end
 end
 
+-- Tells the last trials of `save` and `load` up to a time.
+local function tell_reloads(run, end_us, are_harmless, add)
+  local before = lists.filter(run.reloads or {}, function(reload)
+    return reload.time_us - run.start_us <= end_us
+  end)
+  for _, reload in ipairs(last_of(before, MAX_RELOADS)) do
+    local event = add(reload.time_us - run.start_us, "claim", reloads.describe(reload), reload.node)
+    event["is-folded"] = are_harmless or nil
+  end
+end
+
 -- Faults and checkers name nodes by their ids. A file's name and a quoted value keep theirs.
 local function with_role_names(text, list)
   local is_quoted = false
@@ -411,8 +424,9 @@ end
 ---@param run sim.Run with a journal and an open world; or else the story has no messages
 ---@param is_open boolean whether its world is open
 ---@param passing sim.Passing? to compare it with
+---@param fails_without_reloads boolean? see sim.diagnosis.reloads
 ---@return sim.Event[] events in the order of time
-function story.tell(run, is_open, passing)
+function story.tell(run, is_open, passing, fails_without_reloads)
   local read, evidence, problem = journal.read(run), evidence_of(run), problem_of(run)
   local proof, events, order, is_told = witness_of(run, evidence), {}, {}, {}
   local end_us = proof.end_us or math.huge
@@ -447,6 +461,7 @@ function story.tell(run, is_open, passing)
     tell_messages(run, teller, anchors_of(run, operations), proof, compared)
   end
   tell_claims(run, is_open and run.world:facts("claim") or {}, add)
+  tell_reloads(run, end_us, fails_without_reloads, add)
   tell_end(run, evidence, proof.end_us or run.duration_us, add)
   if segments then
     servers.tell({ run = run, is_open = is_open, segments = segments, condensed = read,

@@ -1,0 +1,51 @@
+--- The simulator's trials of a Raft script's `save` and `load`: see hearsay.raft.agreement.
+
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+
+---@class sim.Reload
+---@field node string
+---@field time_us integer by the clock of the world
+---@field entry integer
+---@field saved string the start of the state's text
+---@field missing? string[] the fields that `load` has read, and not found
+
+local reloads = {}
+
+local QUOTED = 60 -- columns
+
+--- What Maelstrom lacks, if a run fails only through them.
+reloads.NAME = "early trial of `save` and `load`"
+
+--- Returns those of a run, in the order of time.
+---@param world table
+---@return sim.Reload[]
+function reloads.read(world)
+  local list, by_place = {}, {}
+  for _, statement in ipairs(world:facts("has")) do
+    local what, place = statement.subject:match("^(.*) at (%S+ %d+)$")
+    local value = what and json.decode(statement.value)
+    if what == "a reload" and type(value) == "table" then
+      by_place[place] = { node = statement.node, time_us = statement.time_us, entry = value.entry,
+        saved = value.saved }
+      table.insert(list, by_place[place])
+    elseif what == "fields missing in a reload" and by_place[place] then
+      by_place[place].missing = value
+    end
+  end
+  return list
+end
+
+---@param reload sim.Reload
+---@return string
+function reloads.describe(reload)
+  local text = ("the simulator tries `save` and `load` at %s, after entry %d: `save` returns %s")
+    :format(reload.node, reload.entry, format.cut(reload.saved, QUOTED))
+  if reload.missing then
+    return ("%s. That lacks `%s`, which `load` reads"):format(text,
+      table.concat(reload.missing, "`, `"))
+  end
+  return text
+end
+
+return reloads
