@@ -1,9 +1,10 @@
-/* digest.c - the module hearsay.digest: hashes of strings, for the library. */
+/* digest.c - the module hearsay.digest: hashes and copies of values, for the library. */
 #include "base/hash.h"
 #include "bind/bind.h"
 #include "script/lazy.h"
 #include "script/value.h"
 #include "wire/json_hash.h"
+#include "wire/json_read.h"
 
 enum { BYTES_A_VALUE = 128 }; /* a long string counts as several values */
 
@@ -94,11 +95,40 @@ static int of_value(lua_State *L)
   return 2;
 }
 
+/* Replaces the decoded value at the top of the stack by a deep copy. Raises. */
+static void copy_top(lua_State *L, int depth_left)
+{
+  if (!lua_istable(L, -1))
+    return;
+  const int from = lua_gettop(L), to = from + 1;
+  if (depth_left == 0)
+    luaL_error(L, "the value is nested too deeply");
+  luaL_checkstack(L, LUA_MINSTACK, NULL);
+  lazy_fill(L, from);
+  lua_createtable(L, (int)lua_rawlen(L, from), 0);
+  if (value_is_array(L, from))
+    value_mark_array(L);
+  for (lua_pushnil(L); lua_next(L, from) != 0; lua_rawset(L, to)) { // from to key item
+    copy_top(L, depth_left - 1);
+    lua_pushvalue(L, -2);
+    lua_insert(L, -2); // from to key key copy
+  }
+  lua_replace(L, from);
+}
+
+/* copy(value): a deep copy of decoded JSON. */
+static int copy(lua_State *L)
+{
+  lua_settop(L, 1);
+  copy_top(L, JSON_WIDE_DEPTH);
+  return 1;
+}
+
 int bind_digest(lua_State *L)
 {
-  static const luaL_Reg functions[] = {{"bytes", of_bytes},         {"json", of_json},
-                                       {"unordered", of_unordered}, {"value", of_value},
-                                       {"words", of_words},         {NULL, NULL}};
+  static const luaL_Reg functions[] = {
+    {"bytes", of_bytes}, {"copy", copy},      {"json", of_json}, {"unordered", of_unordered},
+    {"value", of_value}, {"words", of_words}, {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }

@@ -68,8 +68,8 @@ function Admission:adapt(in_flight, seconds)
   if seconds > target and in_flight > LIGHT then
     self.overloaded_at = node.now()
     self.bound = math.max(LIGHT, math.min(self.bound, in_flight * target / seconds))
-  elseif seconds > 0 and seconds <= target then
-    self.bound = math.max(self.bound, in_flight * target / seconds)
+  elseif seconds > 0 and seconds <= target and in_flight * target / seconds > self.bound then
+    self.bound = in_flight * target / seconds
   end
 end
 

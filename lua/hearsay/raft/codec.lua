@@ -24,8 +24,9 @@ local json = require "hearsay.json"
 
 ---@class raft.Forwarded
 ---@field number integer The request's number within its session.
----@field expires number The origin gives the request up at this time, by the leader's clock.
+---@field deadline number The origin gives the request up at this time, by the leader's clock.
 ---@field operation any The value that `apply` gets, or nil for a read.
+---@field bytes? integer The size of that value, if this server has encoded it.
 
 local codec = {}
 
@@ -40,11 +41,13 @@ local is_natural = codec.is_natural
 --- Encodes the entry for a client's change.
 ---@param term integer
 ---@param time_us integer
----@param command raft.Command
+---@param origin string
+---@param sender raft.Sender
+---@param number integer
+---@param operation any
 ---@return raft.Entry
-function codec.change_entry(term, time_us, command)
-  return { term,
-    { command.origin, command.number, command.floor, command.operation, command.session }, time_us }
+function codec.change_entry(term, time_us, origin, sender, number, operation)
+  return { term, { origin, number, sender.floor, operation, sender.session }, time_us }
 end
 
 --- Encodes an entry without a command.
@@ -68,6 +71,12 @@ function codec.command(entry)
   local list = entry[2]
   return list and { origin = list[1], number = list[2], floor = list[3], operation = list[4],
     session = list[5] or 0 }
+end
+
+---@param entry raft.Entry
+---@return string|false origin of its command
+function codec.origin(entry)
+  return entry[2] and entry[2][1]
 end
 
 ---@param entry raft.Entry
@@ -110,7 +119,7 @@ end
 ---@param list any[]
 ---@return raft.Forwarded
 function codec.decode_request(list)
-  return { number = list[1], expires = list[2] / 1000, operation = list[3] }
+  return { number = list[1], deadline = list[2] / 1000, operation = list[3] }
 end
 
 ---@param value any

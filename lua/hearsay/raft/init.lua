@@ -101,6 +101,7 @@ local take_options = require "hearsay.take_options"
 local watchers = require "hearsay.raft.watchers"
 
 local MAX_DELAY = 1e10 -- seconds, so that times in microseconds stay exact
+local SHALLOW_BYTES = 256 -- so short a text cannot exceed the 128 levels of a message
 
 local raft = {}
 
@@ -178,18 +179,20 @@ end
 -- An operation as the other servers will get it, four levels deep in an append, and its bytes; or
 -- nil and why that cannot be. An entry that cannot be sent would stop the group for good.
 local function as_sent(operation)
-  local ok, text = pcall(json.encode, { { { { operation } } } })
+  local ok, text = pcall(json.encode, operation)
   if not ok then
     return nil, text
-  elseif #text > flow.capacity() then
-    return nil, ("the operation has %d bytes, and a message has room for %d"):format(#text,
+  end
+  local bytes = #text + #"[[[[]]]]"
+  if bytes > flow.capacity() then
+    return nil, ("the operation has %d bytes, and a message has room for %d"):format(bytes,
       flow.capacity())
+  elseif bytes <= SHALLOW_BYTES then
+    local value, why = json.decode(text)
+    return value, why or bytes
   end
-  local value, why = json.decode(text)
-  if not value then
-    return nil, why
-  end
-  return value[1][1][1][1], #text
+  local value, why = json.decode("[[[[" .. text .. "]]]]")
+  return value and value[1][1][1][1], why or bytes
 end
 
 --- Makes a change once, and waits for its result. Call it in a handler or another coroutine.

@@ -10,6 +10,7 @@ local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
 
 local SHARE = 0.5 -- of the deadline, for the commit
+local ENTRY_BYTES = 64 -- of an entry besides its origin and its operation, roughly
 
 ---@class raft.Sender
 ---@field session integer The run of the server that forwards requests.
@@ -59,26 +60,29 @@ end
 --- Appends a change, unless it was appended before.
 ---@param origin string
 ---@param sender raft.Sender
----@param number integer
----@param expires number when the origin gives it up, by the clock here
----@param operation any
+---@param request raft.Forwarded
 ---@return boolean is_taken false if it is refused
-function Intake:take_change(origin, sender, number, expires, operation)
-  local session, log = self.decided:get(origin, sender.session, sender.floor), self.server.log
-  if number < session.floor then
-    return true -- nobody waits for an answer
-  elseif session.marks[number] ~= nil then
-    return session.marks[number]
+function Intake:take_change(origin, sender, request)
+  local number, operation, now = request.number, request.operation, node.now()
+  local log, session = self.server.log, nil
+  if origin ~= self.server.id then -- the leader never retries its own
+    session = self.decided:get(origin, sender.session, sender.floor)
+    if number < session.floor then
+      return true -- nobody waits for an answer
+    elseif session.marks[number] ~= nil then
+      return session.marks[number]
+    end
   end
-  local entry = codec.change_entry(self.server.term, log.clock:now_us(), { origin = origin,
-    session = sender.session, number = number, floor = sender.floor, operation = operation })
-  local bytes = node.now() <= expires and #json.encode(entry) + 1
-  local is_taken = bytes and self.changes:has_room(bytes)
-  session:mark(number, is_taken) -- first: an error below must not let a retry be refused
-  if bytes and is_taken then
-    local appended = { bytes = bytes, in_flight = 0, at = node.now() }
+  local bytes = (request.bytes or #json.encode(operation)) + #origin + ENTRY_BYTES
+  local is_taken = now <= request.deadline and self.changes:has_room(bytes)
+  if session then
+    session:mark(number, is_taken) -- first: an error below must not let a retry be refused
+  end
+  if is_taken then
+    local appended = { bytes = bytes, in_flight = 0, at = now }
     self.appended[log:last() + 1] = appended
-    log:append(entry, bytes)
+    log:append(codec.change_entry(self.server.term, log.clock:now_us(), origin, sender, number,
+      operation), bytes)
     appended.in_flight = self.changes:enter(bytes)
   end
   return is_taken

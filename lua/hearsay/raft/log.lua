@@ -264,19 +264,9 @@ function Log:term_at(index)
   return entry and codec.term(entry)
 end
 
---- The decoded command at an index after the base; false if the entry has none.
-function Log:command_at(index)
-  return codec.command(self.entries[index])
-end
-
---- The time of the entry at an index after the base, in microseconds; nil if it has none.
-function Log:time_at(index)
-  return codec.time_us(self.entries[index])
-end
-
---- The schedule's rule from an entry without a command on; nil if that keeps the rule.
-function Log:ties_at(index)
-  return codec.ties(self.entries[index])
+--- The entry at an index after the base: see hearsay.raft.codec.
+function Log:entry_at(index)
+  return self.entries[index]
 end
 
 --- The entries from one index to another, which are after the base.
@@ -312,11 +302,13 @@ end
 -- @tparam integer size its bytes in a message
 function Log:append(entry, size)
   local index = self.top + 1
-  if size > flow.limit() then -- the journal may refuse it
+  if self.journal and size > flow.limit() then -- the journal may refuse it
     self:record("entries", index, json.array({ entry }))
   else
-    node.claim("the term before entry", index, "of term", codec.term(entry),
-      self:term_at(index - 1))
+    if node.is_checked then
+      node.claim("the term before entry", index, "of term", codec.term(entry),
+        self:term_at(index - 1))
+    end
     self.entries[index] = entry
     self.top = index
   end

@@ -13,11 +13,12 @@
 --     stopped    the state must be replaced before anybody uses it
 -- @module hearsay.raft.machine
 
+local codec = require "hearsay.raft.codec"
 local comparison = require "hearsay.raft.comparison"
+local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local facts = require "hearsay.raft.facts"
-local json = require "hearsay.json"
 local node = require "hearsay"
 local schedule = require "hearsay.raft.schedule"
 local sessions = require "hearsay.raft.sessions"
@@ -84,18 +85,6 @@ function machine.new(server)
     save_error = false, -- of the last one
     save_retry_at = math.huge,
   }, Machine)
-end
-
--- The log's own entry is still written and sent after `apply`, which may keep and change a copy.
-local function copy(value)
-  if type(value) ~= "table" then
-    return value
-  end
-  local same = json.is_array(value) and json.array() or {}
-  for key, item in pairs(value) do
-    same[key] = copy(item)
-  end
-  return same
 end
 
 -- Stops the machine until a retry. It needs no memory, since that may be what is missing.
@@ -220,12 +209,12 @@ end
 
 -- Applies an entry, after the operations that are due at its time. Returns the count of changes.
 function Machine:apply(index)
-  local log = self.server.log
-  local term, command = log:term_at(index), log:command_at(index)
+  local entry = self.server.log:entry_at(index)
+  local term, command = codec.term(entry), codec.command(entry)
   local is_new = command and self.sessions:apply(term, command)
-  local time_us = log:time_at(index) or self.time_us
+  local time_us = codec.time_us(entry) or self.time_us
   if not command then
-    self.schedule.ties = log:ties_at(index) or self.schedule.ties
+    self.schedule.ties = codec.ties(entry) or self.schedule.ties
   end
   if node.is_checked then
     facts.applied(index, term, is_new and command)
@@ -235,7 +224,8 @@ function Machine:apply(index)
   local count = self:apply_due(index)
   if is_new then
     count = count + 1
-    self.server.requests:applied(command, self:change(index, count, copy(command.operation)))
+    local operation = digest.copy(command.operation) -- `apply` may keep and change it
+    self.server.requests:applied(command, self:change(index, count, operation))
   end
   if self.agreement and count > 0 then
     self.agreement:end_entry(index, self.reader ~= false)

@@ -5,6 +5,7 @@
 
 local brief = require "hearsay.brief"
 local codec = require "hearsay.raft.codec"
+local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local malformed = require "hearsay.malformed"
 local node = require "hearsay"
@@ -49,22 +50,30 @@ local fields = {
   },
 }
 
--- The lists in messages: the field, what each item must be, and a test for that.
+-- The lists in each message: the field, what each item must be, and a test for that.
 local lists = {
-  { "entries", "[term, command, time]", codec.is_entry },
-  { "requests", "[number, expires_ms, operation]", codec.is_request },
-  { "ids", "a string", function(id) return type(id) == "string" end },
-  { "reads", "[session, number]", codec.is_read },
+  raft_append = {
+    { name = "entries", expected = "[term, command, time]", is_right = codec.is_entry },
+    { name = "reads", expected = "[session, number]", is_right = codec.is_read },
+  },
+  raft_forward = {
+    { name = "requests", expected = "[number, expires_ms, operation]",
+      is_right = codec.is_request },
+  },
+  raft_compare = { { name = "ids", expected = "a server", is_right = dispatch.place_of } },
 }
 
 -- Checks the inside of a message. A malformed entry would stay in the log, and stop the server at
 -- every attempt to apply it.
 local function check(kind, body)
-  for _, list in ipairs(lists) do
-    local name, expected, is_right = list[1], list[2], list[3]
-    for _, item in ipairs(fields[kind][name] and body[name] or NONE) do
-      if not is_right(item) then
-        return malformed(kind, ("each of the %s to be %s"):format(name, expected), item)
+  local own_lists = lists[kind] or NONE
+  for i = 1, #own_lists do
+    local list = own_lists[i]
+    local items, is_right = body[list.name] or NONE, list.is_right
+    for j = 1, #items do
+      if not is_right(items[j]) then
+        local expected = ("each of the %s to be %s"):format(list.name, list.expected)
+        return malformed(kind, expected, items[j])
       end
     end
   end
@@ -81,17 +90,15 @@ end
 --   reply
 function messages.on(name, fn)
   own.on(name, fields[name], function(msg)
-    for _, id in ipairs(node.peers) do
-      if id == msg.src then
-        local ok, err = check(name, msg.body)
-        if not ok then
-          return nil, err
-        end
-        return fn(id, msg.body)
-      end
+    if msg.src == node.id or not dispatch.place_of(msg.src) then
+      return nil, errors.new("malformed_request", ("%s: expected a server of the group, got %s")
+        :format(name, brief(msg.src)))
     end
-    return nil, errors.new("malformed_request", ("%s: expected a server of the group, got %s")
-      :format(name, brief(msg.src)))
+    local ok, err = check(name, msg.body)
+    if not ok then
+      return nil, err
+    end
+    return fn(msg.src, msg.body)
   end)
 end
 

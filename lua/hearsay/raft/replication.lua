@@ -183,16 +183,14 @@ end
 --- Adds a request to the next round. Returns false if it is refused.
 -- @tparam string origin the server whose client asks
 -- @tparam table sender its `session` and `floor`
--- @tparam integer number
--- @tparam number expires when the origin gives it up, by the clock here
--- @param operation nil for a read
-function Replication:take(origin, sender, number, expires, operation)
+-- @tparam table request a raft.Forwarded
+function Replication:take(origin, sender, request)
   local is_taken
-  if operation == nil then
-    is_taken = self.intake:take_read({ origin = origin, expires = expires, round = self.round + 1,
-      name = codec.encode_read(sender.session, number) })
+  if request.operation == nil then
+    is_taken = self.intake:take_read({ origin = origin, expires = request.deadline,
+      round = self.round + 1, name = codec.encode_read(sender.session, request.number) })
   else
-    is_taken = self.intake:take_change(origin, sender, number, expires, operation)
+    is_taken = self.intake:take_change(origin, sender, request)
   end
   if is_taken then
     self:plan(self.server.options.window)
@@ -266,9 +264,9 @@ function Replication:count()
     facts.commits(self, index)
   end
   for i = server.commit + 1, index do
-    local command = server.log:command_at(i)
-    if command then
-      told[command.origin] = told[command.origin] or {}
+    local origin = codec.origin(server.log:entry_at(i))
+    if origin then
+      told[origin] = told[origin] or {}
     end
     self.intake:committed(i)
   end

@@ -68,7 +68,7 @@ function Requests:take(id, body)
   replication:mark_active(id)
   for _, encoded in ipairs(body.requests) do
     local request = codec.decode_request(encoded)
-    if not replication:take(id, body, request.number, request.expires, request.operation) then
+    if not replication:take(id, body, request) then
       refused = refused or {}
       table.insert(refused, request.number)
     end
@@ -165,7 +165,7 @@ function Requests:ask(operation, bytes)
   local request <close> = setmetatable({
     owner = self, number = number, operation = operation, bytes = bytes,
     deadline = began + server.timing.request_timeout, changed = node.condition(), sent_at = false,
-    is_dropped = false,
+    is_dropped = false, is_done = false, -- with a ninth field, the table has room for the others
   }, Request)
   local in_flight = self.admission:enter(bytes)
   self.last = number
@@ -219,8 +219,7 @@ function Requests:forward(request)
   request.is_in_doubt = request.is_in_doubt or request.term and request.term ~= term
   request.term, request.is_settled = term, server.replication ~= nil
   if server.replication then
-    if not server.replication:take(server.id, self, request.number, request.deadline,
-      request.operation) then
+    if not server.replication:take(server.id, self, request) then
       request:refuse(term)
     end
     return
@@ -268,14 +267,14 @@ end
 
 -- The open request that a command stands for, if any.
 function Requests:find(command)
-  return command and command.session == self.session and command.origin == self.server.id
+  return command.session == self.session and command.origin == self.server.id
     and self.open[command.number]
 end
 
 --- Notes entries that have come from the leader: their changes need no retry.
 function Requests:logged(entries)
   for _, entry in ipairs(self.floor <= self.last and entries or {}) do
-    local request = self:find(codec.command(entry))
+    local request = codec.origin(entry) == self.server.id and self:find(codec.command(entry))
     if request and request.term == codec.term(entry) then
       request.is_settled = true
     end

@@ -55,6 +55,10 @@ end
 ---@param change raft.Sendable
 ---@return boolean may false if it can no longer be done in time
 function Window:enter(change)
+  if self.first > self.last and self.in_flight < self.bytes then
+    change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes
+    return true
+  end
   self.waiting[self.last + 1] = change
   self.last = self.last + 1
   let_pass(self, -math.huge)
@@ -77,11 +81,10 @@ function Window:leave(change, is_done)
   if now >= change.deadline then -- the others would take as long
     self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
     let_pass(self, now + (now - change.sent_at) / 2)
-    return
-  elseif is_done and self.first <= self.last then
-    self.bytes = self.bytes + GROWTH * change.bytes
+  elseif self.first <= self.last then
+    self.bytes = self.bytes + (is_done and GROWTH * change.bytes or 0)
+    let_pass(self, now)
   end
-  let_pass(self, now)
 end
 
 return send_window

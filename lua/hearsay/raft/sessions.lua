@@ -51,7 +51,9 @@ function Sessions:get(origin, name, floor)
     session = setmetatable({ term = 0, floor = 0, marks = {}, until_sweep = MIN_SWEEP }, Session)
     self.origins[origin], by_name[name] = by_name, session
   end
-  session.floor = math.max(session.floor, floor)
+  if floor > session.floor then
+    session.floor = floor
+  end
   return session
 end
 

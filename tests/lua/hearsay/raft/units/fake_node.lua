@@ -164,6 +164,13 @@ local function new(ids, stored)
   host.node, host.disk = node, new_disk(host, stored)
   host.dispatch = { handlers = {}, give_way = {}, keeps_disks = true, next_slice = function() end,
     shortages = function() return host.shortages end }
+  function host.dispatch.place_of(id)
+    for place, other in ipairs(ids) do
+      if other == id then
+        return place
+      end
+    end
+  end
   host.modules = { hearsay = node, ["hearsay.dispatch"] = host.dispatch,
     ["hearsay.log"] = { new = journals.new, open = function() return host.disk end } }
   add_tasks(host, node)

@@ -168,6 +168,7 @@ describe("a message of Raft", function()
     local host = bench.follower()
     for expected, fields in pairs({
       ["a server of the group"] = { from = "c1" },
+      ['the group, got "n0"'] = { from = "n0" },
       ["each of the entries"] = { entries = { { 1, { "n1", 1 } } } },
       ["each of the reads"] = { reads = { { 1 } } },
       ['"part" to be'] = { part = { offset = 0 } },

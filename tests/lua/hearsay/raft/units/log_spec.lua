@@ -83,8 +83,9 @@ describe("Raft's log", function()
   it("reads version 1, also when its first record is no start", function()
     local log = open(journal_of({ "term", 1, json.null }, { "start", 1 },
       { "entries", 1, { { 1, { "n1", 1, 1, 1, "x" } } } }))
+    local command = require("hearsay.raft.codec").command(log:entry_at(1))
     assert.same({ false, "x", 0 },
-      { log.vote, log:command_at(1).operation, log:command_at(1).session })
+      { log.vote, command.operation, command.session })
   end)
 
   it("reads version 2 once, and stores its snapshot in pieces", function()

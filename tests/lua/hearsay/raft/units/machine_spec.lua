@@ -62,7 +62,7 @@ describe("Raft's state machine", function()
   it("gives `apply` a copy of the operation", function()
     local host, server = with_apply(function(_, operation) table.insert(operation.list, 1) end)
     commit(host, { entry(1, 1, { list = json.array() }) })
-    assert.equal('{"list":[]}', json.encode(server.log:command_at(1).operation))
+    assert.matches('{"list":[]}', json.encode(server.log:entry_at(1)), 1, true)
     assert.same({ { list = { 1 } } }, host.list)
   end)
 
