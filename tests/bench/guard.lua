@@ -48,15 +48,15 @@ local function instructions(command)
 end
 
 local function per_message(item)
-  local short = inputs.write(folder, item.input, SHORT, item.body)
-  local long = inputs.write(folder, item.input, LONG, item.body)
+  local short = inputs.write(folder, item.input, SHORT, item.body, item.is_alone)
+  local long = inputs.write(folder, item.input, LONG, item.body, item.is_alone)
   local node = "./node --seed 1 " .. item.script .. " <"
   return (instructions(node .. long) - instructions(node .. short)) / (LONG - SHORT)
 end
 
-local function per_second()
-  local run = "./sim test -w broadcast --bin challenges/broadcast_3e.lua --node-count 25 "
-    .. "--rate 100 --latency 100 --no-report --store " .. folder .. "/store --time-limit "
+local function per_second(options)
+  local run = ("./sim test %s --rate 100 --no-report --store %s/store --time-limit "):format(
+    options, folder)
   return (instructions(run .. "20") - instructions(run .. "10")) / 10
 end
 
@@ -96,7 +96,13 @@ for _, item in ipairs(items) do
     take(item.name, "message", per_message(item))
   end
 end
-take("a run of 3e", "second", per_second())
+-- Its timeouts are long, so that the work does not depend on the machine's speed.
+take("a Raft write", "message", per_message({ input = "kv_write", body = inputs.kv_write,
+  script = "challenges/lin_kv.lua window=0 election=1000 deadline=1000 retry=1000", is_alone = true,
+}))
+take("a run of 3e", "second",
+  per_second("-w broadcast --bin challenges/broadcast_3e.lua --node-count 25 --latency 100"))
+take("a run of Raft", "second", per_second("-w lin-kv --bin challenges/lin_kv.lua --node-count 3"))
 if update then
   figures[here] = counted
   write_figures(figures)

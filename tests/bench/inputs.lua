@@ -3,15 +3,15 @@
 local inputs = {}
 
 local INIT = '{"id":0,"src":"c0","dest":"n0","body":'
-  .. '{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0","n1"]}}\n'
+  .. '{"type":"init","msg_id":1,"node_id":"n0","node_ids":[%s]}}\n'
 
 -- Writes a file of init and `count` messages; `body(i, folder)` is the text of the i-th without its
 -- braces.
 -- @treturn string its path
-function inputs.write(folder, name, count, body)
+function inputs.write(folder, name, count, body, is_alone)
   local path = ("%s/%s_%d.txt"):format(folder, name, count)
   local file = assert(io.open(path, "w"))
-  assert(file:write(INIT))
+  assert(file:write(INIT:format(is_alone and '"n0"' or '"n0","n1"')))
   for i = 1, count do
     assert(file:write(('{"id":%d,"src":"c%d","dest":"n0","body":{%s,"msg_id":%d}}\n')
       :format(i, i % 5, body(i, folder), i + 1)))
@@ -22,6 +22,10 @@ end
 
 function inputs.echo(i)
   return ('"echo":"Please echo %d","type":"echo"'):format(i % 100)
+end
+
+function inputs.kv_write(i)
+  return ('"type":"write","key":%d,"value":"%s"'):format(i % 100, ("v"):rep(100))
 end
 
 function inputs.generate()
