@@ -17,8 +17,7 @@ end)
 ]]
 
 describe("a trial of `save` and `load` #slow", function()
-  local sh = shell.new()
-  teardown(function() sh:remove() end)
+  local sh = shell.open(teardown)
 
   local function output(command, step, saved)
     local path = sh:write("ids.lua", SCRIPT:format(step, saved))

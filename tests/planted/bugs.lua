@@ -205,12 +205,15 @@ local LOCK = "challenges/examples/lock.lua"
 
 plant("l01 the lock saves only the held tokens",
   LOCK .. " -w challenges/examples/lock_workload.lua",
-  { LOCK, "save = function() return state end,", "save = function() return state.holders end," },
-  { LOCK, "load = function(saved) state = saved end,", [[load = function(saved)
-    state = { holders = saved, last_token = 0 }
-    for _, token in pairs(saved) do
+  { LOCK, "save = function() return state end,",
+    "save = function() return { holders = state.holders, ends = state.ends } end," },
+  { LOCK, "load = function(saved) state = saved", [[load = function(saved)
+    state = { holders = saved.holders, last_token = 0 }
+    for _, token in pairs(saved.holders) do
       state.last_token = math.max(state.last_token, token)
-    end
-  end,]] })
+    end]] })
+
+plant("l02 a late renewal shortens a lease", LOCK .. " -w challenges/examples/lock_workload.lua",
+  { LOCK, "group:time() + op.seconds >= (state.ends[op.name] or 0)", "true" })
 
 return bugs

@@ -62,9 +62,9 @@
 ---The group's time never goes back, and uses no wall clock. The leader advances it by its
 ---`node.now()`, and a new leader counts on from when it got its last entry. So a lease never ends
 ---early because clocks are set differently, or jump. A clock that runs 1% fast shortens it by up to
----1%. A lease can end late, since its end needs a leader. And if the next leader has restarted, the
----time from its last entry to that restart does not count. While operations are scheduled, there is
----an entry at least every 10 s.
+---1%. A lease can end late, since its end needs a leader. And if a majority restarts at once, the
+---time since the last entry may not count. While operations are scheduled, there is an entry at
+---least every 10 s.
 ---
 ---Cost: with n nodes, 2(n-1) messages for all requests of a `window`; and for each request at a
 ---follower one message to the leader and at most one back.
@@ -80,9 +80,9 @@
 ---
 ---Replicas must not differ. The simulator compares their results and states, and tries `save` and
 ---`load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
----compare checksums: other results cause a warning, and a node whose state differs from a
----majority's stops serving. One that runs out of memory in `apply` stops too, even if a `pcall`
----catches that, and tries again from its last snapshot.
+---compare their whole states now and then, report a difference, and go on serving. A node that runs
+---out of memory in `apply` stops, even if a `pcall` catches that, and tries again from its last
+---snapshot.
 ---
 ---`save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
 ---such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
@@ -142,7 +142,8 @@ function a_server:leader_id() end
 function a_server:is_leader() end
 
 ---Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
----wait.
+---wait. The state may still be behind then: after a restart, the log is applied only once there is
+---a leader. So call `group:read()` until it succeeds, before you use the state.
 ---@param fn fun(leader:string?) gets the new leader's id, or nil if none is known
 function a_server:on_leader(fn) end
 
@@ -155,8 +156,10 @@ function a_server:time() end
 ---in `apply`. The schedule is a part of the replicated state: each node applies the operation once,
 ---at the same entry, also after restarts and snapshots. Its result is dropped.
 ---
----Operations that are due come before the change of an entry, in the order of their times. If more
----than 1,000 are due at once, the others wait for the next entries.
+---Operations that are due come before the change of an entry, in the order of their times. Those
+---for the same time come in the order of the changes that scheduled them, and within one change in
+---the byte order of their names. If more than 1,000 are due at once, the others wait for the next
+---entries.
 ---
 ---Raises outside `apply`, and on invalid arguments
 ---@param name string replaces the operation that was scheduled under this name, if there is one
