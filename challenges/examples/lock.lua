@@ -2,10 +2,8 @@
 --
 --     ./sim explore challenges/examples/lock.lua -w challenges/examples/lock_workload.lua
 --
--- A client holds a lock for some seconds, counted from when it sent an acquire or a renew. A renew
--- never shortens a lease: one that has timed out may arrive after a longer one.
---
--- A client may pause and act too late. So each grant has a higher token than all before it, and a
+-- A client holds a lock for some seconds, counted from when it sent an acquire or a renew.
+-- It may pause and act too late. So each grant has a higher token than all before it, and a
 -- resource that the lock guards must refuse a token below the highest that it has seen.
 
 local errors = require "hearsay.errors"
@@ -15,11 +13,11 @@ local raft = require "hearsay.raft"
 local policy = node.parameters({ snapshot = 1000 }, ...) -- entries between two snapshots
 node.worth_trying({ snapshot = { 3, 20 } })
 
--- For each lock that is held, `holders` has its token and `ends` the time at which its lease ends.
-local state = { holders = {}, ends = {}, last_token = 0 }
+local state = { holders = {}, last_token = 0 } -- `holders` has the token of each lock that is held
 local group
 
 local function apply(op)
+  state.ends = state.ends or {} -- when each lease ends. A snapshot of an older script has none
   local holder = state.holders[op.name]
   if op.kind == "acquire" and not holder then
     state.last_token = state.last_token + 1
@@ -35,7 +33,7 @@ local function apply(op)
     return { type = "release_ok" }
   end
   state.holders[op.name] = holder
-  if group:time() + op.seconds >= (state.ends[op.name] or 0) then
+  if group:time() + op.seconds >= (state.ends[op.name] or 0) then -- a short renew may come late
     state.ends[op.name] = group:time() + op.seconds
     group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
   end
@@ -45,10 +43,7 @@ end
 group = raft.start {
   apply = apply, durable = true, snapshot = policy.snapshot,
   save = function() return state end,
-  load = function(saved)
-    state = saved
-    state.ends = saved.ends or {} -- an earlier version of this script has saved none
-  end,
+  load = function(saved) state = saved end,
 }
 
 local function change(msg)

@@ -16,7 +16,7 @@ node.on("generate", function()
 end)
 ]]
 
-describe("a trial of `save` and `load` #slow", function()
+describe("a trial of `save` and `load`", function()
   local sh = shell.open(teardown)
 
   local function output(command, step, saved)

@@ -208,7 +208,7 @@ plant("l01 the lock saves only the held tokens",
   { LOCK, "save = function() return state end,",
     "save = function() return { holders = state.holders, ends = state.ends } end," },
   { LOCK, "load = function(saved) state = saved", [[load = function(saved)
-    state = { holders = saved.holders, last_token = 0 }
+    state = { holders = saved.holders, ends = saved.ends, last_token = 0 }
     for _, token in pairs(saved.holders) do
       state.last_token = math.max(state.last_token, token)
     end]] })

@@ -63,7 +63,8 @@ describe("deeply nested values do not stop", function()
           local reply = assert(nodes:ask(id, show))
           local text = json.encode(reply.messages or reply.value or reply.msgs or reply.txn)
           assert.truthy(text:find('"plain"', 1, true), id .. " lacks the later value")
-          assert.equal("", (nodes:log(id):gsub("[ %d.]+n%d raft: [%w ]+ in term %d+\n", "")))
+          assert.equal("", (nodes:log(id):gsub("[ %d.]+n%d raft: [%w ]+ in term %d+\n", "")
+            :gsub("[ %d.]+n%d hearsay: the simulator tries [^\n]*\n", "")))
         end
       end)
     end

@@ -41,7 +41,8 @@ describe("a Raft server in a comparison", function()
 
   it("hashes the name, time and operation of each timer", function()
     local seen = {}
-    for _, row in ipairs({ { "a", 1, "{}" }, { "b", 1, "{}" }, { "a", 2, "{}" }, { "a", 1, "1" } }) do
+    local rows = { { "a", 1, "{}" }, { "b", 1, "{}" }, { "a", 2, "{}" }, { "a", 1, "1" } }
+    for _, row in ipairs(rows) do
       local host, server = bench.follower()
       server.machine.schedule:set(table.unpack(row))
       tell(host, "n1", {})
