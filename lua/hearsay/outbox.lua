@@ -80,8 +80,8 @@ local outbox = {}
 -- @tparam table options
 -- @tparam string options.name the type of its messages; each outbox of a script needs another
 -- @tparam fun(src:string,entries:table) options.receive gets new entries of a peer, an array, in
---   the order in which the peer added them. They do not come again if it raises, unless a limit
---   of the node, such as its memory, has ended it
+--   the order in which the peer added them. They do not come again if it raises, except with a
+--   `snapshot` function, and when the node has met a limit such as its memory
 -- @tparam[opt] fun():table options.snapshot returns a list of entries with the whole state of this
 --   node; must not wait
 -- @tparam[opt=0.05] number options.window seconds from one message to a peer to the next
@@ -102,8 +102,9 @@ function outbox.start(options)
   node.on_init(function()
     self.session, self.quiet_until = math.floor(node.now() * 1e6) + 1, node.now() + QUIET
     for _, id in ipairs(node.peers) do
+      local function receive(entries) self.options.receive(id, entries) end
       self.peers[id] = setmetatable({ box = self, id = id, queue = queue.new(), position = 0,
-        snapshot_bytes = 0 }, Peer)
+        snapshot_bytes = 0, inbox = inbox.new(receive, self.options.snapshot ~= nil) }, Peer)
       self:connect(self.peers[id], 0)
     end
     node.every(self.options.window, function() self:tick() end)
@@ -122,7 +123,6 @@ function Outbox:connect(peer, session)
   peer.is_restarted = session > 0 and peer.session > 0 or nil
   peer.session, peer.flow, peer.told, peer.probed_at = session, flow.new(), nil, -math.huge
   peer.snapshot_end = 0 -- the number of the last item of its latest snapshot
-  peer.inbox = peer.inbox or inbox.new(function(entries) self.options.receive(peer.id, entries) end)
   peer.inbox:begin(function(count, last)
     taken = taken + count
     self:claim(taken, peer.id, session, node.id, self.session, last)

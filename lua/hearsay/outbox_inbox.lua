@@ -1,8 +1,9 @@
 -- The receiving side of an outbox, for one peer: puts its messages in order, joins the parts of
 -- long entries, and hands the entries to the script.
 --
--- A limit of the node may end that work anywhere. An item counts only once it is in `news`, and
--- entries go back there if `receive` was ended. The inbox then pauses, and the peer keeps the rest.
+-- A limit of the node may end that work anywhere. An item counts only once it is in `news`.
+-- Entries go back there if `receive` was ended, and may get them twice. The inbox then pauses, and
+-- the peer keeps the rest.
 
 local arrivals = require "hearsay.arrivals"
 local dispatch = require "hearsay.dispatch"
@@ -10,6 +11,7 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 
 local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
+local FEW = 100 -- entries; `receive` gets a bulk slice for more, or for a long one
 
 --- Its first element is the error that ended it. A function in C notes that, since no Lua code runs
 --- in a call that the watchdog ends.
@@ -24,10 +26,12 @@ local Attempt = { __close = table.insert }
 ---@field before_parts integer `got` before the first of them
 ---@field news any[] the entries for `receive`
 ---@field count integer how many of those are counted in `got`
+---@field has_joined boolean whether one of them came in parts
 ---@field attempt? outbox.Attempt the latest
 ---@field pause number seconds after the next failure
 ---@field paused_until? number
 ---@field receive fun(entries: any[])
+---@field may_repeat boolean
 ---@field on_items fun(count: integer, last: any)
 local Inbox = {}
 Inbox.__index = Inbox
@@ -35,10 +39,11 @@ Inbox.__index = Inbox
 local inbox = {}
 
 ---@param receive fun(entries: any[])
+---@param may_repeat boolean whether it does no harm if that gets an entry twice
 ---@return outbox.Inbox
-function inbox.new(receive)
-  return setmetatable({ receive = receive, news = json.array(), count = 0, pause = FIRST_PAUSE },
-    Inbox)
+function inbox.new(receive, may_repeat)
+  return setmetatable({ receive = receive, may_repeat = may_repeat, news = json.array(), count = 0,
+    has_joined = false, pause = FIRST_PAUSE }, Inbox)
 end
 
 --- Counts from 0, for a new pair of sessions.
@@ -65,7 +70,7 @@ function Inbox:recover()
   if not attempt or not attempt[1] then
     return
   elseif attempt.shortages < dispatch.shortages() then
-    if attempt.entries then
+    if attempt.entries and self.may_repeat then
       self.news, self.count = attempt.entries, #attempt.entries
     end
     for i = #self.news, self.count + 1, -1 do
@@ -93,7 +98,7 @@ function Inbox:join(part)
     local entry, why = json.decode(table.concat(self.texts), false, true)
     assert(entry ~= nil, why)
     self.news[self.count + 1] = entry
-    self.texts = {}
+    self.texts, self.has_joined = {}, true
   end
 end
 
@@ -122,7 +127,8 @@ function Inbox:deliver()
   local entries, empty = self.news, json.array()
   local attempt <close> = self:new_attempt(entries)
   self.news, self.count = empty, 0
-  dispatch.next_slice(true)
+  dispatch.next_slice(#entries > FEW or self.has_joined)
+  self.has_joined = false
   self.receive(entries)
   attempt.entries, self.pause = nil, FIRST_PAUSE
 end

@@ -60,9 +60,9 @@ end
 
 ---@param items outbox.Item[]
 function Queue:push(items)
-  for _, item in ipairs(items) do
-    self.last, self.bytes = self.last + 1, self.bytes + #item.text
-    self.items[self.last] = item
+  table.move(items, 1, #items, self.last + 1, self.items) -- first, since it may lack memory
+  for i = 1, #items do
+    self.last, self.bytes = self.last + 1, self.bytes + #items[i].text
   end
 end
 

@@ -46,7 +46,7 @@ local outbox = {}
 
 ---@class hearsay.outbox.start.options
 ---@field name string the type of its messages; each outbox of a script needs another
----@field receive fun(src:string,entries:table) gets new entries of a peer, an array, in the order in which the peer added them. They do not come again if it raises, unless a limit of the node, such as its memory, has ended it
+---@field receive fun(src:string,entries:table) gets new entries of a peer, an array, in the order in which the peer added them. They do not come again if it raises, except with a `snapshot` function, and when the node has met a limit such as its memory
 ---@field snapshot? fun():table returns a list of entries with the whole state of this node; must not wait
 ---@field window? number (default 0.05) seconds from one message to a peer to the next
 ---@field retry? number (default 1) seconds without a confirmation after which a peer is probed, at least; should exceed two windows

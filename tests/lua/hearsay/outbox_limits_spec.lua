@@ -9,7 +9,7 @@ local SCRIPT = [[
       local _ = ("x"):rep(entry.needs or 0)
       table.insert(got, entry.name)
     end
-  end }
+  end, snapshot = arg[1] ~= "once" and json.array or nil }
   node.on("add", function(msg)
     local entry = { name = msg.body.name, needs = msg.body.needs, pad = json.array() }
     for i = 1, msg.body.kb or 0 do entry.pad[i] = ("x"):rep(1000) end
@@ -27,8 +27,9 @@ local SCRIPT = [[
 describe("an outbox", function()
   local nodes
 
-  local function start(...)
-    nodes = limits_lab.start({ ... }, SCRIPT, { nodes = 2, strict = false })
+  local function start(limits, mode)
+    nodes = limits_lab.start(limits, SCRIPT, { nodes = 2, strict = false, args = { mode } })
+    nodes:run(3)
   end
 
   -- Returns what n1 has a while after a request.
@@ -38,9 +39,10 @@ describe("an outbox", function()
     return nodes:ask("n1", { type = "look" }).got
   end
 
-  for _, case in ipairs({ { "in receive", needs = 1000000 }, { "for its parts", kb = 600 } }) do
+  for _, case in ipairs({ { "in receive", needs = 1000000 },
+    { "for its parts", kb = 600, mode = "once" } }) do
     it("delivers an entry later, and in order, if memory lacks " .. case[1], function()
-      start("--max-memory", "5000000")
+      start({ "--max-memory", "5000000" }, case.mode)
       after("n1", { type = "hold", kb = 3400 })
       assert.same({}, after("n0", { type = "add", name = "a", needs = case.needs, kb = case.kb }))
       assert.same({}, after("n0", { type = "add", name = "b" }))
@@ -55,8 +57,14 @@ describe("an outbox", function()
     assert.same({ "b" }, after("n0", { type = "add", name = "b" }))
   end)
 
+  it("does not call receive twice for an entry, if there is no snapshot", function()
+    start({ "--max-memory", "5000000" }, "once")
+    after("n0", { type = "add", name = "a", needs = 9000000 })
+    assert.same({ "b" }, after("n0", { type = "add", name = "b" }))
+  end)
+
   it("sends an entry that is longer than json.encode allows", function()
-    start("--max-line", "16384")
+    start({ "--max-line", "16384" }, "once")
     assert.same({ "a" }, after("n0", { type = "add", name = "a", kb = 100 }))
   end)
 end)
