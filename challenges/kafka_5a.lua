@@ -54,8 +54,11 @@ kafka.serve {
   commit = function(key, offset)
     synced_commit[key] = synced_commit[key] or logs:committed(key) or -1
     logs:commit(key, offset)
-    kafka.retain(logs, key, parameters.keep)
     publish(synced_commit, key, offset)
+    kafka.retain(logs, key, parameters.keep, synced_commit[key] + 1)
+    if parameters.keep < math.huge then
+      assert(logs:sync())
+    end
   end,
 
   committed = function(key)
