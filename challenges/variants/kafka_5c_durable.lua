@@ -8,7 +8,7 @@
 -- send each other their own messages again from the first one on, and need memory for them.
 -- Weakness: the logs only grow. An old copy loses the messages that no other node has, and their
 -- offsets are given out again; `copies=2` prevents that. An empty disk counts as a first start, so
--- give a new machine a copy of any node's kafka.log.
+-- give a new machine a copy of any node's kafka.log. Restart a node that has run out of memory.
 
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
@@ -24,6 +24,8 @@ local parameters = node.parameters({
 }, ...)
 
 local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
+local FETCHES = 32 -- keys that it fetches back at a time
+local STARTED = "\0started" -- a key that makes each copy of the log differ from a new one
 
 local logs, box, me -- this node is node.ids[me]
 local place = {} -- by node id, its place in node.ids
@@ -34,7 +36,7 @@ local synced -- `clocks` as the disk has them, and as the other nodes were told
 local waiting = {} -- lists of entries for the other nodes, until the disk has them
 local recovered = 0 -- no message of this node's earlier lives has a later clock
 local heard = {} -- by node id: its clock, once this life has got all that it had
-local lost = {} -- of {id, key}: that node has messages of ours that the disk lacks
+local lost = {} -- of {id, key, last}: that node has messages of ours that the disk lacks
 local behind -- after a restart: the node that this one waits for
 local changed = node.condition() -- of `copied`, `heard` and `behind`
 
@@ -94,20 +96,45 @@ local function insert(key, offset, message)
   return is_new
 end
 
+local function has(key, offset)
+  return logs:entries(key, offset, 1, offset + 1)[1] ~= nil
+end
+
 -- Takes back our messages of a key from another node, and passes them on to the rest.
-local function fetch_back(id, key)
+local function fetch_back(gap)
   local from = 0
-  repeat
-    local reply = node.rpc(id, { type = "fetch", key = key, from = from }, 5)
-    for _, pair in ipairs(reply and reply.pairs or {}) do
-      from = pair[1] + 1
-      if owner(pair[1]) == node.id and insert(key, pair[1], pair[2]) then
-        recovered = clock
-        box:add({ key = key, offset = pair[1], message = pair[2] })
+  while from and not has(gap.key, gap.last) do
+    behind = gap.id
+    local reply = node.rpc(gap.id, { type = "fetch", key = gap.key, from = from }, 5)
+    if not reply then
+      node.sleep(1)
+    else
+      from = nil -- unless that node has more
+      for _, pair in ipairs(reply.pairs) do
+        from = pair[1] + 1
+        if owner(pair[1]) == node.id and insert(gap.key, pair[1], pair[2]) then
+          box:add({ key = gap.key, offset = pair[1], message = pair[2] })
+        end
       end
     end
-    node.sleep(reply and 0 or 1)
-  until reply and not reply.pairs[1]
+  end
+end
+
+local function fetch_all_back()
+  local running = FETCHES
+  for _ = 1, FETCHES do
+    node.spawn(function()
+      while lost[1] do
+        fetch_back(table.remove(lost))
+        node.sleep(0)
+      end
+      running = running - 1
+      changed:notify()
+    end)
+  end
+  while running > 0 do
+    changed:wait()
+  end
 end
 
 node.on("fetch", { key = "string", from = "natural" }, function(msg)
@@ -117,7 +144,14 @@ end)
 
 -- The node announces no clock until it has all messages of its earlier lives, so polls wait too.
 local function catch_up()
+  behind, recovered = "its disk", math.huge
   box:add({}) -- makes the outbox greet the others at once
+  for i, key in ipairs(logs:keys()) do
+    clock = math.max(clock, (logs:last(key) or 0) // #clocks)
+    if i % 100 == 0 then
+      node.sleep(0)
+    end
+  end
   for _, id in ipairs(node.peers) do
     behind = id
     while not heard[id] do
@@ -125,11 +159,8 @@ local function catch_up()
     end
     clock = math.max(clock, heard[id])
   end
-  for _, gap in ipairs(lost) do
-    behind = gap.id
-    fetch_back(gap.id, gap.key)
-  end
-  behind = nil
+  fetch_all_back()
+  behind, recovered = nil, clock
   changed:notify()
   tell({ { clock = clock, clocks = { table.unpack(clocks) } } })
 end
@@ -147,8 +178,8 @@ box = outbox.start {
         logs:commit(entry.key, entry.committed)
       end
       local last = behind and entry.last and entry.last[node.id]
-      if last and not logs:entries(entry.key, last, 1, last + 1)[1] then
-        table.insert(lost, { id = src, key = entry.key })
+      if last and not has(entry.key, last) then
+        table.insert(lost, { id = src, key = entry.key, last = last })
       end
       heard[src] = entry.clock or heard[src]
       clocks[from] = math.max(clocks[from], entry.clock or 0)
@@ -168,12 +199,15 @@ node.on_init(function()
     place[id], clocks[i] = i, 0
   end
   me = place[node.id]
-  for _, key in ipairs(logs:keys()) do
-    clock = math.max(clock, (logs:last(key) or 0) // #clocks)
-  end
-  if logs:keys()[1] then -- else this is the first start, and others may not be there yet
-    recovered = clock
+  node.every(1, function()
+    if waiting[1] and logs:sync() then -- the disk may have failed, and work again
+      tell({})
+    end
+  end)
+  if logs:keys()[1] then
     catch_up()
+  else
+    logs:commit(STARTED, 0)
   end
 end)
 

@@ -119,7 +119,41 @@ describe("a restored node of durable 5c", function()
   end)
 end)
 
+describe("durable 5c", function()
+  it("soon gets many keys back, from a copy that was made before any send #slow", function()
+    local nodes = start("variants/kafka_5c_durable", { nodes = 2 })
+    local copy, last = nodes:file("n0", "kafka.log"), nil
+    for key = 1, 2000 do
+      last = nodes:ask("n0", { type = "send", key = "k" .. key, msg = key }).offset
+    end
+    nodes:run(2)
+    nodes:kill(nodes.ids)
+    nodes:file("n0", "kafka.log", copy)
+    nodes:start(nodes.ids)
+    nodes:run(5)
+    assert.is_true(assert(send(nodes, "n0", 1)).offset > last)
+    assert.equal(1, nodes:ask("n0", { type = "poll", offsets = { k1 = 0 } }).msgs.k1[1][2])
+  end)
+
+  it("goes on by itself once a full disk has room", function()
+    local nodes = start("variants/kafka_5c_durable", { nodes = 2, strict = false })
+    nodes.world:disk_rule("n1", "append", "full")
+    assert(send(nodes, "n0", ("x"):rep(100000)))
+    nodes:run(3)
+    nodes.world:disk_rule("n1", "append", "works")
+    nodes:run(3)
+    assert.equal(1, #messages(nodes, "n0"))
+  end)
+end)
+
 describe("5b", function()
+  it("refuses a size of blocks that would spoil the store", function()
+    for _, block in ipairs({ 0, 2.5 }) do
+      assert.error_matches(function() start("kafka_5b", { args = { block = block } }) end,
+        "block must be")
+    end
+  end)
+
   local function store(nodes, body)
     return assert(nodes:ask("lin-kv", body))
   end
@@ -150,7 +184,7 @@ end)
 
 describe("durable 5a", function()
   it("answers polls on a full disk, with only what is synced", function()
-    local nodes = start("kafka_5a", { args = { durable = true }, strict = false })
+    local nodes = start("kafka_5a", { args = { durable = true, keep = 0 }, strict = false })
     assert(send(nodes, "n0", 1))
     nodes.world:disk_rule("n0", "append", "full")
     assert.is_nil((send(nodes, "n0", ("x"):rep(100000))))
