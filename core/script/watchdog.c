@@ -14,7 +14,7 @@
 enum { STEP = 997 };
 
 /* Instructions that the library may run in one slice, for each byte of the node's memory. */
-enum { ALLOWANCE = 32 };
+enum { ALLOWANCE = 8 };
 
 static _Thread_local struct {
   lua_State *volatile running;
