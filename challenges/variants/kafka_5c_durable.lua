@@ -12,6 +12,7 @@
 
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
+local json = require "hearsay.json"
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
 local node = require "hearsay"
@@ -71,7 +72,8 @@ local function own_entries(upto)
         entries[#entries + 1] = { key = key, offset = pair[1], message = pair[2] }
       end
     end
-    entries[#entries + 1] = { key = key, committed = logs:committed(key), last = last }
+    local summary = { key = key, committed = logs:committed(key), last = last }
+    entries[#entries + 1] = json.raw(json.encode(summary)) -- a text takes less memory
   end
   entries[#entries + 1] = { clock = clocks[me], clocks = synced }
   return entries
