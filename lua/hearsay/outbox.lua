@@ -159,7 +159,7 @@ function Outbox:trim(peer)
   peer.snapshot_bytes = 0 -- the state may have grown
   dispatch.next_slice(true)
   for _, entry in ipairs(self.options.snapshot()) do
-    peer.snapshot_bytes = peer.snapshot_bytes + #queue.encode(entry)
+    peer.snapshot_bytes = peer.snapshot_bytes + #text_parts.encode(entry)
   end
   if peer.queue.bytes > 2 * peer.snapshot_bytes then
     peer.queue:drop_unsent(peer.snapshot_end)

@@ -21,24 +21,12 @@ Queue.__index = Queue
 
 local queue = {}
 
---- As json.encode, but for an entry of any length.
----@param entry any
----@return string
-function queue.encode(entry)
-  local ok, text = pcall(json.encode, entry)
-  if ok then
-    return text
-  end
-  local is_long, long_text = pcall(require("hearsay.raft.long_json"), entry)
-  return is_long and long_text or error(text, 0)
-end
-
 --- Encodes an entry as one or more items, which queues may share.
 ---@param entry any
 ---@param position? integer
 ---@return outbox.Item[]
 function queue.items_of(entry, position)
-  local text, limit = queue.encode(entry), flow.limit()
+  local text, limit = text_parts.encode(entry), flow.limit()
   if #text <= limit then
     return { { text = text, position = position } }
   end

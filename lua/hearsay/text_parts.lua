@@ -4,6 +4,18 @@ local json = require "hearsay.json"
 
 local text_parts = {}
 
+--- As json.encode, but for a value of any length.
+---@param value any
+---@return string
+function text_parts.encode(value)
+  local ok, text = pcall(json.encode, value)
+  if ok then
+    return text
+  end
+  local is_long, long_text = pcall(require("hearsay.raft.long_json"), value)
+  return is_long and long_text or error(text, 0)
+end
+
 --- Returns the part that begins after `offset` bytes. It ends with a whole character, because
 --- messages are UTF-8, and it has at least one.
 ---@param text string JSON
