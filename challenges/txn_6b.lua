@@ -21,7 +21,8 @@
 -- values. Writes that it had not sent yet are lost.
 --
 -- A write after a restart beats all earlier ones. If a node has started with a wrong clock, that
--- holds only once the restarted node has heard from the others.
+-- holds only once the restarted node has heard from the others. A state travels as one unit, so
+-- give --max-memory three times its size.
 
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"

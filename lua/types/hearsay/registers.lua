@@ -15,8 +15,8 @@
 ---
 ---Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
 ---could give two writes the same stamp, and nodes would keep different ones. It also counts from
----the wall clock, so its writes beat all writes from before that start. That fails only until it
----has heard from the others, and only if its clock is behind, or a clock was ahead at a start.
+---the wall clock at its first write, so its writes beat all writes from before that start. If a
+---clock was wrong at such a first write, that holds only once the node has heard from the others.
 ---@class hearsay.registers
 local registers = {}
 
