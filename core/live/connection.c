@@ -43,6 +43,9 @@ static const char *reason(natsStatus status)
   const char *why = nats_GetLastError(&last), *place = why == NULL ? NULL : strstr(why, "): ");
   if (place != NULL)
     why = place + 3;
+  if (last == status && why != NULL && strcmp(why, "Expected 'PONG', got ''") == 0)
+    return "the server hung up during the login. It may require a client certificate, which "
+           "Hearsay does not support";
   return last == status && why != NULL && *why != '\0' ? why : natsStatus_GetText(status);
 }
 

@@ -23,11 +23,24 @@ static const char *host_of(const char *url)
   return at != NULL ? at + 1 : after_scheme(url);
 }
 
+/* Whether a user would expect encryption from this URL. */
+static int has_secure_scheme(const char *url)
+{
+  static const char *const ENDINGS[] = {"tls://", "ssl://", "wss://", "https://", "natss://"};
+  const size_t length = (size_t)(after_scheme(url) - url);
+  for (size_t i = 0; i < sizeof ENDINGS / sizeof *ENDINGS; i++) {
+    const size_t ending = strlen(ENDINGS[i]);
+    if (length >= ending && strncasecmp(url + length - ending, ENDINGS[i], ending) == 0)
+      return 1;
+  }
+  return 0;
+}
+
 /* The library ignores a URL's scheme, and by default uses TLS only if the server asks for it. */
 static int requires_tls(const struct servers *servers)
 {
   for (int i = 0; i < servers->given_count; i++)
-    if (strncasecmp(servers->given[i], "tls://", strlen("tls://")) == 0)
+    if (has_secure_scheme(servers->given[i]))
       return 1;
   return servers->authorities != NULL;
 }

@@ -45,8 +45,9 @@ cluster.options = {
   { name = "creds", takes = "FILE", default = os.getenv("NATS_CREDS"),
     shown = "none", help = "NATS credentials. NATS_CREDS sets the default" },
   { name = "ca", takes = "FILE", default = os.getenv("NATS_CA"),
-    shown = "those of the system",
-    help = "Require TLS, and trust these certificates. NATS_CA sets the default" },
+    shown = "none",
+    help = "Require TLS, and trust these certificates besides the system's. "
+      .. "NATS_CA sets the default" },
 }
 
 --- The options of a command: its own, and those of the cluster.
@@ -83,6 +84,9 @@ end
 
 --- The same, with a third result: whether a later try may succeed.
 function cluster.try_to_join(opts)
+  if opts.ca and not system.is_file(opts.ca) then
+    return nil, ("--ca or NATS_CA: there is no file %q"):format(opts.ca), false
+  end
   local servers, why = urls.split(opts.nats)
   local connection, may_pass = servers, false
   if servers then

@@ -37,11 +37,20 @@ describe("the connection to NATS", function()
 
   it("sends nothing to a server without TLS if a URL or --ca asks for TLS", function()
     local place = "me:secret@127.0.0.1:" .. lab.serve("plain", "-V --user me --pass secret").port
-    for _, words in ipairs({ "tls://%s", "TLS://%s", "nats://%s,tls://%s", "nats://%s" .. CA }) do
+    for _, words in ipairs({ "tls://%s", "TLS://%s", "nats://%s,tls://%s", "nats://%s" .. CA,
+      "wss://%s", "ssl://%s", "nats+tls://%s" }) do
       local result = sh:run("./live ask n0 '{}' --nats " .. words:format(place, place))
       assert.matches(NO_TLS, result.err, 1, true)
     end
     assert.not_matches("CONNECT", sh:read("plain/log"))
+  end)
+
+  it("names a missing file of certificates, and a server that wants one of the client", function()
+    local server = lab.serve("mutual", TLS .. " --tlsverify --tlscacert " .. sh:path("cert.pem"))
+    local ask = "./live ask n0 '{}' --nats tls://localhost:" .. server.port
+    assert.matches('there is no file "none.pem"', sh:run(ask .. " --ca none.pem").err)
+    assert.matches('NATS_CA: there is no file ""', sh:run("NATS_CA= " .. ask).err)
+    lab.await("the cause", function() return sh:run(ask .. CA).err:find("certificate") end)
   end)
 
   it("refuses a server that comes back without TLS", function()
