@@ -11,8 +11,8 @@
 -- we only add `format` to such a bucket.
 --
 -- A read may be stale, since a deposed leader can still answer. So every request, even a read, ends
--- with a write at the revision that it saw, and starts over if the revision has changed. A full
--- store takes no write, so then only a bucket with one replica, which has no leaders, can be read.
+-- with a write at the revision that it saw, and starts over if the revision has changed. A bucket
+-- with one replica has no leaders, so its reads write nothing, and also work when it is full.
 -- @module live.bucket
 
 local errors = require "hearsay.errors"
@@ -28,6 +28,11 @@ local HEADROOM = 2048 -- bytes of a message that are left for headers, or for a 
 local FIRST_TRIES = 10 -- new servers must elect a leader first
 local PAUSE = 0.3 -- seconds between two tries
 local MOST_CONFLICTS, MOST_SECONDS = 200, 4 -- for one request
+local RECORD_BYTES = 200 -- NATS stores at most this with a value, besides the names
+
+-- How much of the reserve of live.space a write must leave. So values stop growing first, and the
+-- hosts can renew their claims to the last.
+local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 
 ---@class live.Bucket
 ---@field cluster table see live.cluster
@@ -200,16 +205,41 @@ function Bucket:fail(kind, why)
   return nil, errors.new(kind, why)
 end
 
---- Writes a key as connection:put does.
+--- Writes a key as connection:put does, unless NATS might erase a value for lack of space.
 ---@param name string
 ---@param text string
 ---@param revision? integer
+---@param old? string the value of a service that this replaces
 ---@return integer|false|nil revision
 ---@return string? why
 ---@return boolean? is_read_only the store is full, nothing was written, and reads are current
-function Bucket:put(name, text, revision)
+function Bucket:put(name, text, revision, old)
+  local growth, reserves = #text, RESERVES.host
+  if old then
+    growth = #text - #old
+    reserves = growth > 0 and RESERVES.growth or RESERVES.rewrite
+  end
+  local overhead = RECORD_BYTES + #self.name + 2 * #name -- the subject and a header have the name
+  local limit, reason = self.stream.space:shortage(growth + overhead, reserves)
+  if limit then
+    return nil, ("the store of the bucket %s is full: raise %s"):format(self.name, limit.name),
+      self:is_unreplicated()
+  elseif reason then
+    return nil, reason
+  end
   local done, why, is_full = self.connection:put(name, text, revision)
-  return done, why, is_full and self.stream:is_unreplicated()
+  return done, why, is_full and self:is_unreplicated()
+end
+
+--- Whether only one server has the bucket. Then no read is stale, and a refusal is definite.
+---@return boolean
+function Bucket:is_unreplicated()
+  local info = self.info
+  if info and info.config.num_replicas == 1 and info.cluster and info.cluster.name then
+    info = self.stream:info() -- an operator may have added replicas
+    self.info = info or self.info
+  end
+  return info ~= nil and info.config.num_replicas == 1
 end
 
 --- Reads and changes the value of a key in one atomic step.
@@ -233,13 +263,15 @@ function Bucket:update(service, key, change)
       return nil, errors.new("abort", "another key of this store has the same hash")
     end
     local reply, new = change(stored and stored ~= NONE and stored:sub(#prefix + 1) or nil)
-    if new and #prefix + #new > most then
+    if not new and self:is_unreplicated() then
+      return reply
+    elseif new and #prefix + #new > most then
       return nil, errors.new("malformed_request", ("the key and value have %d bytes, and the "
         .. "server's max_payload leaves room for %d"):format(#key + #new, most))
     end
     local done, reason, is_read_only = self:put(name, new and prefix .. new or stored or NONE,
-      revision or 0)
-    if done or is_read_only and not new then
+      revision or 0, stored or NONE)
+    if done then
       return reply
     elseif is_read_only then
       return nil, errors.new("temporarily_unavailable", reason)

@@ -140,7 +140,7 @@ function Claim:take(id, holder, disk, may_evict)
   end
   disk = disk or token()
   local name = self.process .. "." .. disk
-  local revision, why = self.cluster.connection:put("seat." .. id, name, holder.revision)
+  local revision, why = self.bucket:put("seat." .. id, name, holder.revision)
   if not revision then
     return revision == false and "taken" or "failed", why or "another process"
   end

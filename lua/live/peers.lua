@@ -170,7 +170,7 @@ function Peers:tick(now, epoch, folder)
   local bucket = self.claim.bucket
   if self.is_formed and self.recorded_in ~= bucket.id then
     self.recorded_in = bucket.id -- no retry: the write blocks, and every host makes it
-    bucket.connection:put("formed", tostring(#self.ids))
+    bucket:put("formed", tostring(#self.ids))
   end
 end
 

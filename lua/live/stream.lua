@@ -7,9 +7,11 @@
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local rules = require "live.stream_rules"
+local spaces = require "live.space"
 
 local TIMEOUT = 2 -- seconds for an answer
 local GATHERING = 10 -- seconds for a new cluster of NATS to find its third server
+local NEARLY_FULL = 2 -- reserves of live.space that are left
 local NOT_FOUND, NOT_CLUSTERED = 10059, 10074
 local TRANSIENT = { [10008] = true, [10058] = true } -- no leader; another host has created it
 local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in nats-server -js, "
@@ -19,6 +21,7 @@ local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in
 ---@field cluster table see live.cluster
 ---@field bucket string the name of the bucket
 ---@field name string
+---@field space live.Space
 ---@field refused_at? number when the servers first refused three replicas
 local Stream = {}
 Stream.__index = Stream
@@ -30,7 +33,10 @@ local streams = {}
 function streams.of(cluster)
   local bucket = "hearsay-" .. cluster.name
   cluster.connection:use_bucket(bucket)
-  return setmetatable({ cluster = cluster, bucket = bucket, name = "KV_" .. bucket }, Stream)
+  local stream = setmetatable({ cluster = cluster, bucket = bucket, name = "KV_" .. bucket },
+    Stream)
+  stream.space = spaces.of(stream)
+  return stream
 end
 
 ---@param request string
@@ -38,12 +44,13 @@ end
 ---@return table? answer
 ---@return string? why
 ---@return integer? code of JetStream's error
+---@return boolean? is_denied
 function Stream:call(request, body)
   local text, why, _, is_denied = self.cluster.connection:ask("$JS.API." .. request,
     body and json.encode(body) or "", TIMEOUT)
   local answer = text and json.decode(text)
   if type(answer) ~= "table" then
-    return nil, is_denied and why or NO_JETSTREAM
+    return nil, is_denied and why or NO_JETSTREAM, nil, is_denied
   elseif answer.error then
     return nil, ("%s: %s"):format(self.bucket, answer.error.description), answer.error.err_code
   end
@@ -54,26 +61,16 @@ end
 ---@return table? info
 ---@return string? why
 ---@return integer? code
+---@return boolean? is_denied
 function Stream:info()
   return self:call("STREAM.INFO." .. self.name)
-end
-
---- Whether the account's storage is known to be limited.
----@return boolean
-function Stream:has_quota()
-  local account = self:call("INFO") or {}
-  for _, tier in pairs(account.tiers or { account }) do
-    if tier.limits and tier.limits.max_storage > 0 then
-      return true
-    end
-  end
-  return false
 end
 
 ---@param replicas integer
 ---@return table? info
 ---@return string? why
 ---@return integer? code
+---@return boolean? is_denied
 function Stream:create_with(replicas)
   return self:call("STREAM.CREATE." .. self.name, { name = self.name, num_replicas = replicas,
     subjects = { ("$KV.%s.>"):format(self.bucket) }, storage = "file", retention = "limits",
@@ -126,8 +123,18 @@ end
 ---@return string[] sentences about the risks
 function Stream:warnings(info)
   local warnings = {}
-  for _, risk in ipairs(rules.risks(info, self:has_quota())) do
+  for _, risk in ipairs(rules.risks(info)) do
     table.insert(warnings, ("the bucket %s has %s"):format(self.bucket, risk))
+  end
+  self.space:measure()
+  for _, limit in ipairs(self.space.limits) do
+    table.insert(warnings, ("NATS can erase keys of the bucket %s at %s. Hosts stop writing before "
+      .. "that, but concurrent writes may still reach it. Use the server's max_file_store instead")
+      :format(self.bucket, limit.name))
+  end
+  if self.space.is_account_hidden then
+    table.insert(warnings, "cannot check the account's storage limit, at which NATS can erase "
+      .. "keys. Allow this user to publish to $JS.API.INFO")
   end
   return warnings
 end
@@ -146,27 +153,32 @@ end
 --- Writes a key that means nothing.
 ---@return integer? revision
 ---@return string? why
----@return boolean? is_full
+---@return boolean? is_full false if we have no permission
 function Stream:probe()
   return self.cluster.connection:put("ready", "")
 end
 
---- Whether only one server has the stream. Then no read is stale, and a refusal is definite.
----@return boolean
-function Stream:is_unreplicated()
-  local info = self:info()
-  return info ~= nil and info.config.num_replicas == 1
-end
-
---- Names a defect, a full store or a missing leader, for `status`. Creates nothing.
+--- Explains why the bucket does not work, for `status`. Creates nothing. A user who may only watch
+-- the nodes learns nothing about the bucket.
 ---@return string?
 function Stream:problem()
-  local info = self:info()
-  if not info then
+  local info, why, code, is_denied = self:info()
+  if code == NOT_FOUND or is_denied then
     return nil
+  elseif not info then
+    return why
   end
-  local _, why, is_full = self:probe()
-  return self:defect(info) or is_full and why or self:outage(info)
+  local revision, reason, is_full = self:probe()
+  local problem = self:defect(info) or is_full and reason or self:outage(info)
+  if problem then
+    return problem
+  elseif not revision and is_full == nil then
+    return ("a write failed (%s): check the servers, and the subjects of the stream %s")
+      :format(reason, self.name)
+  end
+  local limit = self.space:shortage(0, NEARLY_FULL)
+  return limit and ("the store of the bucket %s is full, or nearly: raise %s")
+    :format(self.bucket, limit.name)
 end
 
 return streams

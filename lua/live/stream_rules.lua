@@ -36,9 +36,8 @@ end
 
 --- Names the settings that work until something else goes wrong.
 ---@param info table
----@param has_quota boolean whether the account's storage is limited
 ---@return string[]
-function rules.risks(info, has_quota)
+function rules.risks(info)
   local config, risks = info.config, {}
   if info.cluster and info.cluster.name and config.num_replicas < rules.REPLICAS then
     table.insert(risks, ("num_replicas %d, so the loss of one server can stop it. With three "
@@ -52,11 +51,6 @@ function rules.risks(info, has_quota)
   end
   if config.num_replicas > 1 and (config.duplicate_window or 0) < MIN_DUPLICATE_WINDOW_NS then
     table.insert(risks, "a duplicate_window below 10 s, so NATS 2.9 may accept conflicting writes")
-  end
-  -- NATS 2.9 stores the new value, drops the old one, and only then checks the account's limit.
-  if has_quota and config.num_replicas == 1 and not is_set(config.max_bytes) then
-    table.insert(risks, "no max_bytes, so a write over the account's storage limit can erase its "
-      .. "key. Set max_bytes below that limit")
   end
   return risks
 end

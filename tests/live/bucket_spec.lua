@@ -128,22 +128,64 @@ describe("the bucket of a cluster", function()
     lab.await("the status", function() return cluster:live("status").out:find("is full") end)
   end)
 
-  it("names its own limit", function()
-    local cluster = configured("bytes")
-    set_stream(cluster, "CREATE", "demo", { max_bytes = 50000 })
-    cluster:boot("a")
-    assert.matches("max_bytes", fill(cluster).text)
-    assert.equal(11, cluster:ask("lin-kv", { type = "write", key = "kept", value = LARGE }).code)
+  -- Fills the bucket to the brim, and reads each key twice. Returns how many reads were refused.
+  local function check_at_limit(cluster, limit)
+    local host = cluster:boot("a"):said("erase keys of the bucket hearsay-demo at " .. limit)
+    host:said(" runs\n")
+    assert.equal(0, cluster:live("status").status)
+    cluster:insist("lin-kv", { type = "write", key = "kept", value = 7 })
+    local value, count, refused = ("x"):rep(300), 0, 0
+    repeat
+      count = count + 1
+      local reply = cluster:ask("lin-kv", { type = "write", key = count, value = value })
+    until reply.type == "error" or count == 100
+    assert.matches(FULL .. limit,
+      cluster:ask("lin-kv", { type = "write", key = "kept", value = LARGE }).text, 1, true)
     assert.equal(7, read(cluster))
+    for i = 1, 2 * (count - 1) do
+      local reply = cluster:ask("lin-kv", { type = "read", key = i % (count - 1) + 1 })
+      if reply.value ~= value then
+        assert.matches(FULL, reply.text, 1, true)
+        refused = refused + 1
+      end
+    end
+    assert.matches("is full", cluster:live("status").out)
+    host:signal("INT"):ended()
+    cluster:boot("a")
+    cluster:insist("n0", { type = "echo", echo = "the host restarts" })
+    return refused
+  end
+
+  it("loses no key at max_bytes", function()
+    local cluster = configured("bytes")
+    set_stream(cluster, "CREATE", "demo", { max_bytes = 10000 })
+    assert.equal(0, check_at_limit(cluster, "the stream's max_bytes"))
   end)
 
-  it("warns of the account's limit, and names it when it is reached", function()
+  it("loses no key at max_bytes with three replicas", function()
+    local cluster = clustered("bytes3", 3)
+    cluster:boot("b", "--cluster first"):said(" runs\n") -- the servers have a leader
+    set_stream(cluster, "CREATE", "demo", { max_bytes = 10000, num_replicas = 3 })
+    check_at_limit(cluster, "the stream's max_bytes")
+  end)
+
+  it("loses no key at the account's limit", function()
     local cluster = configured("quota", [[
-      accounts { A { jetstream { max_file: 100KB }, users = [{ user: a, password: a }] } }
+      accounts { A { jetstream { max_file: 10000 }, users = [{ user: a, password: a }] } }
       no_auth_user: a]])
-    cluster:boot("a"):said("warning: the bucket hearsay-demo has no max_bytes")
-    assert.matches("account", fill(cluster).text)
-    assert.equal(7, read(cluster))
+    assert.equal(0, check_at_limit(cluster, "the account's storage limit"))
+  end)
+
+  it("is not healthy while it takes no writes", function()
+    local cluster = configured("health")
+    cluster:boot("a"):said(" runs\n")
+    set_stream(cluster, "UPDATE", "demo", { subjects = { "other.>" } })
+    local status = cluster:live("status")
+    assert.equal(1, status.status)
+    assert.matches("a write failed", status.out)
+    lab.stop(cluster.server)
+    lab.serve("bare", "-V", cluster.server.port)
+    assert.matches("the server keeps no values", cluster:live("status --json").out)
   end)
 
   it("names a missing permission", function()

@@ -1,0 +1,99 @@
+--- Keeps a bucket below the limits at which NATS erases values.
+--
+-- NATS 2.9 admits a message that slightly exceeds `max_bytes`, and then drops the oldest keys, even
+-- with `discard new`. It checks an account's limit after it has replaced the old value, and then
+-- removes the new one too. So where such a limit is set, we measure the space before each write.
+-- That is not atomic: a reserve absorbs the concurrent writes of other processes.
+-- @module live.space
+
+local machine = require "hearsay.machine"
+
+local RESERVE_SHARE, MAX_RESERVE_BYTES = 0.1, 16 << 20
+local REFRESH = 10 -- seconds until we notice a new limit
+
+---@class live.Limit
+---@field name string
+---@field max_bytes number for one replica
+---@field used_bytes number
+
+---@class live.Space
+---@field stream live.Stream
+---@field limits live.Limit[] as last measured
+---@field next_refresh number by machine.now
+---@field is_account_hidden? boolean we have no permission to ask
+local Space = {}
+Space.__index = Space
+
+local spaces = {}
+
+---@param stream live.Stream
+---@return live.Space
+function spaces.of(stream)
+  return setmetatable({ stream = stream, limits = {}, next_refresh = 0 }, Space)
+end
+
+---@param account table the answer to JetStream's INFO
+---@param config table of the stream
+---@return live.Limit?
+local function quota_of(account, config)
+  local replicas = config.num_replicas
+  local tier = account.tiers and account.tiers["R" .. replicas]
+  local usage, kind = tier or account, config.storage == "memory" and "memory" or "storage"
+  local max_bytes = usage.limits and usage.limits["max_" .. kind] or 0
+  if max_bytes <= 0 then
+    return nil
+  end
+  return { name = "the account's storage limit", used_bytes = usage[kind] / replicas,
+    max_bytes = tier and max_bytes or max_bytes / replicas }
+end
+
+--- Updates `limits`.
+---@return string? why that failed
+function Space:measure()
+  self.next_refresh = machine.now() + REFRESH
+  local info, why = self.stream:info()
+  if not info then
+    return why
+  end
+  local limits = {}
+  if (info.config.max_bytes or 0) > 0 then
+    table.insert(limits, { name = "the stream's max_bytes", max_bytes = info.config.max_bytes,
+      used_bytes = info.state.bytes })
+  end
+  if not self.is_account_hidden then
+    local account, reason, _, is_denied = self.stream:call("INFO")
+    if not account and not is_denied then
+      return reason
+    end
+    self.is_account_hidden = is_denied
+    local quota = account and quota_of(account, info.config)
+    if quota then
+      table.insert(limits, quota)
+    end
+  end
+  self.limits = limits
+  return nil
+end
+
+--- Finds a limit that does not allow the bucket to grow by `bytes`.
+---@param bytes integer
+---@param reserves number how many times the reserve must stay free
+---@return live.Limit?
+---@return string? why a known limit could not be measured
+function Space:shortage(bytes, reserves)
+  if self.limits[1] or machine.now() >= self.next_refresh then
+    local why = self:measure()
+    if why and self.limits[1] then
+      return nil, why
+    end
+  end
+  for _, limit in ipairs(self.limits) do
+    local reserve = math.min(limit.max_bytes * RESERVE_SHARE, MAX_RESERVE_BYTES)
+    if limit.used_bytes + bytes + reserves * reserve > limit.max_bytes then
+      return limit
+    end
+  end
+  return nil
+end
+
+return spaces
