@@ -3,7 +3,7 @@
 --   ./node --lua tests/bench/guard.lua BUILD-FOLDER COMPILER [update]
 --
 -- Instructions are counted by callgrind, with a fixed seed, as the difference between a long input
--- and a short one: the same each time on one system, however busy it is. A run of the bench (3e) is
+-- and a short one: the same each time on one system, however busy it is. A simulated run is
 -- counted in the same way, by the second of its time. They depend on compiler,
 -- processor family, C library and Lua library, so the figures in instructions.json stand under a
 -- key of all of these. A figure may be TOLERANCE above the committed one; more is a failure. Less
@@ -54,10 +54,10 @@ local function per_message(item)
   return (instructions(node .. long) - instructions(node .. short)) / (LONG - SHORT)
 end
 
-local function per_second(options)
+local function per_second(options, seconds)
   local run = ("./sim test %s --rate 100 --no-report --store %s/store --time-limit "):format(
     options, folder)
-  return (instructions(run .. "20") - instructions(run .. "10")) / 10
+  return (instructions(run .. 2 * seconds) - instructions(run .. seconds)) / seconds
 end
 
 local function write_figures(figures)
@@ -101,8 +101,9 @@ take("a Raft write", "message", per_message({ input = "kv_write", body = inputs.
   script = "challenges/lin_kv.lua window=0 election=1000 deadline=1000 retry=1000", is_alone = true,
 }))
 take("a run of 3e", "second",
-  per_second("-w broadcast --bin challenges/broadcast_3e.lua --node-count 25 --latency 100"))
-take("a run of Raft", "second", per_second("-w lin-kv --bin challenges/lin_kv.lua --node-count 3"))
+  per_second("-w broadcast --bin challenges/broadcast_3e.lua --node-count 25 --latency 100", 10))
+take("a run of Raft", "second",
+  per_second("-w lin-kv --bin challenges/lin_kv.lua --node-count 3", 2))
 if update then
   figures[here] = counted
   write_figures(figures)
