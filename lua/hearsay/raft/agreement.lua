@@ -35,7 +35,7 @@ local SOURCES = {
 ---@field entries integer with changes, that were applied in this run
 ---@field period number entries between two comparisons of the state, a power of two
 ---@field note table what a finding tells besides the difference
----@field caller "apply"|"save"|"load" the function of the script that runs, if any does
+---@field caller "apply"|"save"|"load" the function of the script that was last called
 ---@field spies function[] stand in for SOURCES while entries are applied
 ---@field originals function[]
 local Agreement = {}
@@ -145,7 +145,6 @@ local function try(self, caller, method, ...)
   local shortages = dispatch.shortages()
   self.caller = caller
   local ok, result, more = xpcall(method, dispatch.report_error, self.state, ...)
-  self.caller = "save"
   if dispatch.shortages() > shortages then
     return nil, ok and "not enough memory" or result
   end
@@ -269,7 +268,6 @@ function Agreement:run(machine, index, n, operation)
   local _, operation_text = assert(digest.value(operation))
   self.caller, schedule.checksum = "apply", 0
   local result, err = machine:run(operation)
-  self.caller = "save"
   if now() > began then
     blame(self.apply, "`apply` must not wait, since requests would see a half applied change")
   end

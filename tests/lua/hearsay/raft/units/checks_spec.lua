@@ -135,7 +135,7 @@ describe("a Raft replica in the simulator", function()
     local function missing(saved, may_watch)
       local host = replica({ save = function() return saved end, load = function(part)
         for _, key in ipairs({ 1, "\xff", "a", "b", "c", "d", "e", "f", "g" }) do
-          local _ = part[key]
+          local _ = part ~= 5 and part[key]
         end
       end }, function(own) own.dispatch.may_watch = may_watch end)
       commit(host, 1)
@@ -144,7 +144,7 @@ describe("a Raft replica in the simulator", function()
       return table.concat(host.facts, " "):match("missing in a reload at n0 1 (%S+)")
     end
     assert.equal('["b","c","d","e","f"]', missing({ a = 1 }, true))
-    assert.same({}, { missing({ a = 1 }, false), missing({ 1 }, true), missing("a", true) })
+    assert.same({}, { missing({ a = 1 }, false), missing({ 1 }, true), missing(5, true) })
   end)
 
   it("reports a `load` that appends, or raises", function()
@@ -237,6 +237,7 @@ describe("Raft's facts", function()
       ["stored the entries of term 1 1"] = 1, ["stored the entries of term 2 3"] = 1,
       ["term 2 2 n0"] = 1, ["term 2 3 n1"] = 1, ["counted"] = 4, ["term 2 commits anything"] = 1,
       ["term 2 commits entry"] = 2, ["term 1 commits entry 2 false"] = 1,
+      ["the term before entry 3 of term 2 2"] = 1,
       ["applies request 1 of n1 1 3"] = 1, ["applies request"] = 2, ["the leader of term 2 n0"] = 1,
     }) do
       assert.same({ fact, count }, { fact, host:count(fact, host.facts) })
@@ -259,7 +260,7 @@ describe("Raft's facts", function()
       return sum
     end
     assert.equal(0, count(bench.leader({ durable = true }), "stored", "counted", "file at",
-      "commits anything", "committed entry"))
+      "commits anything", "committed entry", "the term before"))
     assert.equal(0, count(bench.leader({}, bench.CHECKED), "stored", "counted", "declare"))
     local host, server = bench.start({ durable = true }, { before = function(own)
       own.node.is_checked, own.dispatch.keeps_disks = true, false

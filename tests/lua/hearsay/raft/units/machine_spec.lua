@@ -116,6 +116,10 @@ describe("Raft's state machine", function()
     server.options.state:clear()
     server.options.state:set("a", 1)
     assert.same({}, { server.options.state.checksum, server.machine.schedule.checksum })
+    local own = large_state(0)
+    own.checksum = 5
+    bench.follower({ state = own })
+    assert.equal(5, own.checksum)
   end)
 
   it("fires the timers of one change by name, or by call in a log of 0.10.0", function()
@@ -394,6 +398,7 @@ describe("a Raft machine's snapshots", function()
     host:run(19)
     assert.same({ 2, 1 }, { #host.errors, #host.health, host.not_serving })
     assert.matches("^true raft: snapshots keep failing.*cannot save the state", host.health[1])
+    assert.not_matches("max%-memory", host.health[1])
     host.list = {}
     host:run(4)
     assert.same({ 1, "true" }, { server.log.snapshot.index, host.health[2] })

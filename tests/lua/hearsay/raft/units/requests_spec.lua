@@ -246,3 +246,15 @@ describe("a read at a Raft follower", function()
     assert.same({ true, { "a" } }, { read.result, host.list })
   end)
 end)
+
+describe("a deeply nested change", function()
+  it("is made if an append can carry it, and else refused", function()
+    local host, operation = bench.leader(), 1
+    for _ = 1, 124 do
+      operation = { operation }
+    end
+    host:change(operation)
+    assert.same({ 12, operation }, { host:change({ operation }).err.code,
+      host.server.requests.open[1].operation })
+  end)
+end)

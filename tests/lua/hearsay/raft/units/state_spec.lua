@@ -240,6 +240,10 @@ describe("Raft's hashes", function()
       module("state").new({}):hash('{"a b":[1,1.5,null,true,false,"c d",{"e":"[2]"}]}'))
   end)
 
+  it("of a pair mix all bits", function()
+    assert.equal(0xe17515278a88dfaa, module("hashes").pair(1, 2))
+  end)
+
   it("of parts add up, however a state is split", function()
     local host = bench.host()
     local states = host:require("hearsay.raft.state")
@@ -264,6 +268,7 @@ describe("Raft's hashes", function()
     assert.equal(stored('{"a":1,"b":2}'), stored('{"b":2, "a":1}'))
     local space = (" "):rep(64 << 10) -- so long a string is not decoded
     for a, b in pairs({ ["[1,2]"] = "[2,1]", ['"a"'] = '"\\u0061"', ["[a"] = "[b", [1] = 2,
+      [1.5] = 2.5, [1 << 53] = (1 << 53) + 1,
       ['["a"]' .. space] = '["\\u0061"]' .. space }) do
       assert.are_not.equal(stored(a), stored(b))
     end
