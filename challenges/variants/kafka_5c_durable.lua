@@ -7,8 +7,9 @@
 -- Cost: the messages of 5c, and a wait for the disk, which sends share. After a restart the nodes
 -- send each other their own messages again from the first one on, and need memory for them.
 -- Weakness: the logs only grow. An old copy loses the messages that no other node has, and their
--- offsets are given out again; `copies=2` prevents that. An empty disk counts as a first start, so
--- give a new machine a copy of any node's kafka.log. Restart a node that has run out of memory.
+-- offsets are given out again; `copies=2` prevents that, if you restore one node at a time. An
+-- empty disk counts as a first start, so give a new machine a copy of any node's kafka.log. Restart
+-- a node that has run out of memory.
 
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
