@@ -9,6 +9,7 @@ local arrivals = require "hearsay.arrivals"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local text_parts = require "hearsay.text_parts"
 
 local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
 local FEW = 100 -- entries; `receive` gets a bulk slice for more, or for a long one
@@ -56,10 +57,6 @@ end
 ---@param entries any[]? that the attempt hands to the script
 ---@return outbox.Attempt
 function Inbox:new_attempt(entries)
-  if self.paused_until then
-    self.paused_until = nil
-    collectgarbage() -- table.concat fails at the memory limit without doing so
-  end
   self.attempt = setmetatable({ nil, shortages = dispatch.shortages(), entries = entries }, Attempt)
   return self.attempt
 end
@@ -95,7 +92,7 @@ function Inbox:join(part)
   end
   self.texts[self.got - self.before_parts + 1] = part.text
   if part.offset + #part.text == part.total then
-    local entry, why = json.decode(table.concat(self.texts), false, true)
+    local entry, why = json.decode(text_parts.join(self.texts), false, true)
     assert(entry ~= nil, why)
     self.news[self.count + 1] = entry
     self.texts, self.has_joined = {}, true

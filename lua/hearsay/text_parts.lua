@@ -36,6 +36,18 @@ function text_parts.at(text, offset, limit)
   return cut(math.max(#part - excess, (limit - 2) // 2)) -- an escape at most doubles a byte of JSON
 end
 
+--- As table.concat, which fails at the memory limit without collecting the garbage.
+---@param parts string[]
+---@return string
+function text_parts.join(parts)
+  local ok, text = pcall(table.concat, parts)
+  if ok then
+    return text
+  end
+  collectgarbage()
+  return table.concat(parts)
+end
+
 --- Whether an object of a message is {offset, total, text}.
 ---@param part table
 ---@return boolean

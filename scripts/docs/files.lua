@@ -46,7 +46,7 @@ files.internal = {
   "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "digest",
   "crdt.changes", "crdt.map_deadlines", "crdt.map_delta", "crdt.map_disk", "crdt.map_retirement",
-  "crdt.map_store", "crdt.map_sync",
+  "crdt.map_store", "crdt.map_sync", "crdt.map_clocks", "crdt.map_needs", "crdt.map_transfers",
   "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",

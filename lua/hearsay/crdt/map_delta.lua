@@ -4,12 +4,17 @@
 ---     [is_full, [name, from, to, cells, rest], ..]      one list for each life
 ---
 --- `cells` has the live cells among the events after `from`, up to `to`, with six items each:
---- number, key, kind, text, time, and the deadline in milliseconds or false. `rest` has the
+--- number, key, kind, text, time, and the deadline in milliseconds or false. A marker is a cell
+--- with the deadline LONG_AGO, and its time is the marker's own deadline. `rest` has the
 --- removals among these events, as in the store.
 ---
 --- If the store has dropped some of those removals, the delta is *full*. Then it names every life,
---- and `rest` lists all its live dots, as pairs: how many numbers to skip, and how many to keep.
---- The store keeps a removal for every two cells, so this list is in proportion to what was missed.
+--- and `rest` lists the dots of all its cells and markers, as pairs: how many numbers to skip, and
+--- how many to keep. The store keeps a removal for every two cells, so this list is in proportion
+--- to what was missed.
+---
+--- The cells of a large delta go ahead in *chunks*, [name, cells]. The store may change while they
+--- are made: the delta comes last, and has those changes.
 ---
 --- A delta is applied whole. So a store never shows a change without those that came before it.
 
@@ -19,18 +24,26 @@ local map_store = require "hearsay.crdt.map_store"
 local sorted = require "hearsay.sorted"
 
 local CELL = 6 -- items
+local LONG_AGO = -(1 << 42) -- milliseconds
+local MIN_GRACE = 5 -- seconds by which a message may have delayed another node's copy of a cell
+local CHUNK_BYTES, CELL_BYTES = 64 << 10, 32 -- the second is beside a cell's key and text
 local math_type = math.type
 
-local map_delta = {}
+--- Returns a chunk by its place, from 1.
+---@alias hearsay.crdt.map_delta.Chunks fun(place: integer): any[]?
 
--- The numbers of the cells after `from`, ascending. O(the events after it, or the life's cells).
+local map_delta = { MANY_EVENTS = 1000 } -- a delta with more should have chunks
+
+-- The numbers of the cells and markers after `from`, up to `to`, ascending. O(those events, or the
+-- life's cells).
 ---@param life hearsay.crdt.map_store.Life
 ---@param from integer
+---@param to integer
 ---@return integer[]
-local function numbers_after(life, from)
+local function numbers_in(life, from, to)
   local numbers, cells = {}, life.cells
-  if life.count - from <= 16 * life.size then
-    for number = from + 1, life.count do
+  if to - from <= 16 * life.size then
+    for number = from + 1, to do
       if cells[number] then
         numbers[#numbers + 1] = number
       end
@@ -38,7 +51,7 @@ local function numbers_after(life, from)
     return numbers
   end
   for number, cell in pairs(cells) do
-    if cell and number > from and number <= life.count then
+    if cell and number > from and number <= to then
       numbers[#numbers + 1] = number
     end
   end
@@ -46,20 +59,24 @@ local function numbers_after(life, from)
   return numbers
 end
 
+-- Appends the cell or the marker of a dot, if it still has one.
+---@param list any[]
 ---@param life hearsay.crdt.map_store.Life
----@param from integer
+---@param number integer
 ---@param origin number
----@return any[]
-local function cells_after(life, from, origin)
-  local list, at = json.array(), 0
-  for _, number in ipairs(numbers_after(life, from)) do
-    local cell = life.cells[number] --[[@as hearsay.crdt.map_store.Cell]]
+---@return integer bytes about
+local function append_cell(list, life, number, origin)
+  local cell, at = life.cells[number], #list
+  if type(cell) == "table" then
     list[at + 1], list[at + 2], list[at + 3] = number, cell.key, cell.kind
     list[at + 4], list[at + 5] = cell.text, cell.time
     list[at + 6] = cell.expires_at and math.floor((cell.expires_at - origin) * 1000)
-    at = at + CELL
+    return CELL_BYTES + #cell.key + #cell.text
+  elseif cell then
+    table.move({ number, "", map_store.VALUE, "0", math.floor((cell - origin) * 1000), LONG_AGO },
+      1, CELL, at + 1, list)
   end
-  return list
+  return CELL_BYTES
 end
 
 ---@param life hearsay.crdt.map_store.Life
@@ -78,7 +95,7 @@ end
 ---@return integer[]
 local function live_runs(life)
   local runs, last = json.array(), 0
-  for _, number in ipairs(numbers_after(life, 0)) do
+  for _, number in ipairs(numbers_in(life, 0, life.count)) do
     if runs[1] and number == last + 1 then
       runs[#runs] = runs[#runs] + 1
     else
@@ -110,19 +127,50 @@ end
 ---@param vector table<string, integer> what the receiver has at least
 ---@param origin number the time on this node's clock from which deadlines count
 ---@param is_full? boolean true makes it full in any case
+---@param chunked? table<string, integer> from map_delta.chunk
 ---@return any[] delta
-function map_delta.make(store, vector, origin, is_full)
+function map_delta.make(store, vector, origin, is_full, chunked)
   is_full = is_full or select(2, map_delta.measure(store, vector))
   local delta = json.array({ is_full })
   for _, name in ipairs(sorted.keys(store.lives)) do
     local life = store:life(name)
     local from = math.min(vector[name] or 0, life.count)
     if not life.retired_at and (is_full or from < life.count) then
-      delta[#delta + 1] = json.array({ name, from, life.count, cells_after(life, from, origin),
+      local cells = json.array()
+      for _, number in ipairs(numbers_in(life, math.max(from, chunked and chunked[name] or 0),
+        life.count)) do
+        append_cell(cells, life, number, origin)
+      end
+      delta[#delta + 1] = json.array({ name, from, life.count, cells,
         is_full and live_runs(life) or removals_after(life, from) })
     end
   end
   return delta
+end
+
+--- Makes the chunks of a delta.
+---@param store hearsay.crdt.map_store.Store
+---@param vector table<string, integer> as for map_delta.make
+---@param origin number the same
+---@param emit fun(text: string) gets each chunk as JSON, and may wait
+---@return table<string, integer> chunked up to which event they have the cells of each life
+function map_delta.chunk(store, vector, origin, emit)
+  local chunked, lives = store:vector(), {}
+  for i, name in ipairs(sorted.keys(chunked)) do
+    lives[i] = store.lives[name]
+  end
+  for _, life in ipairs(lives) do
+    local numbers = numbers_in(life, vector[life.name] or 0, chunked[life.name])
+    local cells, bytes = json.array(), 0
+    for i, number in ipairs(numbers) do
+      bytes = bytes + append_cell(cells, life, number, origin)
+      if bytes >= CHUNK_BYTES or i == #numbers then
+        emit(json.encode({ life.name, cells }))
+        cells, bytes = json.array(), 0
+      end
+    end
+  end
+  return chunked
 end
 
 --- Raises a vector to the counts of a delta.
@@ -225,6 +273,13 @@ function map_delta.check(delta)
   return true
 end
 
+---@param chunk any
+---@return boolean
+function map_delta.is_chunk(chunk)
+  return json.is_array(chunk) and type(chunk[1]) == "string" and json.is_array(chunk[2])
+    and are_cells(chunk[2], 0, math.maxinteger)
+end
+
 --- Whether a store has all that a delta builds on.
 ---@param store hearsay.crdt.map_store.Store
 ---@param delta any[]
@@ -248,9 +303,16 @@ local function take_cells(store, life, cells, origin, now)
   for at = 1, #cells, CELL do
     local number, deadline = cells[at], cells[at + 5]
     local expires_at = deadline and origin + deadline / 1000
-    if number > life.count and not life.cells[number] and (not expires_at or expires_at > now) then
-      store:insert({ life = life, number = number, key = cells[at + 1], kind = cells[at + 2],
-        text = cells[at + 3], time = cells[at + 4], expires_at = expires_at, next = false })
+    if number > life.count and not life.cells[number] then
+      if deadline == LONG_AGO then
+        store:mark(life, number, origin + cells[at + 4] / 1000)
+      elseif expires_at and expires_at <= now then
+        store:mark(life, number, now + MIN_GRACE)
+      else
+        store:insert({ life = life, number = number, key = cells[at + 1], kind = cells[at + 2],
+          text = cells[at + 3], time = cells[at + 4], expires_at = expires_at,
+          grace = expires_at and expires_at - now + MIN_GRACE })
+      end
     end
   end
 end
@@ -263,9 +325,8 @@ local function take_removals(store, life, removals)
     local event, name, number = removals[at], removals[at + 1], removals[at + 2]
     if event > life.count then
       local owner = store.lives[name]
-      local cell = owner and owner.cells[number]
-      if cell then
-        store:delete(cell)
+      if owner then
+        store:clear(owner, number)
       end
       store:note_removal(life, event, name, number)
     end
@@ -279,18 +340,51 @@ end
 ---@param runs integer[]
 local function take_runs(store, life, to, runs)
   local at, first, last = 1, 1, 0
-  for _, number in ipairs(numbers_after(life, 0)) do
+  for _, number in ipairs(numbers_in(life, 0, to)) do
     while number > last and runs[at] do
       first = last + runs[at] + 1
       last, at = first + runs[at + 1] - 1, at + 2
     end
-    if number <= to and (number < first or number > last) then
-      store:delete(life.cells[number] --[[@as hearsay.crdt.map_store.Cell]])
+    if number < first or number > last then
+      store.is_repaired = store.is_repaired or type(life.cells[number]) == "table"
+      store:clear(life, number)
     end
   end
   if to > life.count then
     store:drop_removals(life, to)
   end
+end
+
+---@param store hearsay.crdt.map_store.Store
+---@param delta any[]
+local function take_rests(store, delta)
+  for i = 2, #delta do
+    local life, to, rest = store:life(delta[i][1]), delta[i][3], delta[i][5]
+    if delta[1] then
+      take_runs(store, life, to, rest)
+    else
+      take_removals(store, life, rest)
+    end
+  end
+end
+
+---@param store hearsay.crdt.map_store.Store
+---@param delta any[]
+---@param origin number
+---@param now number
+---@param chunks hearsay.crdt.map_delta.Chunks
+local function take_chunks(store, delta, origin, now, chunks)
+  local counts = {}
+  map_delta.advance(counts, delta)
+  for place = 1, math.maxinteger do
+    local chunk = chunks(place)
+    if not chunk then
+      break
+    elseif counts[chunk[1]] then -- or its life was retired meanwhile
+      take_cells(store, store:life(chunk[1]), chunk[2], origin, now)
+    end
+  end
+  take_rests(store, delta) -- some of those cells were removed meanwhile
 end
 
 --- Applies a delta that was checked, and fits. After an error, call it again before any other use
@@ -299,16 +393,13 @@ end
 ---@param delta any[]
 ---@param origin number the time on this node's clock from which its deadlines count
 ---@param now number
+---@param chunks? hearsay.crdt.map_delta.Chunks
 ---@return boolean # whether the store has changed
-function map_delta.apply(store, delta, origin, now)
+function map_delta.apply(store, delta, origin, now, chunks)
   local size, is_changed = store.size, false
-  for i = 2, #delta do
-    local life, to, rest = store:life(delta[i][1]), delta[i][3], delta[i][5]
-    if delta[1] then
-      take_runs(store, life, to, rest)
-    else
-      take_removals(store, life, rest)
-    end
+  take_rests(store, delta)
+  if chunks then
+    take_chunks(store, delta, origin, now, chunks)
   end
   for i = 2, #delta do
     take_cells(store, store:life(delta[i][1]), delta[i][4], origin, now)

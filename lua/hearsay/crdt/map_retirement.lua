@@ -1,10 +1,11 @@
 --- Forgets the lives of a map that no node needs any more, so that restarts leave nothing behind.
 ---
 --- A life that has ended and has no cells is a candidate. Once every peer has reported all events
---- that this node had at that time (the *goal*), no node has its cells or lacks its removals: it is
---- causally stable. Then it is retired: this node no longer sends it, but still reports it, so that
---- slower peers do not send it either. After a grace period it is forgotten. Learning of it again
---- does no harm.
+--- that this node had at that time (the *goal*), no node lacks its removals: it is causally stable.
+--- A peer with a slow clock may still have its cells, so a report counts only if the same lives
+--- have cells on both sides. Then it is retired: this node no longer sends it, but still reports
+--- it, so that slower peers do not send it either. After a grace period it is forgotten. Learning
+--- of it again does no harm.
 
 local node = require "hearsay"
 local sorted = require "hearsay.sorted"
@@ -43,8 +44,12 @@ end
 --- Notes what a peer has.
 ---@param id string
 ---@param vector table<string, integer>
-function Retirement:note_vector(id, vector)
-  for name, count in pairs(self.goal or {}) do
+---@param owners integer? see Store:owners; release 0.10.0 sends none
+function Retirement:note_vector(id, vector, owners)
+  if not self.goal or owners and owners ~= self.store:owners() then
+    return
+  end
+  for name, count in pairs(self.goal) do
     if (vector[name] or 0) < count then
       return
     end

@@ -6,6 +6,8 @@
 ---   - The store has applied all events of a life up to `count`, and all that those depend on.
 ---   - So a dot up to `count` without a cell is removed or expired, and is never taken again.
 ---   - `removals` has each removal of a life above its `floor`. Older ones are dropped.
+---   - A cell that expires leaves a *marker* under its dot, for as long again as it has lived here.
+---     Other nodes may still have the cell, and must not take its absence for a removal.
 ---
 --- `insert` and `delete` allocate, and call functions, only before or after their work. So a lack
 --- of memory leaves no half of a cell.
@@ -14,7 +16,8 @@ local deadlines = require "hearsay.crdt.map_deadlines"
 local sorted = require "hearsay.sorted"
 
 local MIN_REMOVALS = 256 -- that are kept, beside one for every two cells
-local MIN_SHRINK = 256 -- cells; smaller tables are not worth a copy
+local MIN_SHRINK = 32 -- items; smaller tables are not worth a copy
+local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
 
 ---@class hearsay.crdt.map_store.Cell
 ---@field life hearsay.crdt.map_store.Life
@@ -24,14 +27,16 @@ local MIN_SHRINK = 256 -- cells; smaller tables are not worth a copy
 ---@field text string as JSON: the value, a life's share of the counter, or one element of the set
 ---@field time integer milliseconds of the writer's wall clock; orders concurrent values
 ---@field expires_at number|false on this node's clock
----@field next hearsay.crdt.map_store.Cell|false another cell of this key and kind, or element
+---@field grace number|false seconds for which its marker stays
+---@field next? hearsay.crdt.map_store.Cell another cell of this key and kind, or element
 
 ---@class hearsay.crdt.map_store.Life
 ---@field name string
 ---@field hash integer of the name
 ---@field count integer
----@field cells table<integer, hearsay.crdt.map_store.Cell|false?> by number
----@field size integer how many cells it has
+---@field cells table<integer, hearsay.crdt.map_store.Cell|number|false?> by number. A marker is
+---   the time until which it stays
+---@field size integer how many cells and markers it has
 ---@field peak integer the most cells since `cells` was made
 ---@field removals any[] three items each: the event's number, and the name and number of the dot
 ---@field floor integer
@@ -42,10 +47,16 @@ local MIN_SHRINK = 256 -- cells; smaller tables are not worth a copy
 ---@field kinds table<string, any>[] by kind and key: the first cell. A set has one by element
 ---@field size integer how many cells it has
 ---@field peak integer the most cells since `kinds` was made
+---@field set_sizes table<string, integer?> by key: the cells of a set that has had several
+---@field set_peaks table<string, integer?> the same as `peak`, for a large set
+---@field markers integer how many it has
+---@field sweep_at number when to look for old ones
+---@field is_repaired? boolean whether a full delta has deleted a cell, perhaps without any event
 ---@field removal_count integer of all lives
 ---@field checksum integer of the dots of all cells that do not expire
 ---@field deadlines hearsay.crdt.map_deadlines.Deadlines
 ---@field before_change? fun(cell: hearsay.crdt.map_store.Cell) it comes or goes
+---@field on_deadline? fun(cell: hearsay.crdt.map_store.Cell) it comes, and will expire
 ---@field on_expiry? fun(cell: hearsay.crdt.map_store.Cell)
 ---@field on_forget? fun(name: string)
 ---@field on_conflict? fun(key: string) a key has got a second kind
@@ -59,7 +70,8 @@ local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
 ---@return hearsay.crdt.map_store.Store
 function map_store.new()
   return setmetatable({ lives = {}, kinds = { {}, {}, {} }, size = 0, peak = 0, removal_count = 0,
-    checksum = 0, deadlines = deadlines.new() }, Store)
+    set_sizes = {}, set_peaks = {}, markers = 0, sweep_at = -math.huge, checksum = 0,
+    deadlines = deadlines.new() }, Store)
 end
 
 ---@param life hearsay.crdt.map_store.Life
@@ -69,6 +81,8 @@ local function hash_dot(life, number)
   local bits = (life.hash + number) * 0x9e3779b97f4a7c15
   return (bits ~ bits >> 32) * 0xd6e8feb86659fd93
 end
+
+map_store.hash_dot = hash_dot
 
 --- Returns a life, which it makes if it is new.
 ---@param name string
@@ -87,9 +101,12 @@ function Store:life(name)
   return life
 end
 
---- Drops a life without cells.
+--- Drops a life. It has only markers and expired cells, if it was loaded from a disk.
 ---@param life hearsay.crdt.map_store.Life
 function Store:forget(life)
+  for number in pairs(life.cells) do
+    self:clear(life, number)
+  end
   self:drop_removals(life, life.count)
   self.lives[life.name] = nil
   if self.on_forget then
@@ -119,6 +136,18 @@ function Store:digest()
   return sum >> 11 -- so that any reader of JSON keeps it exact
 end
 
+--- A hash that is equal for stores in which the same lives have cells or markers. O(lives).
+---@return integer
+function Store:owners()
+  local sum = 0
+  for _, life in pairs(self.lives) do
+    if life.size > 0 then
+      sum = sum + hash_dot(life, 0)
+    end
+  end
+  return sum >> 32
+end
+
 ---@param cell hearsay.crdt.map_store.Cell
 function Store:insert(cell)
   local key, life, kinds = cell.key, cell.life, self.kinds
@@ -130,16 +159,24 @@ function Store:insert(cell)
     and (kinds[VALUE][key] or kinds[COUNTER][key] or kinds[SET][key])
   life.cells[cell.number] = false -- makes room
   if cell.expires_at then
+    if self.on_deadline then
+      self.on_deadline(cell)
+    end
     self.deadlines:add(cell)
   end
   if cell.kind == SET and not chains[key] then
     chains[key] = { [cell.text] = cell }
   else
     if cell.kind == SET then
-      chains, slot = chains[key], cell.text
+      chains, slot, self.set_sizes[key] = chains[key], cell.text, self.set_sizes[key] or 1
     end
-    cell.next = chains[slot] or false
+    if chains[slot] then
+      cell.next = chains[slot] -- a ninth field doubles a table, so most cells do without it
+    end
     chains[slot] = cell
+    if cell.kind == SET then
+      self.set_sizes[key] = self.set_sizes[key] + 1
+    end
   end
   life.cells[cell.number], life.size, self.size = cell, life.size + 1, self.size + 1
   if not cell.expires_at then
@@ -173,54 +210,113 @@ local function has_shrunk(owner)
   return true
 end
 
+-- Call it after a set has lost a cell.
+---@param self hearsay.crdt.map_store.Store
+---@param key string
+---@param size integer
+local function shrink_set(self, key, size)
+  local set = { size = size, peak = self.set_peaks[key] or 0 }
+  if has_shrunk(set) then
+    self.kinds[SET][key] = copy(self.kinds[SET][key])
+  end
+  self.set_peaks[key] = set.peak >= MIN_SHRINK and set.peak or nil
+end
+
 --- Takes a cell out, without an event.
 ---@param cell hearsay.crdt.map_store.Cell
-function Store:delete(cell)
+---@param marker? number leaves a marker until this time
+function Store:delete(cell, marker)
   local key, life = cell.key, cell.life
   if self.before_change then
     self.before_change(cell)
   end
   local chains, slot, hash = self.kinds[cell.kind], key, hash_dot(life, cell.number)
-  if cell.kind == SET then
-    chains, slot = chains[key], cell.text
-  end
-  local before = chains[slot]
-  if before == cell and not cell.next and cell.kind == SET and next(chains) == slot
-    and next(chains, slot) == nil then
-    self.kinds[SET][key] = nil -- its last element
-  elseif before == cell then
-    chains[slot] = cell.next or nil
+  local set_size = cell.kind == SET and (self.set_sizes[key] or 1) - 1
+  if set_size == 0 then
+    chains[key], self.set_sizes[key], self.set_peaks[key] = nil, nil, nil
   else
-    while before.next ~= cell do
-      before = before.next
+    if set_size then
+      chains, slot, self.set_sizes[key] = chains[key], cell.text, set_size
     end
-    before.next = cell.next
+    while chains[slot] ~= cell do
+      chains, slot = chains[slot], "next"
+    end
+    chains[slot] = cell.next
   end
-  life.cells[cell.number], cell.next = nil, false
-  life.size, self.size = life.size - 1, self.size - 1
+  life.cells[cell.number], self.size = marker, self.size - 1
+  if marker then
+    self.markers = self.markers + 1
+  else
+    life.size = life.size - 1
+  end
   if cell.expires_at then
     self.deadlines:note_deletion()
   else
     self.checksum = self.checksum - hash
+  end
+  if set_size and set_size > 0 then
+    shrink_set(self, key, set_size)
   end
   if has_shrunk(life) then
     life.cells = copy(life.cells)
   end
   if has_shrunk(self) then
     self.kinds = { copy(self.kinds[VALUE]), copy(self.kinds[COUNTER]), copy(self.kinds[SET]) }
+    self.set_sizes, self.set_peaks = copy(self.set_sizes), copy(self.set_peaks)
   end
 end
 
---- Deletes the cells whose time is over. Each node does that by itself, so it is no event.
+--- Adds a marker, for a cell that has expired before it came.
+---@param life hearsay.crdt.map_store.Life
+---@param number integer
+---@param marker number
+function Store:mark(life, number, marker)
+  life.cells[number] = marker
+  life.size, self.markers = life.size + 1, self.markers + 1
+end
+
+--- Deletes the cell or the marker of a dot, if it has one.
+---@param life hearsay.crdt.map_store.Life
+---@param number integer
+function Store:clear(life, number)
+  local found = life.cells[number]
+  if type(found) == "table" then
+    self:delete(found)
+  elseif found then
+    life.cells[number], life.size, self.markers = nil, life.size - 1, self.markers - 1
+    if has_shrunk(life) then
+      life.cells = copy(life.cells)
+    end
+  end
+end
+
+---@param self hearsay.crdt.map_store.Store
+---@param now number
+local function sweep(self, now)
+  for _, life in pairs(self.lives) do
+    for number, marker in pairs(life.cells) do
+      if type(marker) == "number" and marker <= now then
+        self:clear(life, number)
+      end
+    end
+  end
+  self.sweep_at = now + 1 + (self.size + self.markers) / SWEEP_RATE
+end
+
+--- Deletes the cells and markers whose time is over. Each node does that by itself, so it is no
+--- event.
 ---@param now number
 function Store:expire(now)
   local cell = self.deadlines:first_due(now)
   while cell do
-    self:delete(cell)
+    self:delete(cell, now + cell.grace)
     if self.on_expiry then
       self.on_expiry(cell)
     end
     cell = self.deadlines:first_due(now)
+  end
+  if self.markers > 0 and now >= self.sweep_at then
+    sweep(self, now)
   end
 end
 

@@ -27,7 +27,8 @@ end
 
 local cart = {
   name = "cart", script = "challenges/examples/cart.lua", grows = true,
-  survives = { loss = true, restart = true, disk = true, new_disk = true, low_memory = true },
+  survives = { loss = true, restart = true, disk = true, new_disk = true, old_disk = true,
+    low_memory = true },
   write = function(write, text) return { type = "add", cart = set_of(write), item = text } end,
   lacks = function(cluster, id, acknowledged)
     local has = shown(cluster, id, "read", "cart", "items")

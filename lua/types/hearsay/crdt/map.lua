@@ -35,9 +35,8 @@
 ---**Time to live.** A write with `ttl` expires after that many seconds. Its owner keeps it alive by
 ---writing it again, or with `renew`. Nodes tell each other the time that is left, and count it down
 ---on their own clocks, so no clocks need to agree. A copy lasts longer by the delay of its message.
----A write that has expired at a node does not return there; a later one makes the entry anew. A
----durable node measures the time for which it was down with its wall clock. If that is set back
----meanwhile, an entry lasts at most the time that it had left when it was stored.
+---A durable node measures the time for which it was down with its wall clock, and corrects that
+---once by the median of the cluster's clocks. No entry gets more time than it had on the disk.
 ---
 ---**Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 ---Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
@@ -48,9 +47,26 @@
 ---  - the latest removals: at most 256, and one more for every two values, shares or elements
 ---  - a counter's share of each life of a node that has changed it, until the key is removed
 ---  - a value that has lost against a concurrent one, until the next write to its key
+---  - a number for each expired write, for as long again as it has lived
 ---  - a name and a number for each life that wrote something which is still there. Other lives are
----    forgotten once all nodes have been up and in contact for about a minute. After that, a node
----    that starts from an older backup can bring back entries of theirs
+---    forgotten once all nodes have been up and in contact for about a minute.
+---
+---**An old copy of a disk** is repaired by the other nodes, and the node logs a warning if it can
+---tell. But the copy brings back, on all nodes, the removed entries of lives that were forgotten
+---since it was made. An empty disk never does.
+---
+---**Invariants:**
+---
+---1. A node shows a change only with all that its writer had seen, and never half of one.
+---2. A durable node sends only what is on its disk.
+---3. A local expiry removes nothing from other nodes, unless the clock runs over twice as fast.
+---4. A wrong wall clock at a start harms only its own node, until that has heard from the others.
+---5. Apart from that, a write that has expired at a running node does not return there.
+---6. Nodes that can talk agree in the end, also if one starts from an old copy.
+---7. A life is forgotten only once no node has its writes or lacks its removals.
+---8. A node serves its whole stored map or none, whatever its size.
+---9. A change costs each peer about the same, however many nodes there are.
+---10. Memory, disk and time follow the live entries, also inside a set.
 ---
 ---Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,
 ---for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,

@@ -1,44 +1,17 @@
 -- The map in nodes: its messages, its disk, expiry, and the callbacks of all types.
 
 local json = require "hearsay.json"
+local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
 local randoms = require "hearsay.random"
-local shell = dofile("tests/cli/shell.lua")
 local testing = require "hearsay.testing"
 
-local SCRIPT = [[
-local json = require "hearsay.json"
-local node = require "hearsay"
-local map = require("hearsay.crdt.map").new()
-local disk = ... == "durable" and require("hearsay.durable").replica("map.log", map)
-require("hearsay.crdt.gossip").start(map)
-local events = json.array()
-node.on("listen", function()
-  map:on_change(function(key, new) table.insert(events, key .. "=" .. tostring(new)) end)
-  return { type = "ok" }
-end)
-node.on("call", function(msg)
-  local result = map[msg.body.method](map, table.unpack(msg.body.arguments))
-  if disk then disk:save() end
-  return { type = "ok", result = result }
-end)
-node.on("fill", function(msg)
-  for i = 1, msg.body.count do map:put("key " .. i, msg.body.value) end
-  if disk then disk:save() end
-  return { type = "ok" }
-end)
-node.on("look", function()
-  return { type = "ok", value = map:value(), events = events, lives = map.store:vector() }
-end)
-]]
-
 describe("a map in a cluster", function()
-  local sh = shell.open(teardown)
   local nodes
 
   local function start(options, is_durable)
     options.nodes, options.strict = options.nodes or 3, true
     options.args, options.latency = { is_durable and "durable" or nil }, options.latency or 10
-    nodes = testing.start(sh:write("node.lua", SCRIPT), options)
+    nodes = limits_lab.start(limits_lab.FEW_INSTRUCTIONS, "tests/lua/fixtures/map.lua", options)
     nodes:run(2)
   end
 
@@ -136,7 +109,7 @@ describe("a map in a cluster", function()
     end
   end)
 
-  it("never makes half a change when memory runs out, and goes on afterwards", function()
+  it("invariant 1: never makes half a change when memory runs out, and goes on", function()
     for seed = 1, 6 do
       start({ seed = seed }, seed % 2 == 0)
       nodes.is_strict = false
@@ -165,7 +138,7 @@ describe("a map in a cluster", function()
     end
   end)
 
-  it("sends nothing that is not on disk", function()
+  it("invariant 2: sends nothing that is not on disk", function()
     start({ sync_time = 1500 }, true)
     nodes:run(10)
     nodes:tell("n0", { type = "call", method = "put", arguments = { "k", 1 } })
@@ -175,7 +148,7 @@ describe("a map in a cluster", function()
     assert_everywhere({ k = 1 })
   end)
 
-  it("keeps its disk in proportion to the live entries", function()
+  it("invariant 10: keeps its disk in proportion to the live entries", function()
     start({ nodes = 1 }, true)
     for round = 1, 250 do
       nodes:ask("n0", { type = "fill", count = 20, value = ("x"):rep(1000) .. round })
@@ -258,6 +231,177 @@ describe("a map in a cluster", function()
     nodes:run(4)
     nodes:start("n0")
     assert_everywhere({ k10 = 1 })
+  end)
+
+  local function overwrite_often(id) -- so that its next delta must be full
+    for value = 1, 300 do
+      call(id, "put", "other", value)
+    end
+  end
+
+  it("invariant 1: holds a change until those that its writer had seen are there #slow", function()
+    start({ nodes = 6 })
+    nodes:cut({ "n1", "n2", "n3" }, { "n5" })
+    nodes:ask("n5", { type = "listen" })
+    for _, id in ipairs({ "n1", "n2", "n3" }) do
+      call(id, "put", id, 1)
+    end
+    nodes:run(0.2)
+    call("n0", "put", "effect", #call("n0", "keys"))
+    for _ = 1, 20 do
+      nodes:run(0.05)
+      local value = look("n5").value
+      assert.is_true(not value.effect or #call("n5", "keys") == 4)
+    end
+    assert.equal(3, call("n5", "get", "effect"))
+  end)
+
+  it("invariant 3: does not pass on an expiry of a fast clock #slow", function()
+    start({})
+    nodes.world:drift("n2", 1.5)
+    call("n0", "put", "k", 1, { ttl = 60 })
+    nodes:run(45)
+    assert.is_false(call("n2", "has", "k"))
+    nodes:isolate("n2")
+    overwrite_often("n2")
+    nodes:heal()
+    nodes:run(5)
+    assert.same({ k = 1, other = 300 }, look("n0").value)
+  end)
+
+  for _, count in ipairs({ 2, 3 }) do
+    it(("invariant 4: gets its entries back after a wrong start among %d #slow"):format(count),
+      function()
+        start({ nodes = count }, true)
+        call("n0", "put", "k", 1, { ttl = 40 })
+        call("n0", "put", "removed", 1, { ttl = 40 })
+        nodes:run(2)
+        nodes:isolate("n1")
+        call("n1", "put", "unsent", 1, { ttl = 40 })
+        call("n0", "remove", "removed")
+        nodes.world:skew("n1", 7200)
+        nodes:restart("n1")
+        assert.same({}, look("n1").value)
+        overwrite_often("n1")
+        nodes:heal()
+        nodes:run(5)
+        assert_everywhere({ k = 1, unsent = 1, other = 300 })
+        nodes.world:skew("n1", 0)
+        nodes:restart("n1")
+        nodes:run(5)
+        assert_everywhere({ k = 1, unsent = 1, other = 300 })
+        nodes:run(40)
+        assert_everywhere({ other = 300 })
+      end)
+  end
+
+  it("invariant 4: drops what has expired while it was down, on a clock that is behind", function()
+    start({}, true)
+    call("n0", "put", "k", 1, { ttl = 70 })
+    nodes:run(1)
+    nodes:kill(nodes.ids)
+    nodes:run(80)
+    nodes.world:skew("n1", -7200)
+    nodes:start(nodes.ids)
+    nodes:run(2)
+    assert_everywhere({})
+  end)
+
+  it("invariant 5: does not get an expired write back from a slow clock #slow", function()
+    start({})
+    nodes.world:drift("n2", 0.2)
+    nodes:ask("n1", { type = "listen" })
+    call("n0", "put", "k", 1, { ttl = 30 })
+    nodes:run(1)
+    nodes:restart("n0")
+    nodes:run(160)
+    assert.same({ "k=1", "k=nil" }, look("n1").events)
+  end)
+
+  for _, options in ipairs({ {}, { ttl = 86400 } }) do
+    it(("invariant 6: repairs an old copy under load, with the ttl %s #slow"):format(options.ttl),
+      function()
+        start({}, true)
+        call("n0", "put", "stays", 1)
+        call("n0", "put", "removed", 1, options)
+        nodes:run(1)
+        local copy = nodes:file("n2", "map.log")
+        call("n1", "remove", "removed")
+        call("n2", "put", "later", 1)
+        nodes:restart("n1")
+        nodes:run(70)
+        nodes:kill("n2")
+        nodes:file("n2", "map.log", copy)
+        nodes:start("n2")
+        for step = 1, 80 do
+          call(nodes.ids[step % 3 + 1], "increment", "load")
+          nodes:run(0.025)
+        end
+        assert.same({ "later", "load", "stays" }, call("n2", "keys"))
+        assert.matches("map.log is an old copy", nodes:log("n2"))
+        assert.equal("", nodes:log("n1"))
+        nodes:restart("n2")
+        assert.same({ "later", "load", "stays" }, call("n2", "keys"))
+      end)
+  end
+
+  it("invariant 7: keeps an ended life that has entries", function()
+    start({})
+    call("n0", "put", "k", 1)
+    nodes:run(1)
+    nodes:restart("n0")
+    nodes:run(70)
+    nodes:restart("n1")
+    nodes:run(3)
+    assert_everywhere({ k = 1 })
+  end)
+
+  it("invariant 7: keeps the removals of an ended life for a node that is away", function()
+    start({})
+    call("n0", "put", "k", 1)
+    nodes:run(1)
+    nodes:isolate("n2")
+    call("n0", "remove", "k")
+    nodes:run(1)
+    nodes:restart("n0")
+    nodes:run(70)
+    nodes:heal()
+    nodes:run(7)
+    assert_everywhere({})
+  end)
+
+  it("invariant 8: stores, loads and sends more than one text can hold #slow", function()
+    nodes = limits_lab.start({ "--max-instructions", "20000", "--max-line", "100000" },
+      "tests/lua/fixtures/map.lua", { nodes = 2, args = { "durable" }, strict = true })
+    for round = 1, 3 do
+      assert(nodes:ask("n0", { type = "fill", count = 3000, value = ("x"):rep(100) .. round }))
+      nodes:run(1)
+    end
+    nodes:restart("n0")
+    assert.equal(3000, #call("n0", "keys"))
+    replace_disk("n1")
+    nodes:run(5)
+    nodes:restart("n1")
+    assert.equal(3000, #call("n1", "keys"))
+    assert.equal(("x"):rep(100) .. 3, call("n1", "get", "key 3000"))
+  end)
+
+  it("invariant 9: sends a peer as much for a change on 25 nodes as on 3 #slow", function()
+    local function cost(count)
+      start({ nodes = count })
+      nodes:sent()
+      for round = 1, 6 do
+        for _, id in ipairs(nodes.ids) do
+          call(id, "put", id .. round, "value")
+          nodes:run(1 / count)
+        end
+      end
+      local bytes = bytes_to("n1")
+      nodes:run(0.3)
+      assert.equal(6 * count, #call("n1", "keys"))
+      return bytes / (count - 1)
+    end
+    assert.is_true(cost(25) < 1.2 * cost(3))
   end)
 
   it("agrees on one of two concurrent kinds, and says so", function()

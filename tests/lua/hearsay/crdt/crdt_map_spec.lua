@@ -183,12 +183,51 @@ describe("a map", function()
     assert.same({ "concurrent", 10 }, { b:get("k2"), b:get("k10") })
   end)
 
-  it("needs no more memory after many removals", function()
-    local function kilobytes()
-      collectgarbage()
-      collectgarbage() -- what the first one has finalized
-      return collectgarbage("count")
+  local function kilobytes()
+    collectgarbage()
+    collectgarbage() -- what the first one has finalized
+    return collectgarbage("count")
+  end
+
+  it("invariant 10: frees a set that is nearly emptied, and expired entries #slow", function()
+    local clock = { now = 0 }
+    local held = { new("a", clock) }
+    for i = 1, 10000 do
+      held[1]:add("set", i)
+      held[1]:put("k" .. i, i, { ttl = 10 })
     end
+    for i = 2, 10000 do
+      clock.now = i / 100
+      held[1]:discard("set", i)
+    end
+    assert.same({ set = { 1 } }, held[1]:value())
+    local with_map = kilobytes()
+    held[1] = nil
+    assert.is_true(with_map - kilobytes() < 30) -- most of it is the latest removals
+  end)
+
+  for _, removals in ipairs({ 10, 2500 }) do
+    it(("invariant 1: takes chunks, and %d removals made meanwhile #slow"):format(removals),
+      function()
+        local a, b, chunks = new("a"), new("b"), {}
+        for i = 1, 3000 do
+          a:put("k" .. i, i)
+        end
+        local chunked = map_delta.chunk(a.store, {}, 0, function(text)
+          table.insert(chunks, (json.decode(text)))
+          for i = 1, removals do
+            a:remove("k" .. i)
+          end
+          a:add("k1", #chunks)
+        end)
+        assert.is_true(#chunks > 1)
+        b:apply(copy(map_delta.make(a.store, {}, 0, false, chunked)), 0,
+          function(place) return chunks[place] end)
+        assert.equal(text_of(a), text_of(b))
+      end)
+  end
+
+  it("invariant 10: needs no more memory after many removals", function()
     local function memory_after(rounds)
       local held = { new("a") }
       for round = 1, rounds do
