@@ -16,6 +16,7 @@ local NOT_FOUND, NOT_CLUSTERED = 10059, 10074
 local TRANSIENT = { [10008] = true, [10058] = true } -- no leader; another host has created it
 local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in nats-server -js, "
   .. "and a majority of the servers if there are several"
+local NO_ANSWER = "JetStream does not answer: check that the server, or most of the servers, run"
 
 ---@class live.Stream
 ---@field cluster table see live.cluster
@@ -46,11 +47,13 @@ end
 ---@return integer? code of JetStream's error
 ---@return boolean? is_denied
 function Stream:call(request, body)
-  local text, why, _, is_denied = self.cluster.connection:ask("$JS.API." .. request,
+  local text, why, is_nobody, is_denied = self.cluster.connection:ask("$JS.API." .. request,
     body and json.encode(body) or "", TIMEOUT)
   local answer = text and json.decode(text)
-  if type(answer) ~= "table" then
-    return nil, is_denied and why or NO_JETSTREAM, nil, is_denied
+  if is_denied then
+    return nil, why, nil, true
+  elseif type(answer) ~= "table" then
+    return nil, is_nobody and NO_JETSTREAM or NO_ANSWER
   elseif answer.error then
     return nil, ("%s: %s"):format(self.bucket, answer.error.description), answer.error.err_code
   end
