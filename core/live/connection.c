@@ -130,7 +130,8 @@ static natsStatus open_half(struct connection *c, natsConnection **half)
     (void)natsOptions_SetPingInterval(options, PING_MS);
     (void)natsOptions_SetAllowReconnect(options, false);
     (void)natsOptions_SetSendAsap(options, true);
-    s = servers_connect(&c->servers, options, half);
+    s = half == &c->messages ? servers_connect(&c->servers, options, half)
+                             : servers_connect_again(&c->servers, options, half);
   }
   natsOptions_Destroy(options);
   return s;
@@ -212,9 +213,9 @@ static void disconnect(struct connection *c)
 static natsStatus try_next_server(struct connection *c)
 {
   servers_advance(&c->servers);
-  natsStatus s = open_requests(c);
+  natsStatus s = open_half(c, &c->messages);
   if (s == NATS_OK)
-    s = open_half(c, &c->messages);
+    s = open_requests(c);
   for (int i = 0; i < c->subscription_count && s == NATS_OK; i++)
     s = listen_to(c, &c->subscriptions[i]);
   if (!is_unreachable(s))

@@ -50,17 +50,30 @@ static int is_advertised(const struct servers *servers)
   return servers->current >= servers->given_count;
 }
 
+static const char *current_url(const struct servers *servers)
+{
+  return is_advertised(servers) ? servers->advertised[servers->current - servers->given_count]
+                                : servers->given[servers->current];
+}
+
 /* Writes the current server's URL. If it has no login, it gets the first one that was given. */
 static void write_url(const struct servers *servers, char *url, size_t size)
 {
-  const char *server = is_advertised(servers)
-                         ? servers->advertised[servers->current - servers->given_count]
-                         : servers->given[servers->current];
+  const char *server = current_url(servers);
   const char *login = server;
   for (int i = 0; i < servers->given_count && strchr(login, '@') == NULL; i++)
     login = servers->given[i];
   (void)snprintf(url, size, "%s://%.*s%s", requires_tls(servers) ? "tls" : "nats",
                  (int)(host_of(login) - after_scheme(login)), after_scheme(login), host_of(server));
+}
+
+/* Whether the server has closed the socket during the handshake. The library has only OpenSSL's
+ * reason as text, and a reset has none. */
+static int has_hung_up(void)
+{
+  const char *why = nats_GetLastError(NULL);
+  return why != NULL &&
+         (strstr(why, "unexpected eof") != NULL || strstr(why, "handshake error: (null)") != NULL);
 }
 
 static natsStatus connect_in_time(natsOptions *options, natsConnection **connection)
@@ -69,27 +82,26 @@ static natsStatus connect_in_time(natsOptions *options, natsConnection **connect
   unblock_at(deadline_us);
   const natsStatus s = natsConnection_Connect(connection, options);
   unblock_never();
-  return s == NATS_SSL_ERROR && system_clock_us(CLOCK_MONOTONIC) >= deadline_us ? NATS_TIMEOUT : s;
+  if (s != NATS_SSL_ERROR)
+    return s;
+  if (system_clock_us(CLOCK_MONOTONIC) >= deadline_us)
+    return NATS_TIMEOUT;
+  return has_hung_up() ? NATS_CONNECTION_CLOSED : s;
 }
 
-/* Servers advertise IP addresses, which certificates rarely list. So, like the library, we also
- * accept a certificate for the host of a given URL. */
-static natsStatus connect_by_given_names(const struct servers *servers, natsOptions *options,
-                                         natsConnection **connection)
+/* Requires a certificate for the host of a URL. */
+static natsStatus expect_host(natsOptions *options, const char *url)
 {
-  natsStatus s = NATS_SSL_ERROR;
-  for (int i = 0; i < servers->given_count && s == NATS_SSL_ERROR; i++) {
-    char name[URL_BYTES];
-    const char *host = host_of(servers->given[i]);
+  char name[URL_BYTES];
+  const char *host = host_of(url);
+  if (host[0] == '[')
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(host + 1, "]"), host + 1);
+  else
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(host, ":/ "), host);
-    if (name[0] != '\0' && natsOptions_SetExpectedHostname(options, name) == NATS_OK)
-      s = connect_in_time(options, connection);
-  }
-  return s;
+  return natsOptions_SetExpectedHostname(options, name[0] != '\0' ? name : "localhost");
 }
 
-natsStatus servers_connect(const struct servers *servers, natsOptions *options,
-                           natsConnection **connection)
+static natsStatus configure(const struct servers *servers, natsOptions *options)
 {
   char url[2 * URL_BYTES];
   write_url(servers, url, sizeof url);
@@ -100,12 +112,37 @@ natsStatus servers_connect(const struct servers *servers, natsOptions *options,
     s = natsOptions_SetUserCredentialsFromFiles(options, servers->credentials, NULL);
   if (s == NATS_OK && servers->authorities != NULL)
     s = natsOptions_LoadCATrustedCertificates(options, servers->authorities);
+  if (s == NATS_OK && servers->certified != NULL)
+    s = expect_host(options, servers->certified);
+  return s;
+}
+
+natsStatus servers_connect(struct servers *servers, natsOptions *options,
+                           natsConnection **connection)
+{
+  servers->certified = requires_tls(servers) ? current_url(servers) : NULL;
+  natsStatus s = configure(servers, options);
   if (s != NATS_OK)
     return s;
+  /* After a failed handshake the library would try the servers that this untrusted one names. */
+  (void)natsOptions_SetIgnoreDiscoveredServers(options, true);
   s = connect_in_time(options, connection);
-  if (s == NATS_SSL_ERROR && is_advertised(servers))
-    return connect_by_given_names(servers, options, connection);
+  /* Servers advertise IP addresses, which certificates rarely list. So, like the library, we also
+   * accept a certificate for the host of a given URL. */
+  for (int i = 0; i < servers->given_count && s == NATS_SSL_ERROR && is_advertised(servers); i++) {
+    servers->certified = servers->given[i];
+    s = expect_host(options, servers->certified);
+    if (s == NATS_OK)
+      s = connect_in_time(options, connection);
+  }
   return s;
+}
+
+natsStatus servers_connect_again(const struct servers *servers, natsOptions *options,
+                                 natsConnection **connection)
+{
+  const natsStatus s = configure(servers, options);
+  return s == NATS_OK ? connect_in_time(options, connection) : s;
 }
 
 int servers_count(const struct servers *servers)
@@ -150,5 +187,6 @@ void servers_forget(struct servers *servers)
     free(servers->advertised[i]);
   free(servers->advertised);
   servers->advertised = NULL;
+  servers->certified = NULL;
   servers->advertised_count = 0;
 }

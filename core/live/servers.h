@@ -14,6 +14,8 @@ struct servers {
   int advertised_count;
   int current;                           /* a position in the ring */
   const char *credentials, *authorities; /* files, or NULL */
+  const char
+    *certified; /* the URL whose host the current server's certificate must name, or NULL */
 };
 
 int servers_count(const struct servers *servers);
@@ -23,8 +25,13 @@ void servers_advance(struct servers *servers);
 
 /* Connects to the current server within a few seconds. Adds its URL, the login and TLS to the
  * options. Call unblock_start first. */
-natsStatus servers_connect(const struct servers *servers, natsOptions *options,
+natsStatus servers_connect(struct servers *servers, natsOptions *options,
                            natsConnection **connection);
+
+/* Opens a second connection after servers_connect has succeeded, and requires a certificate for the
+ * same host. Only this connection notes the advertised servers. */
+natsStatus servers_connect_again(const struct servers *servers, natsOptions *options,
+                                 natsConnection **connection);
 
 /* Replaces the advertised servers with those that the current server has named on a connection,
  * which may be closed. */

@@ -99,7 +99,19 @@ describe("the connection to NATS", function()
     local host = cluster:boot("a", options):said(" runs\n")
     sh:run("kill -HUP " .. pid)
     cluster:boot("b", (stall("handshake.out", ""))):said("waits for NATS"):said("Timeout")
+    for _, how in ipairs({ "close", "reset" }) do
+      cluster:boot(how, (stall(how .. ".out", how))):said("waits for NATS"):signal("INT")
+    end
     host:said("the server is gone")
+  end)
+
+  it("does not follow a server with a wrong certificate to one that it advertises", function()
+    local other = lab.serve("other", "-V" .. TLS)
+    local first = lab.serve_cluster("first", 2,
+      "--client_advertise localhost:" .. other.port .. TLS)[1]
+    local result = sh:run("./live ask n0 '{}' --nats tls://me:pw@127.0.0.1:" .. first.port .. CA)
+    assert.not_matches("CONNECT", sh:read("other/log"))
+    assert.matches("SSL", result.err)
   end)
 
   it("moves to an advertised server with TLS, the password and the given host name", function()
