@@ -16,7 +16,7 @@ local NOT_FOUND, NOT_CLUSTERED = 10059, 10074
 local TRANSIENT = { [10008] = true, [10058] = true } -- no leader; another host has created it
 local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in nats-server -js, "
   .. "and a majority of the servers if there are several"
-local NO_ANSWER = "JetStream does not answer: check that the server, or most of the servers, run"
+local NO_ANSWER = "JetStream does not answer: check that most servers run, and read their logs"
 
 ---@class live.Stream
 ---@field cluster table see live.cluster
@@ -178,6 +178,8 @@ function Stream:problem()
   elseif not revision and is_full == nil then
     return ("a write failed (%s): check the servers, and the subjects of the stream %s")
       :format(reason, self.name)
+  elseif (info.config.max_msgs or 0) > 0 and info.state.messages >= info.config.max_msgs then
+    return ("the store of the bucket %s is full: raise the stream's max_msgs"):format(self.bucket)
   end
   local limit = self.space:shortage(0, NEARLY_FULL)
   return limit and ("the store of the bucket %s is full, or nearly: raise %s")
