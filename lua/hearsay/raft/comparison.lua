@@ -25,7 +25,7 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@field server raft.Server
 ---@field name raft.ComparisonName The newest comparison that this server has heard of.
 ---@field began number It heard of that one at this time.
----@field hashes table<string, integer> Its hashes so far, by server.
+---@field hashes table<string, integer?> Its hashes so far, by server.
 ---@field index integer|false The machine waits after this entry, until `run` has begun.
 ---@field bytes integer The size of the state at the last comparison.
 ---@field disputed table<string, true> These servers must all agree to end a difference.
@@ -119,7 +119,7 @@ function Comparison:run()
 end
 
 -- Returns the servers that have each hash, as in { "n0 n2", "n1" }.
----@param hashes table<string, integer>
+---@param hashes table<string, integer?>
 ---@return string[]
 local function groups_of(hashes)
   local groups, places = {}, {}
