@@ -11,7 +11,7 @@
 --     client <- n3 <-- commit -------- n0, once a majority has the entry
 --
 -- With `durable`, nodes may be killed and started again. Without it, a killed node forgets its
--- votes and its log, and must not return.
+-- votes and its log, and must not return. Nor may a node start from an old copy of its disk.
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"

@@ -8,6 +8,7 @@
 -- catches up with all acknowledged changes, and then reads its own lists. See lua/hearsay/raft.
 --
 -- With `durable`, nodes may be killed and started again. Without it, a killed node must not return.
+-- Nor may a node start from an old copy of its disk.
 -- variants/txn_root_pointer.lua does the same with the service lin-kv.
 
 local json = require "hearsay.json"
