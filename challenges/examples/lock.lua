@@ -10,15 +10,17 @@ local errors = require "hearsay.errors"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 
-local policy = node.parameters({ snapshot = 1000 }, ...) -- entries between two snapshots
+local policy = node.parameters({
+  snapshot = 1000, -- entries between two snapshots
+  extend = true, -- a renewal never shortens a lease; give false until all nodes have this parameter
+}, ...)
 node.worth_trying({ snapshot = { 3, 20 } })
 
 local state = { holders = {}, last_token = 0 } -- `holders` has the token of each lock that is held
 local group
 
 local function apply(op)
-  state.ends = state.ends or {} -- when each lease ends. A snapshot of an older script has none
-  local holder = state.holders[op.name]
+  local holder, ends = state.holders[op.name], state.ends or {} -- when each lease ends
   if op.kind == "acquire" and not holder then
     state.last_token = state.last_token + 1
     holder = state.last_token
@@ -28,15 +30,19 @@ local function apply(op)
     return nil, errors.new("precondition_failed", "this token does not hold the lock")
   end
   if op.kind == "release" then
-    state.holders[op.name], state.ends[op.name] = nil, nil
+    state.holders[op.name], ends[op.name] = nil, nil
     group:cancel(op.name)
     return { type = "release_ok" }
   end
   state.holders[op.name] = holder
-  if group:time() + op.seconds >= (state.ends[op.name] or 0) then -- a short renew may come late
-    state.ends[op.name] = group:time() + op.seconds
-    group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
+  if not op.extend then
+    ends[op.name] = nil -- the log may have older operations, which must keep their meaning
+  elseif op.kind == "renew" and group:time() + op.seconds < (ends[op.name] or 0) then
+    return { type = "renew_ok", token = holder } -- a short renewal may come late
+  else
+    state.ends, ends[op.name] = ends, group:time() + op.seconds
   end
+  group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
   return { type = op.kind .. "_ok", token = holder }
 end
 
@@ -52,7 +58,7 @@ local function change(msg)
     return nil, errors.new("malformed_request", "a lease lasts more than 0 and up to 86400 seconds")
   end
   return group:change({ kind = body.type, name = body.name, token = body.token,
-    seconds = body.seconds })
+    seconds = body.seconds, extend = policy.extend })
 end
 
 node.on("acquire", { name = "string", seconds = "number" }, change)
