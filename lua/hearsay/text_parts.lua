@@ -12,7 +12,7 @@ function text_parts.encode(value)
   if ok then
     return text
   end
-  local is_long, long_text = pcall(require("hearsay.raft.long_json"), value)
+  local is_long, long_text = pcall(require("hearsay.long_json"), value)
   return is_long and long_text or error(text, 0)
 end
 

@@ -41,7 +41,7 @@ files.internal = {
   "graph_file.edge_list", "graph_file.latencies", "graph_file.matrix", "graph_file.rows", "lists",
   "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "raft.sessions", "random_graphs",
-  "raft.admission", "raft.intake", "raft.long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
+  "raft.admission", "raft.intake", "long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
   "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.comparison",
   "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "digest",

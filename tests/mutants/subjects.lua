@@ -5,7 +5,7 @@ return {
   { name = "link", files = "lua/hearsay/gossip/link*.lua lua/hearsay/compat/link.lua",
     specs = "tests/lua/hearsay/gossip/link_*_spec.lua" },
   { name = "flow", files = "lua/hearsay/flow*.lua", specs = "tests/lua/hearsay/flow*_spec.lua" },
-  { name = "raft", files = "lua/hearsay/raft/*.lua", has_results = true,
+  { name = "raft", files = "lua/hearsay/raft/*.lua lua/hearsay/long_json.lua", has_results = true,
     units = "tests/lua/hearsay/raft/units/*_spec.lua" },
   { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "
     .. "lua/live/lease.lua lua/live/peers.lua lua/live/drain.lua lua/live/folders.lua",

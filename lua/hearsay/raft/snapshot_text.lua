@@ -7,7 +7,7 @@
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
-local long_json = require "hearsay.raft.long_json"
+local long_json = require "hearsay.long_json"
 local node = require "hearsay"
 local text_parts = require "hearsay.text_parts"
 

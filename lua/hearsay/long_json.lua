@@ -66,7 +66,7 @@ return function(value)
   local texts = {}
   local is_done, why, key = add(value, texts, 1)
   if not is_done then
-    error(("raft: cannot save the state: %s%s"):format(why, key == nil and ""
+    error(("cannot save the state: %s%s"):format(why, key == nil and ""
       or (". It has the key %s, a %s: use a string, such as json.encode(key)"):format(tostring(key),
         type(key))), 0)
   end
