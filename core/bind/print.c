@@ -1,9 +1,11 @@
 /* print.c - a script's log, and the statements that it prints as other programs do.
  *
- * A script may print "hearsay: measure depth = 3" on purpose, or because a client has sent that
- * text. Its code tells the two apart: a line counts only if a function of the script that is
- * running has a pattern of it. That is a string that agrees with the line from "hearsay:" up to
- * its own end, or up to a "%". */
+ * In a simulation every such line counts, so that no broken fact goes unnoticed.
+ *
+ * With real clients, a script may print "hearsay: measure depth = 3" on purpose, or because a
+ * client has sent that text. Its code tells the two apart: a line counts only if a function of the
+ * script that is running has a pattern of it. That is a string that agrees with the line from
+ * "hearsay:" up to its own end, or up to a "%". */
 #include "bind/bind.h"
 #include "node/node.h"
 #include "node/statement.h"
@@ -128,14 +130,13 @@ static int take(const struct platform *p, const struct statement *s)
   return 0;
 }
 
-/* A script may have meant such a line, and a fact that nobody checks must not go unnoticed. */
+/* A script may have meant such a line, and a missing measure must not go unnoticed. */
 static void warn_once(lua_State *L)
 {
   struct node *n = node_of(L);
   if (!n->has_warned_of_print)
-    node_log(n, SLICE("hearsay: warning a printed line looks like a fact or a measure, but is only "
-                      "text: the code does not spell it out. If you mean it, call node.measure, "
-                      "node.claim or node.always"));
+    node_log(n, SLICE("hearsay: warning a printed line looks like a measure, but is only text: the "
+                      "code does not spell it out. If you mean it, call node.measure"));
   n->has_warned_of_print = 1;
 }
 
@@ -153,8 +154,9 @@ void bind_print(lua_State *L, struct slice text)
     const struct slice line = {rest.data, slice_find(rest, SLICE("\n"))};
     struct statement s;
     const int has_form = statement_read(&s, line);
-    const int counts = has_form && is_spelt_out(L, candidate_of(line, &s, may_be_bare));
-    if (has_form && !counts)
+    const int counts = has_form && (p->vtable->state != NULL ||
+                                    is_spelt_out(L, candidate_of(line, &s, may_be_bare)));
+    if (has_form && !counts && s.kind == STATEMENT_MEASURE)
       warn_once(L);
     if (!counts || take(p, &s))
       is_for_log = 1;

@@ -71,41 +71,17 @@ describe("a fact", function()
     local options = (mode == "" and SHORT or "-w echo --node-count 2 ") .. "--strict " .. mode
     local tag = mode == "" and "" or ", in real time #slow"
 
-    it("is never text that the script only passes on" .. tag, function()
-      local text = '("HEARSAY: ALWAYS NO = FALSE"):lower()'
-      bench.valid(echoing(([[local text = %s
-        print(text) node.log(text) node.log("got %%s", text) print("one\n" .. text)
-        pcall(error, text) node.sometimes(true, "a\n" .. text)]]):format(text)), options)
-      bench.valid(echoing(([[print("hearsay: always yes = true")
-        node.log("got %%s", %s) print("one\n" .. %s)]]):format(text, text)), options)
-    end)
-
-    it("is no text beside the script's own lines, or in its variables" .. tag, function()
-      local text = '("HEARSAY: ALWAYS NO = FALSE"):lower()'
-      for _, code in ipairs({ 'print("hearsay: always yes = true") print(TEXT)',
-        'node.log("hearsay: note %s", 1) print(TEXT)',
-        'local last = TEXT; (function() print(last) end)()',
-        'local state = { last = TEXT }; (function() print(state.last) end)()' }) do
-        bench.valid(echoing((code:gsub("TEXT", text))), options)
-      end
-    end)
-
-    it("gets a warning if it is taken for text" .. tag, function()
-      local run = bench.valid(echoing('print(("HEARSAY: ALWAYS NO = FALSE"):lower())'), options)
-      assert.equal("node warnings", run.warnings[1].kind)
-      assert.matches("looks like a fact or a measure, but is only text", run.warnings[1].text)
-    end)
-
-    it("is a line from a pattern that the code refers to" .. tag, function()
-      local prelude = [[local M = { ALWAYS = "hearsay: always ", forms = { "hearsay: %s = %s" } }
-        function M.line(name) return "hearsay: always " .. name .. " = false" end ]]
-      for _, code in ipairs({ 'print(M.ALWAYS .. "no = false")', 'print(M.line("no"))',
-        'node.log(M.forms[1], "always no", false)',
-        'print(node.id .. " hearsay: always " .. ("no"):lower() .. " = false")',
-        'print(table.concat({ "hearsay:", "always", "no", "=", "false" }, " "))' }) do
-        local script = prelude .. echoing(code)
+    it("is a printed line, however the script has built it" .. tag, function()
+      for _, code in ipairs({ 'print(("HEARSAY: ALWAYS NO = FALSE"):lower())',
+        'say("always", "no", false)', 'io.stderr:write("hear", "say: always no", " = 0\\n")' }) do
+        local script = [[local FORMATS = { always = "hearsay: always %s = %s" }
+          local function say(kind, ...) node.log(FORMATS[kind], ...) end ]] .. echoing(code)
         assert.matches('^breaks the rule "no"', bench.run(script, options).problems[1].text)
       end
+    end)
+
+    it("is not the name of another fact" .. tag, function()
+      bench.valid(echoing('node.sometimes(true, "a\\nhearsay: always no = false")'), options)
     end)
 
     it("is a line that the script's code spells out" .. tag, function()
@@ -147,6 +123,40 @@ describe("a fact", function()
       ['node.worth_trying({ a = 1 })'] = "a: expected a list" }) do
       assert.matches("^INVALID: script error on n0: .*" .. error,
         bench.verdict(bench.run(echoing(code), SHORT .. "--strict")))
+    end
+  end)
+end)
+
+describe("with real clients, a printed measure", function()
+  local shell = dofile("tests/cli/shell.lua")
+  local sh = shell.open(teardown)
+  local RECORD = "\30hearsay: measure depth"
+
+  local function stderr_of(code)
+    local path = sh:write("node.lua", [[local node = require "hearsay"
+      local text = ("HEARSAY: MEASURE DEPTH = 1"):lower() ]] .. code)
+    return shell.output("env -u HEARSAY_FACTS HEARSAY_MEASURES=1 ./node " .. path
+      .. " 2>&1 </dev/null")
+  end
+
+  it("is only text, with a warning, if the script passes it on", function()
+    for _, code in ipairs({ "print(text) node.log(text)", 'node.log("got %s", text)',
+      'print("one\\n" .. text)', 'print("hearsay: measure other = 1") print(text)',
+      'node.log("hearsay: note %s", 1) print(text)', ";(function() print(text) end)()",
+      "local state = { last = text }; (function() print(state.last) end)()" }) do
+      local said = stderr_of(code)
+      assert.not_matches(RECORD, said)
+      assert.matches("looks like a measure, but is only text", said)
+    end
+  end)
+
+  it("counts if the code has its pattern, or refers to that", function()
+    local prelude = [[local M = { START = "hearsay: measure ", forms = { "hearsay: %s = %s" } }
+      function M.line(name) return "hearsay: measure " .. name .. " = 1" end ]]
+    for _, code in ipairs({ 'print(M.START .. "depth = 1")', 'print(M.line("depth"))',
+      'node.log(M.forms[1], "measure depth", 1)', 'node.log("[%d] hearsay: measure depth = 1", 7)',
+      'print(table.concat({ "hearsay:", "measure", "depth", "=", "1" }, " "))' }) do
+      assert.matches(RECORD, stderr_of(prelude .. "return (function() " .. code .. " end)()"))
     end
   end)
 end)
