@@ -8,8 +8,10 @@
 -- an answer, the node is *suspect*, and after `suspicion` seconds it is *dead*. Such news rides on
 -- pings and answers. A node that hears it of itself refutes it with a higher *incarnation* number.
 --
--- A node that calls `detector:leave()` is *left* for the others, and never suspect or dead. Each
--- node can have a little *metadata*, such as its zone or its version, which travels with its news:
+-- A node that calls `detector:leave()` tells all others, and is then *left* for them. Only a node
+-- that misses this message can hold it suspect or dead, until it hears the news from another.
+--
+-- Each node can have a little *metadata*, such as its zone or version, which travels with its news:
 --
 --     local detector = swim.start()
 --     detector:set_metadata({ zone = "east" })
@@ -80,16 +82,18 @@ local OPTIONS = {
 ---@field known table<string, hearsay.swim.News?> by id; nil: alive in incarnation 0
 ---@field told table<string, integer?> by id, how often its news was passed on, until that is enough
 ---@field has_joined boolean another node has told it all that it knows
----@field has_left boolean
----@field own_metadata string?
----@field outdated table<string, true?> the nodes whose news of themselves has lost against other
 ---@field listeners fun(id: string, state: string)[]
----@field metadata_listeners fun(id: string, metadata: any)[]
 ---@field walk {at: integer, stride: integer, left: integer} through the peers
 local Detector = {}
 Detector.__index = Detector
 
 local swim = {}
+
+-- A node has only one detector. Its script may keep data in that object, so these are no fields.
+local has_left = false
+local own_metadata ---@type string?
+local outdated = {} ---@type table<string, true?> the nodes whose news of themselves has lost
+local metadata_listeners = {} ---@type fun(id: string, metadata: any)[]
 
 local bury_later
 
@@ -123,12 +127,11 @@ local function is_newer(news, old)
 end
 
 -- The truth about this node.
----@param self hearsay.swim.Detector
 ---@param incarnation integer
 ---@return hearsay.swim.News
-local function own_news(self, incarnation)
-  return { id = node.id, state = self.has_left and "left" or "alive", incarnation = incarnation,
-    metadata = self.own_metadata }
+local function own_news(incarnation)
+  return { id = node.id, state = has_left and "left" or "alive", incarnation = incarnation,
+    metadata = own_metadata }
 end
 
 -- Takes news if it is newer than what this node knows. It refutes wrong news of itself.
@@ -142,7 +145,7 @@ local function learn(self, news)
     end
     return
   elseif id == node.id then
-    local truth = own_news(self, news.incarnation + 1)
+    local truth = own_news(news.incarnation + 1)
     news = news.state == truth.state and news.metadata == truth.metadata and news or truth
   end
   self.known[id], self.told[id] = news, 0
@@ -152,7 +155,7 @@ local function learn(self, news)
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
     xpcall(listener, dispatch.report_error, id, news.state)
   end
-  for _, listener in ipairs(news.metadata ~= old.metadata and self.metadata_listeners or {}) do
+  for _, listener in ipairs(news.metadata ~= old.metadata and metadata_listeners or {}) do
     xpcall(listener, dispatch.report_error, id, self:metadata(id))
   end
 end
@@ -160,7 +163,7 @@ end
 -- Begins to spread a change of this node's state or metadata.
 ---@param self hearsay.swim.Detector
 local function announce(self)
-  learn(self, own_news(self, news_of(self, node.id).incarnation + 1))
+  learn(self, own_news(news_of(self, node.id).incarnation + 1))
 end
 
 ---@param id any
@@ -186,7 +189,7 @@ local function learn_all(self, from, list)
       local is_doubted = news.state == "dead" and self:state(news.id) ~= "dead"
       learn(self, in_state(news, is_doubted and "suspect" or news.state))
       if news.id == from and news.metadata ~= news_of(self, from).metadata then
-        self.outdated[from] = true
+        outdated[from] = true
       end
     end
   end
@@ -233,8 +236,8 @@ end
 local function with_news(self, to, body)
   self.sent = self.sent + 1
   local list = { self.known[node.id] }
-  if self:state(to) ~= "alive" or self.outdated[to] then
-    list[#list + 1], self.outdated[to] = self.known[to], nil
+  if self:state(to) ~= "alive" or outdated[to] then
+    list[#list + 1], outdated[to] = self.known[to], nil
   end
   if body.all then
     body.news = all_news(self, list)
@@ -375,6 +378,17 @@ local function tell_of_leaving(self, peers, deadline)
   return confirmed
 end
 
+-- Sends this node's news to each peer once, since gossip may be slower than a peer's next ping.
+-- Nobody waits for the answers, which the msg_id makes late replies.
+---@param self hearsay.swim.Detector
+---@param peers string[]
+local function tell_all(self, peers)
+  for _, id in ipairs(peers) do
+    node.send(id, { type = own.types.swim_ping, msg_id = 0, news = { self.known[node.id] } })
+  end
+  self.sent = self.sent + #peers
+end
+
 --- Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options
 ---@return hearsay.swim.Detector
@@ -386,7 +400,6 @@ function swim.start(options)
     error("swim.start: timeout must be less than period", 2)
   end
   local self = setmetatable({ options = taken, known = {}, told = {}, listeners = {}, sent = 0,
-    metadata_listeners = {}, outdated = {}, has_left = false,
     has_joined = false, walk = { at = 0, stride = 1, left = 0 } }, Detector)
   own.on("swim_ping", {}, function(msg)
     learn_all(self, msg.src, msg.body.news)
@@ -400,12 +413,12 @@ function swim.start(options)
     end
   end)
   node.on_init(function()
-    if self.own_metadata and not self.known[node.id] then
+    if own_metadata and not self.known[node.id] then
       announce(self)
     end
     if node.peers[1] then -- each node has its own phase
       local function tick()
-        if node.all_started() and not self.has_left then
+        if node.all_started() and not has_left then
           begin_period(self)
         end
       end
@@ -460,8 +473,8 @@ function Detector:set_metadata(metadata)
     error(("detector:set_metadata: expected at most %d bytes of JSON, got %d"):format(MAX_METADATA,
       #text), 2)
   end
-  local has_changed = text ~= self.own_metadata
-  self.own_metadata = text
+  local has_changed = text ~= own_metadata
+  own_metadata = text
   if has_changed and node.id then
     announce(self)
   end
@@ -479,28 +492,30 @@ end
 --- Registers a function that is called when the metadata of a node has changed.
 ---@param fn fun(id: string, metadata: any) must not wait. An error in it is logged
 function Detector:on_metadata(fn)
+  expect.object(self, "on_metadata")
   if type(fn) ~= "function" then
     error("detector:on_metadata: expected a function, got " .. type(fn), 2)
   end
-  table.insert(self.metadata_listeners, fn)
+  table.insert(metadata_listeners, fn)
 end
 
 --- Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other
---- nodes have confirmed that. They tell the rest, so the process can end afterwards.
+--- nodes have confirmed that. Then it sends each node one message, and the process can end.
 ---@param timeout? number (default 5) seconds
 ---@return true? ok at least one node has confirmed it, or all others are dead or have left
 ---@return any err `timeout`. The node has left all the same, and tells those that ping it
 function Detector:leave(timeout)
   if type(timeout or 0) ~= "number" or not node.id then
     error("detector:leave: expected seconds or nothing, and a call after init", 2)
-  elseif not self.has_left then
-    self.has_left = true
+  elseif not has_left then
+    has_left = true
     announce(self)
   end
   local deadline = node.now() + (timeout or LEAVE_TIMEOUT)
   repeat
     local peers = node.peers[1] and next_peers(self, new_walk(#node.peers), #node.peers) or {}
     if not peers[1] or tell_of_leaving(self, peers, deadline) > 0 then
+      tell_all(self, peers)
       return true
     end
   until node.now() >= deadline

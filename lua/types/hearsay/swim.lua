@@ -11,8 +11,10 @@
 ---an answer, the node is *suspect*, and after `suspicion` seconds it is *dead*. Such news rides on
 ---pings and answers. A node that hears it of itself refutes it with a higher *incarnation* number.
 ---
----A node that calls `detector:leave()` is *left* for the others, and never suspect or dead. Each
----node can have a little *metadata*, such as its zone or its version, which travels with its news:
+---A node that calls `detector:leave()` tells all others, and is then *left* for them. Only a node
+---that misses this message can hold it suspect or dead, until it hears the news from another.
+---
+---Each node can have a little *metadata*, such as its zone or version, which travels with its news:
 ---
 ---    local detector = swim.start()
 ---    detector:set_metadata({ zone = "east" })
@@ -88,7 +90,7 @@ function a_detector:metadata(id) end
 function a_detector:on_metadata(fn) end
 
 ---Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other
----nodes have confirmed that. They tell the rest, so the process can end afterwards.
+---nodes have confirmed that. Then it sends each node one message, and the process can end.
 ---@param timeout? number (default 5) seconds
 ---@return true? # ok at least one node has confirmed it, or all others are dead or have left
 ---@return any # err `timeout`. The node has left all the same, and tells those that ping it

@@ -57,6 +57,17 @@ describe("SWIM", function()
     end
   end)
 
+  it("never suspects a node that has left, unless a message is lost", function()
+    for seed = 1, 12 do
+      local nodes = start(12, seed)
+      nodes:run(3)
+      assert(nodes:ask("n0", { type = "leave" }))
+      nodes:kill("n0")
+      nodes:run(10)
+      assert_all(nodes, "n0", "changes", { "n0 left" }, "n0")
+    end
+  end)
+
   it("logs an error in a callback, and goes on as without it", function()
     local nodes = testing.start([[
       local json, node = require "hearsay.json", require "hearsay"
