@@ -380,6 +380,7 @@ end
 ---@return table # the same
 function View:serve(spread)
   spread.neighbours = self.neighbours
+  spelling.fill()
   if spread.change then
     self:on_change(function(id, is_up) spread:change(id, is_up) end)
   end

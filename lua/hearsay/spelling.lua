@@ -1,10 +1,19 @@
 --- Lets scripts write `neighbors` for the field `neighbours` of an object that the library has
---- made. Never use it on a user's table.
+--- made. A user's own policy keeps its metatable, and only gets the field that it lacks.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local spelling = {}
+local spelling = {
+  fills = {}, ---@type function[] from misspelt.filler, one for each policy of the user's own
+}
+
+--- Call it when the neighbours of a policy may have changed.
+function spelling.fill()
+  for _, fill in ipairs(spelling.fills) do
+    fill()
+  end
+end
 
 --- Before init, any string may be a node's id.
 ---@param value any
@@ -27,7 +36,8 @@ end
 ---@param policy? table the user's policy that has made it
 function spelling.check_soon(object, policy)
   pcall(node.after, 0, function() -- a hint must not fail, as at the memory limit
-    pcall(function() require("hearsay.gossip.misspelt")(object, policy) end)
+    pcall(spelling.fill)
+    pcall(function() require("hearsay.gossip.misspelt").check(object, policy) end)
   end)
 end
 

@@ -4,6 +4,7 @@
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
+local spelling = require "hearsay.spelling"
 
 --- A node's part of a graph. For a file, the simulator sends it in `init`.
 ---@class hearsay.gossip.graph.Part
@@ -88,6 +89,7 @@ end
 ---@param part hearsay.gossip.graph.Part
 local function take(spread, part)
   spread.neighbours = part.neighbours
+  spelling.fill()
   if spread.set_hops then
     spread:set_hops(part.hops)
   end

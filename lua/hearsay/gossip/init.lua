@@ -57,7 +57,9 @@ local gossip = {}
 -- @tfield {string,...} neighbours node ids, for all policies but hub and direct; may be set at any
 --   time, and until then all other nodes are neighbours. The option `topology` sets them first,
 --   so what the handler of the topology message sets wins. With a built-in policy, `neighbors`
---   is a second name for it, until you store something there that is no list of nodes
+--   is a second name for it, until you store something there that is no list of nodes. Your own
+--   policy gets the spelling that it lacks at init and at each topology message, unless its code
+--   has both
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,fn:function) on_change calls `fn(value)` once for each further value,
@@ -159,6 +161,7 @@ function gossip.start(options)
   end
   graph.follow(name and spelling.alias(spread, true) or spread, wanted)
   if not name then
+    table.insert(spelling.fills, require("hearsay.gossip.misspelt").filler(spread, policy))
     graph.on_change(function() spelling.check_soon(spread, policy) end)
   end
   return is_durable and make_durable(spread, policy) or spread

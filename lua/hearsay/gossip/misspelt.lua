@@ -1,5 +1,5 @@
---- Warns where `neighbors` is meant as `neighbours`, but is another field: in a user's own policy,
---- or after a script has stored an empty table there. It only reads, and calls no metamethod.
+--- Handles `neighbors` where it is meant as `neighbours`, but is another field: in a user's own
+--- policy, or after a script has stored an empty table there.
 
 local node = require "hearsay"
 local spelling = require "hearsay.spelling"
@@ -8,8 +8,8 @@ local MAX_CLASSES = 5 -- that an object inherits from
 
 local UNUSED = "hearsay: warning the script sets `neighbors` to a list of nodes, but Hearsay keeps "
   .. "the neighbours in another field; if you mean those, write `neighbours`"
-local UNSET = "hearsay: warning the policy uses `neighbors`, which is not set; the topology is in "
-  .. "`neighbours`"
+
+local misspelt = {}
 
 local has_warned = false
 
@@ -50,20 +50,56 @@ local function is_same(list, other)
 end
 
 ---@param spread table
----@param policy? table a user's own
-return function(spread, policy)
-  local function policy_uses(name)
-    return policy ~= nil and (mentions(policy, name) or mentions(spread, name))
-  end
-  local own, used = rawget(spread, "neighbors"), rawget(spread, "neighbours")
-  local warning
-  if own == nil then
-    warning = used and policy_uses("neighbors") and not policy_uses("neighbours") and UNSET
-  elseif spelling.is_list_of_nodes(own) and not is_same(own, used) then
-    warning = not policy_uses("neighbors") and UNUSED
-  end
-  if warning and not has_warned then
-    has_warned = true
-    node.log(warning)
+---@param policy? table
+---@param name string
+---@return boolean
+local function uses(spread, policy, name)
+  return policy ~= nil and (mentions(policy, name) or mentions(spread, name))
+end
+
+-- Reads a field, also an inherited one. A strict object may raise for one that it lacks.
+---@param object table
+---@param name string
+---@return any
+local function read(object, name)
+  local ok, value = pcall(function() return object[name] end)
+  if ok then
+    return value
   end
 end
+
+--- Makes a function that copies the neighbours to the spelling that a spread lacks, and keeps that
+--- copy up to date. A policy whose code has both spellings means two things, and gets no copy.
+---@param spread table
+---@param policy table a user's own
+---@return function
+function misspelt.filler(spread, policy)
+  if uses(spread, policy, "neighbors") and uses(spread, policy, "neighbours") then
+    return function() end
+  end
+  local copies = {} -- by field
+  return function()
+    local british, american = read(spread, "neighbours"), read(spread, "neighbors")
+    if american == copies.neighbors then
+      copies.neighbors = british
+      rawset(spread, "neighbors", british)
+    elseif british == copies.neighbours and spelling.is_list_of_nodes(american) then
+      copies.neighbours = american
+      rawset(spread, "neighbours", american)
+    end
+  end
+end
+
+--- Warns if the script has set `neighbors` to nodes, and the policy does not read that.
+---@param spread table
+---@param policy? table a user's own
+function misspelt.check(spread, policy)
+  local own = rawget(spread, "neighbors")
+  if not has_warned and spelling.is_list_of_nodes(own)
+    and not is_same(own, read(spread, "neighbours")) and not uses(spread, policy, "neighbors") then
+    has_warned = true
+    node.log(UNUSED)
+  end
+end
+
+return misspelt

@@ -145,8 +145,33 @@ describe("neighbors", function()
     return setmetatable({ values = {} }, { __index = Class })
   end }]]
   for _, case in ipairs({
+    { reads = "neighbors", topology = '"line"', code = "", expected = { "n1" } },
+    { reads = "neighbors", topology = '"given"', code = "", expected = { "n2" } },
+    { reads = "neighbors", topology = '"line"', code = "it.neighbours = ids", expected = { "n2" } },
+    { reads = "neighbors", topology = '"given"', code = "it.neighbors = 7", expected = 7 },
+    { reads = "neighbours", code = "it.neighbors = ids", expected = { "n2" } },
+  }) do
+    it(("reaches an own policy that reads %s, with the topology %s and '%s'"):format(case.reads,
+      case.topology, case.code), function()
+      local nodes = node_lab.start(([[
+        local it = require("hearsay.gossip").start { policy = %s, topology = %s }
+        node.on("topology", function(msg)
+          local ids = msg.body.topology.n0 %s
+          return { type = "topology_ok" }
+        end)
+        node.on("go", function() return { type = "go_ok", found = it:add() } end)
+      ]]):format(OWN:format(case.reads), case.topology, case.code), { nodes = 3, strict = true })
+      nodes:ask("n0", { type = "topology",
+        topology = { n0 = { "n2" }, n1 = { "n2" }, n2 = { "n0", "n1" } } })
+      nodes:run(0.1)
+      assert.same(case.expected, nodes:ask("n0", { type = "go" }).found)
+      assert.equal("", nodes:log("n0"))
+    end)
+  end
+
+  for _, case in ipairs({
     { OWN:format("neighbours"), 'it.neighbors = { "n2" }', "the script sets `neighbors`" },
-    { OWN:format("neighbors"), "", "the policy uses `neighbors`, which is not set" },
+    { OWN:format("neighbors"), "" },
     { '"flood"', 'it.neighbors = {} table.insert(it.neighbors, "n2")', "the script sets" },
     { OWN:format("neighbors"), 'it.neighbors = { "n2" }' },
     { OWN:format("neighbours"), 'it.neighbors = { "n1" }' },
