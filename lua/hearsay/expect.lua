@@ -1,12 +1,16 @@
 --- Checks of arguments that a function may ignore or misread. Earlier releases took such calls, and
 --- some gave the right result. So a check only warns, once for each line of the script.
+--- Finding that line is slow, so it looks only at the first few calls with the same mistake.
 
 local json = require "hearsay.json"
+
+local MAX_LOOKS <const> = 10
 
 local expect = {}
 
 local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 local has_warned = {}
+local looks = {} ---@type table<string, table<string, integer?>?> by function and expectation
 
 ---@return string? # the innermost line outside the library
 local function caller()
@@ -25,7 +29,8 @@ end
 ---@param what string
 ---@param got any
 local function say(where, what, got)
-  local place = caller()
+  local counts, place = looks[where] or {}, caller()
+  looks[where], counts[what] = counts, (counts[what] or 0) + 1
   if has_warned[place or where] then
     return
   end
@@ -41,18 +46,13 @@ local function say(where, what, got)
   end
 end
 
--- A warning that fails, as at the memory limit, must not fail the call.
-local function warn(...)
-  pcall(say, ...)
-end
-
 ---@param where string
 ---@param is_right any
 ---@param what string
 ---@param got any
 function expect.that(where, is_right, what, got)
-  if not is_right then
-    warn(where, what, got)
+  if not is_right and not (looks[where] and looks[where][what] == MAX_LOOKS) then
+    pcall(say, where, what, got) -- a warning that fails, as at the memory limit, fails no call
   end
 end
 
@@ -69,7 +69,7 @@ end
 ---@param method string
 function expect.object(self, method)
   if type(self) ~= "table" or getmetatable(self) == nil then
-    warn(method, "its object, so call it with a colon", self)
+    expect.that(method, false, "its object, so call it with a colon", self)
   end
 end
 
@@ -79,7 +79,7 @@ end
 ---@param got any
 function expect.nothing(where, module, got)
   if got ~= nil and got ~= module then
-    warn(where, "no argument, since it starts empty", got)
+    expect.that(where, false, "no argument, since it starts empty", got)
   end
 end
 
