@@ -75,7 +75,7 @@ end
 ---@param id? string by default a name for this life of the node
 ---@return table # the array [microseconds, counter, id]
 function Hybrid:stamp(id)
-  id = replica.or_life(id)
+  id = id or replica.or_life(id)
   if type(id) ~= "string" then
     error("hybrid.stamp: expected a node's id, a string, got " .. type(id), 2)
   end

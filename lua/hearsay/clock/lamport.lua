@@ -29,6 +29,8 @@ local lamport = {}
 
 local LAST = 1 << 62 -- no correct clock gets this far; the limit prevents an overflow
 
+local checked_id -- the last name that was checked, so that further calls with it cost nothing
+
 local function is_time(time)
   return math.type(time) == "integer" and time >= 0 and time < LAST
 end
@@ -51,10 +53,13 @@ end
 -- @tparam[opt] string id by default a name for this life of the node
 -- @treturn table the array [time, id]
 function Lamport:stamp(id)
-  expect.that("lamport:stamp", not replica.is_node_id(id),
-    "no argument, since stamps with node.id repeat after a restart", id)
-  id = replica.or_life(id)
-  expect.that("lamport:stamp", id ~= nil and type(id) ~= "table", "a node's id", id)
+  id = id or replica.or_life(id)
+  if id ~= checked_id or id == nil then
+    checked_id = id
+    expect.that("lamport:stamp", id ~= nil and type(id) ~= "table", "a node's id", id)
+    replica.check_name("lamport:stamp", id,
+      "no argument, since stamps with node.id can repeat after a restart")
+  end
   return json.array({ self:tick(), id })
 end
 

@@ -31,6 +31,8 @@ Vector.__index = Vector
 
 local version_vector = {}
 
+local checked_id -- the last name that was checked, so that further calls with it cost nothing
+
 --- Makes a vector with all counts at 0.
 ---@param ... nil it starts empty; give a first state to `merge`
 ---@return hearsay.clock.version_vector.Vector
@@ -79,13 +81,17 @@ end
 ---@return integer? # the new count; or nil, and nothing is changed
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
 function Vector:advance(id, by)
-  expect.that("version_vector:advance", by or not replica.is_node_id(id),
-    "no argument, since counts under node.id repeat after a restart", id)
-  id, by = replica.or_life(id), by or 1
+  id = id or replica.or_life(id)
+  if not by and id ~= checked_id then
+    checked_id = id
+    replica.check_name("version_vector:advance", id,
+      "no argument, since counts under node.id can repeat after a restart")
+  end
+  by = by or 1
   if type(id) ~= "string" or math.type(by) ~= "integer" or by < 0 then
     error("version_vector.advance: expected a replica's id, a string, and an integer from 0", 2)
   end
-  local count = self:get(id)
+  local count = self.counts[id] or 0
   if count > math.maxinteger - by then
     return nil, errors.new("abort", ("%d and %d of %s do not fit 64 bits"):format(count, by, id))
   end

@@ -8,7 +8,7 @@
 -- of a replica is the later one, and nothing is counted twice. The value is the sum.
 --
 -- A restarted node has forgotten its count and begins at 0, and the others would ignore the smaller
--- number. So node.id is no safe name for a replica, and `add` warns of it.
+-- number. So node.id is no safe name for a replica, unless the script stores the counter.
 -- @module hearsay.crdt.g_counter
 
 local changes = require "hearsay.crdt.changes"
@@ -23,6 +23,10 @@ GCounter.__index = GCounter
 
 local g_counter = {}
 
+local CHANGES = changes.FIELD
+
+local checked_id -- the last name that was checked, so that further calls with it cost nothing
+
 --- Makes a counter at 0.
 -- @treturn g_counter
 function g_counter.new(...)
@@ -30,17 +34,7 @@ function g_counter.new(...)
   return setmetatable({ vector = version_vector.new() }, GCounter)
 end
 
---- Counts up.
--- @param ... the delta, an integer from 0. The name of a replica may come first
--- @treturn[1] table a state with only this replica, which is all that others need to merge
--- @treturn[2] nil
--- @treturn[2] err malformed_request for any other delta; abort if the sum would not fit 64 bits.
---   Nothing is changed
-function GCounter:add(...)
-  local id, delta = replica.arguments(self, ...)
-  if not (type(self) == "table" and rawget(self, "is_part")) then
-    replica.check_counter("g_counter.add", self, id)
-  end
+local function add(self, id, delta)
   if math.type(delta) ~= "integer" or delta < 0 then
     expect.object(self, "add")
     return malformed("add", "a delta from 0", delta)
@@ -52,10 +46,31 @@ function GCounter:add(...)
     return nil, errors.new("abort", ("%d and %d do not fit 64 bits"):format(value, delta))
   end
   local change = { [id] = self.vector:advance(id, delta) }
-  if self.changes then
-    self.changes:report(value + delta, value)
+  if self[CHANGES] then
+    self[CHANGES]:report(value + delta, value)
   end
   return change
+end
+
+g_counter.add_as = add -- for pn_counter, which checks the name itself
+
+--- Counts up.
+-- @param ... the delta, an integer from 0. The name of a replica may come first
+-- @treturn[1] table a state with only this replica, which is all that others need to merge
+-- @treturn[2] nil
+-- @treturn[2] err malformed_request for any other delta; abort if the sum would not fit 64 bits.
+--   Nothing is changed
+function GCounter:add(...)
+  local id, delta = ...
+  if delta == nil then
+    id, delta = replica.arguments(self, select("#", ...), id)
+  end
+  if id ~= checked_id then
+    checked_id = id
+    replica.check_name("g_counter.add", id,
+      "only a delta, since counts under node.id can be lost after a restart")
+  end
+  return add(self, id, delta)
 end
 
 --- Returns the sum of all replicas.
@@ -65,7 +80,7 @@ end
 --   may have accepted too much
 function GCounter:value()
   local sum = 0
-  for _, count in pairs(self.vector.counts) do
+  for _, count in next, self.vector.counts do
     if count > math.maxinteger - sum then
       return nil, errors.new("abort", "the sum of all replicas does not fit 64 bits")
     end
@@ -98,10 +113,10 @@ function GCounter:merge(state)
     expect.object(self, "merge")
     return nil, err
   end
-  local old = self.changes and self:value()
+  local old = self[CHANGES] and self:value()
   local is_changed = self.vector:merge(state)
-  if self.changes then
-    self.changes:report(self:value(), old)
+  if self[CHANGES] then
+    self[CHANGES]:report(self:value(), old)
   end
   return is_changed
 end
@@ -109,7 +124,7 @@ end
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 -- @tparam fun(value:integer,old:integer) fn
 function GCounter:on_change(fn)
-  self.changes = changes.listen(self.changes, fn, changes.new_and_old)
+  self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
 end
 
 return g_counter

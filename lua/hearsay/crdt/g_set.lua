@@ -13,7 +13,9 @@ local nesting = require "hearsay.nesting"
 local old_names = require "hearsay.old_names"
 local seen = require "hearsay.seen"
 
-local GSet = { __name = "hearsay.g_set" }
+local LOOKS = changes.FIELD -- the functions from changes.follow
+
+local GSet = { __name = "hearsay.g_set", [LOOKS] = false } -- old_names makes a missing field slow
 GSet.__index = GSet
 
 local g_set = {}
@@ -26,10 +28,8 @@ function g_set.new(...)
 end
 
 local function look_for_news(self)
-  if self.looks then
-    for _, look in ipairs(self.looks) do
-      look()
-    end
+  for _, look in ipairs(self[LOOKS]) do
+    look()
   end
 end
 
@@ -39,7 +39,9 @@ end
 function GSet:add(element)
   nesting.check(element)
   local is_new = self.elements:add(element)
-  look_for_news(self)
+  if self[LOOKS] then
+    look_for_news(self)
+  end
   return is_new
 end
 
@@ -82,15 +84,17 @@ function GSet:merge(state)
     return malformed("g_set", "an array of elements", state)
   end
   local is_changed = self.elements:merge(state) > 0
-  look_for_news(self)
+  if self[LOOKS] then
+    look_for_news(self)
+  end
   return is_changed
 end
 
 --- Calls a function for each new element, within 50 ms. hearsay.crdt says how callbacks run.
 -- @tparam fun(element:any) fn
 function GSet:on_change(fn)
-  self.looks = self.looks or {}
-  table.insert(self.looks, changes.follow(function() return self.elements end, fn))
+  self[LOOKS] = self[LOOKS] or {}
+  table.insert(self[LOOKS], changes.follow(function() return self.elements end, fn))
 end
 
 old_names.fields(GSet, "g_set", { "version", "since" })

@@ -21,12 +21,13 @@ local replica = require "hearsay.crdt.replica"
 ---@class hearsay.crdt.lww_register.Register
 ---@field content any
 ---@field stamp table?
----@field changes? hearsay.crdt.changes.Changes
----@field text? string the value as JSON, if there are callbacks
 local Register = { __name = "hearsay.lww_register" }
 Register.__index = Register
 
 local lww_register = {}
+
+local CHANGES = changes.FIELD
+local TEXT <const> = "hearsay.text" -- the field with the value as JSON, if there are callbacks
 
 --- Makes a register without a value.
 ---@param ... nil it starts empty; give a first state to `merge`
@@ -45,10 +46,10 @@ function Register:take(value, stamp)
   local is_later = order > 0
     or order == 0 and json.encode(value, true) > json.encode(self.content, true)
   if is_later then
-    local old, text = self.text, self.changes and json.encode(value, true)
-    self.content, self.stamp, self.text = value, stamp, text
-    if self.changes then
-      self.changes:report(text, old)
+    local old, text = self[TEXT], self[CHANGES] and json.encode(value, true)
+    self.content, self.stamp, self[TEXT] = value, stamp, text
+    if self[CHANGES] then
+      self[CHANGES]:report(text, old)
     end
   end
   return is_later
@@ -58,7 +59,10 @@ end
 ---@param ... any the value, which is any JSON value, also json.null. The name of a replica may come
 ---   first
 function Register:set(...)
-  local id, value = replica.arguments(self, ...)
+  local id, value = ...
+  if value == nil then
+    id, value = replica.arguments(self, select("#", ...), id)
+  end
   if type(id) ~= "string" or value == nil then
     error("lww_register.set: expected a replica's id, a string, and a value. After init, a node "
       .. "may leave out the id", 2)
@@ -104,10 +108,10 @@ end
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 ---@param fn fun(value: any, old: any)
 function Register:on_change(fn)
-  self.changes = changes.listen(self.changes, fn, function(_, new, old)
+  self[CHANGES] = changes.listen(self[CHANGES], fn, function(_, new, old)
     return json.decode(new, false, true), old and (json.decode(old, false, true))
   end)
-  self.text = self.stamp and json.encode(self.content, true)
+  self[TEXT] = self.stamp and json.encode(self.content, true)
 end
 
 return lww_register

@@ -13,6 +13,9 @@
 -- one state only, it is new if the other vector has not got that far, and removed if it has. So a
 -- state has the present elements, and one number for each replica.
 --
+-- Each life of a node is a replica, also with hearsay.durable, since its disk may be an old copy.
+-- So each restart that is followed by an add makes the state about 20 bytes longer, for good.
+--
 -- Source: A. Bieniusa, M. Zawirski, N. Preguica, M. Shapiro, C. Baquero, V. Balegas, S. Duarte, An
 -- Optimized Conflict-free Replicated Set, INRIA 8083, 2012. For n elements `add`, `remove` and
 -- `has` are O(1), `merge` is O(n), and `state` sorts: O(n log(n)).
@@ -31,12 +34,12 @@ local version_vector = require "hearsay.clock.version_vector"
 ---@class hearsay.crdt.or_set.ORSet
 ---@field seen hearsay.clock.version_vector.Vector
 ---@field entries hearsay.crdt.or_set.Entries by the JSON text of the element
----@field changes? hearsay.crdt.changes.Changes
 local ORSet = { __name = "hearsay.or_set" }
 ORSet.__index = ORSet
 
 local or_set = {}
 
+local CHANGES = changes.FIELD
 local NO_DOTS = {}
 
 --- Makes an empty set.
@@ -59,7 +62,10 @@ end
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if the numbers of this replica do not fit 64 bits
 function ORSet:add(...)
-  local id, element = replica.arguments(self, ...)
+  local id, element = ...
+  if element == nil then
+    id, element = replica.arguments(self, select("#", ...), id)
+  end
   if type(id) ~= "string" or element == nil then
     error("or_set.add: expected a replica's id, a string, and an element. After init, a node may "
       .. "leave out the id", 2)
@@ -73,9 +79,9 @@ function ORSet:add(...)
   end
   local is_new = self.entries[text] == nil
   self.entries[text] = { element = element, dots = { [id] = number } } -- replaces all seen dots
-  if self.changes then
-    self.changes:note(text, true, not is_new)
-    self.changes:deliver()
+  if self[CHANGES] then
+    self[CHANGES]:note(text, true, not is_new)
+    self[CHANGES]:deliver()
   end
   return is_new
 end
@@ -89,9 +95,9 @@ function ORSet:remove(element)
   end
   local was_there = self:has(element)
   self.entries[text_of(element)] = nil
-  if self.changes then
-    self.changes:note(text_of(element), false, was_there)
-    self.changes:deliver()
+  if self[CHANGES] then
+    self[CHANGES]:note(text_of(element), false, was_there)
+    self[CHANGES]:deliver()
   end
   return was_there
 end
@@ -214,14 +220,14 @@ function ORSet:merge(state)
   end
   self.entries = merged
   local is_changed = self.seen:merge(state.seen) or is_removed -- a new dot also changes the vector
-  if self.changes and is_changed then
+  if self[CHANGES] and is_changed then
     for _, text in ipairs(sorted.keys(ours)) do
-      self.changes:note(text, merged[text] ~= nil, true)
+      self[CHANGES]:note(text, merged[text] ~= nil, true)
     end
     for _, text in ipairs(sorted.keys(merged)) do
-      self.changes:note(text, true, ours[text] ~= nil)
+      self[CHANGES]:note(text, true, ours[text] ~= nil)
     end
-    self.changes:deliver()
+    self[CHANGES]:deliver()
   end
   return is_changed
 end
@@ -229,7 +235,7 @@ end
 --- Calls a function for each element that comes or goes. hearsay.crdt says how callbacks run.
 ---@param fn fun(element: any, is_present: boolean)
 function ORSet:on_change(fn)
-  self.changes = changes.listen(self.changes, fn, function(text, is_present)
+  self[CHANGES] = changes.listen(self[CHANGES], fn, function(text, is_present)
     return json.decode(text, false, true), is_present
   end)
 end

@@ -20,13 +20,15 @@ PNCounter.__index = PNCounter
 
 local pn_counter = {}
 
+local CHANGES = changes.FIELD
+
+local checked_id -- the last name that was checked, so that further calls with it cost nothing
+
 --- Makes a counter at 0.
 -- @treturn pn_counter
 function pn_counter.new(...)
   expect.nothing("pn_counter.new", pn_counter, ...)
-  local plus, minus = g_counter.new(), g_counter.new()
-  plus.is_part, minus.is_part = true, true -- so that only this counter warns of a name
-  return setmetatable({ plus = plus, minus = minus }, PNCounter)
+  return setmetatable({ plus = g_counter.new(), minus = g_counter.new() }, PNCounter)
 end
 
 --- Counts up or down.
@@ -37,17 +39,24 @@ end
 -- @treturn[2] err abort if all that was ever added, or taken away, would not fit 64 bits. Nothing
 --   is changed
 function PNCounter:add(...)
-  local id, delta = replica.arguments(self, ...)
-  replica.check_counter("pn_counter.add", self, id)
+  local id, delta = ...
+  if delta == nil then
+    id, delta = replica.arguments(self, select("#", ...), id)
+  end
+  if id ~= checked_id then
+    checked_id = id
+    replica.check_name("pn_counter.add", id,
+      "only a delta, since counts under node.id can be lost after a restart")
+  end
   if delta == math.mininteger then -- it has no positive counterpart
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
-  local old = self.changes and self:value()
-  local change, err = (delta < 0 and self.minus or self.plus):add(id, math.abs(delta))
+  local old = self[CHANGES] and self:value()
+  local change, err = g_counter.add_as(delta < 0 and self.minus or self.plus, id, math.abs(delta))
   if not change then
     return nil, err
-  elseif self.changes then
-    self.changes:report(self:value(), old)
+  elseif self[CHANGES] then
+    self[CHANGES]:report(self:value(), old)
   end
   return delta < 0 and { p = {}, n = change } or { p = change, n = {} }
 end
@@ -82,10 +91,10 @@ function PNCounter:merge(state)
     expect.object(self, "merge")
     return malformed("pn_counter", "an object with p and n, the counts of replicas", state)
   end
-  local old = self.changes and self:value()
+  local old = self[CHANGES] and self:value()
   local is_up, is_down = self.plus:merge(state.p), self.minus:merge(state.n)
-  if self.changes then
-    self.changes:report(self:value(), old)
+  if self[CHANGES] then
+    self[CHANGES]:report(self:value(), old)
   end
   return is_up or is_down
 end
@@ -93,7 +102,7 @@ end
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 -- @tparam fun(value:integer,old:integer) fn
 function PNCounter:on_change(fn)
-  self.changes = changes.listen(self.changes, fn, changes.new_and_old)
+  self[CHANGES] = changes.listen(self[CHANGES], fn, changes.new_and_old)
 end
 
 return pn_counter

@@ -61,8 +61,8 @@ end
 ---@param name any
 ---@return any
 function replica.or_life(name)
-  if name == nil and node_id() then
-    return replica.life()
+  if name == nil then
+    return life or node_id() and replica.life()
   end
   return name
 end
@@ -74,26 +74,28 @@ function replica.is_node_id(name)
   return name ~= nil and name == node_id()
 end
 
---- Splits the arguments of a change, in which a node may leave out the replica's name after init.
+--- Splits the arguments of a change whose second one is nil. After init, a node may leave out the
+--- replica's name.
 ---@param object any on which it was called
----@param ... any the value; or a name and the value
+---@param count integer of the arguments
+---@param first any
 ---@return any name
 ---@return any value
-function replica.arguments(object, ...)
-  if select("#", ...) == 1 and type(object) == "table" and node_id() then
-    return replica.life(), ...
+function replica.arguments(object, count, first)
+  if count == 1 and type(object) == "table" and (life or node_id()) then
+    return life or replica.life(), first
   end
-  return ...
+  return first, nil
 end
 
---- Warns if a counter counts under the node's id, unless a disk keeps its count. The name is a key
---- of the counter's state, which scripts read, so the library cannot replace it.
+--- Warns if a script counts under the node's id, and has no means to restore its count after a
+--- restart. The name is a key of states that scripts read, so the library cannot replace it.
 ---@param where string the method
----@param counter any
 ---@param name any
-function replica.check_counter(where, counter, name)
-  expect.that(where, not replica.is_node_id(name) or replica.synced_text[counter],
-    "only a delta, since counts under node.id are lost after a restart", name)
+---@param expected string
+function replica.check_name(where, name, expected)
+  local may_store = package.loaded["hearsay.log"] or package.loaded["hearsay.kv"]
+  expect.that(where, may_store or not replica.is_node_id(name), expected, name)
 end
 
 --- Raises at the script's line if hearsay.durable has not opened its log, which it does at init.

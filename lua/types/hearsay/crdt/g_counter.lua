@@ -11,7 +11,7 @@
 ---of a replica is the later one, and nothing is counted twice. The value is the sum.
 ---
 ---A restarted node has forgotten its count and begins at 0, and the others would ignore the smaller
----number. So node.id is no safe name for a replica, and `add` warns of it.
+---number. So node.id is no safe name for a replica, unless the script stores the counter.
 ---@class hearsay.crdt.g_counter
 local g_counter = {}
 

@@ -16,6 +16,9 @@
 ---one state only, it is new if the other vector has not got that far, and removed if it has. So a
 ---state has the present elements, and one number for each replica.
 ---
+---Each life of a node is a replica, also with hearsay.durable, since its disk may be an old copy.
+---So each restart that is followed by an add makes the state about 20 bytes longer, for good.
+---
 ---Source: A. Bieniusa, M. Zawirski, N. Preguica, M. Shapiro, C. Baquero, V. Balegas, S. Duarte, An
 ---Optimized Conflict-free Replicated Set, INRIA 8083, 2012. For n elements `add`, `remove` and
 ---`has` are O(1), `merge` is O(n), and `state` sorts: O(n log(n)).

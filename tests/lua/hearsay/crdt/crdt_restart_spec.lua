@@ -15,6 +15,9 @@ node.on("change", function(msg)
   return { type = "change_ok" }
 end)
 node.on("read", function() return { type = "read_ok", value = object:value() } end)
+node.on("size", function()
+  return { type = "size_ok", bytes = #require("hearsay.json").encode(object:state()) }
+end)
 ]]
 
 describe("after a restart,", function()
@@ -76,6 +79,41 @@ describe("after a restart,", function()
     nodes:restart("n0")
     assert(nodes:ask("n0", { type = "change", value = 2 }))
     assert_everywhere(nodes, { 2 })
+  end)
+
+  it("a stored or_set is about 20 bytes longer, but only if the new life adds", function()
+    local nodes = start("or_set", "add(node.id, value)", { sync_time = 1 })
+    local function bytes_after(restarts, adds)
+      for _ = 1, restarts do
+        nodes:restart("n0")
+        for _ = 1, adds do
+          assert(nodes:ask("n0", { type = "change", value = 1 }))
+        end
+      end
+      return nodes:ask("n0", { type = "size" }).bytes
+    end
+    local first = bytes_after(1, 3)
+    assert.equal(first, bytes_after(5, 0))
+    assert.near(20, (bytes_after(20, 3) - first) / 20, 1)
+  end)
+
+  it("counters and clocks in a stored state of the script's own give no warning", function()
+    local nodes = testing.start(sh:write("post.lua", [[
+      local node, likes = require "hearsay", require("hearsay.crdt.g_counter").new()
+      local vector = require("hearsay.clock.version_vector").new()
+      local store = require("hearsay.durable").replica("post.log", {
+        state = function() return { likes:state(), vector:state() } end,
+        merge = function(_, state) vector:merge(state[2]) return likes:merge(state[1]) end })
+      node.on("like", function()
+        likes:add(node.id, 1)
+        vector:advance(node.id)
+        store:save()
+        return { type = "like_ok", counts = { likes:value(), vector:get(node.id) } }
+      end)]]))
+    assert(nodes:ask("n0", { type = "like" }))
+    nodes:restart("n0")
+    assert.same({ 2, 2 }, nodes:ask("n0", { type = "like" }).counts)
+    assert.not_matches("warning", nodes:log("n0"))
   end)
 
   for _, type in ipairs({ "g_counter", "pn_counter" }) do
