@@ -30,6 +30,14 @@ local function applied(nodes, id)
 end
 
 describe("a script on Raft", function()
+  it("has its state in on_leader after a restart, once it has called read", function()
+    local nodes = start({ reads = true })
+    change(nodes, "n0", {})
+    nodes:restart(nodes.ids)
+    nodes:run(5)
+    assert.same({ 0, 1 }, look(nodes, look(nodes, "n0").leader).sizes)
+  end)
+
   it("learns who leads, in order, although its callback waits", function()
     local nodes = start()
     assert.same({ true, false }, { look(nodes, "n0").is_leader, look(nodes, "n1").is_leader })
