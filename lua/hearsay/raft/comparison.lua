@@ -53,7 +53,8 @@ end
 function Comparison:take(id, name, hash)
   local known = self.name
   if name.term > known.term or name.term == known.term and name.number > known.number then
-    self.name, self.began, self.hashes, self.index = name, node.now(), { [id] = hash }, name.index
+    local hashes = { [id] = hash --[[@as integer]] } -- empty at the start of a comparison
+    self.name, self.began, self.hashes, self.index = name, node.now(), hashes, name.index
     self.server.machine:advance()
   elseif hash and name.term == known.term and name.number == known.number then
     self.hashes[id] = hash
