@@ -119,12 +119,13 @@ function Set:add(value)
   return insert_stored(self, value, self.insert)
 end
 
+-- The field of a Replica that counts its `appends`, and has the last state that is known to be on
+-- disk: `synced`, from the append `synced_appends`.
+local PROGRESS <const> = "hearsay.progress"
+
 ---@class hearsay.durable.Replica
 ---@field replica table
 ---@field text? string the last state in the log
----@field appends integer how many states were appended
----@field synced string the last state that is known to be on disk
----@field synced_appends integer `appends` at that state
 ---@field logs hearsay.log.log its one entry is the state
 local Replica = {}
 Replica.__index = Replica
@@ -134,7 +135,7 @@ local function append_state(self)
   local text = json.encode(self.replica:state(), true)
   if text ~= self.text then
     self.logs:retain(KEY, assert(self.logs:append(KEY, json.raw(text))))
-    self.text, self.appends = text, self.appends + 1
+    self.text, self[PROGRESS].appends = text, self[PROGRESS].appends + 1
   end
 end
 
@@ -142,10 +143,11 @@ end
 ---@return boolean? ok
 ---@return string? why
 local function sync_state(self)
-  local text, appends = self.text, self.appends
+  local progress = self[PROGRESS]
+  local text, appends = self.text, progress.appends
   local ok, err = self.logs:sync()
-  if ok and text and appends > self.synced_appends then
-    self.synced, self.synced_appends = text, appends
+  if ok and text and appends > progress.synced_appends then
+    progress.synced, progress.synced_appends = text, appends
   end
   return ok, err
 end
@@ -162,8 +164,9 @@ function durable.replica(file, replica)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
     return require("hearsay.crdt.map_disk").start(file, replica) --[[@as hearsay.durable.Replica]]
   end
-  local self = setmetatable({ replica = replica, appends = 0, synced_appends = 0 }, Replica)
-  replicas.synced_text[replica] = function() return self.synced end
+  local progress = { appends = 0, synced_appends = 0 }
+  local self = setmetatable({ replica = replica, [PROGRESS] = progress }, Replica)
+  replicas.synced_text[replica] = function() return progress.synced end
   node.on_init(function()
     self.logs = assert(log.open(file))
     for _, entry in ipairs(self.logs:entries(KEY)) do
@@ -173,10 +176,10 @@ function durable.replica(file, replica)
         error(("%s has the state of another type: %s"):format(file, err), 0)
       end
     end
-    self.synced = json.encode(replica:state(), true)
+    progress.synced = json.encode(replica:state(), true)
     node.every(PERIOD, function()
       append_state(self)
-      if self.appends > self.synced_appends then
+      if progress.appends > progress.synced_appends then
         sync_state(self) -- after a failure, the next client's change reports it
       end
     end)

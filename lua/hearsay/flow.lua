@@ -68,6 +68,11 @@ local ENVELOPE = 512 -- bytes of a message beside its items
 local SAMPLE_GAP = 1 -- seconds between two RTT samples while much is in flight
 local TICK = 1e-6 -- seconds between two stamps of one instant
 
+-- Private fields of a flow. Plain names are the script's.
+local MESSAGES <const> = "hearsay.messages" -- each hearsay.flow.Message in flight, oldest first
+local IN_FLIGHT <const> = "hearsay.in_flight" -- the sum of their bytes
+local RTT <const> = "hearsay.rtt" -- a hearsay.flow.Rtt
+
 ---@class hearsay.flow.Message
 ---@field last integer the position of its last item
 ---@field bytes integer the size of its items
@@ -78,10 +83,7 @@ local TICK = 1e-6 -- seconds between two stamps of one instant
 ---@field sent integer the position up to which items were sent, and are not known to be lost
 ---@field confirmed integer the position up to which the peer has all items
 ---@field confirmed_at number the stamp of the moment at which `confirmed` last grew
----@field messages hearsay.flow.Message[] the messages in flight, oldest first
----@field in_flight integer the sum of their bytes
 ---@field last_stamp number the latest stamp that was given out
----@field rtt hearsay.flow.Rtt
 ---@field window hearsay.flow.Window
 local Flow = {}
 Flow.__index = Flow
@@ -136,8 +138,8 @@ end
 --- Makes the flow to one peer, at position 0. Callers read its fields `sent` and `confirmed`.
 ---@return hearsay.flow.Flow
 function flow.new()
-  return setmetatable({ sent = 0, confirmed = 0, confirmed_at = -math.huge, messages = {},
-    in_flight = 0, last_stamp = -math.huge, rtt = rtts.new(), window = windows.new() }, Flow)
+  return setmetatable({ sent = 0, confirmed = 0, confirmed_at = -math.huge, [MESSAGES] = {},
+    [IN_FLIGHT] = 0, last_stamp = -math.huge, [RTT] = rtts.new(), window = windows.new() }, Flow)
 end
 
 ---@generic T: table
@@ -155,7 +157,7 @@ end
 ---@return hearsay.flow.Flow
 function Flow:fork()
   local other = copy(self)
-  other.rtt, other.window = copy(self.rtt), copy(self.window)
+  other[RTT], other.window = copy(self[RTT]), copy(self.window)
   other:rewind(0)
   return other
 end
@@ -163,30 +165,31 @@ end
 --- Forgets what is in flight, and goes on from a position. Keeps the window and the RTT.
 ---@param position integer the peer has all items up to here
 function Flow:rewind(position)
-  self.sent, self.confirmed, self.in_flight, self.messages = position, position, 0, {}
+  self.sent, self.confirmed, self[IN_FLIGHT], self[MESSAGES] = position, position, 0, {}
 end
 
 --- The seconds to wait for an ack, by the measured RTT.
 ---@param min? number the least that it returns; default 1
 ---@return number
 function Flow:timeout(min)
-  return self.rtt:timeout(min)
+  return self[RTT]:timeout(min)
 end
 
 --- Whether items are in flight, and the peer has acked none for a timeout. Then probe it.
 ---@param min? number as for `timeout`
 ---@return boolean
 function Flow:is_silent(min)
-  local oldest = self.messages[1]
+  local oldest = self[MESSAGES][1]
   return oldest ~= nil
-    and node.now() - math.max(oldest.stamp, self.confirmed_at) >= self.rtt:timeout(min)
+    and node.now() - math.max(oldest.stamp, self.confirmed_at) >= self[RTT]:timeout(min)
 end
 
 -- Returns to slow start if the latest RTT sample is too old.
+---@param self hearsay.flow.Flow
 ---@param now number
-function Flow:expire(now)
-  if self.rtt:is_expired(now) then
-    self.rtt:reset(self.in_flight > 0)
+local function expire(self, now)
+  if self[RTT]:is_expired(now) then
+    self[RTT]:reset(self[IN_FLIGHT] > 0)
     self.window:reset()
   end
 end
@@ -195,15 +198,15 @@ end
 ---@return integer
 function Flow:room()
   local now, limit = node.now(), flow.limit()
-  self:expire(now)
-  local window = self.window:allowance(self.rtt, limit, now)
-  if self.in_flight > 0 and self:is_silent(rtts.MAX_TIMEOUT) then
+  expire(self, now)
+  local window = self.window:allowance(self[RTT], limit, now)
+  if self[IN_FLIGHT] > 0 and self:is_silent(rtts.MAX_TIMEOUT) then
     window = math.min(window, windows.INITIAL)
   end
-  if self.in_flight >= window then
+  if self[IN_FLIGHT] >= window then
     return 0
   end
-  local free = math.max(window - self.in_flight, window / 4) -- a tiny message is not worth sending
+  local free = math.max(window - self[IN_FLIGHT], window / 4) -- a tiny message is not worth sending
   return math.min(limit, math.floor(free))
 end
 
@@ -211,16 +214,16 @@ end
 --- and the RTT has not been measured lately.
 ---@return boolean
 function Flow:needs_answer()
-  local now, sampled_at = node.now(), self.rtt.sampled_at or -math.huge
+  local now, sampled_at = node.now(), self[RTT].sampled_at or -math.huge
   return self.window:is_draining(now)
-    or self.in_flight > windows.INITIAL and now - sampled_at > SAMPLE_GAP
+    or self[IN_FLIGHT] > windows.INITIAL and now - sampled_at > SAMPLE_GAP
 end
 
 --- A stamp for a probe: the time, and greater than all earlier stamps.
 ---@return number
 function Flow:stamp()
   local now, next_stamp = node.now(), self.last_stamp + TICK
-  self:expire(now)
+  expire(self, now)
   self.last_stamp = now > next_stamp and now or next_stamp
   return self.last_stamp
 end
@@ -230,9 +233,9 @@ end
 ---@param bytes integer the size of its items
 ---@return number stamp for the message
 function Flow:record(last, bytes)
-  local stamp, in_flight, messages = self:stamp(), self.in_flight + bytes, self.messages
+  local stamp, in_flight, messages = self:stamp(), self[IN_FLIGHT] + bytes, self[MESSAGES]
   messages[#messages + 1] = { last = last, bytes = bytes, in_flight = in_flight, stamp = stamp }
-  self.sent, self.in_flight = last, in_flight
+  self.sent, self[IN_FLIGHT] = last, in_flight
   return stamp
 end
 
@@ -241,7 +244,7 @@ end
 ---@param stamp? number of the message that the peer has acked without waiting. Only such an ack
 ---   shows the RTT and losses
 function Flow:confirm(got, stamp)
-  local rtt, window, messages, acked = self.rtt, self.window, self.messages, 0
+  local rtt, window, messages, acked = self[RTT], self.window, self[MESSAGES], 0
   if stamp then
     rtt:sample(stamp, node.now())
     window:on_sample(rtt, stamp)
@@ -252,7 +255,7 @@ function Flow:confirm(got, stamp)
       window:on_ack(rtt, message.in_flight, flow.limit())
     end
     if message.last <= got then
-      acked, self.in_flight = acked + 1, self.in_flight - message.bytes
+      acked, self[IN_FLIGHT] = acked + 1, self[IN_FLIGHT] - message.bytes
     end
   end
   table.move(messages, acked + 1, #messages + acked, 1)
@@ -261,11 +264,25 @@ function Flow:confirm(got, stamp)
   elseif stamp and stamp > self.confirmed_at and got < self.confirmed then
     self:rewind(got) -- the peer has lost its count
   end
-  local oldest = self.messages[1]
+  local oldest = self[MESSAGES][1]
   if stamp and oldest and stamp - oldest.stamp > rtt:reordering_window() then
     window:on_loss(rtt, stamp - oldest.stamp)
     self:rewind(self.confirmed)
   end
+end
+
+-- For the library: whether nothing is in flight.
+---@param self hearsay.flow.Flow
+---@return boolean
+function flow.is_idle(self)
+  return self[IN_FLIGHT] == 0
+end
+
+-- For the library: whether the latest RTT sample showed a queue.
+---@param self hearsay.flow.Flow
+---@return boolean
+function flow.is_congested(self)
+  return self.window.state == "congested"
 end
 
 return flow

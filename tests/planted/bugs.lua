@@ -126,8 +126,8 @@ plant("g01 sends each value once", GOSSIP,
     "self:drop(0, its_flow.sent)" })
 
 plant("g02 skips unconfirmed values", GOSSIP,
-  { LINK, "self:drop(before, #self.set)",
-    "self:drop(self.sent == before and 0 or before, #self.set)" })
+  { LINK, "drop(self, before, #self.set)",
+    "drop(self, self.sent == before and 0 or before, #self.set)" })
 
 plant("g03 takes a send for a confirmation", "challenges/g_counter_4.lua -w g-counter",
   { "lua/hearsay/crdt/states.lua", "peer.is_owed, peer.sent, peer.sent_in = false,",

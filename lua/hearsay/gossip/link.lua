@@ -50,6 +50,11 @@
 --     two_sets    news comes from one set, repairs from another: link.all(set, into, whole)
 --     no_repair   all values travel as news: link.all(set, into)
 --
+-- The type of the policy's last message chooses the delivery:
+--
+--     paced       `link.on` receives this type, and all of the above holds
+--     unpaced     the script receives it itself, so each message has all unconfirmed values
+--
 -- Invariants:
 --
 -- 1. A new value is sent once, unless an ack shows its loss, and never back to its sender.
@@ -82,6 +87,10 @@ local PAUSE = 0.1 -- seconds that `request` waits while the link goes on by itse
 
 local NO_VALUES = senders.NO_VALUES
 
+-- A policy may keep its own data in a link. So add no field or private method with a plain name.
+local INBOX <const> = "hearsay.inbox"
+local DELIVERY <const> = "hearsay.delivery"
+
 -- link_group.lua describes the fields. A link reads these here until it has used them.
 local Link = { confirmed = 0, sent = 0, got = 0, told = 0, sent_at = -math.huge,
   heard_at = -math.huge }
@@ -107,7 +116,7 @@ end
 -- Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
 -- session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, the version of
 -- its set that is here; `is_asked`, whether it waits for a message; and versions of our set:
--- `sent`, and `confirmed`. A link's other fields are private, so keep your own data elsewhere.
+-- `sent`, and `confirmed`. Its other fields are private. You may add your own, under other names.
 -- @tparam seen set the values to send
 -- @tparam[opt=set] seen into takes the values that arrive
 -- @tparam[opt] seen whole the set that repairs compare and fill, if `into` is not `set`; without it
@@ -123,7 +132,8 @@ function link.all(set, into, whole)
         return nil
       end
       local new = setmetatable({ id = id, place = place, set = set, group = group,
-        first_version = #set, is_greeting = link.always_greet }, Link)
+        is_greeting = link.always_greet }, Link)
+      group.first_versions[place] = #set
       handover.after_creation(new)
       links[id], group.list[#group.list + 1] = new, new
       return new
@@ -149,7 +159,7 @@ local function listen(on, links, kind, after, more)
       after(peer, body, count)
     end
     if rawget(body, "msg_id") then
-      return { type = reply_type, session = groups.session(), got = peer.news.got }
+      return { type = reply_type, session = groups.session(), got = peer[INBOX].got }
     end
   end)
 end
@@ -187,11 +197,15 @@ end
 
 -- Sessions --------------------------------------------------------------------------------------
 
+local function transmit(self)
+  node.send(self.id, self:next_body())
+end
+
 -- Creates the state for sending and receiving, which an unused link does without. Returns the
 -- sender.
-function Link:open()
-  self.answered, self.complete_to = 0, 0
-  self.sender, self.news = senders.new(self.set, self), arrivals.new()
+local function open(self)
+  self.sender, self[INBOX] = senders.new(self.set, self, transmit), arrivals.new()
+  self.answered, self[INBOX].complete_to = 0, 0
   return self.sender
 end
 
@@ -201,8 +215,8 @@ function Link:reset()
   if self.repair then
     self.repair:close()
   end
-  self:open()
-  self.repair, self.parts, self.first_version = nil, nil, #self.set
+  open(self)
+  self.repair, self.group.first_versions[self.place] = nil, #self.set
   self.confirmed, self.sent, self.sent_at, self.waits_since = 0, 0, -math.huge, nil
   self.got, self.told = 0, 0
 end
@@ -210,7 +224,7 @@ end
 -- Takes the session of the other node from one of its messages.
 function Link:meet(theirs)
   if not self.sender then
-    self:open()
+    open(self)
   elseif self.theirs and theirs ~= self.theirs then
     local was_repairing = self:is_repairing()
     self:reset()
@@ -242,7 +256,7 @@ function Link:publish()
 end
 
 -- The values after one version, up to another, need not be sent as news.
-function Link:drop(from, to)
+local function drop(self, from, to)
   self.sender:drop(from, to)
   self:publish()
 end
@@ -250,7 +264,7 @@ end
 -- Drops the values that the other node has, by its summaries of some ranges. If they do not settle
 -- that, many values go to a repair. Returns false if the summaries are malformed.
 function Link:compare(ranges, summaries)
-  local backlog, unsettled = (self.sender or self:open()).backlog, {}
+  local backlog, unsettled = (self.sender or open(self)).backlog, {}
   self.is_compared = true
   backlog:begin()
   if not backlog:compare(ranges, summaries, unsettled) then
@@ -259,7 +273,7 @@ function Link:compare(ranges, summaries)
     handover.if_many(self, #self.set, true)
   else
     backlog:finish()
-    self:drop(0, 0) -- moves the versions past what `finish` has dropped
+    drop(self, 0, 0) -- moves the versions past what `finish` has dropped
   end
   return true
 end
@@ -272,7 +286,7 @@ function Link:new_body()
   local body = type(more) == "function" and more(self) or more
     or { type = false, values = false, from = 0, version = 0, session = 0, got = 0, of = 0 }
   body.type, body.session = self.type, groups.session()
-  body.got, body.of, self.told = self.news.got, self.theirs, self.news.got
+  body.got, body.of, self.told = self[INBOX].got, self.theirs, self[INBOX].got
   body.link_owes = self:is_repairing() or nil
   body.link_repair, body.link_ask = nil, nil -- the policy may use one table for all messages
   return body
@@ -282,7 +296,7 @@ end
 -- the RTT, or because the message is a probe.
 function Link:must_ask(values)
   local flow = self.sender.flow
-  if self.repair and self.repair:offer() or self.sender:has_more() then
+  if self.repair and self.repair:is_pending() or self.sender:has_more() then
     return true
   elseif values ~= NO_VALUES then
     return flow:needs_answer()
@@ -295,10 +309,13 @@ end
 function Link:next_body()
   local sender, body = self.sender, self:new_body()
   local values
-  if self.is_received then
+  if self[DELIVERY] == "paced" then
     body.from = sender.flow.sent
     values, body.link_stamp = sender:take()
     body.version = sender.flow.sent
+    if self.repair then
+      self.repair:offer()
+    end
     body.link_ask = self:must_ask(values) or nil
   else
     values = require("hearsay.compat.link").take_unconfirmed(sender, body)
@@ -310,34 +327,30 @@ function Link:next_body()
   return body
 end
 
-function Link:transmit()
-  node.send(self.id, self:next_body())
-end
-
 -- Notes that the policy wants to send all present values.
-function Link:prepare(kind, more)
-  local sender = self.sender or self:open()
+local function prepare(self, kind, more)
+  local sender = self.sender or open(self)
   if kind ~= self.kind then
     local is_own = (own_kinds[self.group.links] or {})[kind]
     self.kind, self.type = kind, is_own and own.types[kind] or kind
-    self.is_received = is_own or is_received[kind]
+    self[DELIVERY] = (is_own or is_received[kind]) and "paced" or "unpaced"
     groups.sending[self.type] = self.group
   end
   self.more, sender.goal = more, #self.set
-  if self.is_received then
+  if self[DELIVERY] == "paced" then
     handover.before_send(self)
   end
 end
 
-Link.aim = Link.prepare -- the copies of anti_entropy that 0.8.0 wrote use this name
+Link.aim = prepare -- the copies of anti_entropy that 0.8.0 wrote use this name
 
 --- Sends the values that the other node was not sent yet, and confirms what has arrived.
 -- @tparam string kind type of the message
 -- @tparam[opt] table|function more further fields of the message; or a function that gets the link
 --   and returns them, if they must be fresh in each message
 function Link:send(kind, more)
-  self:prepare(kind, more)
-  self:transmit()
+  prepare(self, kind, more)
+  transmit(self)
   channel.fill(self.sender)
 end
 
@@ -346,13 +359,13 @@ end
 -- @tparam number timeout seconds; it waits longer if the measured round trips need that
 -- @treturn boolean whether the other node has answered
 function Link:request(kind, timeout)
-  local sender = self.sender or self:open()
+  local sender = self.sender or open(self)
   if self:is_repairing() and not self.repair:is_pending()
     and sender.confirmed >= #self.set and not self.is_greeting then
     node.sleep(PAUSE) -- only the repair is left, and it goes on by itself
     return true
   end
-  self:prepare(kind)
+  prepare(self, kind)
   self.retry = timeout
   local body = self:next_body()
   local stamp = not body.link_ask and body.link_stamp or nil -- else link_ack brings it back
@@ -382,7 +395,7 @@ end
 -- @treturn ?integer the other node's
 -- @treturn integer how many of its values have arrived
 function Link:receipt()
-  self.told = self.news and self.news.got or 0
+  self.told = self[INBOX] and self[INBOX].got or 0
   return groups.session(), self.theirs, self.told
 end
 
@@ -409,7 +422,7 @@ end
 --- Whether the other node waits for a confirmation.
 -- @treturn boolean
 function Link:owes()
-  return self.news ~= nil and self.told < self.news.got
+  return self[INBOX] ~= nil and self.told < self[INBOX].got
 end
 
 --- Whether the last message was sent long ago and is still unconfirmed.
@@ -471,7 +484,7 @@ end
 -- @tparam[opt] integer of the session of ours that it means
 -- @tparam integer got how many of our values it has
 function Link:confirm(theirs, of, got)
-  local sender = self.sender or self:open()
+  local sender = self.sender or open(self)
   self.theirs = self.theirs or theirs
   if theirs ~= self.theirs or of ~= groups.session() then
     return
@@ -502,17 +515,10 @@ end
 
 -- Receiving -------------------------------------------------------------------------------------
 
-function Link:send_ack(body, got, attempt, must_stop)
-  local stamp = body.link_stamp
-  node.send(self.id, { type = own.types.link_ack, kind = body.type, session = groups.session(),
-    of = body.session, got = got, size = #self.group.whole,
-    stamp = type(stamp) == "number" and stamp or nil, repair = attempt, must_stop = must_stop })
-end
-
 -- Sets `is_asked` when the other node needs an answer although nothing is new: it greets, it
 -- probes, or it believes that we have more than we do.
 function Link:receive_news(body, is_for_us)
-  local into, news = self.group.into, self.news
+  local into, news = self.group.into, self[INBOX]
   local count = into:merge(body.values)
   if into == self.set then
     self:skip(#into - count)
@@ -520,13 +526,13 @@ function Link:receive_news(body, is_for_us)
   if is_for_us then
     news:take(body.from, body.version)
     if not body.link_owes then -- or its versions include values that its repair has yet to send
-      self.complete_to = math.max(self.complete_to, body.version)
+      news.complete_to = math.max(news.complete_to, body.version)
     end
-    self.got = math.min(news.got, self.complete_to)
+    self.got = math.min(news.got, news.complete_to)
   end
   if body.link_ask or not is_for_us or body.from > news.got then
     self.is_asked = true
-    self:send_ack(body, news.got)
+    groups.send_ack(self, body, news.got)
   elseif body.of == nil and #body.values == 0 then
     self.is_asked = true
   end
@@ -551,7 +557,7 @@ end
 -- @tparam integer before a version of our set
 function Link:skip(before)
   if before < #self.set and self.theirs then -- or we would not notice that it has lost them
-    self:drop(before, #self.set)
+    drop(self, before, #self.set)
   end
 end
 

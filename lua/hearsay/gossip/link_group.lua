@@ -15,34 +15,36 @@ local own = require "hearsay.own"
 ---@field old integer a version of `set` whose values are old
 ---@field next_old integer the version that replaces `old` next
 ---@field aged_at number when `old` was last replaced
+---@field first_versions integer[] of `set`, by place: when that link was made or noticed a restart
 
---- A link of link.lua. See link.all for the first four fields.
+--- The arrivals of a peer's news, which skips what its repair sends.
+---@class hearsay.gossip.Inbox: hearsay.arrivals.Arrivals
+---@field complete_to integer the peer's highest version in a message without `link_owes`
+---@field parts? { attempt: integer, arrivals: hearsay.arrivals.Arrivals } of the peer's repair
+
+--- A link of link.lua. See link.all for the first five fields.
 ---@class hearsay.gossip.Link
 ---@field id string
+---@field place integer
 ---@field theirs? integer
 ---@field confirmed integer
 ---@field sent_at number
 ---@field group hearsay.gossip.Group
 ---@field kind? string the policy's name for its last message; nil until it has sent one
 ---@field type string that message's type on the wire
----@field sender hearsay.gossip.Sender of the news. It and `news` are made on first use
+---@field sender hearsay.gossip.Sender of the news. It and the inbox are made on first use
 ---@field repair? hearsay.gossip.Repair
----@field news hearsay.arrivals.Arrivals of the peer's news, which skips what its repair sends
----@field complete_to integer the peer's highest version in a message without `link_owes`
----@field parts? { attempt: integer, arrivals: hearsay.arrivals.Arrivals } of the peer's repair
+---@field ["hearsay.inbox"] hearsay.gossip.Inbox
+---@field ["hearsay.delivery"] "paced"|"unpaced"
 ---@field told integer the last ack that a message of the policy has carried
 ---@field answered integer the highest ack that a message of the peer's policy has carried
 ---@field waits_since? number when `silence` began
 ---@field lags_since? number since when old values wait to be sent
----@field first_version integer of the set, when the link was made or noticed a restart
 ---@field has_restarted? boolean whether the peer has had an earlier session
 ---@field is_compared? boolean whether the policy compares the sets before it sends
----@field transmit fun(self: hearsay.gossip.Link, is_probe?: boolean)
 ---@field new_body fun(self: hearsay.gossip.Link): table
 ---@field publish fun(self: hearsay.gossip.Link)
----@field drop fun(self: hearsay.gossip.Link, from: integer, to: integer)
 ---@field skip fun(self: hearsay.gossip.Link, before: integer)
----@field send_ack fun(self: hearsay.gossip.Link, body: table, got: integer, ...: any)
 
 local groups = {
   sending = {}, ---@type table<string, hearsay.gossip.Group?> by the type of their messages
@@ -57,6 +59,19 @@ local session ---@type integer?
 function groups.session()
   session = session or node.random(1 << 53)
   return session
+end
+
+--- Acks a message at once.
+---@param link hearsay.gossip.Link
+---@param body table of that message
+---@param got integer
+---@param attempt? integer if the message is a part of a repair
+---@param must_stop? boolean
+function groups.send_ack(link, body, got, attempt, must_stop)
+  local stamp = body.link_stamp
+  node.send(link.id, { type = own.types.link_ack, kind = body.type, session = groups.session(),
+    of = body.session, got = got, size = #link.group.whole,
+    stamp = type(stamp) == "number" and stamp or nil, repair = attempt, must_stop = must_stop })
 end
 
 ---@param msg table
@@ -95,7 +110,7 @@ function groups.new(set, into, whole)
     mode, whole = "no_repair", into
   end
   local group = { mode = mode, set = set, into = into, whole = whole, links = {}, list = {},
-    recovered = 0, old = 0, next_old = 0, aged_at = -math.huge }
+    first_versions = {}, recovered = 0, old = 0, next_old = 0, aged_at = -math.huge }
   table.insert(all, group)
   return group
 end

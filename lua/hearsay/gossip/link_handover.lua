@@ -3,6 +3,7 @@
 --- Sending news costs no round trip, but each neighbour sends its own copy. That is acceptable for
 --- fresh values, and too costly for many old ones.
 
+local flow = require "hearsay.flow"
 local node = require "hearsay"
 
 local WORTH_REPAIRING = 4096 -- bytes
@@ -34,7 +35,8 @@ local function hand_over(link, version, needs_turn)
   else
     want(link, 0, #link.group.whole, needs_turn)
   end
-  link:drop(0, version)
+  link.sender:drop(0, version)
+  link:publish()
 end
 
 -- Whether the backlog from one version to another exceeds some bytes.
@@ -94,7 +96,8 @@ function handover.after_recovery(link, before)
     want(link, before, version, true)
   elseif link.kind and not link.is_compared then -- else its first message or the policy decides
     want(link, before, version, true)
-    link:drop(before, version)
+    link.sender:drop(before, version)
+    link:publish()
   end
 end
 
@@ -104,7 +107,7 @@ end
 local function before_first_message(link)
   local group = link.group
   local recovered = group.mode == "one_set" and group.recovered or 0
-  local version = math.max(link.first_version, group.old, recovered)
+  local version = math.max(group.first_versions[link.place], group.old, recovered)
   local are_large, are_several = exceeds(link, 0, version, WORTH_REPAIRING)
   if are_several or are_large and (link.has_restarted or group.recovered > 0) or link.repair then
     hand_over(link, version, true)
@@ -117,11 +120,11 @@ end
 ---@param link hearsay.gossip.Link
 ---@param now number
 local function while_lagging(link, now)
-  local flow = link.sender.flow
+  local its_flow = link.sender.flow
   link.lags_since = link.lags_since or now
-  if flow.in_flight == 0 or flow:is_silent(SILENT) then
+  if flow.is_idle(its_flow) or its_flow:is_silent(SILENT) then
     handover.if_many(link, link.group.old, true)
-  elseif flow.window.state == "congested" and now - link.lags_since > SLOW then
+  elseif flow.is_congested(its_flow) and now - link.lags_since > SLOW then
     handover.if_many(link, link.group.old, false)
   end
 end

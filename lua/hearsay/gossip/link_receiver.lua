@@ -73,15 +73,16 @@ function receiver.take_part(link, body, is_for_us)
   local must_stop = has_turn and #body.values > 0
     and turns.of(link.group.whole):note_part(link.id, #body.values, count) or nil
   if not is_for_us then
-    link:send_ack(body, 0, attempt, must_stop)
+    groups.send_ack(link, body, 0, attempt, must_stop)
     return count
   end
-  if not link.parts or attempt > link.parts.attempt then
-    link.parts = { attempt = attempt, arrivals = arrivals.new() }
+  local inbox = link["hearsay.inbox"]
+  if not inbox.parts or attempt > inbox.parts.attempt then
+    inbox.parts = { attempt = attempt, arrivals = arrivals.new() }
   end
-  if attempt == link.parts.attempt then
-    link.parts.arrivals:take(from, version)
-    link:send_ack(body, link.parts.arrivals.got, attempt, must_stop)
+  if attempt == inbox.parts.attempt then
+    inbox.parts.arrivals:take(from, version)
+    groups.send_ack(link, body, inbox.parts.arrivals.got, attempt, must_stop)
   end
   return count
 end

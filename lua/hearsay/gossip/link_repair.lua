@@ -61,13 +61,11 @@ function Repair:is_pending()
   return self.state == "wanted" or self.state == "offered"
 end
 
---- Call it for each message with news.
----@return boolean # whether that message must ask for an ack
+--- Call it for each message with news. While the repair is pending, that must ask for an ack.
 function Repair:offer()
   if self.state == "wanted" then
     self.state = "offered"
   end
-  return self.state == "offered"
 end
 
 --- Call it for each ack of news.
@@ -178,7 +176,7 @@ function Repair:run(size, known)
     flow = previous -- that attempt has measured more of the route than the news has
   end
   self.flow = flow:fork()
-  local sender = senders.new(self.set, self, self.flow)
+  local sender = senders.new(self.set, self, self.transmit, self.flow)
   if is_worth_comparing(sender.backlog, span, reply.size - known)
     and not self:compare(sender.backlog, reply.summaries) then
     return

@@ -25,7 +25,8 @@ local NO_VALUES = json.array()
 ---@class hearsay.gossip.Sender: hearsay.channel.Source
 ---@field set hearsay.seen.seen
 ---@field backlog hearsay.Backlog the values that the peer may lack
----@field owner hearsay.gossip.Link|hearsay.gossip.Repair its `transmit` sends the next message
+---@field owner hearsay.gossip.Link|hearsay.gossip.Repair
+---@field transmit fun(owner: any, is_probe?: boolean) sends the next message
 ---@field confirmed integer
 ---@field sent integer
 ---@field goal integer
@@ -36,11 +37,13 @@ local senders = { NO_VALUES = NO_VALUES }
 
 ---@param set hearsay.seen.seen
 ---@param owner hearsay.gossip.Link|hearsay.gossip.Repair
+---@param transmit fun(owner: any, is_probe?: boolean)
 ---@param its_flow? hearsay.flow.Flow at position 0
 ---@return hearsay.gossip.Sender
-function senders.new(set, owner, its_flow)
-  return setmetatable({ set = set, owner = owner, flow = its_flow or flow.new(),
-    backlog = backlog.new(set), confirmed = 0, sent = 0, goal = 0 }, Sender)
+function senders.new(set, owner, transmit, its_flow)
+  return setmetatable({ set = set, owner = owner, transmit = transmit,
+    flow = its_flow or flow.new(), backlog = backlog.new(set),
+    confirmed = 0, sent = 0, goal = 0 }, Sender)
 end
 
 --- Takes the values after one version, up to another, out of the backlog.
@@ -90,11 +93,11 @@ function Sender:has_more()
 end
 
 function Sender:send_next()
-  self.owner:transmit()
+  self.transmit(self.owner)
 end
 
 function Sender:probe()
-  self.owner:transmit(true)
+  self.transmit(self.owner, true)
 end
 
 return senders

@@ -286,7 +286,7 @@ end
 ---@param index integer
 ---@param has_reader boolean whether a snapshot or a comparison is reading the state
 function Agreement:end_entry(index, has_reader)
-  local note, checksum = self.note, self.state.is_map and self.state.own.checksum
+  local note, checksum = self.note, self.state.is_map and self.state.own["hearsay.checksum"]
   if not has_reader then
     self:compare_state(index)
   end

@@ -54,7 +54,7 @@ local machine = {}
 function machine.new(server)
   local own = state.new(server.options)
   if own.is_map and not node.is_checked then
-    own.own.checksum = nil
+    own.own["hearsay.checksum"] = nil
   end
   return setmetatable({
     server = server,

@@ -24,12 +24,14 @@ local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
 
 local hash = digest.bytes
 
+-- Private fields of a map. Plain names are the script's.
+local TABLES <const> = "hearsay.shards" -- one, or SHARDS; frozen until a snapshot has read them
+local MASK <const> = "hearsay.mask" -- of the bits of a hash that choose the shard
+local ROOM <const> = "hearsay.room" -- new keys until the only shard is split
+local CHECKSUM <const> = "hearsay.checksum" -- for the simulator. A real node removes it
+
 ---@class hearsay.raft.map.Map
----@field shards table<string, any>[] one, or SHARDS. One that a snapshot must yet read is frozen
 ---@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
----@field mask integer of the bits of a hash that choose the shard
----@field room integer new keys until the only shard is split
----@field checksum? integer of its keys and values, for the simulator. A real node removes it
 local Map = {}
 Map.__index = Map
 
@@ -38,18 +40,18 @@ local map = {}
 --- Makes an empty map.
 ---@return hearsay.raft.map.Map
 function map.new()
-  return setmetatable({ shards = { {} }, changes = {}, mask = 0, room = SPLIT_AT, checksum = 0 },
-    Map)
+  return setmetatable({ [TABLES] = { {} }, changes = {}, [MASK] = 0, [ROOM] = SPLIT_AT,
+    [CHECKSUM] = 0 }, Map)
 end
 
 --- The value of a key.
 ---@param key string
 ---@return any value nil if there is none
 function Map:get(key)
-  local place = self.mask > 0 and type(key) == "string" and (hash(key) & self.mask) + 1 or 1
+  local place = self[MASK] > 0 and type(key) == "string" and (hash(key) & self[MASK]) + 1 or 1
   local changes = self.changes[place]
   if not changes or changes[key] == nil then
-    return self.shards[place][key]
+    return self[TABLES][place][key]
   elseif changes[key] == REMOVED then
     return nil
   end
@@ -62,10 +64,10 @@ local function split(self)
   for place = 1, SHARDS do
     shards[place] = {}
   end
-  for key, value in pairs(self.shards[1]) do
+  for key, value in pairs(self[TABLES][1]) do
     shards[(hash(key) & SHARDS - 1) + 1][key] = value
   end
-  self.shards, self.mask = shards, SHARDS - 1
+  self[TABLES], self[MASK] = shards, SHARDS - 1
 end
 
 -- What a key adds to the checksum.
@@ -82,20 +84,20 @@ end
 function Map:set(key, value)
   if type(key) ~= "string" then
     error("map:set: expected a key, a string, got " .. type(key), 2)
-  elseif self.mask == 0 and self.shards[1][key] == nil then
-    self.room = self.room - 1
-    if self.room < 0 and self.changes[1] == nil then
+  elseif self[MASK] == 0 and self[TABLES][1][key] == nil then
+    self[ROOM] = self[ROOM] - 1
+    if self[ROOM] < 0 and self.changes[1] == nil then
       split(self)
     end
   end
   local key_hash = hash(key)
-  local place = (key_hash & self.mask) + 1
+  local place = (key_hash & self[MASK]) + 1
   local changes = self.changes[place]
-  if self.checksum then
-    self.checksum = self.checksum - share(key_hash, self:get(key)) + share(key_hash, value)
+  if self[CHECKSUM] then
+    self[CHECKSUM] = self[CHECKSUM] - share(key_hash, self:get(key)) + share(key_hash, value)
   end
   if changes == nil then
-    self.shards[place][key] = value
+    self[TABLES][place][key] = value
     return
   elseif not changes then
     changes = {}
@@ -112,7 +114,7 @@ end
 ---@param self hearsay.raft.map.Map
 ---@param place integer
 local function thaw(self, place)
-  local shard = self.shards[place]
+  local shard = self[TABLES][place]
   for key, value in pairs(self.changes[place] or {}) do
     if value == REMOVED then
       shard[key] = nil
@@ -127,7 +129,7 @@ end
 --- table of keys and values. An earlier iterator must not be used again.
 ---@return fun(): table<string, any>?
 function Map:parts()
-  local shards, place, key = self.shards, 1, nil
+  local shards, place, key = self[TABLES], 1, nil
   for each = 1, #shards do
     thaw(self, each)
     self.changes[each] = false
@@ -151,8 +153,8 @@ end
 
 --- Removes all keys.
 function Map:clear()
-  self.shards, self.changes, self.mask, self.room = { {} }, {}, 0, SPLIT_AT
-  self.checksum = self.checksum and 0
+  self[TABLES], self.changes, self[MASK], self[ROOM] = { {} }, {}, 0, SPLIT_AT
+  self[CHECKSUM] = self[CHECKSUM] and 0
 end
 
 --- Sets all keys of a part.

@@ -53,6 +53,11 @@
 ---    two_sets    news comes from one set, repairs from another: link.all(set, into, whole)
 ---    no_repair   all values travel as news: link.all(set, into)
 ---
+---The type of the policy's last message chooses the delivery:
+---
+---    paced       `link.on` receives this type, and all of the above holds
+---    unpaced     the script receives it itself, so each message has all unconfirmed values
+---
 ---Invariants:
 ---
 ---1. A new value is sent once, unless an ack shows its loss, and never back to its sender.
@@ -79,7 +84,7 @@ function link.session() end
 ---Fields that a policy may read: `id` of the other node, and its `place` in node.ids; `theirs`, its
 ---session, nil until it has sent something; `heard_at` and `sent_at`, times; `got`, the version of
 ---its set that is here; `is_asked`, whether it waits for a message; and versions of our set:
----`sent`, and `confirmed`. A link's other fields are private, so keep your own data elsewhere.
+---`sent`, and `confirmed`. Its other fields are private. You may add your own, under other names.
 ---@param set hearsay.seen.seen the values to send
 ---@param into? hearsay.seen.seen (default set) takes the values that arrive
 ---@param whole? hearsay.seen.seen the set that repairs compare and fill, if `into` is not `set`; without it such links do not repair. A node that has these values must need nothing of `set`. Messages with its values have the field `link_repair`

@@ -27,7 +27,7 @@ describe("a map", function()
       removed = removed + (values:get("k" .. i) and 0 or 1)
     end
     assert.equal(count / 2, removed)
-    for _, shard in ipairs(values.shards) do
+    for _, shard in ipairs(values["hearsay.shards"]) do
       assert(#require("hearsay.sorted").keys(shard) < 100)
     end
   end)

@@ -115,11 +115,12 @@ describe("Raft's state machine", function()
     commit(host, entries(1, 1, 1))
     server.options.state:clear()
     server.options.state:set("a", 1)
-    assert.same({}, { server.options.state.checksum, server.machine.schedule.checksum })
+    assert.same({}, { server.options.state["hearsay.checksum"],
+      server.machine.schedule.checksum })
     local own = large_state(0)
-    own.checksum = 5
+    own["hearsay.checksum"] = 5
     bench.follower({ state = own })
-    assert.equal(5, own.checksum)
+    assert.equal(5, own["hearsay.checksum"])
   end)
 
   it("fires the timers of one change by name, or by call in a log of 0.10.0", function()
