@@ -45,11 +45,18 @@ local function add(self, id, delta)
   elseif value > math.maxinteger - delta then
     return nil, errors.new("abort", ("%d and %d do not fit 64 bits"):format(value, delta))
   end
-  local change = { [id] = self.vector:advance(id, delta) }
+  if type(id) ~= "string" then
+    error("add: expected a replica's id, a string, got " .. type(id), 2)
+  end
+  local counts = self.vector.counts -- vector:advance would repeat the checks
+  local count = (counts[id] or 0) + delta
+  if delta > 0 then
+    counts[id] = count
+  end
   if self[CHANGES] then
     self[CHANGES]:report(value + delta, value)
   end
-  return change
+  return { [id] = count }
 end
 
 g_counter.add_as = add -- for pn_counter, which checks the name itself
