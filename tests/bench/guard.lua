@@ -19,6 +19,7 @@ local shell = dofile("tests/cli/shell.lua")
 
 local TOLERANCE = 0.03
 local SHORT, LONG = 1000, 6000 -- messages
+local REPEATS = 100 -- of a call
 local FILE = arg[0]:gsub("[^/]*$", "instructions.json")
 
 local build, compiler, update = arg[1], arg[2], arg[3] == "update"
@@ -58,6 +59,27 @@ local function per_second(options, seconds)
   local run = ("./sim test %s --rate 100 --no-report --store %s/store --time-limit "):format(
     options, folder)
   return (instructions(run .. 2 * seconds) - instructions(run .. seconds)) / seconds
+end
+
+-- Returns the name and the instructions of each call of scripts/calls.lua.
+local function per_call(policy)
+  local work = folder .. "/calls"
+  local input = inputs.write(folder, "go", 1, function() return '"type":"go"' end)
+  local log = output(([[work=%s; rm -rf $work && mkdir $work && mkfifo $work/input &&
+    exec <>$work/input && cat %s >$work/input &&
+    valgrind --tool=callgrind --dump-before=clock --callgrind-out-file=$work/count \
+      ./node --seed 1 --data $work tests/bench/scripts/calls.lua %d %s 2>&1 >/dev/null]])
+    :format(work, input, REPEATS, policy))
+  assert(log:find("all are counted"), log)
+  local calls = {}
+  local function count(round)
+    local text = shell.read(("%s/count.%d"):format(work, 3 * #calls + round))
+    return text:match("summary: (%d+)") / REPEATS
+  end
+  for name in log:gmatch("counted ([^\n]+)") do -- in one round Lua may resize a large table
+    table.insert(calls, { name = name, instructions = math.min(count(2), count(3)) })
+  end
+  return calls
 end
 
 local function write_figures(figures)
@@ -104,6 +126,12 @@ take("a run of 3e", "second",
   per_second("-w broadcast --bin challenges/broadcast_3e.lua --node-count 25 --latency 100", 10))
 take("a run of Raft", "second",
   per_second("-w lin-kv --bin challenges/lin_kv.lua --node-count 3", 2))
+for _, policy in ipairs({ "", "anti_entropy", "batch", "direct", "flood", "gossipsub", "hub",
+  "plumtree", "push", "push_pull", "rumor" }) do
+  for _, call in ipairs(per_call(policy)) do
+    take(call.name, "call", call.instructions)
+  end
+end
 if update then
   figures[here] = counted
   write_figures(figures)
