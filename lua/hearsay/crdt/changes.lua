@@ -25,9 +25,7 @@ local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
 local Changes = {}
 Changes.__index = Changes
 
-local changes = {
-  FIELD = "hearsay.changes", -- where an object keeps its Changes; plain names are the script's
-}
+local changes = {}
 
 ---@param fn any
 local function check_function(fn)

@@ -13,7 +13,7 @@ local nesting = require "hearsay.nesting"
 local old_names = require "hearsay.old_names"
 local seen = require "hearsay.seen"
 
-local LOOKS = changes.FIELD -- the functions from changes.follow
+local LOOKS <const> = "hearsay.looks" -- the field with the functions from changes.follow
 
 local GSet = { __name = "hearsay.g_set", [LOOKS] = false } -- old_names makes a missing field slow
 GSet.__index = GSet

@@ -21,12 +21,12 @@ local replica = require "hearsay.crdt.replica"
 ---@class hearsay.crdt.lww_register.Register
 ---@field content any
 ---@field stamp table?
+---@field ["hearsay.changes"] hearsay.crdt.changes.Changes?
 local Register = { __name = "hearsay.lww_register" }
 Register.__index = Register
 
 local lww_register = {}
 
-local CHANGES = changes.FIELD
 local TEXT <const> = "hearsay.text" -- the field with the value as JSON, if there are callbacks
 
 --- Makes a register without a value.
@@ -46,10 +46,10 @@ function Register:take(value, stamp)
   local is_later = order > 0
     or order == 0 and json.encode(value, true) > json.encode(self.content, true)
   if is_later then
-    local old, text = self[TEXT], self[CHANGES] and json.encode(value, true)
+    local old, text = self[TEXT], self["hearsay.changes"] and json.encode(value, true)
     self.content, self.stamp, self[TEXT] = value, stamp, text
-    if self[CHANGES] then
-      self[CHANGES]:report(text, old)
+    if self["hearsay.changes"] then
+      self["hearsay.changes"]:report(text, old)
     end
   end
   return is_later
@@ -108,7 +108,7 @@ end
 --- Calls a function after each change of the value. hearsay.crdt says how callbacks run.
 ---@param fn fun(value: any, old: any)
 function Register:on_change(fn)
-  self[CHANGES] = changes.listen(self[CHANGES], fn, function(_, new, old)
+  self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(_, new, old)
     return json.decode(new, false, true), old and (json.decode(old, false, true))
   end)
   self[TEXT] = self.stamp and json.encode(self.content, true)

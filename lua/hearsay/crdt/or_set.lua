@@ -34,12 +34,12 @@ local version_vector = require "hearsay.clock.version_vector"
 ---@class hearsay.crdt.or_set.ORSet
 ---@field seen hearsay.clock.version_vector.Vector
 ---@field entries hearsay.crdt.or_set.Entries by the JSON text of the element
+---@field ["hearsay.changes"] hearsay.crdt.changes.Changes?
 local ORSet = { __name = "hearsay.or_set" }
 ORSet.__index = ORSet
 
 local or_set = {}
 
-local CHANGES = changes.FIELD
 local NO_DOTS = {}
 
 --- Makes an empty set.
@@ -79,9 +79,9 @@ function ORSet:add(...)
   end
   local is_new = self.entries[text] == nil
   self.entries[text] = { element = element, dots = { [id] = number } } -- replaces all seen dots
-  if self[CHANGES] then
-    self[CHANGES]:note(text, true, not is_new)
-    self[CHANGES]:deliver()
+  if self["hearsay.changes"] then
+    self["hearsay.changes"]:note(text, true, not is_new)
+    self["hearsay.changes"]:deliver()
   end
   return is_new
 end
@@ -95,9 +95,9 @@ function ORSet:remove(element)
   end
   local was_there = self:has(element)
   self.entries[text_of(element)] = nil
-  if self[CHANGES] then
-    self[CHANGES]:note(text_of(element), false, was_there)
-    self[CHANGES]:deliver()
+  if self["hearsay.changes"] then
+    self["hearsay.changes"]:note(text_of(element), false, was_there)
+    self["hearsay.changes"]:deliver()
   end
   return was_there
 end
@@ -220,14 +220,14 @@ function ORSet:merge(state)
   end
   self.entries = merged
   local is_changed = self.seen:merge(state.seen) or is_removed -- a new dot also changes the vector
-  if self[CHANGES] and is_changed then
+  if self["hearsay.changes"] and is_changed then
     for _, text in ipairs(sorted.keys(ours)) do
-      self[CHANGES]:note(text, merged[text] ~= nil, true)
+      self["hearsay.changes"]:note(text, merged[text] ~= nil, true)
     end
     for _, text in ipairs(sorted.keys(merged)) do
-      self[CHANGES]:note(text, true, ours[text] ~= nil)
+      self["hearsay.changes"]:note(text, true, ours[text] ~= nil)
     end
-    self[CHANGES]:deliver()
+    self["hearsay.changes"]:deliver()
   end
   return is_changed
 end
@@ -235,7 +235,7 @@ end
 --- Calls a function for each element that comes or goes. hearsay.crdt says how callbacks run.
 ---@param fn fun(element: any, is_present: boolean)
 function ORSet:on_change(fn)
-  self[CHANGES] = changes.listen(self[CHANGES], fn, function(text, is_present)
+  self["hearsay.changes"] = changes.listen(self["hearsay.changes"], fn, function(text, is_present)
     return json.decode(text, false, true), is_present
   end)
 end

@@ -20,7 +20,7 @@ PNCounter.__index = PNCounter
 
 local pn_counter = {}
 
-local CHANGES = changes.FIELD
+local CHANGES <const> = "hearsay.changes" -- the field of on_change; plain names are the script's
 
 local checked_id -- the last name that was checked, so that further calls with it cost nothing
 
