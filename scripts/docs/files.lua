@@ -47,6 +47,7 @@ files.internal = {
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "digest",
   "crdt.changes", "crdt.map_deadlines", "crdt.map_delta", "crdt.map_disk", "crdt.map_retirement",
   "crdt.map_store", "crdt.map_sync", "crdt.map_clocks", "crdt.map_needs", "crdt.map_transfers",
+  "crdt.map_log", "crdt.map_peers", "crdt.map_receiver", "crdt.map_recovery", "crdt.map_sender",
   "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states", "gossip.reconcile", "transfer",
   "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
   "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
