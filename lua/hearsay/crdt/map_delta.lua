@@ -183,18 +183,38 @@ function map_delta.advance(vector, delta)
   end
 end
 
+---@param chunks? hearsay.crdt.map_delta.Chunks
+---@return fun(): any[]?
+local function each_chunk(chunks)
+  local place = 0
+  return function()
+    place = place + 1
+    return chunks and chunks(place)
+  end
+end
+
 --- Whether a cell of a delta expires within a span of time, in seconds from the delta's origin.
 ---@param delta any[]
+---@param chunks? hearsay.crdt.map_delta.Chunks
 ---@param after number
 ---@param before number
 ---@return boolean
-function map_delta.expires_within(delta, after, before)
-  for i = 2, #delta do
-    local cells = delta[i][4]
+function map_delta.expires_within(delta, chunks, after, before)
+  local function has_one(cells)
     for at = CELL, #cells, CELL do
       if cells[at] and cells[at] > after * 1000 and cells[at] < before * 1000 then
         return true
       end
+    end
+  end
+  for i = 2, #delta do
+    if has_one(delta[i][4]) then
+      return true
+    end
+  end
+  for chunk in each_chunk(chunks) do
+    if has_one(chunk[2]) then
+      return true
     end
   end
   return false
@@ -376,11 +396,8 @@ end
 local function take_chunks(store, delta, origin, now, chunks)
   local counts = {}
   map_delta.advance(counts, delta)
-  for place = 1, math.maxinteger do
-    local chunk = chunks(place)
-    if not chunk then
-      break
-    elseif counts[chunk[1]] then -- or its life was retired meanwhile
+  for chunk in each_chunk(chunks) do
+    if counts[chunk[1]] then -- or its life was retired meanwhile
       take_cells(store, store:life(chunk[1]), chunk[2], origin, now)
     end
   end

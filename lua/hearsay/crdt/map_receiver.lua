@@ -102,13 +102,13 @@ end
 -- A jump in the offset of the clocks shows that. If it has another cause, it only costs a pull,
 -- since the next delta is taken in any case.
 ---@param peer hearsay.crdt.map_peers.Peer
----@param delta any[]
----@param stamp number the peer's clock when it sent the last part
+---@param message hearsay.crdt.map_transfers.Message
 ---@return boolean
-local function is_outdated(peer, delta, stamp)
+local function is_outdated(peer, message)
+  local delta, stamp = message.list[3], message.stamp
   local delay = peer.offset and node.now() - stamp - peer.offset or 0
   peer.was_late = not peer.was_late and delay > LATE
-    and map_delta.expires_within(delta, stamp, stamp + delay / LATE_SHARE)
+    and map_delta.expires_within(delta, message.chunks, stamp, stamp + delay / LATE_SHARE)
   return peer.was_late
 end
 
@@ -183,7 +183,7 @@ function map_receiver.take_delta(self, peer, message)
   local is_delta, err = map_delta.check(delta)
   if not is_delta then
     error(err, 0)
-  elseif #peer.held == MAX_HELD or is_outdated(peer, delta, message.stamp) then
+  elseif #peer.held == MAX_HELD or is_outdated(peer, message) then
     map_peers.renew_token(self, peer)
     plan_pull(peer)
     return
