@@ -21,7 +21,7 @@ local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which cha
 ---@field saved table<string, integer> the events in the log
 ---@field had_data? boolean whether the log had records at the start
 ---@field recovery? hearsay.crdt.map_recovery.Recovery until the cluster's clocks are known
----@field must_compact boolean whether the log has wrong deadlines
+---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
 ---@field is_compacting boolean
 ---@field expired any[] dots for the next record
 ---@field forgotten string[] lives for the next record
@@ -111,11 +111,11 @@ local function tend(self)
   local has_shrunk = self.map.store.size < self.first_cells // 4 and not self.recovery
   if not self.is_compacting and (self.must_compact or has_shrunk
     or self.later_bytes > math.max(self.first_bytes, MIN_JOURNAL)) then
-    xpcall(function()
+    local ok = xpcall(function()
       self.is_compacting = true
       compact(self)
     end, dispatch.report_error)
-    self.is_compacting = false
+    self.is_compacting, self.must_compact = false, self.must_compact or not ok
   end
   if self.is_unsynced and not self.is_syncing then
     pcall(function() -- after a failure, the next client's change reports it
