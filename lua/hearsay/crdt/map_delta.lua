@@ -50,8 +50,8 @@ local function numbers_in(life, from, to)
     end
     return numbers
   end
-  for number, cell in pairs(cells) do
-    if cell and number > from and number <= to then
+  for number in pairs(cells) do
+    if number > from and number <= to then
       numbers[#numbers + 1] = number
     end
   end
@@ -343,13 +343,11 @@ end
 local function take_removals(store, life, removals)
   for at = 1, #removals, 3 do
     local event, name, number = removals[at], removals[at + 1], removals[at + 2]
-    if event > life.count then
-      local owner = store.lives[name]
-      if owner then
-        store:clear(owner, number)
-      end
-      store:note_removal(life, event, name, number)
+    local owner = store.lives[name]
+    if owner then
+      store:clear(owner, number)
     end
+    store:note_removal(life, event, name, number)
   end
 end
 

@@ -96,8 +96,8 @@ function Retirement:step(own_life)
     set_goal(self, own_life)
   elseif have_all_goal(self) then
     for _, name in ipairs(self.candidates) do
-      local life = store.lives[name]
-      if life and life.count == goal[name] then
+      local life = store:life(name)
+      if life.count == goal[name] then
         life.retired_at = node.now()
       end
     end

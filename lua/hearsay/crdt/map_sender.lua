@@ -152,7 +152,9 @@ end
 ---@return number?
 local function stuck_since(peer)
   local first = peer.held[1]
-  return first and node.now() - first.arrived_at >= HOLD and first.arrived_at or nil
+  if first and node.now() - first.arrived_at >= HOLD then
+    return first.arrived_at
+  end
 end
 
 -- Pulls from the peer that has waited longest, unless a pull is making progress.

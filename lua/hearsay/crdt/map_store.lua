@@ -254,7 +254,7 @@ function Store:delete(cell, marker)
   else
     self.checksum = self.checksum - hash
   end
-  if set_size and set_size > 0 then
+  if set_size then
     shrink_set(self, key, set_size)
   end
   if has_shrunk(life) then
@@ -374,14 +374,16 @@ end
 ---@return hearsay.crdt.map_store.Cell[] list
 function Store:collect(list, key, kind, element)
   local found = self.kinds[kind][key]
-  if found and kind == SET and not element then
+  if not found then
+    return list
+  elseif kind == SET and not element then
     for _, text in ipairs(sorted.keys(found)) do
       self:collect(list, key, SET, text)
     end
     return list
   end
   local cell = found
-  if found and kind == SET then
+  if kind == SET then
     cell = found[element]
   end
   while cell do

@@ -56,10 +56,12 @@ function map_sync.start(map, name, window)
   map.wall_clocks = map_clocks.new()
   self.deltas = map_transfers.start(name, function(src, message)
     local peer = self.peers[src]
-    if peer and peer == self.source then
+    if not peer then
+      return
+    elseif peer == self.source then
       self.source_heard_at = node.now()
     end
-    if peer and message then
+    if message then
       map_receiver.take_delta(self, peer, message --[[@as hearsay.crdt.map_peers.Held]])
     end
   end)
