@@ -7,6 +7,8 @@ return {
   { name = "flow", files = "lua/hearsay/flow*.lua", specs = "tests/lua/hearsay/flow*_spec.lua" },
   { name = "raft", files = "lua/hearsay/raft/*.lua lua/hearsay/long_json.lua", has_results = true,
     units = "tests/lua/hearsay/raft/units/*_spec.lua" },
+  { name = "map", files = "lua/hearsay/crdt/map*.lua", has_results = true,
+    units = "tests/lua/hearsay/crdt/map_units/*_spec.lua" },
   { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "
     .. "lua/live/lease.lua lua/live/peers.lua lua/live/drain.lua lua/live/folders.lua",
     specs = "tests/lua/live/*_spec.lua" },

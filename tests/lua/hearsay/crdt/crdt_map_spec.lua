@@ -1,4 +1,5 @@
--- The map as a data type, without a network. crdt_map_cluster_spec.lua has nodes.
+-- The map against a model, and at large sizes. map_units has its rules one by one, and
+-- crdt_map_cluster_spec.lua has nodes.
 
 local json = require "hearsay.json"
 local map = require "hearsay.crdt.map"
@@ -241,73 +242,5 @@ describe("a map", function()
       return with_map - kilobytes()
     end
     assert.is_true(memory_after(20) < 2 * memory_after(1))
-  end)
-
-  it("stores and returns copies, and keeps false and null", function()
-    local object, value = new("a"), { list = { 1 } }
-    object:put("k", value)
-    value.list[1], object:get("k").list[1] = 2, 3
-    object:put("no", false)
-    object:put("null", json.null)
-    local other = new("b")
-    other:merge(copy(object:state()))
-    assert.same({ k = { list = { 1 } }, no = false, null = json.null }, other:value())
-    assert.same({ "no", "null" }, other:keys("n"))
-    assert.is_true(other:has("no"))
-  end)
-
-  it("renews each kind, but nothing that has expired", function()
-    local clock = { now = 0 }
-    local object = new("a", clock)
-    object:put("value", 1, { ttl = 2 })
-    object:increment("counter", 2, { ttl = 2 })
-    object:add("set", 3, { ttl = 2 })
-    for _, step in ipairs({ { 1, true }, { 5, true }, { 10, false } }) do
-      clock.now = step[1]
-      for _, key in ipairs({ "value", "counter", "set" }) do
-        assert.equal(step[2], object:renew(key, 5))
-      end
-      assert.same(step[2] and { value = 1, counter = 2, set = { 3 } } or {}, object:value())
-    end
-  end)
-
-  it("names the cause of a wrong call, and changes nothing", function()
-    local object = new("a")
-    object:increment("n", (1 << 53) - 1)
-    local before = text_of(object)
-    for expected, call in pairs({
-      ["expected a key, a string of UTF-8, got number"] = { "put", 1, 1 },
-      ["got other bytes"] = { "get", "\xff" },
-      ["expected a JSON value: cannot encode a nil"] = { "put", "k" },
-      ["expected a JSON value"] = { "add", "k", { print } },
-      ['the key "n" holds a counter, not a value'] = { "put", "n", 1 },
-      ["holds a counter, not a set"] = { "discard", "n", 1 },
-      ["expected an integer, got 1.5"] = { "increment", "n", 1.5 },
-      ["exceed 2^53"] = { "increment", "n", math.maxinteger },
-      ["expected options such as { ttl = 5 }, got 5"] = { "put", "k", 1, 5 },
-      ["expected options such as"] = { "put", "k", 1, { tll = 5 } },
-      ["ttl must be seconds from 0"] = { "renew", "n" },
-      ["discard removes one element"] = { "remove", "n", 1 },
-    }) do
-      local ok, err = pcall(object[call[1]], object, table.unpack(call, 2))
-      assert.is_false(ok)
-      assert.matches(expected, tostring(err), 1, true)
-    end
-    assert.error_matches(function() object.get("k") end, "call it with a colon")
-    assert.error_matches(function() map.new():put("k", 1) end, "only after init")
-    assert.equal(before, text_of(object))
-  end)
-
-  it("refuses a malformed state", function()
-    dofile("tests/lua/hearsay/crdt/crdt_lab.lua")(it, assert).refuses(new("a"), {
-      ["{}"] = "the state of a map",
-      ['[true,["b",0,1,[]]]'] = "for each replica",
-      ['[true,["b",0,1,[2,"k",1,"1",0,false],[]]]'] = "cells of",
-      ['[true,["b",0,1,[1,"k",1,"{",0,false],[]]]'] = "cells of",
-      ['[true,["b",0,1,[1,"k",2,"1.5",0,false],[]]]'] = "cells of",
-      ['[true,["b",0,1,[],[1]]]'] = "pairs of lengths",
-      ['[false,["b",0,1,[],[1,2,3]]]'] = "removals of",
-      ['[false,["b",1,2,[],[]]]'] = "a whole state",
-    })
   end)
 end)

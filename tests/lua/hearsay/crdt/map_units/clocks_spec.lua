@@ -1,0 +1,129 @@
+-- How the cluster's wall clocks correct the deadlines that a node has loaded.
+
+local lab = dofile("tests/lua/hearsay/crdt/map_units/lab.lua")
+
+local TURN = lab.TURN
+
+-- n1 has run for long, and its wall clock showed `wall` at this node's start.
+local function hear(host, wall)
+  lab.offer(host, "n1", { wall_ms = math.floor((wall + host.time) * 1000), age = 9999 })
+  host:run(TURN)
+end
+
+-- A log whose eight entries were written at 1000, and expire at 1500.
+local function written(is_alone)
+  local host = lab.start({ nodes = 2, is_durable = true })
+  if not is_alone then
+    hear(host, 1000)
+  end
+  lab.fill(host.map, 8, 1, { ttl = 500 - host.time })
+  host.map.disk:save()
+  return host.disk.stored
+end
+
+local function start(stored, wall)
+  return lab.start({ nodes = 2, stored = stored, wall = wall })
+end
+
+-- In whole seconds from the node's start.
+local function deadline(host)
+  return host.map:has("k1") and math.floor(host.map.store:winner("k1").expires_at + 0.5)
+end
+
+describe("a map's wall clocks", function()
+  local function lag(nodes, votes, seconds)
+    local host = lab.start({ nodes = nodes })
+    local clocks = host.map.wall_clocks
+    for i, vote in ipairs(votes) do
+      clocks:note("n" .. i, vote)
+    end
+    host.time = seconds or 0
+    clocks:update()
+    return clocks:lag()
+  end
+
+  it("invariant 4: give the median, and of two that of the older node", function()
+    local ahead, behind = { wall_ms = 1050000, age = 9 }, { wall_ms = 900000, age = 9 }
+    assert.same({ 0, 50, 50, -100 }, { lag(3, { ahead, behind }), lag(3, { ahead, ahead }),
+      lag(2, { ahead }), lag(2, { behind }) })
+  end)
+
+  it("wait briefly for a silent peer, and not for one without a vote", function()
+    local vote = { wall_ms = 1050000, age = 9 }
+    assert.is_nil(lag(3, {}, 100))
+    assert.is_nil(lag(3, { vote }, 1))
+    assert.same({ 50, 50 }, { lag(3, { vote }, 2), lag(3, { vote, {} }) })
+  end)
+
+  it("are in the offers of durable nodes only", function()
+    for is_durable, vote in pairs({ [true] = { 1000250, 0 }, [false] = {} }) do
+      local host = lab.start({ nodes = 2, is_durable = is_durable })
+      host:run(TURN)
+      local offer = host:take("map_offer")[1]
+      assert.same(vote, { offer.wall_ms, offer.age })
+    end
+  end)
+end)
+
+describe("a map that starts at 1100", function()
+  for _, case in ipairs({ { 9000, false, 400 }, { 1200, 300, 400 }, { 1101, 399, 399 },
+    { 1070, 430, 430 }, { 5, 500, 400 } }) do
+    it(("invariant 4: has the right deadlines if its clock shows %d"):format(case[1]), function()
+      local host = start(written(), case[1])
+      host:run(TURN)
+      assert.same({ case[2], 0 }, { deadline(host), host.disk.stored:start("data") })
+      hear(host, 1100)
+      assert.equal(case[3], deadline(host))
+      host:run(2 * TURN)
+      assert.equal(case[2] == case[3] and 0 or 1, host.disk.stored:last("data"))
+    end)
+  end
+
+  it("invariant 4: shortens no deadline that was written by an unchecked clock", function()
+    local host = start(written(true), 5)
+    hear(host, 1100)
+    assert.equal(500, deadline(host))
+  end)
+
+  it("invariant 4: stores the corrected deadlines, also after a failed attempt", function()
+    local host = start(written(), 9000)
+    host.disk.failures.append = "out of memory"
+    hear(host, 1100)
+    assert.equal(1, #host.reported)
+    host.disk.failures.append = nil
+    host:run(TURN)
+    assert.equal(399, deadline(start(host.disk.stored, 9001)))
+  end)
+
+  it("invariant 5: does not bring back what was removed, or had expired before", function()
+    local host = lab.start({ stored = written() })
+    host.map:put("brief", 1, { ttl = 10 })
+    host.map.disk:save()
+    host.time = 11
+    host.wall = host.wall - 11
+    host.map.disk:save()
+    host = start(host.disk.stored, 1005)
+    host.map:remove("k1")
+    hear(host, 1000)
+    assert.same({ false, false, true },
+      { host.map:has("k1"), host.map:has("brief"), host.map:has("k2") })
+  end)
+
+  it("invariant 4: sends no delta until it knows the clocks", function()
+    local host = start(written(), 9000)
+    local vector = host.map.store:vector()
+    host.map:put("new", 1)
+    lab.pull(host, "n1", vector)
+    host:run(1)
+    assert.same({}, host:take("map"))
+    hear(host, 1100)
+    assert.equal(1, #host:take("map"))
+  end)
+
+  it("does not wait for the clocks if no entry expires", function()
+    local host = lab.start({ nodes = 2, is_durable = true })
+    lab.pull(host, "n1", {})
+    host:run(TURN)
+    assert.equal(1, #host:take("map"))
+  end)
+end)

@@ -1,0 +1,211 @@
+-- Storing, compacting and loading a map.
+
+local json = require "hearsay.json"
+local lab = dofile("tests/lua/hearsay/crdt/map_units/lab.lua")
+local log = require "hearsay.log"
+
+local TURN, LARGE = lab.TURN, ("x"):rep(17000)
+
+-- Two records as release 0.10.0 writes them.
+local FORMAT_1 = {
+  '{"format":1,"wall":990,"expired":[],"forgotten":[],"delta":[true,["n0@a",0,3,'
+    .. '[1,"k",1,"1",5,false,2,"n",2,"4",0,false,3,"s",3,"7",0,1010000],[0,3]]]}',
+  '{"format":1,"wall":995,"expired":["gone",1],"forgotten":["gone"],'
+    .. '"delta":[false,["n0@a",3,5,[5,"k",1,"2",6,false],[4,"n0@a",1]]]}',
+}
+
+local function log_of(...)
+  local stored = log.new()
+  for _, text in ipairs({ ... }) do
+    stored:append("data", { 0, #text, text })
+  end
+  return stored
+end
+
+local function start()
+  return lab.start({ is_durable = true })
+end
+
+local function restart(host, wall)
+  return lab.start({ stored = host.disk.stored, wall = wall })
+end
+
+local function count(host, key)
+  return #host.disk.stored:entries(key or "data")
+end
+
+local function last_record(host)
+  return json.decode(host.disk.stored:entries("data")[count(host)][2][3])
+end
+
+local function refuses(stored, expected)
+  assert.error_matches(function() lab.start({ stored = stored }) end, "^map.log " .. expected)
+end
+
+describe("a map's log", function()
+  it("opens in format 1, and goes on in format 2", function()
+    local host = lab.start({ stored = log_of(table.unpack(FORMAT_1)) })
+    assert.same({ k = 2, n = 4, s = { 7 } }, host.map:value())
+    host.map:increment("n")
+    host.map.disk:save()
+    assert.equal(2, last_record(host).format)
+    assert.same({ k = 2, n = 5 }, restart(host, 1011).map:value())
+  end)
+
+  it("invariant 8: fails the init if a chunk is missing or damaged", function()
+    local host = start()
+    lab.module("map_delta").MANY_EVENTS = 4
+    lab.fill(host.map, 5, LARGE)
+    host.map.disk:save()
+    assert.same({ 0, 1 }, last_record(host).chunks)
+    assert.same(host.map:value(), restart(host).map:value())
+    host.disk.stored:retain("cells", 1)
+    refuses(host.disk.stored, "lacks a part of its map")
+    local damaged = log_of(json.encode(last_record(host)))
+    damaged:append("cells", 5)
+    refuses(damaged, "lacks a part of its map")
+  end)
+
+  it("invariant 8: fails the init if a record is missing, damaged or foreign", function()
+    refuses(log_of(FORMAT_1[2]), "has a change of a map that does not fit")
+    refuses(log_of((FORMAT_1[1]:gsub("true", "1"))), "has a change of a map that does not fit")
+    refuses(log_of('{"format":3}'), "has a map in a newer format")
+    refuses(log_of("5"), "has a map in a newer format")
+    for _, entry in ipairs({ 5, { "x", 1, "x" }, { 0, "x", "x" }, { 0, 1, 5 } }) do
+      local stored = log.new()
+      stored:append("data", entry)
+      refuses(stored, "has the state of another type than a map")
+    end
+  end)
+
+  it("invariant 1: ignores a record that a crash has cut, and joins a long one", function()
+    local stored = log.new()
+    stored:append("data", { 0, 500, '{"format":' })
+    local host = lab.start({ stored = stored })
+    lab.fill(host.map, 4, LARGE)
+    host.map.disk:save()
+    assert.equal(3, count(host))
+    assert.same(host.map:value(), restart(host).map:value())
+  end)
+
+  it("has each change, expiry and forgotten life once", function()
+    local host, other = start(), lab.replicas("b")
+    host.map:put("unsaved", 1, { ttl = 0.1 })
+    host.map:put("k", 1, { ttl = 0.3 })
+    other:put("x", 1)
+    other:remove("x")
+    host.map:merge(other:state())
+    host:run(TURN)
+    assert.same({ {}, 0 }, { last_record(host).expired, count(host, "cells") })
+    host:run(TURN)
+    host.map.store:forget(host.map.store.lives.b)
+    host:run(2 * TURN)
+    assert.equal(3, count(host))
+    local later = restart(host, 0)
+    assert.same({ {}, { [host.life] = 2 } }, { later.map:value(), later.map.store:vector() })
+    host.map:merge(other:state())
+    host:run(TURN)
+    assert.equal(2, restart(host).map.store:vector().b)
+  end)
+
+  it("invariant 6: keeps a repair that has no event", function()
+    local host = lab.start({ stored = log_of(FORMAT_1[1]) })
+    host.map:merge(json.decode('[true,["n0@a",3,3,[],[0,1]]]'))
+    host.map.disk:save()
+    host = restart(host)
+    host:run(TURN)
+    assert.same({ { k = 1 }, 2 }, { host.map:value(), count(host) })
+  end)
+
+  it("reports the loaded entries, and warns only of new conflicts", function()
+    local host, other = start(), lab.replicas("b")
+    host.map:put("k", 1)
+    other:add("k", 2)
+    host.map:merge(other:state())
+    host.map.disk:save()
+    host = lab.prepare({ stored = host.disk.stored })
+    local calls = lab.watch(host.map)
+    lab.init(host):run()
+    assert.same({ { "k: nil -> 2" }, {} }, { calls, host.lines })
+    host.map:put("new", 1)
+    other:add("new", 2)
+    host.map:merge(other:state())
+    assert.equal(1, host:count("different kinds"))
+  end)
+
+  it("is synced in the background, once at a time, and again after a failure", function()
+    local host, syncs = start(), 0
+    local sync = host.disk.sync
+    function host.disk.sync()
+      syncs = syncs + 1
+      return sync()
+    end
+    host.disk.sync_seconds = 0.6
+    for value = 1, 3 do
+      host.map:put("k", value)
+      host:run(TURN)
+    end
+    assert.equal(1, syncs)
+    host:run(2)
+    assert.same({ 2, 0 }, { syncs, host.disk.unsynced })
+    host.disk.sync_seconds, host.disk.failures.sync = 0, "disk full"
+    assert.error_matches(function() host.map.disk:save() end, "disk full")
+    host.disk.failures.sync = nil
+    host:run(1)
+    assert.equal(4, syncs)
+  end)
+
+  it("names the cause of a wrong use", function()
+    local host = lab.prepare({ is_durable = true })
+    assert.error_matches(function() lab.module("map_disk").start("b", host.map) end, "already")
+    assert.error_matches(function() host.map.disk:save() end, "its file is not open")
+    host.map:put("k", 1)
+    assert.error_matches(function() lab.init(host) end, "call it before")
+  end)
+end)
+
+describe("the compaction of a map", function()
+  for _, name in ipairs({ "in one life", "across restarts" }) do
+    it("invariant 10: begins once the later records outgrow the first, " .. name, function()
+      local host, counts = start(), {}
+      host.map:put("first", LARGE .. LARGE:sub(9000))
+      for round = 1, 5 do
+        host.map:put("k", LARGE)
+        host:run(TURN)
+        counts[round], host = count(host), name == "across restarts" and restart(host) or host
+      end
+      assert.same({ 1, 2, 3, 1, 2 }, counts)
+      assert.equal(1, host.disk.stored:start("cells"))
+      assert.same({ "first", "k" }, restart(host).map:keys())
+    end)
+  end
+
+  it("invariant 10: begins once most entries are removed", function()
+    local host = start()
+    lab.fill(host.map, 8, 1, { ttl = 100 })
+    host:run(TURN)
+    host = restart(host)
+    for i = 2, 8 do
+      host.map:remove("k" .. i)
+    end
+    host:run(TURN)
+    assert.same({ 1, { k1 = 1 } }, { count(host), restart(host).map:value() })
+  end)
+
+  it("invariant 8: lets changes go on between its chunks, unless they outrun it", function()
+    for later_bytes, expected in pairs({ [0] = 1, [32 << 20] = 0 }) do
+      local host, waits = start(), 0
+      local sleep = host.node.sleep
+      function host.node.sleep()
+        waits = waits + 1
+        host.map:put("k", "meanwhile")
+        sleep(1)
+      end
+      host.map:put("k", LARGE)
+      host.map.disk.later_bytes = later_bytes
+      host:run(2)
+      assert.same({ expected, 1 }, { waits, count(host) })
+      assert.same(host.map:value(), restart(host).map:value())
+    end
+  end)
+end)

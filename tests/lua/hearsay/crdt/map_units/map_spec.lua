@@ -1,0 +1,186 @@
+-- The methods that a script calls.
+
+local json = require "hearsay.json"
+local lab = dofile("tests/lua/hearsay/crdt/map_units/lab.lua")
+
+describe("a map's methods", function()
+  it("store and return copies, and keep false and null", function()
+    local map, value = lab.start().map, { list = { 1 } }
+    map:put("k", value, {})
+    value.list[1], map:get("k").list[1] = 2, 3
+    map:put("no", false)
+    map:put("null", json.null)
+    local other = lab.replicas("b")
+    assert.is_true(other:merge(lab.copy(map:state())))
+    assert.same({ k = { list = { 1 } }, no = false, null = json.null }, other:value())
+    assert.same({ "no", "null" }, other:keys("n"))
+    assert.same({ true, false }, { other:has("no"), other:has("yes") })
+  end)
+
+  it("count in a share for each life", function()
+    local map, other = lab.start().map, lab.replicas("b")
+    other:increment("n", 10)
+    map:merge(other:state())
+    assert.is_false(map:renew("n", 5))
+    assert.same({ 11, 8 }, { map:increment("n"), map:increment("n", -3) })
+    other:increment("n", 10)
+    map:merge(other:state())
+    assert.equal(18, map:get("n"))
+  end)
+
+  it("add and discard elements, and remove keys", function()
+    local map = lab.start().map
+    assert.same({ false, false }, { map:discard("s", 1), map:remove("s") })
+    assert.same({ true }, map:state())
+    assert.same({ true, true, false }, { map:add("s", 1), map:add("s", 2), map:add("s", 1) })
+    assert.same({ true, false }, { map:discard("s", 1), map:discard("s", 1) })
+    assert.same({ false, true }, { map:has("s", 1), map:has("s", 2) })
+    map:add("s", 3)
+    assert.is_true(map:remove("s"))
+    assert.same({}, map:keys())
+  end)
+
+  it("renew each kind, but nothing that has expired", function()
+    local host = lab.start()
+    host.map:put("value", 1, { ttl = 2 })
+    host.map:increment("counter", 2, { ttl = 2 })
+    host.map:add("set", 3, { ttl = 2 })
+    for _, step in ipairs({ { 1, true }, { 5, true }, { 10, false } }) do
+      host.time = step[1]
+      for _, key in ipairs({ "value", "counter", "set" }) do
+        assert.equal(step[2], host.map:renew(key, 5))
+      end
+      assert.same(step[2] and { value = 1, counter = 2, set = { 3 } } or {}, host.map:value())
+    end
+  end)
+
+  it("name the cause of a wrong call, and change nothing", function()
+    local host = lab.start()
+    local map = host.map
+    map:increment("n", (1 << 53) - 1)
+    local before = map:state()
+    for expected, call in pairs({
+      ["expected a key, a string of UTF-8, got number"] = { "put", 1, 1 },
+      ["got other bytes"] = { "get", "\xff" },
+      ["expected a JSON value: cannot encode a nil"] = { "put", "k" },
+      ["expected a JSON value"] = { "add", "k", { print } },
+      ['the key "n" holds a counter, not a value'] = { "put", "n", 1 },
+      ["holds a counter, not a set"] = { "discard", "n", 1 },
+      ["expected an integer, got 1.5"] = { "increment", "n", 1.5 },
+      ["exceed 2^53"] = { "increment", "n", math.maxinteger },
+      ["expected options such as { ttl = 5 }, got 5"] = { "put", "k", 1, 5 },
+      ["expected options such as"] = { "put", "k", 1, { tll = 5 } },
+      ["ttl must be seconds from 0"] = { "renew", "n" },
+      ["discard removes one element"] = { "remove", "n", 1 },
+    }) do
+      local ok, err = pcall(map[call[1]], map, table.unpack(call, 2))
+      assert.is_false(ok)
+      assert.matches(expected, tostring(err), 1, true)
+    end
+    for i = 1, 40 do -- so that the unknown option comes both before and after ttl
+      assert(not pcall(map.put, map, "k", 1, { ttl = 5, ["x" .. i] = 1 }))
+    end
+    assert.error_matches(function() map.get("k") end, "call it with a colon")
+    host.node.id = nil
+    assert.error_matches(function() map:put("k", 1) end, "only after init")
+    assert.same(before, map:state())
+  end)
+
+  it("work outside a node, on the system's clock", function()
+    lab.start().modules["hearsay.dispatch"] = nil
+    local a, b = lab.replicas("a", "b")
+    a:put("k", 1, { ttl = 1000 })
+    b:add("k", 2)
+    a:merge(b:state())
+    assert.same({ k = { 2 } }, a:value())
+  end)
+
+  it("invariant 1: complete a change that an error has interrupted", function()
+    local map = lab.start().map
+    map:add("s", 1)
+    map:add("s", 2)
+    function map.store.on_deadline(cell) assert(cell.text == "1", "not enough memory") end
+    assert.error_matches(function() map:renew("s", 5) end, "not enough memory")
+    map.store.on_deadline = nil
+    assert.same({ 1, 2 }, map:get("s"))
+    assert.same({ 2, 2 }, { map.store.size, map.store.removal_count })
+    assert.is_nil(map.pending)
+  end)
+end)
+
+describe("concurrent writes to a map", function()
+  it("invariant 6: show the later put, and then that of the greater name", function()
+    local host = lab.start()
+    local a, b, c = lab.replicas("a", "b", "c")
+    c:put("k", "c")
+    host.time = 1
+    a:put("k", "a")
+    b:put("k", "b")
+    for _, order in ipairs({ { a, b, c }, { c, b, a } }) do
+      local reader = lab.replicas("reader")
+      for _, writer in ipairs(order) do
+        reader:merge(writer:state())
+      end
+      assert.equal("b", reader:get("k"))
+    end
+    assert.same({}, host.lines)
+  end)
+
+  it("keep an add that a discard has not seen", function()
+    local map, other = lab.start().map, lab.replicas("b")
+    other:add("s", 1)
+    map:merge(other:state())
+    map:add("s", 2)
+    other:add("s", 2)
+    map:merge(other:state())
+    other:remove("s")
+    map:merge(other:state())
+    assert.same({ 2 }, map:get("s"))
+  end)
+
+  for _, verbs in ipairs({ { "put", "add" }, { "increment", "add" }, { "add", "put" } }) do
+    it(("warn at most ten times of %s and %s"):format(verbs[1], verbs[2]), function()
+      local host, other = lab.start(), lab.replicas("b")
+      for i = 1, 11 do
+        host.map[verbs[1]](host.map, "k" .. i, 1)
+        other[verbs[2]](other, "k" .. i, 1)
+      end
+      host.map:merge(other:state())
+      assert.equal(10, host:count("It is now a set"))
+      host.map:discard("k1", 1)
+      assert.is_nil(host.map:get("k1"))
+    end)
+  end
+end)
+
+describe("a map's callbacks", function()
+  it("get each change of a value or an element once", function()
+    local host, other = lab.start(), lab.replicas("b")
+    local calls = lab.watch(host.map)
+    host.map:put("k", 1)
+    host.map:put("k", 2)
+    host.map:put("k", 2)
+    other:add("k", 3)
+    host.map:merge(other:state())
+    host.map:add("k", 4)
+    host.map:discard("k", 3)
+    host:run()
+    assert.same({ "k: nil -> 1", "k: 1 -> 2", "k: 2 -> nil", "k: nil -> 3", "k: nil -> 4",
+      "k: 3 -> nil" }, calls)
+  end)
+
+  it("get an expiry without a read, from one timer that ends when it is idle", function()
+    local host = lab.start()
+    host.map:put("stays", 1)
+    assert.equal(0, #host.events)
+    local calls = lab.watch(host.map)
+    for round = 1, 2 do
+      lab.fill(host.map, 2, 1, { ttl = 0.1 })
+      host:run(0.2)
+      assert.same({ 4 * round, 1 }, { #calls, #host.events })
+      host.time = host.time + 10
+      host:run(0.2)
+      assert.same({ 0, 0 }, { #host.events, host.map.store.markers })
+    end
+  end)
+end)
