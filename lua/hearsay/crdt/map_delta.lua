@@ -412,6 +412,7 @@ end
 ---@return boolean # whether the store has changed
 function map_delta.apply(store, delta, origin, now, chunks)
   local size, is_changed = store.size, false
+  map_store.grow_stack()
   take_rests(store, delta)
   if chunks then
     take_chunks(store, delta, origin, now, chunks)

@@ -17,6 +17,7 @@ local sorted = require "hearsay.sorted"
 
 local MIN_REMOVALS = 256 -- that are kept, beside one for every two cells
 local MIN_SHRINK = 32 -- items; smaller tables are not worth a copy
+local STACK_SLOTS = 128 -- for the deepest call of a change, and a hook
 local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
 
 ---@class hearsay.crdt.map_store.Cell
@@ -66,6 +67,10 @@ Store.__index = Store
 local VALUE, COUNTER, SET = 1, 2, 3
 
 local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
+
+--- Call it before changing a store. The watchdog's hook needs room on the stack, so without that a
+--- lack of memory can raise at any instruction. A function with many locals makes the room.
+map_store.grow_stack = assert(load("local _" .. (", _"):rep(STACK_SLOTS)))
 
 ---@return hearsay.crdt.map_store.Store
 function map_store.new()
@@ -307,6 +312,7 @@ end
 --- event.
 ---@param now number
 function Store:expire(now)
+  map_store.grow_stack()
   local cell = self.deadlines:first_due(now)
   while cell do
     self:delete(cell, now + cell.grace)

@@ -132,6 +132,22 @@ describe("a map's store", function()
     assert.same({ 0, { b = 0 } }, { store.removal_count, store:vector() })
   end)
 
+  it("invariant 1: leaves room on the stack for a hook while it changes a cell", function()
+    local host, grown = lab.start(), {}
+    local as_a_hook = load("local _" .. (", _"):rep(64))
+    function host.map.store.before_change()
+      local before = collectgarbage("count")
+      as_a_hook()
+      table.insert(grown, collectgarbage("count") - before > 0.5)
+    end
+    local state = lab.writer("a", { ttl = 1 }):state()
+    collectgarbage("stop") -- it may shrink a stack
+    pcall(host.call, host, lab.module("map_delta").apply, host.map.store, state, 0, 0)
+    pcall(host.call, host, host.map.store.expire, host.map.store, 2)
+    collectgarbage("restart")
+    assert.same({ false, false }, grown)
+  end)
+
   it("invariant 1: shows no half of a cell if a table cannot grow", function()
     local host = lab.start()
     local store = host.map.store
