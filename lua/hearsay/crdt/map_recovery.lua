@@ -1,5 +1,6 @@
 --- Loads a map from its log. The wall clock gives an estimate of the time for which the node was
---- down, and the cluster's clocks correct it later.
+--- down, and the cluster's clocks correct it later. Markers keep all the time that they had on the
+--- disk: if a wrong clock dropped one, the other nodes would take the gap for a removal.
 
 local map_delta = require "hearsay.crdt.map_delta"
 local node = require "hearsay"
@@ -31,6 +32,7 @@ local function load_record(self, log, record)
   -- If the wall clock has gone back, no entry gets more time than it had left.
   local moment = { wall = record.wall, lag = record.lag,
     at = self.loaded_at - math.max(self.loaded_wall - record.wall, 0) }
+  store.downtime = self.loaded_at - moment.at
   function store.on_deadline(cell)
     estimates[cell] = moment
   end
@@ -38,7 +40,7 @@ local function load_record(self, log, record)
     local life = store.lives[record.expired[at]]
     local cell = life and life.cells[record.expired[at + 1]]
     if type(cell) == "table" then
-      store:delete(cell, moment.at + cell.grace)
+      store:delete(cell, self.loaded_at + cell.grace)
       estimates[cell] = nil
     end
   end
@@ -76,6 +78,7 @@ function map_recovery.load(store, log, on_record)
   local on_conflict = store.on_conflict -- a cell that has expired may still be there
   store.on_conflict = nil
   log:replay(function(record, bytes) on_record(bytes + load_record(self, log, record)) end)
+  store.downtime = 0
   store:expire(node.now())
   store.on_conflict, store.on_deadline, store.is_repaired = on_conflict, nil, false
   if next(self.estimates) then

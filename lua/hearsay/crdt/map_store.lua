@@ -51,6 +51,7 @@ local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
 ---@field set_sizes table<string, integer?> by key: the cells of a set that has had several
 ---@field set_peaks table<string, integer?> the same as `peak`, for a large set
 ---@field markers integer how many it has
+---@field downtime number seconds that new markers stay longer, while a log is loaded
 ---@field sweep_at number when to look for old ones
 ---@field is_repaired? boolean whether a full delta has deleted a cell, perhaps without any event
 ---@field removal_count integer of all lives
@@ -75,7 +76,7 @@ map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_
 ---@return hearsay.crdt.map_store.Store
 function map_store.new()
   return setmetatable({ lives = {}, kinds = { {}, {}, {} }, size = 0, peak = 0, removal_count = 0,
-    set_sizes = {}, set_peaks = {}, markers = 0, sweep_at = -math.huge, checksum = 0,
+    set_sizes = {}, set_peaks = {}, markers = 0, downtime = 0, sweep_at = -math.huge, checksum = 0,
     deadlines = deadlines.new() }, Store)
 end
 
@@ -276,7 +277,7 @@ end
 ---@param number integer
 ---@param marker number
 function Store:mark(life, number, marker)
-  life.cells[number] = marker
+  life.cells[number] = marker + self.downtime
   life.size, self.markers = life.size + 1, self.markers + 1
 end
 
