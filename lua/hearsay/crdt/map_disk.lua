@@ -98,9 +98,8 @@ local function tend(self)
   self.map:refresh()
   if clocks then
     clocks:update()
-    local lag = clocks:lag()
-    if self.recovery and lag then
-      if self.recovery:correct(lag) then
+    if self.recovery and clocks.early then
+      if self.recovery:correct(clocks.early) then
         self.expired, self.must_compact = json.array(), true
       end
       self.recovery = nil

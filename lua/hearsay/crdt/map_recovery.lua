@@ -87,12 +87,12 @@ function map_recovery.load(store, log, on_record)
 end
 
 --- Gives the loaded cells their deadlines by the cluster's clocks, where this node's was wrong.
----@param lag integer
+---@param offset number the cluster's wall clock minus node.now()
 ---@return boolean # whether it has changed one
-function Recovery:correct(lag)
-  local store, origin, has_changed = self.store, node.now() - node.wall_time() - lag, false
+function Recovery:correct(offset)
+  local store, has_changed = self.store, false
   for cell, moment in pairs(self.estimates) do
-    local shift = math.min(origin + moment.wall + (moment.lag or 0), self.loaded_at) - moment.at
+    local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
     if cell.life.cells[cell.number] and (shift > MIN_AHEAD or moment.lag and shift < -MIN_BEHIND)
     then
       local corrected = { life = cell.life, number = cell.number, key = cell.key, kind = cell.kind,

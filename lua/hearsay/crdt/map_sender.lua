@@ -100,7 +100,7 @@ local function add_offer(self, peer, sends, is_reply)
   table.insert(sends, function()
     body.at = node.now()
     if self.map.disk then
-      self.map.wall_clocks:sign(body)
+      body.wall_ms = math.floor(node.wall_time() * 1000)
     end
     node.send(peer.id, body)
   end)

@@ -1,7 +1,7 @@
 --- Shares a map by its deltas, for hearsay.crdt.gossip.
 ---
 ---     NAME_offer   { token, life, digest, at, is_reply,       "pull from me, unless we are equal"
----                    owners, wall_ms, age }
+---                    owners, wall_ms }
 ---     NAME_pull    [token, life, checksum, vector, owners, wants_full]      a transfer
 ---     NAME         [your token, my token, delta, needs]                     a transfer
 ---
@@ -71,7 +71,7 @@ function map_sync.start(map, name, window)
     end
   end)
   own.on(name .. "_offer", { token = "integer", life = "string", digest = "integer", at = "number",
-    is_reply = "boolean?", owners = "integer?", wall_ms = "integer?", age = "integer?",
+    is_reply = "boolean?", owners = "integer?", wall_ms = "integer?",
   }, function(msg)
     if not self.peers[msg.src] then
       return nil, errors.new("malformed_request", name .. ": only nodes of this cluster send it")

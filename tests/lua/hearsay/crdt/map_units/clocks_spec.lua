@@ -4,9 +4,11 @@ local lab = dofile("tests/lua/hearsay/crdt/map_units/lab.lua")
 
 local TURN = lab.TURN
 
--- n1 has run for long, and its wall clock showed `wall` at this node's start.
+-- The peers' wall clocks showed `wall` at this node's start.
 local function hear(host, wall)
-  lab.offer(host, "n1", { wall_ms = math.floor((wall + host.time) * 1000), age = 9999 })
+  for _, id in ipairs(host.node.peers) do
+    lab.offer(host, id, { wall_ms = math.floor((wall + host.time) * 1000) })
+  end
   host:run(TURN)
 end
 
@@ -22,7 +24,7 @@ local function written(is_alone)
 end
 
 local function start(stored, wall)
-  return lab.start({ nodes = 2, stored = stored, wall = wall })
+  return lab.start({ nodes = 3, stored = stored, wall = wall })
 end
 
 -- In whole seconds from the node's start.
@@ -35,32 +37,32 @@ describe("a map's wall clocks", function()
     local host = lab.start({ nodes = nodes })
     local clocks = host.map.wall_clocks
     for i, vote in ipairs(votes) do
-      clocks:note("n" .. i, vote)
+      clocks:note("n" .. i, vote or nil)
     end
     host.time = seconds or 0
     clocks:update()
     return clocks:lag()
   end
 
-  it("invariant 4: give the median, and of two that of the older node", function()
-    local ahead, behind = { wall_ms = 1050000, age = 9 }, { wall_ms = 900000, age = 9 }
-    assert.same({ 0, 50, 50, -100 }, { lag(3, { ahead, behind }), lag(3, { ahead, ahead }),
+  it("invariant 4: date a write by the median, and of two by the later", function()
+    local ahead, behind = 1050000, 900000
+    assert.same({ 0, 50, 50, 0 }, { lag(3, { ahead, behind }), lag(3, { ahead, ahead }),
       lag(2, { ahead }), lag(2, { behind }) })
   end)
 
   it("wait briefly for a silent peer, and not for one without a vote", function()
-    local vote = { wall_ms = 1050000, age = 9 }
+    local vote = 1050000
     assert.is_nil(lag(3, {}, 100))
     assert.is_nil(lag(3, { vote }, 1))
-    assert.same({ 50, 50 }, { lag(3, { vote }, 2), lag(3, { vote, {} }) })
+    assert.same({ 50, 50 }, { lag(3, { vote }, 2), lag(3, { vote, false }) })
   end)
 
   it("are in the offers of durable nodes only", function()
-    for is_durable, vote in pairs({ [true] = { 1000250, 0 }, [false] = {} }) do
+    for is_durable, vote in pairs({ [true] = { 1000250 }, [false] = {} }) do
       local host = lab.start({ nodes = 2, is_durable = is_durable })
       host:run(TURN)
       local offer = host:take("map_offer")[1]
-      assert.same(vote, { offer.wall_ms, offer.age })
+      assert.same(vote, { offer.wall_ms })
     end
   end)
 end)
@@ -78,6 +80,13 @@ describe("a map that starts at 1100", function()
       assert.equal(case[2] == case[3] and 0 or 1, host.disk.stored:last("data"))
     end)
   end
+
+  it("invariant 4: loses nothing if the only peer that it hears is ahead", function()
+    local host = start(written(), 1100)
+    lab.offer(host, "n1", { wall_ms = 9000000 })
+    host:run(3)
+    assert.equal(400, deadline(host))
+  end)
 
   it("invariant 4: shortens no deadline that was written by an unchecked clock", function()
     local host = start(written(true), 5)
@@ -134,7 +143,7 @@ describe("a map that starts at 1100", function()
     host:run(1)
     assert.same({}, host:take("map"))
     hear(host, 1100)
-    assert.equal(1, #host:take("map"))
+    assert.equal(1, #host:take("map", "n1"))
   end)
 
   it("does not wait for the clocks if no entry expires", function()
