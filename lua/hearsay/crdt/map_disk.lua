@@ -14,6 +14,8 @@ local replica = require "hearsay.crdt.replica"
 local PERIOD = 0.25 -- seconds from one write in the background to the next
 local MIN_JOURNAL = 16 << 10 -- bytes of later records that never cause a new first one
 local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which changes wait for one
+local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
+local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no time at the next start
 
 ---@class hearsay.crdt.map_disk.Disk
 ---@field map hearsay.crdt.map.Map
@@ -21,6 +23,9 @@ local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which cha
 ---@field saved table<string, integer> the events in the log
 ---@field had_data? boolean whether the log had records at the start
 ---@field recovery? hearsay.crdt.map_recovery.Recovery until the cluster's clocks are known
+---@field assumed_lag? integer for records, until the cluster's clocks are known
+---@field min_offset number of the dates of this life's records, as in hearsay.crdt.map_clocks
+---@field max_offset number
 ---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
 ---@field is_compacting boolean
 ---@field expired any[] dots for the next record
@@ -43,7 +48,9 @@ local map_disk = {}
 ---@return integer bytes
 local function append_record(self, vector, between)
   local store, origin = self.map.store, node.now() - node.wall_time()
-  local lag = self.map.wall_clocks and self.map.wall_clocks:lag()
+  local lag = self.map.wall_clocks and self.map.wall_clocks:lag() or self.assumed_lag
+  self.min_offset = math.min(self.min_offset, (lag or 0) - origin)
+  self.max_offset = math.max(self.max_offset, (lag or 0) - origin)
   local offsets, bytes, chunked = nil, 0, nil
   if between or map_delta.measure(store, vector) > map_delta.MANY_EVENTS then
     offsets = json.array()
@@ -81,7 +88,7 @@ end
 ---@param self hearsay.crdt.map_disk.Disk
 local function compact(self)
   local vector, first_chunk = {}, self.log:next_chunk()
-  self.must_compact = false
+  self.must_compact, self.min_offset, self.max_offset = false, math.huge, -math.huge
   local offset, bytes = append_record(self, vector, function()
     if self.later_bytes < 2 * self.first_bytes + MAX_OVERRUN then
       node.sleep(0)
@@ -92,24 +99,40 @@ local function compact(self)
   self.log:retain(offset, first_chunk)
 end
 
+-- Corrects what a wrong wall clock has done to the loaded deadlines, and to the records since.
+---@param self hearsay.crdt.map_disk.Disk
+---@param clocks hearsay.crdt.map_clocks.Clocks
+local function check_clock(self, clocks)
+  clocks:update()
+  if not clocks.early then
+    return
+  end
+  local misdating = math.max(self.max_offset - clocks.late, clocks.late - self.min_offset)
+  if self.recovery and self.recovery:correct(clocks.early)
+    or misdating > MAX_MISDATING and self.map.store.deadlines.live > 0 then
+    self.must_compact = true
+  end
+  self.recovery = nil
+end
+
+---@param self hearsay.crdt.map_disk.Disk
+---@return boolean
+local function is_compaction_due(self)
+  if self.recovery then -- only the log has the true deadlines, and the cells that seem expired
+    return self.later_bytes > self.first_bytes + MAX_OVERRUN
+  end
+  return self.must_compact or self.map.store.size < self.first_cells // 4
+    or self.later_bytes > math.max(self.first_bytes, MIN_JOURNAL)
+end
+
 ---@param self hearsay.crdt.map_disk.Disk
 local function tend(self)
-  local clocks = self.map.wall_clocks
   self.map:refresh()
-  if clocks then
-    clocks:update()
-    if self.recovery and clocks.early then
-      if self.recovery:correct(clocks.early) then
-        self.expired, self.must_compact = json.array(), true
-      end
-      self.recovery = nil
-    end
+  if self.map.wall_clocks then
+    check_clock(self, self.map.wall_clocks)
   end
   append_news(self)
-  -- Cells that seem expired stay in the log until the clocks are known, unless it grows.
-  local has_shrunk = self.map.store.size < self.first_cells // 4 and not self.recovery
-  if not self.is_compacting and (self.must_compact or has_shrunk
-    or self.later_bytes > math.max(self.first_bytes, MIN_JOURNAL)) then
+  if not self.is_compacting and is_compaction_due(self) then
     local ok = xpcall(function()
       self.is_compacting = true
       compact(self)
@@ -133,6 +156,7 @@ function map_disk.start(file, map)
   local store = map.store
   local self = setmetatable({ map = map, expired = json.array(),
     forgotten = json.array(), first_bytes = 0, first_cells = 0, later_bytes = 0,
+    min_offset = math.huge, max_offset = -math.huge,
     must_compact = false, is_compacting = false, is_syncing = false, is_unsynced = false }, Disk)
   if map.disk then
     error("durable.replica: this map has a file already", 0)
@@ -143,7 +167,9 @@ function map_disk.start(file, map)
       error("durable.replica: call it before the function of node.on_init that changes the map", 0)
     end
     self.log = map_log.open(file)
-    local recovery = map_recovery.load(store, self.log, function(bytes)
+    local recovery = map_recovery.load(store, self.log, function(record, bytes)
+      local is_behind = node.wall_time() < record.wall + (record.lag or 0) - MAX_MISDATING
+      self.assumed_lag = map.wall_clocks and is_behind and UNKNOWN_LAG or nil
       if self.had_data then
         self.later_bytes = self.later_bytes + bytes
       else
@@ -152,7 +178,8 @@ function map_disk.start(file, map)
     end)
     self.saved, self.recovery = store:vector(), map.wall_clocks and recovery
     function store.on_expiry(cell)
-      if cell.number <= (self.saved[cell.life.name] or 0) then
+      local is_estimate = self.recovery and self.recovery.estimates[cell]
+      if cell.number <= (self.saved[cell.life.name] or 0) and not is_estimate then
         table.move({ cell.life.name, cell.number }, 1, 2, #self.expired + 1, self.expired)
       end
     end

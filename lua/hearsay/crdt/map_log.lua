@@ -4,7 +4,8 @@
 ---       expired = [name, number, ..], forgotten = [name, ..] }
 ---
 --- Its deadlines are times of the wall clock. `w` is that clock when it was written, and `l` the
---- seconds by which it was behind the cluster's, if known. Format 1 has neither `l` nor chunks.
+--- seconds by which it was behind the cluster's at most, if known. Format 1 has neither `l` nor
+--- chunks.
 ---
 --- The entries of the key "data" are [bytes before, total bytes, part of a record's text]; a record
 --- that a crash has cut is ignored. The chunks of its delta are earlier entries of the key "cells".

@@ -70,14 +70,14 @@ end
 --- Fills an empty store. Raises if the log is not whole.
 ---@param store hearsay.crdt.map_store.Store
 ---@param log hearsay.crdt.map_log.Log
----@param on_record fun(bytes: integer) is called after each record
+---@param on_record fun(record: hearsay.crdt.map_log.Record, bytes: integer) is called after each
 ---@return hearsay.crdt.map_recovery.Recovery? # nil if there are no deadlines to correct
 function map_recovery.load(store, log, on_record)
   local self = setmetatable({ store = store, estimates = {}, loaded_at = node.now(),
     loaded_wall = node.wall_time() }, Recovery)
   local on_conflict = store.on_conflict -- a cell that has expired may still be there
   store.on_conflict = nil
-  log:replay(function(record, bytes) on_record(bytes + load_record(self, log, record)) end)
+  log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)
   store.downtime = 0
   store:expire(node.now())
   store.on_conflict, store.on_deadline, store.is_repaired = on_conflict, nil, false

@@ -153,3 +153,62 @@ describe("a map that starts at 1100", function()
     assert.equal(1, #host:take("map"))
   end)
 end)
+
+describe("a map that restarts after a life with a wrong clock", function()
+  local function deadline_at_1200(host)
+    host = start(host.disk.stored, 1200)
+    hear(host, 1200)
+    return deadline(host)
+  end
+
+  it("invariant 4: has its deadlines, although it has written much and heard nobody", function()
+    for _, wall in ipairs({ 9000, 1499.5, 5 }) do
+      local host = start(written(), wall)
+      host.map:put("large", ("x"):rep(17000))
+      host:run(1)
+      assert.equal(300, deadline_at_1200(host))
+    end
+  end)
+
+  it("invariant 10: has compacted a log that has grown too far meanwhile", function()
+    local host = start(written(), 9000)
+    host.map.disk.later_bytes = 17 << 20
+    host:run(TURN)
+    assert.equal(1, host.disk.stored:start("data"))
+  end)
+
+  it("invariant 5: has noted the expiry of a write of that life", function()
+    local host = start(written(), 9000)
+    host.map:put("brief", 1, { ttl = 0.5 })
+    host:run(1)
+    assert.is_false(start(host.disk.stored, 1200).map:has("brief"))
+  end)
+
+  it("invariant 4: has dated an early write anew, once it has heard the others", function()
+    for _, wall in ipairs({ 5, 9000 }) do
+      local host = start(require("hearsay.log").new(), wall)
+      host.map:put("k1", 1, { ttl = 500 })
+      host.map.disk:save()
+      hear(host, 1100)
+      host:run(1)
+      assert.same({ 1, 400 }, { host.disk.stored:last("data"), deadline_at_1200(host) })
+    end
+  end)
+
+  it("has not compacted for that if no entry expires", function()
+    local host = start(require("hearsay.log").new(), 5)
+    host.map:put("k1", 1)
+    host.map.disk:save()
+    hear(host, 1100)
+    assert.equal(0, host.disk.stored:last("data"))
+  end)
+
+  it("invariant 4: takes no time from a write whose clock was behind the log's", function()
+    for wall, expected in pairs({ [5] = 500, [1100] = 400 }) do
+      local host = start(written(), wall)
+      host.map:put("k1", 2, { ttl = 500 })
+      host.map.disk:save()
+      assert.equal(expected, deadline_at_1200(host))
+    end
+  end)
+end)
