@@ -140,10 +140,10 @@ describe("a map's store", function()
       as_a_hook()
       table.insert(grown, collectgarbage("count") - before > 0.5)
     end
-    local state = lab.writer("a", { ttl = 1 }):state()
+    local apply, state = lab.module("map_delta").apply, lab.writer("a", { ttl = 1 }):state()
     collectgarbage("stop") -- it may shrink a stack
-    pcall(host.call, host, lab.module("map_delta").apply, host.map.store, state, 0, 0)
-    pcall(host.call, host, host.map.store.expire, host.map.store, 2)
+    pcall(lab.within, 9999, function() apply(host.map.store, state, 0, 0) end) -- on a new stack
+    pcall(lab.within, 9999, function() host.map.store:expire(2) end)
     collectgarbage("restart")
     assert.same({ false, false }, grown)
   end)
