@@ -89,7 +89,7 @@ describe("a Raft server in a comparison", function()
     host.list = { print }
     tell(host, "n1", {})
     tell(host, "n1", { number = 2 })
-    assert.same({ 1 }, { host:count("without comparing its state: raft: cannot"), own_hash(host) })
+    assert.same({ 1 }, { host:count("without comparing its state: cannot save"), own_hash(host) })
     tell(host, "n1", { number = 3, index = 1 })
     host:append({ entries = entries(1, 1, 2) })
     host.node.spawn = error
