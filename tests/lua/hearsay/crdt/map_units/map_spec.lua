@@ -79,6 +79,7 @@ describe("a map's methods", function()
     end
     for i = 1, 40 do -- so that the unknown option comes both before and after ttl
       assert(not pcall(map.put, map, "k", 1, { ttl = 5, ["x" .. i] = 1 }))
+      assert(not pcall(map.put, map, "k", 1, { ["x" .. i] = 1, ttl = 5 }))
     end
     assert.error_matches(function() map.get("k") end, "call it with a colon")
     host.node.id = nil
