@@ -13,6 +13,7 @@ local replica = require "hearsay.crdt.replica"
 
 local PERIOD = 0.25 -- seconds from one write in the background to the next
 local MIN_JOURNAL = 16 << 10 -- bytes of later records that never cause a new first one
+local MIN_LOSS = 256 -- cells; likewise for those that were removed since the peak
 local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which changes wait for one
 local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
 local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no time at the next start
@@ -32,6 +33,7 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field forgotten string[] lives for the next record
 ---@field first_bytes integer of the first record
 ---@field first_cells integer how many cells that has
+---@field peak_cells integer the most after any record. A start needs memory for that many
 ---@field later_bytes integer of the others
 ---@field is_unsynced? boolean
 ---@field is_syncing boolean whether the timer waits for the disk
@@ -66,7 +68,7 @@ local function append_record(self, vector, between)
   local delta = map_delta.make(store, vector, origin, between ~= nil or store.is_repaired, chunked)
   local offset, length = self.log:append({ wall = node.now() - origin, lag = lag, delta = delta,
     chunks = offsets, expired = self.expired, forgotten = self.forgotten })
-  self.is_unsynced = true
+  self.is_unsynced, self.peak_cells = true, math.max(self.peak_cells, store.size)
   self.expired, self.forgotten, store.is_repaired = json.array(), json.array(), false
   map_delta.advance(vector, delta)
   return offset, bytes + length
@@ -95,7 +97,7 @@ local function compact(self)
     end
   end)
   self.saved, self.first_bytes, self.first_cells = vector, bytes, self.map.store.size
-  self.later_bytes = 0
+  self.later_bytes, self.peak_cells = 0, self.first_cells
   self.log:retain(offset, first_chunk)
 end
 
@@ -122,6 +124,7 @@ local function is_compaction_due(self)
     return self.later_bytes > self.first_bytes + MAX_OVERRUN
   end
   return self.must_compact or self.map.store.size < self.first_cells // 4
+    or self.peak_cells - self.map.store.size > math.max(self.peak_cells // 4, MIN_LOSS)
     or self.later_bytes > math.max(self.first_bytes, MIN_JOURNAL)
 end
 
@@ -156,7 +159,7 @@ function map_disk.start(file, map)
   local store = map.store
   local self = setmetatable({ map = map, expired = json.array(),
     forgotten = json.array(), first_bytes = 0, first_cells = 0, later_bytes = 0,
-    min_offset = math.huge, max_offset = -math.huge,
+    peak_cells = 0, min_offset = math.huge, max_offset = -math.huge,
     must_compact = false, is_compacting = false, is_syncing = false, is_unsynced = false }, Disk)
   if map.disk then
     error("durable.replica: this map has a file already", 0)
@@ -170,6 +173,7 @@ function map_disk.start(file, map)
     local recovery = map_recovery.load(store, self.log, function(record, bytes)
       local is_behind = node.wall_time() < record.wall + (record.lag or 0) - MAX_MISDATING
       self.assumed_lag = map.wall_clocks and is_behind and UNKNOWN_LAG or nil
+      self.peak_cells = math.max(self.peak_cells, store.size)
       if self.had_data then
         self.later_bytes = self.later_bytes + bytes
       else

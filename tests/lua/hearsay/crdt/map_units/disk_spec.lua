@@ -192,6 +192,20 @@ describe("the compaction of a map", function()
     assert.same({ 1, { k1 = 1 } }, { count(host), restart(host).map:value() })
   end)
 
+  it("invariant 8: begins once a quarter is gone, so that a start needs less memory", function()
+    local host, cells = start(), {}
+    for i = 1, 400 do
+      table.move({ i, "k" .. i, 1, "1", 0, i <= 260 and 1000 }, 1, 6, #cells + 1, cells)
+    end
+    host.map:apply({ false, { "a", 0, 400, cells, {} } }, 0)
+    host.map.disk:save()
+    local copy = log_of(json.encode(last_record(host)))
+    for _, other in ipairs({ host, lab.start({ stored = copy, wall = 1002 }) }) do
+      other:run(2)
+      assert.same({ 1, { 0 } }, { count(other), last_record(other).chunks })
+    end
+  end)
+
   it("invariant 8: lets changes go on between its chunks, unless they outrun it", function()
     for later_bytes, expected in pairs({ [0] = 1, [32 << 20] = 0 }) do
       local host, waits = start(), 0
