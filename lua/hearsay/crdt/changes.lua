@@ -20,6 +20,7 @@ local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
 ---@field noted_bytes integer of the new values of all changes so far
 ---@field done_bytes integer the same, before the last change that was delivered
 ---@field latest table<string, hearsay.crdt.changes.Change?> the last waiting change of each key
+---@field backlog? fun(): string?, any the next key and value that are reported before the queue
 ---@field is_running? boolean
 ---@field planned_at? number when a task was spawned that has not begun
 local Changes = {}
@@ -99,6 +100,14 @@ end
 local function drain(self)
   self.is_running, self.planned_at = true, nil
   local last = self.last
+  if self.backlog then
+    for key, new in self.backlog do
+      for _, fn in ipairs(self.callbacks) do
+        call(true, fn, self.arguments(key, new))
+      end
+    end
+    self.backlog = nil
+  end
   while self.first <= self.last do
     local change = self.queue[self.first]
     self.queue[self.first], self.first = nil, self.first + 1
@@ -133,7 +142,7 @@ end
 --- Has the callbacks called for the noted changes.
 function Changes:deliver()
   local node = package.loaded["hearsay.dispatch"] and require "hearsay"
-  if self.is_running or self.first > self.last then
+  if self.is_running or self.first > self.last and not self.backlog then
     return
   elseif not node then
     run_alone(self, drain)

@@ -531,6 +531,41 @@ function Map:apply(delta, origin, chunks)
   return complete(self)
 end
 
+-- One cell for each slot that shows something, in the order of the writes of each life.
+---@param store hearsay.crdt.map_store.Store
+---@return { key: string, text: string }[]
+local function shown_cells(store)
+  local shown = {}
+  for _, name in ipairs(sorted.keys(store.lives)) do
+    local cells = store:life(name).cells
+    for _, number in ipairs(sorted.keys(cells)) do
+      local cell = cells[number]
+      if type(cell) == "table"
+        and store:collect({}, cell.key, assert(store:kind_of(cell.key)), cell.text)[1] == cell then
+        local is_joined = cell.next and cell.kind ~= SET
+        shown[#shown + 1] = is_joined and { key = cell.key, text = store:text_of(cell.key) } or cell
+      end
+    end
+  end
+  return shown
+end
+
+-- The log calls this after the load. A queue of changes would take more memory than the map.
+function Map:report_loaded()
+  if self.changes then
+    local shown, place = shown_cells(self.store), 0
+    function self.changes.backlog()
+      place = place + 1
+      local cell = shown[place]
+      if cell then
+        return cell.key, cell.text
+      end
+    end
+    self.changes:deliver()
+  end
+  finish(self)
+end
+
 -- The map's messages and its log call this before they read the store.
 function Map:refresh()
   refresh(self)

@@ -191,7 +191,7 @@ function map_disk.start(file, map)
       self.saved[name] = nil
       table.insert(self.forgotten, name)
     end
-    map:apply({ false }, 0) -- reports what was loaded, as one change of each key
+    map:report_loaded()
     node.every(PERIOD, function() tend(self) end)
   end)
   return self

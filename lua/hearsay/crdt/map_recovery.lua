@@ -76,10 +76,11 @@ function map_recovery.load(store, log, on_record)
   local self = setmetatable({ store = store, estimates = {}, loaded_at = node.now(),
     loaded_wall = node.wall_time() }, Recovery)
   local on_conflict = store.on_conflict -- a cell that has expired may still be there
-  store.on_conflict = nil
+  local before_change = store.before_change
+  store.on_conflict, store.before_change = nil, nil
   log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)
-  store.downtime = 0
   store:expire(node.now())
+  store.downtime, store.before_change = 0, before_change
   store.on_conflict, store.on_deadline, store.is_repaired = on_conflict, nil, false
   if next(self.estimates) then
     return self

@@ -133,6 +133,24 @@ describe("a map's log", function()
     assert.equal(1, host:count("different kinds"))
   end)
 
+  it("invariant 8: reports each loaded entry once, without a queue, before any change", function()
+    local host, other = start(), lab.replicas("b")
+    for _, map in ipairs({ host.map, other }) do
+      map:increment("n")
+      map:add("s", 1)
+      map:put("brief", 1, { ttl = 0 })
+    end
+    host.map:merge(other:state())
+    host.map:put("k", 1)
+    host.map.disk:save()
+    host = lab.prepare({ stored = host.disk.stored })
+    local calls = lab.watch(host.map)
+    assert.same({}, lab.init(host).map.changes.queue)
+    host.map:increment("n")
+    host:run()
+    assert.same({ "n: nil -> 2", "s: nil -> 1", "k: nil -> 1", "n: 2 -> 3" }, calls)
+  end)
+
   it("is synced in the background, once at a time, and again after a failure", function()
     local host, syncs = start(), 0
     local sync = host.disk.sync
