@@ -93,6 +93,14 @@ local BETWEEN = "\xff" -- a key and an element; no UTF-8 has this byte
 local MAX_WARNINGS = 10
 local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the next
 
+--- A change that an error may have interrupted.
+---@class hearsay.crdt.map.Pending
+---@field delta any[]
+---@field origin number
+---@field chunks? hearsay.crdt.map_delta.Chunks
+---@field life? hearsay.crdt.map_store.Life of a local change, unless it is that life's first
+---@field size? integer of that life before it, if it only adds a cell
+
 ---@class hearsay.crdt.map.Map
 ---@field store hearsay.crdt.map_store.Store
 ---@field node? table nil in plain Lua
@@ -101,8 +109,7 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@field touched string[] the slots that the running change has touched, if there are callbacks
 ---@field olds table<string, string|false> their texts before it
 ---@field timer? table for expiry
----@field pending? { delta: any[], origin: number, chunks: hearsay.crdt.map_delta.Chunks? } a
----   change that an error may have interrupted
+---@field pending? hearsay.crdt.map.Pending
 ---@field disk? hearsay.crdt.map_disk.Disk
 ---@field wall_clocks? hearsay.crdt.map_clocks.Clocks if it is shared
 local Map = { __name = "hearsay.map" }
@@ -189,10 +196,24 @@ local function complete(self)
   return is_changed
 end
 
+-- Ends an interrupted change. One of this node must not wait for a large table to double, since it
+-- would block the removals that free the memory.
+---@param self hearsay.crdt.map.Map
+---@param pending hearsay.crdt.map.Pending
+local function resume(self, pending)
+  if pending.life and pending.size == pending.life.size then -- nothing of it was applied
+    self.pending = nil
+    return
+  elseif pending.life then
+    self.store:drop_removals(pending.life, math.max(pending.life.count, pending.life.floor))
+  end
+  complete(self)
+end
+
 ---@param self hearsay.crdt.map.Map
 function refresh(self)
   if self.pending then
-    complete(self)
+    resume(self, self.pending)
   end
   if self.store.deadlines.live > 0 or self.store.markers > 0 then
     self.store:expire(now(self))
@@ -294,7 +315,8 @@ local function change(self, name, key, old, write)
   for hidden = VALUE, (store:kind_of(key) or VALUE) - 1 do
     store:collect(old, key, hidden)
   end
-  local from = store.lives[name] and store.lives[name].count or 0
+  local life = store.lives[name]
+  local from = life and life.count or 0
   local to = from
   for _, cell in ipairs(old) do
     to = to + 1
@@ -303,12 +325,16 @@ local function change(self, name, key, old, write)
   if write then
     for _, text in ipairs(write.texts) do
       to = to + 1
+      if life then
+        life.cells[to] = false -- makes room, while a failure still changes nothing
+      end
       local items = { to, key, write.kind, text, write.time or 0, write.ms }
       table.move(items, 1, #items, #cells + 1, cells)
     end
   end
   if to > from then
-    self.pending = { delta = { false, { name, from, to, cells, removals } }, origin = now(self) }
+    self.pending = { delta = { false, { name, from, to, cells, removals } }, origin = now(self),
+      life = life, size = life and not old[1] and life.size or nil }
     complete(self)
   end
 end

@@ -50,8 +50,8 @@ local function numbers_in(life, from, to)
     end
     return numbers
   end
-  for number in pairs(cells) do
-    if number > from and number <= to then
+  for number, cell in pairs(cells) do
+    if cell and number > from and number <= to then
       numbers[#numbers + 1] = number
     end
   end

@@ -109,6 +109,45 @@ describe("a map's methods", function()
   end)
 end)
 
+describe("a map with a table that cannot grow", function()
+  local function fails_to_put(key, choose_table)
+    local host = lab.start()
+    local map = host.map
+    lab.fill(map, 2)
+    setmetatable(choose_table(map.store, map.store.lives[host.life]),
+      { __newindex = function() error("not enough memory") end })
+    assert.error_matches(function() map:put(key, "new") end, "not enough memory")
+    map:refresh()
+    assert.is_nil(map.pending)
+    assert.is_true(map:remove("k2"))
+    return map
+  end
+
+  it("invariant 1: gives up a new key, and goes on", function()
+    local map = fails_to_put("k3", function(store) return store.kinds[1] end)
+    assert.same({ k1 = 1 }, map:value())
+    map:remove("k1")
+    assert.same({ 4, {}, {} }, { table.unpack(map:state()[2], 3) })
+  end)
+
+  it("invariant 1: keeps the old value if the new one has no room", function()
+    assert.same({ k1 = 1 }, fails_to_put("k1", function(_, life) return life.cells end):value())
+  end)
+
+  it("invariant 1: drops its list of removals to complete a change", function()
+    local map = fails_to_put("k1", function(_, life) return life.removals end)
+    assert.same({ k1 = "new" }, map:value())
+  end)
+
+  it("invariant 6: completes the first write of a life, which its digest has already", function()
+    local map = lab.start().map
+    map.store.before_change = error
+    assert.is_false((pcall(map.put, map, "k", 1)))
+    map.store.before_change = nil
+    assert.equal(1, map:get("k"))
+  end)
+end)
+
 describe("concurrent writes to a map", function()
   it("invariant 6: show the later put, and then that of the greater name", function()
     local host = lab.start()

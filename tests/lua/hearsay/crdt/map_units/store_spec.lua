@@ -151,9 +151,11 @@ describe("a map's store", function()
   it("invariant 1: shows no half of a cell if a table cannot grow", function()
     local host = lab.start()
     local store = host.map.store
-    local cells = setmetatable(store:life(host.life).cells,
+    local cells = setmetatable(store:life("b").cells,
       { __newindex = function() error("not enough memory") end })
-    assert.error_matches(function() host.map:increment("n") end, "not enough memory")
+    local other = lab.replicas("b")
+    other:increment("n")
+    assert.error_matches(function() host.map:merge(other:state()) end, "not enough memory")
     setmetatable(cells, nil)
     assert.equal(1, host.map:get("n"))
   end)
