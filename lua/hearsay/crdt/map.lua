@@ -172,7 +172,16 @@ local refresh
 ---@param self hearsay.crdt.map.Map
 local function finish(self)
   if self.node and not self.timer and self.store.deadlines.live > 0 then
-    self.timer = self.node.every(EXPIRY_PERIOD, function() refresh(self) end)
+    local seen = 0
+    self.timer = self.node.every(EXPIRY_PERIOD, function()
+      local shortages = require("hearsay.dispatch").shortages()
+      if shortages ~= seen then
+        seen = shortages
+        map_store.grow_stack()
+        self.store.deadlines:purge()
+      end
+      refresh(self)
+    end)
   end
   if self.changes and self.touched[1] then
     local touched, olds = self.touched, self.olds

@@ -1,5 +1,5 @@
 --- The cells of a map that expire, as a binary heap. A deleted cell stays in the heap until it is
---- the first, or until half of the heap is deleted.
+--- the first, until half of the heap is deleted, or until memory is short.
 
 ---@class hearsay.crdt.map_deadlines.Deadlines
 ---@field heap hearsay.crdt.map_store.Cell[]
@@ -22,8 +22,8 @@ end
 
 ---@param heap hearsay.crdt.map_store.Cell[]
 ---@param cell hearsay.crdt.map_store.Cell
-local function push(heap, cell)
-  local at = #heap + 1
+---@param at integer the place after the heap's last
+local function push(heap, cell, at)
   while at > 1 and heap[at // 2].expires_at > cell.expires_at do
     heap[at] = heap[at // 2]
     at = at // 2
@@ -52,21 +52,30 @@ end
 
 ---@param cell hearsay.crdt.map_store.Cell
 function Deadlines:add(cell)
-  push(self.heap, cell)
+  push(self.heap, cell, #self.heap + 1)
   self.live = self.live + 1
+end
+
+--- Frees the deleted cells. It needs no memory.
+function Deadlines:purge()
+  local heap, count = self.heap, 0
+  for at = 1, #heap do
+    local cell = heap[at]
+    local is_kept = is_live(cell)
+    heap[at] = nil
+    if is_kept then
+      count = count + 1
+      push(heap, cell, count)
+    end
+  end
 end
 
 --- Call it after the store has deleted one of the cells.
 function Deadlines:note_deletion()
   self.live = self.live - 1
   if #self.heap > 2 * self.live then
-    local heap = {}
-    for _, cell in ipairs(self.heap) do
-      if is_live(cell) then
-        push(heap, cell)
-      end
-    end
-    self.heap = heap
+    self:purge()
+    self.heap = table.move(self.heap, 1, #self.heap, 1, {})
   end
 end
 

@@ -59,12 +59,26 @@ describe("a map's store", function()
   it("invariant 10: frees the deadline of a renewed entry, and keeps the others", function()
     local host = lab.start()
     host.map:put("other", 1, { ttl = 1 })
+    local heap = host.map.store.deadlines.heap
     for _ = 1, 10 do
       host.map:put("k", 1, { ttl = 5 })
     end
     assert.is_true(#host.map.store.deadlines.heap <= 4)
+    assert.is_false(heap == host.map.store.deadlines.heap)
     host.time = 1
     assert.same({ "k" }, host.map:keys())
+  end)
+
+  it("invariant 10: frees removed entries with deadlines once memory is short", function()
+    local host, sizes = lab.start(), {}
+    lab.fill(host.map, 8, 1, { ttl = 5 })
+    for i, shortages in ipairs({ 0, 1, 1 }) do
+      host.map:remove("k" .. i)
+      host.shortages = shortages
+      host:run(0.1)
+      sizes[i] = #host.map.store.deadlines.heap
+    end
+    assert.same({ 8, 6, 6 }, sizes)
   end)
 
   it("invariant 10: does not visit all entries for a read or a removal", function()
