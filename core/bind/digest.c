@@ -23,11 +23,14 @@ static int of_words(lua_State *L)
   return 1;
 }
 
-/* unordered(text, splits_items): an integer, see json_hash. Raises. */
+/* unordered(text, share): an integer, see json_hash. Raises. */
 static int of_unordered(lua_State *L)
 {
+  static const char *const shares[] = {
+    [JSON_SHARE_WHOLE] = "whole", [JSON_SHARE_MEMBERS] = "members", [JSON_SHARE_ANY] = "any", NULL};
+  const enum json_share share = (enum json_share)luaL_checkoption(L, 2, "whole", shares);
   uint64_t hash;
-  const char *why = json_hash(bind_check_slice(L, 1), lua_toboolean(L, 2), &hash);
+  const char *why = json_hash(bind_check_slice(L, 1), share, &hash);
   if (why != NULL)
     return luaL_error(L, "cannot hash a JSON text: %s", why);
   lua_pushinteger(L, (lua_Integer)hash);

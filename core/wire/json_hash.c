@@ -8,9 +8,22 @@
 
 struct walk {
   struct json_reader reader;
-  int splits_items;
+  enum json_share share;
   int is_in_string; /* bounds the recursion: strings in this text count as words */
 };
+
+/* The key with the lowest hash in the objects of an array: a sample that no order changes. Records
+ * repeat it, and chunks of one table do not. */
+struct key_sample {
+  uint64_t hash;
+  size_t count;
+};
+
+struct text_sums {
+  uint64_t words, separators;
+};
+
+enum { ROOT = 0 }; /* the path of the outermost value */
 
 static int is_separator(char c)
 {
@@ -23,20 +36,30 @@ static size_t separator_length(struct slice text, size_t at)
 {
   if (at + 1 >= text.length || text.data[at] != '\\')
     return 1;
-  return text.data[at + 1] == 'u' ? sizeof "\\u0000" - 1 : 2;
+  const size_t unicode = sizeof "\\u0000" - 1;
+  return text.data[at + 1] == 'u' && at + unicode <= text.length ? unicode : 2;
+}
+
+static struct text_sums sums_of(struct slice text, int splits_at_slash)
+{
+  struct text_sums sums = {0};
+  for (size_t start = 0, end = 0; start < text.length; start = end) {
+    while (end < text.length && !is_separator(text.data[end]) &&
+           !(splits_at_slash && text.data[end] == '/'))
+      end++;
+    if (end > start) {
+      sums.words += hash_bytes(text.data + start, end - start, 0);
+    } else {
+      end += separator_length(text, end);
+      sums.separators += hash_bytes(text.data + start, end - start, 0);
+    }
+  }
+  return sums;
 }
 
 uint64_t json_hash_words(struct slice text)
 {
-  uint64_t sum = 0;
-  for (size_t start = 0, end = 0; start < text.length; start = end) {
-    while (end < text.length && !is_separator(text.data[end]))
-      end++;
-    if (end > start)
-      sum += hash_bytes(text.data + start, end - start, 0);
-    end += separator_length(text, end);
-  }
-  return sum;
+  return sums_of(text, 0).words;
 }
 
 static uint64_t mix(uint64_t path, enum json_kind kind, uint64_t hash)
@@ -55,42 +78,78 @@ static uint64_t of_number(struct number n)
   return hash_u64(bits);
 }
 
-static const char *of_text(struct walk w, struct slice text, uint64_t *out);
+static const char *of_text(struct walk w, struct slice text, uint64_t path, uint64_t *out);
+static uint64_t of_value(struct walk *w, uint64_t path, struct key_sample *sample);
 
-static uint64_t of_string(const struct walk *w, struct slice text)
+/* A string at the root has a format of its own, in which a slash may separate fields. */
+static uint64_t of_string(const struct walk *w, struct slice text, uint64_t path)
 {
-  const struct walk inner = {.splits_items = w->splits_items, .is_in_string = 1};
+  if (path == ROOT && w->share == JSON_SHARE_ANY)
+    return sums_of(text, 1).words;
+  const struct walk inner = {.share = w->share, .is_in_string = 1};
   const int may_be_json = text.length > 0 && (text.data[0] == '[' || text.data[0] == '{');
   uint64_t hash;
-  if (may_be_json && !w->is_in_string && of_text(inner, text, &hash) == NULL)
+  if (may_be_json && !w->is_in_string &&
+      of_text(inner, text, mix(path, JSON_STRING, 0), &hash) == NULL)
     return hash;
-  return json_hash_words(text) + text.length;
+  const struct text_sums sums = sums_of(text, path == ROOT);
+  return mix(path, JSON_STRING, sums.words + sums.separators);
 }
 
-/* Reads the next value. After an error, the reader has it. */
-static uint64_t of_value(struct walk *w, uint64_t path)
+static void sample_key(struct key_sample *sample, uint64_t hash)
+{
+  if (sample->count == 0 || hash < sample->hash)
+    *sample = (struct key_sample){.hash = hash, .count = 1};
+  else if (hash == sample->hash)
+    sample->count++;
+}
+
+static uint64_t of_object(struct walk *w, uint64_t path, struct key_sample *sample)
+{
+  struct json_reader *r = &w->reader;
+  struct slice key;
+  uint64_t sum = 0;
+  (void)json_enter(r);
+  while (r->error == NULL && json_next_key(r, &key) == 1) {
+    const uint64_t member = mix(path, JSON_OBJECT, hash_bytes(key.data, key.length, 0));
+    if (sample != NULL)
+      sample_key(sample, member);
+    if (path == ROOT && w->share == JSON_SHARE_MEMBERS)
+      sum += member;
+    sum += of_value(w, member, NULL);
+  }
+  return sum;
+}
+
+static uint64_t of_array(struct walk *w, uint64_t path)
+{
+  struct json_reader *r = &w->reader;
+  const uint64_t inside = mix(path, JSON_ARRAY, 0);
+  struct key_sample sample = {0};
+  uint64_t merged = 0, apart = 0;
+  (void)json_enter(r);
+  while (r->error == NULL && json_next(r, ']') == 1) {
+    const uint64_t item = of_value(w, inside, &sample);
+    merged += item;
+    apart += hash_u64(item);
+  }
+  return w->share == JSON_SHARE_ANY || sample.count == 1 ? merged : apart;
+}
+
+/* Reads the next value. Only an item has a `sample`. After an error, the reader has it. */
+static uint64_t of_value(struct walk *w, uint64_t path, struct key_sample *sample)
 {
   struct json_reader *r = &w->reader;
   const enum json_kind kind = json_peek(r);
   struct slice text;
   struct number number;
-  uint64_t sum = 0;
   switch (kind) {
   case JSON_OBJECT:
-    (void)json_enter(r);
-    while (r->error == NULL && json_next_key(r, &text) == 1)
-      sum += of_value(w, mix(path, kind, of_string(w, text)));
-    return sum;
+    return of_object(w, path, sample);
   case JSON_ARRAY:
-    (void)json_enter(r);
-    path = mix(path, kind, 0);
-    while (r->error == NULL && json_next(r, ']') == 1) {
-      const uint64_t item = of_value(w, path);
-      sum += w->splits_items ? item : hash_u64(item);
-    }
-    return sum;
+    return of_array(w, path);
   case JSON_STRING:
-    return json_read_string(r, &text) == 0 ? mix(path, kind, of_string(w, text)) : 0;
+    return json_read_string(r, &text) == 0 ? of_string(w, text, path) : 0;
   case JSON_NUMBER:
     return json_read_number(r, &number) == 0 ? mix(path, kind, of_number(number)) : 0;
   case JSON_NULL:
@@ -103,17 +162,17 @@ static uint64_t of_value(struct walk *w, uint64_t path)
   return 0;
 }
 
-static const char *of_text(struct walk w, struct slice text, uint64_t *out)
+static const char *of_text(struct walk w, struct slice text, uint64_t path, uint64_t *out)
 {
   struct bytes scratch = {0};
   json_reader_init(&w.reader, text, JSON_WIDE_DEPTH, &scratch);
-  *out = of_value(&w, 0);
+  *out = of_value(&w, path, NULL);
   (void)json_end(&w.reader);
   bytes_free(&scratch);
   return w.reader.error;
 }
 
-const char *json_hash(struct slice text, int splits_items, uint64_t *out)
+const char *json_hash(struct slice text, enum json_share share, uint64_t *out)
 {
-  return of_text((struct walk){.splits_items = splits_items}, text, out);
+  return of_text((struct walk){.share = share}, text, ROOT, out);
 }

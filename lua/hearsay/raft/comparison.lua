@@ -5,6 +5,8 @@
 -- exactly that entry, and sends the hash to the others. Nothing is retried: a server that misses
 -- a comparison takes part in the next one.
 
+local json = require "hearsay.json"
+local long_json = require "hearsay.long_json"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.own"
@@ -13,6 +15,7 @@ local MIN_INTERVAL = 20 -- seconds
 local BYTES_A_SECOND = 100000 -- of the state, on average. That takes about 1% of a core at most
 local IDLE_FACTOR = 10 -- times the interval, while the servers agree and the log does not grow
 local STEP_BYTES = 512 << 10 -- as in a snapshot
+local LARGE_PART = 2 << 20 -- bytes; a smaller part is not the cause of a long pause
 local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.ComparisonName
@@ -30,6 +33,7 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@field bytes integer The size of the state at the last comparison.
 ---@field disputed table<string, true> These servers must all agree to end a difference.
 ---@field difference? string It says which servers agree with which.
+---@field slow_at? integer The index of the snapshot when a hash last paused this server too long.
 ---@field has_failed boolean The node's log has said that the last hash failed.
 local Comparison = {}
 Comparison.__index = Comparison
@@ -74,18 +78,43 @@ local function tell_all(self, name, hash)
   self:take(node.id, name, hash)
 end
 
+-- All servers encode at the same time, so a long pause would depose the leader. Most of a
+-- snapshot's pause goes into sorting keys, which the hash does not need.
+---@param part any
+---@return string
+local function encode_unsorted(part)
+  local ok, text = pcall(json.encode, part)
+  return ok and text or long_json(part)
+end
+
+-- Keeps pauses that may depose the leader as rare as those of snapshots.
+---@param self raft.Comparison
+---@param bytes integer of a part
+---@param seconds number that it took to encode
+local function note_pause(self, bytes, seconds)
+  if bytes > LARGE_PART and seconds > self.server.timing.election_timeout / 2 then
+    self.slow_at = self.server.log.snapshot.index
+    node.log("raft: encoding %d MB at once took %.1f s, so this node does not compare its state "
+      .. "until its next snapshot. Give raft.start a `state` that has small parts, or raise "
+      .. "`election`", bytes // 1000000, seconds)
+  end
+end
+
 -- Hashes the state and the schedule as they are now. Returns nil if they were replaced meanwhile.
 ---@param self raft.Comparison
 ---@return integer?
 local function hash_state(self)
   local machine = self.server.machine
   local loads, sum, bytes = machine.loads, 0, 0
-  for _, next_line in ipairs({ machine.state:lines(), machine.schedule:lines() }) do
+  local step_began = node.now()
+  for _, next_line in ipairs({ machine.state:lines(encode_unsorted), machine.schedule:lines() }) do
     for line in next_line do
       local steps = bytes // STEP_BYTES
       bytes = bytes + #line
       if bytes // STEP_BYTES > steps then
         node.sleep(PAUSE)
+        note_pause(self, #line, node.now() - step_began)
+        step_began = node.now()
       end
       if machine.loads ~= loads or machine.failure then
         return nil
@@ -105,7 +134,7 @@ function Comparison:run()
   end
   self.index = false
   machine:plan_step(0)
-  if not machine:can_read_state() then
+  if not machine:can_read_state() or self.slow_at == self.server.log.snapshot.index then
     return
   end
   machine.reader = coroutine.running()
@@ -166,7 +195,8 @@ end
 ---@return boolean
 local function is_due(self)
   local log = self.server.log
-  local interval = math.max(MIN_INTERVAL, math.max(self.bytes, log.snapshot.size) / BYTES_A_SECOND)
+  local bytes = self.has_failed and log.snapshot.size or self.bytes
+  local interval = math.max(MIN_INTERVAL, bytes / BYTES_A_SECOND)
   if log:last() == self.name.index and not self.difference then
     interval = IDLE_FACTOR * interval
   end

@@ -51,13 +51,14 @@ end
 
 --- Returns an iterator over the parts of the state as it is now. Take the first before any wait,
 --- since `save` returns the state and not a copy.
+---@param encode? fun(part: any): string by default, as for a snapshot
 ---@return fun(): string?
-function State:lines()
+function State:lines(encode)
   local next_part = call(self.own.parts, self.own)
   return function()
     local part = call(next_part)
     if part ~= nil then
-      return long_json(part)
+      return (encode or long_json)(part)
     end
   end
 end
@@ -82,7 +83,7 @@ end
 ---@param line string
 ---@return integer
 function State:hash(line)
-  return digest.unordered(line, not (self.has_one_part or self.is_map))
+  return digest.unordered(line, self.has_one_part and "whole" or self.is_map and "members" or "any")
 end
 
 -- Finds the tables that two results of `save` share. Returns the sum of the hashes of their paths,

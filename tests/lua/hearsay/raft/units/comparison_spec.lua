@@ -111,6 +111,40 @@ describe("a Raft server in a comparison", function()
     assert.same({ 2, 1 }, { state.readers, host.server.log.snapshot.index, own_hash(host) })
   end)
 
+  it("sorts no keys", function()
+    local host = bench.follower({}, { before = function(own)
+      own.modules["hearsay.long_json"] = error
+    end })
+    tell(host, "n1", {})
+    assert.truthy(own_hash(host))
+  end)
+
+  it("waits for its next snapshot after a large part has paused it for long", function()
+    local function rests(bytes, seconds)
+      local host, state = large({ election = 100 })
+      function state.parts()
+        local parts = { ("x"):rep(bytes), ("x"):rep(520 << 10) }
+        return function()
+          host.time = host.time + seconds
+          return table.remove(parts)
+        end
+      end
+      host.node.sleep = function() end
+      tell(host, "n1", {})
+      assert.truthy(own_hash(host))
+      tell(host, "n1", { number = 2 })
+      local is_resting = not own_hash(host)
+      assert.equal(is_resting and 1 or 0, host:count("until its next snapshot"))
+      host.server.log.snapshot.index = 1
+      host.server.machine.comparison.index = 0
+      host:call(host.server.machine.comparison.run, host.server.machine.comparison)
+      assert.truthy(own_hash(host))
+      return is_resting
+    end
+    assert.same({ true, false, false },
+      { rests(2 << 20, 51), rests(2 << 20, 49), rests(1 << 20, 51) })
+  end)
+
   it("invariant 13: reads the state again after the watchdog has ended a reader", function()
     for failed_saves, draft in pairs({ [0] = false, [1] = {} }) do
       local host, server = bench.follower()
@@ -159,6 +193,14 @@ describe("a Raft leader begins a comparison", function()
     host:run(0.01)
     host.sent = {}
     assert.same({ false, ALL, false }, { after(29), after(31), after(31) })
+  end)
+
+  it("by the size of its snapshot only if it cannot hash the state", function()
+    local host, after = leader()
+    host.server.log.snapshot.size, host.list = 3000000, { print }
+    assert.truthy(after(21))
+    assert.is_false(after(299))
+    assert.truthy(after(301))
   end)
 
   it("only with the followers that answer and know comparisons", function()
