@@ -1,6 +1,8 @@
 -- In the simulator, states what each entry has done at this replica, so that a difference between
 -- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early:
 -- it gives `load` the state that `save` has just returned, and states that (sim.diagnosis.reloads).
+-- That cannot show a `load` which leaves something as it was. So a real snapshot follows, which a
+-- restarted node or a lagging follower loads into another state.
 --
 -- Results are compared exactly, except that `{}` and `[]` are alike: a list that has been through
 -- `load` has the mark of an array, also once it is empty. A saved state is compared without regard
@@ -34,6 +36,7 @@ local SOURCES = {
 ---@field apply function
 ---@field entries integer with changes, that were applied in this run
 ---@field period number entries between two comparisons of the state, a power of two
+---@field tried integer the entry of the last trial that needs a snapshot, or 0
 ---@field note table what a finding tells besides the difference
 ---@field caller "apply"|"save"|"load" the function of the script that was last called
 ---@field spies function[] stand in for SOURCES while entries are applied
@@ -68,13 +71,14 @@ local function blame(fn, text)
   xpcall(error, dispatch.report_error, message, 0)
 end
 
+-- A difference fails the run, so this hash allows for any way in which `save` may group values.
 ---@param state raft.State
 ---@param lines string[]
 ---@return integer
 local function hash_of(state, lines)
   local sum = 0
   for _, line in ipairs(lines) do
-    sum = sum + state:hash(line)
+    sum = sum + digest.unordered(line, state.is_map and "members" or "any")
   end
   return sum
 end
@@ -95,7 +99,7 @@ end
 ---@param apply function
 ---@return raft.Agreement
 function agreement.new(state, apply)
-  local self = setmetatable({ state = state, apply = apply, entries = 0, period = 1,
+  local self = setmetatable({ state = state, apply = apply, entries = 0, period = 1, tried = 0,
     note = {}, caller = "save", spies = {}, originals = {} }, Agreement)
   for i, source in ipairs(SOURCES) do
     local original = source[1][source[2]]
@@ -195,6 +199,9 @@ local function reload(self, index, lines)
   elseif not ok then
     self.period = math.huge
     return
+  end
+  if not state.is_map then
+    self.tried = index
   end
   local has_saved, again = try(self, "save", state.copy, 2 * MAX_STATE)
   if has_saved and again and hash_of(state, again) ~= hash_of(state, lines) then

@@ -263,7 +263,8 @@ function Machine:is_snapshot_due()
   local count, size = self.server.options.snapshot, self.server.log.snapshot.size
   local is_long = (self.applied - self.saved >= count or self.applied_bytes >= count * USUAL_ENTRY)
     and (size <= SMALL_SNAPSHOT or self.applied_bytes >= size)
-  return (is_long or node.now() >= self.save_retry_at) and self:can_read_state()
+  local is_trial = self.agreement and self.agreement.tried > self.saved
+  return (is_long or is_trial or node.now() >= self.save_retry_at) and self:can_read_state()
 end
 
 --- Has the next step run in some seconds, if there are entries to apply.

@@ -125,6 +125,18 @@ describe("replicas differ", function()
       end, "`save` and `load` lose")
     end)
   end
+
+  it("after an early restart, if `load` leaves a variable as it was", function()
+    local nodes = start_with("state.n = op[1]",
+      "durable = true, save = function() return state end, load = function() end", true)
+    nodes:ask("n2", { type = "change", op = { 1 } })
+    nodes:run(1)
+    assert.error_matches(function()
+      nodes:restart("n2")
+      nodes:run(1)
+      nodes:ask("n2", { type = "change", op = "nothing" })
+    end, "`save` and `load` lose")
+  end)
 end)
 
 describe("the simulator names the line of", function()

@@ -131,6 +131,36 @@ describe("a Raft replica in the simulator", function()
     assert.same({ "" }, { loads(nil, false, 511) })
   end)
 
+  it("takes a snapshot after a reload, unless its state is a map", function()
+    local function snapshots(before)
+      local host, server = replica({ apply = function() end }, before)
+      local list = {}
+      for i = 1, 5 do
+        commit(host, 1)
+        list[i] = server.log.snapshot.index
+      end
+      return table.concat(list, " ")
+    end
+    assert.same({ "1 2 2 4 4", "0 0 0 0 0", "0 0 0 0 0" },
+      { snapshots(), snapshots(first), snapshots(bench.MAP.before) })
+  end)
+
+  it("lets `save` group its values in any way", function()
+    local function hash(saved)
+      local host = replica({ save = function() return saved end }, first)
+      commit(host, 1)
+      return stated(host, "^the state")[1].hash
+    end
+    assert.equal(hash({ { 1, 2 }, { 3 } }), hash({ { 1, 3 }, { 2 } }))
+  end)
+
+  it("counts a map's key whose value is empty", function()
+    local host, server = replica({ apply = function() end }, bench.MAP.before)
+    server.options.state:set("k", {})
+    commit(host, 1)
+    assert.are_not.equal(0, stated(host, "^the state")[1].hash)
+  end)
+
   it("states each reload, with the first fields that `load` misses", function()
     local function missing(saved, may_watch)
       local host = replica({ save = function() return saved end, load = function(part)
