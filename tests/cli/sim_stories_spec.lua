@@ -20,6 +20,14 @@ describe("./sim explore", function()
     assert.not_matches("back after", ran.text)
   end)
 
+  it("says that the passing run has only spread the operations out", function()
+    at.sh:write("clock.lua", [[local node = require "hearsay"
+      node.on("generate", function() return { type = "generate_ok", id = node.now() // 1 } end)]])
+    local ran = at:run([=[./sim shrink clock.lua -w unique-ids --node-count 1 --time-limit 1 \
+      --load '[[0.1,0,"generate",{}],[0.2,0,"generate",{}]]']=])
+    assert.matches("With the operations 2 s apart", (ran.text:gsub("%s+", " ")))
+  end)
+
   it("draws enough nodes for a network that names some", function()
     at.sh:write("net.lua", 'return { regions = { "a", "b" }, nodes = { n0 = "a", n2 = "b" } }')
     local ran = at:run("./sim explore challenges/broadcast_3c.lua --network net.lua --seeds 12")

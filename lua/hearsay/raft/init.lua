@@ -75,15 +75,22 @@
 -- long round trips lengthen `election` and `deadline`, up to 10 s. The log of a node says when it
 -- leads, lags, catches up or refuses. Role, term, commit and lags are measures (node.measure).
 --
--- Replicas must not differ. The simulator compares their results and states, and tries `save` and
--- `load` early; a Lua error in `apply` is a script error, and its client gets error 13. Real nodes
--- compare their whole states now and then, report a difference, and go on serving. A node that runs
--- out of memory in `apply` stops, even if a `pcall` catches that, and tries again from its last
--- snapshot.
+-- Replicas must not differ. The simulator compares their results and states, and tries `save`,
+-- `load` and snapshots early; a Lua error in `apply` is a script error, and its client gets error
+-- 13. Real nodes compare their whole states now and then, report a difference, and go on serving. A
+-- node that runs out of memory in `apply` stops, even if a `pcall` catches that, and tries again
+-- from its last snapshot.
 --
--- `save` stops the node while its state is encoded. For more than a few megabytes, give a `state`,
--- such as a hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it
--- replaces `save` and `load`, then `add` gets a snapshot of theirs as one part.
+-- Their comparison allows for `pairs`, so it ignores the order of keys, items and words (between
+-- spaces or `,;:|&=`). It misses an extra empty table, except as a map's value; and in a `state` of
+-- your own, values that are swapped between a list's rows or within a string. It cannot tell these
+-- from damage: lists that `save` cuts into lists, and a tag that each part repeats. Sort before you
+-- cut, or write parts as `{ users = { alice = 100 } }`.
+--
+-- `save` stops the node while its state is encoded. If that takes half of `election`, a state over
+-- 2 MB is compared only once per snapshot. For more than a few megabytes, give a `state`, such as a
+-- hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it replaces `save`
+-- and `load`, then `add` gets a snapshot of theirs as one part.
 --
 -- The group has the nodes of init and never changes. `lua/hearsay/raft/server.lua` explains the
 -- protocol. It is that of D. Ongaro and J. Ousterhout, In Search of an Understandable Consensus

@@ -83,7 +83,8 @@ local function harmless_variant(trials)
       load[at] = scenario.with(request, { time_us = at * APART_US })
     end
     return scenario.with_options(scenario.with(best, { load = load }),
-      { ["time-limit"] = #load * APART_US // 1000000 + 1 }), "If no operations overlap"
+      { ["time-limit"] = #load * APART_US // 1000000 + 1 }),
+      ("With the operations %d s apart"):format(APART_US // 1000000)
   end
 end
 

@@ -114,3 +114,24 @@ describe("the limit of instructions", function()
     end)
   end
 end)
+
+describe("a state with `save` and `load`", function()
+  it("is compared and saved in six times its size of memory", function()
+    local nodes = limits_lab.start({ "--max-memory", "60000000" }, [[
+      local node, state = require "hearsay", {}
+      local group = require("hearsay.raft").start { durable = true, snapshot = 2,
+        apply = function() for i = 1, 1000 do state[i] = ("x"):rep(10000) end end,
+        save = function() return state end, load = function(saved) state = saved end }
+      node.on("fill", function() return group:change(1) and { type = "fill_ok" } end)
+      node.on("sizes", function()
+        return { type = "sizes_ok", saved = group.log.snapshot.size,
+          compared = group.machine.comparison.bytes }
+      end)
+    ]], { nodes = 2, strict = true })
+    nodes:run(2)
+    assert(nodes:ask("n0", { type = "fill" }))
+    nodes:run(22)
+    local sizes = nodes:ask("n1", { type = "sizes" })
+    assert.is_true(math.min(sizes.saved, sizes.compared) > 10000000)
+  end)
+end)
