@@ -140,22 +140,45 @@ static void warn_once(lua_State *L)
   n->has_warned_of_print = 1;
 }
 
+/* As statement_read, but also finds a statement after another marker. */
+static int read_anywhere(struct statement *s, struct slice line)
+{
+  while (!statement_read(s, line)) {
+    const size_t end = slice_find(line, SLICE(STATEMENT_MARKER)) + strlen(STATEMENT_MARKER);
+    if (end >= line.length)
+      return 0;
+    line = (struct slice){line.data + end, line.length - end};
+  }
+  return 1;
+}
+
+/* Pushes a copy with spaces for the tabs that print puts between its arguments. Raises. */
+static struct slice push_without_tabs(lua_State *L, struct slice text)
+{
+  char *copy = lua_newuserdatauv(L, text.length, 0);
+  for (size_t i = 0; i < text.length; i++)
+    copy[i] = (char)(text.data[i] == '\t' ? ' ' : text.data[i]);
+  return (struct slice){copy, text.length};
+}
+
 void bind_print(lua_State *L, struct slice text)
 {
   const struct platform *p = &node_of(L)->platform;
-  if ((p->vtable->state == NULL && p->vtable->monitor == NULL) ||
-      !has_words(text, SLICE(STATEMENT_MARKER))) {
+  if ((p->vtable->state == NULL && p->vtable->monitor == NULL) || !has_words(text, FIRST_WORD)) {
     node_log(node_of(L), text);
     return;
   }
+  const int is_simulated = p->vtable->state != NULL;
+  const struct slice plain =
+    is_simulated && has_words(text, SLICE("\t")) ? push_without_tabs(L, text) : text;
   int is_for_log = 0, may_be_bare = 1; /* a line after some text may be a part of that text */
   for (size_t at = 0; at < text.length;) {
-    const struct slice rest = {text.data + at, text.length - at};
+    const struct slice rest = {plain.data + at, plain.length - at};
     const struct slice line = {rest.data, slice_find(rest, SLICE("\n"))};
     struct statement s;
-    const int has_form = statement_read(&s, line);
-    const int counts = has_form && (p->vtable->state != NULL ||
-                                    is_spelt_out(L, candidate_of(line, &s, may_be_bare)));
+    const int has_form = is_simulated ? read_anywhere(&s, line) : statement_read(&s, line);
+    const int counts =
+      has_form && (is_simulated || is_spelt_out(L, candidate_of(line, &s, may_be_bare)));
     if (has_form && !counts && s.kind == STATEMENT_MEASURE)
       warn_once(L);
     if (!counts || take(p, &s))

@@ -73,6 +73,7 @@ describe("a fact", function()
 
     it("is a printed line, however the script has built it" .. tag, function()
       for _, code in ipairs({ 'print(("HEARSAY: ALWAYS NO = FALSE"):lower())',
+        'print("hearsay:", "always no =", false)', 'print("hearsay: see: hearsay: always no = 0")',
         'say("always", "no", false)', 'io.stderr:write("hear", "say: always no", " = 0\\n")' }) do
         local script = [[local FORMATS = { always = "hearsay: always %s = %s" }
           local function say(kind, ...) node.log(FORMATS[kind], ...) end ]] .. echoing(code)
