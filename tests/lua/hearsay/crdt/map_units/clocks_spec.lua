@@ -50,6 +50,18 @@ describe("a map's wall clocks", function()
       lag(2, { ahead }), lag(2, { behind }) })
   end)
 
+  it("ignore offers that have waited, but follow a clock that stays behind", function()
+    local host = lab.start({ nodes = 3, is_durable = true })
+    for _, step in ipairs({ { 1000, 0 }, { 800, 0 }, { 1001, 1 }, { 800, 1 }, { 800, -200 } }) do
+      hear(host, step[1])
+      assert.equal(step[2], host.map.wall_clocks:lag())
+      host:run(2)
+    end
+    lab.offer(host, "n1")
+    host:run(TURN)
+    assert.equal(0, host.map.wall_clocks:lag())
+  end)
+
   it("wait briefly for a silent peer, and not for one without a vote", function()
     local vote = 1050000
     assert.is_nil(lag(3, {}, 100))
