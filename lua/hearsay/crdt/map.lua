@@ -46,7 +46,8 @@
 --   - the latest removals: at most 256, and one more for every two values, shares or elements
 --   - a counter's share of each life of a node that has changed it, until the key is removed
 --   - a value that has lost against a concurrent one, until the next write to its key
---   - a number for each expired write, for as long again as it has lived
+--   - a number for each expired write, for as long again as it has lived; after a restart, for up
+--     to the longest time to live in the map
 --   - a name and a number for each life that wrote something which is still there. Other lives are
 --     forgotten once all nodes have been up and in contact for about a minute.
 --

@@ -79,6 +79,16 @@ function Deadlines:note_deletion()
   end
 end
 
+--- The longest grace of the cells, in whole seconds.
+---@return integer
+function Deadlines:max_grace()
+  local grace = 0
+  for _, cell in ipairs(self.heap) do
+    grace = math.max(grace, math.ceil(cell.grace or 0))
+  end
+  return grace
+end
+
 --- The cell that expires first, if its time is over.
 ---@param now number
 ---@return hearsay.crdt.map_store.Cell?

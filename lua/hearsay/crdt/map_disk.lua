@@ -67,7 +67,8 @@ local function append_record(self, vector, between)
   end
   local delta = map_delta.make(store, vector, origin, between ~= nil or store.is_repaired, chunked)
   local offset, length = self.log:append({ wall = node.now() - origin, lag = lag, delta = delta,
-    chunks = offsets, expired = self.expired, forgotten = self.forgotten })
+    chunks = offsets, expired = self.expired, forgotten = self.forgotten,
+    grace = between and store.deadlines:max_grace() })
   self.is_unsynced, self.peak_cells = true, math.max(self.peak_cells, store.size)
   self.expired, self.forgotten, store.is_repaired = json.array(), json.array(), false
   map_delta.advance(vector, delta)

@@ -34,7 +34,7 @@ local function load_record(self, log, record)
     at = self.loaded_at - math.max(self.loaded_wall - record.wall, 0) }
   store.downtime = self.loaded_at - moment.at
   function store.on_deadline(cell)
-    estimates[cell] = moment
+    estimates[cell], cell.grace = moment, math.max(cell.grace or 0, record.grace or 0)
   end
   for at = 1, #record.expired, 2 do
     local life = store.lives[record.expired[at]]

@@ -147,6 +147,16 @@ describe("a map that starts at 1100", function()
     assert.equal(0, host.map.store.markers)
   end)
 
+  it("invariant 3: keeps the marker of an entry that was compacted near its end", function()
+    local host = lab.start({ stored = written() })
+    host.time = 495
+    host.map:put("large", ("x"):rep(17000))
+    host:run(TURN)
+    local store = lab.start({ stored = host.disk.stored, wall = 1501 }).map.store
+    store:expire(490)
+    assert.same({ 1, 8 }, { #host.disk.stored:entries("data"), store.markers })
+  end)
+
   it("invariant 4: sends no delta until it knows the clocks", function()
     local host = start(written(), 9000)
     local vector = host.map.store:vector()
