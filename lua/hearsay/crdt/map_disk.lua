@@ -1,7 +1,7 @@
 --- Keeps a map in a log, for hearsay.durable. hearsay.crdt.map_log has the format.
 ---
---- The first record has the whole map. Once the later ones have outgrown it, a new first record
---- replaces them all. Changes go on while its chunks are written.
+--- The first record has the whole map. Once the later ones have outgrown it, or the map has shrunk
+--- by a quarter, a new first record replaces them all. Changes go on while its chunks are written.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -12,8 +12,8 @@ local node = require "hearsay"
 local replica = require "hearsay.crdt.replica"
 
 local PERIOD = 0.25 -- seconds from one write in the background to the next
-local MIN_JOURNAL = 16 << 10 -- bytes of later records that never cause a new first one
-local MIN_LOSS = 256 -- cells; likewise for those that were removed since the peak
+local MIN_WASTE = 16 << 10 -- bytes of later records, or of removed cells, that cause no compaction
+local CELL_BYTES = 64 -- beside its key and text
 local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which changes wait for one
 local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
 local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no time at the next start
@@ -32,15 +32,20 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field expired any[] dots for the next record
 ---@field forgotten string[] lives for the next record
 ---@field first_bytes integer of the first record
----@field first_cells integer how many cells that has
----@field peak_cells integer the most after any record. A start needs memory for that many
 ---@field later_bytes integer of the others
+---@field peak integer the greatest weight after any record. A start needs memory for that
 ---@field is_unsynced? boolean
 ---@field is_syncing boolean whether the timer waits for the disk
 local Disk = {}
 Disk.__index = Disk
 
 local map_disk = {}
+
+---@param store hearsay.crdt.map_store.Store
+---@return integer bytes
+local function weight(store)
+  return store.bytes + CELL_BYTES * store.size
+end
 
 -- Appends a record of all that the map has beyond a vector.
 ---@param self hearsay.crdt.map_disk.Disk
@@ -69,7 +74,7 @@ local function append_record(self, vector, between)
   local offset, length = self.log:append({ wall = node.now() - origin, lag = lag, delta = delta,
     chunks = offsets, expired = self.expired, forgotten = self.forgotten,
     grace = between and store.deadlines:max_grace() })
-  self.is_unsynced, self.peak_cells = true, math.max(self.peak_cells, store.size)
+  self.is_unsynced, self.peak = true, math.max(self.peak, weight(store))
   self.expired, self.forgotten, store.is_repaired = json.array(), json.array(), false
   map_delta.advance(vector, delta)
   return offset, bytes + length
@@ -97,8 +102,8 @@ local function compact(self)
       node.sleep(0)
     end
   end)
-  self.saved, self.first_bytes, self.first_cells = vector, bytes, self.map.store.size
-  self.later_bytes, self.peak_cells = 0, self.first_cells
+  self.saved, self.first_bytes, self.later_bytes = vector, bytes, 0
+  self.peak = weight(self.map.store)
   self.log:retain(offset, first_chunk)
 end
 
@@ -124,9 +129,9 @@ local function is_compaction_due(self)
   if self.recovery then -- only the log has the true deadlines, and the cells that seem expired
     return self.later_bytes > self.first_bytes + MAX_OVERRUN
   end
-  return self.must_compact or self.map.store.size < self.first_cells // 4
-    or self.peak_cells - self.map.store.size > math.max(self.peak_cells // 4, MIN_LOSS)
-    or self.later_bytes > math.max(self.first_bytes, MIN_JOURNAL)
+  return self.must_compact
+    or self.peak - weight(self.map.store) > math.max(self.peak // 4, MIN_WASTE)
+    or self.later_bytes > math.max(self.first_bytes, MIN_WASTE)
 end
 
 ---@param self hearsay.crdt.map_disk.Disk
@@ -159,8 +164,8 @@ end
 function map_disk.start(file, map)
   local store = map.store
   local self = setmetatable({ map = map, expired = json.array(),
-    forgotten = json.array(), first_bytes = 0, first_cells = 0, later_bytes = 0,
-    peak_cells = 0, min_offset = math.huge, max_offset = -math.huge,
+    forgotten = json.array(), first_bytes = 0, later_bytes = 0,
+    peak = 0, min_offset = math.huge, max_offset = -math.huge,
     must_compact = false, is_compacting = false, is_syncing = false, is_unsynced = false }, Disk)
   if map.disk then
     error("durable.replica: this map has a file already", 0)
@@ -174,11 +179,11 @@ function map_disk.start(file, map)
     local recovery = map_recovery.load(store, self.log, function(record, bytes)
       local is_behind = node.wall_time() < record.wall + (record.lag or 0) - MAX_MISDATING
       self.assumed_lag = map.wall_clocks and is_behind and UNKNOWN_LAG or nil
-      self.peak_cells = math.max(self.peak_cells, store.size)
+      self.peak = math.max(self.peak, weight(store))
       if self.had_data then
         self.later_bytes = self.later_bytes + bytes
       else
-        self.had_data, self.first_bytes, self.first_cells = true, bytes, store.size
+        self.had_data, self.first_bytes = true, bytes
       end
     end)
     self.saved, self.recovery = store:vector(), map.wall_clocks and recovery

@@ -47,6 +47,7 @@ local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
 ---@field lives table<string, hearsay.crdt.map_store.Life?> by name
 ---@field kinds table<string, any>[] by kind and key: the first cell. A set has one by element
 ---@field size integer how many cells it has
+---@field bytes integer of their keys and texts
 ---@field peak integer the most cells since `kinds` was made
 ---@field set_sizes table<string, integer?> by key: the cells of a set that has had several
 ---@field set_peaks table<string, integer?> the same as `peak`, for a large set
@@ -77,7 +78,7 @@ map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_
 function map_store.new()
   return setmetatable({ lives = {}, kinds = { {}, {}, {} }, size = 0, peak = 0, removal_count = 0,
     set_sizes = {}, set_peaks = {}, markers = 0, downtime = 0, sweep_at = -math.huge, checksum = 0,
-    deadlines = deadlines.new() }, Store)
+    bytes = 0, deadlines = deadlines.new() }, Store)
 end
 
 ---@param life hearsay.crdt.map_store.Life
@@ -185,6 +186,7 @@ function Store:insert(cell)
     end
   end
   life.cells[cell.number], life.size, self.size = cell, life.size + 1, self.size + 1
+  self.bytes = self.bytes + #key + #cell.text
   if not cell.expires_at then
     self.checksum = self.checksum + hash
   end
@@ -250,6 +252,7 @@ function Store:delete(cell, marker)
     chains[slot] = cell.next
   end
   life.cells[cell.number], self.size = marker, self.size - 1
+  self.bytes = self.bytes - #key - #cell.text
   if marker then
     self.markers = self.markers + 1
   else

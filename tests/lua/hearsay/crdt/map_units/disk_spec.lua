@@ -198,16 +198,15 @@ describe("the compaction of a map", function()
     end)
   end
 
-  it("invariant 10: begins once most entries are removed", function()
+  it("invariant 10: begins once a large value is removed from among small ones", function()
     local host = start()
     lab.fill(host.map, 8, 1, { ttl = 100 })
+    host.map:put("large", LARGE)
     host:run(TURN)
     host = restart(host)
-    for i = 2, 8 do
-      host.map:remove("k" .. i)
-    end
+    host.map:remove("large")
     host:run(TURN)
-    assert.same({ 1, { k1 = 1 } }, { count(host), restart(host).map:value() })
+    assert.same({ 1, 8 }, { count(host), #restart(host).map:keys() })
   end)
 
   it("invariant 8: begins once a quarter is gone, so that a start needs less memory", function()
@@ -233,7 +232,8 @@ describe("the compaction of a map", function()
         host.map:put("k", "meanwhile")
         sleep(1)
       end
-      host.map:put("k", LARGE)
+      host.map:put("k", 1)
+      host.map:put("large", LARGE)
       host.map.disk.later_bytes = later_bytes
       host:run(2)
       assert.same({ expected, 1 }, { waits, count(host) })
