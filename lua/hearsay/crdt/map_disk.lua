@@ -129,9 +129,8 @@ local function is_compaction_due(self)
   if self.recovery then -- only the log has the true deadlines, and the cells that seem expired
     return self.later_bytes > self.first_bytes + MAX_OVERRUN
   end
-  return self.must_compact
+  return self.must_compact or self.later_bytes > math.max(self.first_bytes, MIN_WASTE)
     or self.peak - weight(self.map.store) > math.max(self.peak // 4, MIN_WASTE)
-    or self.later_bytes > math.max(self.first_bytes, MIN_WASTE)
 end
 
 ---@param self hearsay.crdt.map_disk.Disk

@@ -113,15 +113,17 @@ local function is_outdated(peer, message)
 end
 
 -- Whether a delta has changes of an earlier life of this node that its disk lacks. They were on
--- that disk before they were sent. An unknown life may come from an old copy at the peer.
+-- that disk before they were sent. An unknown life may only have been forgotten, if it has no
+-- cells; or if it comes after the first audit, from a peer's old copy.
 ---@param self hearsay.crdt.map_peers.Sync
 ---@param delta any[]
 ---@return boolean
 local function shows_old_copy(self, delta)
   for i = 2, #delta do
-    local name, _, to = table.unpack(delta[i])
+    local name, _, to, cells = table.unpack(delta[i])
     local life = self.store.lives[name]
-    if life and to > life.count and name:match("^(.*)@") == node.id then
+    local is_missed = not life and cells[1] and self.audit_at == -math.huge
+    if (life and to > life.count or is_missed) and name:match("^(.*)@") == node.id then
       return true
     end
   end

@@ -52,7 +52,8 @@ describe("a map's wall clocks", function()
 
   it("ignore offers that have waited, but follow a clock that stays behind", function()
     local host = lab.start({ nodes = 3, is_durable = true })
-    for _, step in ipairs({ { 1000, 0 }, { 800, 0 }, { 1001, 1 }, { 800, 1 }, { 800, -200 } }) do
+    for _, step in ipairs({ { 1000, 0 }, { 999, -1 }, { 800, -1 }, { 1001, 1 }, { 800, 1 },
+      { 800, -200 } }) do
       hear(host, step[1])
       assert.equal(step[2], host.map.wall_clocks:lag())
       host:run(2)

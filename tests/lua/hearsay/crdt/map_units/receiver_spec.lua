@@ -205,9 +205,11 @@ describe("a map's warning of an old copy", function()
       host.map:merge(lab.writer("n0@a"):state())
       host.map.disk:save()
     end
-    host = lab.connected({ nodes = 2, stored = host.disk.stored })
+    host = lab.start({ nodes = 2, stored = host.disk.stored })
+    lab.run(host)
     for _, text in ipairs({ ... }) do
       lab.push(host, "n1", json.decode("[false," .. text .. "]"))
+      lab.offer(host, "n1") -- which is an audit
     end
     return host:count("map.log is an old copy, since n1")
   end
@@ -215,11 +217,13 @@ describe("a map's warning of an old copy", function()
 
   it("is given once, if a peer has later changes of this node", function()
     assert.equal(1, warnings(true, '["n0@a",1,2,[],[]]', '["n0@a",2,3,[],[]]'))
+    assert.equal(1, warnings(true, '["n0@b"' .. CELL))
   end)
 
   it("is not given for an empty disk, known changes, other nodes or a forgotten life", function()
     assert.equal(0, warnings(false, '["n0@b"' .. CELL, '["n0@b",1,2,[],[]]'))
     assert.equal(0, warnings(true, '["n0@a"' .. CELL, '["n0@b"' .. CELL))
+    assert.equal(0, warnings(true, '["n0@b",0,2,[],[]]'))
     assert.equal(0, warnings(true, '["n1@b"' .. CELL, '["n1@b",1,2,[],[]]'))
   end)
 end)
