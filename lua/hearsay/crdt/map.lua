@@ -112,7 +112,7 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@field timer? table for expiry
 ---@field pending? hearsay.crdt.map.Pending
 ---@field disk? hearsay.crdt.map_disk.Disk
----@field wall_clocks? hearsay.crdt.map_clocks.Clocks if it is shared
+---@field _wall_clocks? hearsay.crdt.map_clocks.Clocks if it is shared
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
 
@@ -587,7 +587,7 @@ local function shown_cells(store)
 end
 
 -- The log calls this after the load. A queue of changes would take more memory than the map.
-function Map:report_loaded()
+function Map:_report_loaded()
   if self.changes then
     local shown, place = shown_cells(self.store), 0
     function self.changes.backlog()

@@ -39,6 +39,12 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 local Disk = {}
 Disk.__index = Disk
 
+--- The script's object. It may keep fields of its own there.
+---@class hearsay.crdt.map_disk.Stored
+---@field _disk hearsay.crdt.map_disk.Disk
+local Stored = {}
+Stored.__index = Stored
+
 local map_disk = {}
 
 ---@param store hearsay.crdt.map_store.Store
@@ -55,7 +61,7 @@ end
 ---@return integer bytes
 local function append_record(self, vector, between)
   local store, origin = self.map.store, node.now() - node.wall_time()
-  local lag = self.map.wall_clocks and self.map.wall_clocks:lag() or self.assumed_lag
+  local lag = self.map._wall_clocks and self.map._wall_clocks:lag() or self.assumed_lag
   self.min_offset = math.min(self.min_offset, (lag or 0) - origin)
   self.max_offset = math.max(self.max_offset, (lag or 0) - origin)
   local offsets, bytes, chunked = nil, 0, nil
@@ -136,8 +142,8 @@ end
 ---@param self hearsay.crdt.map_disk.Disk
 local function tend(self)
   self.map:refresh()
-  if self.map.wall_clocks then
-    check_clock(self, self.map.wall_clocks)
+  if self.map._wall_clocks then
+    check_clock(self, self.map._wall_clocks)
   end
   append_news(self)
   if not self.is_compacting and is_compaction_due(self) then
@@ -159,7 +165,7 @@ end
 --- Loads the map at init. Call it in the script's main part.
 ---@param file string
 ---@param map hearsay.crdt.map.Map
----@return hearsay.crdt.map_disk.Disk
+---@return hearsay.crdt.map_disk.Stored
 function map_disk.start(file, map)
   local store = map.store
   local self = setmetatable({ map = map, expired = json.array(),
@@ -177,7 +183,7 @@ function map_disk.start(file, map)
     self.log = map_log.open(file)
     local recovery = map_recovery.load(store, self.log, function(record, bytes)
       local is_behind = node.wall_time() < record.wall + (record.lag or 0) - MAX_MISDATING
-      self.assumed_lag = map.wall_clocks and is_behind and UNKNOWN_LAG or nil
+      self.assumed_lag = map._wall_clocks and is_behind and UNKNOWN_LAG or nil
       self.peak = math.max(self.peak, weight(store))
       if self.had_data then
         self.later_bytes = self.later_bytes + bytes
@@ -185,7 +191,7 @@ function map_disk.start(file, map)
         self.had_data, self.first_bytes = true, bytes
       end
     end)
-    self.saved, self.recovery = store:vector(), map.wall_clocks and recovery
+    self.saved, self.recovery = store:vector(), map._wall_clocks and recovery
     function store.on_expiry(cell)
       local is_estimate = self.recovery and self.recovery.estimates[cell]
       if cell.number <= (self.saved[cell.life.name] or 0) and not is_estimate then
@@ -196,10 +202,10 @@ function map_disk.start(file, map)
       self.saved[name] = nil
       table.insert(self.forgotten, name)
     end
-    map:report_loaded()
+    map:_report_loaded()
     node.every(PERIOD, function() tend(self) end)
   end)
-  return self
+  return setmetatable({ _disk = self }, Stored)
 end
 
 --- Waits until the present state is on disk.
@@ -213,10 +219,17 @@ function Disk:sync()
   return ok, err
 end
 
---- As `sync`, but raises the disk's error.
-function Disk:save()
-  replica.check_open("replica:save", self.log and self.log.logs)
-  assert(self:sync())
+--- As Disk:sync.
+---@return boolean? ok
+---@return string? why
+function Stored:sync()
+  return self._disk:sync()
+end
+
+--- The same, but raises the disk's error.
+function Stored:save()
+  replica.check_open("replica:save", self._disk.log and self._disk.log.logs)
+  assert(self._disk:sync())
 end
 
 return map_disk

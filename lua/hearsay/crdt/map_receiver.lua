@@ -52,7 +52,7 @@ end
 function map_receiver.take_offer(self, peer, body)
   map_peers.catch_up(self)
   take_token(self, peer, body.token, body.life, body.owners)
-  self.map.wall_clocks:note(peer.id, body.wall_ms)
+  self.map._wall_clocks:note(peer.id, body.wall_ms)
   peer.offset = math.min(peer.offset or math.huge, node.now() - body.at)
   if body.digest == self.store:digest() then
     take_vector(self, peer, self.store:vector(), body.owners)

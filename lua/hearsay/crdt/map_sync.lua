@@ -53,7 +53,7 @@ end
 function map_sync.start(map, name, window)
   local self = { map = map, store = map.store, name = name, peers = {}, source_heard_at = 0,
     retirement = retirement.new(map.store), shortages = dispatch.shortages(), has_failed = false }
-  map.wall_clocks = map_clocks.new()
+  map._wall_clocks = map_clocks.new()
   self.deltas = map_transfers.start(name, function(src, message)
     local peer = self.peers[src]
     if not peer then

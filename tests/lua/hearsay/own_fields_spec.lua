@@ -31,6 +31,12 @@ local OBJECTS = {
   ["a stored replica"] = { names = "logs replica save text",
     code = "it = m('durable').replica('a.log', m('crdt.g_set').new()) "
       .. "function use() it:save() end" },
+  ["a map"] = { names = [[add apply changes discard disk get has increment keys merge node olds
+    on_change put refresh remove renew state store timer touched value]],
+    code = "it = m('crdt.map').new() m('durable').replica('a.log', it) m('crdt.gossip').start(it) "
+      .. "it:on_change(type) function use() it:put('a', 1, { ttl = 9 }) end" },
+  ["a stored map"] = { names = "save sync",
+    code = "it = m('durable').replica('a.log', m('crdt.map').new()) function use() it:save() end" },
   ["a map of Raft"] = { names = "add changes clear get parts set",
     code = "it = m('raft.map').new() function use() it:set('a', 1) end" },
   ["a Raft group"] = { names = [[cancel change commit commit_to compact election follow follower id

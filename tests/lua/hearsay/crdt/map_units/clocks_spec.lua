@@ -19,7 +19,7 @@ local function written(is_alone)
     hear(host, 1000)
   end
   lab.fill(host.map, 8, 1, { ttl = 500 - host.time })
-  host.map.disk:save()
+  host.replica:save()
   return host.disk.stored
 end
 
@@ -35,7 +35,7 @@ end
 describe("a map's wall clocks", function()
   local function lag(nodes, votes, seconds)
     local host = lab.start({ nodes = nodes })
-    local clocks = host.map.wall_clocks
+    local clocks = host.map._wall_clocks
     for i, vote in ipairs(votes) do
       clocks:note("n" .. i, vote or nil)
     end
@@ -55,12 +55,12 @@ describe("a map's wall clocks", function()
     for _, step in ipairs({ { 1000, 0 }, { 999, -1 }, { 800, -1 }, { 1001, 1 }, { 800, 1 },
       { 800, -200 } }) do
       hear(host, step[1])
-      assert.equal(step[2], host.map.wall_clocks:lag())
+      assert.equal(step[2], host.map._wall_clocks:lag())
       host:run(2)
     end
     lab.offer(host, "n1")
     host:run(TURN)
-    assert.equal(0, host.map.wall_clocks:lag())
+    assert.equal(0, host.map._wall_clocks:lag())
   end)
 
   it("wait briefly for a silent peer, and not for one without a vote", function()
@@ -120,10 +120,10 @@ describe("a map that starts at 1100", function()
   it("invariant 5: does not bring back what was removed, or had expired before", function()
     local host = lab.start({ stored = written() })
     host.map:put("brief", 1, { ttl = 10 })
-    host.map.disk:save()
+    host.replica:save()
     host.time = 11
     host.wall = host.wall - 11
-    host.map.disk:save()
+    host.replica:save()
     host = start(host.disk.stored, 1005)
     host.map:remove("k1")
     hear(host, 1000)
@@ -134,11 +134,11 @@ describe("a map that starts at 1100", function()
   it("invariant 3: keeps its stored markers, however far its clock is ahead", function()
     local host, peer = lab.start({ is_durable = true }), lab.replicas("peer")
     host.map:put("saved", 1, { ttl = 10 })
-    host.map.disk:save()
+    host.replica:save()
     host.map:put("unsaved", 1, { ttl = 10 })
     peer:merge(host.map:state())
     host.map.store:expire(10)
-    host.map.disk:save()
+    host.replica:save()
     host = start(host.disk.stored, 9000)
     peer:merge(host.map:state())
     assert.same({ "saved", "unsaved" }, peer:keys())
@@ -211,7 +211,7 @@ describe("a map that restarts after a life with a wrong clock", function()
     for _, wall in ipairs({ 5, 9000 }) do
       local host = start(require("hearsay.log").new(), wall)
       host.map:put("k1", 1, { ttl = 500 })
-      host.map.disk:save()
+      host.replica:save()
       hear(host, 1100)
       host:run(1)
       assert.same({ 1, 400 }, { host.disk.stored:last("data"), deadline_at_1200(host) })
@@ -221,7 +221,7 @@ describe("a map that restarts after a life with a wrong clock", function()
   it("has not compacted for that if no entry expires", function()
     local host = start(require("hearsay.log").new(), 5)
     host.map:put("k1", 1)
-    host.map.disk:save()
+    host.replica:save()
     hear(host, 1100)
     assert.equal(0, host.disk.stored:last("data"))
   end)
@@ -230,7 +230,7 @@ describe("a map that restarts after a life with a wrong clock", function()
     for wall, expected in pairs({ [5] = 500, [1100] = 400 }) do
       local host = start(written(), wall)
       host.map:put("k1", 2, { ttl = 500 })
-      host.map.disk:save()
+      host.replica:save()
       assert.equal(expected, deadline_at_1200(host))
     end
   end)

@@ -67,7 +67,7 @@ function lab.prepare(options)
   function environment.require(name) return load_module(host, name) end
   host.map, host.life = lab.module("map").new(), lab.module("replica").life()
   if options.is_durable or stored then
-    lab.module("map_disk").start("map.log", host.map)
+    host.replica = lab.module("map_disk").start("map.log", host.map)
   end
   if options.nodes then
     lab.module("map_sync").start(host.map, "map", lab.TURN)

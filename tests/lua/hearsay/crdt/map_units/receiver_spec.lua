@@ -203,7 +203,7 @@ describe("a map's warning of an old copy", function()
     local host = lab.start({ is_durable = true })
     if has_data then
       host.map:merge(lab.writer("n0@a"):state())
-      host.map.disk:save()
+      host.replica:save()
     end
     host = lab.start({ nodes = 2, stored = host.disk.stored })
     lab.run(host)
