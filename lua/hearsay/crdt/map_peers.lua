@@ -52,6 +52,7 @@ local AUDIT_PATIENCE = 20 -- seconds until a peer that has served an audit serve
 ---@field is_sending? boolean whether a turn waits for the disk
 ---@field shortages integer dispatch.shortages at the last turn
 ---@field has_failed? boolean whether an error has ended a turn, so a delta may never have left
+---@field lossy_until number until when this node sends no needs
 ---@field audit_at number
 ---@field audit_gap number
 ---@field has_warned? boolean of an old copy

@@ -16,6 +16,7 @@ local RETRY = 1 -- seconds from one offer to the next, while a peer may lack som
 local HEARTBEAT = 5 -- the same, while it lacks nothing
 local BUSY_HEARTBEAT = 20 -- the same, while a far peer gets deltas with needs
 local HOLD = 0.3 -- seconds until a held delta causes a pull
+local LOSSY = 30 -- seconds after that in which pushes repeat changes, since needs would often wait
 local PULL_TIMEOUT = 2 -- seconds without a part of the answer, until the next peer is asked too
 
 local map_sender = {}
@@ -65,7 +66,7 @@ end
 ---@return boolean # false if the delta is too large
 local function try_push(self, peer, sends)
   local has, needs, counts = assert(peer.has), nil, nil
-  if peer.is_current then
+  if peer.is_current and node.now() >= self.lossy_until then
     needs, counts = map_needs.make(self.store, self.retirement.running, has)
   end
   local vector = counts and setmetatable(counts, { __index = has }) or has
@@ -175,6 +176,7 @@ local function add_pull(self, sends)
   if source then
     if stuck_since(source) then
       map_peers.renew_token(self, source) -- or its answer would build on the held deltas
+      self.lossy_until = node.now() + LOSSY
     end
     local token = source.our_token
     local text = json.encode({ token, replica.life(), self.store.checksum >> 11,

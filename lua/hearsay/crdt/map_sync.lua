@@ -13,7 +13,8 @@
 --- queue: the next delta is made from the store.
 ---
 --- A pushed delta may name the changes of other nodes that it needs (hearsay.crdt.map_needs). The
---- receiver holds it until they have come, and pulls if that takes long.
+--- receiver holds it until they have come, and pulls if that takes long. That is a sign of loss, so
+--- it then repeats such changes in its own pushes for a while.
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
@@ -52,7 +53,8 @@ end
 ---@param window number seconds from one turn to the next
 function map_sync.start(map, name, window)
   local self = { map = map, store = map.store, name = name, peers = {}, source_heard_at = 0,
-    retirement = retirement.new(map.store), shortages = dispatch.shortages(), has_failed = false }
+    retirement = retirement.new(map.store), shortages = dispatch.shortages(), has_failed = false,
+    lossy_until = -math.huge }
   map._wall_clocks = map_clocks.new()
   self.deltas = map_transfers.start(name, function(src, message)
     local peer = self.peers[src]

@@ -68,7 +68,7 @@
 ---6. Nodes that can talk agree in the end, also if one starts from an old copy.
 ---7. A life is forgotten only once no node has its writes or lacks its removals.
 ---8. A node serves its whole stored map or none, whatever its size.
----9. A change costs each peer about the same, however many nodes there are.
+---9. A change costs each peer about the same, however many nodes there are, unless links fail.
 ---10. Memory, disk and time follow the live entries, also inside a set.
 ---
 ---Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,

@@ -105,6 +105,19 @@ describe("a map's pushes", function()
     end
   end)
 
+  it("repeat all changes for a while after a delta has waited for its needs", function()
+    for time, lives in pairs({ [5] = 4, [40] = 1 }) do
+      local host = lab.connected({ nodes = 5 })
+      lab.push(host, "n1", { false }, { 0, 0, 0, 1, 0, 0 })
+      lab.run(host, 1)
+      host.time = time
+      lab.run(host, 1)
+      hear_of(host, "n1@1", "n2@1", "n3@1")
+      host.map:put("k", 1)
+      assert.equal(lives, #pushed(host, "n4")[3] - 1)
+    end
+  end)
+
   it("have neither needs nor chunks for release 0.10.0", function()
     local host = lab.connected({ nodes = 5 })
     lab.module("map_delta").MANY_EVENTS = 1
