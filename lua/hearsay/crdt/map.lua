@@ -328,9 +328,9 @@ local function change(self, name, key, old, write)
   local life = store.lives[name]
   local from = life and life.count or 0
   local to = from
-  for _, cell in ipairs(old) do
+  for i, cell in ipairs(old) do
     to = to + 1
-    table.move({ to, cell.life.name, cell.number }, 1, 3, #removals + 1, removals)
+    removals[3 * i - 2], removals[3 * i - 1], removals[3 * i] = to, cell.life.name, cell.number
   end
   if write then
     for _, text in ipairs(write.texts) do
