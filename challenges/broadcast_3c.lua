@@ -1,16 +1,14 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them,
--- so a partition only delays values.
+-- so a partition only delays values. variants/broadcast_plain_retry.lua shows the bare idea.
 --
 -- The set keeps its values in order, so one number for each neighbour says what it has confirmed. A
 -- link (lua/hearsay/gossip/link.lua) keeps that number, and puts the next values into each request.
 
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
-local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local retry = require "hearsay.retry"
-local scope = require "hearsay.scope"
 local seen = require "hearsay.seen"
 
 local parameters = node.parameters({
@@ -22,11 +20,9 @@ assert(parameters.timeout > 0 and parameters.cap >= 0, "timeout must be above 0,
 
 local graph, values = gossip.graph(parameters.topology), seen.new()
 local links = link.all(values)
-local is_busy = {} -- by id: whether the loop below runs
 
 -- Sends, waits for the confirmation, and retries, until a neighbour has everything.
-local function serve(peer)
-  local _ <close> = scope.on_exit(function() is_busy[peer.id] = false end)
+local function deliver(peer)
   local pauses
   while peer:is_behind() do
     if peer:request("push", parameters.timeout) then
@@ -40,7 +36,19 @@ local function serve(peer)
   end
 end
 
--- Starts that loop for each neighbour that lacks something.
+-- That is the algorithm. The rest runs it once for each neighbour, and handles the requests.
+
+local nesting = require "hearsay.nesting"
+local scope = require "hearsay.scope"
+
+local is_busy = {} -- by id: whether `deliver` runs
+
+local function serve(peer)
+  local _ <close> = scope.on_exit(function() is_busy[peer.id] = false end) -- after an error too
+  deliver(peer)
+end
+
+-- Starts to serve each neighbour that lacks something.
 local function pass_on()
   for _, id in ipairs(graph.neighbours) do
     if not is_busy[id] and links[id] and links[id]:is_behind() then
@@ -49,18 +57,6 @@ local function pass_on()
     end
   end
 end
-
-node.on_init(function()
-  repeat
-    node.sleep(2)
-  until node.all_started()
-  for _, id in ipairs(graph.neighbours) do
-    if links[id] then
-      links[id]:greet() -- after a restart, this brings the values back
-    end
-  end
-  pass_on()
-end)
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client
   nesting.check(msg.body.message) -- a value that fits no request would be retried for ever
@@ -78,4 +74,16 @@ end)
 
 node.on("read", function()
   return { type = "read_ok", messages = values }
+end)
+
+node.on_init(function()
+  repeat
+    node.sleep(2)
+  until node.all_started()
+  for _, id in ipairs(graph.neighbours) do
+    if links[id] then
+      links[id]:greet() -- after a restart, this brings the values back
+    end
+  end
+  pass_on()
 end)
