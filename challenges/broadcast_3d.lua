@@ -9,7 +9,8 @@
 --     n3                --[7,9]--> n3
 --
 -- Each message also confirms what has arrived, so a later round repairs what a partition has lost.
--- A value reaches everybody within the window and two hops.
+-- A value reaches everybody within the window and two hops. To read or edit the algorithm, see
+-- variants/broadcast_plain_rounds.lua.
 --
 -- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1
 -- messages a value. How they work: lua/hearsay/gossip/hub.lua and direct.lua.

@@ -56,6 +56,23 @@ for _, variant in ipairs(VARIANTS) do
   end)
 end
 
+describe("a plain form", function()
+  local shell = dofile("tests/cli/shell.lua")
+  local sh = shell.open(teardown)
+
+  for _, case in ipairs({ { "3c", "plain_retry", "" }, { "3d", "plain_rounds", "window=0.3" },
+    { "3e", "plain_rounds", "" } }) do
+    it(("passes %s and partitions, in 50 lines at most"):format(case[1]), function()
+      local ran = sh:run(("./sim challenge %s %s %s --seeds 1"):format(case[1], path(case[2]),
+        case[3]))
+      assert.equal(0, ran.status, ran.out)
+      bench.valid(path(case[2]), "--node-count 5 --rate 20 --time-limit 15 --latency 100 "
+        .. "--nemesis partition,loss,reorder --nemesis-interval 2")
+      assert.is_true(select(2, shell.read(path(case[2])):gsub("\n", "")) <= 50)
+    end)
+  end
+end)
+
 local function count(nodes, id)
   return #nodes:ask(id, { type = "read" }).messages
 end

@@ -1,0 +1,50 @@
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+--- Challenges 3d and 3e in plain form: rounds through a hub. For 3d, give window=0.3.
+--
+-- Idea: once a window the first node sends each other node a batch of all that it has not acked.
+-- That node answers with its own batch, just before the next round. Each batch is also an ack.
+-- Cost: 2(n-1) messages a window, even if nothing is new.
+-- Weakness: it needs its hub, and survives no restart. ../broadcast_3e.lua adds failover and
+-- repair, bounds each message, measures the round trip, and is silent when idle.
+
+local node = require "hearsay"
+local seen = require "hearsay.seen"
+
+local parameters = node.parameters({
+  window = 1.5, -- seconds from round to round: longer is cheaper and slower
+  lead = 0.25, -- seconds that a round trip to the hub may take
+}, ...)
+
+local values = seen.new() -- in the order of their arrival, so a count says which ones a node has
+local acked, received = {}, {} -- by node: how many of our values it has, and we of its values
+
+local function send_batch(id)
+  node.send(id, { type = "round", values = values:since(acked[id] or 0), count = #values,
+    ack = received[id] or 0 })
+end
+
+node.on("round", { values = "array", count = "natural", ack = "natural" }, function(msg)
+  values:merge(msg.body.values)
+  received[msg.src], acked[msg.src] = msg.body.count, msg.body.ack
+  if msg.src == node.ids[1] then -- from the hub
+    node.sleep(math.max(parameters.window - parameters.lead, 0))
+    send_batch(msg.src)
+  end
+end)
+
+node.on("topology", function() -- all nodes run now, so the hub can begin
+  if node.id == node.ids[1] then
+    for _, id in ipairs(node.peers) do
+      send_batch(id)
+      node.every(parameters.window, function() send_batch(id) end)
+    end
+  end
+  return { type = "topology_ok" }
+end)
+
+node.on("broadcast", { message = "any" }, function(msg)
+  values:add(msg.body.message)
+  return { type = "broadcast_ok" }
+end)
+
+node.on("read", function() return { type = "read_ok", messages = values } end)
