@@ -8,6 +8,7 @@ local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
+local json = require "hearsay.json"
 local policy = require "sim.verdict.policy"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
@@ -71,16 +72,42 @@ local function check_that_it_repeats(run, outcome)
   outcome.may_not_repeat = not (run.opts.engine.is_virtual and is_known) or nil
 end
 
--- A doubt gets a command without faults, if that run raises the same kind of doubt.
+-- The outcome of a run with other options; nil if that could not run to its end.
+---@param run sim.Run
+---@param changes sim.Changes
+---@return sim.Outcome?
+local function outcome_with(run, changes)
+  local other = failure.catch(runner.run, description.vary(run.opts, changes), nil, true)
+  local _ <close> = other and other.world
+  if not other or other.interrupted then
+    return nil
+  end
+  local outcome = summarize(other)
+  outcome.command = other.command
+  return outcome
+end
+
+-- The outcome of a run without its faults, if that has the same kind of verdict.
 ---@param run sim.Run
 ---@param outcome sim.Outcome
-local function leave_out_faults(run, outcome)
-  local opts = description.vary(run.opts, sources.none({ ["nemesis-interval"] = false }))
-  local calm = failure.catch(runner.run, opts, nil, true)
-  local _ <close> = calm and calm.world
-  local other = calm and not calm.interrupted and summarize(calm)
-  if calm and other and other.doubt and other.verdict.kind == outcome.verdict.kind then
-    outcome.doubt, outcome.command = other.doubt, calm.command
+---@return sim.Outcome?
+local function same_without_faults(run, outcome)
+  local calm = outcome_with(run, sources.none({ ["nemesis-interval"] = false }))
+  if calm and calm.verdict.mark == outcome.verdict.mark
+    and calm.verdict.kind == outcome.verdict.kind then
+    return calm
+  end
+  return nil
+end
+
+-- The checklist blames no fault for a failure that also happens without it.
+---@param run sim.Run
+---@param outcome sim.Outcome
+local function check_that_it_needs_faults(run, outcome)
+  local aftermath = assert(outcome.aftermath)
+  local is_blamed = not aftermath.needs_no_fault and (run.opts.faults[1] or outcome.suspects[1])
+  if is_blamed and run.opts.engine.is_virtual and same_without_faults(run, outcome) then
+    aftermath.needs_no_fault, outcome.suspects = true, json.array()
   end
 end
 
@@ -89,8 +116,12 @@ end
 local function review(run, outcome)
   if outcome.verdict.valid == false then
     check_that_it_repeats(run, outcome)
+    check_that_it_needs_faults(run, outcome)
   elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway then
-    leave_out_faults(run, outcome)
+    local calm = same_without_faults(run, outcome)
+    if calm then
+      outcome.doubt, outcome.command = calm.doubt, calm.command
+    end
   end
 end
 

@@ -271,15 +271,18 @@ end
 ---@param self sim.Totals
 ---@return sim.Coverage
 function totals.coverage(self)
-  local suspects = {}
+  local suspects, faultless = {}, {}
   for _, failed in ipairs(self.failures) do
+    if failed.shrunk and failed.shrunk.faults == 0 then
+      table.insert(faultless, failed.seed)
+    end
     for _, of in ipairs((failed.shrunk or failed).suspects or {}) do
       table.insert(suspects,
         { fault = of.fault, role = of.role, ["is-long"] = of["is-long"], seed = failed.seed })
     end
   end
   return coverage.of({ cells = self.checklist, requested = self.requested,
-    effects = self.tried.faults, suspects = suspects, survey = self.survey })
+    effects = self.tried.faults, suspects = suspects, faultless = faultless, survey = self.survey })
 end
 
 ---@type table<sim.SurveyGap, string>

@@ -15,7 +15,8 @@ local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown 
 ---@type {mark: sim.CellMark, meaning: string, legend: string?}[]
 local OPEN = {
   { mark = "untried", meaning = "not tried", legend = "not tried, or only in part" },
-  { mark = "unknown", meaning = "too little was judged" },
+  { mark = "unknown", meaning = "too little was judged",
+    legend = "too little was judged, or it fails anyway" },
   { mark = "idle", meaning = "no effect" },
 }
 

@@ -14,6 +14,7 @@ local lists = require "sim.base.lists"
 ---@field requested string[] the faults that the user has named
 ---@field effects sim.Effects[] of all seeds
 ---@field suspects sim.Suspect[] the faults that caused its failures
+---@field faultless integer[]? the seeds whose failures have shrunk to a run without faults
 ---@field survey sim.SurveyGap?
 
 ---@class sim.Coverage
@@ -43,11 +44,28 @@ local function place_of(cells, suspect)
   return found, found_run
 end
 
+-- A copy of a cell, in which a failure that needs no fault says nothing about the cell's fault.
+---@param cell sim.Cell
+---@param faultless integer[] seeds
+---@return sim.Cell
+local function without_blame(cell, faultless)
+  local copies = {}
+  cells_of.add(copies, { cell })
+  for _, run in ipairs(copies[1].runs) do
+    if run.mark == "failed" and lists.contains(faultless, run.seed) then
+      run.mark = "unknown"
+    end
+  end
+  return copies[1]
+end
+
 ---@param search sim.Search
 ---@return sim.Coverage
 function coverage.of(search)
   local cells = json.array()
-  cells_of.add(cells, search.cells)
+  cells_of.add(cells, lists.map(search.cells, function(cell)
+    return without_blame(cell, search.faultless or {})
+  end))
   for _, suspect in ipairs(search.suspects) do
     local cell, run = place_of(cells, suspect)
     if cell and run and (cell.mark == "passed" or cell.mark == "partial") then

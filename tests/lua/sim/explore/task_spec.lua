@@ -60,6 +60,12 @@ describe("explore", function()
       assert.matches("20 s after the load", outcome.verdict.headline)
     end)
 
+    it("for a failure that the run has without it too", function()
+      local outcome, mark = outcome_of("n == 99 and error('a mistake')", "pause")
+      assert.same({ "INVALID", "unknown", {} }, { outcome.verdict.mark, mark, outcome.suspects })
+      assert.equal("failed", select(2, outcome_of("false", "kill")))
+    end)
+
     it("for a decay, and leaves it out of the command", function()
       local outcome, mark = outcome_of("n > 50 and n % 2 == 0", "pause")
       assert.same({ "DOUBT", "unknown" }, { outcome.verdict.mark, mark })

@@ -79,6 +79,16 @@ describe("a cell", function()
     end
   end)
 
+  it("is unknown if its failure has shrunk to a run without faults", function()
+    local totals = require "sim.explore.totals"
+    for faults, mark in pairs({ [0] = "unknown", [1] = "failed" }) do
+      local search = totals.new({},
+        { cells = { cell("restart", { fault = "kill", mark = "failed", seed = 3 }) } })
+      search.failures[1] = { seed = 3, shrunk = { faults = faults } }
+      assert.equal(mark, totals.coverage(search).cells[1].mark)
+    end
+  end)
+
   it("loses a partial pass too", function()
     assert.same({ "failed" }, marks_of({ suspects = { { role = "db", fault = "kill" } },
       cells = { cell("x", kill("idle"), kill("passed", true)) } }))
