@@ -4,9 +4,7 @@ local exits = require "sim.verdict.exits"
 local faults = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
-local roles = require "sim.server.roles"
 local segments = require "sim.server.segments"
-local strikes = require "sim.nemesis.strikes"
 local timeline = require "sim.record.timeline"
 
 local MAY_REFUSE = "If only some nodes serve, such as a leader, add --may-refuse."
@@ -55,23 +53,12 @@ local function of_failures(_, run)
   return texts
 end
 
--- The roles whose memory a fault has erased.
 ---@param run sim.Run
----@return string[]
-local function restarted_roles(run)
-  local names = {}
-  for _, window in ipairs(timeline.struck(run)) do
-    local erases_memory = faults.traits(window.fault).erases_memory
-    for _, strike in ipairs(erases_memory and strikes.of({ window }, run.opts.nodes) or {}) do
-      for _, id in ipairs(strike.nodes) do
-        local role = roles.find(run.opts.roles, id)
-        if role and not lists.contains(names, role.name) then
-          table.insert(names, role.name)
-        end
-      end
-    end
-  end
-  return names
+---@return boolean
+local function has_erased_memory(run)
+  return lists.find(timeline.struck(run), function(window)
+    return faults.traits(window.fault).erases_memory
+  end) ~= nil
 end
 
 -- Whether a node misses a value that it has shown before. Such a value is not merely late.
@@ -92,12 +79,8 @@ local function of_losses(run)
     return {}
   end
   local texts = has_vanished(run) and {} or { "If values may show even later, raise --recovery." }
-  local restarted = (run.opts.roles or {})[2] and restarted_roles(run) or {}
-  if restarted[2] then
+  if (run.opts.roles or {})[2] and has_erased_memory(run) then
     table.insert(texts, "If a role may forget its data, as a cache does, set spared = true.")
-  elseif restarted[1] then
-    table.insert(texts, ("Only %s was restarted. It must sync a write before it answers or shows "
-      .. "it, unless it may forget its data: then set spared = true."):format(restarted[1]))
   end
   return texts
 end

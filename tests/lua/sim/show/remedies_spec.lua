@@ -16,9 +16,11 @@ describe("the hints for a value that servers have lost", function()
 
   local AT_N0 = { node = "n0" }
 
-  it("name the only role that was restarted", function()
-    assert.matches("Only db was restarted", hints({ ["last-absent"] = AT_N0 }, "n1", "n1"))
-    assert.matches("If a role may forget", hints({ ["last-absent"] = AT_N0 }, "n0", "n1"))
+  it("blame no role, since its caller may have dropped the value", function()
+    local text = hints({ ["last-absent"] = AT_N0 }, "n1")
+    assert.not_matches("db", text)
+    assert.matches("If a role may forget", text)
+    assert.not_matches("may forget", hints({ ["last-absent"] = AT_N0 }))
   end)
 
   it("do not advise waiting for a value that the same node has shown before", function()
