@@ -30,6 +30,21 @@ describe("./sim challenge", function()
       .. "challenges/broadcast_3d.lua\n 3e .* not passed by challenges/broadcast_3d.lua\n", ran.out)
   end)
 
+  it("fails a storm long before the end of its run", function()
+    sh:write("work/storm.lua", [[local node = require "hearsay"
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("noise", function() end)
+      node.on("read", function() return { type = "read_ok", messages = { 0 } } end)
+      node.on("broadcast", function()
+        for _ = 1, 10000 do node.send(node.peers[1], { type = "noise" }) end
+        return { type = "broadcast_ok" }
+      end)]])
+    local ran = challenge("3d storm.lua --json")
+    local runs = json.decode(ran.out).challenges[1].runs
+    assert.same({ 1, 1, "over the limits" }, { ran.status, #runs, runs[1]["verdict-record"].kind })
+    assert.is_true(runs[1]["operation-count"] < 500)
+  end)
+
   it("runs all that a program handles, or all parts of a challenge", function()
     local ran = challenge("all challenges/unique_ids_2.lua --seeds 1")
     assert.same({ 0, "2" }, { ran.status, ran.out:match("^ ✔ (%w+) [^✔✘]*$") })

@@ -57,7 +57,8 @@ end
 
 -- The figures beside the limits, in as many columns as there is room for.
 local function figures(result, signs, width)
-  if not result.ours or result.cannot_judge or result.shown.figures.is_empty then
+  if not result.ours or result.cannot_judge or result.shown.figures.is_empty
+    or result.shown.is_cut_short then
     return {}
   end
   local _, rows, best = challenges.judge(result.task, result.shown.figures)

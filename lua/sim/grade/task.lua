@@ -1,9 +1,11 @@
 -- The task of `challenge`, see sim.batch.worker: it returns all that a grade needs of a run.
 
 local answers = require "sim.record.answers"
+local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
@@ -19,6 +21,10 @@ local workloads = require "sim.workloads"
 
 -- A run is given up if it exceeds both: messages in all, and on each link for each operation.
 local STORM, ON_LINK = 100000, 40
+-- A run ends at this multiple of the messages that its challenge allows. Up to there it is cheap,
+-- and its figures show the user how far off it is.
+local HOPELESS = 10
+local MARGIN = 1.2 -- times the planned operations, for chance and the final reads
 local TICK = 0.05 -- simulated seconds between two looks at these
 local SAMPLING = 0.25 -- seconds between two looks at the load of this machine
 local EVIDENCE = 4 -- rows about the history
@@ -44,7 +50,8 @@ local STORMY = "A storm of messages would take too long in virtual time"
 ---@field hints string[] likely typos, and the warnings that nodes have logged
 ---@field has_defects boolean they are among the warnings
 ---@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
---- run had endless retries
+--- run had endless retries, or it was cut short
+---@field is_cut_short boolean? it failed by its messages alone, so its figures are incomplete
 ---@field is_calm boolean the faults of the challenge never struck
 ---@field is_overloaded boolean it ran in real time on an overloaded machine, and no node crashed
 ---@field command string repeats the run
@@ -112,6 +119,31 @@ local function collect_notes(run, decision, attempt)
   attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
+-- With more messages between nodes, a run fails each challenge that has its conditions.
+---@param opts sim.Description
+---@return number
+local function allowed_messages(opts)
+  local limits = (challenges.find(opts.workload, opts) or {}).limits
+  if not limits then
+    return math.huge
+  end
+  local per_operation = lists.map(limits, function(limit) return limit.servers end)
+  return math.max(table.unpack(per_operation)) * MARGIN * opts.rate * opts.time_limit
+end
+
+-- Only on_start interrupts a run; after ^C or the deadline nobody takes the outcome.
+---@param run sim.Run
+---@return sim.Verdict
+local function verdict_of_interrupted(run)
+  local sent = run.counts.servers.sent
+  if sent > allowed_messages(run.opts) then
+    return verdicts.new("INVALID", "over the limits", ("%s messages between nodes in the first "
+      .. "%.1f s, which is more than the whole run may send"):format(format.whole(sent),
+        run.duration_us / 1e6))
+  end
+  return verdicts.given_up("cannot judge", is_slow and SLOW or STORMY)
+end
+
 ---@param run sim.Run
 ---@return sim.Attempt
 local function summarize(run)
@@ -128,17 +160,21 @@ local function summarize(run)
     local diverged = finding.first(findings, "diverged")
     attempt.agree, attempt.difference = not diverged, diverged and headline.phrase(diverged, run)
   end
-  -- Only on_start interrupts a run; after ^C or the deadline nobody takes the outcome.
-  attempt.verdict = run.interrupted
-    and verdicts.given_up("cannot judge", is_slow and SLOW or STORMY)
+  attempt.verdict = run.interrupted and verdict_of_interrupted(run)
     or verdicts.plain(verdicts.of(run, decision))
+  if run.interrupted and attempt.verdict.valid == false then
+    local seconds = math.min(run.opts.time_limit, run.duration_us // 1000000 + 1)
+    attempt.is_cut_short = true
+    attempt.command = printer.command(description.vary(run.opts,
+      { converge = false, ["time-limit"] = seconds }))
+  end
   collect_notes(run, decision, attempt)
   local wide = decision.valid ~= true and lists.find(run.findings, function(found)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
   attempt.limit = attempt.verdict.limit or wide and headline.phrase(wide, run) or nil
   attempt.has_defects = finding.first(findings, "broken fact", "script error", "defect") ~= nil
-  attempt.is_enough = not run.workers[1]
+  attempt.is_enough = not run.workers[1] or attempt.is_cut_short
     or decision.valid == false and finding.first(findings, "endless retries") ~= nil
   attempt.is_overloaded = overload.is_shown(machine_load)
     and not lists.find(findings, function(found) return found.class == "crash" end)
@@ -166,13 +202,15 @@ end
 ---@param opts sim.Description
 ---@param get_run fun(): sim.Driver?
 local function on_start(world, opts, get_run)
+  local hopeless = HOPELESS * allowed_messages(opts)
   local function look()
     local counts = world:counts()
     local usual = ON_LINK * opts.node_count ^ 2 * opts.rate * world:now_us() / 1e6
     local messages = counts.servers.sent + counts.clients.sent
     local run = get_run()
     is_slow = run and run.has_begun and work_of(run, messages) > MAX_WORK
-    if is_slow or opts.engine.is_process and messages > math.max(STORM, usual) then
+    if is_slow or run and not run.counts and counts.servers.sent > hopeless
+      or opts.engine.is_process and messages > math.max(STORM, usual) then
       machine.deadline(machine.now())
     else
       world:after(TICK, look)
