@@ -22,6 +22,20 @@ describe("./sim challenge in a folder", function()
     assert.matches("there is no challenge", sim("two", "challenge 9z").err)
   end)
 
+  it("cannot judge a program whose dependency cannot be downloaded", function()
+    if not os.execute("command -v go >/dev/null") then
+      return pending("needs Go")
+    end
+    sim("offline", "new 3a --solution")
+    os.execute("mkdir " .. sh:path("offline/echo"))
+    sh:write("offline/echo/go.mod", "module echo\ngo 1.19\nrequire example.com/node v1.0.0\n")
+    sh:write("offline/echo/main.go", 'package main\nimport _ "example.com/node"\nfunc main() {}\n')
+    local ran = sh:run(("env GOPROXY=off GOFLAGS=-mod=mod %s/sim challenge . --seeds 1")
+      :format(sh.root), { cwd = sh:path("offline") })
+    assert.matches("Echo %(cannot judge%).*cannot be downloaded", ran.out)
+    assert.equal(2, ran.status)
+  end)
+
   describe("with an environment of Python", function()
     local ECHO = shell.read("tests/sim/programs/echo.py"):gsub("^#![^\n]*", "")
 

@@ -113,12 +113,18 @@ function grade.reduced(opts)
     and description.vary(opts, { rate = opts.rate / 10 }) or nil
 end
 
+---@param entry sim.Entry
+---@return string?
+local function path_of(entry)
+  local words = kinds.command_words(entry.bin) or {}
+  return words[1] and program.locate(words[1], words[2] ~= nil)
+end
+
 --- Whether the program of an entry has to be built before it can run.
 ---@param entry sim.Entry
 ---@return boolean
 function grade.needs_build(entry)
-  local words = kinds.command_words(entry.bin) or {}
-  local path = words[1] and program.locate(words[1], words[2] ~= nil)
+  local path = path_of(entry)
   return path ~= nil and failure.catch(build.is_pending, path) == true
 end
 
@@ -271,9 +277,11 @@ end
 function grade.of(sheet)
   local task, bin, attempts = sheet.entry.task, sheet.entry.bin, sheet.attempts
   if sheet.problem then
+    local cannot_judge = build.lacks_download(path_of(sheet.entry) or bin) or nil
     return { task = task, bin = bin, is_passed = false, problem = sheet.problem, attempts = {},
-      passed_count = 0, doubts = {}, tried = tried.new(),
-      verdict = verdicts.new("INVALID", "could not run", sheet.problem:match("[^\n]*")) }
+      passed_count = 0, doubts = {}, tried = tried.new(), cannot_judge = cannot_judge,
+      verdict = verdicts.new(cannot_judge and "UNKNOWN" or "INVALID", "could not run",
+        sheet.problem:match("[^\n]*")) }
   end
   excuse_overloads(sheet)
   table.sort(attempts, function(a, b) return a.seed < b.seed end)

@@ -15,6 +15,8 @@ local go = {
   has_wasm = "has_go",
   watched = { "go", "mod" },
   error_pattern = "%.go:%d+:%d+: ([^\n]+)",
+  download_errors = { ': Get "https?://', ": reading https?://", "module lookup disabled",
+    ": git ls%-remote " },
   crashes = { { "^panic: ", "here", traces.go }, { "^fatal error: ", "here", traces.go } },
 
   -- Debian installs its newer Go beside the default one.

@@ -46,6 +46,8 @@ local rust = {
   name = "Rust",
   compiler = "rustc",
   watched = { "rs", "toml" },
+  download_errors = { "error: failed to download", "\n +download of %S+ failed",
+    "\n +failed to fetch", "\n +failed to clone", "you're using offline mode" },
   crashes = { { "^thread .* panicked at .*:$", "after", traces.rust },
     { "^thread .* panicked at ", "here", traces.rust } },
   wasm_needs = "Rust's target wasm32-wasip1 (rustup target add wasm32-wasip1)",
