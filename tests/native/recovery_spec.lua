@@ -155,6 +155,12 @@ describe("a service", function()
     assert.matches("^n1 %(worker%) has sent nothing since [%d.]+ s; n0 is stuck", headline)
   end)
 
+  it("has such a worker named first if new work is refused, too", function()
+    local _, headline = test("mode=no-writes worker=hangs --time-limit 4 --recovery 2 "
+      .. "--faults kill:worker@1-2,kill:db@3.9-4")
+    assert.matches("^n1 %(worker%) has sent nothing since [%d.]+ s; n0 is stuck: no add", headline)
+  end)
+
   it("must do each kind of operation of an own workload again", function()
     sh:write("own.lua", [[local any = require("sim.base.schema").any
       return { operations = { add = { reply = {} }, read = { reply = { value = any } } },

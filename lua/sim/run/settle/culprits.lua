@@ -65,7 +65,22 @@ function culprits.silent_worker(run, since_us)
   return nil
 end
 
---- A server that still exits, or spins, after the faults.
+-- A worker that has ignored the last change which a node accepted, as when its queue is now full.
+-- One with a slow timer may only be asleep.
+---@param run sim.Driver
+---@return sim.Culprit?
+local function idle_worker(run)
+  local accepted_us = 0
+  for _, op in ipairs(run.history) do
+    if op.outcome == "ok" and not run.rules.operations[op.f].is_read then
+      accepted_us = op.invoke_us
+    end
+  end
+  local worker = culprits.silent_worker(run, accepted_us)
+  return worker and not run.world:notes(worker.node, "timer")[1] and worker or nil
+end
+
+--- A server that still exits, spins or ignores its work after the faults.
 ---@param run sim.Driver
 ---@return sim.Culprit?
 function culprits.find(run)
@@ -83,7 +98,7 @@ function culprits.find(run)
       return { node = id, text = ("has spun since about %.0f s"):format(since_us / 1e6) }
     end
   end
-  return nil
+  return idle_worker(run)
 end
 
 return culprits
