@@ -100,6 +100,13 @@ local function item_of(plan, nesting, role, other)
   local power = nesting.inner == "kill"
     and variations.last_power(plan, other, inner.nodes, power_time(nesting, outer, inner)) or nil
   changes.faults = { outer, inner, power }
+  if power and nesting.relation == "itself" then
+    -- A kill resets the connections of waiting callers. Only a power failure leaves them waiting.
+    local from = power.from
+    power.from, power.to = from + INSIDE, power.to + INSIDE
+    table.insert(changes.faults, 3,
+      { name = outer.name, nodes = outer.nodes, from = from, to = power.to - DOWN / 2 })
+  end
   changes["time-limit"] = math.ceil(math.max(outer.to, (power or inner).to)
     + AFTER * math.max(1, plan.traits.clock.scale / 2))
   return { role = role.name, column = COLUMN, window = outer, is_long = false,

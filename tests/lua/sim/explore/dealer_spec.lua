@@ -136,7 +136,8 @@ describe("the dealer", function()
     plan.traits.roles[2].callers, plan.traits.roles[2].writes_data = { "app" }, true
     local commands = commands_of(plan, opts)
     assert.matches("pause:app@2-6.5,kill:db@4-4.5,power:db@7.5-8 ", commands, 1, true)
-    assert.matches("pause:db@2-4.25,kill:db@4-4.5,power:db@5.5-6 ", commands, 1, true)
+    assert.matches("pause:db@2-4.25,kill:db@4-4.5,pause:db@5.5-7.75,power:db@7.5-8 ",
+      commands, 1, true)
   end)
 
   it("sizes a crowd by the pools and queues of the survey", function()
