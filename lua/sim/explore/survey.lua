@@ -17,10 +17,12 @@ local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
 local sample = require "sim.explore.sample"
+local scales = require "sim.explore.scales"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
 local timeouts = require "sim.explore.timeouts"
+local timers = require "sim.run.settle.timers"
 local traffic = require "sim.explore.traffic"
 local tolerances = require "sim.nemesis.tolerances"
 local traits_of = require "sim.explore.traits"
@@ -31,6 +33,7 @@ local PLAIN = sources.none({ load = false, operations = false, converge = false,
   availability = false, strict = false, latency = false, seed = 1, rate = 40, ["time-limit"] = 2,
   recovery = 10, idle = false, ["outlast-timers"] = false })
 local TICK = 0.05 -- simulated seconds between two calls of `tick`
+local STARTED = 0.9 -- simulated seconds after which scripts have set their first timers
 local MIN_FAILOVER = 0.2 -- seconds; a program that needs less has no leader
 
 ---@param changes sim.Changes
@@ -52,17 +55,20 @@ local function keep_ticking(world, tick)
   world:after(TICK, function() keep_ticking(world, tick) end)
 end
 
--- Returns a run without faults, with some more options and arguments, and its traffic. The caller
--- closes its world.
+-- Returns a run without faults, with some more options and arguments, its traffic, and the first
+-- timers of its scripts. The caller closes its world.
 local function run_plain(opts, changes, args, tick)
-  local all, seen = plain_with(changes), nil
+  local all, seen, early = plain_with(changes), nil, {}
   all.args = lists.append(lists.append({}, opts.args), args)
-  local function watch(world)
+  local function watch(world, _, get_run)
     keep_ticking(world, tick)
     seen = traffic.watch(world, opts.nodes)
+    if opts.engine.is_script then
+      world:after(STARTED, function() early = timers.of(get_run()) end)
+    end
   end
   local run = failure.need(runner.run(description.vary(opts, all), watch, not opts.given.topology))
-  return run, assert(seen)
+  return run, assert(seen), early
 end
 
 -- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that
@@ -112,7 +118,7 @@ end
 -- What a run without faults shows; its world is closed afterwards. The last result is that of
 -- disk.probe.
 local function observe(opts, changes, tick)
-  local run, seen = run_plain(opts, changes, {}, tick)
+  local run, seen, early = run_plain(opts, changes, {}, tick)
   local _ <close> = run.world
   local found, wishes = traits_of.blank(opts), run.rules.explore or {}
   local failing = finding.first(run.findings, "mostly fails")
@@ -146,7 +152,11 @@ local function observe(opts, changes, tick)
     found.sample = sample.of(run)
     found.steps = found.roles[2] and traffic.steps(seen, run, sample.count_changes(run))
   end
-  return found, run, seen, disk.probe(run)
+  local probe = disk.probe(run)
+  if found.is_virtual and found.is_known and run.workers[1] then
+    found.scales = scales.of(run, early)
+  end
+  return found, run, seen, probe
 end
 
 -- In a cluster of like servers the busiest one leads, however quickly the others replace it.
@@ -178,6 +188,7 @@ local function measure_callers(opts, role, found, tick)
       world:after(0, function() get_run().timeout = timeouts.PATIENCE end)
     end, true, true)
     local _ <close> = run and run.world
+    scales.add(found.scales, run and run.workers[1] and timers.of(run) or {})
     return run and read(run, segments, callers)
   end
   if callers[1] and not role.is_spared then

@@ -9,6 +9,7 @@ local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
+local lateness = require "sim.explore.lateness"
 local policy = require "sim.verdict.policy"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
@@ -21,6 +22,7 @@ local verdicts = require "sim.show.verdict"
 ---@field doubt string? why its mark is "!"
 ---@field aftermath sim.Aftermath?
 ---@field suspects sim.Suspect[]? if it is invalid
+---@field more_time table<string, number>? it is invalid, and may pass with these options
 ---@field checker_error string? the checker raised it, which ends the search
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
@@ -34,14 +36,14 @@ local verdicts = require "sim.show.verdict"
 ---@field goes_on boolean? it had one node alone, so the search goes on with larger clusters
 ---@field is_slow boolean? it was given up, see sim.batch.sweep
 
-local draws_clusters = false -- the search of this thread draws the number of nodes
+local search ---@type sim.Plan? that of this thread
 
 ---@param opts sim.Description
 ---@param seed integer
 ---@param plan sim.Plan
 ---@return sim.Description
 local function vary(opts, seed, plan)
-  draws_clusters = plan.node_counts[2] ~= nil
+  search = plan
   return draw(opts, seed, plan)
 end
 
@@ -57,7 +59,10 @@ local function summarize(run)
   outcome.checker_error = broken and headline.phrase(broken, run)
   outcome.aftermath = cells.aftermath(run)
   outcome.suspects = decision.valid == false and cells.suspects(run) or nil
-  outcome.goes_on = #run.opts.nodes == 1 and draws_clusters or nil
+  outcome.goes_on = #run.opts.nodes == 1 and search and search.node_counts[2] ~= nil or nil
+  if search and decision.valid == false then
+    outcome.more_time = lateness.more_time(run, assert(decision.cause), search)
+  end
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held
   end
@@ -113,10 +118,23 @@ end
 
 ---@param run sim.Run
 ---@param outcome sim.Outcome
+local function check_whether_it_is_late(run, outcome)
+  local changes = outcome.more_time
+  local patient = changes and not outcome.parting and outcome_with(run, changes)
+  if changes and patient and patient.verdict.valid == true and patient.verdict.kind ~= "degraded"
+  then
+    outcome.verdict = lateness.verdict(outcome.verdict, changes)
+    outcome.doubt = outcome.verdict.headline
+  end
+end
+
+---@param run sim.Run
+---@param outcome sim.Outcome
 local function review(run, outcome)
   if outcome.verdict.valid == false then
     check_that_it_repeats(run, outcome)
     check_that_it_needs_faults(run, outcome)
+    check_whether_it_is_late(run, outcome)
   elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway then
     local calm = same_without_faults(run, outcome)
     if calm then

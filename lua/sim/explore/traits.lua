@@ -4,6 +4,7 @@
 
 local clocks = require "sim.explore.clock"
 local json = require "hearsay.json"
+local scales = require "sim.explore.scales"
 
 --- What a run costs: milliseconds for a script, more for a program, seconds for real servers.
 ---@alias sim.Cost "cheap"|"moderate"|"costly"
@@ -46,6 +47,7 @@ local json = require "hearsay.json"
 ---@field steps integer? the round trips between roles that a change takes
 ---@field connections integer? the most that one node had open to another at a time
 ---@field clock sim.Clock
+---@field scales sim.Scales
 ---@field load_styles string[] those of its workload
 ---@field unsupported string? an optional operation that its nodes lack
 ---@field ignores_probes boolean? its checker cannot judge the probes of --recovery
@@ -85,7 +87,8 @@ function traits.blank(opts)
     client_nodes = #opts.client_nodes,
     has_leader = false, has_disk = false, may_refuse = false, clock = clocks.usual(),
     load_styles = json.array(), reads_back = false, needs_converge = false, faults = json.array(),
-    needs_outages = false, choices = json.array(), sometimes = json.array() }
+    needs_outages = false, choices = json.array(), sometimes = json.array(),
+    scales = scales.none() }
 end
 
 return traits

@@ -9,7 +9,7 @@ local timers = {
 local MAX_TURNS = { scripts = 100000, programs = 10000 } -- of all nodes, in one long wait
 
 --- The pending timers of scripts, and the long waits that other programs have begun.
----@param run sim.Driver
+---@param run sim.Run
 ---@return number[] seconds
 function timers.of(run)
   local all = {}
@@ -33,7 +33,7 @@ function timers.longest(list, limit)
   return seconds
 end
 
----@param run sim.Driver
+---@param run sim.Run
 ---@return integer
 local function count_turns(run)
   local turns = 0
@@ -43,15 +43,24 @@ local function count_turns(run)
   return turns
 end
 
---- Waits, and measures meanwhile how busy the nodes are.
----@param run sim.Driver
+--- Measures how busy the nodes are during a wait.
+---@param run sim.Run
 ---@param seconds number
+---@param wait fun() lets that time pass
 ---@return number seconds for how much longer the run can afford to wait
-function timers.wait(run, seconds)
+function timers.gauge(run, seconds, wait)
   local turns = count_turns(run)
-  run:wait(seconds)
+  wait()
   local budget = MAX_TURNS[run.opts.engine.is_script and "scripts" or "programs"]
   return seconds * budget / math.max(1, count_turns(run) - turns)
+end
+
+--- Waits, and returns as timers.gauge does. Raises a failure if the run ends meanwhile.
+---@param run sim.Driver
+---@param seconds number
+---@return number seconds
+function timers.wait(run, seconds)
+  return timers.gauge(run, seconds, function() run:wait(seconds) end)
 end
 
 return timers

@@ -1,0 +1,65 @@
+--- Tells late from lost or stuck. A search repeats such a run with time for the program's slow
+--- timers. If it passes then, the program was only late, and these options are proven to allow it.
+
+local finding = require "sim.verdict.finding"
+local histories = require "sim.record.history"
+local lists = require "sim.base.lists"
+local scales = require "sim.explore.scales"
+local sorted = require "hearsay.sorted"
+local timers = require "sim.run.settle.timers"
+local verdicts = require "sim.show.verdict"
+
+local lateness = {}
+
+-- A stale read of seq-kv is a matter of chance, which time does not change.
+---@param run sim.Run
+---@return boolean?
+local function lacks_values(run)
+  return not run.stale_reads and lists.find(run.findings, finding.refutes_history)
+    and run.rules.is_behind and run.rules.is_behind(histories.for_checker(run.history))
+end
+
+--- The options that give a failed run more time; nil if that cannot help. A time that the user or a
+--- challenge has set is a demand, and stays.
+---@param run sim.Run whose world is open
+---@param cause sim.Finding
+---@param plan sim.Plan
+---@return table<string, number>?
+function lateness.more_time(run, cause, plan)
+  local recovery, changes = run.opts.recovery, {}
+  if not (recovery and run.opts.engine.is_virtual) or plan.is_challenge then
+    return nil
+  end
+  local is_behind, is_stuck = lacks_values(run), cause.code == "stuck"
+  if not (is_stuck or is_behind and finding.refutes_history(cause)) then
+    return nil
+  end
+  local timer = not plan.fixed.recovery and scales.longest(plan.traits.scales, timers.of(run))
+  local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
+  if timer and (is_stuck or not has_read_once) then
+    changes.recovery = recovery + timer
+  end
+  if has_read_once and not plan.fixed["quiet-time"] then
+    changes["quiet-time"] = recovery + (timer or 0)
+  end
+  return next(changes) and changes or nil
+end
+
+--- The verdict of a run that has failed, and then passed with more time.
+---@param failed sim.Verdict
+---@param changes table<string, number> of lateness.more_time
+---@return sim.Verdict
+function lateness.verdict(failed, changes)
+  local options = table.concat(lists.map(sorted.keys(changes), function(name)
+    return ("--%s %g"):format(name, changes[name])
+  end), " ")
+  local verdict = verdicts.new("DOUBT", "late", failed.kind == "stuck"
+    and "the nodes recover late: they seem stuck, but serve again after a slow timer"
+    or "values are late: they seem lost, but later reads show them")
+  verdict.faults, verdict["checks-off"] = failed.faults, failed["checks-off"]
+  verdict.rows[1] = { label = "If intended", severity = "remark", about = "options",
+    text = ("If that is soon enough, add %s."):format(options) }
+  return verdict
+end
+
+return lateness

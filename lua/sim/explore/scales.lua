@@ -1,0 +1,76 @@
+--- The time scales of a program: the slow timers and time-outs that it was seen to set, in groups.
+--- sim.explore.checklist.slow puts loads and outages around them, and sim.explore.lateness waits
+--- for them.
+
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local timers = require "sim.run.settle.timers"
+
+---@class sim.Scales
+---@field timers integer[] seconds, the longest first
+---@field reach number seconds for which a run can afford to be idle
+---@field start number seconds from the start of the nodes to the load
+
+local scales = {}
+
+local SLOW = 10 -- seconds; the usual runs outlast a shorter timer
+local MIN_REACH, MAX_REACH = 60, 600 -- seconds
+local SIMILAR = 1.25 -- the longest timer of a group stands for those within this factor
+local MAX_SCALES = 4
+local GAUGING = 2 -- seconds that show how busy idle nodes are
+
+---@return sim.Scales
+function scales.none()
+  return { timers = json.array(), reach = MIN_REACH, start = 0 }
+end
+
+--- Adds timers that a run has shown.
+---@param self sim.Scales
+---@param seen number[] seconds
+function scales.add(self, seen)
+  for _, timer in ipairs(seen) do
+    local seconds = timer >= SLOW and timer <= timers.MAX and math.ceil(timer)
+    if seconds and not lists.contains(self.timers, seconds) then
+      table.insert(self.timers, seconds)
+    end
+  end
+  table.sort(self.timers, function(a, b) return a > b end)
+end
+
+--- The scales that a run without faults shows. This lets its world go on for a moment.
+---@param run sim.Run
+---@param early number[] the timers of scripts soon after their start
+---@return sim.Scales
+function scales.of(run, early)
+  local self = scales.none()
+  scales.add(self, lists.append(timers.of(run), early))
+  local affordable = timers.gauge(run, GAUGING, function() run.world:run(GAUGING) end)
+  self.reach, self.start = math.max(MIN_REACH, math.min(MAX_REACH, affordable)), run.start_us / 1e6
+  return self
+end
+
+--- One timer of each group, the shortest first.
+---@param self sim.Scales
+---@return integer[] reached those that get loads and outages
+---@return integer[] missed those that are too long, or too many
+function scales.split(self)
+  local reached, missed, last = {}, {}, math.huge
+  for _, timer in ipairs(self.timers) do
+    if timer * SIMILAR < last then
+      table.insert(timer <= self.reach and #reached < MAX_SCALES and reached or missed, 1, timer)
+      last = timer
+    end
+  end
+  return reached, missed
+end
+
+--- The longest slow timer for which a run can wait; nil if there is none.
+---@param self sim.Scales
+---@param more number[] the timers of that run
+---@return integer? seconds
+function scales.longest(self, more)
+  local seconds = timers.longest(lists.append(lists.append({}, self.timers), more), self.reach)
+  return seconds >= SLOW and math.ceil(seconds) or nil
+end
+
+return scales
