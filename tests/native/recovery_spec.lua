@@ -262,6 +262,13 @@ describe("a service", function()
       assert.same({ "db doubt", "worker untried" }, marks(totals, "long outage"))
     end)
 
+    it("gets no load at a timer that ends one of its programs", function()
+      sh:write("nap.lua", [[require "sim.server"
+        return { workload = "echo", programs = { "sleep 300" },
+          operations = { echo = function(_, r) return { echo = r.echo } end } }]])
+      assert.matches("timer of 300 s: a program ends", sh.sim("explore nap.lua --seeds 1").out)
+    end)
+
     it("passes once every cell has, if it is right", function()
       local totals = explore("--seeds 18")
       assert.same({ "VALID", 7 }, { totals["verdict-record"].mark, #totals.checklist })

@@ -102,7 +102,9 @@ local function sort_by_promise(deals, plan)
     return lists.append(lists.filter(deals, test),
       lists.filter(deals, function(deal) return not test(deal) end))
   end
-  for seed, deal in ipairs(first_those(function(deal) return not deal.style.is_late end)) do
+  local numbered = first_those(function(deal) return not deal.style.is_late end)
+  for seed, deal in ipairs(lists.filter(numbered, function(one) return not one.style.is_extra end))
+  do
     deal.seed = seed
   end
   return first_those(function(deal)

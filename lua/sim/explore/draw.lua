@@ -34,7 +34,8 @@ end
 ---@param traits sim.Traits
 local function add_checks(drawn, traits)
   drawn.strict = true
-  drawn.recovery = traits.is_known and RECOVERY * math.ceil(traits.clock.scale / 2) or nil
+  local recovery = math.max(drawn.recovery or 0, RECOVERY * math.ceil(traits.clock.scale / 2))
+  drawn.recovery = traits.is_known and recovery or nil
   drawn["may-refuse"] = traits.may_refuse or nil
   drawn["fast-start"] = traits.has_sockets and not traits.roles[1].name or nil
 end

@@ -11,6 +11,8 @@ local verdicts = require "sim.show.verdict"
 
 local lateness = {}
 
+local MARGIN = 20 -- seconds for the work of a timer
+
 -- A stale read of seq-kv is a matter of chance, which time does not change.
 ---@param run sim.Run
 ---@return boolean?
@@ -37,7 +39,7 @@ function lateness.more_time(run, cause, plan)
   local timer = not plan.fixed.recovery and scales.longest(plan.traits.scales, timers.of(run))
   local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
   if timer and (is_stuck or not has_read_once) then
-    changes.recovery = recovery + timer
+    changes.recovery = recovery + timer + MARGIN
   end
   if has_read_once and not plan.fixed["quiet-time"] then
     changes["quiet-time"] = recovery + (timer or 0)

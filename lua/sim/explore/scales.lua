@@ -10,10 +10,11 @@ local timers = require "sim.run.settle.timers"
 ---@field timers integer[] seconds, the longest first
 ---@field reach number seconds for which a run can afford to be idle
 ---@field start number seconds from the start of the nodes to the load
+---@field has_end boolean? a program ends at one of its timers, as after `sleep 300`
 
 local scales = {}
 
-local SLOW = 10 -- seconds; the usual runs outlast a shorter timer
+local SLOW = 13 -- seconds; the usual runs outlast a shorter timer
 local MIN_REACH, MAX_REACH = 60, 600 -- seconds
 local SIMILAR = 1.25 -- the longest timer of a group stands for those within this factor
 local MAX_SCALES = 4
@@ -37,7 +38,7 @@ function scales.add(self, seen)
   table.sort(self.timers, function(a, b) return a > b end)
 end
 
---- The scales that a run without faults shows. This lets its world go on for a moment.
+--- The scales that a run without faults shows. This lets its world go on, idle.
 ---@param run sim.Run
 ---@param early number[] the timers of scripts soon after their start
 ---@return sim.Scales
@@ -46,6 +47,8 @@ function scales.of(run, early)
   scales.add(self, lists.append(timers.of(run), early))
   local affordable = timers.gauge(run, GAUGING, function() run.world:run(GAUGING) end)
   self.reach, self.start = math.max(MIN_REACH, math.min(MAX_REACH, affordable)), run.start_us / 1e6
+  local longest = not run.opts.engine.is_script and scales.longest(self, {})
+  self.has_end = longest and not run.world:run(longest) or nil
   return self
 end
 
@@ -71,6 +74,19 @@ end
 function scales.longest(self, more)
   local seconds = timers.longest(lists.append(lists.append({}, self.timers), more), self.reach)
   return seconds >= SLOW and math.ceil(seconds) or nil
+end
+
+--- Says if a run has set a far longer timer than those for which the search was planned.
+---@param self sim.Scales
+---@param run sim.Run whose world is open
+---@return sim.Omission?
+function scales.unplanned(self, run)
+  local known = math.max(MIN_REACH, self.timers[1] or 0)
+  if timers.longest(timers.of(run), timers.MAX) <= known * SIMILAR then
+    return nil
+  end
+  return { name = ("loads and outages at a timer of over %d s"):format(known),
+    why = "the nodes did not set it during the survey" }
 end
 
 return scales

@@ -10,10 +10,12 @@ local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
 local lateness = require "sim.explore.lateness"
+local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
 local runner = require "sim.run.runner"
+local scales = require "sim.explore.scales"
 local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.show.verdict"
 
@@ -62,6 +64,8 @@ local function summarize(run)
   outcome.goes_on = #run.opts.nodes == 1 and search and search.node_counts[2] ~= nil or nil
   if search and decision.valid == false then
     outcome.more_time = lateness.more_time(run, assert(decision.cause), search)
+  elseif search and search.traits.is_virtual and decision.valid == true then
+    lists.append(outcome.verdict["checks-off"], { scales.unplanned(search.traits.scales, run) })
   end
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held

@@ -38,7 +38,7 @@ local timeline = require "sim.record.timeline"
 ---@field needs_no_fault boolean? the run fails without its faults too, or none has struck
 ---@field is_degraded_anyway boolean? its nodes are degraded without any fault too
 ---@field load integer operations of the load that began after the last fault
----@field successes integer operations that began after it and succeeded, the final ones too
+---@field successes integer operations after it that succeeded, final ones and judged probes too
 
 --- A fault that has caused a failure, in the terms of the checklist.
 ---@class sim.Suspect
@@ -60,7 +60,7 @@ local LONG_US = 5000000 -- a longer fault outlasts the time-out of an operation
 ---@type sim.CellMark[]
 local MARKS = { "untried", "unknown", "idle", "passed", "doubt", "failed" } -- the last tell most
 ---@type sim.CellMark[]
-local OF_CELL = { "failed", "doubt", "untried", "unknown", "passed", "idle" } -- the first wins
+local OF_CELL = { "failed", "doubt", "unknown", "untried", "passed", "idle" } -- the first wins
 
 local RANKS = {}
 for rank, mark in ipairs(MARKS) do
@@ -97,7 +97,9 @@ function cells.aftermath(run)
   end
   local later = lists.filter(run.history, function(op) return op.invoke_us >= end_us end)
   local load = lists.filter(later, function(op) return op.invoke_us < run.opts.time_limit * 1e6 end)
-  local successes = lists.filter(later, function(op) return op.outcome == "ok" end)
+  local successes = lists.filter(lists.append(later, run.judged_probes or {}), function(op)
+    return op.outcome == "ok"
+  end)
   return { struck = lists.map(timeline.struck(run), function(window) return window.fault end),
     needs_no_fault = needs_no_fault(run),
     is_degraded_anyway = (incidents.first(run, "degraded") or {}).needs_no_fault,

@@ -1,7 +1,8 @@
 --- The checklist: each role is struck alone by each everyday fault that it must survive, briefly
 --- and for long. An item is one such run, and a cell (sim.verdict.cells) has the items of one role
 --- and one column. Its variations (sim.explore.checklist.dimensions) add more items, and so
---- does a fault inside a fault (sim.explore.checklist.nested).
+--- do a fault inside a fault (sim.explore.checklist.nested) and the outages around slow timers
+--- (sim.explore.checklist.slow).
 
 local cells_of = require "sim.verdict.cells"
 local columns = require "sim.explore.checklist.columns"
@@ -10,6 +11,7 @@ local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local nested = require "sim.explore.checklist.nested"
 local plans = require "sim.explore.plan"
+local slow = require "sim.explore.checklist.slow"
 local timeouts = require "sim.explore.timeouts"
 local variations = require "sim.explore.checklist.variations"
 
@@ -168,6 +170,7 @@ end
 function checklist.cells(plan)
   local cells = {}
   local items = lists.append(checklist.all_items(plan), variations.required(plan))
+  lists.append(items, slow.outages(plan))
   for _, item in ipairs(lists.append(items, nested.required(plan))) do
     local ends = checklist.end_of(item)
     local fits = ends < (plan.time_limit or math.huge)

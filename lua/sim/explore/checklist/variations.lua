@@ -118,6 +118,13 @@ function variations.crowd(traits)
   return math.min(MAX_CROWD, math.ceil(count))
 end
 
+--- The rate at which all these clients soon wait for a role that does not answer.
+---@param traits sim.Traits
+---@return number
+function variations.crowded_rate(traits)
+  return variations.crowd(traits) * math.max(2, traits.client_nodes) // episodes.GATHERING
+end
+
 ---@param plan sim.Plan
 ---@param variation sim.Variation
 ---@param list sim.Episode[]
@@ -129,7 +136,7 @@ local function drawn_load(plan, variation, list, ends)
   local rate = is_high and HIGH_RATE or STEADY_RATE
   local crowd = variation.when == "crowded" and variations.crowd(traits)
   if crowd then
-    rate = math.max(rate, crowd * math.max(2, traits.client_nodes) // episodes.GATHERING)
+    rate = math.max(rate, variations.crowded_rate(traits))
   end
   local changes = loads.steady(plan, variation.fault, rate)
   changes["time-limit"] = math.ceil(ends + AFTER * math.max(1, traits.clock.scale / 2))

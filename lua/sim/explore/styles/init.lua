@@ -23,6 +23,7 @@
 ---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
 ---@field opens_any_search boolean? it gets the first seed, whatever --seed says
 ---@field is_late boolean? it joins the rotation only after a hundred seeds
+---@field is_extra boolean? for servers, the number of its runs does not shift the --seed of others
 ---@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] those that it may draw
 ---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why it does not suit a program
 ---@field is_scheduled boolean? it plans its load and its faults together, in the program's own
@@ -38,6 +39,7 @@ return {
   (require "sim.explore.styles.survey"),
   (require "sim.explore.styles.checklist"),
   (require "sim.explore.styles.small"),
+  (require "sim.explore.styles.slow"),
   (require "sim.explore.styles.each_fault"),
   (require "sim.explore.styles.nested"),
   (require "sim.explore.styles.variations"),

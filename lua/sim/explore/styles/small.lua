@@ -2,6 +2,7 @@
 
 local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
+local slow = require "sim.explore.styles.slow"
 local variations = require "sim.explore.styles.variations"
 
 local SEEDS = { cheap = 24, moderate = 3, costly = 0 } -- a slow program gets few seeds in all
@@ -10,9 +11,14 @@ local SEEDS = { cheap = 24, moderate = 3, costly = 0 } -- a slow program gets fe
 return {
   name = "small runs",
   help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
-  opening = function(plan, players) -- a script's variations take some of these seeds
-    local is_shared = plan.traits.cost == "cheap" and lists.contains(players, variations)
-    return SEEDS[plan.traits.cost] - (is_shared and variations.opening(plan, players) or 0)
+  opening = function(plan, players) -- slow timers and a script's variations take some of the seeds
+    local count = SEEDS[plan.traits.cost]
+    for _, style in ipairs(players) do
+      if style == slow or style == variations and plan.traits.cost == "cheap" then
+        count = count - style.opening(plan, players)
+      end
+    end
+    return count
   end,
   weight = {},
   conflicts = { "adversary" }, suits_challenge = true,

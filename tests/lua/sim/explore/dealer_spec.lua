@@ -36,27 +36,29 @@ local RANDOM = "adversary, swarm, overlapping faults"
 -- the checklist.
 local PROGRAMS = {
   { name = "a script", engine = engines.lua, early = 60,
-    styles = "checklist, small runs, each fault, variations, " .. RANDOM },
+    styles = "checklist, small runs, slow timers, each fault, variations, " .. RANDOM },
   { name = "a durable script with a leader", engine = engines.lua, early = 70,
     traits = { has_disk = true, has_leader = true },
-    styles = "checklist, small runs, each fault, variations, stale leader, " .. RANDOM },
+    styles = "checklist, small runs, slow timers, each fault, variations, stale leader, "
+      .. RANDOM },
   { name = "a membership protocol", engine = engines.lua, early = 70,
     traits = { needs_outages = true, faults = { "kill", "crash" } },
     styles = "checklist, small runs, each fault, long outages, " .. RANDOM },
   { name = "a native program with a disk", engine = NATIVE, early = 45,
     traits = { has_disk = true },
-    styles = "checklist, small runs, each fault, variations, disk faults, " .. RANDOM },
+    styles = "checklist, small runs, slow timers, each fault, variations, disk faults, "
+      .. RANDOM },
   { name = "one server", engine = server(1), nodes = 1, early = 35, traits = { has_disk = true },
     styles = "checklist, each fault, variations, dense load, disk faults, "
       .. "swarm, overlapping faults" },
   { name = "a cluster of servers", engine = server(3), nodes = 3, early = 50, ahead = 2,
     traits = { has_disk = true, has_leader = true },
-    styles = "checklist, each fault, variations, stale leader, dense load, disk faults, "
-      .. RANDOM },
+    styles = "checklist, slow timers, each fault, variations, stale leader, dense load, "
+      .. "disk faults, " .. RANDOM },
   { name = "an application", engine = server(3, APP), nodes = 3, early = 70,
     traits = { has_disk = true },
-    styles = "checklist, each fault, variations, each node in turn, dense load, disk faults, "
-      .. RANDOM },
+    styles = "checklist, slow timers, each fault, variations, each node in turn, dense load, "
+      .. "disk faults, " .. RANDOM },
 }
 
 local ECHO = options.describe({ "challenges/echo_1.lua" })
@@ -140,6 +142,20 @@ describe("the dealer", function()
       commands, 1, true)
   end)
 
+  it("puts a load around each scale of timers, also in an outage of each role", function()
+    local plan, opts = plan_of(PROGRAMS[#PROGRAMS], {})
+    plan.traits.roles[2].callers = { "app" }
+    plan.traits.scales = { timers = { 1800, 300, 299, 30 }, reach = 600, start = 1 }
+    local commands = commands_of(plan, opts)
+    assert.matches("%-%-idle 2%-29,34%-299 ", commands)
+    for _, fault in ipairs({ "partition:app", "kill:db" }) do
+      assert.matches("%-%-idle 14%-29,34%-299 [^\n]*" .. fault .. "@2%-306 ", commands)
+    end
+    assert.truthy(lists.find(promises(plan, opts).left_out, function(of)
+      return of.name == "load or outage at the timer of 1800 s"
+    end))
+  end)
+
   it("sizes a crowd by the pools and queues of the survey", function()
     for clients, capacity in pairs({ [24] = { pool = 5 }, [60] = { pool = 30 },
       [58] = { pool = 10, queue = 50 } }) do
@@ -205,7 +221,7 @@ describe("the dealer", function()
         assert.equal(roles, count("%-%-outlast%-timers"))
         if not plan.traits.needs_outages then
           assert.is_true(count("%-%-idle ") >= roles)
-          assert.equal(roles, count("%-%-concurrency 24n"))
+          assert.equal(plan.traits.has_peers and 2 * roles or roles, count("%-%-concurrency 24n"))
         end
       end)
 

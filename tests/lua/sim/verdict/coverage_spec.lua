@@ -35,7 +35,8 @@ describe("a seed of the checklist", function()
     local window = { fault = "pause", from_us = 0, to_us = 3000000,
       effects = case.effects or 1, is_cut_short = case.is_short }
     return cells.mark_of({ mark = case.mark or "VALID" },
-      cells.aftermath({ history = history, faults = { window }, opts = { time_limit = 7 } }),
+      cells.aftermath({ history = history, faults = { window }, opts = { time_limit = 7 },
+        judged_probes = case.probes }),
       "pause")
   end
 
@@ -51,6 +52,13 @@ describe("a seed of the checklist", function()
   it("needs three successes after the fault", function()
     assert.equal("unknown", mark_of({ ok = { 1, 17, 17 }, failed = { 4, 5, 6 } }))
     assert.equal("passed", mark_of({ ok = { 17, 17, 17 }, failed = { 4, 5, 6 } }))
+  end)
+
+  it("counts the probes that the checker has judged, as after an open circuit breaker", function()
+    for outcome, mark in pairs({ ok = "passed", fail = "unknown" }) do
+      assert.equal(mark,
+        mark_of({ ok = { 17, 17 }, failed = { 4, 5, 6 }, probes = { { outcome = outcome } } }))
+    end
   end)
 
   it("has the mark of a run that is not valid", function()
@@ -83,7 +91,8 @@ describe("a cell", function()
     local totals = require "sim.explore.totals"
     for faults, mark in pairs({ [0] = "unknown", [1] = "failed" }) do
       local search = totals.new({},
-        { cells = { cell("restart", { fault = "kill", mark = "failed", seed = 3 }) } })
+        { cells = { cell("restart", { fault = "kill", mark = "failed", seed = 3 },
+          kill("untried", true)) } })
       search.failures[1] = { seed = 3, shrunk = { faults = faults } }
       assert.equal(mark, totals.coverage(search).cells[1].mark)
     end

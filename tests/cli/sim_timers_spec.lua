@@ -1,0 +1,79 @@
+-- A search follows the slow timers of a program.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+
+-- Its reads come from a copy, which a timer renews.
+local CACHE = [[local node = require "hearsay"
+  local values = require("hearsay.seen").new()
+  local copy = values:since(0)
+  node.on_init(function() node.every(100, function() %s end) end)
+  node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
+  node.on("read", function() return { type = "read_ok", value = copy } end)]]
+
+-- It asks a peer for each request. The gaps: its start, when it refuses, and after a failed call.
+local CALLER = [[local node, errors = require "hearsay", require "hearsay.errors"
+  local count = 0
+  node.on_init(function() %s end)
+  node.on("ping", function() return { type = "pong" } end)
+  node.on("generate", function(msg)
+    if %s then return nil, errors.new(11) end
+    if not node.rpc(node.peers[1], { type = "ping" }, 0.5) then %s end
+    return { type = "generate_ok", id = msg.src .. "-" .. msg.body.msg_id }
+  end)]]
+
+describe("a search", function()
+  local sh = shell.open(teardown)
+
+  local function explore(script, options)
+    sh:write("mine.lua", script)
+    local ran = sh:run(("./sim explore %s --json --no-shrink --threads 1 %s"):format(
+      sh:path("mine.lua"), options))
+    return assert(json.decode(ran.out), ran.err)
+  end
+
+  local ALONE = "-w g-set --node-count 1 --seeds 1 "
+
+  it("calls values late that a timer brings, and names an option that allows it", function()
+    local script = CACHE:format("copy = values:since(0)")
+    local found = explore(script, ALONE)
+    assert.same({ "DOUBT", "late" }, { found["verdict-record"].mark, found.doubts[1].kind })
+    local test = found.doubts[1].command .. " --no-report --store " .. sh:path("store") .. " "
+    assert.equal(1, sh:run(test).status)
+    assert.equal(0, sh:run(test .. found.doubts[1].remedy:match("%-%-quiet%-time %d+")).status)
+  end)
+
+  it("calls them lost if no timer brings them, or not in the time that was given", function()
+    assert.equal(1, explore(CACHE:format(""), ALONE)["invalid-count"])
+    for _, option in ipairs({ "--recovery 60", "--quiet-time 10" }) do
+      assert.equal(1,
+        explore(CACHE:format("copy = values:since(0)"), ALONE .. option)["invalid-count"])
+    end
+  end)
+
+  it("waits for a timer that only a fault sets, before it calls a node stuck", function()
+    local found = explore(CALLER:format("", "count > 0",
+      "count = 1 node.after(200, function() count = 0 end)"), "--seeds 1")
+    assert.matches("add %-%-recovery %d+", found.doubts[1].remedy)
+  end)
+
+  it("names such a timer if no run was planned around it", function()
+    local found = explore(CALLER:format("", "false", "node.after(900, function() end)"),
+      "--seeds 1")
+    assert.matches("timer of over 60 s", found.tried["checks-off"][1].name)
+  end)
+
+  for name, gaps in pairs({
+    ["a leak that needs a crowd in a long outage"] = { "", "count > 150", "count = count + 1" },
+    ["a request that meets a slow job"] = {
+      "node.every(200, function() count = 1 node.sleep(1) count = 0 end)",
+      "assert(count == 0) == nil", "" },
+    ["a slow job that meets an outage"] = { [[node.every(200, function()
+      assert(node.rpc(node.peers[1], { type = "ping" }, 1), "no pong") end)]], "false", "" },
+  }) do
+    it("finds " .. name, function()
+      local found = explore(CALLER:format(table.unpack(gaps)), "--seeds 30")
+      assert.equal("slow timers", found.failures[1].style)
+    end)
+  end
+end)
