@@ -58,6 +58,9 @@ function lateness.verdict(failed, changes)
   local verdict = verdicts.new("DOUBT", "late", failed.kind == "stuck"
     and "the nodes recover late: they seem stuck, but serve again after a slow timer"
     or "values are late: they seem lost, but later reads show them")
+  if changes["quiet-time"] and failed.policy == "maelstrom" then
+    verdict.headline = verdict.headline .. ". Maelstrom does not wait so long"
+  end
   verdict.faults, verdict["checks-off"] = failed.faults, failed["checks-off"]
   verdict.rows[1] = { label = "If intended", severity = "remark", about = "options",
     text = ("If that is soon enough, add %s."):format(options) }
