@@ -40,6 +40,9 @@ local verdicts = require "sim.show.verdict"
 
 local search ---@type sim.Plan? that of this thread
 
+-- A search prints only the first doubt of each kind, and a thread gets its seeds in order.
+local has_reviewed = {} ---@type table<string, boolean> by kind
+
 ---@param opts sim.Description
 ---@param seed integer
 ---@param plan sim.Plan
@@ -139,7 +142,9 @@ local function review(run, outcome)
     check_that_it_repeats(run, outcome)
     check_that_it_needs_faults(run, outcome)
     check_whether_it_is_late(run, outcome)
-  elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway then
+  elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway
+    and not has_reviewed[outcome.verdict.kind] then
+    has_reviewed[outcome.verdict.kind] = true
     local calm = same_without_faults(run, outcome)
     if calm then
       outcome.doubt, outcome.command = calm.doubt, calm.command
