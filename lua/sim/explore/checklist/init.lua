@@ -170,7 +170,7 @@ end
 function checklist.cells(plan)
   local cells = {}
   local items = lists.append(checklist.all_items(plan), variations.required(plan))
-  lists.append(items, slow.outages(plan))
+  lists.append(items, slow.required(plan))
   for _, item in ipairs(lists.append(items, nested.required(plan))) do
     local ends = checklist.end_of(item)
     local fits = ends < (plan.time_limit or math.huge)

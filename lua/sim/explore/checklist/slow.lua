@@ -110,15 +110,22 @@ local function outage_of(plan, role)
     variation = ("crowded, for %d s"):format(window.to - START) }
 end
 
---- The outages that a search must try for its ✔.
+--- An outage of each role that talks to others.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function slow.outages(plan)
+  return lists.map(plan.traits.roles, function(role) return outage_of(plan, role) end)
+end
+
+--- Those that a search must try for its ✔.
+---@param plan sim.Plan
+---@return sim.VariedItem[]
+function slow.required(plan)
   if plan.is_challenge or slow.why_not(plan)
     or lists.find(slow.NEEDS_FREE, function(name) return plan.fixed[name] end) then
     return {}
   end
-  return lists.map(plan.traits.roles, function(role) return outage_of(plan, role) end)
+  return slow.outages(plan)
 end
 
 return slow

@@ -45,7 +45,9 @@ return {
   faults = function(_, plan)
     return lists.map(slow.outages(plan), function(item) return item.window.name end)
   end,
-  why_not = slow.why_not,
+  why_not = function(plan)
+    return slow.why_not(plan) or not runs_of(plan)[1] and "none applies" or nil
+  end,
   item = function(plan, turn) return runs_of(plan)[turn + 1].item end,
   left_out = left_out,
   draw = function(hand) return runs_of(hand.plan)[hand.turn + 1].changes end,

@@ -1,6 +1,5 @@
 --- The style small. Its findings are short, and Maelstrom could produce them.
 
-local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
 local slow = require "sim.explore.styles.slow"
 local variations = require "sim.explore.styles.variations"

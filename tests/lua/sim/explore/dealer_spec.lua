@@ -323,7 +323,8 @@ describe("the dealer", function()
   it("fits the styles into --time-limit, or says that they are off", function()
     local plan, opts = plan_of(CLUSTER, {}, { ["time-limit"] = 11 })
     assert_keeps_promises(plan, opts, CLUSTER.early)
-    assert.equal(CLUSTER.styles, table.concat((dealt(plan, opts, CLUSTER.early)), ", "))
+    assert.equal((CLUSTER.styles:gsub("slow timers, ", "")),
+      table.concat((dealt(plan, opts, CLUSTER.early)), ", "))
     for seed = 1, 60 do
       for _, window in ipairs(draw(opts, seed, plan).faults) do
         assert.is_true(window.from < 11)
