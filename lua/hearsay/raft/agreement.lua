@@ -177,7 +177,7 @@ end
 ---@param lines string[]
 ---@return string
 local function shown(lines)
-  return (cut(lines[1] or "nil"):gsub("\n", ""))
+  return (cut(lines[1] or "nothing"):gsub("\n", ""))
 end
 
 -- Replaces the state by its saved form. If that loses something, this replica then differs from the
