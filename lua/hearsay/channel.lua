@@ -59,4 +59,18 @@ function channel.fill(source)
   return has_sent
 end
 
+--- Whether nothing is in flight.
+---@param flow hearsay.flow.Flow
+---@return boolean
+function channel.is_idle(flow)
+  return flow["hearsay.in_flight"] == 0
+end
+
+--- Whether the latest RTT sample showed a queue.
+---@param flow hearsay.flow.Flow
+---@return boolean
+function channel.is_congested(flow)
+  return flow.window.state == "congested"
+end
+
 return channel

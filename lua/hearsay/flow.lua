@@ -271,18 +271,4 @@ function Flow:confirm(got, stamp)
   end
 end
 
--- For the library: whether nothing is in flight.
----@param self hearsay.flow.Flow
----@return boolean
-function flow.is_idle(self)
-  return self[IN_FLIGHT] == 0
-end
-
--- For the library: whether the latest RTT sample showed a queue.
----@param self hearsay.flow.Flow
----@return boolean
-function flow.is_congested(self)
-  return self.window.state == "congested"
-end
-
 return flow

@@ -213,7 +213,7 @@ end
 function Peer:send_next()
   local box, its_flow = self.box, self.flow
   local body = { from = its_flow.sent, entries = json.array() }
-  local room = flow.is_congested(its_flow) and its_flow:room() or flow.limit()
+  local room = channel.is_congested(its_flow) and its_flow:room() or flow.limit()
   local last, bytes = self.queue:fill(body, math.min(room, box.limit))
   body.stamp = its_flow:record(last, bytes)
   body.urgent = last < self.queue.last or its_flow:room() == 0 or its_flow:needs_answer() or nil

@@ -59,7 +59,7 @@ local function add(self, id, delta)
   return { [id] = count }
 end
 
-g_counter.add_as = add -- for pn_counter, which checks the name itself
+GCounter["hearsay.add"] = add -- for pn_counter, which checks the name itself
 
 --- Counts up.
 -- @param ... the delta, an integer from 0. The name of a replica may come first

@@ -52,7 +52,8 @@ function PNCounter:add(...)
     return nil, errors.new("abort", ("%d does not fit 64 bits"):format(delta))
   end
   local old = self[CHANGES] and self:value()
-  local change, err = g_counter.add_as(delta < 0 and self.minus or self.plus, id, math.abs(delta))
+  local part = delta < 0 and self.minus or self.plus
+  local change, err = part["hearsay.add"](part, id, math.abs(delta))
   if not change then
     return nil, err
   elseif self[CHANGES] then

@@ -3,7 +3,7 @@
 --- Sending news costs no round trip, but each neighbour sends its own copy. That is acceptable for
 --- fresh values, and too costly for many old ones.
 
-local flow = require "hearsay.flow"
+local channel = require "hearsay.channel"
 local node = require "hearsay"
 
 local WORTH_REPAIRING = 4096 -- bytes
@@ -122,9 +122,9 @@ end
 local function while_lagging(link, now)
   local its_flow = link.sender.flow
   link.lags_since = link.lags_since or now
-  if flow.is_idle(its_flow) or its_flow:is_silent(SILENT) then
+  if channel.is_idle(its_flow) or its_flow:is_silent(SILENT) then
     handover.if_many(link, link.group.old, true)
-  elseif flow.is_congested(its_flow) and now - link.lags_since > SLOW then
+  elseif channel.is_congested(its_flow) and now - link.lags_since > SLOW then
     handover.if_many(link, link.group.old, false)
   end
 end
