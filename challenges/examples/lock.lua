@@ -10,10 +10,8 @@ local errors = require "hearsay.errors"
 local node = require "hearsay"
 local raft = require "hearsay.raft"
 
-local policy = node.parameters({
-  snapshot = 1000, -- entries between two snapshots
-  extend = true, -- a renewal never shortens a lease; give false until all nodes have this parameter
-}, ...)
+-- With `extend`, no renewal shortens a lease. Give false until all nodes have that parameter.
+local policy = node.parameters({ snapshot = 1000, extend = true }, ...) -- `snapshot` counts entries
 node.worth_trying({ snapshot = { 3, 20 } })
 
 local state = { holders = {}, last_token = 0 } -- `holders` has the token of each lock that is held
@@ -35,19 +33,15 @@ local function apply(op)
     return { type = "release_ok" }
   end
   state.holders[op.name] = holder
-  if not op.extend then
-    ends[op.name] = nil -- the log may have older operations, which must keep their meaning
-  elseif op.kind == "renew" and group:time() + op.seconds < (ends[op.name] or 0) then
-    return { type = "renew_ok", token = holder } -- a short renewal may come late
-  else
-    state.ends, ends[op.name] = ends, group:time() + op.seconds
+  local ends_at = op.extend and group:time() + op.seconds -- older operations keep their meaning
+  if op.kind == "acquire" or not ends_at or ends_at >= (ends[op.name] or 0) then
+    state.ends, ends[op.name] = ends, ends_at or nil
+    group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
   end
-  group:schedule(op.name, op.seconds, { kind = "release", name = op.name, token = holder })
   return { type = op.kind .. "_ok", token = holder }
 end
 
-group = raft.start {
-  apply = apply, durable = true, snapshot = policy.snapshot,
+group = raft.start { apply = apply, durable = true, snapshot = policy.snapshot,
   save = function() return state end,
   load = function(saved) state = saved end,
 }

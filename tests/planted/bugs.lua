@@ -214,6 +214,6 @@ plant("l01 the lock saves only the held tokens",
     end]] })
 
 plant("l02 a late renewal shortens a lease", LOCK .. " -w challenges/examples/lock_workload.lua",
-  { LOCK, "group:time() + op.seconds < (ends[op.name] or 0)", "false" })
+  { LOCK, "ends_at >= (ends[op.name] or 0)", "true" })
 
 return bugs
