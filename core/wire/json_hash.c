@@ -71,7 +71,8 @@ static uint64_t of_number(struct number n)
 {
   if (!n.is_double)
     return (uint64_t)n.integer;
-  if (n.real >= -0x1p63 && n.real < 0x1p63 && n.real == (double)(int64_t)n.real)
+  if (n.real >= (double)INT64_MIN && n.real < -(double)INT64_MIN &&
+      n.real == (double)(int64_t)n.real)
     return (uint64_t)(int64_t)n.real;
   uint64_t bits;
   memcpy(&bits, &n.real, sizeof bits);
