@@ -471,7 +471,7 @@ describe("a host of ./live", function()
       return pending("skipped: there is no systemd-analyze")
     end
     local unit = shell.read("lua/live/README.md"):match("```ini\n(.-)```")
-      :gsub("/usr/local/bin/hearsay", function() return sh.root .. "/live" end) -- it must exist
+      :gsub("=hearsay live", function() return "=" .. sh.root .. "/live" end) -- it must exist
     local ran = sh:run("systemd-analyze verify " .. sh:write("hearsay.service", unit))
     assert.equal(0, ran.status, ran.err)
     assert.not_matches("hearsay", ran.out .. ran.err)
