@@ -113,6 +113,7 @@ else
 end
 
 local function count_all()
+  function node.now() return 7000.123456 end -- the cost of a stamp depends on its digits
   collectgarbage("stop")
   for _, each in ipairs(calls) do
     for round = 0, 2 do
