@@ -8,9 +8,8 @@ commands.program = program.live
 commands.folder = "live."
 commands.purpose = "Runs any Maelstrom node on real machines. NATS carries the messages."
 commands.names = { "node", "ask", "status", "reset", "services", "bridge" }
-commands.topics, commands.common, commands.ways = nil, nil, nil
+commands.topics, commands.common, commands.ways, commands.other_programs = nil, nil, nil, nil
 commands.first = { "node", "ask", "status" }
-commands.more = program.live .. " help COMMAND explains a command.\n"
-  .. program.sim .. " test --live URL/CLUSTER judges the cluster."
+commands.more = program.sim .. " test --live URL/CLUSTER judges the cluster."
 
 return require "sim.main"

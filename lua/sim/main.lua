@@ -33,7 +33,7 @@ local function help_on(topic, ...)
   local text = topic == nil
     and help().overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help().format()
-    or (topic == "node" or commands.find(topic)) and help().brief(topic)
+    or (topic == "node" or commands.find(topic)) and help().command(topic)
     or topics.show(topic)
     or topics.look_up(table.concat({ topic, ... }, " "))
   if not text then
@@ -90,7 +90,7 @@ local function run(guard, parsed, name, ...)
   end
   guard.stdout.has_color = terminal.has_color(1, opts.color)
   if opts.help then
-    return print_help(guard, help().command(name))
+    return print_help(guard, help().brief(name))
   end
   return failure.need(memory.call(command.main, opts, command.memory))
 end

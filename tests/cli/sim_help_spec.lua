@@ -87,14 +87,39 @@ describe("help", function()
     assert.equal(0, hearsay(command .. " --time-limit 2 --no-report").status)
   end)
 
-  it("explains each command on about one screen, and has all options one flag away", function()
-    for _, name in ipairs(require("sim.commands").names) do
-      local lines = shell.lines(hearsay("help " .. name).out)
-      assert(#lines <= 42, ("help %s has %d lines"):format(name, #lines))
+  it("lists node and live among the commands", function()
+    assert.matches("\nCommands:\n.*\n  node +run .*\n  live +run .*\nTopics", hearsay("help").out)
+  end)
+
+  it("fits each --help into 60 lines of 80 columns", function()
+    for _, name in ipairs({ "", "node", table.unpack(require("sim.commands").names) }) do
+      local text = hearsay(name .. " --help").out
+      local _, count = text:gsub("\n", "")
+      assert(count > 10 and count <= 60, ("%s --help has %d lines"):format(name, count))
+      for _, line in ipairs(shell.lines(text)) do
+        assert(utf8.len(line) <= 80, line)
+      end
     end
-    assert.matches("All %d+ options: hearsay test %-%-help", hearsay("help test").out)
-    assert.not_matches("--fault-scale", hearsay("help test").out, 1, true)
-    assert.matches("--fault-scale", hearsay("test --help").out, 1, true)
+  end)
+
+  it("has the options that --help leaves out, which says so", function()
+    for _, name in ipairs(require("sim.commands").names) do
+      local brief = hearsay(name .. " --help").out
+      if brief ~= hearsay("help " .. name).out then
+        assert.matches("\nAll %d+ options: hearsay help " .. name .. "\n", brief)
+      end
+    end
+    assert.not_matches("--fault-scale", hearsay("test --help").out, 1, true)
+    assert.matches("--fault-scale", hearsay("help test").out, 1, true)
+  end)
+
+  it("shows every command and option to the checks of a later release", function()
+    local release = dofile("tests/releases/release.lua").open_unbuilt("today")
+    finally(function() release:close() end)
+    release.tree = release.root
+    release:begin("help")
+    assert.same(require("sim.commands").names, release:commands())
+    assert.matches("--fault-scale", release:help("old", "./sim test"), 1, true)
   end)
 
   it("has a topic for each module of the library", function()
@@ -181,7 +206,7 @@ describe("help", function()
   end)
 
   it("lists apart the options that the search writes", function()
-    local usual, apart = hearsay("test --help").out
+    local usual, apart = hearsay("help test").out
       :match("^(.*)\nOptions that explore writes into its commands:(.-)\nOptions of test")
     local names = lists.matches(apart, "\n      %-%-([%l-]+)")
     assert.same({ "fast-start", "idle", "ambush", "adversary", "fault-scale", "may-refuse",

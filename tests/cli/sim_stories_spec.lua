@@ -104,7 +104,7 @@ describe("the example of --faults", function()
   local at = desk.open(teardown)
 
   it("runs, and so does one that names n0", function()
-    local example = at:run("./sim test --help").text:match("kill:%S+")
+    local example = at:run("./sim help test").text:match("kill:%S+")
     for _, faults in ipairs({ example, "partition:n0+n1@12-15" }) do
       assert.equal(0, at:run("./sim test challenges/echo_1.lua --faults " .. faults).status)
     end

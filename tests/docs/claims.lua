@@ -19,7 +19,12 @@ local helps = {}
 -- The help text of a program; nil if there is no such command.
 local function help_of(command)
   if helps[command] == nil then
-    local pipe = assert(io.popen(command .. " --help 2>&1 </dev/null"))
+    local asking = command .. " --help"
+    local name = command:match("^%./sim (%l+)$")
+    if name then -- `help` has all options, but also takes words that are no command
+      asking = asking .. " >/dev/null 2>&1 && ./sim help " .. name
+    end
+    local pipe = assert(io.popen(asking .. " 2>&1 </dev/null"))
     local text = pipe:read("a")
     helps[command] = pipe:close() and text or false
   end

@@ -117,8 +117,8 @@ local function each_example(release, on_file, on_command)
     end
   end
   for _, command in ipairs({ "./node", table.unpack(release:commands()) }) do
-    local help = (command == "./node" and command or "./sim " .. command) .. " --help"
-    take(help, release:output("old", help):match("[Ee]xamples:(.*)") or "", "")
+    local typed = command == "./node" and command or "./sim " .. command
+    take(typed .. " --help", release:help("old", typed):match("[Ee]xamples:(.*)") or "", "")
   end
 end
 

@@ -1,4 +1,4 @@
--- Each option in the release's --help is in today's, for each command.
+-- Each option in the release's help is in today's, for each command.
 
 local function options_of(help)
   local options = {}
@@ -23,11 +23,11 @@ return function(release)
   end
   for _, command in ipairs(commands) do
     local is_there = {}
-    for _, option in ipairs(options_of(release:output("new", command .. " --help"))) do
+    for _, option in ipairs(options_of(release:help("new", command))) do
       is_there[option] = true
     end
-    for _, option in ipairs(options_of(release:output("old", command .. " --help"))) do
-      release:expect(is_there[option], "%s --help no longer has %s", command, option)
+    for _, option in ipairs(options_of(release:help("old", command))) do
+      release:expect(is_there[option], "the help of %s no longer has %s", command, option)
       count = count + 1
     end
   end

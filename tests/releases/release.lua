@@ -154,10 +154,17 @@ function Release:fixture(name)
   return shell.quote(self.root .. "/tests/releases/fixtures/" .. name)
 end
 
---- The commands of the release's ./sim.
+--- The whole help of a command such as "./sim test". From 0.11.0 on, --help may only point to it.
+function Release:help(side, command)
+  local text = self:output(side, command .. " --help")
+  local whole = text:match("\nAll %d+ options: ([^\n]+)")
+  return whole and self:output(side, whole) or text
+end
+
+--- The commands of the release's ./sim, without ./node and ./live, which its list may have too.
 function Release:commands()
   local names = {}
-  for name in self:output("old", "./sim --help"):match("Commands:(.-\n)\n"):gmatch("\n  (%l+)") do
+  for name in (self:help("old", "./sim") .. "\n"):match("Commands:(.-\n)\n"):gmatch("\n  (%l+)") do
     names[#names + 1] = name
   end
   return names

@@ -57,7 +57,7 @@ end
 
 -- A command for source code names its engine, or today's build says which one to add.
 local function check_source(release)
-  if not release:output("old", "./sim explore --help"):find("WebAssembly")
+  if not release:help("old", "./sim explore"):find("WebAssembly")
     and not release:read("lua/sim/wasm/engine.js")
     or release:run("old", "node --version && clang --target=wasm32-wasi ids.c").status ~= 0 then
     return 0

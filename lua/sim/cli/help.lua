@@ -10,13 +10,14 @@ local program = require "cli.program"
 local usage = require "cli.usage"
 
 local FILE = 20 -- columns of a file name
+local COMMAND = 14 -- of a command's name
 local WAY = 19 -- and of what a way in is for
 local INDENT = 4 -- of the text below an option
 local EXAMPLES = 3 -- in a brief help
 
 local help = {}
 
---- The text of `./sim COMMAND --help`, or of `./node --help` for "node".
+--- The text of `./sim help COMMAND`, with all options, or of `./node --help` for "node".
 function help.command(name)
   local command = commands.find(name)
   if not command then
@@ -32,7 +33,7 @@ local function shortened(option)
   return setmetatable({ help = option.help:match("^(.-%l)[.;] ") }, { __index = option })
 end
 
---- The text of `./sim help COMMAND`. Of a command with many options it has the common ones.
+--- The text of `./sim COMMAND --help`. If the command has many options, it shows the common ones.
 function help.brief(name)
   local command, common = commands.find(name), (commands.common or {})[name]
   if not common then
@@ -44,10 +45,10 @@ function help.brief(name)
     local option = lists.filter(all, function(option) return option.name == wanted end)[1]
     table.insert(list, shortened(assert(option, wanted)))
   end
-  local about = { usage = { command.usage[1] }, about = { command.about[1] },
+  local about = { usage = command.usage, about = { command.about[1] }, status = command.status,
     examples = { table.unpack(command.examples, 1, math.min(EXAMPLES, #command.examples)) } }
   return usage.page(commands.program, " " .. name, about, list)
-    .. ("\nAll %d options: %s %s --help\nThe manual: %s help %s\n"):format(#all, commands.program,
+    .. ("\nAll %d options: %s help %s\nThe manual: %s help %s\n"):format(#all, commands.program,
       name, program.sim, commands.topics[name])
 end
 
@@ -83,20 +84,26 @@ end
 --- The text of `./sim --help`, which fits on a terminal of 24 lines.
 function help.overview()
   local first = {}
-  local out = { "Usage: " .. commands.program .. " COMMAND [OPTIONS]", commands.purpose }
+  local forms = "Usage: %s COMMAND [OPTIONS], or %s help [COMMAND]"
+  local out = { forms:format(commands.program, commands.program), commands.purpose }
   for _, way in ipairs(commands.ways or {}) do
     usage.row(out, way[1], way[2], WAY)
   end
   out[#out + 1] = "\nCommands:"
   for _, name in ipairs(commands.names) do
-    usage.row(out, "  " .. name, commands.find(name).summary, 14)
+    usage.row(out, "  " .. name, commands.find(name).summary, COMMAND)
+  end
+  for _, other in ipairs(commands.other_programs or {}) do
+    usage.row(out, "  " .. other.name, other.summary, COMMAND)
   end
   out[#out + 1] = commands.first and "\nTo begin:"
   for i, name in ipairs(commands.first or {}) do
     first[i] = commands.find(name).examples[1]
   end
   usage.examples(out, commands.program, first)
-  out[#out + 1] = "\n" .. commands.more
+  if commands.more then
+    out[#out + 1] = "\n" .. commands.more
+  end
   return table.concat(out, "\n") .. "\n"
 end
 

@@ -41,8 +41,11 @@ local commands = {
     { "", SIM .. " watch broadcast_3e.lua --challenge 3e" },
     { "Find a bug", SIM .. " explore PROGRAM, or in a server: " .. SIM .. " new etcd" },
   },
-  more = program.sim .. " help [COMMAND] has more. " .. program.node
-    .. " SCRIPT runs a single node.",
+  -- The one executable has them as commands. In a clone they are ./node and ./live.
+  other_programs = {
+    { name = program.node:match("%S+$"), summary = "run a script as one node, as Maelstrom does" },
+    { name = program.live:match("%S+$"), summary = "run nodes on real machines, over NATS" },
+  },
 }
 
 --- The names, in the order of the help.
@@ -59,15 +62,16 @@ commands.topics = {
   completion = "install", console = "testing",
 }
 
---- The options that `help COMMAND` shows, for the commands that have many.
+--- The options that `COMMAND --help` shows, for the commands that have many.
 commands.common = {
-  test = { "workload", "node-count", "rate", "time-limit", "latency", "nemesis", "seed", "open" },
+  test = { "workload", "bin", "challenge", "node-count", "rate", "time-limit", "latency",
+    "nemesis", "faults", "seed", "json", "open" },
   watch = { "challenge", "node-count", "rate", "time-limit", "latency", "nemesis" },
-  explore = { "workload", "seeds", "for", "challenge", "also", "without", "collect" },
+  explore = { "workload", "bin", "node-count", "seeds", "for", "challenge", "also", "without",
+    "collect", "no-shrink", "json" },
   shrink = { "workload", "node-count", "rate", "nemesis", "faults", "seed" },
-  replay = { "node-count", "operations", "faults", "seed", "full" },
+  replay = { "node-count", "operations", "faults", "seed", "full", "until", "dump" },
   compare = { "topology", "challenge", "limits", "seeds", "csv", "page" },
-  challenge = { "seeds", "for", "build", "junit", "json" },
 }
 
 --- Loads a command and returns its table, or nil if there is no such command.

@@ -80,8 +80,8 @@ local function refuse_option(flag, command, commands)
   end
   local meant = command_line.nearest(flag, sorted.keys(flags_of(command)))
   refuse("unknown option %s; %s", flag, meant and "did you mean " .. meant .. "?"
-    or (commands and commands.program or program.sim) .. " " .. command.name
-      .. " --help lists them all")
+    or (commands and commands.program or program.sim) .. " help " .. command.name
+      .. " lists them all")
 end
 
 -- Sets an option from its text. A flag has no text.

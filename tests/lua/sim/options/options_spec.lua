@@ -84,7 +84,7 @@ describe("options", function()
 
   for _, case in ipairs({
     { { "--topolgy", "grid" }, "unknown option --topolgy; did you mean --topology?" },
-    { { "--frobnicate" }, "unknown option --frobnicate; ./sim test --help lists them all" },
+    { { "--frobnicate" }, "unknown option --frobnicate; ./sim help test lists them all" },
     { { "--seeds", "5" },
       "--seeds is an option of challenge and explore and compare; test does not take it" },
     { { "counter" }, 'unexpected word "counter"; the program is x.lua already, and its arguments '
