@@ -23,13 +23,28 @@ describe("./sim new", function()
     local function new(words)
       return sh:run(hearsay .. " new " .. words, { cwd = sh.folder })
     end
-    assert.equal("Wrote go-bug/. Next:\n  hearsay help go-bug\n", new("go-bug").out)
+    assert.equal("Wrote go-bug/, .busted for specs. Next:\n  hearsay help go-bug\n",
+      new("go-bug").out)
     assert.equal(0, sh:run("diff -r challenges/examples/go-bug " .. sh:path("go-bug")).status)
     assert.equal(0, new("adapters raft").status)
     assert.equal(0,
       sh:run("diff -r challenges/examples/adapters " .. sh:path("raft")).status)
     assert.equal(0, new("caspaxos").status)
     assert.matches("caspaxos.lua exists, and stays as it is", new("caspaxos").err, 1, true)
+  end)
+
+  it("lets plain busted run a spec, whatever it has written #slow", function()
+    if sh:run("busted --version", { cwd = "/" }).status ~= 0 then
+      return pending("needs busted as a program")
+    end
+    for i, words in ipairs({ "cart", "lock-workload", "go-bug", "etcd", "3b", "plumtree", "policy",
+      "3b --lang python", "3b --lang go mine/" }) do
+      local at = { cwd = sh:path("busted" .. i) }
+      assert(os.execute("mkdir " .. shell.quote(at.cwd)))
+      assert.equal(0, sh:run(TOP .. "/sim new " .. words, at).status, words)
+      shell.write(at.cwd .. "/a_spec.lua", 'it("loads", function() require "hearsay.testing" end)')
+      assert.matches("1 success / 0 failures / 0 errors", sh:run("busted a_spec.lua", at).out)
+    end
   end)
 
   it("points from each example to a page about it", function()

@@ -190,16 +190,30 @@ local function set_up_editors(folder)
   return true
 end
 
+---@param path string of a file or a folder
+---@return string folder the one that it is in: empty, or it ends with a slash
+local function folder_of(path)
+  return path:match("^(.*/)[^/]") or ""
+end
+
+--- Writes the settings of busted beside a file or a folder.
+---@param path string
+---@return string words for the list of written files
+local function set_up_busted(path)
+  local settings = folder_of(path) .. ".busted"
+  if is_taken(settings) then
+    return ""
+  end
+  create(settings, busted.settings())
+  return ", .busted for specs"
+end
+
 --- Writes the settings of busted and of editors beside a script.
 ---@param file string
 ---@return string words for the list of written files
 local function set_up_folder(file)
-  local folder, more = file:match("^.*/") or "", ""
-  if not is_taken(folder .. ".busted") then
-    create(folder .. ".busted", busted.settings())
-    more = ", .busted for specs"
-  end
-  return more .. (set_up_editors(folder) and ", and .luarc.json for editors" or "")
+  local more = set_up_busted(file)
+  return more .. (set_up_editors(folder_of(file)) and ", and .luarc.json for editors" or "")
 end
 
 --- Sorts the words of the command line.
@@ -243,8 +257,8 @@ local function write_example(example, words)
   failure.need(not words[2], ("unexpected word %q"):format(words[2]), BAD_OPTIONS)
   local path, files = words[1] or examples.path(example), examples.files(example)
   create_all(path, files)
-  io.stdout:write("Wrote ", path, files[""] and "" or "/", ". Next:\n  ", program.sim, " help ",
-    example.topic, "\n")
+  local more = files[""] and set_up_folder(path) or "/" .. set_up_busted(path)
+  io.stdout:write("Wrote ", path, more, ". Next:\n  ", program.sim, " help ", example.topic, "\n")
   return 0
 end
 
@@ -265,7 +279,8 @@ local function write_foreign(opts)
   if extension then
     failure.need(system.run("chmod +x " .. escape.path(path)))
   end
-  io.stdout:write(others, "Wrote ", path, extension and "" or "/", ". Next:\n  ", command, "\n")
+  io.stdout:write(others, "Wrote ", path, extension and "" or "/", set_up_busted(path),
+    ". Next:\n  ", command, "\n")
   return 0
 end
 
@@ -276,14 +291,14 @@ end
 local function write_server(source, file)
   local application = source:gsub("%.lua$", ".py")
   local code, written = assets.read(application), file
-  local code_path = (file:match("^.*/") or "") .. application:match("[^/]*$")
+  local code_path = folder_of(file) .. application:match("[^/]*$")
   failure.need(not code or not system.exists(code_path), code_path .. " exists, and stays as it is")
   create(file, assert(assets.read(source)))
   if code then
     create(code_path, code)
     written = file .. " and " .. code_path
   end
-  io.stdout:write("Wrote ", written, ". Next:\n  ", program.sim, " explore ",
+  io.stdout:write("Wrote ", written, set_up_busted(file), ". Next:\n  ", program.sim, " explore ",
     escape.command({ file:find("^%-") and "./" .. file or file }), "\n")
   return 0
 end
