@@ -127,6 +127,14 @@ describe("./sim test", function()
 
   it("asks for the workload where the handlers do not tell", function()
     assert.equal("hearsay: cannot tell the workload from what the script handles (ping): "
-      .. "name it with -w\n", sim('node.on("ping", function() end)', "").err)
+      .. "name it with -w. Your own service needs your own workload (./sim help extending)\n",
+      sim('node.on("ping", function() end)', "").err)
+  end)
+
+  it("advises a workload of one's own for each example of a service", function()
+    for _, name in ipairs({ "cart", "lock", "registry" }) do
+      local ran = sh:run(("./sim test challenges/examples/%s.lua"):format(name))
+      assert.matches("needs your own workload (./sim help extending)", ran.err, 1, true)
+    end
   end)
 end)

@@ -8,6 +8,7 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local mistakes = require "sim.workloads.mistakes"
+local program = require "cli.program"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
@@ -96,6 +97,24 @@ function workloads.message(name, f)
   return (workloads.get(name).operations[f] or {}).message or f
 end
 
+-- What to do if no workload fits some types of messages, or several do. Names alone prove little:
+-- a shopping cart handles `add` and `read` too.
+local function advice(types, known, fit)
+  local own = ("name it with -w. Your own service needs your own workload (%s help extending)")
+    :format(program.sim)
+  if fit[1] then
+    return ("%s; for a task of Maelstrom, pick one of %s"):format(own, table.concat(fit, ", "))
+  end
+  for _, message_type in ipairs(types) do
+    local meant = not known[message_type]
+      and command_line.nearest(message_type, sorted.keys(known))
+    if meant then
+      return ("did you mean %s in place of %s?"):format(meant, message_type)
+    end
+  end
+  return own
+end
+
 --- The name of the workload for a script that handles these types of messages; or nil, and what is
 -- missing.
 function workloads.infer(types)
@@ -117,18 +136,8 @@ function workloads.infer(types)
     return fit[1] or partial
   end
   local what = #types > 0 and table.concat(types, ", ") or "nothing"
-  if #fit > 1 then
-    return nil, ("what the script handles (%s) fits several workloads: use -w to pick one of %s")
-      :format(what, table.concat(fit, ", "))
-  end
-  local hint
-  for _, message_type in ipairs(types) do
-    local meant = not known[message_type]
-      and command_line.nearest(message_type, sorted.keys(known))
-    hint = hint or meant and ("did you mean %s in place of %s?"):format(meant, message_type)
-  end
-  return nil, ("cannot tell the workload from what the script handles (%s): %s"):format(what,
-    hint or "name it with -w")
+  return nil, ("cannot tell the workload from what the script handles (%s): %s")
+    :format(what, advice(types, known, fit))
 end
 
 -- The part of a reply that the history keeps.

@@ -101,19 +101,19 @@ describe("an operation makes a request and a result:", function()
 end)
 
 describe("a workload is inferred from what a script handles:", function()
+  local UNKNOWN = "cannot tell the workload from what the script handles "
+  local OWN = "name it with -w. Your own service needs your own workload (./sim help extending)"
   for types, expected in pairs({
     ["echo"] = "echo", ["generate hello"] = "unique-ids", ["topology broadcast read"] = "broadcast",
     ["cas read write request_vote"] = "lin-kv",
     ["send poll commit_offsets list_committed_offsets"] = "kafka",
-    ["topology broadcast"] = "cannot tell the workload from what the script handles "
-      .. "(topology, broadcast): name it with -w",
-    ["brodcast read"] = "cannot tell the workload from what the script handles "
-      .. "(brodcast, read): did you mean broadcast in place of brodcast?",
-    [""] = "cannot tell the workload from what the script handles (nothing): name it with -w",
-    ["add push read"] = "what the script handles (add, push, read) fits several workloads: use "
-      .. "-w to pick one of g-set, g-counter, pn-counter",
-    ["txn"] = "what the script handles (txn) fits several workloads: use -w to pick one of "
-      .. "txn-rw-register, txn-list-append",
+    ["topology broadcast"] = UNKNOWN .. "(topology, broadcast): " .. OWN,
+    ["brodcast read"] = UNKNOWN .. "(brodcast, read): did you mean broadcast in place of brodcast?",
+    [""] = UNKNOWN .. "(nothing): " .. OWN,
+    ["add push read"] = UNKNOWN .. "(add, push, read): " .. OWN
+      .. "; for a task of Maelstrom, pick one of g-set, g-counter, pn-counter",
+    ["txn"] = UNKNOWN .. "(txn): " .. OWN
+      .. "; for a task of Maelstrom, pick one of txn-rw-register, txn-list-append",
   }) do
     it(types, function()
       local list = {}
