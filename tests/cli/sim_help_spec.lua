@@ -92,7 +92,11 @@ describe("help", function()
   end)
 
   it("fits each --help into 60 lines of 80 columns", function()
-    for _, name in ipairs({ "", "node", table.unpack(require("sim.commands").names) }) do
+    local names = { "", "node", table.unpack(require("sim.commands").names) }
+    for name in hearsay("live --help").out:gmatch("\n  (%l+)  ") do -- none without libnats
+      table.insert(names, "live " .. name)
+    end
+    for _, name in ipairs(names) do
       local text = hearsay(name .. " --help").out
       local _, count = text:gsub("\n", "")
       assert(count > 10 and count <= 60, ("%s --help has %d lines"):format(name, count))

@@ -30,7 +30,7 @@ end
 
 -- An option with only the first sentence of its help.
 local function shortened(option)
-  return setmetatable({ help = option.help:match("^(.-%l)[.;] ") }, { __index = option })
+  return setmetatable({ help = option.help:match("^(.-%l)%. ") }, { __index = option })
 end
 
 --- The text of `./sim COMMAND --help`. If the command has many options, it shows the common ones.
