@@ -3,6 +3,8 @@
 local commands = require "sim.commands"
 local option_table = require "sim.options.table"
 
+local OF_RUN = "options-of-a-run" -- the anchor of that section
+
 local options = {}
 
 -- A text of the help as Markdown.
@@ -10,6 +12,16 @@ local options = {}
 ---@return string
 local function escaped(text)
   return (text:gsub("[|*<%[]", "\\%0"):gsub("%f[%w-](%-%-%l[%l-]*)", "`%1`"))
+end
+
+---@param option table
+---@return string
+local function row(option)
+  local default = option.shown or option.takes and option.default
+  return ("| %s`--%s%s` | %s%s |"):format(
+    option.short and ("`-%s`, "):format(option.short) or "", option.name,
+    option.takes and " " .. option.takes or "", escaped(option.help),
+    default and default ~= "none" and (". Default: %s"):format(escaped(tostring(default))) or "")
 end
 
 ---@param lines string[]
@@ -22,29 +34,57 @@ local function add_options(lines, list)
       if i == 1 or list[i - 1].title then
         lines[#lines + 1] = "\n| option | meaning |\n| --- | --- |"
       end
-      local default = option.shown or option.takes and option.default
-      lines[#lines + 1] = ("| %s`--%s%s` | %s%s |"):format(
-        option.short and ("`-%s`, "):format(option.short) or "", option.name,
-        option.takes and " " .. option.takes or "", escaped(option.help),
-        default and (". Default: %s"):format(escaped(tostring(default))) or "")
+      lines[#lines + 1] = row(option)
     end
   end
 end
 
---- The table of all commands.
+-- Adds the options of a command, and its exit status. An option that the page has explained
+-- elsewhere in the same words gets only a link.
+---@param lines string[]
+---@param command table
+---@param anchors table<string, string> where each row is; it gets the new ones
+local function add_own_options(lines, command, anchors)
+  local own, links = {}, {}
+  for _, option in ipairs(command.options or {}) do
+    local anchor = anchors[row(option)]
+    if anchor then
+      table.insert(links, ("[`--%s`](#%s)"):format(option.name, anchor))
+    else
+      anchors[row(option)] = command.name
+      table.insert(own, option)
+    end
+  end
+  if command.takes_run then
+    table.insert(links, ("[the options of a run](#%s)"):format(OF_RUN))
+  end
+  add_options(lines, own)
+  lines[#lines + 1] = ("\n%sExit status: %s."):format(
+    links[1] and ("It also takes %s. "):format(table.concat(links, ", ")) or "",
+    escaped((command.status:gsub(", 254 bad options", ""))))
+end
+
+--- A link to each command.
 ---@return string
 function options.overview()
-  local lines = { "| command | what it does |", "| --- | --- |" }
-  for _, name in ipairs(commands.names) do
-    lines[#lines + 1] = ("| [`%s`](#%s) | %s |"):format(name, name, commands.find(name).summary)
+  local links = {}
+  for i, name in ipairs(commands.names) do
+    links[i] = ("[`%s`](#%s)"):format(name, name)
   end
-  return table.concat(lines, "\n")
+  return table.concat(links, ", ")
 end
 
 --- A section for each command, and one for the options of a run.
 ---@return string
 function options.reference()
-  local lines = {}
+  local lines, anchors = {}, {}
+  local all = option_table.of({ takes_run = true, name = "" })
+  local of_run = table.move(all, 1, #all - 2, 1, {}) -- without a command's own
+  for _, option in ipairs(of_run) do
+    if option.name then
+      anchors[row(option)] = OF_RUN
+    end
+  end
   for _, name in ipairs(commands.names) do
     local command = assert(commands.find(name))
     lines[#lines + 1] = ("\n## %s\n\n```text"):format(name)
@@ -55,14 +95,10 @@ function options.reference()
     for _, paragraph in ipairs(command.about) do
       lines[#lines + 1] = "\n" .. escaped(paragraph)
     end
-    add_options(lines, command.options or {})
-    lines[#lines + 1] = ("\n%sExit status: %s."):format(
-      command.takes_run and "It also takes [the options of a run](#options-of-a-run). " or "",
-      escaped(command.status))
+    add_own_options(lines, command, anchors)
   end
   lines[#lines + 1] = "\n## Options of a run"
-  local of_run = option_table.of({ takes_run = true, name = "" })
-  add_options(lines, table.move(of_run, 1, #of_run - 2, 1, {})) -- without a command's own
+  add_options(lines, of_run)
   return table.concat(lines, "\n")
 end
 

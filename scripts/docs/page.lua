@@ -110,8 +110,7 @@ local function summary(module)
   return text:match("^(.-[^.])%. ") or text:match("^(.-)[.:]?$")
 end
 
-local GENERATED =
-  "<!-- Written by `make docs` from the doc comments in lua/hearsay and core/bind: edit those. -->"
+local GENERATED = "<!-- Generated from doc comments by `make docs`. -->"
 local BACK = "[All modules](../README.md)\n"
 
 local INTRODUCTION = "# API reference\n\n" .. GENERATED .. "\n\n" .. [[

@@ -80,7 +80,7 @@ describe("the page", function()
     end
     assert(count >= 7)
     for _, name in ipairs(commands.names) do
-      assert(listed:find("\n| [`" .. name .. "`](", 1, true),
+      assert(listed:find("[`" .. name .. "`](#" .. name .. ")", 1, true),
         "lua/docs/commands.md does not list the command " .. name)
     end
   end)

@@ -55,6 +55,7 @@ topics.MOVED = {
 local RENAMED = {
   ["contributing#adding-a-c-function"] = "core#a-c-function",
   ["core#the-core"] = "core#the-host",
+  ["install#try-it"] = "challenges#from-a-starter-to-a-pass",
   ["readme#a-first-node"] = "readme",
   ["server-bugs#three-bugs-without-a-known-report"] =
     "server-bugs#four-bugs-without-a-known-report",
