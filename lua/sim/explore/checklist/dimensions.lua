@@ -1,5 +1,6 @@
---- The dimensions of the checklist. A variation has one value of each. A search must try a few
---- variations for its ✔, and later seeds try others until each pair of values has met.
+--- The dimensions of the checklist. A variation has one value of each. For its ✔, a search must
+--- try each value on each role, and each value of "when" with a long outage. Later seeds try other
+--- variations, until each pair of values has met.
 
 local lists = require "sim.base.lists"
 
@@ -9,12 +10,14 @@ local lists = require "sim.base.lists"
 ---@field when "under load"|"idle"|"crowded"|"at each step"|"while starting"|"twice"
 ---@field length "brief"|"a few seconds"|"long"
 ---@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"
+---@field ends_long boolean? its last fault then comes again, for long
 
----@class sim.RequiredVariation: sim.Variation
----@field needs "replicas"|"data"|"callers"|"other roles"|nil of a role
----@field spares_services boolean? a service of several roles gets a fault inside a fault instead
----@field only_for "servers"|"nodes"|nil nodes: scripts, and other programs without sockets
----@field or_else string[]? the faults to take if a search lacks the first
+---@alias sim.RoleNeed "replicas"|"cluster"|"data"|"callers"
+
+--- The run for one value.
+---@class sim.Requirement
+---@field choices sim.Variation[] a role gets the first that applies to it
+---@field needs sim.RoleNeed? without that, the value means nothing for a role
 
 local dimensions = {}
 
@@ -29,55 +32,84 @@ dimensions.ALL = {
     values = { "steady load", "sparse load", "dense load", "long load", "large cluster" } },
 }
 
---- Together with the plain runs of the columns, these have every value; a long load is dense too.
---- The cheap ones come first.
----@type sim.RequiredVariation[]
-dimensions.REQUIRED = {
-  { fault = "pause", who = "each replica", when = "at each step", length = "a few seconds",
-    load = "sparse load" },
-  { fault = "pause", who = "all at once", when = "idle", length = "a few seconds",
-    load = "sparse load", needs = "callers", only_for = "servers" },
-  { fault = "kill", or_else = { "partition" }, who = "all at once", when = "idle",
-    length = "a few seconds", load = "sparse load", needs = "other roles" },
-  { fault = "kill", who = "each replica", when = "twice", length = "brief", load = "steady load",
-    spares_services = true },
-  { fault = "kill", who = "all at once", when = "while starting", length = "a few seconds",
-    load = "steady load", needs = "data" },
-  { fault = "skew", who = "each replica", when = "twice", length = "brief", load = "steady load",
-    needs = "replicas" },
-  { fault = "partition", who = "each replica", when = "under load", length = "a few seconds",
-    load = "steady load", needs = "replicas", spares_services = true, only_for = "servers" },
-  { fault = "partition", or_else = { "pause", "kill" }, who = "each replica", when = "idle",
-    length = "a few seconds", load = "steady load", only_for = "nodes" },
-  { fault = "kill", or_else = { "pause", "partition" }, who = "all at once", when = "crowded",
-    length = "brief", load = "steady load", only_for = "servers" },
-  { fault = "power", or_else = { "kill", "pause" }, who = "all at once", when = "under load",
-    length = "brief", load = "long load", needs = "data", only_for = "servers" },
-  { fault = "kill", or_else = { "pause" }, who = "all at once", when = "crowded", length = "brief",
-    load = "long load", only_for = "nodes" },
-  { fault = "pause", who = "each replica", when = "under load", length = "brief",
-    load = "large cluster" },
+-- The runs of the columns have these values, or any variation does. A long load is dense too.
+local COVERED = { "kill", "power", "partition", "pause", "reset", "all at once", "under load",
+  "brief", "a few seconds", "long", "steady load", "dense load" }
+
+-- The run for a value has these in its other dimensions, in order of preference. The roles of a
+-- service go down, and the nodes of a cluster are cut off.
+local USUAL = { who = { "all at once", "each replica" }, when = { "under load" },
+  length = { "a few seconds" }, load = { "steady load" } }
+local DOWN, CUT_OFF = { "kill", "partition", "pause" }, { "partition", "pause", "kill" }
+
+-- What a value needs instead, to have an effect at a low cost.
+local EACH, BRIEF = { "each replica" }, { "brief" }
+local SETTINGS = {
+  skew = { who = EACH, when = { "twice" }, length = BRIEF, needs = "replicas" },
+  ["each replica"] = { needs = "cluster" },
+  idle = { load = { "sparse load", "steady load" } },
+  crowded = { fault = { "kill", "pause", "partition" }, length = BRIEF },
+  ["at each step"] = { fault = { "pause" }, who = EACH, load = { "sparse load" } },
+  ["while starting"] = { fault = { "kill" }, needs = "data" },
+  twice = { fault = DOWN, who = EACH, length = BRIEF },
+  ["sparse load"] = { fault = { "pause" }, when = { "idle" }, needs = "callers" },
+  ["long load"] = { fault = { "power", "kill", "pause" }, length = BRIEF, needs = "data" },
+  ["large cluster"] = { fault = { "pause" }, who = EACH, length = BRIEF },
 }
 
 --- A variation in words, without its fault.
 ---@param variation sim.Variation
 ---@return string
 function dimensions.describe(variation)
-  return table.concat({ variation.who, variation.when, variation.length, variation.load }, ", ")
+  local length = variation.length .. (variation.ends_long and " and then long" or "")
+  return table.concat({ variation.who, variation.when, length, variation.load }, ", ")
 end
 
 --- Every combination of values.
+---@param values table<string, string[]>? by dimension; default: all of its values
 ---@return sim.Variation[]
-function dimensions.product()
+function dimensions.product(values)
   local all = { {} }
   for _, dimension in ipairs(dimensions.ALL) do
     local longer = {}
     for _, start in ipairs(all) do
-      for _, value in ipairs(dimension.values) do
+      for _, value in ipairs(values and values[dimension.name] or dimension.values) do
         table.insert(longer, setmetatable({ [dimension.name] = value }, { __index = start }))
       end
     end
     all = longer
+  end
+  return all
+end
+
+---@param name string of a dimension
+---@param value string
+---@param outages string[] faults
+---@return sim.Requirement
+local function requirement_of(name, value, outages)
+  local setting, values = SETTINGS[value] or {}, {}
+  for _, other in ipairs(dimensions.ALL) do
+    values[other.name] = setting[other.name] or USUAL[other.name] or outages
+  end
+  values[name] = { value }
+  local choices = dimensions.product(values)
+  for _, choice in ipairs(choices) do
+    choice.ends_long = name == "when"
+  end
+  return { choices = choices, needs = setting.needs }
+end
+
+--- A run for each value that the columns lack.
+---@param is_service boolean whether the program has several roles
+---@return sim.Requirement[]
+function dimensions.required(is_service)
+  local all = {}
+  for _, dimension in ipairs(dimensions.ALL) do
+    for _, value in ipairs(dimension.values) do
+      if not lists.contains(COVERED, value) then
+        table.insert(all, requirement_of(dimension.name, value, is_service and DOWN or CUT_OFF))
+      end
+    end
   end
   return all
 end

@@ -58,10 +58,23 @@ end
 -- Each target gets each length. A sparse load lets a fault end just after a request has given up.
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
----@return number[] seconds
-local function lengths_of(variation, role)
+---@param count integer of targets
+---@return {target: integer, seconds: number}[]
+local function strikes_of(variation, role, count)
   local is_aimed = variation.length == "a few seconds" and variation.load == "sparse load"
-  return is_aimed and timeouts.lengths(role, REQUEST_AFTER) or { LENGTHS[variation.length] }
+  local lengths = is_aimed and timeouts.lengths(role, REQUEST_AFTER)
+    or { LENGTHS[variation.length] }
+  local strikes = {}
+  for _, seconds in ipairs(lengths) do
+    for target = 1, count do
+      table.insert(strikes, { target = target, seconds = seconds })
+    end
+  end
+  if variation.ends_long then
+    local long = { target = count, seconds = LENGTHS.long }
+    lists.append(strikes, variation.when == "twice" and { long, long } or { long })
+  end
+  return strikes
 end
 
 -- The seconds before a fault in which a drawn load rests, or a crowd gathers. The first fault of a
@@ -86,13 +99,12 @@ end
 function episodes.of(variation, role, traits)
   local list, name, when = {}, episodes.fault_of(variation), variation.when
   local from = variation.load == "long load" and LONG_LOAD[traits.cost] or START
-  local targets, lengths = targets_of(variation, role, traits), lengths_of(variation, role)
-  for at = 1, #lengths * #targets do
-    local i = (at - 1) % #targets + 1
+  local targets = targets_of(variation, role, traits)
+  for at, strike in ipairs(strikes_of(variation, role, #targets)) do
+    local i = strike.target
     local nodes, lead = targets[i], lead_of(variation, traits, at)
     from = from + (when == "crowded" and math.max(0, lead - episodes.GATHERING) or lead)
-    local window = { name = name, nodes = nodes, from = from,
-      to = from + lengths[(at - 1) // #targets + 1] }
+    local window = { name = name, nodes = nodes, from = from, to = from + strike.seconds }
     local episode = { window = window, request_at = from + REQUEST_AFTER }
     if when == "at each step" then -- the request of that round trip is half way
       local step = (i - 1) % traits.steps

@@ -206,14 +206,14 @@ end
 -- If no role syncs a file, any may have the data. Only a service tells who has callers.
 ---@param traits sim.Traits
 ---@param role sim.RoleTraits
----@param needs string?
+---@param needs sim.RoleNeed?
 ---@return boolean
 local function has(traits, role, needs)
   local function syncs(one) return (one.synced_files or {})[1] ~= nil end
   if needs == "data" then
     return syncs(role) or not lists.find(traits.roles, syncs)
-  elseif needs == "other roles" then
-    return traits.roles[2] ~= nil
+  elseif needs == "cluster" then
+    return not traits.roles[2] and role.nodes[2] ~= nil
   elseif needs == "callers" then
     return not (traits.roles[2] and role.callers) or role.callers[1] ~= nil
   end
@@ -229,32 +229,34 @@ local function stand_in(variation)
     changes = { when = "twice", load = "steady load" }
   elseif variation.load == "sparse load" then
     changes = { load = "steady load" }
-  elseif variation.when == "crowded" and variation.load == "long load" then
-    changes = { when = "under load" }
   end
   return changes and setmetatable(changes, { __index = variation })
 end
 
--- The required variations that apply, each with the first of its faults that does.
+-- The required variations that apply, each as the first of its choices that does.
 ---@param plan sim.Plan
 ---@return {role: sim.RoleTraits, variation: sim.Variation}[]
 local function wishes_of(plan)
   local traits, wishes = plan.traits, {}
-  local kind = traits.has_sockets and "servers" or "nodes"
-  local required = lists.filter(dimensions.REQUIRED, function(wanted)
-    return not (wanted.spares_services and traits.roles[2]) and (wanted.only_for or kind) == kind
-  end)
-  for _, wanted in ipairs(required) do
-    local choices = lists.map(lists.append({ wanted.fault }, wanted.or_else or {}), function(name)
-      return setmetatable({ fault = name }, { __index = wanted })
-    end)
+  for _, wanted in ipairs(dimensions.required(traits.roles[2] ~= nil)) do
     lists.append(wishes, lists.map(traits.roles, function(role)
       local variation = has(traits, role, wanted.needs)
-        and lists.find(choices, function(choice) return applies(plan, role, choice) end)
+        and lists.find(wanted.choices, function(choice) return applies(plan, role, choice) end)
       return variation and { role = role, variation = variation } or nil
     end))
   end
   return wishes
+end
+
+-- A variation keeps its shorter faults if the long one exceeds --time-limit.
+---@param plan sim.Plan
+---@param role sim.RoleTraits
+---@param variation sim.Variation
+---@return sim.VariedItem?
+local function fitted_item(plan, role, variation)
+  local item = item_of(plan, role, variation)
+  return item and variations.fits(plan, item) and item
+    or item_of(plan, role, setmetatable({ ends_long = false }, { __index = variation }))
 end
 
 --- The runs that a search must try for its ✔.
@@ -263,7 +265,8 @@ end
 function variations.required(plan)
   return lists.map(wishes_of(plan), function(wish)
     local other = stand_in(wish.variation)
-    return item_of(plan, wish.role, wish.variation) or other and item_of(plan, wish.role, other)
+    return fitted_item(plan, wish.role, wish.variation)
+      or other and fitted_item(plan, wish.role, other)
   end)
 end
 

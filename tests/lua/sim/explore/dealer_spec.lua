@@ -156,6 +156,21 @@ describe("the dealer", function()
     end))
   end)
 
+  it("requires each value of each dimension, and a long outage at each moment", function()
+    local has, is_long = {}, {}
+    for _, requirement in ipairs(dimensions.required(true)) do
+      local choice = requirement.choices[1]
+      has[choice.who], has[choice.load], has[choice.fault] = true, true, true
+      is_long[choice.when] = is_long[choice.when] or choice.ends_long
+    end
+    assert.is_true(has.skew and has["each replica"] and has["long load"] and has["large cluster"])
+    assert.same({ ["under load"] = false, idle = true, crowded = true, ["at each step"] = true,
+      ["while starting"] = true, twice = true }, is_long) -- the columns have the first
+    local commands = commands_of(plan_of(PROGRAMS[#PROGRAMS], {}))
+    assert.matches("kill:db@2-3,kill:db@6-7,kill:db@10-22,kill:db@25-37", commands, 1, true)
+    assert.matches("pause:db@8.5-10.5,kill:db@10-22", commands, 1, true)
+  end)
+
   it("sizes a crowd by the pools and queues of the survey", function()
     for clients, capacity in pairs({ [24] = { pool = 5 }, [60] = { pool = 30 },
       [58] = { pool = 10, queue = 50 } }) do
@@ -269,7 +284,7 @@ describe("the dealer", function()
       local plan, opts = plan_of(PROGRAMS[5], {}, changes)
       plan.traits.load_styles = { "write-skew" }
       local turns = {}
-      for seed = 1, 33 do
+      for seed = 1, 35 do
         if draw(opts, seed, plan).load_style then
           local deal = dealer.deal(plan, seed)
           table.insert(turns, deal.style.name .. " " .. deal.turn)
