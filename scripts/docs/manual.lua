@@ -1,6 +1,7 @@
 --- The parts of the manual that are made from the simulator's own records. In a page, such a part
 --- stands between `<!-- make docs: NAME -->` and `<!-- end -->`. An argument may follow the name.
 
+local checks = require "sim.run.settle.checks"
 local faults = require "sim.nemesis.faults"
 local linux = require "docs.linux"
 local lists = require "sim.base.lists"
@@ -46,6 +47,12 @@ function PARTS.faults()
         or "with `--also`")
   end
   return table.concat(lines, "\n")
+end
+
+---@return string
+function PARTS.checks()
+  return "| check | what it demands |\n| --- | --- |\n" .. table.concat(lists.map(checks,
+    function(check) return ("| %s | %s |"):format(check.name, check.demand) end), "\n")
 end
 
 PARTS.messages, PARTS.service = messages.of_workload, messages.of_service

@@ -20,6 +20,7 @@ local workloads = require "sim.workloads"
 ---@field probes sim.Operation[]? the operations after the history, if the workload can judge them
 ---@field has_finished boolean? a program has ended as it may, so no further check can run
 ---@field has_whole_probes boolean? they have ended, with final reads if the workload needs those
+---@field kinds_without_success string[]? of operations, if that is the worst about the run
 ---@field control sim.Control? the same run without faults
 ---@field control_share sim.Share? the successes in the last round of probes that it got
 ---@field is_maelstroms boolean? Maelstrom has its workload and its faults

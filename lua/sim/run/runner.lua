@@ -33,10 +33,8 @@ local provenance = require "sim.run.provenance"
 local records = require "sim.record"
 local results = require "sim.run.results"
 local run_load = require "sim.run.load"
-local second_chance = require "sim.run.settle.second_chance"
 local settle = require "sim.run.settle"
 local stale = require "sim.services.stale"
-local stuck = require "sim.run.settle.stuck"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
@@ -87,7 +85,7 @@ local function make_history(run)
   local message = why_failed(run_load, run, nemesis)
   nemesis.stop()
   failure.need(not message, message)
-  settle.run(run, settle.IN_HISTORY)
+  settle.run(run, "history")
   if opts.quiet_time and not run.rules.final then
     run:wait(opts.quiet_time)
   end
@@ -105,10 +103,7 @@ local function drive(run)
   laboratory.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
   if not message then
-    message = why_failed(settle.run, run, settle.AFTER_HISTORY)
-  end
-  if control and not message then
-    message = why_failed(stuck.review, run)
+    message = why_failed(settle.run, run, "probes")
   end
   run.interrupted = message and select(2, world:ending()) or control and control.is_interrupted
   diagnosis.conclude(run, message)
@@ -208,7 +203,7 @@ local function new_control(run, folder)
     drive = function(calm)
       laboratory.start(calm)
       make_history(calm)
-      settle.run(calm, settle.AFTER_HISTORY)
+      settle.run(calm, "probes")
     end,
   })
 end
@@ -294,7 +289,8 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   local kinds = (opts.load or opts.operations) and not without_second_chance
     and kinds_without_success(record)
   if kinds then
-    failure.catch(settle.run, run, { second_chance(kinds) })
+    run.kinds_without_success = kinds
+    failure.catch(settle.run, run, "judged")
     record = judge(run)
   end
   if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then

@@ -1,5 +1,5 @@
---- The third check of --recovery: nodes must answer as well as in the same run without faults
---- (sim.run.control). A pool that keeps some dead connections still answers now and then.
+--- Nodes must answer as well as in the same run without faults (sim.run.control). A pool that keeps
+--- some dead connections still answers now and then.
 ---
 --- Both runs get the same rounds of probes. A group of requests is cleared by one round in which it
 --- does as well as in the control. So it does no harm that a server sheds load, or is always slow.
@@ -254,14 +254,4 @@ local function finish(run, progress, has_settled)
   end
 end
 
----@type sim.Check
-return {
-  applies = function(run)
-    return run.serving and run.control and timeline.struck(run)[1]
-      and not lists.find(run.opts.nodes, function(id) return not run.world:is_running(id) end)
-  end,
-  seconds = function(run) return run.opts.recovery end,
-  pause = 2,
-  attempt = attempt,
-  finish = finish,
-}
+return { attempt = attempt, finish = finish }

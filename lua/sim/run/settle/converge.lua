@@ -19,7 +19,6 @@ local warnings = require "sim.base.warnings"
 ---@field error string? why it did not show all its data
 
 local QUIET = 10 -- seconds before nodes are asked
-local IN_REAL_TIME = 5 -- seconds in which an operation is retried
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 -- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
@@ -76,21 +75,21 @@ local function ask_all(run, seconds)
   return all
 end
 
----@type sim.Check
-return {
-  applies = function(run) return run.opts.converge end,
-  seconds = function(run) return not run.opts.engine.is_virtual and IN_REAL_TIME or nil end,
-  attempt = function(run, progress)
-    run:wait(QUIET)
-    local all = ask_all(run, progress.seconds)
-    if not ending.has_majority(run) then
-      all = lists.filter(all, function(found) return not found.error end)
-    end
-    if all[1] then
-      run.contents = all
-    else
-      warnings.add(run.warnings, "checks off", "--converge", nil, ending.NO_MAJORITY)
-    end
-    return true
-  end,
-}
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  run:wait(QUIET)
+  local all = ask_all(run, progress.seconds)
+  if not ending.has_majority(run) then
+    all = lists.filter(all, function(found) return not found.error end)
+  end
+  if all[1] then
+    run.contents = all
+  else
+    warnings.add(run.warnings, "checks off", "--converge", nil, ending.NO_MAJORITY)
+  end
+  return true
+end
+
+return { attempt = attempt }

@@ -11,7 +11,6 @@ local lists = require "sim.base.lists"
 local probing = require "sim.run.settle.probing"
 local rounds = require "sim.run.settle.rounds"
 local shares = require "sim.run.settle.shares"
-local timeline = require "sim.record.timeline"
 
 local SAMPLE = 20 -- operations at the start of the load, at least, and at its end
 local PROBES, GAP = 60, 4 -- and the seconds between two
@@ -124,24 +123,22 @@ local function find_decay(calm, last_round)
       format.clean(tostring(first.error))) }
 end
 
----@type sim.Check
-return {
-  applies = function(run)
-    return run.serving and run.control and (run.control_share or timeline.is_calm(run))
-  end,
-  attempt = function(run)
-    local found
-    if run.control_share then
-      found = run.control:try(function(calm) return find_decay(calm, run.control_share) end)
-    else
-      found = find_decay(run, nil)
-    end
-    if found then
-      incidents.add(run, { kind = "degraded", name = "decay", node = found.node,
-        needs_no_fault = true, time = run:time_us() * 1000,
-        text = "without any fault, " .. found.text,
-        summary = ("%s decays without any fault: %s"):format(found.node, found.text) })
-    end
-    return not found
-  end,
-}
+---@param run sim.Driver
+---@return boolean
+local function attempt(run)
+  local found
+  if run.control_share then
+    found = run.control:try(function(calm) return find_decay(calm, run.control_share) end)
+  else
+    found = find_decay(run, nil)
+  end
+  if found then
+    incidents.add(run, { kind = "degraded", name = "decay", node = found.node,
+      needs_no_fault = true, time = run:time_us() * 1000,
+      text = "without any fault, " .. found.text,
+      summary = ("%s decays without any fault: %s"):format(found.node, found.text) })
+  end
+  return not found
+end
+
+return { attempt = attempt }

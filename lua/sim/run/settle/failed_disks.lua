@@ -40,17 +40,17 @@ local function may_refuse(run, id, failed_us)
   return false
 end
 
----@type sim.Check
-return {
-  applies = function(run) return run.cluster.disks end,
-  attempt = function(run)
-    for _, id in ipairs(run.opts.nodes) do
-      local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
-      local failed_us = disk and disk:failed_us()
-      if failed_us and may_refuse(run, id, failed_us - run.start_us) then
-        disk:restart()
-      end
+---@param run sim.Driver
+---@return boolean
+local function attempt(run)
+  for _, id in ipairs(run.opts.nodes) do
+    local disk = run.cluster.disks[id] and disks.of(run.cluster, id)
+    local failed_us = disk and disk:failed_us()
+    if failed_us and may_refuse(run, id, failed_us - run.start_us) then
+      disk:restart()
     end
-    return true
-  end,
-}
+  end
+  return true
+end
+
+return { attempt = attempt }

@@ -84,22 +84,15 @@ local function attempt(run, progress)
   return not progress.is_behind and (not needs_answers or are_answered(run, first))
 end
 
----@type sim.Check
-return {
-  applies = function(run) return run.rules.final end,
-  seconds = function(run)
-    local engine = run.opts.engine
-    local may_be_late = engine.server
-      or engine.is_virtual and run.opts.recovery and not run.is_maelstroms
-    return not (may_be_late and ending.has_majority(run)) and 0 or nil
-  end,
-  pause = 1,
-  attempt = attempt,
-  finish = function(run, progress, has_settled)
-    if has_settled and run.round then
-      warnings.add(run.warnings, "late values", "the final reads", nil,
-        ("they had everything only %s after the load"):format(
-          format.seconds((run:time_us() - progress.began_us) * 1000)))
-    end
-  end,
-}
+---@param run sim.Driver
+---@param progress sim.Progress
+---@param has_settled boolean
+local function finish(run, progress, has_settled)
+  if has_settled and run.round then
+    warnings.add(run.warnings, "late values", "the final reads", nil,
+      ("they had everything only %s after the load"):format(
+        format.seconds((run:time_us() - progress.began_us) * 1000)))
+  end
+end
+
+return { attempt = attempt, finish = finish }

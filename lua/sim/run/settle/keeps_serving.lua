@@ -6,21 +6,11 @@ local exits = require "sim.verdict.exits"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local serves = require "sim.run.settle.serves"
-local timeline = require "sim.record.timeline"
 local timers = require "sim.run.settle.timers"
 local warnings = require "sim.base.warnings"
 
-local OUTAGES, LONG_US = { "kill", "partition" }, 10000000
 local TIMERS = 3 -- of the longest that a node has set
 local USUAL_TIMER = 60 -- seconds
-
----@param run sim.Driver
----@return boolean
-local function had_one_outage(run)
-  local windows = timeline.struck(run)
-  return #windows == 1 and lists.contains(OUTAGES, windows[1].fault)
-    and windows[1].to_us - windows[1].from_us >= LONG_US
-end
 
 -- The first part of the wait shows how busy the nodes are, and so how long a second part can be.
 ---@param run sim.Driver
@@ -59,24 +49,21 @@ local function has_finished(run)
   return true
 end
 
----@type sim.Check
-return {
-  applies = function(run)
-    return run.serving and run.opts.engine.is_virtual and not run.is_control
-      and (run.opts.outlast_timers or had_one_outage(run))
-  end,
-  seconds = serves.seconds,
-  attempt = function(run, progress)
-    local seconds, why, status = failure.catch(wait_for_timers, run)
-    if why then
-      run.has_finished = failure.need(has_finished(run), why, status)
-      return true
-    elseif serves.attempt(run, progress) then
-      return true
-    end
-    local problem = run.problems[#run.problems]
-    problem.summary = ("%s; it had recovered, and failed again within %.0f s"):format(
-      problem.summary, seconds)
-    return false
-  end,
-}
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local seconds, why, status = failure.catch(wait_for_timers, run)
+  if why then
+    run.has_finished = failure.need(has_finished(run), why, status)
+    return true
+  elseif serves.attempt(run, progress) then
+    return true
+  end
+  local problem = run.problems[#run.problems]
+  problem.summary = ("%s; it had recovered, and failed again within %.0f s"):format(
+    problem.summary, seconds)
+  return false
+end
+
+return { attempt = attempt }

@@ -3,11 +3,9 @@
 --- took effect between them.
 
 local answers = require "sim.record.answers"
-local final_operations = require "sim.run.settle.final_operations"
 local lists = require "sim.base.lists"
 local read_back = require "sim.run.load.read_back"
 local requests = require "sim.run.requests"
-local timeline = require "sim.record.timeline"
 local value = require "sim.base.value"
 
 local LAST_READS = 400 -- about so many at the end, but one at least for each thing that was changed
@@ -112,22 +110,22 @@ local function read_everywhere(run, reads)
   return has_asked and not has_answer
 end
 
----@type sim.Check
-return {
-  applies = function(run) return run.opts.read_back and not run.opts.load end,
-  seconds = function(run)
-    return not timeline.struck(run)[1] and 0 or final_operations.seconds(run)
-  end,
-  pause = final_operations.pause,
-  attempt = function(run, progress)
-    progress.is_unanswered = read_everywhere(run, all_reads(run))
-    return not (progress.is_unanswered and read_back.has_room(run))
-  end,
-  finish = function(run, progress)
-    run.has_no_read_back = progress.is_unanswered or nil
-    local disputed = disputed_reads(run, progress.first)
-    if disputed[1] then
-      read_everywhere(run, disputed)
-    end
-  end,
-}
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  progress.is_unanswered = read_everywhere(run, all_reads(run))
+  return not (progress.is_unanswered and read_back.has_room(run))
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+local function finish(run, progress)
+  run.has_no_read_back = progress.is_unanswered or nil
+  local disputed = disputed_reads(run, progress.first)
+  if disputed[1] then
+    read_everywhere(run, disputed)
+  end
+end
+
+return { attempt = attempt, finish = finish }

@@ -64,15 +64,12 @@ local function attempt(run, progress)
   return is_answered and not (is_disturbed or is_behind)
 end
 
----@type sim.Check
-return {
-  applies = function(run) return run.probes and run.serving end,
-  pause = 4,
-  attempt = attempt,
-  finish = function(run)
-    if not run.has_whole_probes then
-      warnings.add(run.warnings, "checks off", "the values of probes", nil,
-        "not every node answered a read after them")
-    end
-  end,
-}
+---@param run sim.Driver
+local function finish(run)
+  if not run.has_whole_probes then
+    warnings.add(run.warnings, "checks off", "the values of probes", nil,
+      "not every node answered a read after them")
+  end
+end
+
+return { attempt = attempt, finish = finish }

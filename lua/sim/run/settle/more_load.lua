@@ -6,26 +6,10 @@
 --- successes in its history. So only the workload's own clients can go on.
 
 local drawn_load = require "sim.run.load.drawn"
-local ending = require "sim.diagnosis.ending"
-local extension = require "sim.base.extension"
 local stats = require "sim.checkers.stats"
 
 local STEP, MAX_SECONDS = 2, 30
 local MAX_OPERATIONS = 500 -- since a kind may never succeed, by design
-
----@param run sim.Driver
----@return boolean
-local function lacks_success(run)
-  return not stats.check(run.history)["valid?"]
-end
-
----@param run sim.Driver
----@return boolean?
-local function applies(run)
-  local opts = run.opts
-  return opts.recovery and opts.rate > 0 and not opts.load and opts.engine.is_virtual
-    and extension.is_file(run.workload) and ending.has_majority(run) and lacks_success(run)
-end
 
 ---@param run sim.Driver
 ---@param progress sim.Progress
@@ -40,7 +24,7 @@ local function attempt(run, progress)
   issue()
   repeat
     run:wait(STEP)
-  until has_ended() or not lacks_success(run)
+  until has_ended() or stats.check(run.history)["valid?"]
     or run:time_us() - progress.began_us >= MAX_SECONDS * 1e6
   is_over = true
   run:await(run:longest_operation(), function(done)
@@ -55,5 +39,4 @@ local function attempt(run, progress)
   return true
 end
 
----@type sim.Check
-return { applies = applies, attempt = attempt }
+return { attempt = attempt }

@@ -1,4 +1,4 @@
---- The first check of --recovery: every node that is up must answer each kind of operation again.
+--- Every node that is up must answer each kind of operation again.
 
 local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
@@ -94,9 +94,4 @@ local function attempt(run, progress)
   return true
 end
 
----@type sim.Check
-return {
-  applies = function(run) return run.opts.recovery end,
-  seconds = function(run) return run.opts.recovery end,
-  attempt = attempt,
-}
+return { attempt = attempt }

@@ -1,5 +1,5 @@
---- The second check of --recovery: a change that a node accepts after the faults must become
---- visible there. A queue whose worker never reconnects still answers every request.
+--- A change that a node accepts after the faults must become visible there. A queue whose worker
+--- never reconnects still answers every request.
 
 local continued = require "sim.run.load.continued"
 local culprits = require "sim.run.settle.culprits"
@@ -88,11 +88,4 @@ local function attempt(run, progress)
   return not deaf
 end
 
----@type sim.Check
-return {
-  applies = function(run)
-    return run.serving and run.rules.new_work and (run.faults[1] or run.is_control)
-  end,
-  seconds = function(run) return run.opts.recovery end,
-  attempt = attempt,
-}
+return { attempt = attempt }

@@ -6,8 +6,6 @@ local serves = require "sim.run.settle.serves"
 local timeline = require "sim.record.timeline"
 local timers = require "sim.run.settle.timers"
 
-local stuck = {}
-
 local GAUGING = 10 -- seconds that show how busy the nodes are
 
 ---@param run sim.Driver
@@ -58,14 +56,10 @@ local function wait_for_timer(run, unserved)
   end
 end
 
---- Reviews the first problem of a run, if that is a stuck node. Raises a failure if the run ends
---- meanwhile.
----@param run sim.Driver that has a control, and has made its checks
-function stuck.review(run)
+---@param run sim.Driver whose first problem is a stuck node
+---@return boolean
+local function attempt(run)
   local problem = run.problems[1]
-  if not problem or problem.code ~= "stuck" then
-    return
-  end
   if timeline.struck(run)[1] and is_control_stuck(run) then
     problem.needs_no_fault = true
     problem.summary = problem.summary .. "; the same run without faults gets stuck too"
@@ -73,6 +67,7 @@ function stuck.review(run)
   if run.unserved and (problem.needs_no_fault or timeline.is_calm(run)) then
     wait_for_timer(run, run.unserved)
   end
+  return not run.problems[1]
 end
 
-return stuck
+return { attempt = attempt }
