@@ -48,17 +48,21 @@ kafka.serve {
   end,
 
   poll_all = function(offsets, keys)
-    return kafka.read(synced_logs, offsets, keys, parameters.most)
+    local messages = kafka.read(synced_logs, offsets, keys, parameters.most)
+    for _, key in ipairs(keys) do
+      local is_committing = synced_commit[key] and logs:committed(key) ~= synced_commit[key]
+      if is_committing and offsets[key] < logs:start(key) then
+        assert(logs:sync()) -- this poll skips what that commit has dropped
+      end
+    end
+    return messages
   end,
 
   commit = function(key, offset)
     synced_commit[key] = synced_commit[key] or logs:committed(key) or -1
     logs:commit(key, offset)
+    kafka.retain(logs, key, parameters.keep) -- before the sync, which may need that room
     publish(synced_commit, key, offset)
-    kafka.retain(logs, key, parameters.keep, synced_commit[key] + 1)
-    if parameters.keep < math.huge then
-      assert(logs:sync())
-    end
   end,
 
   committed = function(key)

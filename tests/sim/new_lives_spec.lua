@@ -188,9 +188,21 @@ describe("durable 5a", function()
     assert(send(nodes, "n0", 1))
     nodes.world:disk_rule("n0", "append", "full")
     assert.is_nil((send(nodes, "n0", ("x"):rep(100000))))
-    assert.is_nil((nodes:ask("n0", { type = "commit_offsets", offsets = { k = 0 } })))
     assert.same({ 1 }, messages(nodes, "n0"))
+    assert.is_nil((nodes:ask("n0", { type = "commit_offsets", offsets = { k = 0 } })))
+    assert.is_nil((nodes:ask("n0", { type = "poll", offsets = { k = 0 } }))) -- it would skip one
+    assert(nodes:ask("n0", { type = "poll", offsets = { k = 1 } }))
     assert.same({}, nodes:ask("n0", { type = "list_committed_offsets", keys = { "k" } }).offsets)
+  end)
+
+  it("drops messages in the sync of their commit, so that no kill comes between", function()
+    local nodes = start("kafka_5a", { args = { durable = true, keep = 0 } })
+    assert(send(nodes, "n0", 1))
+    local syncs = nodes.world:activity("n0").syncs
+    assert(nodes:ask("n0", { type = "commit_offsets", offsets = { k = 0 } }))
+    assert.equal(syncs + 1, nodes.world:activity("n0").syncs)
+    nodes:restart("n0")
+    assert.same({}, messages(nodes, "n0"))
   end)
 end)
 
