@@ -29,6 +29,7 @@ local Attempt = { __close = table.insert }
 ---@field count integer how many of those are counted in `got`
 ---@field has_joined boolean whether one of them came in parts
 ---@field attempt? outbox.Attempt the latest
+---@field overtaken outbox.Attempt[] earlier ones, whose `receive` was still waiting
 ---@field pause number seconds after the next failure
 ---@field paused_until? number
 ---@field receive fun(entries: any[])
@@ -44,7 +45,7 @@ local inbox = {}
 ---@return outbox.Inbox
 function inbox.new(receive, may_repeat)
   return setmetatable({ receive = receive, may_repeat = may_repeat, news = json.array(), count = 0,
-    has_joined = false, pause = FIRST_PAUSE }, Inbox)
+    has_joined = false, overtaken = {}, pause = FIRST_PAUSE }, Inbox)
 end
 
 --- Counts from 0, for a new pair of sessions.
@@ -57,26 +58,53 @@ end
 ---@param entries any[]? that the attempt hands to the script
 ---@return outbox.Attempt
 function Inbox:new_attempt(entries)
+  if self.may_repeat and self.attempt and self.attempt.entries then
+    table.insert(self.overtaken, self.attempt)
+  end
   self.attempt = setmetatable({ nil, shortages = dispatch.shortages(), entries = entries }, Attempt)
   return self.attempt
 end
 
---- Takes back the latest attempt, if a limit has ended it. Call it before `take` and `deliver`.
-function Inbox:recover()
+---@param entries any[] they come before those in `news`
+function Inbox:put_back(entries)
+  table.move(self.news, 1, self.count, #entries + 1, entries)
+  self.news, self.count = entries, #entries
+end
+
+function Inbox:back_off()
+  self.paused_until, self.pause = node.now() + self.pause, math.min(2 * self.pause, MAX_PAUSE)
+end
+
+function Inbox:recover_latest()
   local attempt = self.attempt
   if not attempt or not attempt[1] then
     return
   elseif attempt.shortages < dispatch.shortages() then
     if attempt.entries and self.may_repeat then
-      self.news, self.count = attempt.entries, #attempt.entries
+      self:put_back(attempt.entries)
     end
     for i = #self.news, self.count + 1, -1 do
       self.news[i] = nil
     end
     self.arrivals.got = self.got
-    self.paused_until, self.pause = node.now() + self.pause, math.min(2 * self.pause, MAX_PAUSE)
+    self:back_off()
   end
   self.got, self.attempt = self.arrivals.got, nil
+end
+
+--- Takes back the attempts that a limit has ended. Call it before `take` and `deliver`.
+function Inbox:recover()
+  self:recover_latest()
+  for at = #self.overtaken, 1, -1 do
+    local attempt = self.overtaken[at]
+    if attempt[1] and attempt.entries and attempt.shortages < dispatch.shortages() then
+      self:put_back(attempt.entries)
+      self:back_off()
+    end
+    if attempt[1] or not attempt.entries then
+      table.remove(self.overtaken, at)
+    end
+  end
 end
 
 ---@return boolean

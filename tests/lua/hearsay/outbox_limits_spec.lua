@@ -6,6 +6,7 @@ local SCRIPT = [[
   local box = require("hearsay.outbox").start { name = "box", receive = function(_, entries)
     for _, entry in ipairs(entries) do
       assert(entry.name ~= "bad", "a mistake of the script")
+      if entry.name == "slow" then node.sleep(5) end
       local _ = ("x"):rep(entry.needs or 0)
       table.insert(got, entry.name)
     end
@@ -50,6 +51,15 @@ describe("an outbox", function()
       assert.same({ "a", "b", "c" }, after("n0", { type = "add", name = "c" }))
     end)
   end
+
+  it("repeats a receive that waited, was overtaken, and then lacked memory", function()
+    start({ "--max-memory", "5000000" })
+    after("n1", { type = "hold", kb = 3400 })
+    assert(nodes:ask("n0", { type = "add", name = "slow", needs = 1000000 }))
+    nodes:run(2)
+    assert.same({ "b" }, after("n0", { type = "add", name = "b" }))
+    assert.same({ "b", "slow" }, after("n1", { type = "hold", kb = 0 }))
+  end)
 
   it("does not repeat an entry after an error of the script", function()
     start()
