@@ -57,7 +57,7 @@ struct slice bind_check_slice(lua_State *L, int argument)
 
 void bind_warn(lua_State *L, const char *where, int argument, const char *expected)
 {
-  state_require(L, "hearsay.expect"); // expect
+  state_require(L, "hearsay.internal.expect"); // expect
   lua_getfield(L, -1, "that");
   lua_pushstring(L, where);
   lua_pushboolean(L, 0);

@@ -41,7 +41,7 @@ int bind_push_result(lua_State *L, int result, const struct error *e);
 
 struct slice bind_check_slice(lua_State *L, int argument);
 
-/* Warns of an argument that the function `where` may ignore: see lua/hearsay/expect.lua. */
+/* Warns of an argument that the function `where` may ignore: see hearsay.internal.expect. */
 void bind_warn(lua_State *L, const char *where, int argument, const char *expected);
 
 /* The set behind a hearsay.seen. */

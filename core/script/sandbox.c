@@ -110,7 +110,7 @@ static int get_stream(lua_State *L)
 {
   if (lua_type(L, 2) != LUA_TSTRING || strcmp(lua_tostring(L, 2), "stderr") != 0)
     return 0;
-  push_module(L, "hearsay.stderr");
+  push_module(L, "hearsay.internal.stderr");
   return 1;
 }
 
@@ -119,7 +119,7 @@ static int get_file_type(lua_State *L)
 {
   luaL_checkany(L, 1);
   luaL_getsubtable(L, LUA_REGISTRYINDEX, LUA_LOADED_TABLE); // value loaded
-  if (lua_getfield(L, -1, "hearsay.stderr") == LUA_TTABLE && lua_rawequal(L, 1, -1))
+  if (lua_getfield(L, -1, "hearsay.internal.stderr") == LUA_TTABLE && lua_rawequal(L, 1, -1))
     lua_pushliteral(L, "file");
   else
     lua_pushnil(L);

@@ -16,7 +16,7 @@ local dispatch = {
   handlers = {}, -- by message type
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
-  give_way = {}, -- by type: a function that moves the library's handler, see hearsay.own
+  give_way = {}, -- by type: a function that moves the library's handler, see hearsay.internal.own
   explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
   keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to
@@ -47,12 +47,12 @@ local function call_module(name, ...)
   return require(name)(...)
 end
 
--- In the simulator, looks at the reads of a table that find nothing: see hearsay.misreads. Like all
+-- In the simulator, looks at the reads of a table that find nothing (internal/misreads). Like all
 -- hints it runs in a pcall, since a script may be at its memory limit or have replaced a global.
 function dispatch.watcher(owner)
   if may_watch and not watchers[owner] then
     watchers[owner] = { __hearsay_watch = true, __index = function(t, name)
-      pcall(call_module, "hearsay.misreads", t, name, owner)
+      pcall(call_module, "hearsay.internal.misreads", t, name, owner)
     end }
   end
   return watchers[owner]
@@ -137,7 +137,7 @@ end
 -- A sandboxed script cannot read its source, so there the simulator gives this warning.
 local function warn_of_arguments()
   if arg[1] and pcall(io.output) then
-    local files = require "hearsay.script_files"
+    local files = require "hearsay.internal.script_files"
     local why = files.why_unread(arg[0], arg, files.read)
     if why then
       node.log("hearsay: warning " .. why)
@@ -195,7 +195,7 @@ end
 -- `field` is the declared one that the message lacks, if it has a handler.
 function dispatch.report_refusal(msg, field)
   if node.is_checked then
-    pcall(call_module, "hearsay.refusals", msg, field)
+    pcall(call_module, "hearsay.internal.refusals", msg, field)
   end
 end
 

@@ -14,7 +14,7 @@
 -- @module hearsay.durable
 
 local dispatch = require "hearsay.dispatch"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local log = require "hearsay.log"
 local nesting = require "hearsay.nesting"
@@ -162,7 +162,7 @@ function durable.replica(file, replica)
   expect.that("durable.replica", not node.id, IN_MAIN_PART, file)
   local class = getmetatable(replica)
   if type(class) == "table" and rawget(class, "__name") == "hearsay.map" then
-    return require("hearsay.crdt.map_disk").start(file, replica) --[[@as hearsay.durable.Replica]]
+    return require("hearsay.crdt.map.disk").start(file, replica) --[[@as hearsay.durable.Replica]]
   end
   local progress = { appends = 0, synced_appends = 0 }
   local self = setmetatable({ replica = replica, [PROGRESS] = progress }, Replica)

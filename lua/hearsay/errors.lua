@@ -13,7 +13,7 @@
 -- @module hearsay.errors
 
 local codes = require "hearsay.codes"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 
 local errors = {}
 

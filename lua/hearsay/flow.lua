@@ -54,13 +54,13 @@
 -- that follows the queueing delay, and BBR for draining the queue.
 -- @module hearsay.flow
 
--- This file counts the bytes in flight. flow_rtt.lua estimates the RTT, and flow_window.lua
+-- This file counts the bytes in flight. flow/rtt.lua estimates the RTT, and flow/window.lua
 -- controls the window.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
-local rtts = require "hearsay.flow_rtt"
-local windows = require "hearsay.flow_window"
+local rtts = require "hearsay.flow.rtt"
+local windows = require "hearsay.flow.window"
 
 local DEFAULT_LIMIT = 64 << 10
 local DEFAULT_LINE = 64 << 20 -- the longest line that a node accepts

@@ -20,7 +20,7 @@ local codes = require "hearsay.codes"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay.core"
-local parameters = require "hearsay.parameters"
+local parameters = require "hearsay.internal.parameters"
 
 local core_rpc, core_log, suggest = node.rpc, node.log, node.suggest
 local is_checked, report_serving = node.is_checked, node.report_serving
@@ -146,7 +146,7 @@ function node.on_init(fn)
     error("node.on_init: expected a function, got " .. type(fn), 2)
   end
   if rawget(node, "id") then
-    require("hearsay.expect").that("node.on_init", false,
+    require("hearsay.internal.expect").that("node.on_init", false,
       "a call in the script's main part, since init has come and will not call it", fn)
   end
   table.insert(dispatch.on_init, fn)

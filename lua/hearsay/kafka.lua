@@ -21,7 +21,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"

@@ -29,7 +29,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local node = require "hearsay"

@@ -24,8 +24,8 @@
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local own = require "hearsay.own"
-local spelling = require "hearsay.spelling"
+local own = require "hearsay.internal.own"
+local spelling = require "hearsay.internal.spelling"
 local take_options = require "hearsay.take_options"
 
 local WALK, PASSIVE_AT = 6, 3 -- hops of a random walk; hops left where a join is noted as passive

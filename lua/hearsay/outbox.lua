@@ -40,18 +40,18 @@
 -- memory has no bound.
 -- @module hearsay.outbox
 
-local channel = require "hearsay.channel"
+local channel = require "hearsay.internal.channel"
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
-local inbox = require "hearsay.outbox_inbox"
+local inbox = require "hearsay.outbox.inbox"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
-local old_names = require "hearsay.old_names"
-local queue = require "hearsay.outbox_queue"
+local old_names = require "hearsay.internal.old_names"
+local queue = require "hearsay.outbox.queue"
 local take_options = require "hearsay.take_options"
-local text_parts = require "hearsay.text_parts"
+local text_parts = require "hearsay.internal.text_parts"
 
 local BACKLOG = 4 -- full messages that are kept for a slow or absent peer, if there is a snapshot
 local QUIET = 1 -- seconds until a node without entries looks for its peers
@@ -71,7 +71,7 @@ local FIELDS = { session = "natural", of = "natural", from = "natural", entries 
 local Outbox = {}
 Outbox.__index = Outbox
 
-local Peer = {} -- a source for hearsay.channel
+local Peer = {} -- a source for hearsay.internal.channel
 Peer.__index = Peer
 
 local outbox = {}

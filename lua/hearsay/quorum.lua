@@ -7,8 +7,8 @@
 -- @module hearsay.quorum
 
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
-local lists = require "hearsay.lists"
+local expect = require "hearsay.internal.expect"
+local lists = require "hearsay.internal.lists"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
 

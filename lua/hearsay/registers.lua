@@ -18,11 +18,11 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
-local old_names = require "hearsay.old_names"
+local old_names = require "hearsay.internal.old_names"
 local replica = require "hearsay.crdt.replica"
 
 local UNWRITTEN = {} -- holds the place of a key's first write

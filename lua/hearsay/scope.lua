@@ -7,7 +7,7 @@
 -- Use it for each flag that other handlers wait for. Otherwise one error stops them all for good.
 -- @module hearsay.scope
 
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 
 local Guard = { __close = function(self) self.fn() end }
 

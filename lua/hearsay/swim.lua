@@ -44,11 +44,11 @@
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
 

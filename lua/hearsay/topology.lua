@@ -34,7 +34,7 @@
 --     clusters:COUNT:DEGREE      COUNT random graphs (4) of DEGREE (4), whose hubs are all linked
 -- @module hearsay.topology
 
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
@@ -198,7 +198,7 @@ function topology.random_regular(ids, degree, random)
       :format(degree, n), 2)
   end
   return build(ids, function(link)
-    for _, edge in ipairs(require("hearsay.regular_graph")(n, degree, random)) do
+    for _, edge in ipairs(require("hearsay.topology.regular_graph")(n, degree, random)) do
       link(edge[1], edge[2])
     end
   end)
@@ -216,7 +216,7 @@ local function of_family(family, parameters, ids, seed)
   if not family.make then
     return topology.tree(ids, parameters[1])
   end
-  local graphs = require "hearsay.random_graphs"
+  local graphs = require "hearsay.topology.random_graphs"
   return build(ids, function(link)
     local edges = graphs[family.make](#ids, graphs.stream(seed), table.unpack(parameters))
     for _, edge in ipairs(edges) do
@@ -241,7 +241,7 @@ topology.names = {
 function topology.build(name, ids, ...)
   local builder = builders[tostring(name):lower()]
   if not builder then
-    local family, parameters, hint = require("hearsay.topology_names").read(tostring(name))
+    local family, parameters, hint = require("hearsay.topology.names").read(tostring(name))
     if parameters then
       return of_family(family, parameters, ids, check_integer("build", "the seed", ... or 1, 0))
     elseif family then
@@ -255,7 +255,7 @@ end
 
 local function given_neighbours(message, id)
   expect.that("topology.neighbours", type(id) == "string", "a node's id", id)
-  return require("hearsay.given_neighbours")(message, id)
+  return require("hearsay.topology.given_neighbours")(message, id)
 end
 
 --- Returns the neighbours that a topology message suggests for a node.

@@ -19,7 +19,7 @@
 
 local brief = require "hearsay.brief"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
 

@@ -35,26 +35,31 @@ files.public = {
     exactly = true, list = true, tuple = true, object = true, map = true, either = true },
 }
 
---- Internal Lua modules. A C file is internal unless its first comment has @module.
+-- These folders of lua/hearsay have only internal modules.
+local PRIVATE_FOLDERS = {
+  "compat", "crdt/map", "flow", "gossip/link", "internal", "outbox", "topology",
+}
+
+function files.is_in_private_folder(path)
+  for _, folder in ipairs(PRIVATE_FOLDERS) do
+    if path:find("^lua/hearsay/" .. folder .. "/") then
+      return true
+    end
+  end
+  return false
+end
+
+--- The other internal modules. A C file is internal unless its first comment has @module.
 files.internal = {
-  "brief", "codes", "dispatch", "failure", "gossip.graph", "graph_file", "graph_file.adjacency",
-  "graph_file.edge_list", "graph_file.latencies", "graph_file.matrix", "graph_file.rows", "lists",
-  "malformed", "old_names", "raft.election", "raft.follower", "raft.log", "raft.machine",
-  "raft.messages", "raft.replication", "raft.requests", "raft.sessions", "random_graphs",
-  "raft.admission", "raft.intake", "long_json", "raft.peer", "raft.rejoin", "raft.snapshots",
+  "brief", "codes", "digest", "dispatch", "malformed", "take_options",
+  "raft.election", "raft.follower", "raft.log", "raft.machine",
+  "raft.messages", "raft.replication", "raft.requests", "raft.sessions",
+  "raft.admission", "raft.intake", "raft.peer", "raft.rejoin", "raft.snapshots",
   "raft.snapshot_text", "raft.status", "raft.timing", "raft.agreement", "raft.comparison",
   "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
-  "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage", "digest",
-  "crdt.changes", "crdt.map_deadlines", "crdt.map_delta", "crdt.map_disk", "crdt.map_retirement",
-  "crdt.map_store", "crdt.map_sync", "crdt.map_clocks", "crdt.map_needs", "crdt.map_transfers",
-  "crdt.map_log", "crdt.map_peers", "crdt.map_receiver", "crdt.map_recovery", "crdt.map_sender",
-  "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states", "gossip.reconcile", "transfer",
-  "regular_graph", "take_options", "topology_names", "gossip.policies", "graph", "graph.checks",
-  "graph.names", "parameters", "script_files", "expect", "misreads", "refusals",
-  "spelling", "gossip.misspelt", "gossip.mismatch", "stderr",
-  "given_neighbours", "own", "text_parts", "outbox_inbox", "outbox_queue", "arrivals", "channel",
-  "gossip.link_receiver", "gossip.link_repair", "gossip.link_sender", "gossip.link_turns",
-  "gossip.link_group", "gossip.link_handover", "flow_drain", "flow_rtt", "flow_window",
+  "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage",
+  "crdt.changes", "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states",
+  "gossip.graph", "gossip.mismatch", "gossip.misspelt", "gossip.policies", "gossip.reconcile",
 }
 
 local function exists(path)

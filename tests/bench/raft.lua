@@ -2,7 +2,7 @@
 -- Node.js.
 
 local json = require "hearsay.json"
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local shell = dofile("tests/cli/shell.lua")
 
 local raft = {}

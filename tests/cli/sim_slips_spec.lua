@@ -35,7 +35,7 @@ describe("the screen", function()
   end
 
   local function has_finding(results, code)
-    return require("hearsay.lists").find(results["verdict-record"].findings,
+    return require("hearsay.internal.lists").find(results["verdict-record"].findings,
       function(found) return found.code == code end) ~= nil
   end
 

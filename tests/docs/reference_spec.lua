@@ -75,15 +75,26 @@ describe("the reference", function()
     for _, name in ipairs(files.internal) do
       known["hearsay." .. name] = true
     end
-    for _, path in ipairs(lines_of("find lua/hearsay -name '*.lua' | grep -v /compat/")) do
+    for _, path in ipairs(lines_of("find lua/hearsay -name '*.lua'")) do
       local name = path:gsub("^lua/", ""):gsub("%.lua$", ""):gsub("/init$", ""):gsub("/", ".")
-      assert(known[name], name .. " is in no group of scripts/docs/files.lua, nor internal")
+      assert(known[name] or files.is_in_private_folder(path),
+        name .. " is in no group of scripts/docs/files.lua, nor internal")
     end
     for _, path in ipairs(lines_of("ls core/bind/*.c core/sim/bind/*.c")) do
       local name = comments.read(path).module
       assert(not name or known[name] or name == "hearsay.core", (name or "")
         .. " is in no group of scripts/docs/files.lua")
     end
+  end)
+
+  it("has the top of lua/hearsay, except for the files that keep their first names", function()
+    local private = {}
+    for _, name in ipairs(files.internal) do
+      if os.execute(("test -e lua/hearsay/%s.lua"):format(name)) then
+        table.insert(private, name)
+      end
+    end
+    assert.same({ "brief", "codes", "dispatch", "malformed", "take_options" }, private)
   end)
 
   it("has every function of every module, and no other", function()
@@ -155,7 +166,7 @@ describe("the reference", function()
 
   -- So an editor knows each of them.
   it("has all that the challenges and their variants use", function()
-    local has, checked = { ["hearsay.old_names"] = { script = true } }, 0
+    local has, checked = {}, 0
     for _, module in ipairs(modules) do
       has[module.name] = {}
       for _, item in ipairs(module.items) do

@@ -1,7 +1,7 @@
 -- A simulated cluster under a load that does not wait for replies.
 
 local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
 
 local CLIENT, STORE = "c-load", "lin-kv"

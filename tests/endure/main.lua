@@ -9,7 +9,7 @@
 --   VERBOSE=1          also the figures of the seeds that pass
 --   JOBS=n             processes; default: one for each processor
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local plans = dofile("tests/endure/plan.lua")
 local shell = dofile("tests/cli/shell.lua")
 local trial = dofile("tests/endure/trial.lua")

@@ -1,7 +1,7 @@
 -- Draws what a seed does: the subject, its cluster, its load and its disturbances.
 
 local disturbances = dofile("tests/endure/disturbances.lua")
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
 
 local plan = {}

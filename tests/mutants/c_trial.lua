@@ -1,6 +1,6 @@
 -- Links a changed C file into test programs, in front of the library, and runs them.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local shell = dofile("tests/cli/shell.lua")
 
 local SECONDS = 5 -- of processor time, after which a program counts as an endless loop

@@ -2,7 +2,7 @@
 -- changed lines: first those that are cheap and have caught other changes.
 
 local json = require "hearsay.json"
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local shell = dofile("tests/cli/shell.lua")
 
 local BUSTED = "./node --lua scripts/busted.lua -o plainTerminal "

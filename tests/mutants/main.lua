@@ -5,7 +5,7 @@
 --   AGAIN=1     only the mutants that no test has caught so far
 --   JOBS=n      processes; default: one for each processor
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local shell = dofile("tests/cli/shell.lua")
 
 local WORK, SHOWN = "build/mutants", 70 -- bytes of code in a mutant's name

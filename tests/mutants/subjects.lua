@@ -2,12 +2,15 @@
 -- The tests are `specs` (lua_trial.lua), `units` (unit_trial.lua) or `programs` (c_trial.lua).
 
 return {
-  { name = "link", files = "lua/hearsay/gossip/link*.lua lua/hearsay/compat/link.lua",
+  { name = "link", files = "lua/hearsay/gossip/link.lua lua/hearsay/gossip/link/*.lua "
+    .. "lua/hearsay/compat/link.lua",
     specs = "tests/lua/hearsay/gossip/link_*_spec.lua" },
-  { name = "flow", files = "lua/hearsay/flow*.lua", specs = "tests/lua/hearsay/flow*_spec.lua" },
-  { name = "raft", files = "lua/hearsay/raft/*.lua lua/hearsay/long_json.lua", has_results = true,
+  { name = "flow", files = "lua/hearsay/flow.lua lua/hearsay/flow/*.lua",
+    specs = "tests/lua/hearsay/flow*_spec.lua" },
+  { name = "raft", files = "lua/hearsay/raft/*.lua lua/hearsay/internal/long_json.lua",
+    has_results = true,
     units = "tests/lua/hearsay/raft/units/*_spec.lua" },
-  { name = "map", files = "lua/hearsay/crdt/map*.lua", has_results = true,
+  { name = "map", files = "lua/hearsay/crdt/map.lua lua/hearsay/crdt/map/*.lua", has_results = true,
     units = "tests/lua/hearsay/crdt/map_units/*_spec.lua" },
   { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "
     .. "lua/live/lease.lua lua/live/peers.lua lua/live/drain.lua lua/live/folders.lua",

@@ -1,7 +1,7 @@
 -- Runs specs on a changed Lua file within this process, which takes milliseconds. The specs may use
 -- only `describe`, `it` and `assert`, and must read the subject's files with `loadfile`.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local luassert = require "luassert"
 local shell = dofile("tests/cli/shell.lua")
 

@@ -122,7 +122,7 @@ plant("r25 counts a new disk for a late answer", DURABLE,
 -- Gossip and counters ------------------------------------------------------------------------
 
 plant("g01 sends each value once", GOSSIP,
-  { "lua/hearsay/gossip/link_sender.lua", "self:drop(0, its_flow.confirmed)",
+  { "lua/hearsay/gossip/link/sender.lua", "self:drop(0, its_flow.confirmed)",
     "self:drop(0, its_flow.sent)" })
 
 plant("g02 skips unconfirmed values", GOSSIP,
@@ -143,7 +143,7 @@ plant("c02 a merge overwrites", "challenges/g_counter_4.lua -w g-counter",
 
 -- The outbox and kafka -----------------------------------------------------------------------
 
-local ARRIVALS = "lua/hearsay/arrivals.lua"
+local ARRIVALS = "lua/hearsay/internal/arrivals.lua"
 
 plant("o01 takes entries after a gap", KAFKA,
   { ARRIVALS, "if from > self.got then", "if false then" },

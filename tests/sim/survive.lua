@@ -6,7 +6,7 @@
 -- MAX_INSTRUCTIONS=20000 lowers that limit, so that a small state shows work that grows with it.
 
 local json = require "hearsay.json"
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local shell = dofile("tests/cli/shell.lua")
 local solutions = dofile("tests/sim/solutions.lua")
 

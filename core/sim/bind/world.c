@@ -96,7 +96,7 @@ static int call(lua_State *L)
   return 0;
 }
 
-/* A failure of hearsay.failure with an exit status is no bug, and needs no traceback. */
+/* A failure of hearsay.internal.failure with an exit status is no bug, and needs no traceback. */
 static int describe_error(lua_State *L)
 {
   const int has_status =

@@ -17,7 +17,7 @@
 -- 1978. All calls are O(1).
 -- @module hearsay.clock.lamport
 
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"

@@ -19,7 +19,7 @@
 -- @module hearsay.clock.version_vector
 
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"

@@ -4,7 +4,7 @@
 
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
-local senders = require "hearsay.gossip.link_sender"
+local senders = require "hearsay.gossip.link.sender"
 
 local old = {}
 

@@ -13,7 +13,7 @@
 
 local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"
 local version_vector = require "hearsay.clock.version_vector"

@@ -6,11 +6,11 @@
 -- @module hearsay.crdt.g_set
 
 local changes = require "hearsay.crdt.changes"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
-local old_names = require "hearsay.old_names"
+local old_names = require "hearsay.internal.old_names"
 local seen = require "hearsay.seen"
 
 local LOOKS <const> = "hearsay.looks" -- the field with the functions from changes.follow

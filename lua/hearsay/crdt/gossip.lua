@@ -21,7 +21,7 @@
 -- the others have heard from it. Changes that it had sent to nobody are lost.
 -- @module hearsay.crdt.gossip
 
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local node = require "hearsay"
 local take_options = require "hearsay.take_options"
 
@@ -59,7 +59,7 @@ function gossip.start(replica, options)
       error("gossip.start: expected a map without the option replica. Nodes and their restarts "
         .. "must not share that name, so the library chooses it", 2)
     end
-    require("hearsay.crdt.map_sync").start(replica, options.name, given.window or MAP_WINDOW)
+    require("hearsay.crdt.map.sync").start(replica, options.name, given.window or MAP_WINDOW)
     return
   end
   local self = setmetatable({

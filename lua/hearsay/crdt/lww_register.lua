@@ -12,7 +12,7 @@
 -- @module hearsay.crdt.lww_register
 
 local changes = require "hearsay.crdt.changes"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local malformed = require "hearsay.malformed"

@@ -79,8 +79,8 @@ local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
-local map_delta = require "hearsay.crdt.map_delta"
-local map_store = require "hearsay.crdt.map_store"
+local map_delta = require "hearsay.crdt.map.delta"
+local map_store = require "hearsay.crdt.map.store"
 local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
 local sorted = require "hearsay.sorted"
@@ -98,12 +98,12 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@class hearsay.crdt.map.Pending
 ---@field delta any[]
 ---@field origin number
----@field chunks? hearsay.crdt.map_delta.Chunks
----@field life? hearsay.crdt.map_store.Life of a local change, unless it is that life's first
+---@field chunks? hearsay.crdt.map.delta.Chunks
+---@field life? hearsay.crdt.map.store.Life of a local change, unless it is that life's first
 ---@field size? integer of that life before it, if it only adds a cell
 
 ---@class hearsay.crdt.map.Map
----@field store hearsay.crdt.map_store.Store
+---@field store hearsay.crdt.map.store.Store
 ---@field node? table nil in plain Lua
 ---@field name? string of its replica, if the script has chosen one
 ---@field changes? hearsay.crdt.changes.Changes
@@ -111,8 +111,8 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@field olds table<string, string|false> their texts before it
 ---@field timer? table for expiry
 ---@field pending? hearsay.crdt.map.Pending
----@field disk? hearsay.crdt.map_disk.Disk
----@field _wall_clocks? hearsay.crdt.map_clocks.Clocks if it is shared
+---@field disk? hearsay.crdt.map.disk.Disk
+---@field _wall_clocks? hearsay.crdt.map.clocks.Clocks if it is shared
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
 
@@ -155,7 +155,7 @@ local function split(slot)
   return slot
 end
 
----@param store hearsay.crdt.map_store.Store
+---@param store hearsay.crdt.map.store.Store
 ---@param slot string
 ---@return string?
 local function text_in(store, slot)
@@ -318,7 +318,7 @@ end
 ---@param self hearsay.crdt.map.Map
 ---@param name string of the writer
 ---@param key string
----@param old hearsay.crdt.map_store.Cell[]
+---@param old hearsay.crdt.map.store.Cell[]
 ---@param write? hearsay.crdt.map.Write
 local function change(self, name, key, old, write)
   local store, cells, removals = self.store, {}, {}
@@ -352,7 +352,7 @@ end
 ---@param self hearsay.crdt.map.Map
 ---@param name string of the writer
 ---@param key string
----@return hearsay.crdt.map_store.Cell?
+---@return hearsay.crdt.map.store.Cell?
 local function own_share(self, name, key)
   for _, cell in ipairs(self.store:collect({}, key, COUNTER)) do
     if cell.life.name == name then
@@ -559,7 +559,7 @@ end
 -- For the map's messages and its log.
 ---@param delta any[] that was checked, and fits
 ---@param origin number the time on this node's clock from which its deadlines count
----@param chunks? hearsay.crdt.map_delta.Chunks
+---@param chunks? hearsay.crdt.map.delta.Chunks
 ---@return boolean # whether anything was new
 function Map:apply(delta, origin, chunks)
   refresh(self)
@@ -568,7 +568,7 @@ function Map:apply(delta, origin, chunks)
 end
 
 -- One cell for each slot that shows something, in the order of the writes of each life.
----@param store hearsay.crdt.map_store.Store
+---@param store hearsay.crdt.map.store.Store
 ---@return { key: string, text: string }[]
 local function shown_cells(store)
   local shown = {}

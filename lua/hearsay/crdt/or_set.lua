@@ -22,7 +22,7 @@
 -- @module hearsay.crdt.or_set
 
 local changes = require "hearsay.crdt.changes"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"

@@ -10,7 +10,7 @@
 
 local changes = require "hearsay.crdt.changes"
 local errors = require "hearsay.errors"
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 local g_counter = require "hearsay.crdt.g_counter"
 local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"

@@ -3,7 +3,7 @@
 --- A restarted node has forgotten the numbers that it gave out, while its peers remember them. So
 --- each life of a node, from a start to its end, is a replica with a name of its own.
 
-local expect = require "hearsay.expect"
+local expect = require "hearsay.internal.expect"
 
 local replica = {
   --- For each object that hearsay.durable stores, a function that returns the text of its last

@@ -12,9 +12,9 @@ local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local synced_text = require("hearsay.crdt.replica").synced_text
-local transfer = require "hearsay.transfer"
+local transfer = require "hearsay.internal.transfer"
 
 local SMALL = 4096 -- bytes of a state that is repeated without confirmation
 local TEXT_BYTES = 2048 -- of new text in one item of a delta
@@ -36,7 +36,7 @@ local EMPTY = { name = 0, text = "" }
 ---@field name string the type of the messages
 ---@field text string our state in this window
 ---@field windows integer the number of this window
----@field transfers hearsay.transfer.Transfers
+---@field transfers hearsay.internal.transfer.Transfers
 local States = {}
 States.__index = States
 

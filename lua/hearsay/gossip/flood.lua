@@ -9,7 +9,7 @@
 -- @module hearsay.gossip.flood
 
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 

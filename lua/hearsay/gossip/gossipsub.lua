@@ -22,7 +22,7 @@ local json = require "hearsay.json"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 

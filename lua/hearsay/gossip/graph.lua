@@ -4,7 +4,7 @@
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
-local spelling = require "hearsay.spelling"
+local spelling = require "hearsay.internal.spelling"
 
 --- A node's part of a graph. For a file, the simulator sends it in `init`.
 ---@class hearsay.gossip.graph.Part
@@ -19,20 +19,21 @@ local CHECKED = 300 -- nodes, up to which the first one checks a topology messag
 
 --- Checks the option. Returns a built-in graph as its name in small letters, and others unchanged.
 ---@param wanted any
----@return hearsay.graph.Wanted? wanted
+---@return hearsay.internal.graph.Wanted? wanted
 ---@return string? why it is wrong
 function graph.read(wanted)
   if wanted == nil then
     return nil
   elseif type(wanted) == "function" or type(wanted) == "table" then
-    return require("hearsay.graph").name_of(wanted) or wanted
+    return require("hearsay.internal.graph").name_of(wanted) or wanted
   elseif type(wanted) ~= "string" then
     return nil, "topology must be a name, a file, a table or a function, got " .. type(wanted)
   elseif wanted:lower() == "given" then
     return "given"
   end
-  local topology_names = require "hearsay.topology_names"
-  local name, _, _, hint = require("hearsay.graph").name_of(wanted), topology_names.read(wanted)
+  local topology_names = require "hearsay.topology.names"
+  local name = require("hearsay.internal.graph").name_of(wanted)
+  local _, _, hint = topology_names.read(wanted)
   if hint then
     return nil, ("topology %s: %s"):format(wanted, hint)
   elseif name or wanted:find("[./]") then
@@ -46,14 +47,14 @@ function graph.read(wanted)
     table.concat(names, ", "), wanted)
 end
 
----@param wanted hearsay.graph.Wanted
+---@param wanted hearsay.internal.graph.Wanted
 ---@return boolean
 local function is_file(wanted)
-  return type(wanted) == "string" and not require("hearsay.graph").name_of(wanted)
+  return type(wanted) == "string" and not require("hearsay.internal.graph").name_of(wanted)
 end
 
 -- Tells the simulator about the graph: see sim.graph.declared.
----@param wanted hearsay.graph.Wanted
+---@param wanted hearsay.internal.graph.Wanted
 local function declare(wanted)
   if is_file(wanted) then
     dispatch.declare("topology file " .. wanted, arg[0])
@@ -61,20 +62,20 @@ local function declare(wanted)
     dispatch.declare("topology", wanted)
   elseif type(wanted) == "table" then
     dispatch.declare("topology nodes",
-      table.concat(require("hearsay.graph.names").of_table(wanted), ","))
+      table.concat(require("hearsay.internal.graph.names").of_table(wanted), ","))
   end
 end
 
 -- Raises a failure if the graph cannot be built.
----@param wanted hearsay.graph.Wanted
+---@param wanted hearsay.internal.graph.Wanted
 ---@param needs_hops boolean
 ---@return hearsay.gossip.graph.Part
 local function build(wanted, needs_hops)
-  local graphs, files = require "hearsay.graph", require "hearsay.script_files"
+  local graphs, files = require "hearsay.internal.graph", require "hearsay.internal.script_files"
   local from = graphs.name_of(wanted) and node.id or node.ids[1]
   if is_file(wanted) then
     if not pcall(io.output) then -- the sandbox refuses it
-      return require("hearsay.failure").need((dispatch.graphs or {})[wanted],
+      return require("hearsay.internal.failure").need((dispatch.graphs or {})[wanted],
         "a sandboxed script has no files, and init did not bring this graph")
     end
     wanted = files.find(wanted --[[@as string]], arg[0], files.read)
@@ -109,8 +110,8 @@ end
 ---@param given table
 ---@return string?
 local function why_odd(given)
-  local checks = require "hearsay.graph.checks"
-  local cleaned, why = require("hearsay.failure").catch(checks.cleaned, given, node.ids,
+  local checks = require "hearsay.internal.graph.checks"
+  local cleaned, why = require("hearsay.internal.failure").catch(checks.cleaned, given, node.ids,
     function(name) return dispatch.place_of(name) and name end)
   if not cleaned then
     return why
@@ -140,8 +141,8 @@ local function follow_given(spread)
     if why then
       node.log("hearsay: warning the given topology: " .. why)
     end
-    local graphs = spread.set_hops and require "hearsay.graph"
-    take(spread, { neighbours = require("hearsay.given_neighbours")(given, node.id),
+    local graphs = spread.set_hops and require "hearsay.internal.graph"
+    take(spread, { neighbours = require("hearsay.topology.given_neighbours")(given, node.id),
       hops = graphs and graphs.hops(given, node.ids, node.id),
       centre = graphs and graphs.centre(given, node.ids) })
   end
@@ -154,11 +155,11 @@ local function follow_given(spread)
 end
 
 ---@param spread table
----@param wanted hearsay.graph.Wanted
+---@param wanted hearsay.internal.graph.Wanted
 local function take_own(spread, wanted)
   local title = type(wanted) == "string" and "topology " .. wanted
     or "the topology " .. type(wanted)
-  local part, why = require("hearsay.failure").catch(build, wanted, spread.set_hops ~= nil)
+  local part, why = require("hearsay.internal.failure").catch(build, wanted, spread.set_hops ~= nil)
   if not part then
     error(("%s: %s"):format(title, why), 0)
   elseif part.warning then
@@ -191,7 +192,7 @@ end
 --- gets the hops across the graph, and then `set_centre` gets the centre of a star, or nil. Also
 --- adds the method `take_topology`.
 ---@param spread table
----@param wanted hearsay.graph.Wanted? from graph.read
+---@param wanted hearsay.internal.graph.Wanted? from graph.read
 function graph.follow(spread, wanted)
   if wanted == "given" then
     follow_given(spread)

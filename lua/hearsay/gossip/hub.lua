@@ -33,7 +33,7 @@
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
-local old_names = require "hearsay.old_names"
+local old_names = require "hearsay.internal.old_names"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 

@@ -46,8 +46,8 @@
 local dispatch = require "hearsay.dispatch"
 local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
-local old_names = require "hearsay.old_names"
-local spelling = require "hearsay.spelling"
+local old_names = require "hearsay.internal.old_names"
+local spelling = require "hearsay.internal.spelling"
 
 local gossip = {}
 
@@ -72,7 +72,8 @@ local gossip = {}
 -- @tparam spread spread
 -- @tparam fun(value:any) fn
 function gossip.on_change(spread, fn)
-  require("hearsay.expect").that("spread:on_change", type(fn) == "function", "a function", fn)
+  require("hearsay.internal.expect")
+    .that("spread:on_change", type(fn) == "function", "a function", fn)
   if type(fn) == "function" then
     require("hearsay.crdt.changes").follow(function() return spread.values end, fn)
   end
@@ -83,7 +84,7 @@ end
 local function make_durable(spread, policy)
   require("hearsay.gossip.link").always_greet = true
   local function on_load(before)
-    require("hearsay.gossip.link_group").note_recovered(spread.values, before)
+    require("hearsay.gossip.link.group").note_recovered(spread.values, before)
   end
   local store = require("hearsay.durable").set("gossip.log", spread.values,
     function(value) return spread:add(value) end, policy.repairs and on_load or nil)
@@ -109,7 +110,7 @@ function gossip.start(options)
   local policy, why = policies.find(options.policy)
   local wanted, wrong = graph.read(options.topology)
   if options.policy == nil and next(options) then
-    local names = require("hearsay.lists").map(require("hearsay.sorted").keys(options,
+    local names = require("hearsay.internal.lists").map(require("hearsay.sorted").keys(options,
       function(a, b) return tostring(a) < tostring(b) end), tostring)
     why = ("%s; the options are %s"):format(why, table.concat(names, ", "))
   end

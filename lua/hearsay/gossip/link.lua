@@ -73,14 +73,14 @@
 -- This file sends and receives news, and tells a policy when a message is due. The files link_*.lua
 -- have the rest. Those of the repair load on first use, since most nodes never need them.
 
-local arrivals = require "hearsay.arrivals"
-local channel = require "hearsay.channel"
+local arrivals = require "hearsay.internal.arrivals"
+local channel = require "hearsay.internal.channel"
 local dispatch = require "hearsay.dispatch"
-local groups = require "hearsay.gossip.link_group"
-local handover = require "hearsay.gossip.link_handover"
+local groups = require "hearsay.gossip.link.group"
+local handover = require "hearsay.gossip.link.handover"
 local node = require "hearsay"
-local own = require "hearsay.own"
-local senders = require "hearsay.gossip.link_sender"
+local own = require "hearsay.internal.own"
+local senders = require "hearsay.gossip.link.sender"
 
 local QUIET = 2 -- seconds in which a busy cluster greets by itself
 local PAUSE = 0.1 -- seconds that `request` waits while the link goes on by itself
@@ -91,7 +91,7 @@ local NO_VALUES = senders.NO_VALUES
 local INBOX <const> = "hearsay.inbox"
 local DELIVERY <const> = "hearsay.delivery"
 
--- link_group.lua describes the fields. A link reads these here until it has used them.
+-- link/group.lua describes the fields. A link reads these here until it has used them.
 local Link = { confirmed = 0, sent = 0, got = 0, told = 0, sent_at = -math.huge,
   heard_at = -math.huge }
 Link.__index = Link
@@ -547,7 +547,7 @@ function Link:receive(body)
   self:confirm(body.session, body.of, body.got)
   local is_for_us = body.of == nil or body.of == groups.session() -- and not for an earlier session
   local count = body.link_repair
-    and require("hearsay.gossip.link_receiver").take_part(self, body, is_for_us)
+    and require("hearsay.gossip.link.receiver").take_part(self, body, is_for_us)
     or self:receive_news(body, is_for_us)
   channel.fill(self.sender)
   return count

@@ -2,7 +2,7 @@
 --- policy, or after a script has stored an empty table there.
 
 local node = require "hearsay"
-local spelling = require "hearsay.spelling"
+local spelling = require "hearsay.internal.spelling"
 
 local MAX_CLASSES = 5 -- that an object inherits from
 

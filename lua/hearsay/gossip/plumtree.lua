@@ -30,11 +30,11 @@ local link = require "hearsay.gossip.link"
 local malformed = require "hearsay.malformed"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
-local old_names = require "hearsay.old_names"
-local own = require "hearsay.own"
+local old_names = require "hearsay.internal.old_names"
+local own = require "hearsay.internal.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
-local transfer = require "hearsay.transfer"
+local transfer = require "hearsay.internal.transfer"
 
 local JITTER = 0.25 -- part of the window
 local FIRST_GRAFT = 1024 -- bytes of ids in a graft; each answer raises that for the next one
@@ -66,7 +66,7 @@ local OPTIONS = {
 ---@field missing hearsay.gossip.plumtree.Missing[] the oldest first
 ---@field missed table<string, hearsay.gossip.plumtree.Missing?> the same, by id
 ---@field links table
----@field repairs hearsay.transfer.Transfers the answers to grafts
+---@field repairs hearsay.internal.transfer.Transfers the answers to grafts
 ---@field repaired_at number when a part of such an answer last came
 ---@field has_more table<string, true?> the neighbours whose last graft could not name all values
 ---@field graft_bytes integer of ids in the next graft

@@ -61,7 +61,7 @@ end
 ---@param name string of a file
 ---@return function? chunk
 local function find_file(name)
-  for _, path in ipairs(require("hearsay.script_files").places(name, arg[0])) do
+  for _, path in ipairs(require("hearsay.internal.script_files").places(name, arg[0])) do
     local chunk = require("hearsay.dispatch").load_file(path)
     if chunk then
       return chunk

@@ -19,7 +19,7 @@ local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 

@@ -15,7 +15,7 @@ local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local shortage = require "hearsay.raft.shortage"
-local text_parts = require "hearsay.text_parts"
+local text_parts = require "hearsay.internal.text_parts"
 
 local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on average
 local EARLY, MAX_PERIOD = 16, 32 -- changes that are all compared; entries between later comparisons

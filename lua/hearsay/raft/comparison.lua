@@ -6,10 +6,10 @@
 -- a comparison takes part in the next one.
 
 local json = require "hearsay.json"
-local long_json = require "hearsay.long_json"
+local long_json = require "hearsay.internal.long_json"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 
 local MIN_INTERVAL = 20 -- seconds
 local BYTES_A_SECOND = 100000 -- of the state, on average. That takes about 1% of a core at most

@@ -7,7 +7,7 @@
 
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 
 local START_POLL = 0.02 -- seconds between two looks whether all nodes of a new group have started
 

@@ -34,7 +34,7 @@ local journals = require "hearsay.log"
 local json = require "hearsay.json"
 local node = require "hearsay"
 local snapshots = require "hearsay.raft.snapshots"
-local text_parts = require "hearsay.text_parts"
+local text_parts = require "hearsay.internal.text_parts"
 
 local FILE, KEY, VERSION = "raft.log", "raft", 3
 local OUTVOTED = "outvoted" -- a key with which 0.10.0 has stopped a server for good

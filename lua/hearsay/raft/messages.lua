@@ -9,8 +9,8 @@ local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local malformed = require "hearsay.malformed"
 local node = require "hearsay"
-local own = require "hearsay.own"
-local text_parts = require "hearsay.text_parts"
+local own = require "hearsay.internal.own"
+local text_parts = require "hearsay.internal.text_parts"
 
 local NONE = {}
 

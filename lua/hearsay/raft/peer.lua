@@ -14,8 +14,8 @@ local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local own = require "hearsay.own"
-local text_parts = require "hearsay.text_parts"
+local own = require "hearsay.internal.own"
+local text_parts = require "hearsay.internal.text_parts"
 
 ---@class raft.Peer
 ---@field id string The follower's id.

@@ -18,7 +18,7 @@
 
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 
 local QUIET = 2 -- seconds of waiting until the log names the missing servers
 

@@ -23,7 +23,7 @@ local flow = require "hearsay.flow"
 local intake = require "hearsay.raft.intake"
 local json = require "hearsay.json"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local peer = require "hearsay.raft.peer"
 
 local READ_BYTES = 32 -- of a read's session and number in a message

@@ -15,7 +15,7 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
-local own = require "hearsay.own"
+local own = require "hearsay.internal.own"
 local send_window = require "hearsay.raft.send_window"
 
 local REQUEST_BYTES = 40 -- of a request in a message, besides its operation

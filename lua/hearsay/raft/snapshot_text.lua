@@ -7,9 +7,9 @@
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
-local long_json = require "hearsay.long_json"
+local long_json = require "hearsay.internal.long_json"
 local node = require "hearsay"
-local text_parts = require "hearsay.text_parts"
+local text_parts = require "hearsay.internal.text_parts"
 
 local STEP_BYTES = 512 << 10
 local OLD_START = '{"origins":'

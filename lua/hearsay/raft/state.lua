@@ -4,7 +4,7 @@ local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
 local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
-local long_json = require "hearsay.long_json"
+local long_json = require "hearsay.internal.long_json"
 local map = require "hearsay.raft.map"
 local shortage = require "hearsay.raft.shortage"
 

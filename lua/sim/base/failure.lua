@@ -1,4 +1,4 @@
---- The simulator's name for hearsay.failure.
+--- The simulator's name for hearsay.internal.failure.
 -- @module sim.base.failure
 
-return require "hearsay.failure"
+return require "hearsay.internal.failure"

@@ -1,4 +1,4 @@
---- The simulator's name for hearsay.lists.
+--- The simulator's name for hearsay.internal.lists.
 -- @module sim.base.lists
 
-return require "hearsay.lists"
+return require "hearsay.internal.lists"

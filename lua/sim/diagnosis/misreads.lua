@@ -1,5 +1,5 @@
 --- Tells of the fields that scripts have read and found nil, in a table that had a field of nearly
---- that name. See hearsay.misreads.
+--- that name. See hearsay.internal.misreads.
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"

@@ -1,5 +1,6 @@
 --- Tells of the messages that scripts have refused without anybody hearing of it, or from each
---- other: those that had no handler, and those that lacked a declared field. See hearsay.refusals.
+--- other: those that had no handler, and those that lacked a declared field.
+--- See hearsay.internal.refusals.
 
 local command_line = require "hearsay.command_line"
 local format = require "sim.base.format"

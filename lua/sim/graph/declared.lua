@@ -3,10 +3,10 @@
 
 local failure = require "sim.base.failure"
 local graph = require "sim.graph"
-local graphs = require "hearsay.graph"
+local graphs = require "hearsay.internal.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
-local script_files = require "hearsay.script_files"
+local script_files = require "hearsay.internal.script_files"
 local sources = require "sim.base.sources"
 
 ---@class sim.graph.Declared
@@ -25,7 +25,7 @@ local sources = require "sim.base.sources"
 ---@class sim.graph.ScriptFile
 ---@field name string as the script has it
 ---@field path string where it was found
----@field graph hearsay.graph.Graph
+---@field graph hearsay.internal.graph.Graph
 ---@field hops integer
 ---@field centre string? of a star
 ---@field warning string?

@@ -1,22 +1,22 @@
 --- The graph that --topology names: a built-in one, a Lua file, or a text file.
 -- @module sim.graph
 
-local checks = require "hearsay.graph.checks"
+local checks = require "hearsay.internal.graph.checks"
 local figures = require "sim.graph.figures"
 local format = require "sim.base.format"
-local graphs = require "hearsay.graph"
+local graphs = require "hearsay.internal.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
-local topology_names = require "hearsay.topology_names"
+local topology_names = require "hearsay.topology.names"
 
 local graph = {}
 
 local NAMED = 8 -- nodes that a message lists
 
----@alias sim.graph.Neighbours hearsay.graph.Neighbours
----@alias sim.graph.Graph hearsay.graph.Graph
+---@alias sim.graph.Neighbours hearsay.internal.graph.Neighbours
+---@alias sim.graph.Graph hearsay.internal.graph.Graph
 
 --- The names of the built-in graphs, for the help and for completion.
 graph.names = lists.append(lists.append({}, topology.names),
@@ -29,7 +29,7 @@ function graph.is_file(name)
   return not graphs.name_of(name)
 end
 
---- Whether a topology is an edge list, or another text file of hearsay.graph_file.
+--- Whether a topology is an edge list, or another text file of hearsay.internal.graph_file.
 ---@param name string
 ---@return boolean
 function graph.is_edge_list(name)
@@ -85,10 +85,10 @@ function graph.listed(places, ids)
     .. (#places > NAMED and (" and %s more"):format(format.whole(#places - NAMED)) or "")
 end
 
---- The simulator as a host of hearsay.graph: it keeps the files for the run's folder.
+--- The simulator as a host of hearsay.internal.graph: it keeps the files for the run's folder.
 ---@param seed integer?
 ---@param regions? table<string, string>
----@return hearsay.graph.Host
+---@return hearsay.internal.graph.Host
 function graph.host(seed, regions)
   return { read = sources.read, run = sources.run, seed = seed, regions = regions }
 end

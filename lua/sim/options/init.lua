@@ -17,7 +17,7 @@ local network = require "sim.network"
 local node_ids = require "sim.options.node_ids"
 local parser = require "sim.options.parser"
 local probe = require "sim.program.probe"
-local script_files = require "hearsay.script_files"
+local script_files = require "hearsay.internal.script_files"
 local system = require "sim.base.system"
 
 local options = {}

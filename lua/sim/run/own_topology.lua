@@ -4,7 +4,7 @@
 local challenges = require "sim.options.challenges"
 local declared = require "sim.graph.declared"
 local faults = require "sim.nemesis.faults"
-local graphs = require "hearsay.graph"
+local graphs = require "hearsay.internal.graph"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local topology = require "hearsay.topology"

@@ -6,7 +6,7 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local msgpack = require "sim.server.protocols.msgpack"
-local parameters = require "hearsay.parameters"
+local parameters = require "hearsay.internal.parameters"
 
 local library = {}
 

@@ -2,7 +2,7 @@
 -- @module sim.spread.shape
 
 local graph = require "sim.graph"
-local graphs = require "hearsay.graph"
+local graphs = require "hearsay.internal.graph"
 local topology = require "hearsay.topology"
 
 --- The graph that the nodes say they use.

@@ -15,7 +15,7 @@
 --   copies               how often a value crosses a link, if more than once
 --   max_bytes, far       the largest value, and the longest latency in ms, that it is made for
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local subjects = {}
 for _, file in ipairs({ "sets", "counters", "registers", "maps", "logs", "raft", "lock" }) do

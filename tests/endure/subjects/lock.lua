@@ -1,6 +1,6 @@
 -- The example's lock service. Each write acquires a lock of its own, whose lease nobody renews.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local LEASE, MOMENT = 3, 0.001 -- seconds
 local TIMEOUT, TRIES, PAUSE = 15, 3, 0.5

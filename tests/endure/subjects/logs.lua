@@ -1,6 +1,6 @@
 -- The replicated logs of challenge 5.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local function write(_, text)
   return { type = "send", key = "k", msg = text }

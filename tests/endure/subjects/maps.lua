@@ -1,6 +1,6 @@
 -- The examples on the replicated map. Each write adds an element to one of a few sets.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local SETS = 4
 local SHORT_TTL, LONG_TTL = 3, 1e6 -- seconds

@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local linearizable = require "sim.checkers.linearizable"
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
 
 local KEYS = 7 -- of the load

@@ -2,7 +2,7 @@
 -- and the last write to a key is known.
 
 local json = require "hearsay.json"
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local KEYS = 3 -- of each node
 

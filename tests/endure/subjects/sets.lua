@@ -1,6 +1,6 @@
 -- Broadcast under each policy that repairs, and the set that only grows.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local GRAPHS = { "star", "ring", "line", "grid", "tree2", "total" }
 local IN_MEMORY = { loss = true, restart = true }

@@ -8,8 +8,8 @@
 
 local json = require "hearsay.json"
 
-local FRESH = { "^flow", "^gossip%.link", "^gossip%.reconcile", "^compat%.link", "^channel$",
-  "^own$" }
+local FRESH = { "^flow", "^gossip%.link", "^gossip%.reconcile", "^compat%.link",
+  "^internal%.channel$", "^internal%.own$" }
 local PLACES = { n0 = 1, n1 = 2, n2 = 3, n3 = 4 }
 
 return function()

@@ -8,8 +8,8 @@ local rtts, windows, drains
 
 before_each(function()
   local host = fake_node()
-  rtts, windows = host.require "hearsay.flow_rtt", host.require "hearsay.flow_window"
-  drains = host.require "hearsay.flow_drain"
+  rtts, windows = host.require "hearsay.flow.rtt", host.require "hearsay.flow.window"
+  drains = host.require "hearsay.flow.drain"
 end)
 
 describe("the RTT estimator", function()

@@ -1,8 +1,8 @@
 -- Graphs in text files: edge lists, matrices and adjacency lists.
 
-local failure = require "hearsay.failure"
-local file = require "hearsay.graph_file"
-local lists = require "hearsay.lists"
+local failure = require "hearsay.internal.failure"
+local file = require "hearsay.internal.graph_file"
+local lists = require "hearsay.internal.lists"
 
 local function parse(text)
   return failure.catch(file.parse, text, function(name) return name:find("^n?%d$") end)

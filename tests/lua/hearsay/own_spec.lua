@@ -1,6 +1,6 @@
 -- The library's messages beside those of a script: their types, and when the first one goes out.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local policies = require "hearsay.gossip.policies"
 local shell = dofile("tests/cli/shell.lua")
 local testing = require "hearsay.testing"

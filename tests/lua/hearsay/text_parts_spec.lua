@@ -1,5 +1,5 @@
 local json = require "hearsay.json"
-local text_parts = require "hearsay.text_parts"
+local text_parts = require "hearsay.internal.text_parts"
 
 it("the parts of a text are valid strings within the limit, and add up to it", function()
   local text = json.encode({ ('"\\'):rep(40), ("€😀a"):rep(30), ("x"):rep(90), "\n\0" })

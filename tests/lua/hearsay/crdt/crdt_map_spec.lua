@@ -3,7 +3,7 @@
 
 local json = require "hearsay.json"
 local map = require "hearsay.crdt.map"
-local map_delta = require "hearsay.crdt.map_delta"
+local map_delta = require "hearsay.crdt.map.delta"
 local randoms = require "hearsay.random"
 
 local function copy(value)

@@ -79,7 +79,7 @@ return function(mode)
   function lab.recover(values)
     local before = #lab.whole
     lab.whole:merge(values)
-    lab.require("hearsay.gossip.link_group").note_recovered(lab.whole, before)
+    lab.require("hearsay.gossip.link.group").note_recovered(lab.whole, before)
     return values
   end
 

@@ -1,7 +1,7 @@
 -- When a link repairs, and how. The invariants are those of hearsay.gossip.link.
 
 local link_lab = dofile("tests/lua/hearsay/gossip/link_lab.lua")
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 
 local lab, peer
 
@@ -288,7 +288,7 @@ describe("a link hands over to its repair", function()
 
   it("nothing that was recovered into another set", function()
     lab.send({ 1 })
-    lab.require("hearsay.gossip.link_group").note_recovered(require("hearsay.seen").new({ 1 }), 0)
+    lab.require("hearsay.gossip.link.group").note_recovered(require("hearsay.seen").new({ 1 }), 0)
     assert.is_false(repairs())
   end)
 

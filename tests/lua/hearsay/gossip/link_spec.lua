@@ -2,7 +2,7 @@
 
 local backlog = require "hearsay.backlog"
 local json = require "hearsay.json"
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local seen = require "hearsay.seen"
 local testing = require "hearsay.testing"
 

@@ -81,7 +81,7 @@ describe("turns", function()
   end)
 
   it("invariant 9: go to more peers at once while they bring nothing, and peers wait", function()
-    local turns = lab.require("hearsay.gossip.link_turns").of(lab.set)
+    local turns = lab.require("hearsay.gossip.link.turns").of(lab.set)
     local calls = {}
     local function count_given()
       lab.run(0)

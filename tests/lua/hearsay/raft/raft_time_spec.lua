@@ -1,6 +1,6 @@
 -- The leader as a script sees it, the group's time, and scheduled operations.
 
-local lists = require "hearsay.lists"
+local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
 local schedule = require "hearsay.raft.schedule"
 local testing = require "hearsay.testing"

@@ -3,7 +3,7 @@
 local figures = require "sim.graph.figures"
 local graph = require "sim.graph"
 local ids_of = require("hearsay.testing").ids
-local random_graphs = require "hearsay.random_graphs"
+local random_graphs = require "hearsay.topology.random_graphs"
 local topology = require "hearsay.topology"
 
 local function rows_of(name, count, seed)

@@ -4,7 +4,7 @@ local json = require "hearsay.json"
 local lab = dofile("tests/lua/hearsay/crdt/map_units/lab.lua")
 
 local function start()
-  return lab.start({ wall = 0 }), lab.module("map_delta"), lab.replicas("a", "b", "c")
+  return lab.start({ wall = 0 }), lab.module("map.delta"), lab.replicas("a", "b", "c")
 end
 
 describe("a map's delta", function()

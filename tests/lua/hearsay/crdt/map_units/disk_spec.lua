@@ -54,7 +54,7 @@ describe("a map's log", function()
 
   it("invariant 8: fails the init if a chunk is missing or damaged", function()
     local host = start()
-    lab.module("map_delta").MANY_EVENTS = 4
+    lab.module("map.delta").MANY_EVENTS = 4
     lab.fill(host.map, 5, LARGE)
     host.replica:save()
     assert.same({ 0, 1 }, last_record(host).chunks)
@@ -176,7 +176,7 @@ describe("a map's log", function()
 
   it("names the cause of a wrong use", function()
     local host = lab.prepare({ is_durable = true })
-    assert.error_matches(function() lab.module("map_disk").start("b", host.map) end, "already")
+    assert.error_matches(function() lab.module("map.disk").start("b", host.map) end, "already")
     assert.error_matches(function() host.replica:save() end, "its file is not open")
     host.map:put("k", 1)
     assert.error_matches(function() lab.init(host) end, "call it before")

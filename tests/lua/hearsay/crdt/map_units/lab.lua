@@ -50,7 +50,8 @@ local function add_fakes(host, seed)
   function disk.start(_, key) return disk.stored:start(key) end
   function host.dispatch.note_earlier_run() end
   host.modules["hearsay.flow"] = { limit = function() return 64 << 10 end }
-  host.modules["hearsay.transfer"] = { start = function(...) return new_transfers(host, ...) end }
+  host.modules["hearsay.internal.transfer"] =
+    { start = function(...) return new_transfers(host, ...) end }
 end
 
 -- Makes a node, before its init. Options: `nodes` shares the map among so many; `is_durable` stores
@@ -67,10 +68,10 @@ function lab.prepare(options)
   function environment.require(name) return load_module(host, name) end
   host.map, host.life = lab.module("map").new(), lab.module("replica").life()
   if options.is_durable or stored then
-    host.replica = lab.module("map_disk").start("map.log", host.map)
+    host.replica = lab.module("map.disk").start("map.log", host.map)
   end
   if options.nodes then
-    lab.module("map_sync").start(host.map, "map", lab.TURN)
+    lab.module("map.sync").start(host.map, "map", lab.TURN)
   end
   return host
 end
@@ -104,7 +105,7 @@ end
 
 -- What a map has beyond a vector.
 function lab.delta(map, vector)
-  return lab.copy(lab.module("map_delta").make(map.store, vector or {}, 0))
+  return lab.copy(lab.module("map.delta").make(map.store, vector or {}, 0))
 end
 
 -- Puts the keys "k1" to "k<count>".

@@ -11,7 +11,7 @@ end
 
 -- The items of a transfer from n1 that has all cells of a map in chunks.
 local function in_chunks(host, map)
-  local deltas, transfers, texts = lab.module("map_delta"), lab.module("map_transfers"), {}
+  local deltas, transfers, texts = lab.module("map.delta"), lab.module("map.transfers"), {}
   local chunked = deltas.chunk(map.store, {}, 0, function(text)
     transfers.add_chunk(texts, text)
   end)
@@ -66,7 +66,7 @@ describe("a map's receiver", function()
     for _, has_chunks in ipairs({ true, false }) do
       local host, a = lab.connected({ nodes = 2 }), lab.writer("a")
       a:put("long", ("x"):rep(5000))
-      local items = has_chunks and in_chunks(host, a) or items_of(lab.module("map_transfers")
+      local items = has_chunks and in_chunks(host, a) or items_of(lab.module("map.transfers")
         .add_list({}, json.encode({ host.tokens.n1, 7, lab.delta(a) })))
       assert.is_true(#items >= 3)
       for place, item in ipairs(items) do
@@ -94,7 +94,7 @@ describe("a map's delta with needs", function()
     n3:put("cause", 1)
     n1:merge(host.map:state())
     n1:merge(n3:state())
-    return host, delta, lab.module("map_needs").make(n1.store,
+    return host, delta, lab.module("map.needs").make(n1.store,
       { n0 = host.life, n2 = "n2@1", n3 = "n3@1" }, {}), lab.delta(n3)
   end
 

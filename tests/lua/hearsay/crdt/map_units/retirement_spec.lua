@@ -13,7 +13,7 @@ end
 -- The life "old" has ended without cells, and the node has set its goal.
 local function start()
   local host = lab.start({ nodes = 3 })
-  local retirement = lab.module("map_retirement").new(host.map.store)
+  local retirement = lab.module("map.retirement").new(host.map.store)
   retirement:note_life("n1", "n1@1")
   retirement:step(host.life)
   local old = add_empty_life(host, "old")
@@ -41,7 +41,7 @@ describe("a map's ended life", function()
     report(host, retirement)
     retirement:note_life("n1", "n1@1")
     assert.same({ { true }, 0, 0, { old = 2 } }, { host.map:state(), store:digest(),
-      (lab.module("map_delta").measure(store, {})), store:vector() })
+      (lab.module("map.delta").measure(store, {})), store:vector() })
     assert.is_false(forgets(host, retirement, 29))
     report(host, retirement)
     assert.is_true(forgets(host, retirement, 2))

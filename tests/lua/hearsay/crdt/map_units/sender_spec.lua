@@ -120,7 +120,7 @@ describe("a map's pushes", function()
 
   it("have neither needs nor chunks for release 0.10.0", function()
     local host = lab.connected({ nodes = 5 })
-    lab.module("map_delta").MANY_EVENTS = 1
+    lab.module("map.delta").MANY_EVENTS = 1
     lab.offer(host, "n4", { owners = false, is_reply = true })
     hear_of(host, "n1@1", "n2@1", "n3@1")
     host.map:put("k", 1)
@@ -193,7 +193,7 @@ describe("a map's answer to a pull", function()
 
   it("invariant 8: has chunks if it is large, and ends if the peer restarts meanwhile", function()
     local host = lab.connected({ nodes = 2 })
-    lab.module("map_delta").MANY_EVENTS = 1
+    lab.module("map.delta").MANY_EVENTS = 1
     lab.fill(host.map, 2)
     lab.pull(host, "n1", {})
     local items = sends("n1 map", host).items

@@ -154,7 +154,7 @@ describe("a map's store", function()
       as_a_hook()
       table.insert(grown, collectgarbage("count") - before > 0.5)
     end
-    local apply, state = lab.module("map_delta").apply, lab.writer("a", { ttl = 1 }):state()
+    local apply, state = lab.module("map.delta").apply, lab.writer("a", { ttl = 1 }):state()
     collectgarbage("stop") -- it may shrink a stack
     pcall(lab.within, 9999, function() apply(host.map.store, state, 0, 0) end) -- on a new stack
     pcall(lab.within, 9999, function() host.map.store:expire(2) end)

@@ -113,7 +113,7 @@ describe("a Raft server in a comparison", function()
 
   it("sorts no keys", function()
     local host = bench.follower({}, { before = function(own)
-      own.modules["hearsay.long_json"] = error
+      own.modules["hearsay.internal.long_json"] = error
     end })
     tell(host, "n1", {})
     assert.truthy(own_hash(host))

@@ -150,7 +150,7 @@ describe("the text of Raft's state", function()
       local text = json.encode(value, ...)
       return assert(#text < 9 and text, "too long")
     end }
-    local long_json = host:require("hearsay.long_json")
+    local long_json = host:require("hearsay.internal.long_json")
     local value = { list = { 1000, 2000, 3000 }, b = { c = "text", d = 1 } }
     assert.equal(json.encode(value, true) .. "\n", long_json(value))
     assert.error_matches(function() long_json({ "a long text" }) end, "too long$")
@@ -159,7 +159,7 @@ describe("the text of Raft's state", function()
   end)
 
   it("names the key that JSON cannot have", function()
-    local long_json, cycle = bench.host():require("hearsay.long_json"), {}
+    local long_json, cycle = bench.host():require("hearsay.internal.long_json"), {}
     cycle[1] = cycle
     for expected, value in pairs({ ["key 7, a number"] = { 1, 2, [7] = 3 },
       ["key true, a boolean"] = { a = { b = 1, [true] = 1 } }, ["key 1, a"] = { 1, a = 1 },

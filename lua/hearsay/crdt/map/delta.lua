@@ -1,0 +1,432 @@
+--- What one store of a map has beyond a version vector. Messages, the log on disk and `state()` all
+--- have this form:
+---
+---     [is_full, [name, from, to, cells, rest], ..]      one list for each life
+---
+--- `cells` has the live cells among the events after `from`, up to `to`, with six items each:
+--- number, key, kind, text, time, and the deadline in milliseconds or false. A marker is a cell
+--- with the deadline LONG_AGO, and its time is the marker's own deadline. `rest` has the
+--- removals among these events, as in the store.
+---
+--- If the store has dropped some of those removals, the delta is *full*. Then it names every life,
+--- and `rest` lists the dots of all its cells and markers, as pairs: how many numbers to skip, and
+--- how many to keep. The store keeps a removal for every two cells, so this list is in proportion
+--- to what was missed.
+---
+--- The cells of a large delta go ahead in *chunks*, [name, cells]. The store may change while they
+--- are made: the delta comes last, and has those changes.
+---
+--- A delta is applied whole. So a store never shows a change without those that came before it.
+
+local json = require "hearsay.json"
+local malformed = require "hearsay.malformed"
+local map_store = require "hearsay.crdt.map.store"
+local sorted = require "hearsay.sorted"
+
+local CELL = 6 -- items
+local LONG_AGO = -(1 << 42) -- milliseconds
+local MIN_GRACE = 5 -- seconds by which a message may have delayed another node's copy of a cell
+local CHUNK_BYTES, CELL_BYTES = 64 << 10, 32 -- the second is beside a cell's key and text
+local math_type = math.type
+
+--- Returns a chunk by its place, from 1.
+---@alias hearsay.crdt.map.delta.Chunks fun(place: integer): any[]?
+
+local map_delta = { MANY_EVENTS = 1000 } -- a delta with more should have chunks
+
+-- The numbers of the cells and markers after `from`, up to `to`, ascending. O(those events, or the
+-- life's cells).
+---@param life hearsay.crdt.map.store.Life
+---@param from integer
+---@param to integer
+---@return integer[]
+local function numbers_in(life, from, to)
+  local numbers, cells = {}, life.cells
+  if to - from <= 16 * life.size then
+    for number = from + 1, to do
+      if cells[number] then
+        numbers[#numbers + 1] = number
+      end
+    end
+    return numbers
+  end
+  for number, cell in pairs(cells) do
+    if cell and number > from and number <= to then
+      numbers[#numbers + 1] = number
+    end
+  end
+  table.sort(numbers)
+  return numbers
+end
+
+-- Appends the cell or the marker of a dot, if it still has one.
+---@param list any[]
+---@param life hearsay.crdt.map.store.Life
+---@param number integer
+---@param origin number
+---@return integer bytes about
+local function append_cell(list, life, number, origin)
+  local cell, at = life.cells[number], #list
+  if type(cell) == "table" then
+    list[at + 1], list[at + 2], list[at + 3] = number, cell.key, cell.kind
+    list[at + 4], list[at + 5] = cell.text, cell.time
+    list[at + 6] = cell.expires_at and math.floor((cell.expires_at - origin) * 1000)
+    return CELL_BYTES + #cell.key + #cell.text
+  elseif cell then
+    table.move({ number, "", map_store.VALUE, "0", math.floor((cell - origin) * 1000), LONG_AGO },
+      1, CELL, at + 1, list)
+  end
+  return CELL_BYTES
+end
+
+---@param life hearsay.crdt.map.store.Life
+---@param from integer
+---@return any[]
+local function removals_after(life, from)
+  local removals = life.removals
+  local first = #removals + 1
+  while first > 1 and removals[first - 3] > from do
+    first = first - 3
+  end
+  return table.move(removals, first, #removals, 1, json.array())
+end
+
+---@param life hearsay.crdt.map.store.Life
+---@return integer[]
+local function live_runs(life)
+  local runs, last = json.array(), 0
+  for _, number in ipairs(numbers_in(life, 0, life.count)) do
+    if runs[1] and number == last + 1 then
+      runs[#runs] = runs[#runs] + 1
+    else
+      table.insert(runs, number - last - 1)
+      table.insert(runs, 1)
+    end
+    last = number
+  end
+  return runs
+end
+
+--- How many events a store has beyond a vector, and whether a delta for it must be full. O(lives).
+---@param store hearsay.crdt.map.store.Store
+---@param vector table<string, integer>
+---@return integer events
+---@return boolean is_full
+function map_delta.measure(store, vector)
+  local events, is_full = 0, false
+  for name, life in pairs(store.lives) do
+    local from = vector[name] or 0
+    if from < life.count and not life.retired_at then
+      events, is_full = events + life.count - from, is_full or from < life.floor
+    end
+  end
+  return events, is_full
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param vector table<string, integer> what the receiver has at least
+---@param origin number the time on this node's clock from which deadlines count
+---@param is_full? boolean true makes it full in any case
+---@param chunked? table<string, integer> from map_delta.chunk
+---@return any[] delta
+function map_delta.make(store, vector, origin, is_full, chunked)
+  is_full = is_full or select(2, map_delta.measure(store, vector))
+  local delta = json.array({ is_full })
+  for _, name in ipairs(sorted.keys(store.lives)) do
+    local life = store:life(name)
+    local from = math.min(vector[name] or 0, life.count)
+    if not life.retired_at and (is_full or from < life.count) then
+      local cells = json.array()
+      for _, number in ipairs(numbers_in(life, math.max(from, chunked and chunked[name] or 0),
+        life.count)) do
+        append_cell(cells, life, number, origin)
+      end
+      delta[#delta + 1] = json.array({ name, from, life.count, cells,
+        is_full and live_runs(life) or removals_after(life, from) })
+    end
+  end
+  return delta
+end
+
+--- Makes the chunks of a delta.
+---@param store hearsay.crdt.map.store.Store
+---@param vector table<string, integer> as for map_delta.make
+---@param origin number the same
+---@param emit fun(text: string) gets each chunk as JSON, and may wait
+---@return table<string, integer> chunked up to which event they have the cells of each life
+function map_delta.chunk(store, vector, origin, emit)
+  local chunked, lives = store:vector(), {}
+  for i, name in ipairs(sorted.keys(chunked)) do
+    lives[i] = store.lives[name]
+  end
+  for _, life in ipairs(lives) do
+    local numbers = numbers_in(life, vector[life.name] or 0, chunked[life.name])
+    local cells, bytes = json.array(), 0
+    for i, number in ipairs(numbers) do
+      bytes = bytes + append_cell(cells, life, number, origin)
+      if bytes >= CHUNK_BYTES or i == #numbers then
+        emit(json.encode({ life.name, cells }))
+        cells, bytes = json.array(), 0
+      end
+    end
+  end
+  return chunked
+end
+
+--- Raises a vector to the counts of a delta.
+---@param vector table<string, integer>
+---@param delta any[]
+function map_delta.advance(vector, delta)
+  for i = 2, #delta do
+    local name, to = delta[i][1], delta[i][3]
+    vector[name] = math.max(vector[name] or 0, to)
+  end
+end
+
+---@param chunks? hearsay.crdt.map.delta.Chunks
+---@return fun(): any[]?
+local function each_chunk(chunks)
+  local place = 0
+  return function()
+    place = place + 1
+    return chunks and chunks(place)
+  end
+end
+
+--- Whether a cell of a delta expires within a span of time, in seconds from the delta's origin.
+---@param delta any[]
+---@param chunks? hearsay.crdt.map.delta.Chunks
+---@param after number
+---@param before number
+---@return boolean
+function map_delta.expires_within(delta, chunks, after, before)
+  local function has_one(cells)
+    for at = CELL, #cells, CELL do
+      if cells[at] and cells[at] > after * 1000 and cells[at] < before * 1000 then
+        return true
+      end
+    end
+  end
+  for i = 2, #delta do
+    if has_one(delta[i][4]) then
+      return true
+    end
+  end
+  for chunk in each_chunk(chunks) do
+    if has_one(chunk[2]) then
+      return true
+    end
+  end
+  return false
+end
+
+---@param cells any[]
+---@param last integer
+---@param to integer
+---@return boolean
+local function are_cells(cells, last, to)
+  for at = 1, #cells, CELL do
+    local number, key, kind, text, time, deadline = table.unpack(cells, at, at + CELL - 1)
+    local value = type(text) == "string" and json.decode(text, false, true)
+    if math_type(number) ~= "integer" or number <= last or number > to or type(key) ~= "string"
+      or type(text) ~= "string" or value == nil or math_type(time) ~= "integer"
+      or deadline ~= false and math_type(deadline) ~= "integer"
+      or kind ~= map_store.VALUE and kind ~= map_store.SET
+      and (kind ~= map_store.COUNTER or math_type(value) ~= "integer") then
+      return false
+    end
+    last = number
+  end
+  return true
+end
+
+---@param removals any[]
+---@param last integer
+---@param to integer
+---@return boolean
+local function are_removals(removals, last, to)
+  for at = 1, #removals, 3 do
+    local event = removals[at]
+    if math_type(event) ~= "integer" or event <= last or event > to
+      or type(removals[at + 1]) ~= "string" or math_type(removals[at + 2]) ~= "integer" then
+      return false
+    end
+    last = event
+  end
+  return true
+end
+
+---@param runs any[]
+---@return boolean
+local function are_runs(runs)
+  for _, length in ipairs(runs) do
+    if math_type(length) ~= "integer" or length < 0 then
+      return false
+    end
+  end
+  return #runs % 2 == 0
+end
+
+--- Checks the form of a delta.
+---@param delta any
+---@return boolean? ok
+---@return hearsay.errors.err? # malformed_request
+function map_delta.check(delta)
+  if not json.is_array(delta) or type(delta[1]) ~= "boolean" then
+    return malformed("map", "the state of a map, an array that begins with a boolean", delta)
+  end
+  for i = 2, #delta do
+    local list = json.is_array(delta[i]) and delta[i] or {}
+    local name, from, to, cells, rest = table.unpack(list, 1, 5)
+    if type(name) ~= "string" or math_type(from) ~= "integer" or math_type(to) ~= "integer"
+      or from < 0 or to < from or not json.is_array(cells) or not json.is_array(rest)
+      or i > 2 and name <= delta[i - 1][1] then
+      return malformed("map", "[name, from, to, cells, rest] for each replica, by name", delta[i])
+    elseif not are_cells(cells, from, to) then
+      return malformed("map", "cells of number, key, kind, text, time and deadline", cells)
+    elseif delta[1] and not are_runs(rest) then
+      return malformed("map", "pairs of lengths", rest)
+    elseif not delta[1] and not are_removals(rest, from, to) then
+      return malformed("map", "removals of event, name and number", rest)
+    end
+  end
+  return true
+end
+
+---@param chunk any
+---@return boolean
+function map_delta.is_chunk(chunk)
+  return json.is_array(chunk) and type(chunk[1]) == "string" and json.is_array(chunk[2])
+    and are_cells(chunk[2], 0, math.maxinteger)
+end
+
+--- Whether a store has all that a delta builds on.
+---@param store hearsay.crdt.map.store.Store
+---@param delta any[]
+---@return boolean
+function map_delta.fits(store, delta)
+  for i = 2, #delta do
+    local life = store.lives[delta[i][1]]
+    if delta[i][2] > (life and life.count or 0) then
+      return false
+    end
+  end
+  return true
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param life hearsay.crdt.map.store.Life
+---@param cells any[]
+---@param origin number
+---@param now number
+local function take_cells(store, life, cells, origin, now)
+  for at = 1, #cells, CELL do
+    local number, deadline = cells[at], cells[at + 5]
+    local expires_at = deadline and origin + deadline / 1000
+    if number > life.count and not life.cells[number] then
+      if deadline == LONG_AGO then
+        store:mark(life, number, origin + cells[at + 4] / 1000)
+      elseif expires_at and expires_at <= now then
+        store:mark(life, number, now + MIN_GRACE)
+      else
+        store:insert({ life = life, number = number, key = cells[at + 1], kind = cells[at + 2],
+          text = cells[at + 3], time = cells[at + 4], expires_at = expires_at,
+          grace = expires_at and expires_at - now + MIN_GRACE })
+      end
+    end
+  end
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param life hearsay.crdt.map.store.Life
+---@param removals any[]
+local function take_removals(store, life, removals)
+  for at = 1, #removals, 3 do
+    local event, name, number = removals[at], removals[at + 1], removals[at + 2]
+    local owner = store.lives[name]
+    if owner then
+      store:clear(owner, number)
+    end
+    store:note_removal(life, event, name, number)
+  end
+end
+
+-- Deletes the cells that the sender has seen, and no longer has.
+---@param store hearsay.crdt.map.store.Store
+---@param life hearsay.crdt.map.store.Life
+---@param to integer
+---@param runs integer[]
+local function take_runs(store, life, to, runs)
+  local at, first, last = 1, 1, 0
+  for _, number in ipairs(numbers_in(life, 0, to)) do
+    while number > last and runs[at] do
+      first = last + runs[at] + 1
+      last, at = first + runs[at + 1] - 1, at + 2
+    end
+    if number < first or number > last then
+      store.is_repaired = store.is_repaired or type(life.cells[number]) == "table"
+      store:clear(life, number)
+    end
+  end
+  if to > life.count then
+    store:drop_removals(life, to)
+  end
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param delta any[]
+local function take_rests(store, delta)
+  for i = 2, #delta do
+    local life, to, rest = store:life(delta[i][1]), delta[i][3], delta[i][5]
+    if delta[1] then
+      take_runs(store, life, to, rest)
+    else
+      take_removals(store, life, rest)
+    end
+  end
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param delta any[]
+---@param origin number
+---@param now number
+---@param chunks hearsay.crdt.map.delta.Chunks
+local function take_chunks(store, delta, origin, now, chunks)
+  local counts = {}
+  map_delta.advance(counts, delta)
+  for chunk in each_chunk(chunks) do
+    if counts[chunk[1]] then -- or its life was retired meanwhile
+      take_cells(store, store:life(chunk[1]), chunk[2], origin, now)
+    end
+  end
+  take_rests(store, delta) -- some of those cells were removed meanwhile
+end
+
+--- Applies a delta that was checked, and fits. After an error, call it again before any other use
+--- of the store.
+---@param store hearsay.crdt.map.store.Store
+---@param delta any[]
+---@param origin number the time on this node's clock from which its deadlines count
+---@param now number
+---@param chunks? hearsay.crdt.map.delta.Chunks
+---@return boolean # whether the store has changed
+function map_delta.apply(store, delta, origin, now, chunks)
+  local size, is_changed = store.size, false
+  map_store.grow_stack()
+  take_rests(store, delta)
+  if chunks then
+    take_chunks(store, delta, origin, now, chunks)
+  end
+  for i = 2, #delta do
+    take_cells(store, store:life(delta[i][1]), delta[i][4], origin, now)
+  end
+  for i = 2, #delta do
+    local life, to = store:life(delta[i][1]), delta[i][3]
+    if to > life.count then
+      life.count, life.retired_at, is_changed = to, nil, true
+    end
+  end
+  return is_changed or store.size ~= size
+end
+
+return map_delta

@@ -1,0 +1,235 @@
+--- Keeps a map in a log, for hearsay.durable. hearsay.crdt.map.log has the format.
+---
+--- The first record has the whole map. Once the later ones have outgrown it, or the map has shrunk
+--- by a quarter, a new first record replaces them all. Changes go on while its chunks are written.
+
+local dispatch = require "hearsay.dispatch"
+local json = require "hearsay.json"
+local map_delta = require "hearsay.crdt.map.delta"
+local map_log = require "hearsay.crdt.map.log"
+local map_recovery = require "hearsay.crdt.map.recovery"
+local node = require "hearsay"
+local replica = require "hearsay.crdt.replica"
+
+local PERIOD = 0.25 -- seconds from one write in the background to the next
+local MIN_WASTE = 16 << 10 -- bytes of later records, or of removed cells, that cause no compaction
+local CELL_BYTES = 64 -- beside its key and text
+local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which changes wait for one
+local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
+local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no time at the next start
+
+---@class hearsay.crdt.map.disk.Disk
+---@field map hearsay.crdt.map.Map
+---@field log hearsay.crdt.map.log.Log
+---@field saved table<string, integer> the events in the log
+---@field had_data? boolean whether the log had records at the start
+---@field recovery? hearsay.crdt.map.recovery.Recovery until the cluster's clocks are known
+---@field assumed_lag? integer for records, until the cluster's clocks are known
+---@field min_offset number of the dates of this life's records, as in hearsay.crdt.map.clocks
+---@field max_offset number
+---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
+---@field is_compacting boolean
+---@field expired any[] dots for the next record
+---@field forgotten string[] lives for the next record
+---@field first_bytes integer of the first record
+---@field later_bytes integer of the others
+---@field peak integer the greatest weight after any record. A start needs memory for that
+---@field is_unsynced? boolean
+---@field is_syncing boolean whether the timer waits for the disk
+local Disk = {}
+Disk.__index = Disk
+
+--- The script's object. It may keep fields of its own there.
+---@class hearsay.crdt.map.disk.Stored
+---@field _disk hearsay.crdt.map.disk.Disk
+local Stored = {}
+Stored.__index = Stored
+
+local map_disk = {}
+
+---@param store hearsay.crdt.map.store.Store
+---@return integer bytes
+local function weight(store)
+  return store.bytes + CELL_BYTES * store.size
+end
+
+-- Appends a record of all that the map has beyond a vector.
+---@param self hearsay.crdt.map.disk.Disk
+---@param vector table<string, integer> it is raised to the record's
+---@param between? function makes it a first record; it is called after each chunk, and may wait
+---@return integer offset
+---@return integer bytes
+local function append_record(self, vector, between)
+  local store, origin = self.map.store, node.now() - node.wall_time()
+  local lag = self.map._wall_clocks and self.map._wall_clocks:lag() or self.assumed_lag
+  self.min_offset = math.min(self.min_offset, (lag or 0) - origin)
+  self.max_offset = math.max(self.max_offset, (lag or 0) - origin)
+  local offsets, bytes, chunked = nil, 0, nil
+  if between or map_delta.measure(store, vector) > map_delta.MANY_EVENTS then
+    offsets = json.array()
+    chunked = map_delta.chunk(store, vector, origin, function(text)
+      table.insert(offsets, self.log:append_chunk(text))
+      bytes = bytes + #text
+      if between then
+        between()
+      end
+    end)
+    self.map:refresh()
+  end
+  local delta = map_delta.make(store, vector, origin, between ~= nil or store.is_repaired, chunked)
+  local offset, length = self.log:append({ wall = node.now() - origin, lag = lag, delta = delta,
+    chunks = offsets, expired = self.expired, forgotten = self.forgotten,
+    grace = between and store.deadlines:max_grace() })
+  self.is_unsynced, self.peak = true, math.max(self.peak, weight(store))
+  self.expired, self.forgotten, store.is_repaired = json.array(), json.array(), false
+  map_delta.advance(vector, delta)
+  return offset, bytes + length
+end
+
+-- Appends what has changed since the last record.
+---@param self hearsay.crdt.map.disk.Disk
+local function append_news(self)
+  self.map:refresh()
+  local store = self.map.store
+  if map_delta.measure(store, self.saved) > 0 or store.is_repaired or self.expired[1]
+    or self.forgotten[1] then
+    local _, bytes = append_record(self, self.saved)
+    self.later_bytes = self.later_bytes + bytes
+  end
+end
+
+-- Replaces all records by one.
+---@param self hearsay.crdt.map.disk.Disk
+local function compact(self)
+  local vector, first_chunk = {}, self.log:next_chunk()
+  self.must_compact, self.min_offset, self.max_offset = false, math.huge, -math.huge
+  local offset, bytes = append_record(self, vector, function()
+    if self.later_bytes < 2 * self.first_bytes + MAX_OVERRUN then
+      node.sleep(0)
+    end
+  end)
+  self.saved, self.first_bytes, self.later_bytes = vector, bytes, 0
+  self.peak = weight(self.map.store)
+  self.log:retain(offset, first_chunk)
+end
+
+-- Corrects what a wrong wall clock has done to the loaded deadlines, and to the records since.
+---@param self hearsay.crdt.map.disk.Disk
+---@param clocks hearsay.crdt.map.clocks.Clocks
+local function check_clock(self, clocks)
+  clocks:update()
+  if not clocks.early then
+    return
+  end
+  local misdating = math.max(self.max_offset - clocks.late, clocks.late - self.min_offset)
+  if self.recovery and self.recovery:correct(clocks.early)
+    or misdating > MAX_MISDATING and self.map.store.deadlines.live > 0 then
+    self.must_compact = true
+  end
+  self.recovery = nil
+end
+
+---@param self hearsay.crdt.map.disk.Disk
+---@return boolean
+local function is_compaction_due(self)
+  if self.recovery then -- only the log has the true deadlines, and the cells that seem expired
+    return self.later_bytes > self.first_bytes + MAX_OVERRUN
+  end
+  return self.must_compact or self.later_bytes > math.max(self.first_bytes, MIN_WASTE)
+    or self.peak - weight(self.map.store) > math.max(self.peak // 4, MIN_WASTE)
+end
+
+---@param self hearsay.crdt.map.disk.Disk
+local function tend(self)
+  self.map:refresh()
+  if self.map._wall_clocks then
+    check_clock(self, self.map._wall_clocks)
+  end
+  append_news(self)
+  if not self.is_compacting and is_compaction_due(self) then
+    local ok = xpcall(function()
+      self.is_compacting = true
+      compact(self)
+    end, dispatch.report_error)
+    self.is_compacting, self.must_compact = false, self.must_compact or not ok
+  end
+  if self.is_unsynced and not self.is_syncing then
+    pcall(function() -- after a failure, the next client's change reports it
+      self.is_syncing = true
+      self:sync()
+    end)
+    self.is_syncing = false
+  end
+end
+
+--- Loads the map at init. Call it in the script's main part.
+---@param file string
+---@param map hearsay.crdt.map.Map
+---@return hearsay.crdt.map.disk.Stored
+function map_disk.start(file, map)
+  local store = map.store
+  local self = setmetatable({ map = map, expired = json.array(),
+    forgotten = json.array(), first_bytes = 0, later_bytes = 0,
+    peak = 0, min_offset = math.huge, max_offset = -math.huge,
+    must_compact = false, is_compacting = false, is_syncing = false, is_unsynced = false }, Disk)
+  if map.disk then
+    error("durable.replica: this map has a file already", 0)
+  end
+  map.disk = self
+  node.on_init(function()
+    if next(store.lives) then
+      error("durable.replica: call it before the function of node.on_init that changes the map", 0)
+    end
+    self.log = map_log.open(file)
+    local recovery = map_recovery.load(store, self.log, function(record, bytes)
+      local is_behind = node.wall_time() < record.wall + (record.lag or 0) - MAX_MISDATING
+      self.assumed_lag = map._wall_clocks and is_behind and UNKNOWN_LAG or nil
+      self.peak = math.max(self.peak, weight(store))
+      if self.had_data then
+        self.later_bytes = self.later_bytes + bytes
+      else
+        self.had_data, self.first_bytes = true, bytes
+      end
+    end)
+    self.saved, self.recovery = store:vector(), map._wall_clocks and recovery
+    function store.on_expiry(cell)
+      local is_estimate = self.recovery and self.recovery.estimates[cell]
+      if cell.number <= (self.saved[cell.life.name] or 0) and not is_estimate then
+        table.move({ cell.life.name, cell.number }, 1, 2, #self.expired + 1, self.expired)
+      end
+    end
+    function store.on_forget(name)
+      self.saved[name] = nil
+      table.insert(self.forgotten, name)
+    end
+    map:_report_loaded()
+    node.every(PERIOD, function() tend(self) end)
+  end)
+  return setmetatable({ _disk = self }, Stored)
+end
+
+--- Waits until the present state is on disk.
+---@return boolean? ok
+---@return string? why
+function Disk:sync()
+  append_news(self)
+  self.is_unsynced = false
+  local ok, err = self.log.logs:sync()
+  self.is_unsynced = self.is_unsynced or not ok
+  return ok, err
+end
+
+--- As Disk:sync.
+---@return boolean? ok
+---@return string? why
+function Stored:sync()
+  return self._disk:sync()
+end
+
+--- The same, but raises the disk's error.
+function Stored:save()
+  replica.check_open("replica:save", self._disk.log and self._disk.log.logs)
+  assert(self._disk:sync())
+end
+
+return map_disk

@@ -1,0 +1,118 @@
+--- The format of a map's log. A record is one JSON object:
+---
+---     { format = 2, wall = w, lag = l, delta = [..], chunks = [offset, ..],
+---       expired = [name, number, ..], forgotten = [name, ..], grace = g }
+---
+--- Its deadlines are times of the wall clock. `w` is that clock when it was written, and `l` the
+--- seconds by which it was behind the cluster's at most, if known. A record that replaces others
+--- has old cells, whose markers must stay for `g` seconds. Format 1 has no `l`, `g` or chunks.
+---
+--- The entries of the key "data" are [bytes before, total bytes, part of a record's text]; a record
+--- that a crash has cut is ignored. The chunks of its delta are earlier entries of the key "cells".
+
+local dispatch = require "hearsay.dispatch"
+local json = require "hearsay.json"
+local log = require "hearsay.log"
+local map_delta = require "hearsay.crdt.map.delta"
+local text_parts = require "hearsay.internal.text_parts"
+
+local KEY, CHUNKS = "data", "cells"
+local FORMAT = 2
+local PART_BYTES = 64 << 10
+
+---@class hearsay.crdt.map.log.Record
+---@field format? integer
+---@field wall number
+---@field lag? integer
+---@field grace? integer
+---@field delta any[]
+---@field chunks? integer[]
+---@field expired any[]
+---@field forgotten string[]
+
+---@class hearsay.crdt.map.log.Log
+---@field file string
+---@field logs hearsay.log.log
+local Log = {}
+Log.__index = Log
+
+local map_log = {}
+
+---@param file string
+---@return hearsay.crdt.map.log.Log
+function map_log.open(file)
+  return setmetatable({ file = file, logs = assert(log.open(file)) }, Log)
+end
+
+---@param text string
+---@return integer offset
+function Log:append_chunk(text)
+  return (assert(self.logs:append(CHUNKS, json.raw(text))))
+end
+
+---@param record hearsay.crdt.map.log.Record
+---@return integer offset of its first entry
+---@return integer bytes
+function Log:append(record)
+  record.format = FORMAT
+  local text, done, first = text_parts.encode(record), 0, nil
+  while done < #text do
+    local part = text_parts.at(text, done, PART_BYTES)
+    local offset = assert(self.logs:append(KEY, { done, #text, part }))
+    done, first = done + #part, first or offset
+  end
+  return assert(first), #text
+end
+
+---@return integer offset that the next chunk will have at least
+function Log:next_chunk()
+  return (self.logs:last(CHUNKS) or -1) + 1
+end
+
+--- Drops the records and the chunks below two offsets.
+---@param record integer
+---@param chunk integer
+function Log:retain(record, chunk)
+  self.logs:retain(KEY, record)
+  self.logs:retain(CHUNKS, chunk)
+end
+
+---@param offset integer
+---@return any[] chunk
+---@return integer bytes
+function Log:read_chunk(offset)
+  dispatch.next_slice()
+  local entries, count, _, bytes = self.logs:read(CHUNKS, offset, 1, offset + 1)
+  if count == 0 or not map_delta.is_chunk(entries[1][2]) then
+    error(self.file .. " lacks a part of its map", 0)
+  end
+  return entries[1][2], bytes
+end
+
+--- Calls a function for each whole record, in order.
+---@param take fun(record: hearsay.crdt.map.log.Record, bytes: integer)
+function Log:replay(take)
+  local parts = {}
+  for offset = self.logs:start(KEY), self.logs:last(KEY) or -1 do
+    local entry = self.logs:entries(KEY, offset, 1)[1][2]
+    if not json.is_array(entry) or math.type(entry[1]) ~= "integer" or math.type(entry[2])
+      ~= "integer" or type(entry[3]) ~= "string" then
+      error(self.file .. " has the state of another type than a map", 0)
+    end
+    dispatch.note_earlier_run()
+    dispatch.next_slice()
+    local before, total, part = entry[1], entry[2], entry[3]
+    parts = before == 0 and {} or parts
+    table.insert(parts, part)
+    if before + #part == total then
+      local record = json.decode(text_parts.join(parts))
+      parts = {}
+      if type(record) ~= "table" or record.format ~= FORMAT and record.format ~= 1 then
+        error(self.file .. " has a map in a newer format, or the state of another type", 0)
+      end
+      take(record, total)
+    end
+  end
+end
+
+return map_log

@@ -1,0 +1,198 @@
+--- Takes the offers, pulls and deltas of a map's peers. hearsay.crdt.map.sync has the protocol.
+
+local errors = require "hearsay.errors"
+local map_delta = require "hearsay.crdt.map.delta"
+local map_needs = require "hearsay.crdt.map.needs"
+local map_peers = require "hearsay.crdt.map.peers"
+local node = require "hearsay"
+local replica = require "hearsay.crdt.replica"
+local version_vector = require "hearsay.clock.version_vector"
+
+local MAX_HELD = 64 -- deltas of a peer that may wait for their needs
+local LATE = 0.25 -- seconds by which a delta may be slower than earlier messages
+local LATE_SHARE = 0.1 -- the same, as a part of the time that its entries have left
+
+local map_receiver = {}
+
+---@param peer hearsay.crdt.map.peers.Peer
+local function plan_pull(peer)
+  peer.has_news_since = peer.has_news_since or node.now()
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param token integer
+---@param life string
+---@param owners any
+local function take_token(self, peer, token, life, owners)
+  peer.is_current = owners ~= nil
+  self.retirement:note_life(peer.id, life)
+  if token ~= peer.its_token then
+    peer.its_token, peer.has, peer.is_pulling, peer.offered_at = token, nil, false, -math.huge
+    self.deltas:cancel(peer.id)
+  end
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param vector table<string, integer> that it has reported
+---@param owners any
+local function take_vector(self, peer, vector, owners)
+  local has = peer.has or {}
+  for name, count in pairs(vector) do
+    has[name] = math.max(has[name] or 0, count)
+  end
+  peer.has, peer.behind_since, peer.must_pull = has, nil, false
+  self.retirement:note_vector(peer.id, vector, owners)
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param body table
+function map_receiver.take_offer(self, peer, body)
+  map_peers.catch_up(self)
+  take_token(self, peer, body.token, body.life, body.owners)
+  self.map._wall_clocks:note(peer.id, body.wall_ms)
+  peer.offset = math.min(peer.offset or math.huge, node.now() - body.at)
+  if body.digest == self.store:digest() then
+    take_vector(self, peer, self.store:vector(), body.owners)
+    peer.has_news_since, peer.is_owed_reply = nil, not body.is_reply
+    if self.store.deadlines.live == 0 then -- the digest covers all other cells
+      map_peers.note_audit(self, peer)
+    elseif map_peers.is_audit_due(self, peer) then
+      plan_pull(peer)
+    end
+  elseif not body.is_reply then
+    plan_pull(peer)
+  end
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param vector table<string, integer>
+---@return boolean
+local function has_same_events(store, vector)
+  for name, count in pairs(vector) do
+    local life = store.lives[name]
+    if not life or count > life.count then
+      return false
+    end
+  end
+  return map_delta.measure(store, vector) == 0
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param list any[]
+function map_receiver.take_pull(self, peer, list)
+  local token, life, checksum, vector, owners, wants_full = table.unpack(list, 1, 6)
+  if math.type(token) ~= "integer" or type(life) ~= "string"
+    or not version_vector.check(vector) then
+    error(errors.new("malformed_request", self.name .. "_pull: expected a token, a life, a "
+      .. "checksum and a vector"), 0)
+  end
+  map_peers.catch_up(self)
+  take_token(self, peer, token, life, owners)
+  take_vector(self, peer, vector, owners)
+  peer.is_pulling = true
+  peer.needs_full = wants_full == true
+    or checksum ~= self.store.checksum >> 11 and has_same_events(self.store, vector)
+end
+
+-- A delta that was held up, or has waited during a pause, may have entries that expired meanwhile.
+-- A jump in the offset of the clocks shows that. If it has another cause, it only costs a pull,
+-- since the next delta is taken in any case.
+---@param peer hearsay.crdt.map.peers.Peer
+---@param message hearsay.crdt.map.transfers.Message
+---@return boolean
+local function is_outdated(peer, message)
+  local delta, stamp = message.list[3], message.stamp
+  local delay = peer.offset and node.now() - stamp - peer.offset or 0
+  peer.was_late = not peer.was_late and delay > LATE
+    and map_delta.expires_within(delta, message.chunks, stamp, stamp + delay / LATE_SHARE)
+  return peer.was_late
+end
+
+-- Whether a delta has changes of an earlier life of this node that its disk lacks. They were on
+-- that disk before they were sent. An unknown life may only have been forgotten, if it has no
+-- cells; or if it comes after the first audit, from a peer's old copy.
+---@param self hearsay.crdt.map.peers.Sync
+---@param delta any[]
+---@return boolean
+local function shows_old_copy(self, delta)
+  for i = 2, #delta do
+    local name, _, to, cells = table.unpack(delta[i])
+    local life = self.store.lives[name]
+    local is_missed = not life and cells[1] and self.audit_at == -math.huge
+    if (life and to > life.count or is_missed) and name:match("^(.*)@") == node.id then
+      return true
+    end
+  end
+  return false
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param message hearsay.crdt.map.peers.Held
+local function apply(self, peer, message)
+  local its_token, delta, disk = message.list[2], message.list[3], self.map.disk
+  if not map_delta.fits(self.store, delta) then
+    map_peers.renew_token(self, peer)
+    plan_pull(peer)
+    return
+  elseif disk and disk.had_data and not self.has_warned and shows_old_copy(self, delta) then
+    self.has_warned = true
+    node.log("hearsay: warning map: %s is an old copy, since %s has later changes of this node. It "
+      .. "may bring back entries that were removed since", disk.log.file, peer.id)
+  end
+  self.map:apply(delta, message.arrived_at - message.stamp, message.chunks)
+  if delta[1] then
+    map_peers.note_audit(self, peer)
+  end
+  if peer.has and its_token == peer.its_token then
+    map_delta.advance(peer.has, delta)
+  end
+end
+
+-- Applies each peer's deltas in order, as far as their needs are met.
+---@param self hearsay.crdt.map.peers.Sync
+local function apply_held(self)
+  repeat
+    local has_applied = false
+    for _, peer in ipairs(self.peers) do
+      local first = peer.held[1]
+      if first and (not first.list[4]
+        or map_needs.are_met(self.store, self.retirement.running, replica.life(), first.list[4]))
+      then
+        apply(self, peer, table.remove(peer.held, 1))
+        has_applied = true
+      end
+    end
+  until not has_applied
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param message hearsay.crdt.map.peers.Held
+function map_receiver.take_delta(self, peer, message)
+  local our_token, delta = message.list[1], message.list[3]
+  map_peers.catch_up(self)
+  if our_token ~= peer.our_token then
+    plan_pull(peer)
+    return
+  elseif self.source == peer then
+    self.source = nil
+  end
+  local is_delta, err = map_delta.check(delta)
+  if not is_delta then
+    error(err, 0)
+  elseif #peer.held == MAX_HELD or is_outdated(peer, message) then
+    map_peers.renew_token(self, peer)
+    plan_pull(peer)
+    return
+  end
+  peer.offset, message.arrived_at = node.now() - message.stamp, node.now()
+  table.insert(peer.held, message)
+  apply_held(self)
+end
+
+return map_receiver

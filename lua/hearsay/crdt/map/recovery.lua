@@ -1,0 +1,110 @@
+--- Loads a map from its log. The wall clock gives an estimate of the time for which the node was
+--- down, and the cluster's clocks correct it later. Markers keep all the time that they had on the
+--- disk: if a wrong clock dropped one, the other nodes would take the gap for a removal.
+
+local map_delta = require "hearsay.crdt.map.delta"
+local node = require "hearsay"
+
+-- The errors of the wall clock that are corrected, in seconds. A slow message looks like a small
+-- error, and must not shorten a time to live.
+local MIN_AHEAD, MIN_BEHIND = 2, 60
+
+--- When a loaded record was written: by the wall clock, and as estimated on this life's clock.
+---@alias hearsay.crdt.map.recovery.Moment { wall: number, lag: integer?, at: number }
+
+---@class hearsay.crdt.map.recovery.Recovery
+---@field store hearsay.crdt.map.store.Store
+---@field loaded_at number
+---@field loaded_wall number
+---@field estimates table<hearsay.crdt.map.store.Cell, hearsay.crdt.map.recovery.Moment?> the loaded
+---   cells that expire
+local Recovery = {}
+Recovery.__index = Recovery
+
+local map_recovery = {}
+
+---@param self hearsay.crdt.map.recovery.Recovery
+---@param log hearsay.crdt.map.log.Log
+---@param record hearsay.crdt.map.log.Record
+---@return integer bytes of its chunks
+local function load_record(self, log, record)
+  local store, estimates, bytes = self.store, self.estimates, 0
+  -- If the wall clock has gone back, no entry gets more time than it had left.
+  local moment = { wall = record.wall, lag = record.lag,
+    at = self.loaded_at - math.max(self.loaded_wall - record.wall, 0) }
+  store.downtime = self.loaded_at - moment.at
+  function store.on_deadline(cell)
+    estimates[cell], cell.grace = moment, math.max(cell.grace or 0, record.grace or 0)
+  end
+  for at = 1, #record.expired, 2 do
+    local life = store.lives[record.expired[at]]
+    local cell = life and life.cells[record.expired[at + 1]]
+    if type(cell) == "table" then
+      store:delete(cell, self.loaded_at + cell.grace)
+      estimates[cell] = nil
+    end
+  end
+  for _, name in ipairs(record.forgotten) do
+    local life = store.lives[name]
+    if life then
+      store:forget(life)
+    end
+  end
+  if not map_delta.check(record.delta) or not map_delta.fits(store, record.delta) then
+    error(log.file .. " has a change of a map that does not fit the earlier ones", 0)
+  end
+  local function chunk_at(place)
+    local offset = record.chunks[place]
+    if not offset then
+      return nil
+    end
+    local chunk, length = log:read_chunk(offset)
+    bytes = bytes + length
+    return chunk
+  end
+  map_delta.apply(store, record.delta, moment.at - record.wall, moment.at,
+    record.chunks and chunk_at)
+  return bytes
+end
+
+--- Fills an empty store. Raises if the log is not whole.
+---@param store hearsay.crdt.map.store.Store
+---@param log hearsay.crdt.map.log.Log
+---@param on_record fun(record: hearsay.crdt.map.log.Record, bytes: integer) is called after each
+---@return hearsay.crdt.map.recovery.Recovery? # nil if there are no deadlines to correct
+function map_recovery.load(store, log, on_record)
+  local self = setmetatable({ store = store, estimates = {}, loaded_at = node.now(),
+    loaded_wall = node.wall_time() }, Recovery)
+  local on_conflict = store.on_conflict -- a cell that has expired may still be there
+  local before_change = store.before_change
+  store.on_conflict, store.before_change = nil, nil
+  log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)
+  store:expire(node.now())
+  store.downtime, store.before_change = 0, before_change
+  store.on_conflict, store.on_deadline, store.is_repaired = on_conflict, nil, false
+  if next(self.estimates) then
+    return self
+  end
+end
+
+--- Gives the loaded cells their deadlines by the cluster's clocks, where this node's was wrong.
+---@param offset number the cluster's wall clock minus node.now()
+---@return boolean # whether it has changed one
+function Recovery:correct(offset)
+  local store, has_changed = self.store, false
+  for cell, moment in pairs(self.estimates) do
+    local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
+    if cell.life.cells[cell.number] and (shift > MIN_AHEAD or moment.lag and shift < -MIN_BEHIND)
+    then
+      local corrected = { life = cell.life, number = cell.number, key = cell.key, kind = cell.kind,
+        text = cell.text, time = cell.time, expires_at = cell.expires_at + shift,
+        grace = cell.grace }
+      store:clear(cell.life, cell.number)
+      store:insert(corrected)
+      has_changed = true
+    end
+  end
+  return has_changed
+end
+
+return map_recovery

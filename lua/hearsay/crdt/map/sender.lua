@@ -1,0 +1,219 @@
+--- Sends a map's offers, pulls and deltas, in turns. hearsay.crdt.map.sync has the protocol.
+
+local dispatch = require "hearsay.dispatch"
+local json = require "hearsay.json"
+local map_delta = require "hearsay.crdt.map.delta"
+local map_needs = require "hearsay.crdt.map.needs"
+local map_peers = require "hearsay.crdt.map.peers"
+local map_transfers = require "hearsay.crdt.map.transfers"
+local node = require "hearsay"
+local own = require "hearsay.internal.own"
+local replica = require "hearsay.crdt.replica"
+local text_parts = require "hearsay.internal.text_parts"
+
+local PUSH_EVENTS, PUSH_BYTES = 256, 8192 -- the largest delta that is sent without a pull
+local RETRY = 1 -- seconds from one offer to the next, while a peer may lack something
+local HEARTBEAT = 5 -- the same, while it lacks nothing
+local BUSY_HEARTBEAT = 20 -- the same, while a far peer gets deltas with needs
+local HOLD = 0.3 -- seconds until a held delta causes a pull
+local LOSSY = 30 -- seconds after that in which pushes repeat changes, since needs would often wait
+local PULL_TIMEOUT = 2 -- seconds without a part of the answer, until the next peer is asked too
+
+local map_sender = {}
+
+--- A turn makes its messages, waits until the state in them is on disk, and then calls these.
+---@alias hearsay.crdt.map.sender.Sends function[]
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param sends hearsay.crdt.map.sender.Sends
+---@param delta any[]
+---@param items string[] of its transfer
+local function add_delta(self, peer, sends, delta, items)
+  local has = assert(peer.has)
+  map_delta.advance(has, delta)
+  peer.is_pulling, peer.needs_full, peer.behind_since, peer.must_pull = false, false, nil, false
+  table.insert(sends, function()
+    if peer.has == has then
+      self.deltas:send(peer.id, items)
+    end
+  end)
+end
+
+-- Other tasks run between the chunks of a large answer.
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param sends hearsay.crdt.map.sender.Sends
+local function answer_pull(self, peer, sends)
+  local has, items, chunked = assert(peer.has), {}, nil
+  if peer.is_current and map_delta.measure(self.store, has) > map_delta.MANY_EVENTS then
+    chunked = map_delta.chunk(self.store, has, 0, function(text)
+      map_transfers.add_chunk(items, text)
+      node.sleep(0)
+    end)
+    map_peers.catch_up(self)
+  end
+  if peer.has == has then
+    local delta = map_delta.make(self.store, has, 0, peer.needs_full, chunked)
+    add_delta(self, peer, sends, delta,
+      map_transfers.add_list(items, text_parts.encode({ peer.its_token, peer.our_token, delta })))
+  end
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param sends hearsay.crdt.map.sender.Sends
+---@return boolean # false if the delta is too large
+local function try_push(self, peer, sends)
+  local has, needs, counts = assert(peer.has), nil, nil
+  if peer.is_current and node.now() >= self.lossy_until then
+    needs, counts = map_needs.make(self.store, self.retirement.running, has)
+  end
+  local vector = counts and setmetatable(counts, { __index = has }) or has
+  local events, is_full = map_delta.measure(self.store, vector)
+  if events > PUSH_EVENTS or is_full then
+    return false
+  end
+  local delta = map_delta.make(self.store, vector, 0)
+  local text = text_parts.encode({ peer.its_token, peer.our_token, delta, needs })
+  if #text > PUSH_BYTES then
+    return false
+  end
+  for name, count in pairs(counts or {}) do
+    has[name], peer.got_needs = count, true
+  end
+  add_delta(self, peer, sends, delta, map_transfers.add_list({}, text))
+  return true
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param sends hearsay.crdt.map.sender.Sends
+---@param is_reply? boolean
+local function add_offer(self, peer, sends, is_reply)
+  local body = { type = own.types[self.name .. "_offer"], token = peer.our_token,
+    life = replica.life(), digest = self.store:digest(), is_reply = is_reply,
+    owners = self.store:owners() }
+  peer.is_owed_reply = false
+  if not is_reply then
+    peer.offered_at, peer.got_needs = node.now(), false
+  end
+  table.insert(sends, function()
+    body.at = node.now()
+    if self.map.disk then
+      body.wall_ms = math.floor(node.wall_time() * 1000)
+    end
+    node.send(peer.id, body)
+  end)
+end
+
+-- Pushes this node's own changes, if it can.
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param has table<string, integer>
+---@param sends hearsay.crdt.map.sender.Sends
+---@return number # the seconds after the last offer at which the next is due
+local function push(self, peer, has, sends)
+  local life = self.store.lives[replica.life()]
+  local heartbeat = peer.got_needs and not peer.is_near and BUSY_HEARTBEAT or HEARTBEAT
+  if map_delta.measure(self.store, has) == 0 then
+    return heartbeat
+  elseif not life or life.count <= (has[life.name] or 0) then -- their writer sends them too
+    peer.behind_since = peer.behind_since or node.now()
+    return peer.is_near and node.now() - peer.behind_since >= RETRY and RETRY or heartbeat
+  elseif peer.must_pull then
+    return RETRY
+  elseif try_push(self, peer, sends) then
+    return heartbeat
+  end
+  peer.must_pull = true
+  return 0
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param sends hearsay.crdt.map.sender.Sends
+local function serve(self, peer, sends)
+  local knows_deadlines = not (self.map.disk and self.map.disk.recovery)
+  if self.deltas:is_busy(peer.id) then
+    return
+  elseif peer.is_pulling and knows_deadlines then
+    answer_pull(self, peer, sends)
+    return
+  end
+  local period = peer.has and knows_deadlines and push(self, peer, peer.has, sends) or RETRY
+  if node.now() - peer.offered_at >= period then
+    add_offer(self, peer, sends)
+  elseif peer.is_owed_reply then
+    add_offer(self, peer, sends, true)
+  end
+end
+
+---@param peer hearsay.crdt.map.peers.Peer
+---@return number?
+local function stuck_since(peer)
+  local first = peer.held[1]
+  if first and node.now() - first.arrived_at >= HOLD then
+    return first.arrived_at
+  end
+end
+
+-- Pulls from the peer that has waited longest, unless a pull is making progress.
+---@param self hearsay.crdt.map.peers.Sync
+---@param sends hearsay.crdt.map.sender.Sends
+local function add_pull(self, sends)
+  if self.source and node.now() - self.source_heard_at < PULL_TIMEOUT then
+    return
+  end
+  local source, earliest = nil, math.huge
+  for _, peer in ipairs(self.peers) do
+    local since = peer.has_news_since or stuck_since(peer)
+    if since and since < earliest and not self.pulls:is_busy(peer.id) then
+      source, earliest = peer, since
+    end
+  end
+  self.source = source
+  if source then
+    if stuck_since(source) then
+      map_peers.renew_token(self, source) -- or its answer would build on the held deltas
+      self.lossy_until = node.now() + LOSSY
+    end
+    local token = source.our_token
+    local text = json.encode({ token, replica.life(), self.store.checksum >> 11,
+      self.store:vector(), self.store:owners(), map_peers.is_audit_due(self, source) }, true)
+    source.has_news_since = nil
+    table.insert(sends, function()
+      self.source_heard_at = node.now()
+      if source.our_token == token then
+        self.pulls:send(source.id, map_transfers.add_list({}, text))
+      end
+    end)
+  end
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+local function send_all(self)
+  self.is_sending = true
+  map_peers.catch_up(self)
+  local sends, disk = {}, self.map.disk
+  for _, peer in ipairs(self.peers) do
+    serve(self, peer, sends)
+  end
+  add_pull(self, sends)
+  while sends[1] and disk and not disk:sync() do -- a client's next change reports the failure
+    node.sleep(RETRY)
+  end
+  for _, send in ipairs(sends) do
+    send()
+  end
+end
+
+---@param self hearsay.crdt.map.peers.Sync
+function map_sender.run_turn(self)
+  if not self.is_sending and node.all_started() then
+    local ok = xpcall(send_all, dispatch.report_error, self)
+    self.is_sending, self.has_failed = false, not ok
+  end
+end
+
+return map_sender

@@ -1,0 +1,438 @@
+--- The state of a replicated map: a dot store, and a version vector as its causal context.
+---
+--- A *life* is a replica. It numbers its events from 1, and each event writes one *cell* or removes
+--- one. A cell never changes; its life and number are its *dot*. Invariants:
+---
+---   - The store has applied all events of a life up to `count`, and all that those depend on.
+---   - So a dot up to `count` without a cell is removed or expired, and is never taken again.
+---   - `removals` has each removal of a life above its `floor`. Older ones are dropped.
+---   - A cell that expires leaves a *marker* under its dot, for as long again as it has lived here.
+---     Other nodes may still have the cell, and must not take its absence for a removal.
+---
+--- `insert` and `delete` allocate, and call functions, only before or after their work. So a lack
+--- of memory leaves no half of a cell.
+
+local deadlines = require "hearsay.crdt.map.deadlines"
+local sorted = require "hearsay.sorted"
+
+local MIN_REMOVALS = 256 -- that are kept, beside one for every two cells
+local MIN_SHRINK = 32 -- items; smaller tables are not worth a copy
+local STACK_SLOTS = 128 -- for the deepest call of a change, and a hook
+local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
+
+---@class hearsay.crdt.map.store.Cell
+---@field life hearsay.crdt.map.store.Life
+---@field number integer
+---@field key string
+---@field kind integer VALUE, COUNTER or SET
+---@field text string as JSON: the value, a life's share of the counter, or one element of the set
+---@field time integer milliseconds of the writer's wall clock; orders concurrent values
+---@field expires_at number|false on this node's clock
+---@field grace number|false seconds for which its marker stays
+---@field next? hearsay.crdt.map.store.Cell another cell of this key and kind, or element
+
+---@class hearsay.crdt.map.store.Life
+---@field name string
+---@field hash integer of the name
+---@field count integer
+---@field cells table<integer, hearsay.crdt.map.store.Cell|number|false?> by number. A marker is
+---   the time until which it stays
+---@field size integer how many cells and markers it has
+---@field peak integer the most cells since `cells` was made
+---@field removals any[] three items each: the event's number, and the name and number of the dot
+---@field floor integer
+---@field retired_at? number since when no node needs it: see hearsay.crdt.map.retirement
+
+---@class hearsay.crdt.map.store.Store
+---@field lives table<string, hearsay.crdt.map.store.Life?> by name
+---@field kinds table<string, any>[] by kind and key: the first cell. A set has one by element
+---@field size integer how many cells it has
+---@field bytes integer of their keys and texts
+---@field peak integer the most cells since `kinds` was made
+---@field set_sizes table<string, integer?> by key: the cells of a set that has had several
+---@field set_peaks table<string, integer?> the same as `peak`, for a large set
+---@field markers integer how many it has
+---@field downtime number seconds that new markers stay longer, while a log is loaded
+---@field sweep_at number when to look for old ones
+---@field is_repaired? boolean whether a full delta has deleted a cell, perhaps without any event
+---@field removal_count integer of all lives
+---@field checksum integer of the dots of all cells that do not expire
+---@field deadlines hearsay.crdt.map.deadlines.Deadlines
+---@field before_change? fun(cell: hearsay.crdt.map.store.Cell) it comes or goes
+---@field on_deadline? fun(cell: hearsay.crdt.map.store.Cell) it comes, and will expire
+---@field on_expiry? fun(cell: hearsay.crdt.map.store.Cell)
+---@field on_forget? fun(name: string)
+---@field on_conflict? fun(key: string) a key has got a second kind
+local Store = {}
+Store.__index = Store
+
+local VALUE, COUNTER, SET = 1, 2, 3
+
+local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
+
+--- Call it before changing a store. The watchdog's hook needs room on the stack, so without that a
+--- lack of memory can raise at any instruction. A function with many locals makes the room.
+map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_SLOTS)))
+
+---@return hearsay.crdt.map.store.Store
+function map_store.new()
+  return setmetatable({ lives = {}, kinds = { {}, {}, {} }, size = 0, peak = 0, removal_count = 0,
+    set_sizes = {}, set_peaks = {}, markers = 0, downtime = 0, sweep_at = -math.huge, checksum = 0,
+    bytes = 0, deadlines = deadlines.new() }, Store)
+end
+
+---@param life hearsay.crdt.map.store.Life
+---@param number integer
+---@return integer
+local function hash_dot(life, number)
+  local bits = (life.hash + number) * 0x9e3779b97f4a7c15
+  return (bits ~ bits >> 32) * 0xd6e8feb86659fd93
+end
+
+map_store.hash_dot = hash_dot
+
+--- Returns a life, which it makes if it is new.
+---@param name string
+---@return hearsay.crdt.map.store.Life
+function Store:life(name)
+  local life = self.lives[name]
+  if not life then
+    local hash = 0xcbf29ce484222325 -- FNV-1a
+    for i = 1, #name do
+      hash = (hash ~ name:byte(i)) * 0x100000001b3
+    end
+    life = { name = name, hash = hash, count = 0, cells = {}, size = 0, peak = 0, removals = {},
+      floor = 0 }
+    self.lives[name] = life
+  end
+  return life
+end
+
+--- Drops a life. It has only markers and expired cells, if it was loaded from a disk.
+---@param life hearsay.crdt.map.store.Life
+function Store:forget(life)
+  for number in pairs(life.cells) do
+    self:clear(life, number)
+  end
+  self:drop_removals(life, life.count)
+  self.lives[life.name] = nil
+  if self.on_forget then
+    self.on_forget(life.name)
+  end
+end
+
+--- The count of each life.
+---@return table<string, integer>
+function Store:vector()
+  local vector = {}
+  for name, life in pairs(self.lives) do
+    vector[name] = life.count
+  end
+  return vector
+end
+
+--- A hash that is equal for stores with the same events. O(lives).
+---@return integer
+function Store:digest()
+  local sum = self.checksum
+  for _, life in pairs(self.lives) do
+    if not life.retired_at then
+      sum = sum + hash_dot(life, -life.count)
+    end
+  end
+  return sum >> 11 -- so that any reader of JSON keeps it exact
+end
+
+--- A hash that is equal for stores in which the same lives have cells or markers. O(lives).
+---@return integer
+function Store:owners()
+  local sum = 0
+  for _, life in pairs(self.lives) do
+    if life.size > 0 then
+      sum = sum + hash_dot(life, 0)
+    end
+  end
+  return sum >> 32
+end
+
+---@param cell hearsay.crdt.map.store.Cell
+function Store:insert(cell)
+  local key, life, kinds = cell.key, cell.life, self.kinds
+  if self.before_change then
+    self.before_change(cell)
+  end
+  local chains, slot, hash = kinds[cell.kind], key, hash_dot(life, cell.number)
+  local is_conflict = not chains[key]
+    and (kinds[VALUE][key] or kinds[COUNTER][key] or kinds[SET][key])
+  life.cells[cell.number] = false -- makes room
+  if cell.expires_at then
+    if self.on_deadline then
+      self.on_deadline(cell)
+    end
+    self.deadlines:add(cell)
+  end
+  if cell.kind == SET and not chains[key] then
+    chains[key] = { [cell.text] = cell }
+  else
+    if cell.kind == SET then
+      chains, slot, self.set_sizes[key] = chains[key], cell.text, self.set_sizes[key] or 1
+    end
+    if chains[slot] then
+      cell.next = chains[slot] -- a ninth field doubles a table, so most cells do without it
+    end
+    chains[slot] = cell
+    if cell.kind == SET then
+      self.set_sizes[key] = self.set_sizes[key] + 1
+    end
+  end
+  life.cells[cell.number], life.size, self.size = cell, life.size + 1, self.size + 1
+  self.bytes = self.bytes + #key + #cell.text
+  if not cell.expires_at then
+    self.checksum = self.checksum + hash
+  end
+  if is_conflict and self.on_conflict then
+    self.on_conflict(key)
+  end
+end
+
+-- Lua does not shrink a table whose keys are only deleted.
+---@param map table
+---@return table
+local function copy(map)
+  local new = {}
+  for key, value in pairs(map) do
+    new[key] = value
+  end
+  return new
+end
+
+-- Call it after a life or a store has lost a cell.
+---@param owner { size: integer, peak: integer }
+---@return boolean # whether its tables should be copied
+local function has_shrunk(owner)
+  owner.peak = math.max(owner.peak, owner.size + 1)
+  if owner.peak < MIN_SHRINK or owner.size > owner.peak // 4 then
+    return false
+  end
+  owner.peak = owner.size
+  return true
+end
+
+-- Call it after a set has lost a cell.
+---@param self hearsay.crdt.map.store.Store
+---@param key string
+---@param size integer
+local function shrink_set(self, key, size)
+  local set = { size = size, peak = self.set_peaks[key] or 0 }
+  if has_shrunk(set) then
+    self.kinds[SET][key] = copy(self.kinds[SET][key])
+  end
+  self.set_peaks[key] = set.peak >= MIN_SHRINK and set.peak or nil
+end
+
+--- Takes a cell out, without an event.
+---@param cell hearsay.crdt.map.store.Cell
+---@param marker? number leaves a marker until this time
+function Store:delete(cell, marker)
+  local key, life = cell.key, cell.life
+  if self.before_change then
+    self.before_change(cell)
+  end
+  local chains, slot, hash = self.kinds[cell.kind], key, hash_dot(life, cell.number)
+  local set_size = cell.kind == SET and (self.set_sizes[key] or 1) - 1
+  if set_size == 0 then
+    chains[key], self.set_sizes[key], self.set_peaks[key] = nil, nil, nil
+  else
+    if set_size then
+      chains, slot, self.set_sizes[key] = chains[key], cell.text, set_size
+    end
+    while chains[slot] ~= cell do
+      chains, slot = chains[slot], "next"
+    end
+    chains[slot] = cell.next
+  end
+  life.cells[cell.number], self.size = marker, self.size - 1
+  self.bytes = self.bytes - #key - #cell.text
+  if marker then
+    self.markers = self.markers + 1
+  else
+    life.size = life.size - 1
+  end
+  if cell.expires_at then
+    self.deadlines:note_deletion()
+  else
+    self.checksum = self.checksum - hash
+  end
+  if set_size then
+    shrink_set(self, key, set_size)
+  end
+  if has_shrunk(life) then
+    life.cells = copy(life.cells)
+  end
+  if has_shrunk(self) then
+    self.kinds = { copy(self.kinds[VALUE]), copy(self.kinds[COUNTER]), copy(self.kinds[SET]) }
+    self.set_sizes, self.set_peaks = copy(self.set_sizes), copy(self.set_peaks)
+  end
+end
+
+--- Adds a marker, for a cell that has expired before it came.
+---@param life hearsay.crdt.map.store.Life
+---@param number integer
+---@param marker number
+function Store:mark(life, number, marker)
+  life.cells[number] = marker + self.downtime
+  life.size, self.markers = life.size + 1, self.markers + 1
+end
+
+--- Deletes the cell or the marker of a dot, if it has one.
+---@param life hearsay.crdt.map.store.Life
+---@param number integer
+function Store:clear(life, number)
+  local found = life.cells[number]
+  if type(found) == "table" then
+    self:delete(found)
+  elseif found then
+    life.cells[number], life.size, self.markers = nil, life.size - 1, self.markers - 1
+    if has_shrunk(life) then
+      life.cells = copy(life.cells)
+    end
+  end
+end
+
+---@param self hearsay.crdt.map.store.Store
+---@param now number
+local function sweep(self, now)
+  for _, life in pairs(self.lives) do
+    for number, marker in pairs(life.cells) do
+      if type(marker) == "number" and marker <= now then
+        self:clear(life, number)
+      end
+    end
+  end
+  self.sweep_at = now + 1 + (self.size + self.markers) / SWEEP_RATE
+end
+
+--- Deletes the cells and markers whose time is over. Each node does that by itself, so it is no
+--- event.
+---@param now number
+function Store:expire(now)
+  map_store.grow_stack()
+  local cell = self.deadlines:first_due(now)
+  while cell do
+    self:delete(cell, now + cell.grace)
+    if self.on_expiry then
+      self.on_expiry(cell)
+    end
+    cell = self.deadlines:first_due(now)
+  end
+  if self.markers > 0 and now >= self.sweep_at then
+    sweep(self, now)
+  end
+end
+
+--- Raises the floor of a life.
+---@param life hearsay.crdt.map.store.Life
+---@param floor integer
+function Store:drop_removals(life, floor)
+  local removals, first = life.removals, 1
+  while removals[first] and removals[first] <= floor do
+    first = first + 3
+  end
+  life.removals, life.floor = table.move(removals, first, #removals, 1, {}), floor
+  self.removal_count = self.removal_count - first // 3
+end
+
+--- Notes that an event of a life has removed a dot, unless it has that note. If there are too many
+--- notes, each life drops its older half.
+---@param life hearsay.crdt.map.store.Life
+---@param event integer
+---@param name string
+---@param number integer
+function Store:note_removal(life, event, name, number)
+  local removals = life.removals
+  local last = #removals // 3 * 3
+  if event <= (removals[last - 2] or life.floor) then
+    return
+  end
+  removals[last + 1], removals[last + 2], removals[last + 3] = event, name, number
+  self.removal_count = self.removal_count + 1
+  while self.removal_count > MIN_REMOVALS + self.size // 2 do
+    for _, other in pairs(self.lives) do
+      if other.removals[1] then
+        self:drop_removals(other, other.removals[(#other.removals - 3) // 6 * 3 + 1])
+      end
+    end
+  end
+end
+
+--- The kind that a key shows. Of concurrent kinds a set hides a counter, and both hide a value.
+---@param key string
+---@return integer?
+function Store:kind_of(key)
+  for kind = SET, VALUE, -1 do
+    if self.kinds[kind][key] then
+      return kind
+    end
+  end
+end
+
+--- Appends the cells of a key and kind to a list.
+---@param list hearsay.crdt.map.store.Cell[]
+---@param key string
+---@param kind integer
+---@param element? string only those of this element of a set
+---@return hearsay.crdt.map.store.Cell[] list
+function Store:collect(list, key, kind, element)
+  local found = self.kinds[kind][key]
+  if not found then
+    return list
+  elseif kind == SET and not element then
+    for _, text in ipairs(sorted.keys(found)) do
+      self:collect(list, key, SET, text)
+    end
+    return list
+  end
+  local cell = found
+  if kind == SET then
+    cell = found[element]
+  end
+  while cell do
+    list[#list + 1], cell = cell, cell.next
+  end
+  return list
+end
+
+--- Of the concurrent values of a key, the one with the latest time.
+---@param key string
+---@return hearsay.crdt.map.store.Cell
+function Store:winner(key)
+  local best = self.kinds[VALUE][key]
+  local cell = best.next
+  while cell do
+    if cell.time > best.time or cell.time == best.time and cell.life.name > best.life.name then
+      best = cell
+    end
+    cell = cell.next
+  end
+  return best
+end
+
+--- The value of a key as JSON.
+---@param key string
+---@return string?
+function Store:text_of(key)
+  local kind = self:kind_of(key)
+  if kind == VALUE then
+    return self:winner(key).text
+  elseif kind == SET then
+    return "[" .. table.concat(sorted.keys(self.kinds[SET][key]), ",") .. "]"
+  elseif kind == COUNTER then
+    local sum = 0
+    for _, cell in ipairs(self:collect({}, key, COUNTER)) do
+      sum = sum + tonumber(cell.text)
+    end
+    return tostring(sum)
+  end
+end
+
+return map_store

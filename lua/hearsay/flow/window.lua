@@ -1,0 +1,103 @@
+--- The window controller of hearsay.flow, whose header explains the states.
+
+local MIN, INITIAL = 512, 4096 -- bytes
+local MAX_MESSAGES = 32 -- full messages in the largest window
+local MAX_GROWTH = 8 -- factor by which the window may grow in an RTT
+local TARGET_DELAY = 0.5 -- seconds that our messages may queue
+local MAX_TARGET_DELAY = 2 -- the same, where latency is long or varies
+local CONGESTED_DELAY = TARGET_DELAY / 2 -- seconds of delay that show a queue
+local DRAIN_AFTER = 2 -- seconds of congestion
+
+---@class hearsay.flow.Window
+---@field state "slow_start"|"steady"|"congested"
+---@field bytes number
+---@field uncongested_at? number the time of the latest sample without a queue, or of the first one
+---@field drain? hearsay.flow.Drain the latest drain that this flow has joined
+---@field awaits_min? boolean whether that drain has yet to give it a new minimum RTT
+local Window = {}
+Window.__index = Window
+
+local windows = { INITIAL = INITIAL }
+
+---@return hearsay.flow.Window
+function windows.new()
+  return setmetatable({ state = "slow_start", bytes = INITIAL }, Window)
+end
+
+function Window:reset()
+  self.state, self.bytes = "slow_start", INITIAL
+end
+
+---@param now number
+---@return boolean
+function Window:is_draining(now)
+  return self.drain ~= nil and now < self.drain.ends_at
+end
+
+--- Returns the bytes that may be in flight now. A flow with a long RTT first joins the node's
+--- drain, or begins one if it has been congested for long.
+---@param rtt hearsay.flow.Rtt
+---@param limit integer the bytes of a full message
+---@param now number
+---@return number
+function Window:allowance(rtt, limit, now)
+  if rtt.latest > CONGESTED_DELAY then
+    local may_begin = self.state == "congested" and now - self.uncongested_at > DRAIN_AFTER
+    local drain = require("hearsay.flow.drain").current(may_begin, now)
+    if drain and drain ~= self.drain then
+      self.drain, self.awaits_min = drain, true
+      drain:join(rtt.latest, now)
+    end
+  end
+  return self:is_draining(now) and MIN or math.min(self.bytes, MAX_MESSAGES * limit)
+end
+
+--- Call it after each RTT sample. The first message that met an empty queue gives the new minimum.
+---@param rtt hearsay.flow.Rtt
+---@param stamp number of the sample's message
+function Window:on_sample(rtt, stamp)
+  if self.awaits_min and self.drain:was_empty(stamp) then
+    self.awaits_min = false
+    rtt:replace_min()
+    self.drain:end_by(rtt.sampled_at + rtt.latest / 4) -- the other flows need time to send
+  end
+end
+
+--- Scales the window so that the queueing delay would meet the target. It scales the bytes that
+--- were in flight, and not the window itself, so flows that share a queue do not overshoot.
+---@param rtt hearsay.flow.Rtt whose latest sample is from a message with items
+---@param in_flight integer the bytes that were in flight with that message
+---@param limit integer the bytes of a full message
+function Window:on_ack(rtt, in_flight, limit)
+  local now, delay, jitter = assert(rtt.sampled_at), rtt.latest - rtt.min, 2 * rtt.reordering
+  if delay > CONGESTED_DELAY + jitter then
+    self.state, self.uncongested_at = "congested", self.uncongested_at or now
+  else
+    self.state, self.uncongested_at = self.state == "slow_start" and "slow_start" or "steady", now
+  end
+  -- Latency that is long, or that varies without any queue, raises the target.
+  local variation = 2 * ((rtt.drained or rtt.min) - rtt.min)
+  local target = math.min(math.max(TARGET_DELAY, rtt.min, variation), MAX_TARGET_DELAY) + jitter
+  local target_rtt = rtt.min + target
+  local factor = self.state == "slow_start" and target / delay or target_rtt / rtt.latest
+  local scaled = in_flight * math.min(factor, MAX_GROWTH)
+  if rtt.latest > target_rtt then
+    if not self:is_draining(now) then
+      self.bytes = math.max(MIN, self.bytes / 2, math.min(self.bytes, scaled))
+    end
+  elseif scaled > self.bytes then
+    self.bytes = math.min(scaled, MAX_MESSAGES * limit)
+  end
+end
+
+---@param rtt hearsay.flow.Rtt
+---@param gap number seconds from the lost message to the one that has arrived
+function Window:on_loss(rtt, gap)
+  if gap > 2 * rtt:timeout() then -- after an outage, the speed of the route is unknown again
+    self.bytes = math.min(self.bytes, INITIAL)
+  else
+    self.bytes = math.max(MIN, self.bytes / 2)
+  end
+end
+
+return windows

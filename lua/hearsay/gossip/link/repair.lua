@@ -1,0 +1,246 @@
+--- The sending side of a link's repair: finds out which of many old values the peer lacks, and
+--- sends them beside the news. The header of hearsay.gossip.link has the states.
+
+local channel = require "hearsay.internal.channel"
+local json = require "hearsay.json"
+local node = require "hearsay"
+local own = require "hearsay.internal.own"
+local reconcile = require "hearsay.gossip.reconcile"
+local scope = require "hearsay.scope"
+local senders = require "hearsay.gossip.link.sender"
+local turns = require "hearsay.gossip.link.turns"
+
+local ALL = { 1 } -- the range of all hashes
+local DIFFERENCE_BYTES = 75 -- the summaries that finding one difference takes
+local SAMPLE_BYTES = 4096 -- of values, to estimate their size
+local FIRST_WAIT, MAX_WAIT = 1, 4 -- seconds that one request waits for a turn
+local FILL_GAP = 2 -- seconds without a part, after which a repair of this node counts as over
+
+---@class hearsay.gossip.Span
+---@field from integer the values after this version
+---@field to integer and up to this one
+---@field needs_turn boolean whether other nodes may be about to send the peer the same values
+
+---@class hearsay.gossip.Repair
+---@field link hearsay.gossip.Link
+---@field set hearsay.seen.seen the whole set
+---@field state "idle"|"wanted"|"offered"|"waiting"|"comparing"|"sending"|"closed"
+---@field wanted? hearsay.gossip.Span the values for the next attempt
+---@field taken? hearsay.gossip.Span the values of the attempt that compares or sends
+---@field attempt? integer the number of the latest attempt that has sent
+---@field flow? hearsay.flow.Flow of the latest attempt
+---@field sender? hearsay.gossip.Sender while it sends
+local Repair = {}
+Repair.__index = Repair
+
+local repair = {}
+
+local attempts = 0 -- of all links, so that the numbers also rise when a link replaces its repair
+
+---@param link hearsay.gossip.Link
+---@return hearsay.gossip.Repair
+function repair.new(link)
+  return setmetatable({ link = link, set = link.group.whole, state = "idle" }, Repair)
+end
+
+--- Takes over the values after one version, up to another.
+---@param from integer
+---@param to integer
+---@param needs_turn boolean
+function Repair:want(from, to, needs_turn)
+  local wanted = self.wanted or { from = from, to = to, needs_turn = needs_turn }
+  self.wanted = { from = math.min(from, wanted.from), to = math.max(to, wanted.to),
+    needs_turn = needs_turn or wanted.needs_turn }
+  if self.state == "idle" then
+    self.state = "wanted"
+  end
+end
+
+---@return boolean # whether it needs a message of the policy, or the ack of one, to begin
+function Repair:is_pending()
+  return self.state == "wanted" or self.state == "offered"
+end
+
+--- Call it for each message with news. While the repair is pending, that must ask for an ack.
+function Repair:offer()
+  if self.state == "wanted" then
+    self.state = "offered"
+  end
+end
+
+--- Call it for each ack of news.
+---@param size integer of the peer's set
+function Repair:begin(size)
+  if self.state == "offered" then
+    local known = self.link.group.mode == "one_set" and self.link.confirmed or 0
+    node.spawn(self.run, self, size, known)
+    self.state = "waiting"
+  end
+end
+
+--- Ends it for good, since the peer has restarted.
+function Repair:close()
+  self.state = "closed"
+  if self.sender then
+    channel.stop(self.sender)
+  end
+end
+
+-- Sends `link_compare`, and returns the reply of the same session, or nil.
+---@param ranges integer[]
+---@param wait? number seconds that the request may wait for a turn; nil if it asks for none
+---@return table?
+function Repair:ask(ranges, wait)
+  local link = self.link
+  local reply = self.state ~= "closed" and node.rpc(link.id, { type = own.types.link_compare,
+    kind = link.type, ranges = json.array(ranges), patience = wait },
+    link.sender.flow:timeout() + (wait or 0))
+  return self.state ~= "closed" and reply and reply.session == link.theirs and reply or nil
+end
+
+-- A peer with a larger set may be about to fill ours. Comparing before that would cost a summary
+-- for each value that we lack.
+---@param size integer of the peer's set
+function Repair:wait_until_filled(size)
+  local ours, began_at = turns.of(self.set), node.now()
+  while #self.set < size and node.now() - math.max(began_at, ours.filled_at) < FILL_GAP do
+    node.sleep(FILL_GAP / 20)
+  end
+end
+
+---@return table? reply with the size and the summary of the peer's set, once it is our turn
+function Repair:wait_for_turn()
+  local wait = self.wanted.needs_turn and FIRST_WAIT or nil
+  local reply = self:ask(ALL, wait)
+  while wait and reply and reply.is_busy do
+    wait = math.min(2 * wait, MAX_WAIT)
+    reply = self:ask(ALL, wait)
+  end
+  return reply and math.type(reply.size) == "integer" and reply or nil
+end
+
+-- Whether the values that the peer may have cost more than finding those that it must lack.
+---@param backlog hearsay.Backlog
+---@param span hearsay.gossip.Span
+---@param unknown integer how many values the peer has beside those that it has confirmed
+---@return boolean
+local function is_worth_comparing(backlog, span, unknown)
+  local values, _, bytes = backlog:take(span.from, SAMPLE_BYTES)
+  local maybe_there = math.min(span.to - span.from, unknown)
+  return maybe_there * bytes / math.max(#values, 1)
+    > (span.to - span.from - maybe_there) * DIFFERENCE_BYTES
+end
+
+-- Drops the values that the peer has. Returns false if it does not answer.
+---@param backlog hearsay.Backlog
+---@param summary any of the peer's whole set
+---@return boolean
+function Repair:compare(backlog, summary)
+  local open = {}
+  backlog:begin()
+  if not backlog:compare(ALL, summary, open) then
+    return false
+  end
+  return reconcile.run(backlog, open, function(ranges)
+    local reply = self:ask(ranges)
+    return reply and reply.summaries
+  end)
+end
+
+-- Puts back the values of an attempt that has ended before it could send. The policy's next probe
+-- begins another attempt.
+function Repair:retry_later()
+  if self.state == "waiting" or self.state == "comparing" then
+    if self.taken then
+      self:want(self.taken.from, self.taken.to, self.taken.needs_turn)
+    end
+    self.state, self.taken = "offered", nil
+  end
+end
+
+-- One attempt, up to its first parts.
+---@param size integer of the peer's set
+---@param known integer how many of our values the peer has confirmed
+function Repair:run(size, known)
+  local _ <close> = scope.on_exit(function() self:retry_later() end)
+  if self.wanted.needs_turn then
+    self:wait_until_filled(size)
+  end
+  local reply, span = self:wait_for_turn(), assert(self.wanted)
+  if not reply then
+    return
+  end
+  self.state, self.taken, self.wanted = "comparing", span, nil
+  local flow, previous = self.link.sender.flow, self.flow
+  if previous and previous.window.bytes > flow.window.bytes then
+    flow = previous -- that attempt has measured more of the route than the news has
+  end
+  self.flow = flow:fork()
+  local sender = senders.new(self.set, self, self.transmit, self.flow)
+  if is_worth_comparing(sender.backlog, span, reply.size - known)
+    and not self:compare(sender.backlog, reply.summaries) then
+    return
+  end
+  attempts = attempts + 1
+  sender.goal, sender.is_persistent = span.to, true
+  sender:drop(0, span.from)
+  self.state, self.attempt, self.sender = "sending", attempts, sender
+  self:proceed(sender)
+end
+
+---@param sender hearsay.gossip.Sender
+function Repair:end_attempt(sender)
+  channel.stop(sender)
+  self.sender, self.taken, self.state = nil, nil, self.wanted and "wanted" or "idle"
+  self.link:publish()
+end
+
+-- Sends more parts, or ends the attempt when the peer has all.
+---@param sender hearsay.gossip.Sender
+function Repair:proceed(sender)
+  channel.fill(sender)
+  if sender:is_done() then
+    if self.taken.needs_turn then
+      node.send(self.link.id, { type = own.types.link_done, kind = self.link.type })
+    end
+    self:end_attempt(sender)
+  end
+end
+
+--- Sends the next part. Its `from` and `version` are equal, since it has no news.
+---@param is_probe? boolean
+function Repair:transmit(is_probe)
+  local link, sender = self.link, assert(self.sender)
+  local from = sender.flow.sent
+  local values, stamp
+  if is_probe then
+    values, stamp = senders.NO_VALUES, sender.flow:stamp()
+  else
+    sender:drop(sender.goal, #self.set) -- later values are news
+    values, stamp = sender:take()
+  end
+  local body, position = link:new_body(), link.sender.flow.confirmed
+  body.link_repair = { self.attempt, from, sender.flow.sent, self.taken.needs_turn }
+  body.values, body.link_stamp = values, stamp
+  body.from, body.version = position, position
+  node.send(link.id, body)
+end
+
+--- Takes the `link_ack` of a part. With `must_stop`, another node sends the peer these values
+--- faster, so the rest waits for another turn.
+---@param ack table
+function Repair:take_ack(ack)
+  local sender = self.sender
+  if not sender or ack.repair ~= self.attempt then
+    return
+  end
+  sender:confirm(ack.got, ack.stamp)
+  if ack.must_stop and not sender:is_done() then
+    self:want(sender.confirmed, self.taken.to, true)
+    self:end_attempt(sender)
+  else
+    self:proceed(sender)
+  end
+end
+
+return repair

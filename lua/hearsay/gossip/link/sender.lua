@@ -1,0 +1,103 @@
+--- Chooses the values of a link's next message. A link has one sender for its news, and another
+--- one while its repair sends.
+---
+---     0 ........ confirmed ........ sent ........ goal ........ the set's version
+---        arrived        in flight      waits for room    waits for the policy
+---
+--- A value leaves the backlog if the peer has it, a repair has taken it, or no message can carry
+--- it. `confirmed` and `sent` are those of the flow, moved past such values.
+
+local backlog = require "hearsay.backlog"
+local flow = require "hearsay.flow"
+local json = require "hearsay.json"
+
+local NO_VALUES = json.array()
+
+--- See core/bind/backlog.c.
+---@class hearsay.Backlog
+---@field drop fun(self: hearsay.Backlog, from: integer, to: integer): integer
+---@field next fun(self: hearsay.Backlog, version: integer): integer
+---@field take fun(self: hearsay.Backlog, version: integer, bytes: integer): any[], integer, integer
+---@field begin fun(self: hearsay.Backlog)
+---@field compare fun(self: hearsay.Backlog, ranges: integer[], text: any, open: integer[]): true?
+---@field finish fun(self: hearsay.Backlog)
+
+---@class hearsay.gossip.Sender: hearsay.internal.channel.Source
+---@field set hearsay.seen.seen
+---@field backlog hearsay.Backlog the values that the peer may lack
+---@field owner hearsay.gossip.Link|hearsay.gossip.Repair
+---@field transmit fun(owner: any, is_probe?: boolean) sends the next message
+---@field confirmed integer
+---@field sent integer
+---@field goal integer
+local Sender = {}
+Sender.__index = Sender
+
+local senders = { NO_VALUES = NO_VALUES }
+
+---@param set hearsay.seen.seen
+---@param owner hearsay.gossip.Link|hearsay.gossip.Repair
+---@param transmit fun(owner: any, is_probe?: boolean)
+---@param its_flow? hearsay.flow.Flow at position 0
+---@return hearsay.gossip.Sender
+function senders.new(set, owner, transmit, its_flow)
+  return setmetatable({ set = set, owner = owner, transmit = transmit,
+    flow = its_flow or flow.new(), backlog = backlog.new(set),
+    confirmed = 0, sent = 0, goal = 0 }, Sender)
+end
+
+--- Takes the values after one version, up to another, out of the backlog.
+---@param from integer
+---@param to integer
+function Sender:drop(from, to)
+  self.confirmed = self.backlog:drop(from, to)
+  local sent = self.flow.sent
+  self.sent = sent <= self.confirmed and self.confirmed or self.backlog:next(sent)
+end
+
+--- Takes an ack.
+---@param got integer
+---@param stamp? number as for Flow:confirm
+function Sender:confirm(got, stamp)
+  local its_flow = self.flow
+  its_flow:confirm(math.min(got, #self.set), stamp)
+  self:drop(0, its_flow.confirmed)
+end
+
+--- Returns the values for the next message, which are then in flight, and its stamp. The message
+--- has the versions from `flow.sent` before the call to `flow.sent` after it.
+---@return any[] values NO_VALUES if none waits, or there is no room
+---@return number stamp
+function Sender:take()
+  local its_flow, version = self.flow, #self.set
+  local room = self.sent < version and its_flow:room() or 0
+  while room > 0 and self.sent < version do
+    local values, last, bytes = self.backlog:take(its_flow.sent, room)
+    if bytes <= flow.capacity() or flow.can_carry(json.encode(values[1])) then
+      self.sent = last == version and last or self.backlog:next(last)
+      return values, its_flow:record(last, bytes)
+    end
+    self:drop(last - 1, last)
+  end
+  return NO_VALUES, its_flow:stamp()
+end
+
+---@return boolean # whether the peer has all values up to the goal
+function Sender:is_done()
+  return self.confirmed >= self.goal
+end
+
+---@return boolean
+function Sender:has_more()
+  return self.sent < self.goal
+end
+
+function Sender:send_next()
+  self.transmit(self.owner)
+end
+
+function Sender:probe()
+  self.transmit(self.owner, true)
+end
+
+return senders

@@ -1,0 +1,144 @@
+--- The checks that every graph gets: its shape, its ids, one-way links, and separate parts.
+
+local failure = require "hearsay.internal.failure"
+local json = require "hearsay.json"
+local lists = require "hearsay.internal.lists"
+local sorted = require "hearsay.sorted"
+local topology = require "hearsay.topology"
+
+local checks = {}
+
+local NAMED = 8 -- nodes that a message lists
+
+---@param names string[]
+---@param max integer
+---@return string # such as "n3, n4 and 20 more"
+local function listed(names, max)
+  return table.concat(names, ", ", 1, math.min(#names, max))
+    .. (#names > max and (" and %d more"):format(#names - max) or "")
+end
+
+--- Says that a name is none of the ids.
+---@param name any
+---@param ids string[]
+---@return string
+function checks.unknown(name, ids)
+  local shown = require("hearsay.internal.graph_file.rows").shown
+  return ("there is no node %s; the nodes are %s"):format(shown(tostring(name)),
+    #ids > NAMED and ids[1] .. " to " .. ids[#ids] or table.concat(ids, ", "))
+end
+
+--- Checks a table of neighbours. Returns it with a list for each node, without loops and doubles.
+--- Raises a failure if it is malformed.
+---@param made table
+---@param ids string[]
+---@param node_of fun(name: any): string? the id that a name stands for
+---@return hearsay.internal.graph.Neighbours
+function checks.cleaned(made, ids, node_of)
+  local given, strangers, neighbours = {}, {}, {}
+  for key, list in pairs(made) do
+    local id = node_of(key)
+    if id then
+      given[id] = list
+    else
+      strangers[tostring(key)] = true
+    end
+  end
+  if next(strangers) then
+    failure.raise(checks.unknown(sorted.keys(strangers)[1], ids))
+  end
+  for _, id in ipairs(ids) do
+    local list, is_there = given[id] or {}, { [id] = true }
+    if not (json.is_array(list) or type(list) == "table" and (list[1] or not next(list))) then
+      failure.raise(("expected the neighbours of %s to be a list of ids"):format(id))
+    end
+    neighbours[id] = json.array()
+    for _, name in ipairs(list) do
+      local neighbour = node_of(name)
+      if not neighbour then
+        failure.raise(("a neighbour of %s: %s"):format(id, checks.unknown(name, ids)))
+      elseif not is_there[neighbour] then
+        is_there[neighbour] = true
+        table.insert(neighbours[id], neighbour)
+      end
+    end
+  end
+  return neighbours
+end
+
+--- Adds the other direction to each link that has only one.
+---@param neighbours hearsay.internal.graph.Neighbours
+---@param ids string[]
+---@return hearsay.internal.graph.Neighbours both a copy
+---@return string? one_way names those links, if there are any
+function checks.both_ways(neighbours, ids)
+  local both, is_linked, one_way = {}, {}, {}
+  for _, id in ipairs(ids) do
+    both[id], is_linked[id] = lists.append(json.array(), neighbours[id]), {}
+    for _, other in ipairs(neighbours[id]) do
+      is_linked[id][other] = true
+    end
+  end
+  for _, id in ipairs(ids) do
+    for _, other in ipairs(neighbours[id]) do
+      if not is_linked[other][id] then
+        table.insert(both[other], id)
+        table.insert(one_way, id .. " to " .. other)
+      end
+    end
+  end
+  return both, one_way[1] and "one-way links: " .. listed(one_way, 3)
+end
+
+--- Names the nodes that are apart from the largest part of a graph.
+---@param both hearsay.internal.graph.Neighbours with each link at both ends
+---@param ids string[]
+---@return string? # nil if the graph has one part
+function checks.why_parted(both, ids)
+  local parts, part_of = {}, {}
+  for _, id in ipairs(ids) do
+    if not part_of[id] then
+      table.insert(parts, { number = #parts + 1 })
+      for member in pairs(topology.path_lengths(both, id)) do
+        part_of[member] = parts[#parts]
+      end
+    end
+    table.insert(part_of[id], id)
+  end
+  if not parts[2] then
+    return nil
+  end
+  table.sort(parts, function(a, b) return #a > #b or #a == #b and a.number < b.number end)
+  local others = lists.filter(ids, function(id) return part_of[id] ~= parts[1] end)
+  return ("the graph is not connected: it has %d parts, and no path leads from %s to %s")
+    :format(#parts, parts[1][1], listed(others, NAMED))
+end
+
+--- Says which nodes a value could not reach or leave, if one-way links keep their direction.
+---@param neighbours hearsay.internal.graph.Neighbours
+---@param ids string[]
+---@return string? # nil if the graph is connected
+function checks.why_apart(neighbours, ids)
+  local both, one_way = checks.both_ways(neighbours, ids)
+  local why = checks.why_parted(both, ids)
+  if why or not one_way then
+    return why
+  end
+  local backwards = { [ids[1]] = {} }
+  for _, id in ipairs(ids) do
+    for _, neighbour in ipairs(neighbours[id]) do
+      lists.add(backwards, neighbour, id)
+    end
+  end
+  local from = topology.path_lengths(neighbours, ids[1])
+  local to = topology.path_lengths(backwards, ids[1])
+  for _, id in ipairs(ids) do
+    if not (from[id] and to[id]) then
+      return ("the graph is not connected: no path leads from %s to %s. List each link at both "
+        .. "of its ends; %s"):format(from[id] and id or ids[1], from[id] and ids[1] or id, one_way)
+    end
+  end
+  return nil
+end
+
+return checks

@@ -1,0 +1,219 @@
+--- The one way from a name, a table, a function or a file to a graph. Scripts, --topology and
+--- hearsay.testing all come here. The host only says how files are read.
+
+local checks = require "hearsay.internal.graph.checks"
+local expect = require "hearsay.internal.expect"
+local failure = require "hearsay.internal.failure"
+local lists = require "hearsay.internal.lists"
+local names = require "hearsay.internal.graph.names"
+local topology = require "hearsay.topology"
+local topology_names = require "hearsay.topology.names"
+
+---@alias hearsay.internal.graph.Neighbours table<string, string[]> as in the topology message
+---@alias hearsay.internal.graph.Wanted string|table|function
+
+---@class hearsay.internal.graph.Graph
+---@field neighbours hearsay.internal.graph.Neighbours
+---@field latencies sim.graph.Edge[] the links that have a latency of their own
+---@field notes? string[] how its file was read
+
+---@class hearsay.internal.graph.Host
+---@field read fun(path: string): string?, string? the text of a file, or nil and why not
+---@field run fun(path: string): any as dofile
+---@field seed? integer of a random graph; the default is 1, so that all nodes draw the same
+---@field regions? table<string, string> the region of each node
+
+local graph = {}
+
+local DEGREE = 4 -- of topology.random_regular, as of the name "random"
+
+---@param path string
+---@param host hearsay.internal.graph.Host
+---@return string
+local function read(path, host)
+  local text, why = host.read(path)
+  return failure.need(text, "cannot read it: " .. tostring(why):match("[^: ][^:]*$"))
+end
+
+---@param made table
+---@param ids string[]
+---@return hearsay.internal.graph.Graph
+local function of_table(made, ids)
+  local id_of = names.to_ids(names.of_table(made), ids)
+  return { neighbours = checks.cleaned(made, ids, function(name) return id_of[name] end),
+    latencies = {} }
+end
+
+---@param make function
+---@param ids string[]
+---@param host hearsay.internal.graph.Host
+---@return hearsay.internal.graph.Graph
+local function of_function(make, ids, host)
+  local random = require("hearsay.topology.random_graphs").stream(host.seed or 1)
+  local has_run, made = pcall(make, lists.append({}, ids), random, host.regions or {})
+  failure.need(has_run, tostring(made))
+  failure.need(type(made) == "table",
+    "expected its function to return a table of id to a list of ids, not " .. type(made))
+  return of_table(made, ids)
+end
+
+---@param path string
+---@param host hearsay.internal.graph.Host
+---@return table|function
+local function run(path, host)
+  read(path, host)
+  local has_run, made = pcall(host.run, path)
+  failure.need(has_run, tostring(made))
+  failure.need(type(made) == "function" or type(made) == "table" and next(made),
+    "expected a file that returns function(ids, random), or a table of id to a list of ids")
+  return made
+end
+
+---@param text string
+---@param ids string[]
+---@return hearsay.internal.graph.Graph
+local function of_text(text, ids)
+  local file, places, rows, latencies = require "hearsay.internal.graph_file", {}, {}, {}
+  for place, id in ipairs(ids) do
+    places[id], rows[id] = place, {}
+  end
+  local found = file.parse(text, function(name)
+    return (places[name] or places[file.id_of(name)]) ~= nil
+  end)
+  local id_of = names.to_ids(names.of_file(found), ids)
+  local function node_of(name, line)
+    return id_of[name] or id_of[file.id_of(name)] or failure.raise(
+      ("line %d: %s (see --node-count and --nodes)"):format(line, checks.unknown(name, ids)))
+  end
+  for _, node in ipairs(found.nodes) do
+    node_of(node.name, node.line)
+  end
+  for _, edge in ipairs(found.edges) do
+    edge.from, edge.to = node_of(edge.from, edge.line), node_of(edge.to, edge.line)
+    table.insert(rows[edge.from], edge.to)
+    table.insert(rows[edge.to], edge.from)
+    if edge.latency then
+      table.insert(latencies, edge)
+    end
+  end
+  for _, id in ipairs(ids) do
+    table.sort(rows[id], function(a, b) return places[a] < places[b] end)
+  end
+  return { neighbours = of_table(rows, ids).neighbours, latencies = latencies, notes = found.notes }
+end
+
+--- The name of a built-in graph, in small letters. The functions of hearsay.topology have one too.
+---@param wanted any
+---@return string?
+function graph.name_of(wanted)
+  if type(wanted) == "string" then
+    local name = wanted:lower()
+    return (lists.contains(topology.names, name) or topology_names.read(name)) and name or nil
+  elseif wanted == topology.random_regular then
+    return "random:" .. DEGREE
+  end
+  for _, name in ipairs(topology.names) do
+    if wanted ~= nil and topology[name] == wanted then
+      return name
+    end
+  end
+  return nil
+end
+
+--- Builds a graph. A built-in name comes before a file of that name. Raises a failure that says
+--- what is wrong.
+---@param wanted hearsay.internal.graph.Wanted
+---@param ids string[]
+---@param host hearsay.internal.graph.Host
+---@return hearsay.internal.graph.Graph
+function graph.resolve(wanted, ids, host)
+  local name = graph.name_of(wanted)
+  if name then
+    local seed = not lists.contains(topology.names, name) and host.seed or nil
+    return { neighbours = topology.build(name, ids, seed), latencies = {} }
+  elseif type(wanted) == "table" then
+    return of_table(wanted, ids)
+  elseif type(wanted) == "function" then
+    return of_function(wanted, ids, host)
+  elseif wanted:find("%.lua$") then
+    return graph.resolve(run(wanted, host), ids, host)
+  end
+  return of_text(read(wanted, host), ids)
+end
+
+--- Builds the graph that a script has chosen. Its links count in both directions, as those of an
+--- edge list do, since policies send confirmations back. Raises as `resolve`.
+---@param wanted hearsay.internal.graph.Wanted
+---@param ids string[]
+---@param host hearsay.internal.graph.Host
+---@return hearsay.internal.graph.Graph
+---@return string? warning names separate parts and one-way links
+function graph.for_script(wanted, ids, host)
+  local built = graph.resolve(wanted, ids, host)
+  if graph.name_of(wanted) then
+    return built
+  end
+  local both, one_way = checks.both_ways(built.neighbours, ids)
+  local warnings = { checks.why_parted(both, ids) }
+  if one_way then
+    table.insert(warnings, one_way .. "; they count in both directions")
+  end
+  built.neighbours = both
+  return built, warnings[1] and table.concat(warnings, "; ")
+end
+
+--- The nodes that a file names, in natural order: none if it has a function. Raises as `resolve`.
+---@param path string
+---@param host hearsay.internal.graph.Host
+---@return string[]
+function graph.nodes_in(path, host)
+  if path:find("%.lua$") then
+    local made = run(path, host)
+    return type(made) == "table" and names.of_table(made) or {}
+  end
+  local file = require "hearsay.internal.graph_file"
+  return names.of_file(file.parse(read(path, host), function(name)
+    return file.id_of(name):find("^n%d+$") ~= nil
+  end))
+end
+
+--- The centre of a graph that is a star; nil for any other shape. Of two nodes it is the first.
+---@param neighbours table<string, any> a topology message may have anything in place of a list
+---@param ids string[]
+---@return string?
+function graph.centre(neighbours, ids)
+  local function row(id)
+    return type(neighbours[id]) == "table" and neighbours[id] or {}
+  end
+  local centre = #row(ids[1]) == #ids - 1 and ids[1] or row(ids[1])[1]
+  if not centre or #row(centre) ~= #ids - 1 or not lists.contains(ids, centre) then
+    return nil
+  end
+  for _, id in ipairs(ids) do
+    if id ~= centre and (#row(id) ~= 1 or row(id)[1] ~= centre) then
+      return nil
+    end
+  end
+  return centre
+end
+
+--- Estimates the max hops between two nodes, by two searches. That is exact on a tree, and at least
+--- half of it on any graph.
+---@param neighbours hearsay.internal.graph.Neighbours
+---@param ids string[]
+---@param from string where the first search begins
+---@return integer hops at least 1
+function graph.hops(neighbours, ids, from)
+  local farthest, max = from, 1
+  for _ = 1, expect.is_list(neighbours[from]) and 2 or 0 do
+    local lengths = topology.path_lengths(neighbours, farthest)
+    for _, id in ipairs(ids) do
+      if expect.is_list(neighbours[id]) and (lengths[id] or 0) >= max then
+        farthest, max = id, lengths[id]
+      end
+    end
+  end
+  return max
+end
+
+return graph

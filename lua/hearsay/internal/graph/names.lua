@@ -1,0 +1,77 @@
+--- The names that a table or a file gives its nodes, and the ids that they stand for.
+
+local failure = require "hearsay.internal.failure"
+local lists = require "hearsay.internal.lists"
+local sorted = require "hearsay.sorted"
+
+local names = {}
+
+---@param set table<string, true>
+---@return string[] # in which n9 comes before n10
+local function in_order(set)
+  local list = sorted.keys(set)
+  table.sort(list, function(a, b)
+    local stem_a, stem_b = a:match("^%D*"), b:match("^%D*")
+    return stem_a < stem_b or stem_a == stem_b and lists.by_number(a, b)
+  end)
+  return list
+end
+
+--- The names in a table of neighbours, in natural order. The table may be malformed.
+---@param neighbours table
+---@return string[]
+function names.of_table(neighbours)
+  local set = {}
+  local function add(name)
+    if type(name) == "string" then
+      set[name] = true
+    end
+  end
+  for name, list in pairs(neighbours) do
+    add(name)
+    if type(list) == "table" then
+      for _, other in ipairs(list) do
+        add(other)
+      end
+    end
+  end
+  return in_order(set)
+end
+
+--- The names in a file, in natural order.
+---@param found sim.graph.File
+---@return string[]
+function names.of_file(found)
+  local set, id_of = {}, require("hearsay.internal.graph_file").id_of
+  for _, node in ipairs(found.nodes) do
+    set[id_of(node.name)] = true
+  end
+  for _, edge in ipairs(found.edges) do
+    set[id_of(edge.from)], set[id_of(edge.to)] = true, true
+  end
+  return in_order(set)
+end
+
+--- Finds the id of each name. If none is an id or looks like one, the first name stands for the
+--- first id, and so on. Otherwise each id stands for itself, so that a mistyped one is noticed.
+--- Raises a failure if there are too few ids.
+---@param list string[] in natural order
+---@param ids string[]
+---@return table<string, string> by name
+function names.to_ids(list, ids)
+  local same, mapped = {}, {}
+  for _, id in ipairs(ids) do
+    same[id] = id
+  end
+  for i, name in ipairs(list) do
+    if same[name] or name:find("^[nN]%d+$") then
+      return same
+    end
+    mapped[name] = ids[i]
+  end
+  failure.need(#list <= #ids, ("it names %d nodes, and the cluster has only %d (see --node-count)")
+    :format(#list, #ids))
+  return list[1] and mapped or same
+end
+
+return names

@@ -1,0 +1,120 @@
+--- Reads an adjacency list: on each line a node and its neighbours. networkx also has a form with a
+--- line for each neighbour, below the node and their number.
+---
+---     0 1 2          a: b c          0 2
+---     1 2            b: c            1 {'weight': 5}
+---     2                              2 {}
+
+local failure = require "hearsay.internal.failure"
+local latencies = require "hearsay.internal.graph_file.latencies"
+local lists = require "hearsay.internal.lists"
+
+local NOTE = "read as an adjacency list: a node and its neighbours on each line"
+
+local adjacency = {}
+
+-- The node and the neighbours of a line such as "a: b, c", or nil if it has no colon.
+---@param row sim.graph.Row
+---@return string[]?
+local function after_colon(row)
+  local node, rest = row.text:gsub("%s#.*", ""):match("^%s*([^%s:,;]+)%s*:(.*)$")
+  return node and (rest == "" or rest:find("^%s") or not rest:find(":"))
+    and lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+")) or nil
+end
+
+-- Whether lines without colons list neighbours. Each node must have one line, and something must
+-- rule out an edge list: the number of cells, a name in third place, or that all links are mutual.
+---@param rows sim.graph.Row[]
+---@return boolean
+local function lists_neighbours(rows)
+  local neighbours = {}
+  for _, row in ipairs(rows) do
+    if neighbours[row.cells[1]] or row.attributes then
+      return false
+    end
+    neighbours[row.cells[1]] = {}
+    for i = 2, #row.cells do
+      if neighbours[row.cells[1]][row.cells[i]] then -- as the zeros in the matrix of a star are
+        return false
+      end
+      neighbours[row.cells[1]][row.cells[i]] = true
+    end
+  end
+  local has_third, is_no_edge, is_mutual = false, false, true
+  for _, row in ipairs(rows) do
+    local node, third = row.cells[1], row.cells[3]
+    for i = 2, #row.cells do
+      local other = row.cells[i]
+      if not neighbours[other] or other == node then
+        return false
+      end
+      is_mutual = is_mutual and neighbours[other][node] == true
+    end
+    has_third = has_third or third ~= nil
+    is_no_edge = is_no_edge or #row.cells == 1 or #row.cells > 3
+      or third ~= nil and not latencies.number(third)
+  end
+  return is_no_edge or has_third and is_mutual
+end
+
+-- Whether the rows are blocks of a node, the number of its neighbours, and a line for each.
+---@param rows sim.graph.Row[]
+---@return boolean
+local function has_blocks(rows)
+  local left, has_neighbours = 0, false
+  for _, row in ipairs(rows) do
+    if left > 0 and row.attributes and #row.cells == 1 then
+      left, has_neighbours = left - 1, true
+    elseif left == 0 and not row.attributes and #row.cells == 2 and row.cells[2]:find("^%d+$") then
+      left = tonumber(row.cells[2]) --[[@as number]]
+    else
+      return false
+    end
+  end
+  return has_neighbours
+end
+
+---@param rows sim.graph.Row[]
+---@return sim.graph.File
+local function read_blocks(rows)
+  local nodes, edges = {}, {}
+  for _, row in ipairs(rows) do
+    if row.attributes then
+      edges[#edges + 1] = { from = nodes[#nodes].name, to = row.cells[1], line = row.number,
+        attributes = row.attributes }
+    else
+      nodes[#nodes + 1] = { name = row.cells[1], line = row.number }
+    end
+  end
+  local notes = latencies.choose(edges, latencies.keys(edges))
+  table.insert(notes, 1, "read as networkx's multiline adjacency list")
+  return { nodes = nodes, edges = edges, notes = notes }
+end
+
+--- Reads the rows as an adjacency list, or returns nil if they are none.
+---@param rows sim.graph.Row[]
+---@param text string the whole file
+---@return sim.graph.File?
+function adjacency.read(rows, text)
+  if has_blocks(rows) then
+    return read_blocks(rows)
+  end
+  local has_colons = #lists.filter(rows, after_colon) == #rows
+  local is_of_networkx = text:find("^#[^\n]*\n%s*# GMT ") ~= nil
+  if not (has_colons or is_of_networkx or lists_neighbours(rows)) then
+    return nil
+  end
+  local nodes, edges = {}, {}
+  for i, row in ipairs(rows) do
+    local cells = has_colons and after_colon(row) or row.cells
+    failure.need(not row.attributes, ("line %d: expected a node and its neighbours; is a line of "
+      .. "this multiline adjacency list missing?"):format(row.number))
+    nodes[i] = { name = cells[1], line = row.number }
+    for k = 2, #cells do
+      edges[#edges + 1] = { from = cells[1], to = cells[k], line = row.number }
+    end
+  end
+  return { nodes = nodes, edges = edges, notes = { NOTE } }
+end
+
+return adjacency

@@ -1,0 +1,154 @@
+--- Reads an edge list: on each line two nodes, and perhaps more about their link.
+---
+---     # a comment          source;target;latency          0 1 {'weight': 2.5}
+---     n0 n1 20             n0;n1;12,5                     1 2 {}
+
+local failure = require "hearsay.internal.failure"
+local latencies = require "hearsay.internal.graph_file.latencies"
+local lists = require "hearsay.internal.lists"
+local rows_of = require "hearsay.internal.graph_file.rows"
+
+local edge_list = {}
+
+---@class sim.graph.Header
+---@field from integer the column of each end of a link
+---@field to integer
+---@field names string[] of all columns
+---@field first integer the first row with an edge
+---@field is_sure? boolean it names both ends; other words could also be the nodes of a matrix
+
+-- The headings of the two ends of a link, without what follows their first word.
+local ROLES = {}
+for role, words in pairs({
+  from = "source src from start origin sender u node node1 nodea head left fromnodeid",
+  to = "target dest dst destination to end receiver v node2 nodeb tail right neighbor neighbour "
+    .. "peer tonodeid",
+}) do
+  for word in words:gmatch("%S+") do
+    ROLES[word] = role
+  end
+end
+
+-- Reads cells as a header that names both ends of a link. Returns nil if they are none.
+---@param cells string[]
+---@param first integer
+---@param is_node fun(name: string): boolean
+---@return sim.graph.Header?
+local function named_header(cells, first, is_node)
+  local header = { names = cells, first = first, is_sure = true }
+  for i, cell in ipairs(cells) do
+    local name = cell:lower()
+    local role = ROLES[name:gsub("%W", "")] or ROLES[name:match("^%a%a+%f[%W]")]
+    if role == "from" and header.from then
+      role = "to" -- node, node
+    end
+    if role and not is_node(cell) and not (#cell > 1 and latencies.meaning(cell)) then
+      header[role] = header[role] or i
+    end
+  end
+  return header.from and header.to and header or nil
+end
+
+-- Whether the first row is a header in words that we do not know.
+---@param cells string[]
+---@param below string[] the cells of the next row
+---@return boolean
+local function has_other_words(cells, below)
+  for i = 3, #cells do
+    if not latencies.number(cells[i]) and latencies.number(below[i] or "") then
+      return #below <= #cells
+    end
+  end
+  return #cells >= 2 and #cells <= 3 and not table.concat(cells):find("%d")
+    and below[1]:find("^n?%d+$") ~= nil
+end
+
+-- The cells of a header. Where spaces separate them, "latency (ms)" is one.
+---@param cells string[]
+---@return string[]
+local function headings(cells)
+  local joined = {}
+  for _, cell in ipairs(cells) do
+    if joined[1] and cell:find("^[(%[].*[)%]]$") then
+      joined[#joined] = joined[#joined] .. " " .. cell
+    else
+      joined[#joined + 1] = cell
+    end
+  end
+  return joined
+end
+
+--- Finds the header, if there is one. It may stand below a title, or in a comment.
+---@param rows sim.graph.Row[]
+---@param is_node fun(name: string): boolean
+---@return sim.graph.Header?
+function edge_list.header(rows, is_node)
+  local unknown
+  for i = 1, math.min(#rows, 5) do
+    local cells, below = rows[i].cells, rows[i + 1] and rows[i + 1].cells
+    if is_node(cells[1]) or cells[2] and is_node(cells[2]) then
+      break
+    end
+    local found = named_header(headings(cells), i + 1, is_node)
+    if found then
+      for column = #found.names + 1, rows[i].width - #cells + #found.names do
+        found.names[column] = "" -- pandas gives its index no heading
+      end
+      return found
+    elseif i == 1 and below and has_other_words(cells, below) then
+      unknown = { from = 1, to = 2, names = headings(cells), first = 2 }
+    end
+  end
+  local comment = rows[1].comment and headings(rows[1].comment)
+  local commented = comment and #comment == #rows[1].cells and named_header(comment, 1, is_node)
+  return unknown or commented or nil
+end
+
+---@param row sim.graph.Row
+---@param header sim.graph.Header?
+---@return sim.graph.Edge
+local function edge_of(row, header)
+  local cells = row.cells
+  local from, to = cells[header and header.from or 1], cells[header and header.to or 2]
+  local most = math.max(row.attributes and 2 or 3, header and #header.names or 0)
+  if not from or not to or from == "" or to == "" or #cells > most then
+    local hint = row.attributes and ". Put names with spaces in quotes"
+      or not header and #cells > most and '. Name the columns in a header, or write neighbours as '
+      .. '"a: b c d"' or ""
+    failure.raise(("line %d: expected two nodes and perhaps a latency, got %s%s"):format(row.number,
+      rows_of.shown(row.text), hint))
+  end
+  return { from = from, to = to, line = row.number, attributes = row.attributes }
+end
+
+--- Reads the rows as edges. Raises a failure that names a bad line.
+---@param rows sim.graph.Row[]
+---@param header sim.graph.Header?
+---@return sim.graph.File
+function edge_list.read(rows, header)
+  local first, names = header and header.first or 1, header and header.names or {}
+  local edges, columns = {}, {}
+  for i = first, #rows do
+    edges[#edges + 1] = edge_of(rows[i], header)
+  end
+  local function texts_of(column)
+    local texts = {}
+    for i = 1, #edges do
+      local cell = rows[first + i - 1].cells[column]
+      texts[i] = cell ~= "" and cell or nil
+    end
+    return texts
+  end
+  for column, name in ipairs(names) do
+    if header and column ~= header.from and column ~= header.to then
+      columns[#columns + 1] = { kind = "column", name = name, texts = texts_of(column) }
+    end
+  end
+  local notes = latencies.choose(edges, lists.append(columns, latencies.keys(edges)))
+  if #names < 3 then
+    notes[#notes + 1] = latencies.take(edges, texts_of(3), "the third column")
+  end
+  return { nodes = {}, edges = edges, notes = notes }
+end
+
+return edge_list

@@ -1,0 +1,117 @@
+--- Reads a graph from a text file: an edge list, a matrix or an adjacency list. The content decides
+--- which it is, and notes tell the user how it was read.
+
+local adjacency = require "hearsay.internal.graph_file.adjacency"
+local edge_list = require "hearsay.internal.graph_file.edge_list"
+local failure = require "hearsay.internal.failure"
+local matrix = require "hearsay.internal.graph_file.matrix"
+local rows_of = require "hearsay.internal.graph_file.rows"
+
+---@class sim.graph.Edge
+---@field from string
+---@field to string
+---@field latency? number milliseconds
+---@field line integer
+---@field attributes? string while it is read, see sim.graph.Row
+
+---@class sim.graph.File
+---@field nodes { name: string, line: integer }[] those that have a line of their own
+---@field edges sim.graph.Edge[]
+---@field notes string[]
+
+local NO_LINKS = "it has no links; expected lines such as: n0 n1"
+
+-- Formats that we do not read, each with a pattern for its beginning in small letters.
+local OTHERS = {
+  { "^pk\3\4", "a workbook or a zip file" }, { "^\x1f\x8b", "compressed with gzip" },
+  { "^bzh%d", "compressed with bzip2" }, { "\0", "a binary file" },
+  { "<graphml", "GraphML" }, { "<gexf", "GEXF" }, { "^%s*<[%a?!]", "XML or HTML" },
+  { "%f[%w]graph%s*%[%s*\n", "GML" }, { "%f[%w]d?i?graph%f[%W][^\n{]*{%s*\n", "Graphviz's DOT" },
+  { "^%s*[%a ]*graph%f[%W][^\n{]*{[^'}]*%-[->]", "Graphviz's DOT" },
+  { "%*vertices%s+%d", "Pajek" }, { "^%%%%matrixmarket", "Matrix Market" },
+  { "^>>%a+6<<", "graph6" }, { "^leda%.graph", "LEDA" },
+  { "%f[^\n\0]p %a+ %d+ %d+", "DIMACS" }, { "^%s*[{%[]", "JSON, or a printed list" },
+  { '^"?id"?[,;\t]"?label', "a table of nodes, not of edges" },
+}
+
+local file = {}
+
+---@param text string
+local function refuse_others(text)
+  local start = text:sub(1, 2000):lower()
+  for _, other in ipairs(OTHERS) do
+    if start:find(other[1]) then
+      failure.raise(("it seems to be %s; save the links as CSV with the columns source and target, "
+        .. "or with networkx's write_edgelist"):format(other[2]))
+    end
+  end
+end
+
+---@param rows sim.graph.Row[]
+---@param text string
+---@param is_node fun(name: string): boolean
+---@return sim.graph.File
+local function read(rows, text, is_node)
+  local square = matrix.find_named(rows)
+  if square then
+    return matrix.read(square)
+  end
+  local header = edge_list.header(rows, is_node)
+  if header and header.is_sure then
+    return edge_list.read(rows, header)
+  end
+  local found = adjacency.read(rows, text)
+  if found then
+    return found
+  end
+  square = matrix.find_bare(rows)
+  if square then
+    return matrix.read(square)
+  end
+  matrix.refuse_near_miss(rows)
+  return edge_list.read(rows, header)
+end
+
+-- Says if two names differ only in case or in a full stop at the end, as a mistyped one does.
+---@param edges sim.graph.Edge[]
+---@return string?
+local function alike_names(edges)
+  local spellings = {}
+  for _, edge in ipairs(edges) do
+    for _, name in ipairs({ edge.from, edge.to }) do
+      local key = name:lower():gsub("%.$", "")
+      spellings[key] = spellings[key] or name
+      if spellings[key] ~= name then
+        return ("line %d: %s and %s are two nodes"):format(edge.line, rows_of.shown(name),
+          rows_of.shown(spellings[key]))
+      end
+    end
+  end
+  return nil
+end
+
+--- The id of a node in a file. networkx numbers its nodes, so 3 stands for n3. An id has no comma.
+---@param name string
+---@return string
+function file.id_of(name)
+  local is_float = name:find("^%d+%.0+$") or name:find("^%d[%d.]*[eE]%+%d+$") -- as numpy writes it
+  local digits = name:match("^%d+$") or is_float and math.tointeger(tonumber(name))
+  return digits and "n" .. digits or (name:gsub("%s*,%s*", " "))
+end
+
+--- Reads a graph. Raises a failure that names a bad line, or what the file seems to be.
+---@param content string
+---@param is_node fun(name: string): boolean whether a name is known to be a node, and no heading
+---@return sim.graph.File
+function file.parse(content, is_node)
+  local text = rows_of.plain(content)
+  refuse_others(text)
+  local rows = rows_of.read(text)
+  failure.need(rows[1], NO_LINKS)
+  local found = read(rows, text, is_node)
+  failure.need(found.edges[1], NO_LINKS)
+  found.notes[#found.notes + 1] = alike_names(found.edges)
+  return found
+end
+
+return file

@@ -1,0 +1,243 @@
+--- Finds the latencies among the columns or keys of a graph file, and reads them.
+---
+--- Only a heading that says so gives latencies. A weight does too if it varies: Gephi and networkx
+--- give every link the weight 1 when nobody chose one.
+
+local failure = require "hearsay.internal.failure"
+local layout = require "cli.layout"
+local lists = require "hearsay.internal.lists"
+local rows = require "hearsay.internal.graph_file.rows"
+
+local MAX_MS = 1000000
+
+--- A column of a file, or a key in the attributes of its links.
+---@class sim.graph.Field
+---@field kind "column"|"key"
+---@field name string its heading
+---@field texts table<integer, string> by the place of each link that has one
+
+---@class sim.graph.Unit
+---@field name string
+---@field ms number
+
+local latencies = {}
+
+local function set_of(text)
+  local set = {}
+  for word in text:gmatch("%S+") do
+    set[word] = true
+  end
+  return set
+end
+
+local UNITS = {} ---@type table<string, sim.graph.Unit>
+for _, unit in ipairs({
+  { name = "seconds", ms = 1000, spellings = "s sec secs second seconds" },
+  { name = "milliseconds", ms = 1, spellings = "ms msec msecs millis millisecond milliseconds" },
+  { name = "microseconds", ms = 1e-3,
+    spellings = "us µs μs usec usecs micros microsecond microseconds" },
+  { name = "nanoseconds", ms = 1e-6, spellings = "ns nsec nanos nanosecond nanoseconds" },
+}) do
+  for spelling in pairs(set_of(unit.spellings)) do
+    UNITS[spelling] = unit
+  end
+end
+
+local ONE_WAY = set_of "latency latencies delay delays lag latenz latence latencia latenza"
+local ROUND_TRIP = set_of "rtt ping roundtrip"
+-- These words name a latency only beside a unit of time, as in "time (ms)".
+local NEUTRAL = set_of "time duration weight cost in one way link travel propagation dauer zeit"
+local SPREAD = set_of "jitter std stddev stdev sd dev deviation var variance variation"
+local TYPICAL = set_of "avg average mean median"
+
+-- The words of a heading, in small letters: "latencyMs" and "Latency (ms)" have the same.
+---@param heading string
+---@return string[]
+local function words_of(heading)
+  local text = heading:gsub("(%l)(%u)", "%1 %2"):lower():gsub("round[%s_-]*trip", "roundtrip")
+  local words = {}
+  for word in text:gmatch("[%a\x80-\xff]+") do
+    local stem, unit = word:match("^(.-)([mun]s)$")
+    lists.append(words, (ONE_WAY[stem] or ROUND_TRIP[stem]) and { stem, unit } or { word })
+  end
+  return words
+end
+
+---@class sim.graph.Meaning
+---@field rank integer how surely it is the latency; the lowest wins
+---@field unit? sim.graph.Unit
+---@field is_round_trip? boolean
+---@field is_weight? boolean
+
+--- What a heading says about its numbers; nil if they are no latencies.
+---@param heading string
+---@return sim.graph.Meaning?
+function latencies.meaning(heading)
+  local words, unit = words_of(heading), nil
+  local function count(set)
+    return #lists.filter(words, function(word) return set[word] end)
+  end
+  for _, word in ipairs(words) do
+    unit = UNITS[word] or unit
+  end
+  local untypical = count(TYPICAL) > 0 and 0 or 1
+  if count(SPREAD) > 0 then
+    return nil
+  elseif count(ROUND_TRIP) > 0 then
+    return { rank = 3 + untypical, unit = unit, is_round_trip = true }
+  elseif count(ONE_WAY) > 0 then
+    return { rank = 1 + untypical, unit = unit }
+  elseif unit and count(UNITS) + count(NEUTRAL) + count(TYPICAL) == #words then
+    return { rank = 5, unit = unit }
+  elseif #words == 1 and (words[1] == "weight" or words[1] == "weights") then
+    return { rank = 6, is_weight = true }
+  end
+  return nil
+end
+
+--- Reads a number that may have a decimal comma, and a unit of time.
+---@param text string
+---@return number? number
+---@return sim.graph.Unit? unit
+function latencies.number(text)
+  local digits, unit = text:gsub("^np%.%w+%((.*)%)$", "%1"):match("^([%d.,eE+-]+)%s*(.*)$")
+  if not digits or unit ~= "" and not UNITS[unit:lower()] then
+    return nil
+  end
+  return tonumber((digits:gsub(",", "."))), UNITS[unit:lower()]
+end
+
+-- Whether a number could have thousands or decimals, as 1,200 has.
+---@param text string
+---@param has_commas boolean whether other numbers of the file have a comma
+---@return boolean
+local function is_ambiguous(text, has_commas)
+  local mark = text:match("^[1-9]%d?%d?([,.])%d%d%d%f[^%deE]")
+  return mark == "," or mark == "." and has_commas
+end
+
+-- Names the lines whose links have no latency, where others have one.
+---@param edges sim.graph.Edge[]
+---@return string
+local function gaps(edges)
+  local lines = lists.map(edges, function(edge) return not edge.latency and edge.line or nil end)
+  if not lines[1] then
+    return ""
+  end
+  return ("; line %d%s none, so --latency applies there (default: 0 ms)"):format(lines[1],
+    lines[2] and (" and %s more have"):format(layout.whole(#lines - 1)) or " has")
+end
+
+--- Gives each link that has a text its latency. Raises a failure that names a bad line.
+---@param edges sim.graph.Edge[]
+---@param texts table<integer, string> by the place of the link
+---@param source string where they stand, such as "the third column"
+---@param meaning? sim.graph.Meaning
+---@return string? note what was read; nil if there is no text
+function latencies.take(edges, texts, source, meaning)
+  local unit, has_commas = meaning and meaning.unit or UNITS.ms, false
+  local is_halved = meaning and meaning.is_round_trip
+  local low, high = math.huge, 0
+  for _, text in pairs(texts) do
+    has_commas = has_commas or text:find(",") ~= nil
+  end
+  for i, edge in ipairs(edges) do
+    local text = texts[i]
+    if text then
+      local number, own_unit = latencies.number(text)
+      local ms = number and number * (own_unit or unit).ms / (is_halved and 2 or 1)
+      local hint = is_ambiguous(text, has_commas)
+        and "it could have thousands or decimals; write it as 1200 or as 1.2"
+        or not (ms and ms >= 0 and ms <= MAX_MS)
+        and ("expected %s from 0 to %s"):format(unit.name, layout.whole(MAX_MS / unit.ms))
+      if hint then
+        failure.raise(("line %d: the latency %s: %s"):format(edge.line, rows.shown(text), hint))
+      end
+      edge.latency, low, high = ms, math.min(low, ms), math.max(high, ms)
+    end
+  end
+  if not next(texts) then
+    return nil
+  end
+  return ("latencies from %s%s%s: %s ms%s"):format(source,
+    unit.ms ~= 1 and ", in " .. unit.name or "", is_halved and ", halved for one way" or "",
+    low == high and ("%g"):format(low) or ("%g to %g"):format(low, high), gaps(edges))
+end
+
+-- The weight that all links have, or nil if it varies. A link without one has 1.
+---@param field sim.graph.Field
+---@param count integer of the links
+---@return (number|string)?
+local function common_weight(field, count)
+  local common
+  for i = 1, count do
+    local text = field.texts[i] or "1"
+    local weight, unit = latencies.number(text)
+    if unit or common and (weight or text) ~= common then
+      return nil
+    end
+    common = weight or text
+  end
+  return common
+end
+
+---@param field sim.graph.Field
+---@return boolean
+local function has_numbers(field)
+  local is_numeric = false
+  for _, text in pairs(field.texts) do
+    is_numeric = is_numeric or text:find("^%-?%.?%d") ~= nil or latencies.number(text) ~= nil
+  end
+  return is_numeric and not field.name:lower():find("^id$") and field.name ~= ""
+end
+
+--- Gives the links the latencies of the field that has them, if there is one.
+---@param edges sim.graph.Edge[]
+---@param fields sim.graph.Field[]
+---@return string[] notes which field it took, and which numbers it ignored
+function latencies.choose(edges, fields)
+  local best, best_meaning, names = nil, nil, {}
+  for _, field in ipairs(fields) do
+    local meaning = next(field.texts) and latencies.meaning(field.name)
+    local weight = meaning and meaning.is_weight and common_weight(field, #edges)
+    names[field] = ('the %s "%s"'):format(field.kind, rows.shown(field.name))
+    if weight then
+      names[field] = ("%s (%s for every link)"):format(names[field],
+        type(weight) == "number" and ("%g"):format(weight) or rows.shown(tostring(weight)))
+    elseif meaning and (not best_meaning or meaning.rank < best_meaning.rank) then
+      best, best_meaning = field, meaning
+    end
+  end
+  local notes = { best and latencies.take(edges, best.texts, names[best], best_meaning) }
+  local ignored = lists.map(fields, function(field)
+    return field ~= best and has_numbers(field) and names[field] or nil
+  end)
+  if ignored[1] then
+    notes[#notes + 1] = ("%signored %s%s"):format(best and "" or "no latencies: ",
+      table.concat(ignored, ", ", 1, math.min(#ignored, 5)) .. (ignored[6] and ", .." or ""),
+      best and "" or '; name it "latency" if it is one')
+  end
+  return notes
+end
+
+--- The fields of the attributes that networkx writes, such as {'weight': 2.5}.
+---@param edges sim.graph.Edge[]
+---@return sim.graph.Field[]
+function latencies.keys(edges)
+  local fields, by_name = {}, {}
+  for i, edge in ipairs(edges) do
+    local flat = (edge.attributes or "{}"):sub(2, -2):gsub("%b{}", "?"):gsub("%b[]", "?")
+    for name, text in flat:gmatch("['\"]([^'\",]+)['\"]+%s*:%s*([^,]*)") do
+      if not by_name[name] then
+        by_name[name] = { kind = "key", name = name, texts = {} }
+        fields[#fields + 1] = by_name[name]
+      end
+      text = text:match("^['\"]*(.-)['\"]*%s*$")
+      by_name[name].texts[i] = text ~= "None" and text or nil
+    end
+    edge.attributes = nil
+  end
+  return fields
+end
+
+return latencies

@@ -1,0 +1,67 @@
+--- Helpers for lists. New lists are marked as JSON arrays, so an empty one is written as `[]`.
+-- @module hearsay.internal.lists
+
+local json = require "hearsay.json"
+
+local lists = {}
+
+--- Returns fn(item) for each item, or for the first `most` items. Leaves out nil.
+function lists.map(list, fn, most)
+  local mapped = json.array()
+  for i = 1, math.min(#list, most or #list) do
+    mapped[#mapped + 1] = fn(list[i])
+  end
+  return mapped
+end
+
+--- Returns the items that pass a test.
+function lists.filter(list, test)
+  return lists.map(list, function(item) return test(item) and item or nil end)
+end
+
+--- Returns the first item that passes a test, or nil.
+function lists.find(list, test)
+  for _, item in ipairs(list) do
+    if test(item) then
+      return item
+    end
+  end
+  return nil
+end
+
+--- Whether a list has an item.
+function lists.contains(list, item)
+  for _, other in ipairs(list) do
+    if other == item then
+      return true
+    end
+  end
+  return false
+end
+
+--- Appends the items of `more` to a list, and returns the list.
+function lists.append(list, more)
+  return table.move(more, 1, #more, #list + 1, list)
+end
+
+--- Appends an item to the list `by_key[key]`, which it creates if needed.
+function lists.add(by_key, key, item)
+  by_key[key] = by_key[key] or json.array()
+  table.insert(by_key[key], item)
+end
+
+--- Returns the matches of a pattern in a text.
+function lists.matches(text, pattern)
+  local found = json.array()
+  for match in text:gmatch(pattern) do
+    found[#found + 1] = match
+  end
+  return found
+end
+
+--- An order for table.sort in which "n9" comes before "n10".
+function lists.by_number(a, b)
+  return #a < #b or #a == #b and a < b
+end
+
+return lists

@@ -1,0 +1,65 @@
+--- Finds the files that a script names: beside the script, and then in the working folder.
+
+local failure = require "hearsay.internal.failure"
+local parameters = require "hearsay.internal.parameters"
+
+local script_files = {}
+
+--- Reads a file outside the sandbox.
+---@param path string
+---@return string? text
+---@return string? why
+function script_files.read(path)
+  local file <close>, why = io.open(path, "rb")
+  if not file then
+    return nil, why
+  end
+  return file:read("a")
+end
+
+--- The paths that a name may stand for, in the order in which they count.
+---@param name string
+---@param script string its path
+---@return string[]
+function script_files.places(name, script)
+  local folder = script:match("^.*/")
+  if not folder or folder == "./" or name:find("^/") then
+    return { name }
+  end
+  return { folder .. name:gsub("^%./", ""), name }
+end
+
+--- Returns the path of a file. Raises a failure if it cannot be read.
+---@param name string
+---@param script string its path
+---@param read fun(path: string): string?, string?
+---@return string
+function script_files.find(name, script, read)
+  local places = script_files.places(name, script)
+  for _, path in ipairs(places) do
+    if read(path) then
+      return path
+    end
+  end
+  local text, why = read(places[1])
+  failure.need(text, ("cannot read it: %s%s"):format(tostring(why):match("[^: ][^:]*$"),
+    name:find("^/") and "" or (" (looked beside %s, and in the working folder)"):format(script)))
+  return places[1]
+end
+
+--- Says so if a script gets arguments, and its source has no way to read them.
+---@param script string its path
+---@param args string[]
+---@param read fun(path: string): string?, string?
+---@return string?
+function script_files.why_unread(script, args, read)
+  args = parameters.without_data(args)
+  local source = args[1] and read(script)
+  if not source or source:find("...", 1, true) or source:find("%f[%w_]arg%f[^%w_]") then
+    return nil
+  end
+  return ("%s does not read its arguments (%s); see node.parameters"):format(script,
+    table.concat(args, " "))
+end
+
+return script_files

@@ -1,0 +1,83 @@
+--- The edges of a random connected regular graph, for topology.random_regular.
+-- @module hearsay.topology.regular_graph
+
+--- Whether there is a path between two nodes.
+---@param rows table<integer, true?>[] the neighbours of each node
+---@param from integer
+---@param to integer
+---@return boolean
+local function reaches(rows, from, to)
+  local is_seen, queue = { [from] = true }, { from }
+  for _, i in ipairs(queue) do
+    if i == to then
+      return true
+    end
+    for j in pairs(rows[i]) do -- the order does not change the result
+      if not is_seen[j] then
+        is_seen[j] = true
+        queue[#queue + 1] = j
+      end
+    end
+  end
+  return false
+end
+
+--- A ring in which each node is linked to its nearest nodes, and for an odd degree to its opposite.
+---@param n integer
+---@param degree integer
+---@return integer[][] edges
+local function lattice(n, degree)
+  local edges = {}
+  for distance = 1, degree // 2 do
+    for i = 1, n do
+      edges[#edges + 1] = { i, (i - 1 + distance) % n + 1 }
+    end
+  end
+  if degree % 2 == 1 then
+    for i = 1, n // 2 do
+      edges[#edges + 1] = { i, i + n // 2 }
+    end
+  end
+  return edges
+end
+
+---@param n integer the number of nodes
+---@param degree integer below n; degree times n is even
+---@param random fun(): number
+---@return integer[][] edges pairs of positions from 1
+return function(n, degree, random)
+  local rows, edges = {}, lattice(n, degree)
+  local function set(i, j, is_linked)
+    rows[i][j], rows[j][i] = is_linked, is_linked
+  end
+  -- Replaces a-b and c-d by a-d and c-b.
+  local function swap(a, b, c, d)
+    set(a, b, nil)
+    set(c, d, nil)
+    set(a, d, true)
+    set(c, b, true)
+  end
+  for i = 1, n do
+    rows[i] = {}
+  end
+  for _, edge in ipairs(edges) do
+    set(edge[1], edge[2], true)
+  end
+  for _ = 1, 3 * #edges do
+    local first = edges[math.floor(random() * #edges) + 1]
+    local second = edges[math.floor(random() * #edges) + 1]
+    local a, b, c, d = first[1], first[2], second[1], second[2]
+    if random() < 0.5 then
+      c, d = d, c
+    end
+    if a ~= c and a ~= d and b ~= c and b ~= d and not rows[a][d] and not rows[c][b] then
+      swap(a, b, c, d)
+      if reaches(rows, a, b) then -- then the whole graph is still connected
+        first[2], second[1], second[2] = d, c, b
+      else
+        swap(a, d, c, b)
+      end
+    end
+  end
+  return edges
+end
