@@ -8,7 +8,7 @@ local lists = require "sim.base.lists"
 ---@field is_connected table<string, true> the nodes that have had a connection to another
 ---@field calls table<string, table<string, true>> by node, the others to which it has connected
 ---@field open table<string, integer> by caller and callee, their connections
----@field most_open integer of those at any time
+---@field reached_us integer[] by a count, when a pair first had so many
 ---@field replied_us table<string, integer> by node, when it last sent data on any connection
 ---@field data_us integer[] when a node sent data to another on a connection
 
@@ -22,11 +22,13 @@ local MAX_STEPS = 6
 ---@return sim.Traffic seen it fills while the world runs
 function traffic.watch(world, ids)
   local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {},
-    calls = {}, open = {}, most_open = 0 }
+    calls = {}, open = {}, reached_us = {} }
   local function add_open(caller, callee, change)
     local pair = caller .. " " .. callee
     seen.open[pair] = math.max(0, (seen.open[pair] or 0) + change)
-    seen.most_open = math.max(seen.most_open, seen.open[pair])
+    if seen.open[pair] > #seen.reached_us then
+      table.insert(seen.reached_us, world:now_us())
+    end
   end
   local function count()
     for _, message in ipairs(world:tapped()) do
@@ -70,7 +72,9 @@ end
 ---@param start_us integer when the load began
 ---@param traits sim.Traits
 function traffic.describe(seen, start_us, traits)
-  traits.has_peers, traits.connections = next(seen.sent) ~= nil, seen.most_open
+  traits.has_peers = next(seen.sent) ~= nil
+  -- Later ones may only wait for a garbage collector. sim.explore.capacity finds a pool that grows.
+  traits.connections = #lists.filter(seen.reached_us, function(us) return us <= start_us end)
   for _, role in ipairs(traits.roles) do
     role.has_traffic = lists.find(role.nodes, function(id)
       return (seen.talked_us[id] or -1) >= start_us
