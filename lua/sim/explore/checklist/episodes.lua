@@ -22,6 +22,7 @@ local LENGTHS = { brief = 1, ["a few seconds"] = 4, long = 12 } -- seconds
 local REST, IDLE_REST = 3, 15 -- seconds; in the second, pools close their idle connections
 local DOWN = 0.2 -- seconds before a start that is struck
 local REQUEST_AFTER = 0.25 -- seconds from the start of a fault to the request that it blocks
+local CROWD_STAYS = 2 -- seconds at each end of a long fault, since so many requests are costly
 local MAX_REPLICAS = 5 -- that are struck
 
 -- A stop at a disk call meets the steps of a recovery, however fast they are.
@@ -46,7 +47,8 @@ local function targets_of(variation, role, traits)
     groups = lists.map({ table.unpack(role.nodes, 1, math.min(#role.nodes, MAX_REPLICAS)) },
       function(id) return { id } end)
   end
-  local counts = { ["under load"] = 1, idle = 2, crowded = 2, ["at each step"] = traits.steps,
+  local counts = { ["under load"] = 1, idle = 2, crowded = variation.ends_long and 1 or 2,
+    ["at each step"] = traits.steps,
     ["while starting"] = AT_DISK_CALL[variation.fault] and #CALLS or 1, twice = 2 * #groups }
   local targets = {}
   for i = 1, math.max(#groups, counts[variation.when]) do
@@ -115,6 +117,8 @@ function episodes.of(variation, role, traits)
       window.kind = AT_DISK_CALL[variation.fault] and CALLS[(i - 1) % #CALLS + 1]
     elseif when == "crowded" and lead > 0 then
       episode.gathers_from = from - lead
+      episode.idle = strike.seconds > 2 * CROWD_STAYS
+        and { from = from + CROWD_STAYS, to = window.to - CROWD_STAYS } or nil
     elseif lead > 0 then -- a node that still runs gets its first requests during the fault
       episode.idle = { from = from - lead,
         to = faults.get(name).erases_memory and window.to + 1 or (from + window.to) / 2 }

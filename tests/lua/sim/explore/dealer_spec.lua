@@ -168,7 +168,7 @@ describe("the dealer", function()
       ["while starting"] = true, twice = true }, is_long) -- the columns have the first
     local commands = commands_of(plan_of(PROGRAMS[#PROGRAMS], {}))
     assert.matches("kill:n2@2-3,kill:n2@6-7,kill:n2@10-22,kill:n2@25-37", commands, 1, true)
-    assert.matches("pause:db@8.5-10.5,kill:db@10-22", commands, 1, true)
+    assert.matches("pause:db@4.5-6.5,kill:db@6-18", commands, 1, true)
   end)
 
   it("sizes a crowd by the pools and queues of the survey", function()
