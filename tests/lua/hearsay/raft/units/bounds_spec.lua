@@ -55,6 +55,13 @@ describe("Raft's admission", function()
     admission:enter(150 * K)
     assert.is_true(admission:has_room(1))
   end)
+
+  it("neither raises its bound for a slow request, nor lowers it below 32 KiB", function()
+    local admission = new()
+    admission:adapt(64 * K, 8)
+    admission:adapt(900 * K, 2)
+    assert.equal(32 * K, admission.bound)
+  end)
 end)
 
 describe("Raft's send window", function()
@@ -95,6 +102,20 @@ describe("Raft's send window", function()
     window:leave(late, false)
     host:run()
     assert.same({ false, true, 128 * K }, { soon.call.result, later.call.result, window.bytes })
+  end)
+
+  it("never shrinks below its first size", function()
+    local window, _, enter = new()
+    window:leave(enter(K, 0), false)
+    assert.equal(64 * K, window.bytes)
+  end)
+
+  it("lets no change overtake one that an error has left waiting", function()
+    local window, _, enter = new()
+    local first, second, third = enter(64 * K), enter(K), enter(K)
+    second.changed.notify = error
+    assert.has_error(function() window:leave(first, true) end)
+    assert.same({ true, true }, { enter(K).call.result, third.call.result })
   end)
 end)
 
@@ -153,5 +174,20 @@ describe("Raft's timeouts", function()
       host:ack(host:take("raft_append", "n1")[1])
     end
     assert.is_true(server.timing:median("n1") > 0)
+  end)
+
+  it("follow neither one slow ack nor a slow minority", function()
+    local host, server = bench.start()
+    samples(host, "n1", 2, 2)
+    samples(host, "n2", 0.1, 5, 0.2, 0.3)
+    assert.equal(0.2, server.timing.quorum_rtt)
+  end)
+
+  it("grow up to 10 s, and a reply may take that long or two election timeouts", function()
+    local timing = bench.start().server.timing
+    assert.equal(10, timing:rpc_timeout())
+    timing:set_quorum_rtt(60)
+    assert.same({ 10, 10, 1, 20 },
+      { timing.election_timeout, timing.request_timeout, timing.heartbeat, timing:rpc_timeout() })
   end)
 end)

@@ -177,6 +177,14 @@ describe("a Raft replica in the simulator", function()
     assert.same({}, { missing({ a = 1 }, false), missing({ 1 }, true), missing(5, true) })
   end)
 
+  it("leaves no metatable on the table that `load` has got", function()
+    local loaded
+    local host = replica({ save = function() return { a = 1 } end,
+      load = function(part) loaded = part end }, function(own) own.dispatch.may_watch = true end)
+    commit(host, 1)
+    assert.same({ { a = 1 } }, { loaded, getmetatable(loaded) })
+  end)
+
   it("reports a `load` that appends, or raises", function()
     local host
     host = replica({ load = function(saved) table.insert(host.list, saved[1]) end })
@@ -300,5 +308,55 @@ describe("Raft's facts", function()
     server.log:set_vote_barrier({ term = 1, index = 1 })
     host:append({})
     assert.same({ 1, 0 }, { count(host, "stored"), count(host, "file at") })
+  end)
+end)
+
+describe("Raft's checks of its invariants", function()
+  local function reports(rule, fn)
+    it("report a breach of: " .. rule, function()
+      local host, server = bench.leader({}, { count = 4, before = bench.CHECKED.before })
+      host:read()
+      host:serve(0.04, "n1", "n2")
+      host.expects_errors = true
+      fn(host, server)
+      assert.matches(rule, host.errors[1])
+    end)
+  end
+
+  reports("a committed entry is on a majority", function(host, server)
+    server.quorum = 2
+    host:change("a")
+    host:serve(0.04, "n1")
+  end)
+
+  reports("a read is confirmed only by a majority", function(host, server)
+    function server.replication.confirmed() return math.huge end
+    host:read()
+    host:run(0.04)
+  end)
+
+  reports("a leader only appends", function(host, server)
+    server.replication.released = 9
+    host:run(0.1)
+  end)
+
+  reports("the time never goes back", function(host, server)
+    server.log.clock:set(0)
+    host:change("a")
+    host:serve(0.04, "n1", "n2")
+  end)
+
+  reports("the commit index never goes back", function(_, server)
+    server:restore(server.log.snapshot)
+  end)
+
+  it("state each applied entry, and the terms that a new leader has skipped", function()
+    local host = bench.start({ durable = true }, bench.CHECKED)
+    host:append({ term = 50, entries = bench.entries(1, 7, 7), commit = 1 })
+    host:elect()
+    for fact, count in pairs({ ["committed entry 1 1"] = 1, ["applied at entry 1 7"] = 1,
+      ["commits anything false"] = 16, ["recovery from low memory true"] = 1 }) do
+      assert.equal(count, host:count(fact, host.facts), fact)
+    end
   end)
 end)

@@ -75,6 +75,24 @@ describe("a Raft server's election timer", function()
     host:run(0.45)
     assert.same({}, host.sent)
   end)
+
+  it("outlasts an error, and logs it", function()
+    local host = bench.start()
+    local random = host.node.random
+    function host.node.random() error("no memory", 0) end
+    host:run(0.63)
+    assert.equal(1, host:count("cannot stand for election: no memory"))
+    host.node.random = random
+    assert.equal(2, #host:await("raft_vote"))
+  end)
+
+  it("does not depose a new leader before its first round", function()
+    local host, server = bench.start()
+    host.time = server.election.deadline
+    server:lead()
+    host:run()
+    assert.is_true(server:is_leader())
+  end)
 end)
 
 describe("a Raft candidate", function()
@@ -133,6 +151,20 @@ describe("a Raft candidate", function()
     server.machine:stop("no memory", 1)
     host:run(0.9)
     assert.same({}, host.sent)
+  end)
+
+  it("invariant 2: syncs its term and its own vote before it asks for votes", function()
+    local host, _, asked = candidate({ durable = true })
+    assert.same({ false, 0 }, { asked[1].is_trial, host.disk.unsynced })
+  end)
+
+  it("wins with the last vote, unless a refusal has shown a newer term", function()
+    for term = 1, 2 do
+      local host, server, asked = candidate()
+      host:reply(asked[1], { term = term, is_granted = false })
+      host:grant(asked[2])
+      assert.same({ term, term == 1 }, { server.term, server:is_leader() })
+    end
   end)
 end)
 
@@ -292,6 +324,17 @@ describe("a Raft server with a new disk", function()
     answer(host, { 1, 1 }, { 1, 1 })
     assert.is_nil(host:append({ stamp = 3, stored = 1 }).is_joining)
     assert.same({ term = 1, index = 1 }, server.log.vote_barrier)
+    assert.same({ 1, 1 }, { host:count("It has lost data"), host:count("and votes again") })
+  end)
+
+  it("begins its survey at its election timeout, or at a message of another server", function()
+    for _, prompt in ipairs({ function(host) host:run(0.63) end,
+      function(host) host:deliver("n1", "raft_survey", {}) end,
+      function(host) host:append({ stamp = 1 }) end }) do
+      local host = bench.start({ durable = true }, bench.NEW_DISK)
+      prompt(host)
+      assert.equal(2, #host:take("raft_survey"))
+    end
   end)
 end)
 

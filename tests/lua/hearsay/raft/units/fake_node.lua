@@ -12,6 +12,15 @@ local chunks = {}
 local environment = setmetatable({ math = setmetatable({}, { __index = math }),
   require = function(name) return current:require(name) end }, { __index = _G })
 
+-- As in the sandbox of a node.
+function environment.getmetatable(value)
+  local metatable = getmetatable(value)
+  if type(metatable) == "table" and rawget(metatable, "__hearsay_watch") then
+    return nil
+  end
+  return metatable
+end
+
 local function words(...)
   local list = table.pack(...)
   for i = 1, list.n do

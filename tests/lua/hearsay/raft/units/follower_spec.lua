@@ -126,6 +126,21 @@ describe("a Raft follower", function()
       assert.same(is_stored and { 5, { "a", "b" } } or { 0, {} }, { server.commit, host.list })
     end
   end)
+
+  it("invariant 4: acks no append that contradicts its last committed entry", function()
+    local host = bench.start()
+    host:append(after(0, 1, entries(1, 1, 2), 2))
+    host.expects_errors = true
+    assert.is_nil((host:append(after(1, 2, entries(2, 2, 2)))))
+    assert.matches("contradicts a committed entry", host.errors[1])
+  end)
+
+  it("invariant 10: stores nothing for a part without new bytes", function()
+    local host = bench.follower({ durable = true })
+    host:part(5, TEXT, 0, 4)
+    host.disk.failures.insert = "full"
+    assert.equal(4, host:part(5, TEXT, 0, 4).received)
+  end)
 end)
 
 describe("a Raft follower of 0.10.0's leader", function()

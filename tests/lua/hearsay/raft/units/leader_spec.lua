@@ -154,6 +154,20 @@ describe("a Raft leader", function()
     server.machine.phase = "loading"
     assert.is_nil(server.replication:until_tick())
   end)
+
+  it("adds that entry also if the operation is overdue", function()
+    local host, server = bench.leader()
+    server.machine.schedule:set("x", 0, '"due"')
+    host:serve(0.2, "n1")
+    assert.same({ "due" }, host.list)
+  end)
+
+  it("runs no further rounds for an operation that is not due", function()
+    local host, server = bench.leader()
+    server.machine.schedule:set("x", 1 << 40, "1")
+    host:serve(0.24, "n1")
+    assert.equal(2, #host:take("raft_append", "n2"))
+  end)
 end)
 
 describe("a Raft leader's reads", function()
@@ -201,6 +215,23 @@ describe("a Raft leader's reads", function()
     host:forward(6, nil)
     assert.same({ {}, 0 }, { refusals(host), confirmed(host) })
     assert.is_nil(host.server.replication.intake.reads[1])
+  end)
+
+  it("are each confirmed once, in messages of a bounded size", function()
+    for limit, expected in pairs({ [64] = { 2, 1 }, [1] = { 1, 1, 1 } }) do
+      local host, counts = bench.leader(), {}
+      host:require("hearsay.flow").set_limit(limit)
+      for number = 1, 3 do
+        host:forward(number, nil)
+      end
+      host:run(0.03)
+      host:take("raft_append", "n1")
+      host:ack("n2")
+      for i, append in ipairs(host:take("raft_append", "n1")) do
+        counts[i] = #append.reads
+      end
+      assert.same(expected, counts)
+    end
   end)
 end)
 
@@ -351,6 +382,61 @@ describe("a Raft leader's view of a follower", function()
     end
     assert.is_false(server:is_leader())
   end)
+
+  it("begins at the end of the leader's log", function()
+    assert.same({ 3, 1 }, range_of(successor():last_append("n1")))
+  end)
+
+  it("invariant 5: takes no conflict for an ack, and stays within its own log", function()
+    for conflict, from in pairs({ [0] = 0, [3] = 2, [9] = 4 }) do
+      local host, server = successor()
+      local peer = server.replication.peers[1]
+      host:ack("n1", { match = false, conflict = conflict })
+      assert.same({ from, 0, 0 }, { peer.flow.confirmed, peer.match, peer.stored })
+    end
+  end)
+
+  it("does not go back for a late ack", function()
+    local host, server = bench.leader()
+    local peer = server.replication.peers[1]
+    host:run(0.1)
+    local late = host:last_append("n1")
+    host:forward(1, "a")
+    host:run(0.03)
+    local newest = host:ack("n1")
+    host:ack(late)
+    assert.same({ 2, 3, newest.stamp }, { peer.match, peer.acked_round, peer.echo })
+  end)
+
+  it("fits an append into the flow's window", function()
+    local host = bench.leader()
+    for number = 1, 9 do
+      host:forward(number, ("x"):rep(1000))
+    end
+    host:run(0.03)
+    assert.equal(3, #host:take("raft_append", "n2")[1].entries)
+  end)
+
+  it("counts no heartbeat as in flight", function()
+    local host, server = bench.leader()
+    host:run(0.3)
+    assert.is_false(server.replication.peers[1].flow:is_silent(0))
+  end)
+
+  it("waits for a distant follower as long as its acks take", function()
+    local host, server = bench.leader()
+    local peer = server.replication.peers[1]
+    peer.flow:confirm(1, host.time - 2)
+    host.time = host.time + 1
+    assert.same({ false, true }, { peer:is_silent(), server.replication.peers[2]:is_silent() })
+  end)
+
+  it("tells it the longer of its own RTT and the majority's", function()
+    local host, server = bench.leader()
+    server.timing.quorum_rtt, server.timing.samples.n1.median = 0.25, 0.5
+    host:run(0.11)
+    assert.same({ 500, 250 }, { host:last_append("n1").round_ms, host:last_append("n2").round_ms })
+  end)
 end)
 
 describe("a Raft leader with a snapshot", function()
@@ -434,6 +520,16 @@ describe("a Raft leader with a snapshot", function()
       end
       assert.equal(1, select(2, replication:needs({ index = 3, size = 0 })).offset)
     end
+  end)
+
+  it("keeps entries for the follower that lags most, unless they are gone", function()
+    local host, server = bench.leader()
+    host:forward(1, "a")
+    host:forward(2, "b")
+    host:serve(0.1, "n2")
+    assert.equal(1, server.replication:needs({ index = 3, size = 0 }))
+    server.log:trim(2)
+    assert.equal(3, server.replication:needs({ index = 3, size = 0 }))
   end)
 end)
 

@@ -212,6 +212,42 @@ describe("Raft's log", function()
     host:run(1)
     assert.same({ 2, 1 }, { host.disk.compactions, host:count("cannot compact raft.log: full") })
   end)
+
+  it("invariant 2: stores the unwritten entries of a leader that its successor keeps", function()
+    local log, host = open()
+    for number = 1, 3 do
+      log:append(entry(1, number), 20)
+    end
+    log:merge(2, entries(2, 3, 3))
+    log:sync()
+    assert.same({ entry(1, 1), entry(1, 2), entry(2, 3) }, open(host.disk.stored):slice(1, 3))
+  end)
+
+  it("starts after its snapshot, with no entry that the snapshot has replaced", function()
+    local snapshot = { "snapshot", 4, 1, { offset = 0, size = 0 } }
+    for index = 3, 4 do
+      local log, host = open(journal_of(snapshot, { "entries", index, { entry(1, index) } }))
+      assert.same({ 4, {}, {} }, { log:last(), log.entries, host.facts })
+    end
+    assert.same({}, open(journal_of({ "entries", 1, entries(1, 1, 4) }, snapshot)).entries)
+  end)
+
+  it("invariant 2: loses no synced entry if the disk fills during a compaction", function()
+    local log, host = open()
+    log:merge(0, entries(1, 1, 4))
+    log:sync()
+    host:require("hearsay.flow").set_limit(1) -- one entry a record
+    local append = host.disk.append
+    function host.disk.append(disk, key, record)
+      local name = ("%s %s"):format(record[1], record[2])
+      assert(name ~= "kept 3" and name ~= "entries 4", "full")
+      return append(disk, key, record)
+    end
+    assert.error_matches(function() compact(log, 1, 1) end, "full")
+    pcall(log.sync, log)
+    local again = open(host.disk.stored)
+    assert.same({ 1, 4 }, { again.snapshot.index, again:last() })
+  end)
 end)
 
 describe("the text of Raft's snapshots", function()
@@ -228,5 +264,12 @@ describe("the text of Raft's snapshots", function()
     end
     assert.same({ "a\n", "bc\n", "d\n", "e" }, lines)
     assert.equal("\nb", log.snapshots:read(draft, 1))
+  end)
+
+  it("is dropped once a newer one has replaced it, unless it is being sent", function()
+    local log, host = open()
+    compact(log, 1, 1, "a")
+    compact(log, 3, 1, "c", compact(log, 2, 1, "b"))
+    assert.same({ { 2, "b" }, { 3, "c" } }, host.disk.stored:entries("snapshots"))
   end)
 end)

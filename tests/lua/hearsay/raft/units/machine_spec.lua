@@ -177,6 +177,28 @@ describe("Raft's state machine", function()
     assert.same({ "due", 3 }, { host.list[1003], host.list[1004] })
     assert.has_error(function() server:cancel("n1") end)
   end)
+
+  it("restarts the watchdog for each change, load and batch of records", function()
+    local host, slices = bench.follower({ durable = true }), 0
+    local function slices_of(fn, ...)
+      slices = 0
+      fn(...)
+      return slices
+    end
+    commit(host, entries(1, 1, 1))
+    function host.dispatch.next_slice() slices = slices + 1 end
+    assert.equal(3, slices_of(commit, host, entries(1, 2, 4)))
+    assert.equal(2, slices_of(host:require("hearsay.raft.log").open, true))
+    assert.equal(2, slices_of(host.part, host, 5, bench.snapshot_text({})))
+    assert.equal(2, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))
+  end)
+
+  it("also pauses between entries without a change", function()
+    local host, server = bench.follower()
+    server.machine.step = 1
+    commit(host, { { 1, false }, { 1, false } })
+    assert.equal(1, server.machine.applied)
+  end)
 end)
 
 describe("a Raft machine that runs out of memory", function()
@@ -263,6 +285,32 @@ describe("a Raft machine that runs out of memory", function()
     host:run(1)
     assert.same({ { "a" }, false, false },
       { host.list, server.machine.failure, server.machine.first_state })
+  end)
+
+  it("invariant 12: still waits for the entry that failed if a retry fails earlier", function()
+    for _, case in ipairs({ { "apply", short_at(1) }, { "load", function() error("no room") end },
+      { "apply", function(host) host.node.sleep(9) end } }) do
+      local host, server = with_apply(short_at(3), { election = 100 })
+      commit(host, entries(1, 1, 3))
+      server.options[case[1]] = function(...) case[2](host, ...) end
+      host.expects_errors = true
+      host:run(5.5)
+      assert.matches("cannot apply entry 3", server.machine:why_unavailable())
+    end
+  end)
+
+  it("invariant 12: stops if it cannot decode a part of a snapshot", function()
+    local host, server = bench.follower()
+    host.expects_errors = true
+    host:part(5, '{"sessions":[]}\n[1,\n')
+    assert.is_false(server.machine:is_usable())
+  end)
+
+  it("stops in the simulator, rather than state a hash that a shortage has spoilt", function()
+    local host, server = bench.follower({ apply = function() return {} end }, bench.CHECKED)
+    host:require("hearsay.raft.hashes").exact = function() host.shortages = 1 end
+    commit(host, entries(1, 1, 1))
+    assert.same({ "stopped", {} }, { server.machine.phase, host.replicas })
   end)
 end)
 
@@ -434,5 +482,29 @@ describe("a Raft machine's snapshots", function()
     host:part(5, old)
     commit(host, { { 1, { "n9", 1, 1, "again" } }, { 1, { "n9", 2, 1, "new" } } })
     assert.same({ { { k = "v" } }, { "new" } }, { loaded, host.list })
+  end)
+
+  it("give the state each part once, if two loads begin in one turn", function()
+    local state = large_state(2)
+    local host, server = saving(state)
+    host:run(0.01)
+    server.machine:begin_load()
+    server.machine:begin_load()
+    host:run(0.01)
+    assert.same({ 2, true }, { state.added, server.machine:is_usable() })
+  end)
+
+  it("invariant 12: leave the state unusable if a load ends while the next is due", function()
+    local host, server = bench.follower()
+    host:part(5, bench.snapshot_text({ "a" }))
+    function server.options.load() server.machine:begin_load() end
+    server.machine:load()
+    assert.is_false(server.machine:is_usable())
+  end)
+
+  it("replace the state also if `save` has returned nothing", function()
+    local host = bench.follower()
+    host:part(5, '{"sessions":[]}\n')
+    assert.is_nil(host.list)
   end)
 end)

@@ -148,6 +148,14 @@ describe("a change at a Raft follower", function()
     assert.equal(0, adaptations(bench.follower, function(host) host:run(0.91) end))
     assert.equal(0, adaptations(bench.start, function(host) host:run(0.91) end))
   end)
+
+  it("frees its room in the send window, and raises the floor, when it ends", function()
+    local host = bench.follower()
+    host:change(("x"):rep(70000))
+    refuse(host, 1, 1)
+    host:change("b")
+    assert.equal(2, host:take("raft_forward")[2].floor)
+  end)
 end)
 
 describe("the requests of a Raft follower", function()
@@ -188,6 +196,15 @@ describe("the requests of a Raft follower", function()
     host:change("a")
     host.node.after = after
     assert.equal(1, #forwards(host, 0.7))
+  end)
+
+  it("stay within the transport's limit", function()
+    local host = bench.follower({ gather = 0.02 })
+    host.dispatch.max_line = 1024
+    host:change("a")
+    host:change("b")
+    host:run(0.02)
+    assert.same({ 1, 1 }, sizes(host))
   end)
 end)
 

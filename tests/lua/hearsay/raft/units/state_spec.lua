@@ -43,6 +43,16 @@ describe("Raft's sessions", function()
     assert.same({ nil, true, false, 28 },
       { session.marks[4], session.marks[5], session.marks[16], session.until_sweep })
   end)
+
+  it("drop the same ended sessions, whatever the order of their names", function()
+    for first = 1, 2 do
+      local all = module("sessions").new()
+      apply(all, 1, first, 1)
+      apply(all, 2, 3 - first, 1)
+      apply(all, 3, 3, 1)
+      assert.equal(2, #all:save())
+    end
+  end)
 end)
 
 describe("Raft's schedule", function()
@@ -85,6 +95,20 @@ describe("Raft's schedule", function()
     assert.are_not.equal(0, own.checksum)
     own:cancel("a")
     assert.same({ 0, 'cancels "a"' }, { own.checksum, own:describe_last() })
+  end)
+
+  it("orders a new operation after all saved ones of its time", function()
+    local own = module("schedule").new({ { "b", 1, 9, "1" }, { "c", 2, 1, "3" } })
+    own:begin_change()
+    own:set("a", 1, "2")
+    assert.same({ 1, 2, 3 }, { own:take(2), own:take(2), own:take(2) })
+  end)
+
+  it("keeps an operation that it cannot decode, and raises", function()
+    local own = module("schedule").new()
+    own:set("a", 1, "[")
+    assert.has_error(function() own:take(1) end)
+    assert.equal(1, own:next_us())
   end)
 end)
 
@@ -138,8 +162,16 @@ describe("Raft's map", function()
     map:set("d", 4)
     local shards = map["hearsay.shards"]
     map:set("e", 5)
+    assert.same({ 1, 5 }, { map:get("a"), map:get("e") })
     assert.same({ 1024, true }, { #shards, shards == map["hearsay.shards"] })
     assert.same({ a = 1, b = 2, c = 3, d = 4, e = 5 }, (contents(map:parts())))
+  end)
+
+  it("keeps the changes that were made during an abandoned snapshot", function()
+    local map = module("map").new()
+    map:parts()
+    map:set("a", 1)
+    assert.same({ a = 1 }, (contents(map:parts())))
   end)
 end)
 
