@@ -78,6 +78,15 @@ describe("a map's wall clocks", function()
       assert.same(vote, { offer.wall_ms })
     end
   end)
+
+  it("wait no longer for a silent peer because another repeats its offer", function()
+    local host = lab.start({ nodes = 3, is_durable = true })
+    for _ = 1, 2 do
+      lab.offer(host, "n1")
+      host:run(1)
+    end
+    assert.equal(0, host.map._wall_clocks:lag())
+  end)
 end)
 
 describe("a map that starts at 1100", function()
@@ -88,7 +97,7 @@ describe("a map that starts at 1100", function()
       host:run(TURN)
       assert.same({ case[2], 0 }, { deadline(host), host.disk.stored:start("data") })
       hear(host, 1100)
-      assert.equal(case[3], deadline(host))
+      assert.same({ case[3], 8 }, { deadline(host), host.map.store.size })
       host:run(2 * TURN)
       assert.equal(case[2] == case[3] and 0 or 1, host.disk.stored:last("data"))
     end)
@@ -232,6 +241,19 @@ describe("a map that restarts after a life with a wrong clock", function()
       host.map:put("k1", 2, { ttl = 500 })
       host.replica:save()
       assert.equal(expected, deadline_at_1200(host))
+    end
+  end)
+
+  it("invariant 4: has dated a write anew although its clock was right for the next", function()
+    for _, wall in ipairs({ 5, 9000 }) do
+      local host = start(require("hearsay.log").new(), wall)
+      for _, key in ipairs({ "k1", "k2" }) do
+        host.map:put(key, 1, { ttl = 500 })
+        host.replica:save()
+        host.wall = 1100
+      end
+      hear(host, 1100)
+      assert.equal(400, deadline_at_1200(host))
     end
   end)
 end)

@@ -137,4 +137,33 @@ describe("a map's delta", function()
       assert.is_false(deltas.is_chunk((json.decode(text))), text)
     end
   end)
+
+  it("has all of a life's few cells, in order", function()
+    local _, _, a = start()
+    local cells = {}
+    for i = 1, 9 do
+      table.move({ 1000 * i, "k" .. i, 1, "1", 0, false }, 1, 6, #cells + 1, cells)
+    end
+    a:apply({ false, { "b", 0, 9000, cells, {} } }, 0)
+    assert.same(cells, lab.delta(a)[2][4])
+  end)
+
+  it("is well formed for each vector, also one that is ahead", function()
+    local _, deltas, a = start()
+    a:put("k", 1)
+    a:put("k", 2)
+    for from = 0, 4 do
+      assert(deltas.check(lab.delta(a, { a = from })))
+      assert(deltas.check(deltas.make(a.store, { a = from }, 0, true)))
+    end
+  end)
+
+  it("does not bring back a life's last write, which another life has removed", function()
+    local _, _, a, b = start()
+    a:put("k", 1)
+    b:merge(a:state())
+    b:remove("k")
+    b:merge(a:state())
+    assert.same({}, b:keys())
+  end)
 end)

@@ -181,6 +181,24 @@ describe("a map's log", function()
     host.map:put("k", 1)
     assert.error_matches(function() lab.init(host) end, "call it before")
   end)
+
+  it("reports no entry that has expired while the node was down", function()
+    local host = lab.prepare({ stored = log_of(FORMAT_1[1]), wall = 1011 })
+    local calls = lab.watch(host.map)
+    lab.init(host):run()
+    assert.same({ "k: nil -> 1", "n: nil -> 4" }, calls)
+  end)
+
+  it("invariant 8: notes an earlier run, and restarts the watchdog for each part", function()
+    local host, slices, has_run = start(), 0, false
+    host.map:put("k", LARGE)
+    host:run(TURN)
+    host = lab.prepare({ stored = host.disk.stored })
+    function host.dispatch.next_slice() slices = slices + 1 end
+    function host.dispatch.note_earlier_run() has_run = true end
+    lab.init(host)
+    assert.same({ 1, 1, 2, true }, { count(host), count(host, "cells"), slices, has_run })
+  end)
 end)
 
 describe("the compaction of a map", function()
@@ -240,5 +258,14 @@ describe("the compaction of a map", function()
       assert.same({ expected, 1 }, { waits, count(host) })
       assert.same(host.map:value(), restart(host).map:value())
     end
+  end)
+
+  it("invariant 1: stores no half of a change that was interrupted between its chunks", function()
+    local host = start()
+    function host.node.sleep() lab.interrupt(host.map, 1, "put", "k", 2) end
+    host.map:put("k", LARGE)
+    host.map.disk.is_syncing = true -- so that no further record follows
+    host:run(TURN)
+    assert.same({ k = 2 }, restart(host).map:value())
   end)
 end)

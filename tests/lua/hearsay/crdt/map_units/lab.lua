@@ -124,6 +124,16 @@ function lab.watch(map)
   return calls
 end
 
+-- Calls a method of a map, and lets memory run out after it has changed some cells.
+function lab.interrupt(map, cells, method, ...)
+  function map.store.before_change()
+    cells = cells - 1
+    assert(cells >= 0, "not enough memory")
+  end
+  assert(not pcall(map[method], map, ...) and map.pending)
+  map.store.before_change = nil
+end
+
 -- Raises if a function takes more instructions than that.
 function lab.within(instructions, fn)
   local task = coroutine.create(fn)

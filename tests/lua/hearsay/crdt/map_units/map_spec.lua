@@ -58,6 +58,7 @@ describe("a map's methods", function()
     local host = lab.start()
     local map = host.map
     map:increment("n", (1 << 53) - 1)
+    map:put("value", 1)
     local before = map:state()
     for expected, call in pairs({
       ["expected a key, a string of UTF-8, got number"] = { "put", 1, 1 },
@@ -66,6 +67,8 @@ describe("a map's methods", function()
       ["expected a JSON value"] = { "add", "k", { print } },
       ['the key "n" holds a counter, not a value'] = { "put", "n", 1 },
       ["holds a counter, not a set"] = { "discard", "n", 1 },
+      ['map.add: the key "n" holds a counter'] = { "add", "n", 1 },
+      ["holds a value, not a counter"] = { "increment", "value" },
       ["expected an integer, got 1.5"] = { "increment", "n", 1.5 },
       ["exceed 2^53"] = { "increment", "n", math.maxinteger },
       ["expected options such as { ttl = 5 }, got 5"] = { "put", "k", 1, 5 },
@@ -81,7 +84,9 @@ describe("a map's methods", function()
       assert(not pcall(map.put, map, "k", 1, { ttl = 5, ["x" .. i] = 1 }))
       assert(not pcall(map.put, map, "k", 1, { ["x" .. i] = 1, ttl = 5 }))
     end
-    assert.error_matches(function() map.get("k") end, "call it with a colon")
+    for name in ("get increment add discard remove value on_change state merge"):gmatch("%S+") do
+      assert.error_matches(function() map[name]("k") end, name .. ": .* call it with a colon")
+    end
     host.node.id = nil
     assert.error_matches(function() map:put("k", 1) end, "only after init")
     assert.same(before, map:state())
@@ -106,6 +111,47 @@ describe("a map's methods", function()
     assert.same({ 1, 2 }, map:get("s"))
     assert.same({ 2, 2 }, { map.store.size, map.store.removal_count })
     assert.is_nil(map.pending)
+  end)
+
+  it("invariant 1: complete it before they apply a delta", function()
+    local map = lab.start().map
+    map:put("k", 1)
+    lab.interrupt(map, 1, "put", "k", 2)
+    map:apply(lab.delta(lab.writer("a")), 0)
+    assert.same({ a = 1, k = 2 }, map:value())
+  end)
+
+  it("invariant 6: pass on all of an interrupted removal of many elements", function()
+    local map, other, cells = lab.start().map, lab.replicas("b"), {}
+    for i = 1, 280 do
+      table.move({ i, "s", 3, tostring(i), 0, false }, 1, 6, #cells + 1, cells)
+    end
+    map:put("k", 1)
+    map:apply({ false, { "a", 0, 280, cells, {} } }, 0)
+    other:merge(map:state())
+    lab.interrupt(map, 279, "remove", "s")
+    map:refresh()
+    other:merge(lab.delta(map, other.store:vector()))
+    assert.same({ "k" }, other:keys())
+  end)
+
+  it("keep both a counter and each share of it below 2^53", function()
+    for _, theirs in ipairs({ 1, -1 }) do
+      local map, other = lab.start().map, lab.replicas("b")
+      other:increment("n", theirs)
+      map:merge(other:state())
+      local _, err = pcall(map.increment, map, "n", (1 << 53) - math.max(theirs, 0))
+      assert.matches("exceed 2^53", tostring(err), 1, true)
+    end
+  end)
+
+  it("refuse a value that is too deep for a reply", function()
+    local map, value = lab.start().map, 1
+    for _ = 1, 126 do
+      value = { value }
+    end
+    assert.has_error(function() map:put("k", value) end)
+    assert.same({}, map:keys())
   end)
 end)
 
@@ -145,6 +191,14 @@ describe("a map with a table that cannot grow", function()
     assert.is_false((pcall(map.put, map, "k", 1)))
     map.store.before_change = nil
     assert.equal(1, map:get("k"))
+  end)
+
+  it("frees the removals of earlier changes to complete one", function()
+    local map = lab.start().map
+    map:put("k", 1)
+    map:put("k", 2)
+    lab.interrupt(map, 1, "put", "k", 3)
+    assert.same({ 3, 1 }, { map:get("k"), map.store.removal_count })
   end)
 end)
 

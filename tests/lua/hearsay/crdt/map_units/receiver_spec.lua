@@ -79,6 +79,13 @@ describe("a map's receiver", function()
       assert.same(a:value(), host.map:value())
     end
   end)
+
+  it("invariant 6: takes no delta under a token from before a shortage", function()
+    local host = lab.connected({ nodes = 2 })
+    host.shortages = 1
+    lab.push(host, "n1", lab.delta(lab.writer("a")))
+    assert.same({ {}, STARTS_ANEW }, { host.map:value(), (lab.run(host)) })
+  end)
 end)
 
 describe("a map's delta with needs", function()
@@ -165,6 +172,12 @@ describe("a map's delayed delta", function()
     local host = lab.connected({ nodes = 2 })
     assert.same({ false, true, true },
       { is_taken(host, "a", 5, 1), is_taken(host, "b", 5, 1), is_taken(host, "c", 5, 1) })
+  end)
+
+  it("invariant 5: is also refused after an offer that was as late", function()
+    local host = lab.connected({ nodes = 2 })
+    lab.offer(host, "n1", { at = host.time - 1 })
+    assert.is_false(is_taken(host, "a", 5, 1))
   end)
 end)
 

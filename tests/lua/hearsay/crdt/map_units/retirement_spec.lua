@@ -94,4 +94,17 @@ describe("a map's ended life", function()
     retirement:note_life("n1", "n1@2")
     assert.is_false(forgets(host, retirement))
   end)
+
+  it("invariant 7: stays if an error has interrupted a late write of it", function()
+    local host, old = lab.start({ nodes = 1 }), lab.writer("old")
+    host.has_started = false -- so that no turn completes the write
+    old:remove("old")
+    host.map:merge(lab.delta(old))
+    host:run(3)
+    old:put("late", 1)
+    lab.interrupt(host.map, 0, "merge", lab.delta(old, { old = 2 }))
+    host.time = 40
+    host:run()
+    assert.same(lab.delta(old), lab.delta(host.map))
+  end)
 end)

@@ -221,6 +221,18 @@ describe("a map's answer to a pull", function()
     lab.pull(host, "n1", {})
     assert.same(lab.delta(old), pushed(host, "n1")[3])
   end)
+
+  it("invariant 6: follows a shortage, but ends at one between its chunks", function()
+    local host = lab.connected({ nodes = 2 })
+    host.shortages = 1
+    lab.pull(host, "n1", {})
+    sends("n1 map", host)
+    lab.module("map.delta").MANY_EVENTS = 1
+    lab.fill(host.map, 2)
+    lab.pull(host, "n1", {})
+    function host.node.sleep() host.shortages = 2 end
+    sends("", host)
+  end)
 end)
 
 describe("a map's pulls", function()
@@ -267,5 +279,23 @@ describe("a map's pulls", function()
     host.shortages = 1
     lab.offer(host, "n1")
     sends("", host, 0.2)
+  end)
+end)
+
+describe("a map's transfers", function()
+  it("invariant 6: are cancelled after a shortage, and for a peer that has restarted", function()
+    local host = lab.connected({ nodes = 2 })
+    local deltas, pulls = host.transfers.map.busy, host.transfers.map_pull.busy
+    deltas.n1, pulls.n1, host.shortages = true, true, 1
+    lab.run(host)
+    assert.same({ {}, {} }, { deltas, pulls })
+    deltas.n1 = true
+    lab.offer(host, "n1", { token = 8 })
+    assert.same({}, deltas)
+  end)
+
+  it("have parts within the transport's limit", function()
+    lab.start().modules["hearsay.flow"].limit = function() return 8 end
+    assert.same({ '"[1000,"', '"2000]"' }, lab.module("map.transfers").add_list({}, "[1000,2000]"))
   end)
 end)

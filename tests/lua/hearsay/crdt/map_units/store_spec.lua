@@ -173,4 +173,29 @@ describe("a map's store", function()
     setmetatable(cells, nil)
     assert.equal(1, host.map:get("n"))
   end)
+
+  it("invariant 3: knows the longest grace of its cells, whichever expires last", function()
+    local host = lab.start()
+    host.map:put("old", 1, { ttl = 100 })
+    host.time = 99
+    host.map:put("new", 1, { ttl = 2 })
+    assert.equal(105, host.map.store.deadlines:max_grace())
+  end)
+
+  it("drops the cells of a life that it forgets", function()
+    local host = lab.start()
+    host.map:put("k", 1, { ttl = 5 })
+    host.map.store:forget(host.map.store.lives[host.life])
+    assert.same({}, host.map:keys())
+  end)
+
+  it("makes room on the stack before it frees deadlines, so that none is lost", function()
+    local host, calls = lab.start(), {}
+    host.map:put("k", 1, { ttl = 5 })
+    lab.module("map.store").grow_stack = function() table.insert(calls, "grow") end
+    function host.map.store.deadlines.purge() table.insert(calls, "purge") end
+    host.shortages = 1
+    host:run(0.05)
+    assert.same({ "grow", "purge" }, { calls[1], calls[2] })
+  end)
 end)
