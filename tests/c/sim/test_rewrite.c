@@ -160,6 +160,18 @@ TEST_WITH(syncs_go_on_after_a_rewrite_has_ended_one, struct fixture *x)
   assert_int_equal(x->wal->durable, CHANGES + 1);
 }
 
+TEST_WITH(reads_no_bytes_that_it_had_cached_from_the_old_file, struct fixture *x)
+{
+  struct reader *reader = &x->wal->reader;
+  assert_int_equal(wal_flush(x->wal, &x->r.e), 0);
+  reader_reset(reader);
+  *reader = reader_of(x->wal->current.file);
+  assert_non_null(reader_get(reader, 0, (size_t)reader->end));
+  assert_int_equal(rewrite_now(x->wal, new_file(x)), 0);
+  assert_false(reader_has(reader, WAL_HEADER_BYTES, 1));
+  assert_true(recovery_has(&x->r, CHANGES));
+}
+
 /* --- failures ----------------------------------------------------------------------- */
 
 static void assert_given_up(struct fixture *x, const char *why)
@@ -224,6 +236,23 @@ TEST_WITH(gives_up_when_a_sync_of_the_log_has_failed, struct fixture *x)
   error_set(&x->wal->failure, "cannot sync the log");
   pass_syncs(x, 1);
   assert_given_up(x, "cannot sync the log");
+}
+
+static void count_call(void *ctx)
+{
+  ++*(int *)ctx;
+}
+
+TEST_WITH(tells_its_owner_when_it_gives_up_in_the_background, struct fixture *x)
+{
+  static int calls;
+  assert_int_equal(rewrite_in_steps(x->wal, new_file(x)), 0);
+  x->wal->changed = count_call;
+  x->wal->ctx = &calls;
+  x->r.disk.refused = "overwrite";
+  pass_syncs(x, 10);
+  assert_given_up(x, "cannot overwrite");
+  assert_int_equal(calls, 1);
 }
 
 static int report_move(struct file *file, struct error *e)

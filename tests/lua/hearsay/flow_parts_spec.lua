@@ -44,6 +44,22 @@ describe("the RTT estimator", function()
     rtt:sample(114, 114)
     assert.equal(1, rtt.reordering)
   end)
+
+  it("allows for reordering by the RTT and its deviation, up to a second", function()
+    for second, expected in pairs({ [0.5] = 0.1875, [4] = 1 }) do
+      local rtt = rtts.new()
+      rtt:sample(0, 0.5)
+      rtt:sample(1, 1 + second)
+      assert.equal(expected, rtt:reordering_window())
+    end
+  end)
+
+  it("counts a peer's long pause as 4 s", function()
+    local rtt = rtts.new()
+    rtt:sample(100, 200)
+    rtt:sample(0, 200)
+    assert.same({ 4, 4 }, { rtt.smoothed, rtt.reordering })
+  end)
 end)
 
 describe("the window controller", function()
@@ -120,6 +136,16 @@ describe("the window controller", function()
     long.ack(100, 0.3, 100)
     draining()
     assert.same({ 4096, 512 }, { short.allowance(104), long.allowance(104) })
+  end)
+
+  it("invariant 5: allows 512 bytes after any delay, and 32 messages at most", function()
+    local peer = new()
+    assert.equal(320, peer.window:allowance(peer.rtt, 10, 1))
+    for now = 10, 15 do
+      peer.ack(now, 3)
+    end
+    peer.window:on_loss(peer.rtt, 99)
+    assert.equal(512, peer.window.bytes)
   end)
 end)
 

@@ -300,4 +300,19 @@ describe("a flow", function()
     assert.has_error(function() flow.set_limit(0) end)
     assert.has_error(function() flow.set_limit(1.5) end)
   end)
+
+  it("can carry an item of exactly its capacity, also on a very short line", function()
+    host.dispatch.max_line = 8
+    assert.same({ 1, 4, true }, { flow.limit(), flow.capacity(), flow.can_carry("1234") })
+    assert.has_no.errors(function() flow.set_limit(1) end)
+  end)
+
+  it("counts a peer's silence from the oldest message, in spite of repeated acks", function()
+    local peer = flow.new()
+    peer:record(1, 10)
+    assert.is_false(peer:is_silent())
+    host.now = host.now + 1
+    peer:confirm(0)
+    assert.is_true(peer:is_silent())
+  end)
 end)

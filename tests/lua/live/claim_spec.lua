@@ -93,6 +93,12 @@ describe("a claim of live", function()
       assert.equal(claim.name, world.values["seat.n0"])
     end)
 
+    it("no record of another host that has got the revision of its lost write", function()
+      world:hold("n0", "d2")
+      world.revisions["seat.n0"] = claim.revision
+      assert.is_false((claim:confirm()))
+    end)
+
     it("no older record whose holder answers", function()
       restore_older_claim("ready")
       assert.is_false((claim:confirm()))

@@ -78,4 +78,22 @@ describe("the folders of live", function()
     world.failures.rewrite = "disk full"
     assert.is_true(ours:write_claim("d2", "b"))
   end)
+
+  it("notice a claim that another host has just written", function()
+    local ours = folder()
+    world:folder("n0", { disk = "d1" })
+    assert.same({ true, "d1" }, { ours:exists(), ours.disk })
+  end)
+
+  it("make the directory for a claim file", function()
+    folder():lock()
+    assert.same({ store = true }, world.folders)
+  end)
+
+  it("are emptied one at a time", function()
+    world:folder("n0", { data = true })
+    world:folder("n1", { data = true })
+    folder():empty()
+    assert.same({ true, { ["store/n1/data"] = "" } }, { folder():exists(), world.files })
+  end)
 end)

@@ -110,4 +110,10 @@ describe("a lease of live", function()
       assert.is_false(lease:receive_heartbeat(text))
     end
   end)
+
+  it("invariant 3: gains no more than 2 s from a heartbeat that is dated ahead", function()
+    break_jetstream()
+    lease:receive_heartbeat(json.encode({ holder = lease.claim.name, at = world.now + 60 }))
+    assert.is_false(update(2))
+  end)
 end)

@@ -115,6 +115,14 @@ local function run(world, command)
     return "/srv"
   elseif program == "ls" then
     return has_files(world, path) and "file" or ""
+  elseif program == "rm" then
+    world.folders[path] = nil
+    for file in pairs(world.files) do
+      if parent_of(file) == path then
+        world.files[file] = nil
+      end
+    end
+    return ""
   elseif not world.folders[path] and not is_writable(world, path) then
     return nil, "mkdir: Read-only file system"
   end
