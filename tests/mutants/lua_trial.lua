@@ -1,108 +1,144 @@
--- Runs specs on a changed Lua file, in a copy of the tree. It runs only the tests that reach the
--- changed lines: first those that are cheap and have caught other changes.
+-- Runs specs on a changed Lua file within this process, which takes milliseconds. The specs may use
+-- only `describe`, `it`, `before_each` and `assert`, and must read the subject's files with
+-- `loadfile` or `dofile`. Tests with the tag #slow are left out.
 
-local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
+local luassert = require "luassert"
 local shell = dofile("tests/cli/shell.lua")
 
-local BUSTED = "./node --lua scripts/busted.lua -o plainTerminal "
-  .. "--helper tests/mutants/busted_helper.lua"
-local FIRST_BATCH, GROWTH = 0.1, 5 -- seconds of tests in one process, and from batch to batch
-local SPARE_SECONDS = 3 -- a change that takes so much longer than with coverage does not end
+local STEP = 1000 -- instructions between two calls of the hook
+local SPARE_STEPS, FACTOR = 500, 3 -- a test that needs more than that, beyond its usual, never ends
 
 local trial = {}
 
-local function make_tree(folder)
-  assert(os.execute(([[rm -rf TREE && mkdir -p TREE && cp -R lua challenges node sim TREE &&
-    ln -s "$PWD/tests" "$PWD/scripts" TREE]]):gsub("TREE", folder)))
+local create, load_file = coroutine.create, loadfile
+local compiled, hook = {}, {}
+
+rawset(_G, "loadfile", function(path, _, environment)
+  compiled[path] = compiled[path] or string.dump(assert(load_file(path)))
+  return load(compiled[path], "@" .. path, "b", environment)
+end)
+rawset(_G, "dofile", function(path) return assert(loadfile(path, "b", _G))() end)
+rawset(coroutine, "create", function(fn)
+  local task = create(fn)
+  debug.sethook(task, table.unpack(hook))
+  return task
+end)
+
+local function followed_by(list, last)
+  local copy = { table.unpack(list) }
+  table.insert(copy, last)
+  return copy
 end
 
---- Runs the specs unchanged, and notes what each test reaches.
-function trial.prepare(subject, folder)
-  make_tree(folder .. "/plain")
-  local command = "cd %s/plain && MUTANTS_RECORD=../tests.jsonl %s --coverage %s >../plain.log 2>&1"
-  assert(os.execute(command:format(folder, BUSTED, subject.specs)),
-    ("the specs fail without any change: see %s/plain.log"):format(folder))
-end
-
-local function read_tests(path)
-  local tests = {}
-  for line in io.lines(path) do
-    local test = assert(json.decode(line))
-    test.catches, test.reaches = 0, {}
-    for file, numbers in pairs(test.lines) do
-      for _, number in ipairs(numbers) do
-        test.reaches[file .. ":" .. number] = true
+-- Returns the tests of a spec, each {name, fn}.
+local function load_spec(path)
+  local tests, names, setups = {}, {}, {}
+  assert(loadfile(path, "b", setmetatable({
+    assert = luassert,
+    describe = function(name, fn)
+      local outer = setups
+      table.insert(names, name)
+      fn()
+      table.remove(names)
+      setups = outer
+    end,
+    before_each = function(fn) setups = followed_by(setups, fn) end,
+    it = function(name, fn)
+      local steps = followed_by(setups, fn)
+      if not name:find("#slow") then
+        table.insert(tests, { name = table.concat(followed_by(names, name), " "), fn = function()
+          for _, step in ipairs(steps) do
+            step()
+          end
+        end })
       end
-    end
-    table.insert(tests, test)
-  end
+    end,
+  }, { __index = _G })))()
   return tests
 end
 
--- Returns the name of the test that has failed, or nil.
-local function run_batch(tree, batch)
-  local specs, seconds = {}, SPARE_SECONDS
-  for _, test in ipairs(batch) do
-    specs[#specs + 1] = not lists.contains(specs, test.spec) and test.spec or nil
-    seconds = seconds + test.seconds
-  end
-  shell.write(tree .. "/chosen", table.concat(lists.map(batch, function(test)
-    return test.name .. "\n"
-  end)))
-  local command = "cd %s && ulimit -t %d && MUTANTS_SELECT=chosen timeout %d %s --no-keep-going %s"
-  if os.execute(("{ " .. command .. "; } >%s/log 2>&1 </dev/null"):format(tree, math.ceil(seconds),
-    60 + 20 * math.ceil(seconds), BUSTED, table.concat(specs, " "), tree)) then
-    return nil
-  end
-  return shell.read(tree .. "/log"):match(".*running: ([^\n]*)") or "the loading of a spec"
+local function call_with_hook(fn, ...)
+  hook = { ... }
+  local task = coroutine.create(fn)
+  local ok, why = coroutine.resume(task)
+  return ok and coroutine.status(task) == "dead", why
 end
 
-local function in_order(tests, mutant, hint)
-  local reaching = lists.filter(tests, function(test)
-    for line = mutant.line, mutant.last_line do
-      if test.reaches[mutant.file .. ":" .. line] then
-        return true
-      end
+local files = setmetatable({}, { __mode = "k", __index = function(self, fn)
+  self[fn] = debug.getinfo(fn, "S").source:sub(2)
+  return self[fn]
+end })
+
+-- Runs all tests unchanged, and notes the lines and the steps of each.
+local function record(subject)
+  local all = {}
+  for _, spec in ipairs(shell.lines(shell.output("ls " .. subject.specs))) do
+    for place, test in ipairs(load_spec(spec)) do
+      local known = { spec = spec, place = place, name = test.name, steps = 0, reaches = {},
+        catches = 0 }
+      local ok, why = call_with_hook(test.fn, function(event, line)
+        if event == "count" then
+          known.steps = known.steps + 1
+        else
+          local file = files[debug.getinfo(2, "f").func]
+          known.reaches[file] = known.reaches[file] or {}
+          known.reaches[file][line] = true
+        end
+      end, "l", STEP)
+      assert(ok, ("%s fails without any change: %s"):format(test.name, why))
+      table.insert(all, known)
     end
-  end)
-  local function cost(test)
-    return test.name == hint and -1 or (test.seconds + 0.01) / (1 + test.catches)
   end
-  table.sort(reaching, function(a, b)
-    return cost(a) < cost(b) or cost(a) == cost(b) and a.name < b.name
-  end)
-  return reaching
+  return all
 end
+
+local function passes(test, known)
+  local left = FACTOR * known.steps + SPARE_STEPS
+  local function count()
+    left = left - 1
+    if left < 0 then
+      debug.sethook(count, "", 1) -- so that no pcall can go on
+      error("the test does not end")
+    end
+  end
+  return call_with_hook(test.fn, count, "", STEP) and left >= 0
+end
+
+function trial.prepare() end
 
 --- Returns a function from a mutant, and the test that caught it last time, to the one that does.
-function trial.open(_, folder, job)
-  local tree, tests = ("%s/%d"):format(folder, job), read_tests(folder .. "/tests.jsonl")
-  make_tree(tree)
-  local function run(mutant, hint)
-    local order, at, budget = in_order(tests, mutant, hint), 1, FIRST_BATCH
-    while order[at] do
-      local batch, seconds = { order[at] }, order[at].seconds
-      while order[at].name ~= hint and order[at + #batch]
-        and seconds + order[at + #batch].seconds <= budget do
-        seconds = seconds + order[at + #batch].seconds
-        table.insert(batch, order[at + #batch])
-      end
-      local catcher = run_batch(tree, batch)
-      if catcher then
-        return catcher
-      end
-      at, budget = at + #batch, budget * GROWTH
-    end
-  end
+function trial.open(subject)
+  local all = record(subject)
   return function(mutant, hint)
-    shell.write(tree .. "/" .. mutant.file, mutant.source())
-    local catcher = run(mutant, hint)
-    shell.write(tree .. "/" .. mutant.file, mutant.original)
-    for _, test in ipairs(tests) do -- the next mutant is near this one
-      test.catches = test.catches * 0.8 + (test.name == catcher and 10 or 0)
+    local reaching, specs = lists.filter(all, function(known)
+      for line = mutant.line, mutant.last_line do
+        if (known.reaches[mutant.file] or {})[line] then
+          return true
+        end
+      end
+    end), {}
+    local function cost(known)
+      return known.name == hint and -1 or (known.steps + 1) / (1 + known.catches)
     end
-    return catcher
+    table.sort(reaching, function(a, b)
+      return cost(a) < cost(b) or cost(a) == cost(b) and a.name < b.name
+    end)
+    local original = compiled[mutant.file]
+    compiled[mutant.file] = string.dump(assert(load(mutant.source(), "@" .. mutant.file)))
+    local catcher = lists.find(reaching, function(known)
+      specs[known.spec] = specs[known.spec] or load_spec(known.spec)
+      return not passes(specs[known.spec][known.place], known)
+    end)
+    compiled[mutant.file] = original
+    if catcher then
+      assert(passes(load_spec(catcher.spec)[catcher.place], catcher),
+        catcher.name .. " also fails without the change")
+      for _, known in ipairs(all) do -- the next mutant is near this one
+        known.catches = 0.8 * known.catches + (known == catcher and 10 or 0)
+      end
+      return catcher.name
+    end
   end
 end
 

@@ -72,7 +72,7 @@ local function read_outcomes(path)
 end
 
 local function trial_of(subject)
-  local kind = subject.units and "unit" or subject.specs and "lua" or "c"
+  local kind = subject.specs and "lua" or "c"
   return dofile(("tests/mutants/%s_trial.lua"):format(kind))
 end
 

@@ -1,5 +1,5 @@
 -- The code that make mutants changes, and the tests that must notice it. Paths are shell patterns.
--- The tests are `specs` (lua_trial.lua), `units` (unit_trial.lua) or `programs` (c_trial.lua).
+-- The tests are `specs` (lua_trial.lua) or `programs` (c_trial.lua).
 
 return {
   { name = "link", files = "lua/hearsay/gossip/link.lua lua/hearsay/gossip/link/*.lua "
@@ -9,9 +9,9 @@ return {
     specs = "tests/lua/hearsay/flow*_spec.lua" },
   { name = "raft", files = "lua/hearsay/raft/*.lua lua/hearsay/internal/long_json.lua",
     has_results = true,
-    units = "tests/lua/hearsay/raft/units/*_spec.lua" },
+    specs = "tests/lua/hearsay/raft/units/*_spec.lua" },
   { name = "map", files = "lua/hearsay/crdt/map.lua lua/hearsay/crdt/map/*.lua", has_results = true,
-    units = "tests/lua/hearsay/crdt/map_units/*_spec.lua" },
+    specs = "tests/lua/hearsay/crdt/map_units/*_spec.lua" },
   { name = "live", files = "lua/live/id_rules.lua lua/live/choice.lua lua/live/claim.lua "
     .. "lua/live/lease.lua lua/live/peers.lua lua/live/drain.lua lua/live/folders.lua",
     specs = "tests/lua/live/*_spec.lua" },

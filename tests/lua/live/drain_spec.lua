@@ -1,4 +1,4 @@
-local drains = require "live.drain"
+local drains = dofile("lua/live/drain.lua")
 
 describe("a drain of live", function()
   -- Drains for up to 9 s from time 0. Returns when the input was closed, and when it was over.

@@ -1,4 +1,4 @@
-local id_rules = require "live.id_rules"
+local id_rules = dofile("lua/live/id_rules.lua")
 local lists = require "sim.base.lists"
 
 -- The set of the words in a text.
