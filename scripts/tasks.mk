@@ -219,7 +219,7 @@ mutants: export HEARSAY_BUILD = $(BUILD)
 mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
 mutants: export TEST_LINKER = $(LINK) $(TEST_LINK)
 mutants: export TEST_LIBRARIES = $(LIBRARY) @$(BUILD)/lua-test.libs @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
-mutants: ## change each condition and assignment of the protocols, and see a test fail (ONLY=text AGAIN=1)
+mutants: ## change each condition, assignment, call and bound of the protocols, and see a test fail (ONLY=text AGAIN=1)
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
 	@. scripts/env && parser=$$(first_file "share/lua/5.1 share/lua/5.4" luacheck/parser.lua) && \

@@ -1,6 +1,7 @@
 -- Lists the changes of a C file that clang-format has laid out. See lua_changes.lua.
 
 local NEUTRAL = { ["&&"] = "1", ["||"] = "0" }
+local OFF_BY_ONE = { ["<"] = "<=", ["<="] = "<", [">"] = ">=", [">="] = ">" }
 
 -- The operands of && and || between two positions, outside of brackets.
 local function operands(code, from, to)
@@ -42,6 +43,17 @@ return function(source)
     end
     for from, after in body:gmatch("\n +()[*%w_][%w_.>%[%]'\\-]* [-+|]?= [^;]*()") do
       add({ from = from, to = after - 1, text = "(void)0" })
+    end
+    for from, after in body:gmatch("[;{})e]%s*\n +()[%w_.>-]+%b()()%f[;]") do
+      add({ from = from, to = after - 1, text = "(void)0" })
+    end
+    for from, left, operator, right, after in body:gmatch("()(%S+) ([<>]=?)%s+([^%s;]+)()") do
+      local other = OFF_BY_ONE[operator]
+      add({ from = from, to = after - 1, text = ("%s %s %s"):format(left, other, right),
+        label = other })
+    end
+    for from, left, after in body:gmatch("()(%S+) [-+] 1%f[%W]()") do
+      add({ from = from, to = after - 1, text = left, label = "without 1" })
     end
   end
   return changes

@@ -1,5 +1,5 @@
--- Changes each condition and assignment of the protocols in turn, and checks that a test fails:
--- make mutants. tests/README.md has the method.
+-- Changes each condition, assignment, call and bound of the protocols in turn, and checks that a
+-- test fails: make mutants. tests/README.md has the method.
 --
 --   ONLY=text   only the subjects or files with that text in their names
 --   AGAIN=1     only the mutants that no test has caught so far
@@ -16,6 +16,10 @@ local function lines_of(path)
   return shell.lines(shell.output(("cat %s 2>/dev/null"):format(path)))
 end
 
+local function shown(code)
+  return (code:gsub("%s+", " "):gsub("^ ", ""):sub(1, SHOWN):gsub(" $", ""))
+end
+
 -- A name stays the same when other lines change.
 local function mutants_of(subject, file)
   local original, mutants, counts = shell.read(file), {}, {}
@@ -23,9 +27,8 @@ local function mutants_of(subject, file)
     subject.has_results)
   local function line_at(at) return select(2, original:sub(1, at):gsub("\n", "")) + 1 end
   for i, change in ipairs(changes) do
-    local code = original:sub(change.from, change.to):gsub("%s+", " "):match("^ ?(.-) ?$")
     local name = ("%s %s: %s => %s"):format(file:match("[^/]*$"), change.scope,
-      code:sub(1, SHOWN):gsub(" $", ""), change.text)
+      shown(original:sub(change.from, change.to)), shown(change.label or change.text))
     counts[name] = (counts[name] or 0) + 1
     mutants[i] = { file = file, original = original, line = line_at(change.from),
       last_line = line_at(change.to),
@@ -47,18 +50,22 @@ local function chosen_mutants(subject)
   return all
 end
 
--- In that file, each name of a mutant has a reason below it, or below the next names, indented.
-local function equivalents_of(subject)
-  local is_equivalent, unexplained = {}, nil
-  for _, line in ipairs(lines_of(("tests/mutants/equivalent/%s.txt"):format(subject.name))) do
-    if line:find("^%s+%S") then
-      unexplained = nil
-    elseif line:find("^%S") then
-      is_equivalent[line], unexplained = true, line
+-- By mutant, the list that excuses it. In a list, each name has a reason below it, or below the
+-- next names, indented.
+local function excuses_of(subject)
+  local excuses, unexplained = {}, nil
+  for _, list in ipairs({ "equivalent", "harmless" }) do
+    for _, line in ipairs(lines_of(("tests/mutants/%s/%s.txt"):format(list, subject.name))) do
+      if line:find("^%s+%S") then
+        unexplained = nil
+      elseif line:find("^%S") then
+        assert(not excuses[line], line .. " is listed twice")
+        excuses[line], unexplained = list, line
+      end
     end
+    assert(not unexplained, ("%s has no reason"):format(unexplained))
   end
-  assert(not unexplained, ("%s has no reason"):format(unexplained))
-  return is_equivalent
+  return excuses
 end
 
 -- By mutant, the test that has caught it, or "" if none has.
@@ -79,12 +86,12 @@ end
 -- Each job takes runs of neighbouring mutants, since the same test often catches them.
 local function work(subject, job, jobs)
   local RUN = 8
-  local folder, is_equivalent = WORK .. "/" .. subject.name, equivalents_of(subject)
+  local folder, excuses = WORK .. "/" .. subject.name, excuses_of(subject)
   local known, try = read_outcomes(folder .. "/known"), trial_of(subject).open(subject, folder, job)
   local out = assert(io.open(("%s/%d.new"):format(folder, job), "w"))
   for i, mutant in ipairs(chosen_mutants(subject)) do
     local hint = known[mutant.name] ~= "" and known[mutant.name] or nil
-    if i // RUN % jobs == job and not is_equivalent[mutant.name] and not (is_again and hint) then
+    if i // RUN % jobs == job and not excuses[mutant.name] and not (is_again and hint) then
       out:write(mutant.name, "\t", try(mutant, hint) or "", "\n")
       out:flush()
     end
@@ -115,10 +122,12 @@ end
 
 -- Returns how many mutants have passed, and how many have not.
 local function report(subject, mutants, outcomes)
-  local unused, caught, equivalent, failed = equivalents_of(subject), 0, 0, 0
+  local unused, caught, failed = excuses_of(subject), 0, 0
+  local excused = { equivalent = 0, harmless = 0 }
   for _, mutant in ipairs(mutants) do
-    if unused[mutant.name] then
-      equivalent, unused[mutant.name] = equivalent + 1, nil
+    local list = unused[mutant.name]
+    if list then
+      excused[list], unused[mutant.name] = excused[list] + 1, nil
     elseif (outcomes[mutant.name] or "") ~= "" then
       caught = caught + 1
     else
@@ -126,13 +135,13 @@ local function report(subject, mutants, outcomes)
       print(("FAIL line %d: %s"):format(mutant.line, mutant.name))
     end
   end
-  for name in pairs(subject.name:find(only, 1, true) and unused or {}) do
+  for name, list in pairs(subject.name:find(only, 1, true) and unused or {}) do
     failed = failed + 1
-    print("FAIL listed as equivalent, but there is no such mutant: " .. name)
+    print(("FAIL listed as %s, but there is no such mutant: %s"):format(list, name))
   end
-  print(("%s: %d mutants, %d caught (%.1f %%), %d equivalent"):format(subject.name, #mutants,
-    caught, 100 * caught / #mutants, equivalent))
-  return caught + equivalent, failed
+  print(("%s: %d mutants, %d caught (%.1f %%), %d equivalent, %d harmless"):format(subject.name,
+    #mutants, caught, 100 * caught / #mutants, excused.equivalent, excused.harmless))
+  return caught + excused.equivalent + excused.harmless, failed
 end
 
 local passed, failed = 0, 0
