@@ -198,6 +198,7 @@ function Server:follow(leader)
     self.replication, self.leader = nil, nil
     ended:stop()
     node.log("raft: no longer leads")
+    self.status:measure_role()
   end
   self:set_leader(leader)
 end
@@ -213,9 +214,12 @@ end
 
 ---@param leader? string
 function Server:set_leader(leader)
-  local is_new = leader and leader ~= self.leader
+  local is_new = leader ~= self.leader
   self.leader = leader
   if is_new then
+    self.status:measure_role()
+  end
+  if is_new and leader then
     node.claim("the leader of term", self.term, leader)
     self.status:note_leader()
     self.requests:restart()

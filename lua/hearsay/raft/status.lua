@@ -33,7 +33,14 @@ function status.start(server)
     expired = 0, summed_at = -math.huge, logged_timeout = server.options.election,
     is_too_slow = false, has_large_part = false, led_at = node.now(), problem = "" }, Status)
   node.every(PERIOD, function() self:poll() end)
+  self:measure_role()
   return self
+end
+
+function Status:measure_role()
+  local server = self.server
+  node.measure("raft role", server.replication and LEADS or server.leader and FOLLOWS or SEEKS)
+  node.measure("raft term", server.term)
 end
 
 function Status:note_leader()
@@ -166,8 +173,7 @@ function Status:poll()
   self:check_service()
   local commit = math.max(server.commit, server.follower.leader_commit)
   local applied = server.machine.applied
-  node.measure("raft role", server.replication and LEADS or server.leader and FOLLOWS or SEEKS)
-  node.measure("raft term", server.term)
+  self:measure_role()
   node.measure("raft commit", server.commit)
   if applied < self.commit then
     report(self, server.id, "lags", commit - applied)
