@@ -1,7 +1,8 @@
 --- Finds the operations of the history that a case of a checker names.
 ---
 --- A checker names an operation by its process, and by the index or the time of its beginning or
---- end. A case may list its `witness`; otherwise all operations that it names anywhere are that.
+--- end, or gives the operation itself. A case may list its `witness`; otherwise all operations that
+--- it names anywhere are that.
 
 local sorted = require "hearsay.sorted"
 
@@ -27,7 +28,7 @@ function witness.finder(history)
   end
   return function(event)
     local ns = event.time or event["invoke-time"]
-    return math.type(event.process) == "integer" and (by_index[event.index]
+    return math.type(event.process) == "integer" and (by_index[event.index or event.invoke_index]
       or math.type(ns) == "integer" and by_time[("%d %d"):format(event.process, ns // 1000)]) or nil
   end
 end
