@@ -76,8 +76,6 @@ function shown.add(page, spread)
     return
   elseif spread.hops then
     add_times(page, spread)
-  else
-    page:row("Delivery times", "unknown: the messages do not show the values as integers")
   end
   local sent = spread["messages-per-value"]
   page:row("A value costs", (sent and format.number(sent) .. " messages" .. page.signs.dot or "")

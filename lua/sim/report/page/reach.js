@@ -84,7 +84,7 @@ function drawSample(data, shared, width) {
 
 hearsay.panel({
   name: "reach", title: "Delivery latency",
-  when: (/** @type {any} */ data) => data.spread?.["value-count"] > 0
+  when: (/** @type {any} */ data) => data.spread?.hops && data.picture?.curves
     && data.spread["node-messages"].busiest > 0,
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
   draw(root, data, shared) {
@@ -96,14 +96,9 @@ hearsay.panel({
     root.append(h("div", { class: "measures plain" },
       spread["mean-ms"] !== undefined
         && measure(`${milliseconds(spread["mean-ms"])} ms`, "until a node has a value, mean"),
-      spread.hops && measure(whole(spread.hops["1"]), "hops to the last node, max"),
+      measure(whole(spread.hops["1"]), "hops to the last node, max"),
       spread.redundancy && measure(spread.redundancy.toFixed(2), "redundancy"),
       measure(sizeText(spread["bytes-per-value"]), "sent for each value")));
-    if (!spread.hops || !picture?.curves) {
-      root.append(h("p", { class: "muted" },
-        "The delivery times are unknown: the messages do not show the values as integers."));
-      return;
-    }
     const box = h("div", {});
     const rows = [["half of the nodes", "half-ms"], ["99% of the nodes", "p99-ms"],
       ["all nodes", "all-ms"]].map(([name, key]) => [name, ...["0", "0.5", "0.95", "0.99", "1"]
