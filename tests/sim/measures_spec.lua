@@ -58,6 +58,38 @@ describe("measures", function()
     assert.same(results.measures, json.decode(sh:read("store/latest/run.json")).measures)
   end)
 
+  it("of Raft have the last value of each node, and no mean", function()
+    local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 3 --store "
+      .. sh:path("raft"))
+    assert.matches("\n raft term +1\n", ran.out)
+    assert.matches("\n raft role +leader %(n%d%), follower %(n%d, n%d%)\n", ran.out)
+    assert.same({ n0 = 1, n1 = 1, n2 = 1 },
+      json.decode(sh:read("raft/latest/results.json")).measures["raft term"].last)
+    assert.matches("results.json has the same",
+      sh:run("./sim check " .. sh:path("raft/latest")).out)
+  end)
+
+  it("of Raft change when a role does, and end with their node #slow", function()
+    sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 12 --faults "
+      .. "partition:n0@2-5,crash:n2@7-8 --store " .. sh:path("roles"))
+    local run = json.decode(sh:read("roles/latest/run.json"))
+    local steps = run.measure_pictures["raft role"].steps
+    assert.same({ 0, 2, 0, 1 }, { steps.n0[1][3], steps.n0[2][3], steps.n0[3][3], steps.n0[4][3] })
+    for i = 2, 4 do -- polls come whole seconds after the start
+      assert.is_true((steps.n0[i][1] - steps.n0[1][1]) % 1000000 > 0)
+      assert.equal(steps.n0[i - 1][2], steps.n0[i][1])
+    end
+    assert.near(7.5e6, steps.n2[#steps.n2][2], 0.5e6)
+    assert.is_nil(run.measures["raft role"].last.n2)
+  end)
+
+  it("of delivery are left out if the messages hide the values", function()
+    local ran = sh:run("./sim test tests/sim/programs/map_set.lua -w g-set --node-count 3 "
+      .. "--time-limit 2 --store " .. sh:path("map"))
+    assert.matches("A value costs", ran.out)
+    assert.not_matches("Delivery", ran.out)
+  end)
+
   it("come from a checker, which knows who was down and when", function()
     local run = bench.valid(ECHO, "--node-count 4 --time-limit 5 "
       .. "--faults kill:n1@1-2,partition:n2@2-3,pause:n3@3-4" .. workload([[

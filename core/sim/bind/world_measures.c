@@ -19,7 +19,7 @@ static void set_integer(lua_State *L, const char *field, lua_Integer value)
 static void push_series(lua_State *L, const struct series *s)
 {
   const size_t kept = s->readings.length / sizeof(struct reading);
-  lua_createtable(L, 0, 8);
+  lua_createtable(L, 0, 9);
   lua_pushlstring(L, s->name, s->name_length);
   lua_setfield(L, -2, "name");
   if (s->group != MEASURES_ALL)
@@ -29,21 +29,25 @@ static void push_series(lua_State *L, const struct series *s)
   set_number(L, "min", s->min);
   set_number(L, "max", s->max);
   lua_createtable(L, (int)kept, 0);
-  lua_createtable(L, (int)kept, 0); // series times values
+  lua_createtable(L, (int)kept, 0);
+  lua_createtable(L, (int)kept, 0); // series nodes times values
   for (size_t i = 0; i < kept; i++) {
     struct reading r;
     memcpy(&r, s->readings.data + i * sizeof r, sizeof r);
+    lua_pushstring(L, r.node);
+    lua_rawseti(L, -4, (lua_Integer)i + 1);
     lua_pushinteger(L, r.time_us);
     lua_rawseti(L, -3, (lua_Integer)i + 1);
     lua_pushnumber(L, r.value);
     lua_rawseti(L, -2, (lua_Integer)i + 1);
   }
-  lua_setfield(L, -3, "values");
-  lua_setfield(L, -2, "times"); // series
+  lua_setfield(L, -4, "values");
+  lua_setfield(L, -3, "times");
+  lua_setfield(L, -2, "nodes"); // series
 }
 
 /*** The numbers that nodes have recorded with node.measure.
- * @treturn table array of `{name, count, sum, min, max, values, times}`. The two lists have a
+ * @treturn table array of `{name, count, sum, min, max, values, times, nodes}`. The lists have a
  *   sample of 100,000 if there are more; times are as `now_us` has them. In a mixed world each name
  *   comes again for each `group`
  * @treturn ?table `{count, node, text}` if some were not recorded: how many, and the first */

@@ -95,7 +95,7 @@ static int quoted_length(struct slice s)
 int measures_take(struct measures *m, const struct statement *s, const char *node, int group,
                   int64_t now_us)
 {
-  struct reading r = {.time_us = now_us};
+  struct reading r = {.time_us = now_us, .node = node};
   const char *why = why_refused(m, s, &r.value);
   if (why != NULL) {
     if (m->refused_count++ == 0) {

@@ -18,6 +18,7 @@ enum { MEASURES_ALL = -1 }; /* in place of a group: all nodes */
 struct reading {
   int64_t time_us;
   double value;
+  const char *node;
 };
 
 /* One measure, of all nodes or of one group. */

@@ -12,6 +12,7 @@ local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local files = require "hearsay.machine"
 local format = require "sim.base.format"
+local gauges = require "sim.base.gauges"
 local groups = require "sim.options.groups"
 local layout = require "sim.options.layout"
 local lists = require "sim.base.lists"
@@ -60,7 +61,8 @@ local function figures_of(run)
   if of.is_empty then
     return {}
   end
-  local measures = lists.map(sorted.keys(run.results.measures or {}), function(name)
+  local names = gauges.without(sorted.keys(run.results.measures or {}))
+  local measures = lists.map(names, function(name)
     local measure = run.results.measures[name]
     local key = measure.min == 1 and measure.max == 1 and "count" or "mean"
     return { name = name .. ", " .. key, value = measure[key], kind = "own" }

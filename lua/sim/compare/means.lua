@@ -4,6 +4,7 @@
 local columns = require "sim.compare.columns"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
+local gauges = require "sim.base.gauges"
 local lists = require "sim.base.lists"
 local paired = require "sim.compare.paired"
 local rows_of = require "sim.compare.rows"
@@ -101,11 +102,11 @@ function means.is_event(samples, name)
   end)[1]
 end
 
---- The figure that says most about each measure: its mean, or the count of an event.
+--- The main figure of each measure that is no gauge: its mean, or the count of an event.
 ---@param samples sim.compare.Sample[]
 ---@return sim.compare.Figure[]
 function means.main_figures(samples)
-  return lists.map(statistics.measure_names(samples), function(name)
+  return lists.map(gauges.without(statistics.measure_names(samples)), function(name)
     return figures.of_measure(name, means.is_event(samples, name) and "count" or "mean")
   end)
 end

@@ -2,6 +2,7 @@
 --- The page store/README.md describes them.
 
 local format = require "sim.base.format"
+local gauges = require "sim.base.gauges"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
@@ -14,6 +15,7 @@ local warnings = require "sim.base.warnings"
 ---@field name string
 ---@field values number[] all of them, or a sample
 ---@field times integer[]? of each value, by the clock of the world
+---@field nodes string[]? who recorded each value
 ---@field group integer?
 ---@field count integer? this and the rest are there if `values` may be a sample
 ---@field sum number?
@@ -21,7 +23,7 @@ local warnings = require "sim.base.warnings"
 ---@field max number?
 
 ---@alias sim.Measure {count: integer, sum: number, mean: number, min: number, median: number,
----  p95: number, p99: number, max: number}
+---  p95: number, p99: number, max: number, last: table<string, number>?}
 
 local measures = {
   --- The figures of a measure.
@@ -143,6 +145,10 @@ function measures.collect(run)
     else
       name = found[name] and name .. " (census)" or name
       found[name], pictures[name] = measures.summary(series), measures.picture(series, run.start_us)
+      if series.nodes and gauges.has(name) then
+        pictures[name].steps = gauges.steps(series, run.start_us)
+        found[name].last = gauges.last(pictures[name].steps)
+      end
     end
   end
   if next(found) then
@@ -190,12 +196,14 @@ for _, key in ipairs(measures.KEYS) do
   fields[key] = schema.number
 end
 local POINTS = schema.list(schema.tuple(schema.integer, schema.number))
+local NODE_STEPS = schema.list(schema.tuple(schema.integer, schema.integer, schema.number))
 
 --- The schemas of `measures` and of `measure_pictures` in a stored run.
-measures.schema = schema.map(schema.object(fields, nil, schema.any))
+measures.schema = schema.map(
+  schema.object(fields, { last = schema.map(schema.number) }, schema.any))
 measures.pictures_schema = schema.map(schema.object({
   histogram = schema.object({ from = schema.number, width = schema.number,
     counts = schema.list(schema.integer) }),
-}, { dots = POINTS, means = POINTS }, schema.any))
+}, { dots = POINTS, means = POINTS, steps = schema.map(NODE_STEPS) }, schema.any))
 
 return measures

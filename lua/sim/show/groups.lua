@@ -1,6 +1,7 @@
 --- The groups of a mixed cluster on the screen, see sim.run.groups.
 
 local format = require "sim.base.format"
+local gauges = require "sim.base.gauges"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local spread = require "sim.show.spread"
@@ -50,7 +51,7 @@ function shown.add(page, groups)
     page:row(i == 1 and "Mixed in" or "", sentence)
   end
   for _, group in ipairs(groups) do
-    for i, name in ipairs(sorted.keys(group.measures or {})) do
+    for i, name in ipairs(gauges.without(sorted.keys(group.measures or {}))) do
       local measure = group.measures[name]
       local mean = measure.min == 1 and measure.max == 1 and ""
         or ", mean " .. format.number(measure.mean)

@@ -1,29 +1,68 @@
 --- The measures of a run on the screen, see sim.run.measures.
 
 local format = require "sim.base.format"
+local gauges = require "sim.base.gauges"
+local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
 local shown = {}
 
 local KEYS = { "count", "mean", "median", "p95", "p99", "max" }
+local ROLES = { [0] = "no leader", "follower", "leader" }
+local NAMED = 4 -- nodes of a value, and values of a gauge
 
---- Adds a table of the measures to a page of the screen.
+--- The last value of a gauge: "3", or "3 (n0, n2), 1 (n1)" if the nodes differ.
+---@param name string
+---@param measure sim.Measure
+---@return string
+function shown.last(name, measure)
+  if not measure.last then -- 0.10.0 did not store it
+    return (measure.min < measure.max and "at most " or "") .. format.number(measure.max)
+  end
+  local by_value = {}
+  for _, id in ipairs(sorted.keys(measure.last)) do
+    lists.add(by_value, measure.last[id], id)
+  end
+  local values = sorted.keys(by_value)
+  table.sort(values, function(a, b) return a > b end)
+  local has_fallen = name ~= "raft role" and measure.max > (values[1] or 0)
+  return format.list(values, NAMED, function(value)
+    local text, ids = name == "raft role" and ROLES[value] or format.number(value), by_value[value]
+    local who = #ids > NAMED and format.count(#ids, "node") or table.concat(ids, ", ")
+    return values[2] and ("%s (%s)"):format(text, who) or text
+  end) .. (has_fallen and ", after a max of " .. format.number(measure.max) or "")
+end
+
+--- Adds a table of the measures to a page of the screen, and then the last values of the gauges.
 ---@param page table see sim.show.screen
 ---@param measures table<string, sim.Measure>?
 function shown.add(page, measures)
   if not measures then
     return
   end
-  local rows = { { "Measures", table.unpack(KEYS) } }
+  local rows, states = { { "Measures", table.unpack(KEYS) } }, {}
   for _, name in ipairs(sorted.keys(measures)) do
     local row, measure = { name }, measures[name]
     local is_event = measure.min == 1 and measure.max == 1
-    for i, key in ipairs(is_event and { "count" } or KEYS) do
-      row[i + 1] = format.number(measure[key])
+    if gauges.has(name) then
+      table.insert(states, name)
+    else
+      for i, key in ipairs(is_event and { "count" } or KEYS) do
+        row[i + 1] = format.number(measure[key])
+      end
+      table.insert(rows, row)
     end
-    rows[#rows + 1] = row
   end
-  page:cells(rows)
+  if rows[2] then
+    page:cells(rows)
+  end
+  if states[1] then
+    page:row("Measures", "last value")
+    for _, name in ipairs(states) do
+      page:row(name, shown.last(name, measures[name]))
+    end
+    page:line()
+  end
 end
 
 return shown

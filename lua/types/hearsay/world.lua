@@ -286,7 +286,7 @@ function a_world:types(id) end
 function a_world:sources() end
 
 ---The numbers that nodes have recorded with node.measure.
----@return table # array of `{name, count, sum, min, max, values, times}`. The two lists have a sample of 100,000 if there are more; times are as `now_us` has them. In a mixed world each name comes again for each `group`
+---@return table # array of `{name, count, sum, min, max, values, times, nodes}`. The lists have a sample of 100,000 if there are more; times are as `now_us` has them. In a mixed world each name comes again for each `group`
 ---@return table? # `{count, node, text}` if some were not recorded: how many, and the first
 function a_world:measures() end
 

@@ -1,0 +1,83 @@
+--- The library's measures are gauges: each is a state of a node, such as its term. A gauge has a
+--- last value and steps over time, and its mean says nothing.
+
+local lists = require "sim.base.lists"
+
+local gauges = {}
+
+local NAMES = { ["raft role"] = true, ["raft term"] = true, ["raft commit"] = true }
+local PERIOD_US = 1000000 -- a running node records each gauge at least so often
+local SILENT_US = 2500000 -- after that long it has stopped doing so, even if its clock is slow
+
+---@alias sim.Step [integer, integer, number] from and to in microseconds, and the value
+
+--- Whether a measure is a gauge.
+---@param name string
+---@return boolean
+function gauges.has(name)
+  return NAMES[name] or name:find("^raft lag of ") ~= nil
+end
+
+--- The names of measures, without those of gauges.
+---@param names string[]
+---@return string[]
+function gauges.without(names)
+  return lists.filter(names, function(name) return not gauges.has(name) end)
+end
+
+-- The places of the readings by time. A sample is not in that order.
+---@param times integer[]
+---@return integer[]
+local function in_order(times)
+  local places = {}
+  for i = 1, #times do
+    places[i] = i
+  end
+  table.sort(places, function(a, b)
+    return times[a] < times[b] or times[a] == times[b] and a < b
+  end)
+  return places
+end
+
+--- The steps of each node. They have a gap where the node recorded nothing.
+---@param series sim.Series with `times` and `nodes`
+---@param start_us integer when the load began
+---@return table<string, sim.Step[]>
+function gauges.steps(series, start_us)
+  local by_node, read_us, is_sample = {}, {}, series.count > #series.values
+  for _, i in ipairs(in_order(series.times)) do
+    local id, time_us = series.nodes[i], series.times[i] - start_us
+    local value = math.tointeger(series.values[i]) or series.values[i]
+    local steps = by_node[id] or {}
+    local last = steps[#steps]
+    local goes_on = last and (is_sample or time_us - read_us[id] < SILENT_US)
+    if goes_on and last[3] == value then
+      last[2] = time_us + PERIOD_US
+    else
+      if goes_on then
+        last[2] = time_us
+      end
+      table.insert(steps, { time_us, time_us + PERIOD_US, value })
+    end
+    by_node[id], read_us[id] = steps, time_us
+  end
+  return by_node
+end
+
+--- The last value of each node, except those that stopped recording it before the others.
+---@param by_node table<string, sim.Step[]>
+---@return table<string, number>
+function gauges.last(by_node)
+  local end_us, last = -math.huge, {}
+  for _, steps in pairs(by_node) do
+    end_us = math.max(end_us, steps[#steps][2])
+  end
+  for id, steps in pairs(by_node) do
+    if end_us - steps[#steps][2] < SILENT_US then
+      last[id] = steps[#steps][3]
+    end
+  end
+  return last
+end
+
+return gauges
