@@ -11,7 +11,7 @@ hearsay.panel({
       button } = shared;
     const { messages } = data;
     const TOP = 16, RIGHT = 10, BOTTOM = 26, LEFT = 64; // pixels around the lanes
-    const FIRST = 250; // messages that the first window shows, about
+    const FIRST = Math.min(250, 25 * data.drawn); // messages that the first window shows, about
     const MOST = 4000, HEADS = 700; // most arrows, and most arrows with heads
     const NEAR = 9; // pixels from an arrow at which the pointer is on it
     const LEAST = 100; // width of the narrowest window, in microseconds
@@ -117,7 +117,7 @@ hearsay.panel({
     function draw() {
       if (!width) return;
       const count = names.length - (clientsBox.checked ? 0 : 1);
-      const step = Math.max(7, Math.min(30, 520 / (count - 1))), every = Math.ceil(12 / step);
+      const step = Math.max(7, Math.min(110, 520 / (count - 1))), every = Math.ceil(12 / step);
       const list = passing.filter((m) => m.sent <= t1 && m.until >= t0);
       const isBusy = list.length > MOST;
       const struck = data.faults.filter((fault) => fault.from_us < t1 && fault.to_us > t0);
@@ -134,7 +134,7 @@ hearsay.panel({
             : names[lane] } });
       shade(f, data.faults);
       shown = isBusy ? [] : list;
-      if (isBusy) drawBusy(list, step * 0.8);
+      if (isBusy) drawBusy(list, Math.min(24, step * 0.8));
       else drawArrows();
       shared.markStory?.(f);
       choose(chosen);
