@@ -40,11 +40,11 @@ class ReportTest(RunCase):
 
     def test_a_failing_run_begins_with_what_went_wrong_and_folds_equal_cases(self):
         self.open("lossy")
-        self.assertEqual(["verdict", "anomalies", "figures"], self.all("main > section", "e.id")[:3])
+        self.assertEqual(["verdict", "anomalies", "operations"], self.all("main > section", "e.id")[:3])
         self.assertLess(self.boxes("#anomalies .case")[0][1], 450)
-        self.assertRegex(self.text("#anomalies summary"), r"^\d+ more cases? like this")
+        self.assertRegex(self.text("#anomalies .case + details summary"), r"^\d+ more cases? like this")
         self.open(CALM)
-        self.assertEqual(["verdict", "figures"], self.all("main > section", "e.id")[:2])
+        self.assertEqual(["verdict", "spread", "figures"], self.all("main > section", "e.id")[:3])
 
     def test_the_range_that_a_limit_allows_reaches_to_its_mark(self):
         self.open(CALM)
@@ -166,7 +166,7 @@ class ReportTest(RunCase):
         self.assertLess(b.run(shade), 60)
 
     def test_nothing_is_wider_than_a_telephone(self):
-        for name in [CALM, PARTITIONED] + INVALID:
+        for name in [CALM, PARTITIONED, "tickets", "named"] + INVALID:
             with self.subTest(name):
                 b = self.open(name, 390, 800)
                 self.assertLessEqual(b.run("return document.scrollingElement.scrollWidth"), 390)

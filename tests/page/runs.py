@@ -8,6 +8,8 @@ import tempfile
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 THREE_E = ["-w", "broadcast", "--bin", "./node challenges/broadcast_3e.lua", "--node-count", "25",
            "--rate", "100", "--time-limit", "20", "--latency", "100"]
+TICKETS = ["--bin", "tests/page/tickets.lua", "--node-count", "3", "--rate", "10", "--latency", "10",
+           "--time-limit", "10", "--faults", "kill:n0@3.3-6"]
 COMMANDS = {
     "calm": THREE_E,
     "partitioned": THREE_E + ["--nemesis", "partition"],
@@ -44,6 +46,12 @@ COMMANDS = {
               "--load", '[[0.1,0,"add",7]]'],
     "members": ["--bin", "challenges/membership/swim.lua", "--node-count", "5", "--time-limit", "30",
                 "--faults", "partition:n0+n1@2-12,crash:n2@20-21"],
+    "counter": ["-w", "g-counter", "--bin", "tests/sim/broken/counter_fire_and_forget.lua",
+                "--node-count", "3", "--time-limit", "5", "--faults", "partition:n0@1-4"],
+    "tickets": TICKETS + ["-w", "tests/page/tickets_workload.lua"],
+    "named": TICKETS + ["-w", "tests/page/tickets_named.lua"],
+    "hidden": ["-w", "g-set", "--bin", "tests/sim/programs/map_set.lua", "--node-count", "3",
+               "--rate", "20", "--time-limit", "3"],
     "idle": ["--bin", "challenges/broadcast_3b.lua", "--node-count", "1", "--time-limit", "1",
              "--rate", "0"],
     # 100,000 messages and some more

@@ -219,7 +219,7 @@ class SpreadTest(DiagramCase):
     def test_the_diagram_shows_the_same_messages(self):
         b = self.open("partitioned")
         value = int(self.state(STAGE)["value"])
-        b.click(".transport button:nth-of-type(4)")
+        b.click(".to-diagram button")
         self.assertIn("value %d" % value, self.text(".marked"))
         before = self.state(DIAGRAM)
         b.click(".marked button")

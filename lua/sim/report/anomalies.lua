@@ -1,12 +1,11 @@
 --- Lists the anomalies of a run, each with the operations that prove it.
 -- @module sim.report.anomalies
 
-local explain = require "sim.checkers.txn.explain"
-local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
 local sorted = require "hearsay.sorted"
+local texts = require "sim.report.texts"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
 local witness = require "sim.diagnosis.witness"
@@ -14,7 +13,6 @@ local witness = require "sim.diagnosis.witness"
 local anomalies = {}
 
 local PROOFS = 12 -- operations of a case, unless it lists its witness
-local TEXT = 120 -- columns of a request or an answer
 
 -- The role of an operation in a case, by the key under which the checker names it. The page marks
 -- the `wrong` ones; the others explain why they are wrong.
@@ -56,46 +54,13 @@ local function collect(case, find, found, role)
   end
 end
 
--- A value as text. Nobody reads a thousand numbers, so a long list is its length.
-local function text_of(v)
-  if type(v) == "table" and value.is_array(v) and #v > 20 then
-    return format.count(#v, "value")
-  end
-  return v == nil and "" or format.cut(value.text(v), TEXT)
-end
-
--- Describes a request. A key comes first, before the other fields.
-local function given_text(op)
-  local v = op.value
-  if op.f == "txn" then
-    local is_ok = op.outcome == "ok"
-    return format.cut(explain.operations(is_ok and op.result or v, is_ok), TEXT)
-  elseif type(v) ~= "table" or v.key == nil then
-    return text_of(v)
-  end
-  local parts = { "key " .. value.text(v.key) }
-  for _, name in ipairs(sorted.keys(v)) do
-    parts[#parts + 1] = name ~= "key" and name .. " " .. text_of(v[name]) or nil
-  end
-  return format.cut(table.concat(parts, ", "), TEXT)
-end
-
--- Describes a reply. If it is an object, shows only the key that the case is about.
-local function answer_text(op, key)
-  if op.outcome ~= "ok" or op.f == "txn" or op.result == true then
-    return op.error and op.error.name or ""
-  end
-  return text_of(type(op.result) == "table" and type(key) == "string" and op.result[key]
-    or op.result)
-end
-
 local function proofs(history, case, find)
   local found = {}
   collect(case, find, found)
   return lists.map(witness.places(case, find), function(place)
-    local op, role = history[place], found[place]
-    return { op = place - 1, given = given_text(op), answered = answer_text(op, case.key),
-      role = role[1], wrong = role.wrong }
+    local role, given, answered = found[place], texts.of(history[place], case.key)
+    return { op = place - 1, given = given, answered = answered, role = role[1],
+      wrong = role.wrong }
   end, not (type(case) == "table" and case.witness) and PROOFS or nil)
 end
 

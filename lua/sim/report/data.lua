@@ -6,6 +6,7 @@ local anomalies = require "sim.report.anomalies"
 local challenges = require "sim.options.challenges"
 local extension = require "sim.base.extension"
 local fault_kinds = require "sim.nemesis.faults"
+local gauges = require "sim.base.gauges"
 local graph = require "sim.graph"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
@@ -17,7 +18,10 @@ local printer = require "sim.options.printer"
 local reads = require "sim.base.reads"
 local roles = require "sim.server.roles"
 local screen = require "sim.show.screen"
+local shown_measures = require "sim.show.measures"
+local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
+local texts = require "sim.report.texts"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
@@ -82,12 +86,15 @@ end
 
 -- The history without values and results, which would be most of the page. The page needs only the
 -- value that an operation `gives` to the cluster, and the values that a read `shows` for the first
--- time at its node.
-local function operations(run)
+-- time at its node. A run that has failed lists its operations, so it also gets their texts.
+local function operations(run, has_failed)
   local list, seen, gives = json.array({}), {}, workloads.get(run.workload).spreads
   for i, op in ipairs(run.history) do
     local entry = { process = op.process, node = op.node, f = op.f, invoke_us = op.invoke_us,
       complete_us = op.complete_us, outcome = op.outcome }
+    if has_failed then
+      entry.given, entry.answered = texts.of(op)
+    end
     if gives == op.f then
       entry.gives = op.value
     elseif gives and op.outcome == "ok" and not data.is_large(run) then
@@ -110,6 +117,22 @@ local function measure_pictures(run)
     pictures[series.name] = measures.picture(series, 0)
   end
   return pictures
+end
+
+-- The measures in the order of their names: the user's own, and the library's gauges.
+local function measure_lists(run)
+  local own, states, pictures = json.array({}), json.array({}), measure_pictures(run)
+  for _, name in ipairs(sorted.keys(run.results.measures or {})) do
+    local measure, drawn = run.results.measures[name], pictures[name]
+    if drawn and drawn.dots and gauges.has(name) then
+      table.insert(states, { name = name, last = shown_measures.last(name, measure),
+        min = measure.min, max = measure.max, steps = drawn.steps,
+        dots = not drawn.steps and drawn.dots or nil })
+    else
+      table.insert(own, { name = name, measure = measure, picture = drawn })
+    end
+  end
+  return own, states
 end
 
 local VIEWED = 32 -- nodes whose rows the picture of the views has
@@ -159,6 +182,7 @@ function data.build(run)
   -- A challenge's limits and the published figures are those of a plain network without faults.
   local is_calm = not (opts.network or opts.loss or run.faults[1]
     or results.spread and results.spread["has-link-latencies"])
+  local own_measures, states = measure_lists(run)
   return {
     run = {
       workload = run.workload, script = run.script, seed = results.seed, facts = facts,
@@ -176,9 +200,9 @@ function data.build(run)
     end),
     nodes = json.array(opts.nodes), faults = faults(run),
     neighbours = neighbours(run), spread = results.spread, picture = picture(run),
-    measures = results.measures, measurePictures = measure_pictures(run), groups = results.groups,
+    measures = own_measures, gauges = states, groups = results.groups,
     isLarge = data.is_large(run), views = views(run),
-    operations = operations(run), logs = logs(run),
+    operations = operations(run, verdict.mark ~= "VALID"), logs = logs(run),
   }
 end
 

@@ -8,14 +8,14 @@ local page = require "sim.report.page"
 local system = require "sim.base.system"
 
 local PANELS = {
-  "run", "verdict", "anomalies", "story", "sequence", "views", "measures", "reach", "time",
-  "distribution", "load", "layout", "values", "spread", "lamport", "details",
+  "run", "verdict", "anomalies", "story", "sequence", "operations", "views", "measures", "reach",
+  "time", "gauges", "distribution", "load", "layout", "values", "spread", "lamport", "details",
 }
 
 -- A large cluster has too many messages to show.
 local LARGE_PANELS = {
-  "run", "verdict", "anomalies", "views", "measures", "reach", "load", "time", "distribution",
-  "details",
+  "run", "verdict", "anomalies", "operations", "views", "measures", "reach", "load", "time",
+  "gauges", "distribution", "details",
 }
 
 local report = {}

@@ -1,4 +1,5 @@
-// anomalies.js - what went wrong. Each case has a timeline of the operations that prove it.
+// anomalies.js - what went wrong. Each case has a timeline of the operations that prove it, and
+// their messages.
 hearsay.panel({
   name: "anomalies",
   title: (data) => data.verdict.mark === "VALID" ? "Notes" : "What went wrong",
@@ -21,6 +22,25 @@ hearsay.panel({
       + `${seconds(p.from)}${p.to - p.from < 500 ? "" : " to " + seconds(p.to)}: ${p.what}`
       + (p.came ? `, answered ${p.came}` : "");
 
+    function spanOf(list) {
+      const from = Math.min(...list.map((p) => p.from)), to = Math.max(...list.map((p) => p.to));
+      const room = Math.max(1000, (to - from) * 0.04);
+      return [Math.max(0, from - room), to + room];
+    }
+
+    // Only the first case shows its messages at once. A lost value has its way instead.
+    const leading = data.anomalies.find((item) => item.proofs.length > 0);
+    function messages(item) {
+      const operations = item.proofs.map((p) => data.operations[p.op]);
+      // The value that the case is about, if a client gave it to the whole cluster.
+      const value = operations.map((op) => op.gives).find((v) => v !== undefined);
+      return [shared.button("Messages of that time",
+        () => shared.showMessages(...spanOf(item.proofs.map(of)), value), { class: "no-print" }),
+      h("details", { open: item === leading && !item.way && !data.story?.length },
+        h("summary", {}, "Each request and reply, and the node's messages between them"),
+        shared.messageTable(operations, data, shared))];
+    }
+
     function timeline(proofs, texts) {
       const list = proofs.map(of);
       if (list.length === 1) { // needs no picture, and no sentence if the text covers it
@@ -28,14 +48,7 @@ hearsay.panel({
           : h("p", { class: "muted" }, sentence(list[0]));
       }
       const box = h("div", { class: "proofs" });
-      // The value that the case is about, if a client gave it to the whole cluster.
-      const value = proofs.map((p) => data.operations[p.op].gives).find((v) => v !== undefined);
-      const button = data.messages.length > 0 && shared.button("Messages of that time",
-        () => shared.showMessages(from, to, value), { class: "no-print" });
-      let from = Math.min(...list.map((p) => p.from)), to = Math.max(...list.map((p) => p.to));
-      const room = Math.max(1000, (to - from) * 0.04);
-      from = Math.max(0, from - room);
-      to += room;
+      const [from, to] = spanOf(list);
       responsive(box, (width) => {
         const height = list.length * ROW + 30;
         const f = frame({ width, height, margin: [4, 24, 24, 12],
@@ -63,7 +76,7 @@ hearsay.panel({
         });
         box.replaceChildren(f.svg);
       });
-      return [box, button];
+      return box;
     }
 
     const caseOf = (item) => h("div", { class: "case" }, item.texts.map((text, i) =>
@@ -71,6 +84,7 @@ hearsay.panel({
       item.proofs.length ? timeline(item.proofs, item.texts) : null,
       item.way && shared.sequenceFigure ? [h("p", { class: "muted" }, "The messages that carried it:"),
         shared.sequenceFigure(item.way, "The messages that carried it", data, shared)] : null,
+      item.proofs.length > 0 && data.messages.length > 0 ? messages(item) : null,
       item.stale && data.messages.length > 0 ? shared.button("Show this answer",
         () => shared.showMessages(item.stale.time_us - 500, item.stale.time_us + 1000),
         { class: "no-print" }) : null);

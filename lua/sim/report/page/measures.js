@@ -84,17 +84,17 @@ const isEvent = ({ min, max }) => min === 1 && max === 1;
 
 hearsay.panel({
   name: "measures", title: "Measures",
-  when: (/** @type {any} */ data) => data.measures,
+  when: (/** @type {any} */ data) => data.measures.length > 0,
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
   draw(root, data, shared) {
     const { h, table, number, responsive } = shared;
-    const names = Object.keys(data.measures).sort();
-    root.append(table(["measure", ...MEASURE_KEYS], names.map((name) =>
-      [name, ...MEASURE_KEYS.map((key) => key !== "count" && isEvent(data.measures[name]) ? ""
-        : number(data.measures[name][key]))]), "Measures"));
+    /** @type {{name: string, measure: any, picture: any}[]} */
+    const measures = data.measures;
+    root.append(table(["measure", ...MEASURE_KEYS], measures.map(({ name, measure }) =>
+      [name, ...MEASURE_KEYS.map((key) => key !== "count" && isEvent(measure) ? ""
+        : number(measure[key]))]), "Measures"));
     const grid = root.appendChild(h("div", { class: "plots two" }));
-    for (const name of names) {
-      const measure = data.measures[name], picture = data.measurePictures[name];
+    for (const { name, measure, picture } of measures) {
       if (!picture || measure.count < 2 && !picture.dots) continue;
       const plots = [measure.min < measure.max
         && ((/** @type {number} */ width) => drawHistogram(name, measure, picture, shared, width)),
@@ -114,7 +114,7 @@ hearsay.panel({
   name: "groups", title: "Groups",
   when: (/** @type {any} */ data) => data.groups,
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
-  draw(root, { groups, measures = {} }, { h, table, number, percent, sizeText, whole }) {
+  draw(root, { groups, measures }, { h, table, number, percent, sizeText, whole }) {
     const NAMED = 30;
     /** @type {[string, (group: any) => number|undefined, (x: number) => string][]} */
     const rows = [["nodes", (g) => g.nodes.length, whole],
@@ -126,7 +126,7 @@ hearsay.panel({
       ["messages that it received", (g) => g["messages-received"], number],
       ["bytes that it sent", (g) => g["bytes-sent"], sizeText],
       ["bytes that it received", (g) => g["bytes-received"], sizeText]];
-    for (const name of Object.keys(measures).sort()) {
+    for (const { name } of measures) {
       rows.push([`${name}, mean`, (g) => g.measures?.[name]?.mean, number],
         [`${name}, count`, (g) => g.measures?.[name]?.count, whole]);
     }

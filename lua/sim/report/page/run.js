@@ -66,16 +66,19 @@
       isApart: (node) => faults.some(({ cut }) => cut[node]?.length > data.servers / 2) };
   };
 
-  // The body of a message as a short text, without its type.
+  // The body of a message as a short text, without its type. In a table it has room for longer
+  // values, and needs no ids.
   const { cut } = hearsay;
   let lines;
-  hearsay.bodyText = (m) => {
+  hearsay.bodyText = (m, isInTable) => {
+    const hidden = isInTable ? ["type", "msg_id", "in_reply_to"] : ["type"];
+    const room = isInTable ? 120 : 28;
     // Integers of 64 bits keep their digits if the browser supports that.
     const exact = (_, v, context) => typeof v === "number" && JSON.rawJSON && context
       ? JSON.rawJSON(context.source) : v;
     lines ??= document.getElementById("journal").textContent.slice(1, -1).split(",\n");
     const body = JSON.parse(lines[m.index], exact)[3];
-    return cut(Object.keys(body).filter((name) => name !== "type").sort()
-      .map((name) => `${name} ${cut(JSON.stringify(body[name]), 28)}`).join(", "), 160);
+    return cut(Object.keys(body).filter((name) => !hidden.includes(name)).sort()
+      .map((name) => `${name} ${cut(JSON.stringify(body[name]), room)}`).join(", "), 160);
   };
 })();

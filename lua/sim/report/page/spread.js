@@ -1,16 +1,20 @@
 // spread.js - plays how a value spreads through the cluster. For workloads whose values need not
-// reach every node, it plays all messages between nodes.
+// reach every node, or if a valid run's messages hide them, it plays all messages between nodes.
 //
 // The drawing depends only on the moment t; playing, scrubbing and stepping change t. With "reduced
 // motion" messages are lines instead of moving dots.
 hearsay.panel({
   name: "spread", title: "Between the nodes",
   when: (data) => data.between.length > 0,
+  isFirst: (data) => data.verdict.mark === "VALID"
+    && data.operations.some((op) => op.gives !== undefined),
   draw(root, data, shared) {
     const { h, s, whole, milliseconds, seconds, frame, steps, shade, responsive, count,
       button } = shared;
     const layout = shared.layout(data), { servers } = data;
-    const { values, types } = shared.spreads(data), hasValues = values.length > 0;
+    // Reads alone would make a value look as slow as the next read, but they do show a lost one.
+    const found = shared.spreads(data), isKnown = found.isTraced || data.verdict.mark !== "VALID";
+    const { values = [], types = [] } = isKnown ? found : {}, hasValues = values.length > 0;
     const typical = hasValues ? values[values.length >> 1].took : 0;
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const REST = 0.04; // part of a story after its last event, so that one can see the end
@@ -318,17 +322,18 @@ hearsay.panel({
     }
 
     root.append(h("div", { class: "spread" },
-      hasValues && h("div", { class: "controls choose" }, h("span", { class: "muted" }, "Value"),
-        number, quickButtons),
-      summary,
+      h("div", { class: "remote" },
+        h("div", { class: "controls transport" }, playButton,
+          button("◂", () => step(-1), { "aria-label": "Step back" }),
+          button("▸", () => step(1), { "aria-label": "Step" }),
+          speeds, h("span", { class: "muted keys mouse" }, "space plays, ← → step")),
+        hasValues && h("div", { class: "controls choose" }, h("span", { class: "muted" }, "Value"),
+          number, quickButtons)),
       h("figure", { class: `film ${layout.isRound ? "round" : ""}` },
         h("div", { class: "side" }, clock, counted, now), stage,
         h("div", { class: "learned" }, curve, slider)),
-      h("div", { class: "controls transport" }, playButton,
-        button("◂", () => step(-1), { "aria-label": "Step back" }),
-        button("▸", () => step(1), { "aria-label": "Step" }),
-        speeds, hasValues && button("In the diagram", toDiagram),
-        h("span", { class: "muted keys mouse" }, "space plays, ← → step")),
+      summary, hasValues && h("div", { class: "controls to-diagram" },
+        button("In the diagram", toDiagram)),
       about, tableBox));
 
     // For the playground, which has the page in a frame. `show` plays a value from a moment on; if

@@ -1,4 +1,4 @@
-// time.js - faults, latency, throughput and messages over time, with one cursor for all plots.
+// time.js - faults, leaders, latency, throughput and messages over time, with one cursor for all.
 hearsay.panel({
   name: "time", title: "Over time",
   when: (data) => data.operations.length > 0,
@@ -44,12 +44,14 @@ hearsay.panel({
     const slowest = largest(points.map((p) => p[1]));
     const perSecond = 1e6 / bucket;
     const all = ok.map((n, i) => n + failed[i] + unknown[i]);
+    const leaders = shared.leaders(data, shared);
     const describe = (us) => {
       const i = place(us);
       const near = points.filter((p) => place(p[0]) === i).map((p) => p[1]).sort((a, b) => a - b);
       return [seconds(us, 1),
         ...faults.filter((fault) => us >= fault.from_us && us <= fault.to_us)
           .map((fault) => `${fault.fault}: ${fault.text}`),
+        leaders?.describe(us),
         near.length && `median latency ${milliseconds(near[near.length >> 1])} ms`,
         `${whole(all[i] * perSecond)} operations/s`
           + (failed[i] ? `, ${whole(failed[i])} failed` : "")
@@ -102,6 +104,13 @@ hearsay.panel({
         });
         list.push(h("figure", {}, h("figcaption", {}, h("b", {}, "Faults"), " ", kinds.join(", ")),
           add(f).svg));
+      }
+      if (leaders) {
+        const key = (role, text) => h("span", { class: "entry" },
+          h("i", { class: `stroke ${role}` }), text);
+        list.push(h("figure", { class: "leaders" }, h("figcaption", {}, h("b", {}, "Who leads"),
+          key("leads", "leader"), key("follows", "follower"), key("seeks", "knows no leader")),
+        add(leaders.draw(width, span)).svg));
       }
       // Without a latency all answers may take 0 ms, which needs no plot.
       if (slowest > 0) list.push(plot({ "stable everywhere": "Latency until no read missed a value",

@@ -67,7 +67,7 @@
   // servers. Values that some node never learned come first, and those that no node learned last.
   // Each has `value`, `start`, `took`, `missing` (nodes), `carriers` (messages), and for each
   // server `learned`: {at, by (the message; null if only a read shows it), from (the node; null for
-  // a client)}.
+  // a client)}. `isTraced` says that messages explain at least half of what nodes told each other.
   hearsay.spreads = (data) => data.spreads ??= spreads(data);
   function spreads(data) {
     const { servers } = data, values = valuesOf(data);
@@ -94,7 +94,10 @@
       entry.took = Math.max(0, ...times.map((at) => at - entry.start));
       entry.missing = servers - times.length;
     }
-    return { types: [...types].sort(), values: [...values.values()].sort((x, y) =>
+    const learned = [...values.values()].flatMap((entry) => entry.learned);
+    const isTraced = learned.filter((known) => known.from !== null).length
+      >= learned.filter((known) => !known.by && known.at < Infinity).length;
+    return { isTraced, types: [...types].sort(), values: [...values.values()].sort((x, y) =>
       (x.missing === servers) - (y.missing === servers) || y.missing - x.missing
         || y.took - x.took) };
   }

@@ -80,8 +80,27 @@ describe("the data of the page", function()
   it("has operations, with the values that they give and that reads are first to show", function()
     local ops = build("broadcast", lossy()).operations
     assert.same({ process = 1, node = "n1", f = "broadcast", invoke_us = 10000,
-      complete_us = 11000, outcome = "ok", gives = 7 }, ops[1])
+      complete_us = 11000, outcome = "ok", gives = 7, given = "7", answered = "" }, ops[1])
     assert.same({ {}, { 8 }, {} }, { ops[3].shows, ops[4].shows, ops[5].shows })
+  end)
+
+  it("has the texts of operations only if the run has failed", function()
+    local h = history.new()
+    h:did(1, "n1", "echo", "a", "a")
+    assert.is_nil(build("echo", h.ops).operations[1].given)
+    h:did(5, "n1", "echo", { to = 2, key = false }, { ("x"):rep(30):byte(1, -1) })
+    local op = build("echo", h.ops).operations[2]
+    assert.same({ "key false, to 2", "30 values" }, { op.given, op.answered })
+  end)
+
+  it("has Raft's measures apart, also those of 0.10.0, which name no node", function()
+    local run, dots = run_of("broadcast", lossy()), { { 0, 1 }, { 1000000, 3 } }
+    run.results.measures = { ["raft term"] = { min = 1, max = 3 }, size = { min = 1, max = 3 } }
+    run.measure_pictures = { ["raft term"] = { dots = dots }, size = { dots = dots } }
+    local built = data.build(run)
+    assert.same({ { name = "raft term", last = "at most 3", min = 1, max = 3, dots = dots } },
+      built.gauges)
+    assert.same({ 1, "size" }, { #built.measures, built.measures[1].name })
   end)
 
   it("has the limits and published figures of the challenge that was run, if any", function()

@@ -1,0 +1,81 @@
+"""What the page of a run begins with: the playback, or the operations that failed."""
+import re
+
+from page_case import DiagramCase
+
+SCREENS = [(1280, 720), (390, 800)]
+ROWS = "#operations .scroll > table > tbody > tr"
+
+
+class FirstScreenTest(DiagramCase):
+    def test_a_valid_gossip_run_shows_its_playback(self):
+        for name in ("partitioned", "world", "hidden"):
+            for width, height in SCREENS:
+                with self.subTest(name, width=width):
+                    self.open(name, width, height)
+                    self.assertLess(max(box[3] for box in self.boxes(".play, .stage .node")), height)
+                    self.assertEqual(0, self.count("#operations"))
+
+    def test_hidden_values_get_no_delivery_times(self):
+        self.open("hidden")
+        self.assertNotRegex(self.text("main"), "[Dd]elivery|knew it after")
+        self.assertRegex(self.text(".summary"), r"^\d+ messages between nodes")
+
+    def test_named_operations_come_with_their_messages(self):
+        for name, kinds in (("transactions", ["txn"]), ("kafka", ["poll", "commit_offsets"]),
+                            ("counter", ["read"]), ("named", ["take"])):
+            with self.subTest(name):
+                b = self.open(name)
+                count = b.run("return hearsay.data.anomalies.find(a => a.proofs[0]).proofs.length")
+                self.assertEqual([kind + end for kind in kinds for end in ("", "_ok")] * count,
+                                 self.all("[open] > .exchange tr:not(.muted) b"))
+                self.assertLess(self.boxes("[open] > .exchange tr")[0][3], 900)
+        self.assertIn("ticket 20 was given twice", self.text(".verdict"))
+        self.assertEqual(2, self.text(".exchange").count("take_ok ticket 20"))
+        self.assertIn("raft_append", self.text(".exchange"))
+
+    def test_a_checker_that_names_none_gets_a_list_with_filters(self):
+        for width, height in SCREENS:
+            b = self.open("tickets", width, height)
+            self.assertLess(self.boxes(ROWS)[0][3], height)
+        self.assertIn('take who "<i>me</i>"', self.text(ROWS))
+        for query, tickets in (("2", [2]), ("([", []), ("take 20 or 21", [20, 20, 21])):
+            self.set("#operations [type=search]", query, "input")
+            self.assertEqual(["ok %d" % n for n in tickets], sorted(self.all(ROWS + " > :last-child")))
+        b.click(ROWS + " button")
+        self.assertIn("take_ok ticket 2", self.text("#operations .exchange"))
+        b.click(ROWS + " button")
+        self.assertEqual(3, self.count(ROWS))
+
+    def test_the_list_goes_to_a_page_a_moment_and_an_outcome(self):
+        b = self.open("tickets")
+        b.click("#operations .list + .controls button + button")
+        self.assertRegex(self.text("#operations [role=status]"), r"^13 to 24 of \d+ operations")
+        self.set("#operations [type=number]", 7, "input")
+        times = self.all(ROWS + " button", "parseFloat(e.textContent)")
+        self.assertTrue(times[5] < 7 <= times[6], times)
+        self.set("#operations select", "unknown")
+        self.assertEqual({"unknown"}, set(self.all(ROWS + " > :last-child span")))
+
+    def test_who_leads_is_a_line_for_each_node_below_the_faults(self):
+        self.open("tickets")
+        self.assertEqual(["Faults", "Who leads"], self.all("#time figcaption b")[:2])
+        self.assertEqual(["n0", "n1", "n2"], self.all(".leaders svg text"))
+        first, second = re.findall(r"(n\d) from (\S+) s to (\S+) s", self.label(".leaders svg"))
+        self.assertEqual(("n0", "3.3"), (first[0], first[2]))
+        self.assertTrue(3.3 < float(second[1]) < 6, second)
+
+    def test_the_other_states_of_raft_are_folded_steps(self):
+        b = self.open("tickets")
+        self.assertNotRegex(self.text("main"), "raft (term|role|commit|lag of)")
+        b.click("#gauges summary")
+        b.wait("document.querySelector('#gauges .trend')")
+        self.assertRegex(self.text("#gauges table"), r"raft term\s+2")
+        self.assertEqual(["n0", "n1", "n2"], self.all("[aria-label^='raft term over'] .trend"))
+        self.assertNotRegex(self.text("#gauges"), "mean|distribution")
+
+    def test_the_diagram_of_three_nodes_has_room(self):
+        self.open("tickets")
+        lanes = self.boxes(".diagram .grid")
+        self.assertGreater(abs(lanes[2][1] - lanes[0][1]), 200)
+        self.assertLess(self.state(".diagram")["arrows"], 100)

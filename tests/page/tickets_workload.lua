@@ -1,0 +1,8 @@
+-- As tickets_named.lua, but the checker names no operation.
+local named = dofile("tests/page/tickets_named.lua")
+
+return { operations = named.operations, generator = named.generator, check = function(history)
+  local result = named.check(history)
+  result.errors = result.errors and { result.errors[1][1] }
+  return result
+end }
