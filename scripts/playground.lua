@@ -106,7 +106,8 @@ local data = {
   examples = examples, files = dofile("scripts/playground_files.lua")(),
   completions = completions(),
   faults = kinds,
-  wasm = lines_of("base64 -w0 " .. BUILT .. "core.wasm")[1],
+  -- A web server compresses base64 badly, so the code is compressed first.
+  wasm = lines_of("gzip -9nc " .. BUILT .. "core.wasm | base64 -w0")[1],
   worker = read(BUILT .. "core.js") .. read("lua/playground/bench.js"),
 }
 assert(system.write("build/playground.html",

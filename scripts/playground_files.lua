@@ -19,12 +19,13 @@ local function path_of(name)
   return lists.filter({ base .. ".lua", base .. "/init.lua" }, system.is_file)[1]
 end
 
--- Takes out the lines that are comments, and the indentation. Line numbers stay. The text stays as
+-- Takes out comments and the indentation. Line numbers stay. The text stays as
 -- it is if that would change the program, as within a long string.
 ---@param text string
 ---@return string
 local function without_comments(text)
   local short = ("\n" .. text):gsub("\n *%-%-[^[\n][^\n]*", "\n"):gsub("\n +", "\n"):sub(2)
+  short = short:gsub(" %-%- [^\n\"]*\n", "\n")
   local before, after = assert(load(text)), load(short)
   return after and string.dump(after, true) == string.dump(before, true) and short or text
 end

@@ -31,13 +31,15 @@ async function openBench(createBench, wasmBinary, files, step) {
   };
 }
 
-// In a worker, the first message has `wasm` and `files`, and each other one is a test. The worker
-// answers with the results and then, if they have `isShown`, with the page.
+// In a worker, the first message has `wasm` (gzipped) and `files`, and each other one is a test. The
+// worker answers with the results and then, if they have `isShown`, with the page.
 if (typeof importScripts === "function") {
   let opened;
   self.onmessage = async ({ data }) => {
     if (data.wasm) {
-      opened = openBench(createBench, data.wasm, data.files, (part) => self.postMessage({ part }));
+      const code = new Response(data.wasm).body.pipeThrough(new DecompressionStream("gzip"));
+      opened = new Response(code).arrayBuffer().then((wasm) =>
+        openBench(createBench, wasm, data.files, (part) => self.postMessage({ part })));
       return;
     }
     try {
