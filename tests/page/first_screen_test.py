@@ -20,6 +20,9 @@ class FirstScreenTest(DiagramCase):
         self.open("hidden")
         self.assertNotRegex(self.text("main"), "[Dd]elivery|knew it after")
         self.assertRegex(self.text(".summary"), r"^\d+ messages between nodes")
+        self.browser.emulate(prefers_reduced_motion="reduce")
+        self.browser.run("hearsay.film.show(null, hearsay.data.between.find(m => m.sent > 0).sent)")
+        self.assertGreater(self.state(".stage")["flights"], 0)  # though it took no time
 
     def test_named_operations_come_with_their_messages(self):
         for name, kinds in (("transactions", ["txn"]), ("kafka", ["poll", "commit_offsets"]),

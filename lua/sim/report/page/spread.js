@@ -20,6 +20,7 @@ hearsay.panel({
     const REST = 0.04; // part of a story after its last event, so that one can see the end
     const SECONDS = 7; // length of a playback at the default speed
     const SPEEDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50];
+    const FLASH = 100000; // microseconds on the screen of a message that took no time
     const MOST_FLIGHTS = 400; // drawn at one moment
     const KINDS = ["known", "news", "lost"]; // of messages; news teach the receiver the value
     let story, t, speed, isPlaying = false, last = 0;
@@ -155,12 +156,14 @@ hearsay.panel({
       regions.map((r) => r.label), marks));
 
       // Messages under way, in the order of KINDS: a path of dots or crosses for each kind, and a
-      // path of the ways that they have come. Crosses stay for a while.
+      // path of the ways that they have come. Crosses stay for a while. Without values, so does a
+      // message that took no time, or nothing would move.
       function renderFlights() {
         const drawn = KINDS.map(() => ({ way: "", mark: "" }));
         const stay = (story.end - story.start) / 30;
-        const list = story.flights.filter((f) =>
-          f.sent <= t && t < f.until + (f.isLost ? stay : 0)).slice(-MOST_FLIGHTS);
+        const flash = hasValues ? 0 : FLASH * speed;
+        const list = story.flights.filter((f) => f.sent <= t
+          && t < f.until + (f.isLost ? stay : f.until === f.sent ? flash : 0)).slice(-MOST_FLIGHTS);
         for (const f of list) {
           const p = spots[f.from], q = spots[f.to], far = f.isLost ? 0.5 : 1;
           const part = calm.matches ? far
