@@ -27,7 +27,8 @@ function messagesOf(op, data) {
   const next = operations.slice(operations.indexOf(op) + 1).find((o) => o.process === op.process);
   const requests = asked.filter((m) => own.includes(m.from)
     && (m.sent === op.invoke_us || m.sent !== next?.invoke_us));
-  return { requests, meanwhile: during.filter((m) => m.isBetweenNodes),
+  return { requests,
+    meanwhile: during.filter((m) => m.isBetweenNodes && m.index > (requests[0]?.index ?? -1)),
     replies: during.filter((m) => requests.some((request) => m.to === request.from
       && m.body.in_reply_to === request.body.msg_id)) };
 }
