@@ -9,7 +9,7 @@ local NAMES = { ["raft role"] = true, ["raft term"] = true, ["raft commit"] = tr
 local PERIOD_US = 1000000 -- a running node records each gauge at least so often
 local SILENT_US = 2500000 -- after that long it has stopped doing so, even if its clock is slow
 
----@alias sim.Step [integer, integer, number] from and to in microseconds, and the value
+---@alias sim.GaugeStep [integer, integer, number] from and to in microseconds, and the value
 
 --- Whether a measure is a gauge.
 ---@param name string
@@ -42,7 +42,7 @@ end
 --- The steps of each node. They have a gap where the node recorded nothing.
 ---@param series sim.Series with `times` and `nodes`
 ---@param start_us integer when the load began
----@return table<string, sim.Step[]>
+---@return table<string, sim.GaugeStep[]>
 function gauges.steps(series, start_us)
   local by_node, read_us, is_sample = {}, {}, series.count > #series.values
   for _, i in ipairs(in_order(series.times)) do
@@ -65,7 +65,7 @@ function gauges.steps(series, start_us)
 end
 
 --- The last value of each node, except those that stopped recording it before the others.
----@param by_node table<string, sim.Step[]>
+---@param by_node table<string, sim.GaugeStep[]>
 ---@return table<string, number>
 function gauges.last(by_node)
   local end_us, last = -math.huge, {}
