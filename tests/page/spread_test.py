@@ -98,6 +98,7 @@ class SpreadTest(DiagramCase):
         self.assertRegex(self.text("#said"), r"^\+ .* of 25 nodes know it$")
         self.assertGreater(self.press(STAGE, "right")["time"], first["time"])
         self.assertEqual(first["time"], self.press(STAGE, "left")["time"])
+        self.set("[aria-label=Speed]", 0.001)  # so that it cannot end between two keys
         self.assertEqual("true", self.press(STAGE, "space")["playing"])
         self.assertEqual("false", self.press(STAGE, "space")["playing"])
         self.assertEqual(25, self.press(STAGE, "end")["known"])
