@@ -8,7 +8,6 @@
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
 local node = require "hearsay"
-local retry = require "hearsay.retry"
 local seen = require "hearsay.seen"
 
 local parameters = node.parameters({
@@ -28,6 +27,7 @@ local function deliver(peer)
     if peer:request("push", parameters.timeout) then
       pauses = nil
     else
+      local retry = require "hearsay.retry" -- only now, which saves memory in large clusters
       pauses = pauses or retry.backoff {
         first = parameters.timeout / 4, cap = parameters.cap, random = node.random,
       }

@@ -7,8 +7,6 @@
 -- Use it for each flag that other handlers wait for. Otherwise one error stops them all for good.
 -- @module hearsay.scope
 
-local expect = require "hearsay.internal.expect"
-
 local Guard = { __close = function(self) self.fn() end }
 
 local scope = {}
@@ -17,7 +15,9 @@ local scope = {}
 ---@param fn function is called when the variable's block ends
 ---@return table guard
 function scope.on_exit(fn)
-  expect.that("scope.on_exit", type(fn) == "function", "a function", fn)
+  if type(fn) ~= "function" then
+    require("hearsay.internal.expect").that("scope.on_exit", false, "a function", fn)
+  end
   return setmetatable({ fn = fn }, Guard)
 end
 

@@ -60,6 +60,7 @@ files.internal = {
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states",
   "gossip.graph", "gossip.mismatch", "gossip.misspelt", "gossip.policies", "gossip.reconcile",
+  "gossip.own_graph", "gossip.start",
 }
 
 local function exists(path)

@@ -134,7 +134,8 @@ node.on("own", function(msg) print(msg.body.topology[1], msg.body.node_ids[1]) e
 local graph = require("hearsay.gossip").graph("given")
 node.on("topology", function()
   local loaded = package.loaded
-  print(graph.neighbours[1], loaded["hearsay.topology"], loaded["hearsay.gossip.policies"])
+  print(graph.neighbours[1], loaded["hearsay.topology"] or loaded["hearsay.gossip.own_graph"],
+    loaded["hearsay.gossip.policies"] or loaded["hearsay.gossip.start"])
   return { type = "topology_ok" }
 end)
 ]], "-w broadcast --rate 0 --time-limit 1 --concurrency 1 --topology line --node-count 1001",

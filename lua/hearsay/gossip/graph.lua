@@ -31,59 +31,7 @@ function graph.read(wanted)
   elseif wanted:lower() == "given" then
     return "given"
   end
-  local topology_names = require "hearsay.topology.names"
-  local name = require("hearsay.internal.graph").name_of(wanted)
-  local _, _, hint = topology_names.read(wanted)
-  if hint then
-    return nil, ("topology %s: %s"):format(wanted, hint)
-  elseif name or wanted:find("[./]") then
-    return name or wanted
-  end
-  local names = { table.unpack(require("hearsay.topology").names) }
-  for _, family in ipairs(topology_names.families) do
-    names[#names + 1] = family.form
-  end
-  return nil, ("unknown topology %s; known are %s, given, and files such as ./%s"):format(wanted,
-    table.concat(names, ", "), wanted)
-end
-
----@param wanted hearsay.internal.graph.Wanted
----@return boolean
-local function is_file(wanted)
-  return type(wanted) == "string" and not require("hearsay.internal.graph").name_of(wanted)
-end
-
--- Tells the simulator about the graph: see sim.graph.declared.
----@param wanted hearsay.internal.graph.Wanted
-local function declare(wanted)
-  if is_file(wanted) then
-    dispatch.declare("topology file " .. wanted, arg[0])
-  elseif type(wanted) == "string" then
-    dispatch.declare("topology", wanted)
-  elseif type(wanted) == "table" then
-    dispatch.declare("topology nodes",
-      table.concat(require("hearsay.internal.graph.names").of_table(wanted), ","))
-  end
-end
-
--- Raises a failure if the graph cannot be built.
----@param wanted hearsay.internal.graph.Wanted
----@param needs_hops boolean
----@return hearsay.gossip.graph.Part
-local function build(wanted, needs_hops)
-  local graphs, files = require "hearsay.internal.graph", require "hearsay.internal.script_files"
-  local from = graphs.name_of(wanted) and node.id or node.ids[1]
-  if is_file(wanted) then
-    if not pcall(io.output) then -- the sandbox refuses it
-      return require("hearsay.internal.failure").need((dispatch.graphs or {})[wanted],
-        "a sandboxed script has no files, and init did not bring this graph")
-    end
-    wanted = files.find(wanted --[[@as string]], arg[0], files.read)
-  end
-  local built, warning = graphs.for_script(wanted, node.ids, { read = files.read, run = dofile })
-  return { neighbours = built.neighbours[node.id], warning = warning,
-    hops = needs_hops and graphs.hops(built.neighbours, node.ids, from) or nil,
-    centre = needs_hops and graphs.centre(built.neighbours, node.ids) or nil }
+  return require("hearsay.gossip.own_graph").read_name(wanted)
 end
 
 ---@param spread table
@@ -157,15 +105,7 @@ end
 ---@param spread table
 ---@param wanted hearsay.internal.graph.Wanted
 local function take_own(spread, wanted)
-  local title = type(wanted) == "string" and "topology " .. wanted
-    or "the topology " .. type(wanted)
-  local part, why = require("hearsay.internal.failure").catch(build, wanted, spread.set_hops ~= nil)
-  if not part then
-    error(("%s: %s"):format(title, why), 0)
-  elseif part.warning then
-    node.log("hearsay: warning %s: %s", title, part.warning)
-  end
-  take(spread, part)
+  take(spread, require("hearsay.gossip.own_graph").part(wanted, spread.set_hops ~= nil))
   wrap_handler(function(handler, msg)
     local before = spread.neighbours
     local reply, err = handler(msg)
@@ -200,7 +140,7 @@ function graph.follow(spread, wanted)
   end
   function spread.take_topology() end
   if wanted then
-    declare(wanted)
+    require("hearsay.gossip.own_graph").declare(wanted)
     node.on_init(function() take_own(spread, wanted) end)
   end
 end

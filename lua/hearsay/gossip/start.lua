@@ -1,0 +1,95 @@
+--- Implements gossip.start. A script that only needs gossip.graph does not load this file.
+
+local dispatch = require "hearsay.dispatch"
+local gossip = require "hearsay.gossip"
+local graph = require "hearsay.gossip.graph"
+local node = require "hearsay"
+local policies = require "hearsay.gossip.policies"
+local spelling = require "hearsay.internal.spelling"
+
+-- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread
+-- the values from the disk again.
+---@param spread table
+---@param policy table
+---@return table
+local function make_durable(spread, policy)
+  require("hearsay.gossip.link").always_greet = true
+  local function on_load(before)
+    require("hearsay.gossip.link.group").note_recovered(spread.values, before)
+  end
+  local store = require("hearsay.durable").set("gossip.log", spread.values,
+    function(value) return spread:add(value) end, policy.repairs and on_load or nil)
+  local function add(_, value)
+    local is_new, err = store:add(value) -- a tail call would hide a missing colon from the host
+    return is_new, err
+  end
+  return setmetatable({ add = add }, { __index = spread, __newindex = spread })
+end
+
+---@param options table
+---@return table spread
+return function(options)
+  if type(options) ~= "table" then
+    error("gossip.start: expected a table of options, got " .. type(options), 2)
+  end
+  local policy, why = policies.find(options.policy)
+  local wanted, wrong = graph.read(options.topology)
+  if options.policy == nil and next(options) then
+    local names = require("hearsay.internal.lists").map(require("hearsay.sorted").keys(options,
+      function(a, b) return tostring(a) < tostring(b) end), tostring)
+    why = ("%s; the options are %s"):format(why, table.concat(names, ", "))
+  end
+  if why or wrong then
+    error("gossip.start: " .. (why or wrong), 2)
+  end
+  ---@cast policy -?
+  local own = {}
+  for name, value in pairs(options) do
+    own[name] = value
+  end
+  local durable = own.durable
+  local is_durable = durable
+  own.policy, own.topology, own.durable = nil, nil, nil
+  if durable ~= nil then -- a policy that reads this option implements it itself
+    setmetatable(own, { __index = function(_, option)
+      if option == "durable" then
+        is_durable = false
+        return durable
+      end
+    end })
+  end
+  local name = policies.name_of(options.policy)
+  for _, option in ipairs(policies.foreign_options(name, own)) do
+    own[option] = nil
+    node.log("hearsay: note the policy %s has no option %s", name, option)
+    dispatch.declare("unused option " .. option, name)
+  end
+  local start = wanted and wanted ~= "star" and policy.start_without_star or policy.start
+  local has_started, spread = pcall(start, own)
+  if not has_started then -- an error about an option names the script's line
+    local text = tostring(spread):match("gossip%.start: .*")
+    error(text or spread, text and 2 or 0)
+  elseif type(spread) ~= "table" or type(spread.add) ~= "function" or not spread.values then
+    error("gossip.start: the policy's start must return a table with values and a method add", 2)
+  end
+  spread.sends_to_all = policy.sends_to_all
+  if name then -- a user's own object stays as it is
+    spread.on_change = gossip.on_change
+  end
+  if type(options.policy) == "string" then
+    dispatch.declare("policy", name or options.policy)
+  end
+  if spread.policy_without_star then
+    dispatch.declare("policy without a star", spread.policy_without_star)
+  end
+  function dispatch.explain(msg)
+    return require("hearsay.gossip.mismatch").warn(msg.src, msg.body.type,
+      name and (spread.policy_without_star or name) or options.policy)
+  end
+  graph.follow(name and spelling.alias(spread, true) or spread, wanted)
+  if not name then
+    table.insert(spelling.fills, require("hearsay.gossip.misspelt").filler(spread, policy))
+    graph.on_change(function() spelling.check_soon(spread, policy) end)
+  end
+  return is_durable and make_durable(spread, policy) or spread
+end
