@@ -13,6 +13,7 @@ local spelling = require "hearsay.internal.spelling"
 ---@param policy table
 ---@return table
 local function make_durable(spread, policy)
+  ---@diagnostic disable-next-line: inject-field -- it is private, so the types leave it out
   require("hearsay.gossip.link").always_greet = true
   local function on_load(before)
     require("hearsay.gossip.link.group").note_recovered(spread.values, before)
