@@ -45,7 +45,7 @@ local scales = require "sim.explore.scales"
 --- forward
 ---@field sample sim.Sample? for servers with a built-in workload
 ---@field steps integer? the round trips between roles that a change takes
----@field connections integer? the most that one node had open to another at a time
+---@field connections integer? the most that one node had open to another before the load
 ---@field clock sim.Clock
 ---@field scales sim.Scales
 ---@field load_styles string[] those of its workload
