@@ -25,7 +25,8 @@ local parameters = node.parameters({
   block = 64, -- records in a block of a new store; an existing one keeps its size
   most = 200, -- messages of a key in a poll
 }, ...)
-assert(math.type(parameters.block) == "integer" and parameters.block > 0, "block must be 1, 2, ..")
+parameters.block = math.tointeger(parameters.block) or 0
+assert(parameters.block > 0, "block must be 1, 2, ..")
 
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s

@@ -154,6 +154,14 @@ describe("5b", function()
     end
   end)
 
+  it("takes a whole number in any notation", function()
+    local nodes = start("kafka_5b", { args = { "block=2e0" } })
+    for i = 1, 7 do
+      assert(send(nodes, "n0", i))
+    end
+    assert.same(upto(7), messages(nodes, "n0"))
+  end)
+
   local function store(nodes, body)
     return assert(nodes:ask("lin-kv", body))
   end
