@@ -43,6 +43,12 @@ describe("a search", function()
     assert.equal(0, sh:run(test .. found.doubts[1].remedy:match("%-%-quiet%-time %d+")).status)
   end)
 
+  it("lets a timer fire several times before it calls a value lost", function()
+    local found = explore("local old = require('hearsay.json').array() local older = old "
+      .. CACHE:format("copy, older, old = older, old, values:since(0)"), ALONE)
+    assert.same({ "DOUBT", "late" }, { found["verdict-record"].mark, found.doubts[1].kind })
+  end)
+
   it("calls them lost if no timer brings them, or not in the time that was given", function()
     assert.equal(1, explore(CACHE:format(""), ALONE)["invalid-count"])
     for _, option in ipairs({ "--recovery 60", "--quiet-time 10" }) do
@@ -68,6 +74,9 @@ describe("a search", function()
     ["a request that meets a slow job"] = {
       "node.every(200, function() count = 1 node.sleep(1) count = 0 end)",
       "assert(count == 0) == nil", "" },
+    ["a slow job that gives up at its third failure"] = { [[node.every(100, function()
+      count = node.rpc(node.peers[1], { type = "ping" }, 1) and count < 3 and 0 or count + 1 end)]],
+      "count >= 3", "" },
     ["a slow job that meets an outage"] = { [[node.every(200, function()
       assert(node.rpc(node.peers[1], { type = "ping" }, 1), "no pong") end)]], "false", "" },
   }) do

@@ -37,12 +37,14 @@ function lateness.more_time(run, cause, plan)
     return nil
   end
   local timer = not plan.fixed.recovery and scales.longest(plan.traits.scales, timers.of(run))
+  local firings = math.max(scales.FIRINGS, #run.opts.nodes) -- each may serve one peer
+  local wait = timer and math.min(timers.MAX, firings * timer)
   local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
-  if timer and (is_stuck or not has_read_once) then
-    changes.recovery = recovery + timer + MARGIN
+  if wait and (is_stuck or not has_read_once) then
+    changes.recovery = recovery + wait + MARGIN
   end
   if has_read_once and not plan.fixed["quiet-time"] then
-    changes["quiet-time"] = recovery + (timer or 0)
+    changes["quiet-time"] = recovery + (wait or 0)
   end
   return next(changes) and changes or nil
 end

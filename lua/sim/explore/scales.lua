@@ -12,7 +12,11 @@ local timers = require "sim.run.settle.timers"
 ---@field start number seconds from the start of the nodes to the load
 ---@field has_end boolean? a program ends at one of its timers, as after `sleep 300`
 
-local scales = {}
+local scales = {
+  --- How often an outage or a wait lets a timer fire. A sweep may act only on what it has seen a
+  --- few times.
+  FIRINGS = 4,
+}
 
 local SLOW = 13 -- seconds; the usual runs outlast a shorter timer
 local MIN_REACH, MAX_REACH = 60, 600 -- seconds

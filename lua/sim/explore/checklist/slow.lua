@@ -91,9 +91,8 @@ local function outage_of(plan, role)
     return nil
   end
   local timers = scales.split(traits.scales)
-  if (timers[#timers] or 0) < UNSEEN then
-    table.insert(timers, UNSEEN)
-  end
+  local repeated = math.min(scales.FIRINGS * (timers[#timers] or 0), traits.scales.reach)
+  table.insert(timers, math.max(UNSEEN, math.floor(repeated)))
   local rests, ends = rests_between(traits, timers, START + CROWDED)
   local window = { name = name, from = START, to = ends + MARGIN,
     nodes = { traits.roles[2] and role.name or traits.clock.busiest or role.nodes[1] } }

@@ -149,7 +149,7 @@ describe("the dealer", function()
     local commands = commands_of(plan, opts)
     assert.matches("%-%-idle 2%-29,34%-299 ", commands)
     for _, fault in ipairs({ "partition:app", "kill:db" }) do
-      assert.matches("%-%-idle 14%-29,34%-299 [^\n]*" .. fault .. "@2%-306 ", commands)
+      assert.matches("%-%-idle 14%-29,34%-299,304%-599 [^\n]*" .. fault .. "@2%-606 ", commands)
     end
     assert.truthy(lists.find(promises(plan, opts).left_out, function(of)
       return of.name == "load or outage at the timer of 1800 s"
