@@ -11,7 +11,7 @@ return {
     for _, op in ipairs(history) do
       if op.outcome == "ok" and holders[op.result] then
         local text = ("ticket %d was given twice"):format(op.result)
-        return { ["valid?"] = false, errors = { { text, holders[op.result], op } } }
+        return { ["valid?"] = false, errors = { text }, witness = { holders[op.result], op } }
       elseif op.outcome == "ok" then
         holders[op.result] = op
       end

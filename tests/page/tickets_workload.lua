@@ -3,6 +3,6 @@ local named = dofile("tests/page/tickets_named.lua")
 
 return { operations = named.operations, generator = named.generator, check = function(history)
   local result = named.check(history)
-  result.errors = result.errors and { result.errors[1][1] }
+  result.witness = nil
   return result
 end }

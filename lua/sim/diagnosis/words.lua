@@ -22,19 +22,13 @@ local workloads = require "sim.workloads"
 
 local WIDTH = 200 -- columns of a checker's own sentence
 
--- An error is a sentence, or a list of a sentence and the operations that it is about.
-local function sentence_of(said)
-  return type(said) == "table" and type(said[1]) == "string" and said[1] or said
-end
-
 local GENERAL = {
   good = function() return "the checker found nothing wrong" end,
   unknown = "too little to judge",
   bad = function(result, wrong)
     local errors = result.errors or {}
-    local first = sentence_of(errors[1])
-    if type(first) == "string" then
-      table.insert(wrong, format.cut(format.clean(first), WIDTH)
+    if type(errors[1]) == "string" then
+      table.insert(wrong, format.cut(format.clean(errors[1]), WIDTH)
         .. (errors[2] and (" (and %s)"):format(format.count(#errors - 1, "more error")) or ""))
     else
       table.insert(wrong, errors[1] and format.count(#errors, "error")
@@ -42,8 +36,12 @@ local GENERAL = {
     end
   end,
   explain = function(result, page)
-    examples(page, "Errors", result.errors or {}, function(said)
-      return format.cut(tostring(sentence_of(said)), WIDTH)
+    local cases = {}
+    for i, said in ipairs(result.errors or {}) do
+      cases[i] = { said = said, witness = i == 1 and result.witness or nil }
+    end
+    examples(page, "Errors", cases, function(case)
+      return format.cut(tostring(case.said), WIDTH)
     end)
   end,
 }
