@@ -5,6 +5,7 @@
 #include "base/heap.h"
 #include "base/map.h"
 #include "node/figures.h"
+#include "node/long_waits.h"
 #include "node/platform.h"
 #include "script/state.h"
 
@@ -49,6 +50,8 @@ struct node {
   size_t unfinished;     /* handlers of messages that have not ended */
   size_t timer_count;    /* that are pending */
   struct error run_away; /* why the watchdog ended a task, or empty */
+
+  struct long_waits long_waits; /* that tasks have begun */
 
   struct figures received, measures; /* by type, and by name */
   uint64_t sent_count;               /* of messages */

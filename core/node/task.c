@@ -265,6 +265,7 @@ static void wake(struct waiter *self)
 
 void task_sleep(struct task *t, int64_t duration_us)
 {
+  long_waits_note(&t->node->long_waits, duration_us);
   t->waiter.wake = wake;
   heap_insert(&t->node->waiting, &t->waiter.item, t->node->now_us + duration_us);
 }
@@ -326,6 +327,7 @@ static void leave_queue(struct waiter *self)
 void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us)
 {
   task_wait_in(t, queue);
+  long_waits_note(&t->node->long_waits, timeout_us);
   t->queue = queue;
   t->has_timed_out = 0;
   t->alarm.wake = leave_queue;

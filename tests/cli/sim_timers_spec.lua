@@ -49,6 +49,25 @@ describe("a search", function()
     assert.same({ "DOUBT", "late" }, { found["verdict-record"].mark, found.doubts[1].kind })
   end)
 
+  local SLEEPER = CACHE:gsub("every%(100, function%(%) %%s",
+    "spawn(function() while true do node.sleep(900) copy = values:since(0) end")
+
+  it("waits for a long sleep too, or says that it cannot", function()
+    assert.equal("late", explore(SLEEPER, ALONE).doubts[1].kind)
+    local busy = explore(SLEEPER .. " node.on_init(function() node.every(0.005, node.now) end)",
+      ALONE)
+    assert.matches("too busy .* timer of 900 s", json.encode(busy.failures[1]))
+  end)
+
+  it("accepts a node that backs off for longer than a long outage has lasted", function()
+    local found = explore(CALLER:format("", "count > 0", [[count = count + 1
+      local pause = 1
+      repeat node.sleep(pause) pause = pause < 25 and 5 * pause or 200
+      until node.rpc(node.peers[1], { type = "ping" }, 0.5)
+      count = count - 1]]), "--seeds 21")
+    assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+  end)
+
   it("calls them lost if no timer brings them, or not in the time that was given", function()
     assert.equal(1, explore(CACHE:format(""), ALONE)["invalid-count"])
     for _, option in ipairs({ "--recovery 60", "--quiet-time 10" }) do

@@ -505,14 +505,22 @@ static void append_timer(void *ctx, struct timer_view timer)
 
 /*** The pending timers of a script.
  * @tparam string id
- * @treturn {number,...} the seconds of each one's period, or else until it fires */
+ * @treturn {number,...} the seconds of each one's period, or else until it fires
+ * @treturn {number,...} the seconds of its long sleeps and time-outs since it last started */
 static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
   lua_newtable(L);
   if (n != NULL)
     timer_each(n, append_timer, &(struct timer_list){L, n->now_us});
-  return 1;
+  lua_newtable(L);
+  for (int group = 0; n != NULL && group < LONG_WAITS_GROUPS; group++) {
+    if (n->long_waits.seconds[group] != 0) {
+      lua_pushinteger(L, n->long_waits.seconds[group]);
+      lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+    }
+  }
+  return 2;
 }
 
 /*** The memory that a script needs: its Lua state with its sets and logs, and its messages that have

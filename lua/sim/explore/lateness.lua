@@ -27,6 +27,7 @@ end
 ---@param cause sim.Finding
 ---@param plan sim.Plan
 ---@return table<string, number>?
+---@return sim.Row? names a timer that even these do not reach
 function lateness.more_time(run, cause, plan)
   local recovery, changes = run.opts.recovery, {}
   if not (recovery and run.opts.engine.is_virtual) or plan.is_challenge then
@@ -36,7 +37,9 @@ function lateness.more_time(run, cause, plan)
   if not (is_stuck or is_behind and finding.refutes_history(cause)) then
     return nil
   end
-  local timer = not plan.fixed.recovery and scales.longest(plan.traits.scales, timers.of(run))
+  local known, seen = plan.traits.scales, timers.of(run)
+  local timer = not plan.fixed.recovery and scales.longest(known, seen, known.patience)
+  local longest = not plan.fixed.recovery and scales.longest(known, seen, timers.MAX)
   local firings = math.max(scales.FIRINGS, #run.opts.nodes) -- each may serve one peer
   local wait = timer and math.min(timers.MAX, firings * timer)
   local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
@@ -46,7 +49,10 @@ function lateness.more_time(run, cause, plan)
   if has_read_once and not plan.fixed["quiet-time"] then
     changes["quiet-time"] = recovery + (wait or 0)
   end
-  return next(changes) and changes or nil
+  return next(changes) and changes or nil, longest ~= timer and { label = "Not tried",
+    severity = "remark", about = "options", text = ("The nodes are too busy for a wait until their "
+      .. "timer of %d s. If that repairs this, raise --recovery and --quiet-time."):format(longest),
+  } or nil
 end
 
 --- The verdict of a run that has failed, and then passed with more time.

@@ -9,6 +9,7 @@ local timers = require "sim.run.settle.timers"
 ---@class sim.Scales
 ---@field timers integer[] seconds, the longest first
 ---@field reach number seconds for which a run can afford to be idle
+---@field patience number seconds of the longest timer for which a failed run can wait
 ---@field start number seconds from the start of the nodes to the load
 ---@field has_end boolean? a program ends at one of its timers, as after `sleep 300`
 
@@ -26,7 +27,7 @@ local GAUGING = 2 -- seconds that show how busy idle nodes are
 
 ---@return sim.Scales
 function scales.none()
-  return { timers = json.array(), reach = MIN_REACH, start = 0 }
+  return { timers = json.array(), reach = MIN_REACH, patience = MIN_REACH, start = 0 }
 end
 
 --- Adds timers that a run has shown.
@@ -50,8 +51,9 @@ function scales.of(run, early)
   local self = scales.none()
   scales.add(self, lists.append(timers.of(run), early))
   local affordable = timers.gauge(run, GAUGING, function() run.world:run(GAUGING) end)
-  self.reach, self.start = math.max(MIN_REACH, math.min(MAX_REACH, affordable)), run.start_us / 1e6
-  local longest = not run.opts.engine.is_script and scales.longest(self, {})
+  self.patience = math.max(MIN_REACH, math.min(timers.MAX, affordable))
+  self.reach, self.start = math.min(MAX_REACH, self.patience), run.start_us / 1e6
+  local longest = not run.opts.engine.is_script and scales.longest(self, {}, self.reach)
   self.has_end = longest and not run.world:run(longest) or nil
   return self
 end
@@ -71,12 +73,13 @@ function scales.split(self)
   return reached, missed
 end
 
---- The longest slow timer for which a run can wait; nil if there is none.
+--- The longest slow timer within a limit; nil if there is none.
 ---@param self sim.Scales
 ---@param more number[] the timers of that run
+---@param limit number seconds
 ---@return integer? seconds
-function scales.longest(self, more)
-  local seconds = timers.longest(lists.append(lists.append({}, self.timers), more), self.reach)
+function scales.longest(self, more, limit)
+  local seconds = timers.longest(lists.append(lists.append({}, self.timers), more), limit)
   return seconds >= SLOW and math.ceil(seconds) or nil
 end
 

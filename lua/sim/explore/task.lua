@@ -1,6 +1,7 @@
 --- The task of a search, see sim.batch.worker: it draws the run of a seed, and sums it up.
 
 local cells = require "sim.verdict.cells"
+local dealer = require "sim.explore.dealer"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local draw = require "sim.explore.draw"
@@ -39,6 +40,7 @@ local verdicts = require "sim.show.verdict"
 ---@field is_slow boolean? it was given up, see sim.batch.sweep
 
 local search ---@type sim.Plan? that of this thread
+local style ---@type sim.Style? that of its current seed
 
 -- A search prints only the first doubt of each kind, and a thread gets its seeds in order.
 local has_reviewed = {} ---@type table<string, boolean> by kind
@@ -48,7 +50,7 @@ local has_reviewed = {} ---@type table<string, boolean> by kind
 ---@param plan sim.Plan
 ---@return sim.Description
 local function vary(opts, seed, plan)
-  search = plan
+  search, style = plan, dealer.deal(plan, seed).style
   return draw(opts, seed, plan)
 end
 
@@ -66,7 +68,9 @@ local function summarize(run)
   outcome.suspects = decision.valid == false and cells.suspects(run) or nil
   outcome.goes_on = #run.opts.nodes == 1 and search and search.node_counts[2] ~= nil or nil
   if search and decision.valid == false then
-    outcome.more_time = lateness.more_time(run, assert(decision.cause), search)
+    local more_time, remark = lateness.more_time(run, assert(decision.cause), search)
+    outcome.more_time = more_time
+    lists.append(outcome.verdict.rows, { remark })
   elseif search and search.traits.is_virtual and decision.valid == true then
     lists.append(outcome.verdict["checks-off"], { scales.unplanned(search.traits.scales, run) })
   end
@@ -128,8 +132,13 @@ end
 local function check_whether_it_is_late(run, outcome)
   local changes = outcome.more_time
   local patient = changes and not outcome.parting and outcome_with(run, changes)
-  if changes and patient and patient.verdict.valid == true and patient.verdict.kind ~= "degraded"
-  then
+  if not (changes and patient) or patient.verdict.valid ~= true
+    or patient.verdict.kind == "degraded" then
+    return
+  elseif style and style.may_be_late and run.faults[1] then
+    outcome.verdict, outcome.doubt = patient.verdict, patient.doubt
+    outcome.aftermath, outcome.command = patient.aftermath, patient.command
+  else
     outcome.verdict = lateness.verdict(outcome.verdict, changes)
     outcome.doubt = outcome.verdict.headline
   end

@@ -40,7 +40,7 @@ return {
     .. "role",
   needs = "virtual time",
   opening = function(plan) return #runs_of(plan) end,
-  weight = {}, is_extra = true,
+  weight = {}, is_extra = true, may_be_late = true,
   is_scheduled = true, conflicts = slow.NEEDS_FREE,
   faults = function(_, plan)
     return lists.map(slow.outages(plan), function(item) return item.window.name end)

@@ -8,13 +8,14 @@ local timers = {
 
 local MAX_TURNS = { scripts = 100000, programs = 10000 } -- of all nodes, in one long wait
 
---- The pending timers of scripts, and the long waits that other programs have begun.
+--- The pending timers of scripts, and the long waits that any program has begun.
 ---@param run sim.Run
 ---@return number[] seconds
 function timers.of(run)
   local all = {}
   for _, id in ipairs(run.opts.nodes) do
-    lists.append(all, run.world:timers(id))
+    local pending, waits = run.world:timers(id)
+    lists.append(lists.append(all, pending), waits)
     lists.append(all, lists.map(run.world:notes(id, "timer"), function(note)
       return tonumber(note.text)
     end))
