@@ -1,4 +1,4 @@
-/* long_waits.h - the lengths of a script's long sleeps and time-outs, in constant space. */
+/* long_waits.h - the lengths of a script's long timers, sleeps and time-outs. */
 #ifndef HEARSAY_NODE_LONG_WAITS_H
 #define HEARSAY_NODE_LONG_WAITS_H
 

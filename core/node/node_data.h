@@ -51,7 +51,7 @@ struct node {
   size_t timer_count;    /* that are pending */
   struct error run_away; /* why the watchdog ended a task, or empty */
 
-  struct long_waits long_waits; /* that tasks have begun */
+  struct long_waits long_waits;
 
   struct figures received, measures; /* by type, and by name */
   uint64_t sent_count;               /* of messages */

@@ -77,9 +77,16 @@ describe("a search", function()
   end)
 
   it("waits for a timer that only a fault sets, before it calls a node stuck", function()
-    local found = explore(CALLER:format("", "count > 0",
-      "count = 1 node.after(200, function() count = 0 end)"), "--seeds 1")
-    assert.matches("add %-%-recovery %d+", found.doubts[1].remedy)
+    for _, seconds in ipairs({ 70, 200 }) do
+      local found = explore(CALLER:format("", "count > 0",
+        ("count = 1 node.after(%d, function() count = 0 end)"):format(seconds)), "--seeds 1")
+      assert.matches("add %-%-recovery %d+", found.doubts[1].remedy)
+    end
+  end)
+
+  it("names a timer of hours", function()
+    local found = explore(CALLER:format("node.every(7200, node.now)", "false", ""), "--seeds 1")
+    assert.matches("timer of 7200 s", json.encode(found))
   end)
 
   it("names such a timer if no run was planned around it", function()

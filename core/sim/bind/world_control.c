@@ -506,7 +506,7 @@ static void append_timer(void *ctx, struct timer_view timer)
 /*** The pending timers of a script.
  * @tparam string id
  * @treturn {number,...} the seconds of each one's period, or else until it fires
- * @treturn {number,...} the seconds of its long sleeps and time-outs since it last started */
+ * @treturn {number,...} the seconds of its long timers, sleeps and time-outs since its start */
 static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));

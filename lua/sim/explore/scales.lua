@@ -22,6 +22,7 @@ local scales = {
 local SLOW = 13 -- seconds; the usual runs outlast a shorter timer
 local MIN_REACH, MAX_REACH = 60, 600 -- seconds
 local SIMILAR = 1.25 -- the longest timer of a group stands for those within this factor
+local DAY = 86400 -- seconds; a longer timer is not even named
 local MAX_SCALES = 4
 local GAUGING = 2 -- seconds that show how busy idle nodes are
 
@@ -35,7 +36,7 @@ end
 ---@param seen number[] seconds
 function scales.add(self, seen)
   for _, timer in ipairs(seen) do
-    local seconds = timer >= SLOW and timer <= timers.MAX and math.ceil(timer)
+    local seconds = timer >= SLOW and timer <= DAY and math.ceil(timer)
     if seconds and not lists.contains(self.timers, seconds) then
       table.insert(self.timers, seconds)
     end
@@ -45,11 +46,10 @@ end
 
 --- The scales that a run without faults shows. This lets its world go on, idle.
 ---@param run sim.Run
----@param early number[] the timers of scripts soon after their start
 ---@return sim.Scales
-function scales.of(run, early)
+function scales.of(run)
   local self = scales.none()
-  scales.add(self, lists.append(timers.of(run), early))
+  scales.add(self, timers.of(run))
   local affordable = timers.gauge(run, GAUGING, function() run.world:run(GAUGING) end)
   self.patience = math.max(MIN_REACH, math.min(timers.MAX, affordable))
   self.reach, self.start = math.min(MAX_REACH, self.patience), run.start_us / 1e6
@@ -88,7 +88,7 @@ end
 ---@param run sim.Run whose world is open
 ---@return sim.Omission?
 function scales.unplanned(self, run)
-  local known = math.max(MIN_REACH, self.timers[1] or 0)
+  local known = math.max(MIN_REACH, timers.longest(self.timers, timers.MAX))
   if timers.longest(timers.of(run), timers.MAX) <= known * SIMILAR then
     return nil
   end

@@ -33,7 +33,6 @@ local PLAIN = sources.none({ load = false, operations = false, converge = false,
   availability = false, strict = false, latency = false, seed = 1, rate = 40, ["time-limit"] = 2,
   recovery = 10, idle = false, ["outlast-timers"] = false })
 local TICK = 0.05 -- simulated seconds between two calls of `tick`
-local STARTED = 0.9 -- simulated seconds after which scripts have set their first timers
 local MIN_FAILOVER = 0.2 -- seconds; a program that needs less has no leader
 
 ---@param changes sim.Changes
@@ -55,20 +54,17 @@ local function keep_ticking(world, tick)
   world:after(TICK, function() keep_ticking(world, tick) end)
 end
 
--- Returns a run without faults, with some more options and arguments, its traffic, and the first
--- timers of its scripts. The caller closes its world.
+-- Returns a run without faults, with some more options and arguments, and its traffic. The caller
+-- closes its world.
 local function run_plain(opts, changes, args, tick)
-  local all, seen, early = plain_with(changes), nil, {}
+  local all, seen = plain_with(changes), nil
   all.args = lists.append(lists.append({}, opts.args), args)
-  local function watch(world, _, get_run)
+  local function watch(world)
     keep_ticking(world, tick)
     seen = traffic.watch(world, opts.nodes)
-    if opts.engine.is_script then
-      world:after(STARTED, function() early = timers.of(get_run()) end)
-    end
   end
   local run = failure.need(runner.run(description.vary(opts, all), watch, not opts.given.topology))
-  return run, assert(seen), early
+  return run, assert(seen)
 end
 
 -- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that
@@ -118,7 +114,7 @@ end
 -- What a run without faults shows; its world is closed afterwards. The last result is that of
 -- disk.probe.
 local function observe(opts, changes, tick)
-  local run, seen, early = run_plain(opts, changes, {}, tick)
+  local run, seen = run_plain(opts, changes, {}, tick)
   local _ <close> = run.world
   local found, wishes = traits_of.blank(opts), run.rules.explore or {}
   local failing = finding.first(run.findings, "mostly fails")
@@ -154,7 +150,7 @@ local function observe(opts, changes, tick)
   end
   local probe = disk.probe(run)
   if found.is_virtual and found.is_known and run.workers[1] then
-    found.scales = scales.of(run, early)
+    found.scales = scales.of(run)
   end
   return found, run, seen, probe
 end

@@ -250,7 +250,7 @@ function a_world:activity(id) end
 ---The pending timers of a script.
 ---@param id string
 ---@return number[] # the seconds of each one's period, or else until it fires
----@return number[] # the seconds of its long sleeps and time-outs since it last started
+---@return number[] # the seconds of its long timers, sleeps and time-outs since its start
 function a_world:timers(id) end
 
 ---The memory that a script needs: its Lua state with its sets and logs, and its messages that have
