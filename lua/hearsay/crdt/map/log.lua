@@ -44,6 +44,14 @@ function map_log.open(file)
   return setmetatable({ file = file, logs = assert(log.open(file)) }, Log)
 end
 
+--- Raises, for a log that has lost a part, as by a salvage.
+---@param problem string
+function Log:refuse(problem)
+  error(("%s %s. Move the file away and start again: the node gets the map from its peers, "
+    .. "without the changes that only it had. If it has no peers, restore a backup")
+    :format(self.file, problem), 0)
+end
+
 ---@param text string
 ---@return integer offset
 function Log:append_chunk(text)
@@ -84,7 +92,7 @@ function Log:read_chunk(offset)
   dispatch.next_slice()
   local entries, count, _, bytes = self.logs:read(CHUNKS, offset, 1, offset + 1)
   if count == 0 or not map_delta.is_chunk(entries[1][2]) then
-    error(self.file .. " lacks a part of its map", 0)
+    self:refuse("lacks a part of its map")
   end
   return entries[1][2], bytes
 end
@@ -92,7 +100,7 @@ end
 --- Calls a function for each whole record, in order.
 ---@param take fun(record: hearsay.crdt.map.log.Record, bytes: integer)
 function Log:replay(take)
-  local parts = {}
+  local parts, done = {}, 0
   for offset = self.logs:start(KEY), self.logs:last(KEY) or -1 do
     local entry = self.logs:entries(KEY, offset, 1)[1][2]
     if not json.is_array(entry) or math.type(entry[1]) ~= "integer" or math.type(entry[2])
@@ -102,9 +110,14 @@ function Log:replay(take)
     dispatch.note_earlier_run()
     dispatch.next_slice()
     local before, total, part = entry[1], entry[2], entry[3]
-    parts = before == 0 and {} or parts
+    if before == 0 then
+      parts = {}
+    elseif before ~= done then
+      self:refuse("lacks a part of its map")
+    end
     table.insert(parts, part)
-    if before + #part == total then
+    done = before + #part
+    if done == total then
       local record = json.decode(text_parts.join(parts))
       parts = {}
       if type(record) ~= "table" or record.format ~= FORMAT and record.format ~= 1 then

@@ -51,7 +51,7 @@ local function load_record(self, log, record)
     end
   end
   if not map_delta.check(record.delta) or not map_delta.fits(store, record.delta) then
-    error(log.file .. " has a change of a map that does not fit the earlier ones", 0)
+    log:refuse("has a change of a map that does not fit the earlier ones")
   end
   local function chunk_at(place)
     local offset = record.chunks[place]

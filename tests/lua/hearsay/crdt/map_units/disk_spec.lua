@@ -78,6 +78,14 @@ describe("a map's log", function()
     end
   end)
 
+  it("invariant 8: names the remedy if a salvage has dropped a record, or a part of one", function()
+    refuses(log_of(FORMAT_1[2]), "has a change .* Move the file away")
+    local stored, text = log.new(), FORMAT_1[1]
+    stored:append("data", { 0, #text, text:sub(1, 19) })
+    stored:append("data", { 20, #text, text:sub(21) }) -- together they are still JSON
+    refuses(stored, "lacks a part .* Move the file away")
+  end)
+
   it("invariant 1: ignores a record that a crash has cut, and joins a long one", function()
     local stored = log.new()
     stored:append("data", { 0, 500, '{"format":' })
