@@ -22,9 +22,9 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field map hearsay.crdt.map.Map
 ---@field log hearsay.crdt.map.log.Log
 ---@field saved table<string, integer> the events in the log
----@field had_data? boolean whether the log had records at the start
+---@field had_data? boolean whether the log had changes at the start
 ---@field recovery? hearsay.crdt.map.recovery.Recovery until the cluster's clocks are known
----@field assumed_lag? integer for records, until the cluster's clocks are known
+---@field known_offset? number the least offset of the cluster's clocks, by the last record
 ---@field min_offset number of the dates of this life's records, as in hearsay.crdt.map.clocks
 ---@field max_offset number
 ---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
@@ -61,7 +61,12 @@ end
 ---@return integer bytes
 local function append_record(self, vector, between)
   local store, origin = self.map.store, node.now() - node.wall_time()
-  local lag = self.map._wall_clocks and self.map._wall_clocks:lag() or self.assumed_lag
+  local lag, known_offset = self.map._wall_clocks and self.map._wall_clocks:lag(), self.known_offset
+  if lag then
+    known_offset = lag - origin
+  elseif known_offset and known_offset + origin > MAX_MISDATING then
+    lag = UNKNOWN_LAG
+  end
   self.min_offset = math.min(self.min_offset, (lag or 0) - origin)
   self.max_offset = math.max(self.max_offset, (lag or 0) - origin)
   local offsets, bytes, chunked = nil, 0, nil
@@ -79,20 +84,31 @@ local function append_record(self, vector, between)
   local delta = map_delta.make(store, vector, origin, between ~= nil or store.is_repaired, chunked)
   local offset, length = self.log:append({ wall = node.now() - origin, lag = lag, delta = delta,
     chunks = offsets, expired = self.expired, forgotten = self.forgotten,
+    earliest = known_offset and math.floor(node.now() + known_offset),
     grace = between and store.deadlines:max_grace() })
+  self.known_offset = known_offset
   self.is_unsynced, self.peak = true, math.max(self.peak, weight(store))
   self.expired, self.forgotten, store.is_repaired = json.array(), json.array(), false
   map_delta.advance(vector, delta)
   return offset, bytes + length
 end
 
+-- Whether the log lacks the cluster's time, by which the next life sees that its clock is behind.
+---@param self hearsay.crdt.map.disk.Disk
+---@return boolean
+local function lacks_time(self)
+  local offset = self.map._wall_clocks and self.map._wall_clocks.late
+  return offset ~= nil and math.abs(offset - (self.known_offset or math.huge)) > MAX_MISDATING
+end
+
 -- Appends what has changed since the last record.
 ---@param self hearsay.crdt.map.disk.Disk
-local function append_news(self)
+---@param is_due? boolean appends a record even if nothing has
+local function append_news(self, is_due)
   self.map:refresh()
   local store = self.map.store
   if map_delta.measure(store, self.saved) > 0 or store.is_repaired or self.expired[1]
-    or self.forgotten[1] then
+    or self.forgotten[1] or is_due then
     local _, bytes = append_record(self, self.saved)
     self.later_bytes = self.later_bytes + bytes
   end
@@ -145,7 +161,7 @@ local function tend(self)
   if self.map._wall_clocks then
     check_clock(self, self.map._wall_clocks)
   end
-  append_news(self)
+  append_news(self, lacks_time(self))
   if not self.is_compacting and is_compaction_due(self) then
     local ok = xpcall(function()
       self.is_compacting = true
@@ -182,16 +198,16 @@ function map_disk.start(file, map)
     end
     self.log = map_log.open(file)
     local recovery = map_recovery.load(store, self.log, function(record, bytes)
-      local is_behind = node.wall_time() < record.wall + (record.lag or 0) - MAX_MISDATING
-      self.assumed_lag = map._wall_clocks and is_behind and UNKNOWN_LAG or nil
+      self.known_offset = record.earliest and record.earliest - node.now()
       self.peak = math.max(self.peak, weight(store))
-      if self.had_data then
+      if self.first_bytes > 0 then
         self.later_bytes = self.later_bytes + bytes
       else
-        self.had_data, self.first_bytes = true, bytes
+        self.first_bytes = bytes
       end
     end)
     self.saved, self.recovery = store:vector(), map._wall_clocks and recovery
+    self.had_data = next(self.saved) ~= nil
     function store.on_expiry(cell)
       local is_estimate = self.recovery and self.recovery.estimates[cell]
       if cell.number <= (self.saved[cell.life.name] or 0) and not is_estimate then

@@ -1,11 +1,12 @@
 --- The format of a map's log. A record is one JSON object:
 ---
----     { format = 2, wall = w, lag = l, delta = [..], chunks = [offset, ..],
+---     { format = 2, wall = w, lag = l, earliest = e, delta = [..], chunks = [offset, ..],
 ---       expired = [name, number, ..], forgotten = [name, ..], grace = g }
 ---
 --- Its deadlines are times of the wall clock. `w` is that clock when it was written, and `l` the
---- seconds by which it was behind the cluster's at most, if known. A record that replaces others
---- has old cells, whose markers must stay for `g` seconds. Format 1 has no `l`, `g` or chunks.
+--- seconds by which it was behind the cluster's at most, if known. `e` is the cluster's time when
+--- the node last knew it, plus the time for which it has run since. A record that replaces others
+--- has old cells, whose markers must stay for `g` seconds. Format 1 has no `l`, `e`, `g` or chunks.
 ---
 --- The entries of the key "data" are [bytes before, total bytes, part of a record's text]; a record
 --- that a crash has cut is ignored. The chunks of its delta are earlier entries of the key "cells".
@@ -24,6 +25,7 @@ local PART_BYTES = 64 << 10
 ---@field format? integer
 ---@field wall number
 ---@field lag? integer
+---@field earliest? integer
 ---@field grace? integer
 ---@field delta any[]
 ---@field chunks? integer[]

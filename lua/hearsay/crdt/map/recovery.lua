@@ -88,13 +88,15 @@ function map_recovery.load(store, log, on_record)
 end
 
 --- Gives the loaded cells their deadlines by the cluster's clocks, where this node's was wrong.
+--- The others may be the wrong ones, so they shorten a deadline only if this clock has gone back.
 ---@param offset number the cluster's wall clock minus node.now()
 ---@return boolean # whether it has changed one
 function Recovery:correct(offset)
   local store, has_changed = self.store, false
   for cell, moment in pairs(self.estimates) do
     local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
-    if cell.life.cells[cell.number] and (shift > MIN_AHEAD or moment.lag and shift < -MIN_BEHIND)
+    local may_shorten = moment.lag and self.loaded_wall < moment.wall
+    if cell.life.cells[cell.number] and (shift > MIN_AHEAD or may_shorten and shift < -MIN_BEHIND)
     then
       local corrected = { life = cell.life, number = cell.number, key = cell.key, kind = cell.kind,
         text = cell.text, time = cell.time, expires_at = cell.expires_at + shift,

@@ -99,7 +99,7 @@ describe("a map that starts at 1100", function()
       hear(host, 1100)
       assert.same({ case[3], 8 }, { deadline(host), host.map.store.size })
       host:run(2 * TURN)
-      assert.equal(case[2] == case[3] and 0 or 1, host.disk.stored:last("data"))
+      assert.equal(case[2] == case[3] and 0 or 3, host.disk.stored:start("data"))
     end)
   end
 
@@ -107,6 +107,12 @@ describe("a map that starts at 1100", function()
     local host = start(written(), 1100)
     lab.offer(host, "n1", { wall_ms = 9000000 })
     host:run(3)
+    assert.equal(400, deadline(host))
+  end)
+
+  it("invariant 4: loses nothing if all its peers are ahead", function()
+    local host = start(written(), 1100)
+    hear(host, 9000)
     assert.equal(400, deadline(host))
   end)
 
@@ -119,11 +125,11 @@ describe("a map that starts at 1100", function()
   it("invariant 4: stores the corrected deadlines, also after a failed attempt", function()
     local host = start(written(), 9000)
     host.disk.failures.append = "out of memory"
-    hear(host, 1100)
+    hear(host, 1005)
     assert.equal(1, #host.reported)
     host.disk.failures.append = nil
     host:run(TURN)
-    assert.equal(399, deadline(start(host.disk.stored, 9001)))
+    assert.equal(494, deadline(start(host.disk.stored, 9001)))
   end)
 
   it("invariant 5: does not bring back what was removed, or had expired before", function()
@@ -206,7 +212,7 @@ describe("a map that restarts after a life with a wrong clock", function()
     local host = start(written(), 9000)
     host.map.disk.later_bytes = 17 << 20
     host:run(TURN)
-    assert.equal(1, host.disk.stored:start("data"))
+    assert.equal(2, host.disk.stored:start("data"))
   end)
 
   it("invariant 5: has noted the expiry of a write of that life", function()
@@ -223,7 +229,7 @@ describe("a map that restarts after a life with a wrong clock", function()
       host.replica:save()
       hear(host, 1100)
       host:run(1)
-      assert.same({ 1, 400 }, { host.disk.stored:last("data"), deadline_at_1200(host) })
+      assert.same({ 2, 400 }, { host.disk.stored:start("data"), deadline_at_1200(host) })
     end
   end)
 
@@ -232,7 +238,7 @@ describe("a map that restarts after a life with a wrong clock", function()
     host.map:put("k1", 1)
     host.replica:save()
     hear(host, 1100)
-    assert.equal(0, host.disk.stored:last("data"))
+    assert.equal(0, host.disk.stored:start("data"))
   end)
 
   it("invariant 4: takes no time from a write whose clock was behind the log's", function()
@@ -242,6 +248,33 @@ describe("a map that restarts after a life with a wrong clock", function()
       host.replica:save()
       assert.equal(expected, deadline_at_1200(host))
     end
+  end)
+
+  -- Each life hears nobody, and writes k1.
+  local function after_lives(stored, walls, value)
+    local host
+    for _, wall in ipairs(walls) do
+      host = start(stored, wall)
+      host.map:put("k1", value or 1, { ttl = 500 })
+      host:run(TURN)
+      stored = host.disk.stored
+    end
+    return deadline_at_1200(host)
+  end
+
+  it("counts the downtime for a later write by a right clock", function()
+    assert.equal(400, after_lives(written(), { 9000, 1100 }))
+    assert.equal(400, after_lives(written(), { 5, 1100 }))
+    assert.equal(400, after_lives(require("hearsay.log").new(), { 9000, 1100 }))
+  end)
+
+  it("invariant 4: knows the cluster's time from an idle life, also after a compaction", function()
+    local host = start(require("hearsay.log").new(), 100)
+    hear(host, 100)
+    hear(host, 1000)
+    host:run(20)
+    assert.equal(2, #host.disk.stored:entries("data"))
+    assert.equal(500, after_lives(host.disk.stored, { 200, 300 }, ("x"):rep(17000)))
   end)
 
   it("invariant 4: has dated a write anew although its clock was right for the next", function()
