@@ -32,13 +32,12 @@
 ---    two kinds            a set hides a counter, and both hide a value; each node logs a warning.
 ---                         The next write drops what is hidden
 ---
----**Time to live.** A write with `ttl` expires after that many seconds. Its owner keeps it alive by
----writing it again, or with `renew`. Nodes tell each other the time that is left, and count it down
----on their own clocks, so no clocks need to agree. A copy lasts longer by the delay of its message.
----A durable node measures the time for which it was down with its wall clock, and corrects that
----once by the median of the clocks that it hears. If they are split evenly, entries live longer,
----but none gets more time than it had on the disk. Its own clock decides for good only if it writes
----16 MiB without hearing a peer, and then restarts.
+---**Time to live.** A write with `ttl` expires after that many seconds. Write it again or `renew`
+---it to keep it. Nodes send the time that is left, so no clocks need to agree, and a copy lasts
+---longer by its message's delay. A durable node measures its downtime by its wall clock. The median
+---of all clocks then gives time back, up to what was stored, but takes more only if that clock went
+---back. A life that hears no peer trusts its clock, unless that is before the last stored median:
+---its lag counts as downtime for its writes, and after 16 MiB of them its expiries are final.
 ---
 ---**Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 ---Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
@@ -63,7 +62,7 @@
 ---1. A node shows a change only with all that its writer had seen, and never half of one.
 ---2. A durable node sends only what is on its disk.
 ---3. A local expiry removes nothing from other nodes, unless the clock runs over twice as fast.
----4. A wrong wall clock at a start hides entries only at its node, until that hears the others.
+---4. One wrong wall clock hides entries only at its node until it hears the rest, except as above.
 ---5. Apart from that, a write that has expired at a running node does not return there.
 ---6. Nodes that can talk agree in the end, also if one starts from an old copy.
 ---7. A life is forgotten only once no node has its writes or lacks its removals.
