@@ -8,7 +8,7 @@
 --
 -- A node appends a batch of messages with one compare-and-set of the head, so every offset has its
 -- message. If the reply is lost, `last` in the head shows whether the batch was appended. The logs
--- survive a crash of all nodes. The head also has the size of the blocks, so all nodes cut alike.
+-- survive a crash of all nodes. A block is written once, so blocks may differ in size.
 
 local errors = require "hearsay.errors"
 local ids = require "hearsay.ids"
@@ -22,7 +22,7 @@ local scope = require "hearsay.scope"
 local parameters = node.parameters({
   window = 0.0045, -- seconds in which messages collect for a batch
   refresh = 0.05, -- seconds that polls may lag
-  block = 64, -- records in a block of a new store; an existing one keeps its size
+  block = 64, -- records in a new block
   most = 200, -- messages of a key in a poll
 }, ...)
 parameters.block = math.tointeger(parameters.block) or 0
@@ -31,7 +31,7 @@ assert(parameters.block > 0, "block must be 1, 2, ..")
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
 local logs, known, looked_at = log.new(), 0, -math.huge -- what was read, how much, and when
-local next_block, block_size = 0, parameters.block -- where to go on reading; the last block's size
+local next_block = 0 -- where to go on reading
 local batch, is_appending, appended = nil, false, node.condition() -- `batch` collects records
 
 -- Reads the records that are new here: blocks, then the head's. Returns true, or nil and an error.
@@ -56,12 +56,26 @@ local function catch_up(head)
         end
       end
     end
-    known, next_block = base + #records, base
-    if base < head.base then
-      next_block, block_size = known, #records
-    end
+    known = base + #records
+    next_block = math.min(known, head.base)
   end
   looked_at = node.now()
+  return true
+end
+
+-- Moves the head's first records to a block. If that exists already, its size counts.
+local function cut_block(head)
+  local key = "kafka block " .. head.base
+  local block = json.array(table.move(head.records, 1, parameters.block, 1, {}))
+  local ok, err = store:create(key, block)
+  if not ok and err.name == "key_already_exists" then
+    block, err = store:read(key)
+  end
+  if err then
+    return nil, err
+  end
+  head.base = head.base + #block
+  head.records = json.array(table.move(head.records, #block + 1, #head.records, 1, {}))
   return true
 end
 
@@ -75,13 +89,8 @@ local function append_batch(records)
       first = last.first
       return nil -- an earlier try has appended it
     end
-    local size = head.block -- a new head has none, and neither has one of release 0.10.0 or earlier
-    head.block = size or block_size
-    while ok and size and #head.records >= size do
-      local block = json.array(table.move(head.records, 1, size, 1, {}))
-      ok, problem = store:write("kafka block " .. head.base, block)
-      head.base = head.base + size
-      head.records = json.array(table.move(head.records, size + 1, #head.records, 1, {}))
+    while ok and #head.records >= parameters.block do
+      ok, problem = cut_block(head)
     end
     first = head.base + #head.records
     table.move(records, 1, #records, #head.records + 1, head.records)
