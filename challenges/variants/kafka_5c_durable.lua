@@ -8,8 +8,9 @@
 -- send each other their own messages again from the first one on, and need memory for them.
 -- Weakness: the logs only grow. An old copy loses the messages that no other node has, and their
 -- offsets are given out again; `copies=2` prevents that, if you restore one node at a time. An
--- empty disk counts as a first start, so give a new machine a copy of any node's kafka.log. Restart
--- a node that has run out of memory.
+-- empty disk counts as a first start, so give a new machine a copy of any node's kafka.log. Do
+-- the same for a damaged log: salvage leaves gaps. A node that runs out of memory stalls the polls
+-- of all, until you restart it with a higher --max-memory.
 
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
@@ -26,7 +27,7 @@ local parameters = node.parameters({
 }, ...)
 
 local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
-local FETCHES = 32 -- keys that it fetches back at a time
+local FETCHES, MAX_TIMEOUT = 32, 120 -- keys that it fetches back at a time, and seconds for a reply
 local STARTED = "\0started" -- a key that makes each copy of the log differ from a new one
 
 local logs, box, me -- this node is node.ids[me]
@@ -105,11 +106,12 @@ end
 
 -- Takes back our messages of a key from another node, and passes them on to the rest.
 local function fetch_back(gap)
-  local from = 0
+  local from, timeout = 0, 5
   while from and not has(gap.key, gap.last) do
     behind = gap.id
-    local reply = node.rpc(gap.id, { type = "fetch", key = gap.key, from = from }, 5)
+    local reply = node.rpc(gap.id, { type = "fetch", key = gap.key, from = from }, timeout)
     if not reply then
+      timeout = math.min(2 * timeout, MAX_TIMEOUT) -- or the retries alone would fill a slow link
       node.sleep(1)
     else
       from = nil -- unless that node has more

@@ -135,6 +135,25 @@ describe("durable 5c", function()
     assert.equal(1, nodes:ask("n0", { type = "poll", offsets = { k1 = 0 } }).msgs.k1[1][2])
   end)
 
+  it("gets its messages back over a slow link #slow", function()
+    local nodes = start("variants/kafka_5c_durable", { nodes = 2, strict = false })
+    local function send_to_all_keys(message)
+      for key = 1, 40 do
+        assert(nodes:ask("n0", { type = "send", key = "k" .. key, msg = message }))
+      end
+      nodes:run(5)
+    end
+    send_to_all_keys(("x"):rep(50000))
+    local copy = nodes:file("n0", "kafka.log")
+    send_to_all_keys(1)
+    nodes.world:uplink("n1", 0, 100000, 100000)
+    nodes:kill("n0")
+    nodes:file("n0", "kafka.log", copy)
+    nodes:start("n0")
+    nodes:run(200)
+    assert(send(nodes, "n0", 2))
+  end)
+
   it("goes on by itself once a full disk has room", function()
     local nodes = start("variants/kafka_5c_durable", { nodes = 2, strict = false })
     nodes.world:disk_rule("n1", "append", "full")
@@ -166,27 +185,28 @@ describe("5b", function()
     return assert(nodes:ask("lin-kv", body))
   end
 
-  for _, has_size in ipairs({ true, false }) do
-    for _, block in ipairs({ 3, 9 }) do
-      it(("keeps blocks of 4 under block=%d, %s that size in the head"):format(block,
-        has_size and "with" or "without"), function()
-        local before = start("kafka_5b", { args = { block = 4 } })
-        local nodes = start("kafka_5b", { nodes = 2, args = { block = block }, seed = 2 })
-        for i = 1, 10 do
-          assert(send(before, "n0", i))
-        end
-        for _, key in ipairs({ "kafka head", "kafka block 0", "kafka block 4" }) do
-          local value = store(before, { type = "read", key = key }).value
-          value.block = has_size and value.block or nil
-          store(nodes, { type = "write", key = key, value = value })
-        end
-        for i = 11, 20 do
-          assert(send(nodes, "n0", i))
-        end
-        assert.same(upto(20), messages(nodes, "n1"))
-        assert.equal(4, #store(nodes, { type = "read", key = "kafka block 12" }).value)
-      end)
-    end
+  for _, block in ipairs({ 3, 9 }) do
+    it(("goes on from blocks of 4 with block=%d"):format(block), function()
+      local before = start("kafka_5b", { args = { block = 4 } })
+      local nodes = start("kafka_5b", { nodes = 2, args = { block = block }, seed = 2 })
+      local function copy(key)
+        local value = store(before, { type = "read", key = key }).value
+        store(nodes, { type = "write", key = key, value = value })
+      end
+      for i = 1, 12 do
+        assert(send(before, "n0", i))
+      end
+      copy("kafka head")
+      assert(send(before, "n0", "lost")) -- as if it had written block 8, and then died
+      for base = 0, 8, 4 do
+        copy("kafka block " .. base)
+      end
+      for i = 13, 25 do
+        assert(send(nodes, "n0", i))
+      end
+      assert.same(upto(25), messages(nodes, "n1"))
+      assert.equal(block, #store(nodes, { type = "read", key = "kafka block 12" }).value)
+    end)
   end
 end)
 
