@@ -1,6 +1,6 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them,
--- so a partition only delays values. variants/broadcast_plain_retry.lua shows the bare idea.
+-- so a partition only delays values. `hearsay new plain_retry` shows the bare idea.
 --
 -- The set keeps its values in order, so one number for each neighbour says what it has confirmed. A
 -- link (lua/hearsay/gossip/link.lua) keeps that number, and puts the next values into each request.

@@ -10,7 +10,7 @@
 --
 -- Each message also confirms what has arrived, so a later round repairs what a partition has lost.
 -- A value reaches everybody within the window and two hops. To read or edit the algorithm, see
--- variants/broadcast_plain_rounds.lua.
+-- variants/broadcast_plain_rounds.lua, which `hearsay new plain_rounds` copies.
 --
 -- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1
 -- messages a value. How they work: lua/hearsay/gossip/hub.lua and direct.lua.

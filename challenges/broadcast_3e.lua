@@ -10,7 +10,7 @@
 --
 -- Each message also confirms what has arrived, so a later round repairs what a partition has lost.
 -- A round costs 48 messages among 25 nodes however many values it carries, so a window five times
--- as long needs a fifth of the messages. variants/broadcast_plain_rounds.lua has it in one file.
+-- as long needs a fifth of the messages. `hearsay new plain_rounds` has it in one file.
 --
 -- Change the word "star" to try another graph: "tree4", "grid", "ring", "random:4", a file such as
 -- "./links.txt", a table of neighbours, a function(ids), or "given" for the graph that Maelstrom

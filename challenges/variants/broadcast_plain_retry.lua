@@ -4,7 +4,7 @@
 -- Idea: a node sends each new value to each neighbour, until that neighbour answers.
 -- Cost: a request and its ack for each value and link.
 -- Weakness: requests pile up in a partition, and a restarted node does not get old values back.
--- ../broadcast_3c.lua adds batches, pauses between the retries, and repair after a restart.
+-- `hearsay new 3c --solution` adds batches, longer pauses, and repair after a restart.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"
@@ -13,17 +13,20 @@ local parameters = node.parameters({
   timeout = 0.5, -- seconds until a request counts as lost
 }, ...)
 
-local values, neighbours = seen.new(), {}
+local values, neighbours = seen.new(), nil
 
 local function deliver(id, value)
   repeat
-    local ack = node.rpc(id, { type = "broadcast", message = value }, parameters.timeout)
+    local ack, err = node.rpc(id, { type = "broadcast", message = value }, parameters.timeout)
+    if err and err.name ~= "timeout" then
+      node.sleep(parameters.timeout)
+    end
   until ack
 end
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client or a neighbour
   if values:add(msg.body.message) then
-    for _, id in ipairs(neighbours) do
+    for _, id in ipairs(neighbours or node.peers) do -- real machines get no topology
       if id ~= msg.src then
         node.spawn(deliver, id, msg.body.message) -- so that one neighbour delays no other
       end

@@ -4,8 +4,8 @@
 -- Idea: once a window the first node sends each other node a batch of all that it has not acked.
 -- That node answers with its own batch, just before the next round. Each batch is also an ack.
 -- Cost: 2(n-1) messages a window, even if nothing is new.
--- Weakness: it needs its hub, and survives no restart. ../broadcast_3e.lua adds failover and
--- repair, bounds each message, measures the round trip, and is silent when idle.
+-- Weakness: it needs its hub, and survives no restart. `hearsay new 3e --solution` adds failover
+-- and repair, bounds each message, measures the round trip, and is silent when idle.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"
@@ -32,14 +32,13 @@ node.on("round", { values = "array", count = "natural", ack = "natural" }, funct
   end
 end)
 
-node.on("topology", function() -- all nodes run now, so the hub can begin
-  if node.id == node.ids[1] then
-    for _, id in ipairs(node.peers) do
+node.on_init(function()
+  while node.id == node.ids[1] do -- the hub
+    for _, id in ipairs(node.all_started() and node.peers or {}) do
       send_batch(id)
-      node.every(parameters.window, function() send_batch(id) end)
     end
+    node.sleep(node.all_started() and parameters.window or 0.01)
   end
-  return { type = "topology_ok" }
 end)
 
 node.on("broadcast", { message = "any" }, function(msg)
@@ -47,4 +46,5 @@ node.on("broadcast", { message = "any" }, function(msg)
   return { type = "broadcast_ok" }
 end)
 
+node.on("topology", function() return { type = "topology_ok" } end)
 node.on("read", function() return { type = "read_ok", messages = values } end)

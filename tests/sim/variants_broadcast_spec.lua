@@ -71,6 +71,15 @@ describe("a plain form", function()
       assert.is_true(select(2, shell.read(path(case[2])):gsub("\n", "")) <= 50)
     end)
   end
+
+  for _, name in ipairs({ "plain_retry", "plain_rounds" }) do
+    it(name .. " needs no topology message, as on real machines", function()
+      local nodes = testing.start(path(name), { nodes = 3 })
+      assert(nodes:ask("n1", { type = "broadcast", message = 7 }))
+      nodes:run(5)
+      assert.same({ 7 }, nodes:ask("n2", { type = "read" }).messages)
+    end)
+  end
 end)
 
 local function count(nodes, id)
