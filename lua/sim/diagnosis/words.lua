@@ -18,31 +18,49 @@
 
 local examples = require "sim.base.examples"
 local format = require "sim.base.format"
+local value = require "sim.base.value"
+local witness = require "sim.diagnosis.witness"
 local workloads = require "sim.workloads"
 
 local WIDTH = 200 -- columns of a checker's own sentence
+
+-- A checker's errors as a list. It may also return a single error, or only their number.
+local function errors_of(result)
+  local errors = result.errors
+  if type(errors) == "table" then
+    return (value.is_array(errors) or not next(errors)) and errors or { errors }
+  end
+  return { type(errors) == "string" and errors or nil }
+end
 
 local GENERAL = {
   good = function() return "the checker found nothing wrong" end,
   unknown = "too little to judge",
   bad = function(result, wrong)
-    local errors = result.errors or {}
+    local errors = errors_of(result)
     if type(errors[1]) == "string" then
       table.insert(wrong, format.cut(format.clean(errors[1]), WIDTH)
         .. (errors[2] and (" (and %s)"):format(format.count(#errors - 1, "more error")) or ""))
     else
-      table.insert(wrong, errors[1] and format.count(#errors, "error")
+      local count = math.type(result.errors) == "integer" and result.errors or #errors
+      table.insert(wrong, count > 0 and format.count(count, "error")
         or "the checker found a problem")
     end
   end,
   explain = function(result, page)
     local cases = {}
-    for i, said in ipairs(result.errors or {}) do
+    for i, said in ipairs(errors_of(result)) do
       cases[i] = { said = said, witness = i == 1 and result.witness or nil }
     end
     examples(page, "Errors", cases, function(case)
-      return format.cut(tostring(case.said), WIDTH)
+      return format.cut(type(case.said) == "string" and case.said or value.text(case.said), WIDTH)
     end)
+    if not cases[1] and result.witness then
+      local case = { witness = result.witness }
+      local count = #witness.places(case, witness.finder(page.run.history))
+      page:row("Witness", count > 0 and "the checker names " .. format.count(count, "operation")
+        or format.cut(value.text(result.witness), WIDTH), nil, case)
+    end
   end,
 }
 

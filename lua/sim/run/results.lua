@@ -7,6 +7,7 @@ local convergence = require "sim.checkers.convergence"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local detect = require "sim.verdict.detect"
+local escape = require "sim.base.escape"
 local extension = require "sim.base.extension"
 local finding = require "sim.verdict.finding"
 local frozen = require "sim.record.frozen"
@@ -67,12 +68,35 @@ end
 --- The figures of stored results, see results.build.
 results.figures = figures_of
 
--- Replaces each field of a user's result that cannot be stored by the reason. The verdict stays.
+-- A copy in which invalid UTF-8 is escaped. `copies` has the tables that are already copied.
+local function escaped(v, copies)
+  if type(v) == "string" and not utf8.len(v) then
+    return escape.terminal(v)
+  elseif type(v) ~= "table" or value.is_wide(v) then
+    return v
+  elseif not copies[v] then
+    copies[v] = value.is_array(v) and value.array({}) or {}
+    for key, inner in pairs(v) do
+      copies[v][escaped(key, copies)] = escaped(inner, copies)
+    end
+  end
+  return copies[v]
+end
+
+-- A value with its invalid UTF-8 escaped, or the reason why it still cannot be stored.
+local function repaired(v)
+  local copy = escaped(v, {})
+  local ok, why = pcall(results.encode, copy)
+  return ok and copy
+    or "the workload's checker returned something that is not JSON: " .. tostring(why)
+end
+
+-- Repairs each field of a user's result that cannot be stored. One bad error hides no other.
 local function storable(result, ...)
   for name, field in pairs(result) do
-    local ok, why = pcall(results.encode, field)
-    if not ok then
-      result[name] = "the workload's checker returned something that is not JSON: " .. tostring(why)
+    if not pcall(results.encode, field) then
+      local is_list = name == "errors" and type(field) == "table" and field[1]
+      result[name] = is_list and lists.map(field, repaired) or repaired(field)
     end
   end
   return result, ...
