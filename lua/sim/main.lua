@@ -4,6 +4,7 @@
 local arguments = require "sim.cli.arguments"
 local command_line = require "hearsay.command_line"
 local commands = require "sim.commands"
+local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -11,6 +12,7 @@ local memory = require "sim.cli.memory"
 local output = require "sim.cli.output"
 local pager = require "cli.pager"
 local program = require "cli.program"
+local system = require "sim.base.system"
 local terminal = require "cli.terminal"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
@@ -27,6 +29,13 @@ local function print_help(guard, text)
   return 0
 end
 
+-- The help of a command of ./live, which is another executable. Nil if it has none of that name.
+local function live_help(name)
+  local words = name and program.words("live")
+  local text = words and system.run(escape.command(lists.append(words, { name, "--help" })))
+  return text and text .. "\n"
+end
+
 -- The text of `./sim help`, on a command, the files of a run, a topic of the manual or any words.
 local function help_on(topic, ...)
   local topics = require "sim.cli.topics"
@@ -34,6 +43,7 @@ local function help_on(topic, ...)
     and help().overview() .. (commands.topics and "\n" .. topics.list() or "")
     or topic == "format" and help().format()
     or (topic == "node" or commands.find(topic)) and help().command(topic)
+    or topic == "live" and live_help(...)
     or topics.show(topic)
     or topics.look_up(table.concat({ topic, ... }, " "))
   if not text then
@@ -56,7 +66,9 @@ local function unknown(name)
   elseif name:sub(1, 1) == "-" then
     return ("expected a command before %s, as in %s test %s"):format(name, program.sim, name)
   end
-  return ("unknown command %q; %s"):format(name, kinds.suggest(name, commands.names))
+  local names = lists.append({ table.unpack(commands.names) },
+    lists.map(commands.other_programs or {}, function(other) return other.name end))
+  return ("unknown command %q; %s"):format(name, kinds.suggest(name, names))
 end
 
 -- `parsed` gets the options of the command, for the caller to report a failure.

@@ -89,6 +89,15 @@ describe("help", function()
 
   it("lists node and live among the commands", function()
     assert.matches("\nCommands:\n.*\n  node +run .*\n  live +run .*\nTopics", hearsay("help").out)
+    assert.matches("expected one of test, .*, node, live\n", hearsay("doctor").err)
+    assert.matches("did you mean live?", hearsay("lvie").err, 1, true)
+  end)
+
+  it("shows the options of a command of live, and its page for any other word", function()
+    for name in hearsay("live --help").out:gmatch("\n  (%l+)  ") do -- none without libnats
+      assert.equal(hearsay("live " .. name .. " --help").out, hearsay("help live " .. name).out)
+    end
+    assert.equal(hearsay("help live").out, hearsay("help live upgrades").out)
   end)
 
   it("fits each --help into 60 lines of 80 columns", function()
