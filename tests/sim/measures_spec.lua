@@ -69,6 +69,14 @@ describe("measures", function()
       sh:run("./sim check " .. sh:path("raft/latest")).out)
   end)
 
+  it("of Raft do not pass a new leader's whole log off as a lag", function()
+    local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 8 --faults "
+      .. "partition:n0@2-5 --store " .. sh:path("lag"))
+    assert.matches("\n Measures +last sample .*\n raft lag of n0 +0\n", ran.out)
+    assert.equal("238 not acknowledged to this leader",
+      require("sim.show.measures").last("raft lag of n0", { last = { n1 = 238 } }))
+  end)
+
   it("of Raft change when a role does, and end with their node #slow", function()
     sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 12 --faults "
       .. "partition:n0@2-5,crash:n2@7-8 --store " .. sh:path("roles"))

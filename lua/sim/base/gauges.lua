@@ -11,11 +11,18 @@ local SILENT_US = 2500000 -- after that long it has stopped doing so, even if it
 
 ---@alias sim.GaugeStep [integer, integer, number] from and to in microseconds, and the value
 
+--- Whether a measure counts the committed entries that a node has not acknowledged to its leader.
+---@param name string
+---@return boolean
+function gauges.is_lag(name)
+  return name:find("^raft lag of ") ~= nil
+end
+
 --- Whether a measure is a gauge.
 ---@param name string
 ---@return boolean
 function gauges.has(name)
-  return NAMES[name] or name:find("^raft lag of ") ~= nil
+  return NAMES[name] or gauges.is_lag(name)
 end
 
 --- The names of measures, without those of gauges.

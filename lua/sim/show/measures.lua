@@ -25,12 +25,13 @@ function shown.last(name, measure)
   end
   local values = sorted.keys(by_value)
   table.sort(values, function(a, b) return a > b end)
-  local has_fallen = name ~= "raft role" and measure.max > (values[1] or 0)
+  -- A new leader counts its whole log as a node's lag, until that node answers.
+  local is_behind = gauges.is_lag(name) and (values[1] or 0) > 0
   return format.list(values, NAMED, function(value)
     local text, ids = name == "raft role" and ROLES[value] or format.number(value), by_value[value]
     local who = #ids > NAMED and format.count(#ids, "node") or table.concat(ids, ", ")
     return values[2] and ("%s (%s)"):format(text, who) or text
-  end) .. (has_fallen and ", after a max of " .. format.number(measure.max) or "")
+  end) .. (is_behind and " not acknowledged to this leader" or "")
 end
 
 --- Adds a table of the measures to a page of the screen, and then the last values of the gauges.
@@ -57,7 +58,7 @@ function shown.add(page, measures)
     page:cells(rows)
   end
   if states[1] then
-    page:row("Measures", "last value")
+    page:row("Measures", "last sample (nodes take one each second)")
     for _, name in ipairs(states) do
       page:row(name, shown.last(name, measures[name]))
     end
