@@ -158,6 +158,16 @@ local SHOW = {
   part = function(x) return ("%.2f %%"):format(x * 100) end,
 }
 
+-- Breaks the lines that are too long for the terminal at spaces. The text starts after `taken`
+-- columns.
+local function wrapped(text, style, taken)
+  local width = (style.width or math.huge) - 2 - (taken or 0)
+  return (text:gsub("[^\n]+", function(line)
+    return format.columns(line) > width
+      and table.concat(format.wrap(line, width), "\n " .. (" "):rep(taken or 0))
+  end))
+end
+
 -- How much a figure has changed: "▼ 71 %", or "▲ 12 x" for twelve times as much.
 local function change(before, now, kind, style)
   if not before or SHOW[kind](before) == SHOW[kind](now) then
@@ -199,7 +209,7 @@ end
 --- Shows a run beside the run before.
 -- @tparam[opt] table before what watch.run returned
 -- @tparam table now the same
--- @tparam[opt] table style `color`, `ascii`: see cli.terminal
+-- @tparam[opt] table style `color`, `ascii`, `width`: see cli.terminal
 -- @treturn string lines; each ends with a line feed
 function watch.render(before, now, style)
   style = style or {}
@@ -209,13 +219,14 @@ function watch.render(before, now, style)
     was = word ~= before.verdict.mark and "! " .. word or word ~= marks.word(verdict.valid) and word
   end
   local out = lists.map(verdicts.limits(verdict), function(notice)
-    return paint(style, "yellow", "Simulator limit: " .. notice)
+    return paint(style, "yellow", wrapped("Simulator limit: " .. notice, style))
   end)
-  out[#out + 1] = paint(style, verdict.mark, terminal.signs(style)[verdict.mark] .. " "
-    .. marks.word(verdict.valid) .. (was and " (was " .. was .. ")" or ""))
-    .. "  " .. verdict.headline
+  local mark = terminal.signs(style)[verdict.mark] .. " " .. marks.word(verdict.valid)
+    .. (was and " (was " .. was .. ")" or "")
+  out[#out + 1] = paint(style, verdict.mark, mark) .. "  "
+    .. wrapped(verdict.headline, style, format.columns(mark) + 2)
   for _, note in ipairs(verdicts.notes(verdict)) do
-    out[#out + 1] = paint(style, "red", note)
+    out[#out + 1] = paint(style, "red", wrapped(note, style))
   end
   if now.graph then
     out[#out + 1] = describe_graph(before and before.graph, now.graph, style)
@@ -239,7 +250,7 @@ function watch.render(before, now, style)
         .. moved
     end
   end
-  out[#out + 1] = now.standing
+  out[#out + 1] = now.standing and wrapped(now.standing, style)
   return " " .. table.concat(out, "\n ") .. "\n"
 end
 
@@ -280,7 +291,8 @@ function watch.main(opts)
     print_line("dim", ("%s  %s%s%s"):format(os.date("%H:%M:%S"), table.concat(saved, ", "),
       good and " saved" or "", outcome.seconds and (", in %.1f s"):format(outcome.seconds) or ""))
     if outcome.problem then
-      print_line("INVALID", terminal.signs(style).INVALID .. " " .. outcome.problem)
+      print_line("INVALID", terminal.signs(style).INVALID .. " "
+        .. wrapped(outcome.problem, style, 2))
     else
       io.stdout:write(outcome.log, watch.render(good, outcome, style))
       if outcome.verdict.mark == "INVALID" or outcome.verdict.mark == "DEFECT" then

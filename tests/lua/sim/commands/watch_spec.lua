@@ -42,6 +42,16 @@ describe("./sim watch", function()
     assert.matches("^ X INVALID  3 echoes wrong\n", watch.render(bad, bad, { ascii = true }))
   end)
 
+  it("breaks long errors between words, at the width of the terminal", function()
+    local long = ("use a colon "):rep(20)
+    local text = watch.render(nil, run(4, { mark = "INVALID", valid = false, headline = long,
+      rows = { { label = "Script errors", text = long, about = "nodes" } } }), { width = 80 })
+    for line in text:gmatch("[^\n]+") do
+      assert(utf8.len(line) <= 80, line)
+    end
+    assert.equal(40, select(2, text:gsub("colon", "")))
+  end)
+
   it("shows no figures when it is the same run", function()
     assert.equal(" ✔ VALID  every echo came back\n the same run, to the last message\n",
       watch.render(run(3), run(3)))
