@@ -16,13 +16,15 @@ local json = require "hearsay.json"
 local replicas = {}
 
 local QUOTED = 60 -- columns
+local NOT_KEPT = "not kept"
+local LOST_LOG = "a majority lost its log, as when nodes restart without a disk"
 
 ---@param statement sim.Statement
 ---@return sim.ReplicaNote
 local function note_of(statement)
   local note = json.decode(statement.value:match("^%S+ (.*)") or "")
   return type(note) == "table" and note -- or else the simulator had no room to keep it
-    or { entry = tonumber(statement.subject:match("%d+$")), operation = "not kept", what = "result",
+    or { entry = tonumber(statement.subject:match("%d+$")), operation = NOT_KEPT, what = "result",
       text = "?" }
 end
 
@@ -32,6 +34,9 @@ end
 ---@return string
 function replicas.cause(later, earlier)
   local a, b = note_of(later), note_of(earlier)
+  if a.operation ~= b.operation and a.operation ~= NOT_KEPT and b.operation ~= NOT_KEPT then
+    return "They applied different operations. Likely cause: " .. LOST_LOG
+  end
   local causes, reader = {}, a.input and a or b
   if reader.input then
     local has_remedy = reader.reader == "apply" and reader.input == "the clock"
@@ -44,6 +49,9 @@ function replicas.cause(later, earlier)
   if not reader.input then
     table.insert(causes, "`apply` depends on the node's id, on the order of pairs(), or on a "
       .. "variable that handlers change")
+  end
+  if later.node == earlier.node then
+    table.insert(causes, LOST_LOG)
   end
   return format.clean("Likely cause: " .. table.concat(causes, ", or "))
 end
@@ -71,10 +79,11 @@ end
 ---@return string
 function replicas.explain(later, earlier)
   local note, other = note_of(later), note_of(earlier)
+  local rival = earlier.node .. (later.node == earlier.node and " (before a restart)" or "")
   return format.clean(("differs from %s at entry %d, the operation %s: its %s is %s, and that of "
-    .. "%s is %s. %s"):format(earlier.node, note.entry,
+    .. "%s is %s. %s"):format(rival, note.entry,
     format.cut(note.operation, 2 * QUOTED), note.what,
-    format.excerpt(note.text, other.text, QUOTED), earlier.node,
+    format.excerpt(note.text, other.text, QUOTED), rival,
     format.excerpt(other.text, note.text, QUOTED), replicas.cause(later, earlier)))
 end
 

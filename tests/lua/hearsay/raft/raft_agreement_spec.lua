@@ -50,6 +50,18 @@ describe("the simulator", function()
     end)
   end
 
+  it("does not blame `apply` for a log that all nodes have lost", function()
+    local function applied(operation, result)
+      return { node = "n0", value = "0 " .. require("hearsay.json").encode(
+        { entry = 2, operation = operation, what = "result", text = result }) }
+    end
+    local explain = require("sim.diagnosis.replicas").explain
+    assert.matches("from n0 %(before a restart%).*Likely cause: a majority lost its log",
+      explain(applied("write", "ok"), applied("read", "3")))
+    assert.matches("Likely cause: `apply` depends .*, or a majority lost its log",
+      explain(applied("read", "4"), applied("read", "3")))
+  end)
+
   it("finds nothing in a correct one", function()
     assert.equal(4, after_changes({}, true):ask("n2", { type = "change" }).count)
   end)
