@@ -67,6 +67,11 @@ class ReportTest(RunCase):
         self.browser.open(runs.index(PARTITIONED))
         self.assertEqual(shown, self.all("td span[title='stable everywhere']"))
 
+    def test_a_long_word_does_not_widen_the_list_of_runs(self):
+        self.open("echo").open(runs.index("echo"))
+        self.all(".runs td.text div", "e.textContent = 'Z'.repeat(200)")
+        self.assertLessEqual(self.boxes(".runs table")[0][2], self.boxes(".runs .scroll")[0][2])
+
     def test_what_went_wrong_is_drawn_with_its_operations(self):
         for name in INVALID:
             b = self.open(name)
