@@ -37,6 +37,41 @@ class FirstScreenTest(DiagramCase):
         self.assertEqual(2, self.text(".exchange").count("take_ok ticket 20"))
         self.assertIn("raft_append", self.text(".exchange"))
 
+    def test_two_operations_of_a_client_at_one_instant_have_their_own_messages(self):
+        b = self.open("twins")
+        self.assertEqual([2e6, 2e6], b.run("return hearsay.data.operations.map(op => op.invoke_us)"))
+        self.assertEqual(['echo echo "a"', 'echo_ok echo "a"', 'echo echo "b"', 'echo_ok echo "b"'],
+                         b.run("""return [...hearsay.messageTable(hearsay.data.operations, hearsay.data,
+                           hearsay).querySelectorAll(".text")].map(e => e.textContent)"""))
+
+    def test_a_long_witness_is_folded(self):
+        b = self.open("wide")
+        b.wait("document.querySelector('.proofs .bar')")
+        self.assertEqual((12, 12), (self.count(".proofs .bar"), self.count(".exchange tbody")))
+        b.click(".whole summary")
+        b.wait("document.querySelector('.whole .bar')")
+        self.assertEqual(b.run("return hearsay.data.operations.length"), self.count(".whole .bar"))
+
+    def test_the_labels_of_a_witness_fit_and_keep_their_tags_and_replies(self):
+        for name, form in (("transactions", r"^T\d "), ("wide", r"\\u202eW*… → \w")):
+            with self.subTest(name):
+                self.open(name, 375).wait("document.querySelector('.proofs .bar')")
+                labels = "#anomalies :not(details) > .case .strong, #anomalies > .case .strong"
+                left, _, right, _ = self.boxes(".proofs")[0]
+                self.assertGreater(self.count(labels), 1)
+                for text, box in zip(self.all(labels), self.boxes(labels)):
+                    self.assertRegex(text, form)
+                    self.assertTrue(left <= box[0] and box[2] <= right, box)
+                self.assertNotIn("\u202e", self.text("#anomalies"))
+
+    def test_the_filter_says_that_it_skips_long_reads(self):
+        b = self.open("lossy")
+        self.assertEqual("", self.text(".caveat"))
+        length = b.run("return parseInt(hearsay.data.operations.findLast(op => op.is_shortened).answered)")
+        self.set("#operations [type=search]", "read %d" % length, "input")
+        self.assertNotIn("%d values" % length, self.text("#operations .list"))
+        self.assertRegex(self.text(".caveat"), r"does not search the long values of \d+ operations")
+
     def test_a_checker_that_names_none_gets_a_list_with_filters(self):
         for width, height in SCREENS:
             b = self.open("tickets", width, height)

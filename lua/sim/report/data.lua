@@ -93,7 +93,7 @@ local function operations(run, has_failed)
     local entry = { process = op.process, node = op.node, f = op.f, invoke_us = op.invoke_us,
       complete_us = op.complete_us, outcome = op.outcome }
     if has_failed then
-      entry.given, entry.answered = texts.of(op)
+      entry.given, entry.answered, entry.is_shortened = texts.of(op)
     end
     if gives == op.f then
       entry.gives = op.value

@@ -1,5 +1,6 @@
 --- The request and the reply of an operation as short texts for the page.
 
+local escape = require "sim.base.escape"
 local explain = require "sim.checkers.txn.explain"
 local format = require "sim.base.format"
 local reads = require "sim.base.reads"
@@ -11,41 +12,58 @@ local texts = {}
 local WIDTH = 120 -- columns of a text
 local LISTED = 20 -- values; a longer list is shown as its length
 
+---@param text string
+---@return string
+---@return boolean is_shortened
+local function cut(text)
+  text = escape.terminal(text) -- U+202E would reverse the words after it
+  return format.cut(text, WIDTH), format.columns(text) > WIDTH
+end
+
 ---@param v any
 ---@return string
+---@return boolean? is_shortened
 local function text_of(v)
   if v == nil then
     return ""
   elseif type(v) == "table" and #v > LISTED then
-    return format.count(#v, "value")
+    return format.count(#v, "value"), true
   end
   local is_encoded, text = pcall(value.text, v) -- it may be nested too deeply
-  return is_encoded and format.cut(text, WIDTH) or "(cannot be shown)"
+  if not is_encoded then
+    return "(cannot be shown)", true
+  end
+  return cut(text)
 end
 
 -- Describes a request. A key comes first, before the other fields.
 ---@param op sim.Operation
 ---@return string
+---@return boolean? is_shortened
 local function request(op)
   local v = op.value
   if type(v) ~= "table" or value.is_array(v) or value.is_wide(v) then
     return text_of(v)
   end
-  local parts = {}
+  local parts, has_shortened = {}, false
   for _, name in ipairs(sorted.keys(v, value.before)) do
-    table.insert(parts, name == "key" and 1 or #parts + 1, ("%s %s"):format(name, text_of(v[name])))
+    local text, is_shortened = text_of(v[name])
+    table.insert(parts, name == "key" and 1 or #parts + 1, ("%s %s"):format(name, text))
+    has_shortened = is_shortened or has_shortened
   end
-  return format.cut(table.concat(parts, ", "), WIDTH)
+  local text, is_cut = cut(table.concat(parts, ", "))
+  return text, is_cut or has_shortened
 end
 
 -- Describes a reply.
 ---@param op sim.Operation
 ---@param key any
 ---@return string
+---@return boolean? is_shortened
 local function reply(op, key)
   local count = reads.count(op) -- op.result would copy a long read
   if count and count > LISTED then
-    return format.count(count, "value")
+    return format.count(count, "value"), true
   elseif op.result == true then
     return ""
   end
@@ -58,15 +76,22 @@ end
 ---@param key any if the reply is an object with this key, the rest is left out
 ---@return string request
 ---@return string reply
+---@return true? is_shortened whether they leave something out
 function texts.of(op, key)
   local is_ok, problem = op.outcome == "ok", op.error and op.error.name or ""
   if op.f == "txn" then -- a user's workload may have another form under that name
     local is_ours, steps = pcall(explain.operations, is_ok and op.result or op.value, is_ok)
     if is_ours and steps ~= "" then
-      return format.cut(steps, WIDTH), problem
+      local text, is_cut = cut(steps)
+      return text, problem, is_cut or nil
     end
   end
-  return request(op), is_ok and reply(op, key) or problem
+  local given, is_request_cut = request(op)
+  if not is_ok then
+    return given, problem, is_request_cut or nil
+  end
+  local answered, is_reply_cut = reply(op, key)
+  return given, answered, is_request_cut or is_reply_cut or nil
 end
 
 return texts

@@ -10,6 +10,8 @@ hearsay.panel({
     const OUTCOMES = { fail: ["failed", "third"], info: ["of unknown outcome", "second"],
       undefined: ["without an end", "second"] };
     const ROW = 36;
+    const ENDS = 6; // a long witness shows this many of its first and last operations
+    const endsOf = (proofs) => proofs.filter((_, i) => i < ENDS || i >= proofs.length - ENDS);
 
     const of = ({ op: place, given, answered, role, wrong }) => {
       const op = data.operations[place], [word, kind] = OUTCOMES[op.outcome] || [];
@@ -31,7 +33,7 @@ hearsay.panel({
     // Only the first case shows its messages at once. A lost value has its way instead.
     const leading = data.anomalies.find((item) => item.proofs.length > 0);
     function messages(item) {
-      const operations = item.proofs.map((p) => data.operations[p.op]);
+      const operations = endsOf(item.proofs).map((p) => data.operations[p.op]);
       // The value that the case is about, if a client gave it to the whole cluster.
       const value = operations.map((op) => op.gives).find((v) => v !== undefined);
       return [shared.button("Messages of that time",
@@ -39,6 +41,23 @@ hearsay.panel({
       h("details", { open: item === leading && !item.way && !data.story?.length },
         h("summary", {}, "Each request and reply, and the node's messages between them"),
         shared.messageTable(operations, data, shared))];
+    }
+
+    // Cuts requests and replies until each label fits, and moves it to its bar. Each round measures
+    // all labels before it changes any, so that the browser lays them out once.
+    function fit(labels, width) {
+      const MARGIN = 4, SHORTEST = 8, room = width - 2 * MARGIN;
+      for (let most = 160, long = labels; long.length > 0 && most >= SHORTEST; most *= 0.9) {
+        const cut = (text) => shared.cut(text, Math.floor(most));
+        for (const { p, words } of long) {
+          words.textContent = `${cut(p.node)} ${cut(p.what)}${p.came ? ` → ${cut(p.came)}` : ""}`;
+        }
+        for (const label of long) label.length = label.text.getComputedTextLength();
+        long = long.filter((label) => label.length > room);
+      }
+      for (const { text, x, length } of labels) {
+        text.setAttribute("x", Math.max(MARGIN, Math.min(x, width - MARGIN - length)));
+      }
     }
 
     function timeline(proofs, texts) {
@@ -56,32 +75,35 @@ hearsay.panel({
             format: shared.onAxis },
           label: list.map(sentence).join(". ") + "." });
         shade(f, data.faults);
-        list.forEach((p, i) => {
+        const labels = list.map((p, i) => {
           const y = 6 + i * ROW, a = f.x(p.from), b = f.x(p.to);
-          const words = `${p.node} ${p.what}${p.came ? ` → ${p.came}` : ""}`;
-          const end = a > width / 2; // the text goes to the side that has more room
-          const chars = Math.floor((end ? b : width - a) / 6.4);
-          const role = p.role && chars > words.length + p.role.length + 2 ? p.role : "";
-          const text = shared.cut(words, chars);
-          f.area.append(
-            s("text", { class: "strong", y: y + 11,
-              x: end ? Math.min(b + 4, f.right + 16) : Math.max(a - 4, 4),
-              "text-anchor": end ? "end" : "start" },
-              role && !end && s("tspan", { class: p.wrong ? "role wrong" : "role" }, `${role}  `),
-              text,
-              role && end && s("tspan", { class: p.wrong ? "role wrong" : "role" }, `  ${role}`)),
+          const words = s("tspan", {});
+          const text = s("text", { class: "strong", y: y + 11 },
+            p.role && s("tspan", { class: p.wrong ? "role wrong" : "role" }, `${p.role}  `), words);
+          f.area.append(text,
             s("line", { class: "axis", x1: f.left, x2: f.right, y1: y + 21.5, y2: y + 21.5 }),
             s("rect", { class: `bar ${p.wrong ? "bad" : p.kind || ""}`, x: a - 3, y: y + 17,
               rx: 4.5, width: Math.max(6, b - a + 6), height: 9 }, s("title", {}, sentence(p))));
+          return { p, text, words, x: a - 4 };
         });
         box.replaceChildren(f.svg);
+        fit(labels, width);
       });
       return box;
     }
 
+    // The whole of a long witness is drawn only when it is unfolded.
+    function folded({ proofs, texts }) {
+      const details = h("details", { class: "whole" }, h("summary", {},
+        `These are the first and last ${ENDS}. Show all ${shared.count(proofs.length, "operation")}`));
+      details.addEventListener("toggle", () => details.append(timeline(proofs, texts)), { once: true });
+      return details;
+    }
+
     const caseOf = (item) => h("div", { class: "case" }, item.texts.map((text, i) =>
       h("p", {}, i === 0 && item.texts.length > 1 ? h("b", {}, text) : text)),
-      item.proofs.length ? timeline(item.proofs, item.texts) : null,
+      item.proofs.length ? timeline(endsOf(item.proofs), item.texts) : null,
+      item.proofs.length > 2 * ENDS ? folded(item) : null,
       item.way && shared.sequenceFigure ? [h("p", { class: "muted" }, "The messages that carried it:"),
         shared.sequenceFigure(item.way, "The messages that carried it", data, shared)] : null,
       item.proofs.length > 0 && data.messages.length > 0 ? messages(item) : null,

@@ -3,7 +3,7 @@
 
 /**
  * @typedef {{process: number, node: string, f: string, invoke_us: number, complete_us?: number,
- *   outcome?: string, given?: string, answered?: string}} Operation
+ *   outcome?: string, given?: string, answered?: string, is_shortened?: true}} Operation
  * @typedef {{index: number, sent: number, received: number, from: number, to: number, type: string,
  *   body: any, isLost: boolean, isBetweenNodes: boolean}} Message
  */
@@ -21,11 +21,15 @@ function messagesOf(op, data) {
   const during = messages.filter((m) => (m.from === node || m.to === node) && isDuring(m.sent));
   // Operations that begin at one instant send their requests in the same order.
   const asked = during.filter((m) => m.from >= data.drawn);
-  const clients = [...new Set(asked.filter((m) => m.sent === asked[0].sent).map((m) => m.from))];
+  const openers = asked.filter((m) => m.sent === asked[0].sent);
+  const clients = [...new Set(openers.map((m) => m.from))];
   const twins = operations.filter((o) => o.node === op.node && o.invoke_us === op.invoke_us);
-  const own = clients.length === twins.length ? [clients[twins.indexOf(op)]] : clients;
+  const opener = openers.length === twins.length && openers[twins.indexOf(op)];
+  const own = opener ? [opener.from]
+    : clients.length === twins.length ? [clients[twins.indexOf(op)]] : clients;
   const next = operations.slice(operations.indexOf(op) + 1).find((o) => o.process === op.process);
   const requests = asked.filter((m) => own.includes(m.from)
+    && (!opener || m === opener || m.sent > opener.sent)
     && (m.sent === op.invoke_us || m.sent !== next?.invoke_us));
   return { requests,
     meanwhile: during.filter((m) => m.isBetweenNodes && m.index > (requests[0]?.index ?? -1)),
@@ -119,16 +123,25 @@ hearsay.panel({
       start = from;
       list.replaceChildren(shared.table(["began", "ended", "node", "request", "reply"],
         rows.map(cells), "Operations", [3, 4]));
-      status.textContent = rows.length === 0 ? "No operation matches."
+      status.textContent = rows.length === 0 ? "No match in the listed text."
         : `${whole(from + 1)} to ${whole(from + rows.length)} of ${count(passing.length, "operation")}`;
       earlier.disabled = from === 0;
       later.disabled = from + PAGE >= passing.length;
     }
 
+    /** The length of a list is not one of its values. @param {Operation} op */
+    function searched(op) {
+      const text = [data.nameOf(op.node), op.f, op.given, outcomeOf(op), op.answered].join(" ");
+      return op.is_shortened ? text.replace(/[\d,]+ (?=values)/g, "") : text;
+    }
+
     function refilter() {
       const matches = filterOf(words.value);
-      passing = all.filter((op) => [outcomeOf(op), ""].includes(outcome.value)
-        && matches([data.nameOf(op.node), op.f, op.given, outcomeOf(op), op.answered].join(" ")));
+      const chosen = all.filter((op) => [outcomeOf(op), ""].includes(outcome.value));
+      passing = chosen.filter((op) => matches(searched(op)));
+      const unsure = chosen.filter((op) => op.is_shortened && !matches(searched(op))).length;
+      caveat.textContent = unsure === 0 ? "" : "The filter does not search the long values of "
+        + `${count(unsure, "operation")}. See history.jsonl for those.`;
       const before = passing.filter((op) => op.invoke_us < moment.value * 1e6).length;
       show(Math.max(0, Math.min(before - PAGE / 2, passing.length - PAGE)));
     }
@@ -143,9 +156,10 @@ hearsay.panel({
     const earlier = button("Earlier", () => show(Math.max(0, start - PAGE)));
     const later = button("Later", () => show(start + PAGE));
     const list = h("div", { class: "list" }), status = h("span", { class: "muted", role: "status" });
+    const caveat = h("div", { class: "muted caveat", "aria-live": "polite" });
     root.append(h("div", { class: "controls" }, words, outcome,
       h("label", { class: "muted" }, "around ", moment, " s")),
-    list, h("div", { class: "controls" }, earlier, later, status));
+    caveat, list, h("div", { class: "controls" }, earlier, later, status));
     show(0);
   },
 });

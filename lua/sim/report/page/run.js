@@ -79,6 +79,7 @@
     lines ??= document.getElementById("journal").textContent.slice(1, -1).split(",\n");
     const body = JSON.parse(lines[m.index], exact)[3];
     return cut(Object.keys(body).filter((name) => !hidden.includes(name)).sort()
-      .map((name) => `${name} ${cut(JSON.stringify(body[name]), room)}`).join(", "), 160);
+      .map((name) => `${name} ${cut(JSON.stringify(body[name]), room)}`).join(", "), 160)
+      .replace(/\p{Bidi_Control}/gu, (c) => "\\u" + c.charCodeAt(0).toString(16).padStart(4, "0"));
   };
 })();
