@@ -18,6 +18,21 @@ local scenario = require "sim.explore.scenario"
 local ablation = {}
 
 local SEEDS, FEW_SEEDS = 12, 4
+local DELAYED_US = 100000
+
+-- A fault may only make a client send its next request later. So the requests keep their true times
+-- when it goes.
+---@param trials sim.Trials
+---@return sim.Scenario
+local function with_true_times(trials)
+  local planned, sent = trials.best.load or {}, scenario.written_load_of(trials.run)
+  for at, request in ipairs(planned) do
+    if sent[at] and sent[at].time_us - request.time_us > DELAYED_US then
+      return scenario.with(trials.best, { load = sent })
+    end
+  end
+  return trials.best
+end
 
 --- Runs the best scenario without each kind of its faults. If it fails all the same, that smaller
 -- run becomes the best one, and this returns nil.
@@ -26,9 +41,10 @@ local SEEDS, FEW_SEEDS = 12, 4
 function ablation.find(trials)
   local is_cheap = trials:has_budget(1.5) and not trials.run.opts.engine.server
   local found, seeds = json.array(), is_cheap and SEEDS or FEW_SEEDS
+  local timed = with_true_times(trials)
   for _, name in ipairs(reach.kinds(trials.run)) do
     local is_kept, has_passed = trials:try_seeds(scenario.without(trials.best, { name }), seeds)
-    if is_kept then
+    if is_kept or timed ~= trials.best and trials:try(scenario.without(timed, { name })) then
       return nil
     end
     found[#found + 1] = has_passed and name or nil
