@@ -158,16 +158,21 @@ void arena_free(struct arena *a)
   arena_space_free(&a->own_space);
 }
 
+static void set_quick_bytes(struct arena *a)
+{
+  a->quick_bytes = a->fail_one_in == 0 && a->retry_bytes == 0 ? a->most_bytes : 0;
+}
+
 void arena_limit(struct arena *a, size_t most_bytes)
 {
   a->most_bytes = most_bytes;
-  a->quick_bytes = a->fail_one_in == 0 ? most_bytes : 0;
+  set_quick_bytes(a);
 }
 
 void arena_fail_some(struct arena *a, uint32_t one_in, uint64_t seed)
 {
-  a->quick_bytes = one_in == 0 ? a->most_bytes : 0;
   a->fail_one_in = one_in;
+  set_quick_bytes(a);
   a->dice = seed;
   a->refuses_retry = 0;
 }
@@ -184,6 +189,7 @@ static void count_request(struct arena *a, size_t bytes, int is_met)
 {
   const int is_retry = bytes == a->retry_bytes;
   a->retry_bytes = is_met || is_retry ? 0 : bytes;
+  set_quick_bytes(a);
   if (is_met && is_retry)
     a->unmet--;
   else if (!is_met && !is_retry)
@@ -232,7 +238,7 @@ void *arena_allocate(void *arena, void *block, size_t old_bytes, size_t new_byte
     if (new_bytes == 0)
       return NULL;
     if (new_bytes > a->small_bytes || a->used_bytes + new_bytes > a->quick_bytes ||
-        a->retry_bytes != 0 || *list_of(a, new_bytes) == NULL)
+        *list_of(a, new_bytes) == NULL)
       return resize(a, NULL, 0, new_bytes);
     a->used_bytes += new_bytes;
     return pop(list_of(a, new_bytes));
