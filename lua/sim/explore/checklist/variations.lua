@@ -11,6 +11,7 @@ local sparse = require "sim.explore.checklist.sparse"
 
 ---@class sim.VariedItem: sim.Item
 ---@field changes sim.Changes the options of its run
+---@field is_shortened boolean? it lacks its long outage
 
 local variations = {}
 
@@ -255,8 +256,14 @@ end
 ---@return sim.VariedItem?
 local function fitted_item(plan, role, variation)
   local item = item_of(plan, role, variation)
-  return item and variations.fits(plan, item) and item
-    or item_of(plan, role, setmetatable({ ends_long = false }, { __index = variation }))
+  if not variation.ends_long or item and variations.fits(plan, item) then
+    return item
+  end
+  item = item_of(plan, role, setmetatable({ ends_long = false }, { __index = variation }))
+  if item then
+    item.is_shortened = true
+  end
+  return item
 end
 
 --- The runs that a search must try for its ✔.
@@ -283,6 +290,10 @@ function variations.left_out(plan)
         table.insert(omissions, omission)
       end
     end
+  end
+  if lists.find(variations.required(plan), function(item) return item.is_shortened end) then
+    table.insert(omissions, { name = "long outage in some variations",
+      why = plan.time_limit and "that exceeds --time-limit" or "they have too many faults" })
   end
   return omissions
 end

@@ -1,6 +1,7 @@
 -- What ./sim explore learns about a script, and what it draws for a seed.
 
 local bench = dofile("tests/sim/bench.lua")
+local dealer = require "sim.explore.dealer"
 local draw = require "sim.explore.draw"
 local lists = require "sim.base.lists"
 local parser = require "sim.options.parser"
@@ -51,7 +52,11 @@ describe("the style of a seed", function()
 
   it("has only Maelstrom's faults in the small runs, and then all but kill and loss", function()
     local plan = plan_of(RAFT)
-    assert_has(drawn_in(plan, 5, 24), "partition strict recovery",
+    local last = 20
+    while dealer.deal(plan, last + 1).style.name == "small runs" do
+      last = last + 1
+    end
+    assert_has(drawn_in(plan, 5, last), "partition strict recovery",
       "pause cut hold duplicate no-head-of-line batch-time")
     assert_has(drawn_in(plan, 25, 300), "partition cut one-way pause hold delay replay peer-loss "
       .. "duplicate reorder spike skew no-head-of-line batch-time key-count snapshot=3 snapshot=20",

@@ -226,7 +226,14 @@ describe("a search of runs that all pass", function()
         end
       end
       local free = plan_of({}, has_disk)
-      local items = lists.append(checklist.all_items(free), variations.required(free))
+      local items = lists.append(checklist.all_items(free), variations.required(plan))
+      assert.equal(#variations.required(free), #variations.required(plan))
+      local is_named = lists.find(promises(plan, opts).left_out, function(of)
+        return of.name == "long outage in some variations" or of.name == "variations"
+      end)
+      for at, whole in ipairs(variations.required(free)) do
+        assert(is_named or whole.variation == variations.required(plan)[at].variation)
+      end
       local missed = lists.find(items, function(item)
         return not is_tried[item.column .. tostring(item.variation or item.is_long)]
       end)
