@@ -61,13 +61,15 @@ static int64_t check_offset(lua_State *L, int argument)
   return offset;
 }
 
-/* An optional integer. */
+/* An optional whole number, such as 1000 or 1e3. */
 static int64_t check_limit(lua_State *L, int argument, int64_t otherwise, const char *expected)
 {
   if (lua_isnoneornil(L, argument))
     return otherwise;
-  luaL_argcheck(L, lua_isinteger(L, argument), argument, expected);
-  return lua_tointeger(L, argument);
+  int is_whole = 0;
+  lua_Integer limit = lua_tointegerx(L, argument, &is_whole);
+  luaL_argcheck(L, is_whole && lua_type(L, argument) == LUA_TNUMBER, argument, expected);
+  return limit;
 }
 
 /* The memory of the logs, including records that wait for a full disk. */
