@@ -105,7 +105,7 @@ function Cluster:kill(id, loses_disk)
   if forgets and not subject.acknowledges_copies then
     excuse_unshared(self, id)
   end
-  if forgets or subject.resends_all then
+  if forgets then
     self.refills = self.refills + 1
   end
 end

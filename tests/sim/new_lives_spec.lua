@@ -143,15 +143,66 @@ describe("durable 5c", function()
       end
       nodes:run(5)
     end
-    send_to_all_keys(("x"):rep(50000))
-    local copy = nodes:file("n0", "kafka.log")
     send_to_all_keys(1)
+    local copy = nodes:file("n0", "kafka.log")
+    send_to_all_keys(("x"):rep(50000))
     nodes.world:uplink("n1", 0, 100000, 100000)
     nodes:kill("n0")
     nodes:file("n0", "kafka.log", copy)
     nodes:start("n0")
     nodes:run(200)
     assert(send(nodes, "n0", 2))
+  end)
+
+  it("restarts and restores nodes whose logs exceed their memory #slow", function()
+    local nodes = limits_lab.start({ "--max-memory", "4000000" },
+      "challenges/variants/kafka_5c_durable.lua", { nodes = 3, latency = 10, strict = true })
+    assert(send(nodes, "n0", 1))
+    nodes:run(3)
+    local copy = nodes:file("n1", "kafka.log")
+    for _ = 1, 500 do
+      assert(send(nodes, "n0", ("x"):rep(10000)))
+      nodes:run(0.1)
+    end
+    nodes:run(3)
+    nodes:kill("n1")
+    nodes:file("n1", "kafka.log", copy)
+    nodes:start("n1")
+    nodes:run(10)
+    nodes:restart("n0")
+    assert(send(nodes, "n0", 2))
+    nodes:run(3)
+    for _, id in ipairs(nodes.ids) do
+      assert.equal(502, #messages(nodes, id))
+    end
+  end)
+
+  for name, spoil in pairs({
+    ["an empty"] = function(nodes) nodes:file("n0", "kafka.log", "") end,
+    ["a salvaged"] = function(nodes)
+      nodes:file("n0", "kafka.log+salvage", (nodes:file("n0", "kafka.log"):gsub("two", "tw0")))
+      nodes:file("n0", "kafka.log", false)
+    end,
+  }) do
+    it(("fills %s log from the other nodes"):format(name), function()
+      local nodes = start("variants/kafka_5c_durable", { nodes = 3, strict = false })
+      local sent = { "one", "two", "three", "four" }
+      for i, message in ipairs(sent) do
+        assert(send(nodes, i == 1 and "n1" or "n0", message))
+        nodes:run(2)
+      end
+      nodes:kill("n0")
+      spoil(nodes)
+      nodes:start("n0")
+      nodes:run(5)
+      assert.same(sent, messages(nodes, "n0"))
+    end)
+  end
+
+  it("takes `most` in any notation", function()
+    local nodes = start("variants/kafka_5c_durable", { args = { "most=1e3" } })
+    assert(send(nodes, "n0", 1))
+    assert.same({ 1 }, messages(nodes, "n0"))
   end)
 
   it("goes on by itself once a full disk has room", function()

@@ -11,7 +11,6 @@
 --   nodes, topologies    optional lists to draw from
 --   grows                whether the state grows with each write
 --   acknowledges_copies  whether an acknowledged write outlasts the loss of one node's data
---   resends_all          whether a restart costs the whole state, although the node has a disk
 --   copies               how often a value crosses a link, if more than once
 --   max_bytes, far       the largest value, and the longest latency in ms, that it is made for
 

@@ -32,5 +32,5 @@ return {
     survives = { loss = true }, grows = true },
   { name = "kafka_5c_durable", script = "challenges/variants/kafka_5c_durable.lua", write = write,
     lacks = lacks, survives = { loss = true, restart = true, disk = true, old_disk = true },
-    grows = true, resends_all = true },
+    grows = true },
 }
