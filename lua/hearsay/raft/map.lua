@@ -18,20 +18,24 @@ local hashes = require "hearsay.raft.hashes"
 local json = require "hearsay.json"
 
 local PART_BYTES = 128 << 10
-local REMOVED = {}
+local ABSENT = {}
+local WEAK = { __mode = "v" }
 -- Lua resizes a table, and marks it for the collector, in one step. So a large map has many tables.
 local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
 
 local hash = digest.bytes
 
 -- Private fields of a map. Plain names are the script's.
-local TABLES <const> = "hearsay.shards" -- one, or SHARDS; frozen until a snapshot has read them
+local TABLES <const> = "hearsay.shards" -- one, or SHARDS
+local UNDOS <const> = "hearsay.undos" -- the latest of each shard, while an iterator needs it
 local MASK <const> = "hearsay.mask" -- of the bits of a hash that choose the shard
 local ROOM <const> = "hearsay.room" -- new keys until the only shard is split
 local CHECKSUM <const> = "hearsay.checksum" -- for the simulator. A real node removes it
 
+--- The values that were replaced in a shard, from one call of `parts` to the next.
+---@alias hearsay.raft.map.Undo { values: table<string, any>?, later: hearsay.raft.map.Undo? }
+
 ---@class hearsay.raft.map.Map
----@field changes table<integer, table<string, any>|false> of the frozen shards; false if none yet
 local Map = {}
 Map.__index = Map
 
@@ -40,8 +44,8 @@ local map = {}
 --- Makes an empty map.
 ---@return hearsay.raft.map.Map
 function map.new()
-  return setmetatable({ [TABLES] = { {} }, changes = {}, [MASK] = 0, [ROOM] = SPLIT_AT,
-    [CHECKSUM] = 0 }, Map)
+  return setmetatable({ [TABLES] = { {} }, [UNDOS] = setmetatable({}, WEAK), [MASK] = 0,
+    [ROOM] = SPLIT_AT, [CHECKSUM] = 0 }, Map)
 end
 
 --- The value of a key.
@@ -49,13 +53,7 @@ end
 ---@return any value nil if there is none
 function Map:get(key)
   local place = self[MASK] > 0 and type(key) == "string" and (hash(key) & self[MASK]) + 1 or 1
-  local changes = self.changes[place]
-  if not changes or changes[key] == nil then
-    return self[TABLES][place][key]
-  elseif changes[key] == REMOVED then
-    return nil
-  end
-  return changes[key]
+  return self[TABLES][place][key]
 end
 
 ---@param self hearsay.raft.map.Map
@@ -67,7 +65,7 @@ local function split(self)
   for key, value in pairs(self[TABLES][1]) do
     shards[(hash(key) & SHARDS - 1) + 1][key] = value
   end
-  self[TABLES], self[MASK] = shards, SHARDS - 1
+  self[TABLES], self[UNDOS], self[MASK] = shards, setmetatable({}, WEAK), SHARDS - 1
 end
 
 -- What a key adds to the checksum.
@@ -86,63 +84,78 @@ function Map:set(key, value)
     error("map:set: expected a key, a string, got " .. type(key), 2)
   elseif self[MASK] == 0 and self[TABLES][1][key] == nil then
     self[ROOM] = self[ROOM] - 1
-    if self[ROOM] < 0 and self.changes[1] == nil then
+    if self[ROOM] < 0 then
       split(self)
     end
   end
   local key_hash = hash(key)
   local place = (key_hash & self[MASK]) + 1
-  local changes = self.changes[place]
+  local shard, undo = self[TABLES][place], self[UNDOS][place]
   if self[CHECKSUM] then
-    self[CHECKSUM] = self[CHECKSUM] - share(key_hash, self:get(key)) + share(key_hash, value)
+    self[CHECKSUM] = self[CHECKSUM] - share(key_hash, shard[key]) + share(key_hash, value)
   end
-  if changes == nil then
-    self[TABLES][place][key] = value
-    return
-  elseif not changes then
-    changes = {}
-    self.changes[place] = changes
-  end
-  if value == nil then
-    changes[key] = REMOVED
-  else
-    changes[key] = value
-  end
-end
-
--- Moves its changes into a frozen shard. If memory runs out, the map still has the same values.
----@param self hearsay.raft.map.Map
----@param place integer
-local function thaw(self, place)
-  local shard = self[TABLES][place]
-  for key, value in pairs(self.changes[place] or {}) do
-    if value == REMOVED then
-      shard[key] = nil
-    else
-      shard[key] = value
+  if undo then
+    undo.values = undo.values or {}
+    if undo.values[key] == nil then
+      undo.values[key] = shard[key] == nil and ABSENT or shard[key]
     end
   end
-  self.changes[place] = nil
+  shard[key] = value
+end
+
+-- Begins to keep the values that are replaced in a shard.
+---@param self hearsay.raft.map.Map
+---@param place integer
+---@return hearsay.raft.map.Undo
+local function begin_undo(self, place)
+  local undo = self[UNDOS][place] or {}
+  if undo.values then
+    undo.later = {}
+    undo = undo.later
+  end
+  self[UNDOS][place] = undo
+  return undo
+end
+
+-- A copy of a shard as it was when an undo began. A key that came later has the value ABSENT.
+---@param shard table<string, any>
+---@param undo hearsay.raft.map.Undo?
+---@return table<string, any>
+local function copy_before(shard, undo)
+  local copy, is_undone = {}, {}
+  for key, value in pairs(shard) do
+    copy[key] = value
+  end
+  while undo do
+    for key, value in pairs(undo.values or {}) do
+      if not is_undone[key] then
+        copy[key], is_undone[key] = value, true
+      end
+    end
+    undo = undo.later
+  end
+  return copy
 end
 
 --- Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
---- table of keys and values. An earlier iterator must not be used again.
+--- table of keys and values.
 ---@return fun(): table<string, any>?
 function Map:parts()
-  local shards, place, key = self[TABLES], 1, nil
+  local shards, undos, place, copy, key = self[TABLES], {}, 1, nil, nil
   for each = 1, #shards do
-    thaw(self, each)
-    self.changes[each] = false
+    undos[each] = begin_undo(self, each)
   end
   return function()
     local part, bytes = {}, 0
     while shards[place] and bytes < PART_BYTES do
+      if not copy then
+        copy, undos[place] = copy_before(shards[place], undos[place]), nil
+      end
       local value
-      key, value = next(shards[place], key)
+      key, value = next(copy, key)
       if key == nil then
-        thaw(self, place)
-        place = place + 1
-      else
+        place, copy = place + 1, nil
+      elseif not rawequal(value, ABSENT) then
         part[key] = value
         bytes = bytes + #key + #(type(value) == "string" and value or json.encode(value))
       end
@@ -153,7 +166,7 @@ end
 
 --- Removes all keys.
 function Map:clear()
-  self[TABLES], self.changes, self[MASK], self[ROOM] = { {} }, {}, 0, SPLIT_AT
+  self[TABLES], self[UNDOS], self[MASK], self[ROOM] = { {} }, setmetatable({}, WEAK), 0, SPLIT_AT
   self[CHECKSUM] = self[CHECKSUM] and 0
 end
 
