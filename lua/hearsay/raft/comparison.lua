@@ -176,7 +176,8 @@ local function note_difference(self, groups)
   if text ~= self.difference then
     self.difference = text
     node.log("hearsay: warning raft: after entry %d, %s. All go on serving, and any group may be "
-      .. "the right one: see hearsay help live", self.name.index, text)
+      .. "the right one. Or `save` depends on the order of `pairs`: see hearsay help live",
+      self.name.index, text)
   end
 end
 

@@ -84,8 +84,8 @@
 -- Their comparison allows for `pairs`, so it ignores the order of keys, items and words (between
 -- spaces or `,;:|&=`). It misses an extra empty table, except as a map's value; and in a `state` of
 -- your own, values that are swapped between a list's rows or within a string. It cannot tell these
--- from damage: lists that `save` cuts into lists, and a tag that each part repeats. Sort before you
--- cut, or write parts as `{ users = { alice = 100 } }`.
+-- from damage: rows that `save` numbers, joins or cuts in that order, and a tag that each part
+-- repeats. Sort first, or write parts as `{ users = { alice = 100 } }`.
 --
 -- `save` stops the node while its state is encoded. If that takes half of `election`, a state over
 -- 2 MB is compared only once per snapshot. For more than a few megabytes, give a `state`, such as a
