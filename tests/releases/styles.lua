@@ -2,14 +2,13 @@
 --
 -- styles/programs has the programs, and styles/play.lua describes the steps in their headers. What
 -- they did in that release is in styles/outcomes.txt, so the check needs no build of it. After you
--- add a program, record it there:
+-- add a program, record it with the latest release. The other records stay:
 --
---     make releases UPDATE=1 ONLY="11fbd41d styles"
+--     make releases UPDATE=1 ONLY="305c153c styles"
 
 local releases = dofile("tests/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")
 
-local WRITTEN_FOR = "11fbd41d"
 local OUTCOMES = "tests/releases/styles/outcomes.txt"
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
@@ -35,12 +34,23 @@ local function by_program(text)
   return names, lines
 end
 
+local function record_new(release)
+  local text = shell.read(OUTCOMES)
+  local _, recorded = by_program(text)
+  for _, line in ipairs(shell.lines(play(release, "old"))) do
+    if not recorded[line:match("^%S+")] then
+      text = text .. line .. "\n"
+    end
+  end
+  shell.write(OUTCOMES, text)
+end
+
 return function(release)
   local commits = releases.list()
-  if IS_UPDATING and release.commit == WRITTEN_FOR then
-    shell.write(OUTCOMES, play(release, "old"))
-  elseif IS_UPDATING or release.commit ~= commits[#commits] then
+  if release.commit ~= commits[#commits] then
     return "skipped: it runs once, with the latest release"
+  elseif IS_UPDATING then
+    record_new(release)
   end
   local names, old = by_program(shell.read(OUTCOMES))
   local played, new = by_program(play(release, "new"))
@@ -50,7 +60,7 @@ return function(release)
   local count = 0
   for _, name in ipairs(names) do
     local was, is = old[name], new[name] or {}
-    release:expect(not was[#was]:find("^raised"), "%s did not work in %s", name, WRITTEN_FOR)
+    release:expect(not was[#was]:find("^raised"), "%s did not work in its release", name)
     for i = 1, math.max(#was, #is) do
       if not release:expect(was[i] == is[i], "%s\nwas: %s\nis:  %s", name, was[i], is[i]) then
         break
@@ -58,6 +68,6 @@ return function(release)
       count = count + 1
     end
   end
-  return ("%d programs give %d replies, stored states and marks as in %s")
-    :format(#names, count, WRITTEN_FOR)
+  return ("%d programs give %d replies, stored states and marks as in their releases")
+    :format(#names, count)
 end
