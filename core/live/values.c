@@ -56,7 +56,8 @@ static int push_put_error(lua_State *L, const char *subject, natsStatus status, 
   else
     lua_pushstring(L, denial);
   lua_pushboolean(L, limit != NULL);
-  return 3;
+  lua_pushboolean(L, code == JSAccountResourcesExceededErr);
+  return 4;
 }
 
 /*** Reads a key from the leader. A deposed leader may return a stale value. To be sure, put the
@@ -96,7 +97,8 @@ int values_get(lua_State *L)
  * @treturn[2] boolean false the key has another revision
  * @treturn[3] nil
  * @treturn[3] string an error, after which the outcome is unknown
- * @treturn[3] ?boolean true if the store is full */
+ * @treturn[3] ?boolean true if the store is full
+ * @treturn[3] ?boolean true if NATS may have erased the key */
 int values_put(lua_State *L)
 {
   struct connection *c = check(L);

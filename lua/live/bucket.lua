@@ -227,8 +227,8 @@ function Bucket:put(name, text, revision, old)
   elseif reason then
     return nil, reason
   end
-  local done, why, is_full = self.connection:put(name, text, revision)
-  return done, why, is_full and self:is_unreplicated()
+  local done, why, is_full, may_be_erased = self.connection:put(name, text, revision)
+  return done, why, is_full and not may_be_erased and self:is_unreplicated()
 end
 
 --- Whether only one server has the bucket. Then no read is stale, and a refusal is definite.

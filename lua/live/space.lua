@@ -34,17 +34,25 @@ end
 
 ---@param account table the answer to JetStream's INFO
 ---@param config table of the stream
----@return live.Limit?
-local function quota_of(account, config)
+---@return live.Limit[]
+local function quotas_of(account, config)
   local replicas = config.num_replicas
   local tier = account.tiers and account.tiers["R" .. replicas]
   local usage, kind = tier or account, config.storage == "memory" and "memory" or "storage"
-  local max_bytes = usage.limits and usage.limits["max_" .. kind] or 0
-  if max_bytes <= 0 then
-    return nil
+  local quotas = {}
+  local function add(name, setting)
+    local max_bytes = usage.limits and usage.limits[setting] or 0
+    if max_bytes > 0 then
+      table.insert(quotas, { name = name, used_bytes = usage[kind] / replicas,
+        max_bytes = tier and max_bytes or max_bytes / replicas })
+    end
   end
-  return { name = "the account's storage limit", used_bytes = usage[kind] / replicas,
-    max_bytes = tier and max_bytes or max_bytes / replicas }
+  add("the account's storage limit", "max_" .. kind)
+  -- Old servers, which report no API level, apply this limit to the account's total.
+  if not (account.api and account.api.level) then
+    add("the account's max_stream_bytes", kind .. "_max_stream_bytes")
+  end
+  return quotas
 end
 
 --- Updates `limits`.
@@ -66,9 +74,10 @@ function Space:measure()
       return reason
     end
     self.is_account_hidden = is_denied
-    local quota = account and quota_of(account, info.config)
-    if quota then
-      table.insert(limits, quota)
+    if account then
+      for _, quota in ipairs(quotas_of(account, info.config)) do
+        table.insert(limits, quota)
+      end
     end
   end
   self.limits = limits

@@ -176,6 +176,26 @@ describe("the bucket of a cluster", function()
     assert.equal(0, check_at_limit(cluster, "the account's storage limit"))
   end)
 
+  it("loses no key at the account's limit for one stream", function()
+    local cluster = configured("each", [[
+      accounts { A { jetstream { disk_max_stream_bytes: 10000 },
+        users = [{ user: a, password: a }] } }
+      no_auth_user: a]])
+    if cluster:publish("$JS.API.INFO", "", "_INBOX.1"):find('"level"') then
+      return pending("skipped: this server erases nothing there")
+    end
+    assert.equal(0, check_at_limit(cluster, "the account's max_stream_bytes"))
+  end)
+
+  it("gives an indefinite error for a write that reaches the account's limit", function()
+    local cluster = configured("unseen", [[
+      accounts { A { jetstream { max_file: 10000 }, users = [{ user: a, password: a,
+        permissions: { publish: { deny: "$JS.API.INFO" } } }] } }
+      no_auth_user: a]])
+    cluster:boot("a"):said("cannot check the account's storage limit"):said(" runs\n")
+    assert.equal(0, fill(cluster).code)
+  end)
+
   it("is not healthy at max_msgs", function()
     local cluster = configured("messages")
     set_stream(cluster, "CREATE", "demo", { max_msgs = 8 })
