@@ -12,7 +12,7 @@ local spaces = require "live.space"
 local TIMEOUT = 2 -- seconds for an answer
 local GATHERING = 10 -- seconds for a new cluster of NATS to find its third server
 local NEARLY_FULL = 2 -- reserves of live.space that are left
-local NOT_FOUND, NOT_CLUSTERED = 10059, 10074
+local NOT_FOUND, NOT_CLUSTERED, NOT_IN_ACCOUNT = 10059, 10074, 10039
 local TRANSIENT = { [10008] = true, [10058] = true } -- no leader; another host has created it
 local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in nats-server -js, "
   .. "and a majority of the servers if there are several"
@@ -162,11 +162,11 @@ function Stream:probe()
 end
 
 --- Explains why the bucket does not work, for `status`. Creates nothing. A user who may only watch
--- the nodes learns nothing about the bucket.
+-- the nodes, or does so from another account, learns nothing about the bucket.
 ---@return string?
 function Stream:problem()
   local info, why, code, is_denied = self:info()
-  if code == NOT_FOUND or is_denied then
+  if code == NOT_FOUND or code == NOT_IN_ACCOUNT or is_denied then
     return nil
   elseif not info then
     return why

@@ -217,6 +217,21 @@ describe("the bucket of a cluster", function()
     assert.matches("the server keeps no values", cluster:live("status --json").out)
   end)
 
+  it("is left out of the status for an account that only imports the nodes", function()
+    local cluster = configured("monitor", [[
+      accounts {
+        A { jetstream: enabled, users = [{ user: a, password: a }],
+          exports = [{ service: "hearsay.>" }] }
+        M { users = [{ user: m, password: m }],
+          imports = [{ service: { account: A, subject: "hearsay.>" } }] }
+      }
+      no_auth_user: a]])
+    cluster:boot("a"):said(" runs\n")
+    lab.await("a healthy cluster", function()
+      return sh:run("./live status --nats nats://m:m@127.0.0.1:" .. cluster.server.port).status == 0
+    end)
+  end)
+
   it("names a missing permission", function()
     for _, name in ipairs({ "JS", "KV" }) do
       local cluster = configured("denied" .. name, ([[
