@@ -29,6 +29,8 @@ enum {
   LOOK_US = 50 * 1000      /* the longest wait before a check for interrupts */
 };
 
+static const char HANG_UP[] = "Expected 'PONG', got ''"; /* the library has no status for it */
+
 static struct connection *check(lua_State *L)
 {
   return bind_check_self(L, CONNECTION_TYPE);
@@ -43,9 +45,9 @@ static const char *reason(natsStatus status)
   const char *why = nats_GetLastError(&last), *place = why == NULL ? NULL : strstr(why, "): ");
   if (place != NULL)
     why = place + 3;
-  if (last == status && why != NULL && strcmp(why, "Expected 'PONG', got ''") == 0)
-    return "the server hung up during the login. It may require a client certificate, which "
-           "Hearsay does not support";
+  if (last == status && why != NULL && strcmp(why, HANG_UP) == 0)
+    return "the server hung up during the login. It may be at max_connections, or require a "
+           "client certificate, which Hearsay does not support";
   return last == status && why != NULL && *why != '\0' ? why : natsStatus_GetText(status);
 }
 
@@ -203,6 +205,14 @@ static int is_unreachable(natsStatus s)
          s == NATS_CONNECTION_CLOSED || s == NATS_CONNECTION_DISCONNECTED;
 }
 
+/* A server at max_connections says so, or just hangs up during the login. */
+static int may_be_full(natsStatus s)
+{
+  const char *why = nats_GetLastError(NULL);
+  return s != NATS_OK && why != NULL &&
+         (strstr(why, HANG_UP) != NULL || strstr(why, "connections exceeded") != NULL);
+}
+
 static void disconnect(struct connection *c)
 {
   close_messages(c);
@@ -278,7 +288,7 @@ static int close_connection(lua_State *L)
  * @treturn[1] connection
  * @treturn[2] nil
  * @treturn[2] string why not
- * @treturn[2] boolean true if a server did not answer, so that a later try may succeed */
+ * @treturn[2] boolean true if a server did not answer or was full, so a later try may succeed */
 static int connect_to(lua_State *L)
 {
   struct error e;
@@ -311,7 +321,7 @@ static int connect_to(lua_State *L)
   int may_retry = 0;
   for (int i = 0; i < servers->given_count && s != NATS_OK; i++) {
     s = try_next_server(c);
-    may_retry |= is_unreachable(s);
+    may_retry |= is_unreachable(s) || may_be_full(s);
   }
   lua_settop(L, 1);
   if (s == NATS_OK)

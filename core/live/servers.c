@@ -125,7 +125,7 @@ natsStatus servers_connect(struct servers *servers, natsOptions *options,
   if (s != NATS_OK)
     return s;
   /* After a failed handshake the library would try the servers that this untrusted one names. */
-  (void)natsOptions_SetIgnoreDiscoveredServers(options, true);
+  (void)natsOptions_SetIgnoreDiscoveredServers(options, requires_tls(servers));
   s = connect_in_time(options, connection);
   /* Servers advertise IP addresses, which certificates rarely list. So, like the library, we also
    * accept a certificate for the host of a given URL. */

@@ -29,7 +29,7 @@ natsStatus servers_connect(struct servers *servers, natsOptions *options,
                            natsConnection **connection);
 
 /* Opens a second connection after servers_connect has succeeded, and requires a certificate for the
- * same host. Only this connection notes the advertised servers. */
+ * same host. With TLS, only this connection notes the advertised servers. */
 natsStatus servers_connect_again(const struct servers *servers, natsOptions *options,
                                  natsConnection **connection);
 

@@ -114,6 +114,19 @@ describe("the connection to NATS", function()
     assert.matches("SSL", result.err)
   end)
 
+  it("waits for a server at max_connections", function()
+    local cluster = machines.cluster("crowded", { nodes = 1, program = ECHO,
+      server = "-c " .. sh:write("crowded.conf", "max_connections: 1") })
+    cluster:boot("a"):said("waits for NATS")
+  end)
+
+  it("starts on an advertised server if the given one is at max_connections", function()
+    local spare = lab.serve("spare", "-js -sd " .. sh:path("spare/js"))
+    local full = lab.serve_cluster("full", 2, ("--client_advertise 127.0.0.1:%s -c %s")
+      :format(spare.port, sh:write("full.conf", "max_connections: -1")))[1]
+    machines.cluster("spills", { nodes = 1, program = ECHO, on = full }):boot("a"):said(" runs\n")
+  end)
+
   it("moves to an advertised server with TLS, the password and the given host name", function()
     local servers = lab.serve_cluster("three", 3, "--user me --pass secret" .. TLS)
     local function place(server)
