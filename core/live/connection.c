@@ -25,6 +25,7 @@ enum {
   PING_MS = 4000,          /* a server that misses two pings counts as lost */
   STALL_MS = 10000,        /* so does one that blocks us for about as long */
   RETRY_US = 250 * 1000,   /* the pause after all servers have failed */
+  TLS_RETRY_US = 2000000,  /* the same after a failed handshake, which is costly */
   UNSENT_BYTES = 64 << 20, /* the most that may wait for a slow server */
   LOOK_US = 50 * 1000      /* the longest wait before a check for interrupts */
 };
@@ -119,23 +120,38 @@ static natsStatus detach(void *self)
 
 /* --- opening ------------------------------------------------------------ */
 
-/* Connects one half to the current server. */
-static natsStatus open_half(struct connection *c, natsConnection **half)
+/* Makes the options of one half. Sets `made` only on success. */
+static natsStatus make_options(struct connection *c, int is_polled, natsOptions **made)
 {
   natsOptions *options = NULL;
   natsStatus s = natsOptions_Create(&options);
   if (s == NATS_OK)
-    s = half == &c->messages
-          ? natsOptions_SetEventLoop(options, c, attach, want_read, want_write, detach)
-          : natsOptions_SetWriteDeadline(options, STALL_MS);
+    s = is_polled ? natsOptions_SetEventLoop(options, c, attach, want_read, want_write, detach)
+                  : natsOptions_SetWriteDeadline(options, STALL_MS);
   if (s == NATS_OK) {
     (void)natsOptions_SetPingInterval(options, PING_MS);
     (void)natsOptions_SetAllowReconnect(options, false);
     (void)natsOptions_SetSendAsap(options, true);
-    s = half == &c->messages ? servers_connect(&c->servers, options, half)
-                             : servers_connect_again(&c->servers, options, half);
+    s = servers_secure(&c->servers, options);
   }
-  natsOptions_Destroy(options);
+  if (s == NATS_OK)
+    *made = options;
+  else
+    natsOptions_Destroy(options);
+  return s;
+}
+
+/* Options with TLS are costly, so the tries of an outage share them. After a failed handshake we
+ * read the authorities again, since they may have changed. */
+static natsStatus open_messages(struct connection *c)
+{
+  natsStatus s = c->options != NULL ? NATS_OK : make_options(c, 1, &c->options);
+  if (s == NATS_OK)
+    s = servers_connect(&c->servers, c->options, &c->messages);
+  if (s == NATS_OK || s == NATS_SSL_ERROR || !servers_require_tls(&c->servers)) {
+    natsOptions_Destroy(c->options);
+    c->options = NULL;
+  }
   return s;
 }
 
@@ -147,7 +163,11 @@ static natsStatus open_requests(struct connection *c)
   jsOptions options;
   (void)jsOptions_Init(&options);
   options.Wait = ANSWER_MS;
-  natsStatus s = open_half(c, &requests);
+  natsOptions *login = NULL;
+  natsStatus s = make_options(c, 0, &login);
+  if (s == NATS_OK)
+    s = servers_connect_again(&c->servers, login, &requests);
+  natsOptions_Destroy(login);
   if (s == NATS_OK)
     s = natsConnection_JetStream(&values, requests, &options);
   if (s != NATS_OK) {
@@ -223,7 +243,7 @@ static void disconnect(struct connection *c)
 static natsStatus try_next_server(struct connection *c)
 {
   servers_advance(&c->servers);
-  natsStatus s = open_half(c, &c->messages);
+  natsStatus s = open_messages(c);
   if (s == NATS_OK)
     s = open_requests(c);
   for (int i = 0; i < c->subscription_count && s == NATS_OK; i++)
@@ -259,9 +279,11 @@ static void restore(struct connection *c)
     servers_learn(&c->servers, c->requests);
     disconnect(c);
   } else if (c->messages == NULL && system_clock_us(CLOCK_MONOTONIC) >= c->next_try_us) {
-    if (try_next_server(c) == NATS_OK || ++c->failures >= servers_count(&c->servers)) {
+    const natsStatus s = try_next_server(c);
+    if (s == NATS_OK || ++c->failures >= servers_count(&c->servers)) {
       c->failures = 0;
-      c->next_try_us = system_clock_us(CLOCK_MONOTONIC) + RETRY_US;
+      c->next_try_us =
+        system_clock_us(CLOCK_MONOTONIC) + (s == NATS_SSL_ERROR ? TLS_RETRY_US : RETRY_US);
     }
   }
 }
@@ -271,6 +293,7 @@ static void close_halves(struct connection *c)
   close_messages(c);
   jsCtx_Destroy(c->values);
   natsConnection_Destroy(c->requests);
+  natsOptions_Destroy(c->options);
   servers_forget(&c->servers);
   *c = (struct connection){.fd = -1};
 }

@@ -38,6 +38,7 @@ struct connection {
   int64_t heard_us; /* when `messages` last had something to read */
   int failures;     /* tries to connect since the last pause */
   int64_t next_try_us;
+  natsOptions *options; /* for the next try to open `messages`, or NULL */
   struct error trouble; /* why the server last closed or refused a connection, or empty */
 };
 

@@ -37,7 +37,7 @@ static int has_secure_scheme(const char *url)
 }
 
 /* The library ignores a URL's scheme, and by default uses TLS only if the server asks for it. */
-static int requires_tls(const struct servers *servers)
+int servers_require_tls(const struct servers *servers)
 {
   for (int i = 0; i < servers->given_count; i++)
     if (has_secure_scheme(servers->given[i]))
@@ -63,7 +63,7 @@ static void write_url(const struct servers *servers, char *url, size_t size)
   const char *login = server;
   for (int i = 0; i < servers->given_count && strchr(login, '@') == NULL; i++)
     login = servers->given[i];
-  (void)snprintf(url, size, "%s://%.*s%s", requires_tls(servers) ? "tls" : "nats",
+  (void)snprintf(url, size, "%s://%.*s%s", servers_require_tls(servers) ? "tls" : "nats",
                  (int)(host_of(login) - after_scheme(login)), after_scheme(login), host_of(server));
 }
 
@@ -101,17 +101,21 @@ static natsStatus expect_host(natsOptions *options, const char *url)
   return natsOptions_SetExpectedHostname(options, name[0] != '\0' ? name : "localhost");
 }
 
+natsStatus servers_secure(const struct servers *servers, natsOptions *options)
+{
+  natsStatus s = servers_require_tls(servers) ? natsOptions_SetSecure(options, true) : NATS_OK;
+  if (s == NATS_OK && servers->credentials != NULL)
+    s = natsOptions_SetUserCredentialsFromFiles(options, servers->credentials, NULL);
+  if (s == NATS_OK && servers->authorities != NULL)
+    s = natsOptions_LoadCATrustedCertificates(options, servers->authorities);
+  return s;
+}
+
 static natsStatus configure(const struct servers *servers, natsOptions *options)
 {
   char url[2 * URL_BYTES];
   write_url(servers, url, sizeof url);
   natsStatus s = natsOptions_SetURL(options, url);
-  if (s == NATS_OK && requires_tls(servers))
-    s = natsOptions_SetSecure(options, true);
-  if (s == NATS_OK && servers->credentials != NULL)
-    s = natsOptions_SetUserCredentialsFromFiles(options, servers->credentials, NULL);
-  if (s == NATS_OK && servers->authorities != NULL)
-    s = natsOptions_LoadCATrustedCertificates(options, servers->authorities);
   if (s == NATS_OK && servers->certified != NULL)
     s = expect_host(options, servers->certified);
   return s;
@@ -120,12 +124,12 @@ static natsStatus configure(const struct servers *servers, natsOptions *options)
 natsStatus servers_connect(struct servers *servers, natsOptions *options,
                            natsConnection **connection)
 {
-  servers->certified = requires_tls(servers) ? current_url(servers) : NULL;
+  servers->certified = servers_require_tls(servers) ? current_url(servers) : NULL;
   natsStatus s = configure(servers, options);
   if (s != NATS_OK)
     return s;
   /* After a failed handshake the library would try the servers that this untrusted one names. */
-  (void)natsOptions_SetIgnoreDiscoveredServers(options, requires_tls(servers));
+  (void)natsOptions_SetIgnoreDiscoveredServers(options, servers_require_tls(servers));
   s = connect_in_time(options, connection);
   /* Servers advertise IP addresses, which certificates rarely list. So, like the library, we also
    * accept a certificate for the host of a given URL. */

@@ -23,8 +23,13 @@ int servers_count(const struct servers *servers);
 /* Makes the next server the current one. */
 void servers_advance(struct servers *servers);
 
-/* Connects to the current server within a few seconds. Adds its URL, the login and TLS to the
- * options. Call unblock_start first. */
+int servers_require_tls(const struct servers *servers);
+
+/* Adds TLS and the credentials to new options. TLS is slow here: it parses all authorities. */
+natsStatus servers_secure(const struct servers *servers, natsOptions *options);
+
+/* Connects to the current server within a few seconds. Sets its URL, login and host in the options.
+ * Call unblock_start and servers_secure first. */
 natsStatus servers_connect(struct servers *servers, natsOptions *options,
                            natsConnection **connection);
 
