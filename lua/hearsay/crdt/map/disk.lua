@@ -209,8 +209,9 @@ function map_disk.start(file, map)
     self.saved, self.recovery = store:vector(), map._wall_clocks and recovery
     self.had_data = next(self.saved) ~= nil
     function store.on_expiry(cell)
-      local is_estimate = self.recovery and self.recovery.estimates[cell]
-      if cell.number <= (self.saved[cell.life.name] or 0) and not is_estimate then
+      if self.recovery and self.recovery.estimates[cell] then
+        self.recovery.hidden[cell] = true
+      elseif cell.number <= (self.saved[cell.life.name] or 0) then
         table.move({ cell.life.name, cell.number }, 1, 2, #self.expired + 1, self.expired)
       end
     end

@@ -17,7 +17,8 @@ local MIN_AHEAD, MIN_BEHIND = 2, 60
 ---@field loaded_at number
 ---@field loaded_wall number
 ---@field estimates table<hearsay.crdt.map.store.Cell, hearsay.crdt.map.recovery.Moment?> the loaded
----   cells that expire
+---   cells that expire. The keys are weak, so a replaced cell takes no memory
+---@field hidden table<hearsay.crdt.map.store.Cell, true?> those that seem expired, and may return
 local Recovery = {}
 Recovery.__index = Recovery
 
@@ -41,7 +42,6 @@ local function load_record(self, log, record)
     local cell = life and life.cells[record.expired[at + 1]]
     if type(cell) == "table" then
       store:delete(cell, self.loaded_at + cell.grace)
-      estimates[cell] = nil
     end
   end
   for _, name in ipairs(record.forgotten) do
@@ -73,16 +73,20 @@ end
 ---@param on_record fun(record: hearsay.crdt.map.log.Record, bytes: integer) is called after each
 ---@return hearsay.crdt.map.recovery.Recovery? # nil if there are no deadlines to correct
 function map_recovery.load(store, log, on_record)
-  local self = setmetatable({ store = store, estimates = {}, loaded_at = node.now(),
-    loaded_wall = node.wall_time() }, Recovery)
+  local self = setmetatable({ store = store, estimates = setmetatable({}, { __mode = "k" }),
+    hidden = {}, loaded_at = node.now(), loaded_wall = node.wall_time() }, Recovery)
   local on_conflict = store.on_conflict -- a cell that has expired may still be there
   local before_change = store.before_change
   store.on_conflict, store.before_change = nil, nil
   log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)
+  local has_deadlines = store.deadlines.live > 0
+  function store.on_expiry(cell)
+    self.hidden[cell] = true
+  end
   store:expire(node.now())
-  store.downtime, store.before_change = 0, before_change
+  store.downtime, store.before_change, store.on_expiry = 0, before_change, nil
   store.on_conflict, store.on_deadline, store.is_repaired = on_conflict, nil, false
-  if next(self.estimates) then
+  if has_deadlines then
     return self
   end
 end
@@ -96,8 +100,9 @@ function Recovery:correct(offset)
   for cell, moment in pairs(self.estimates) do
     local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
     local may_shorten = moment.lag and self.loaded_wall < moment.wall
-    if cell.life.cells[cell.number] and (shift > MIN_AHEAD or may_shorten and shift < -MIN_BEHIND)
-    then
+    local found = cell.life.cells[cell.number]
+    local is_kept = found == cell or found and self.hidden[cell]
+    if is_kept and (shift > MIN_AHEAD or may_shorten and shift < -MIN_BEHIND) then
       local corrected = { life = cell.life, number = cell.number, key = cell.key, kind = cell.kind,
         text = cell.text, time = cell.time, expires_at = cell.expires_at + shift,
         grace = cell.grace }

@@ -173,6 +173,35 @@ describe("a map that starts at 1100", function()
     assert.same({ 1, 8 }, { #host.disk.stored:entries("data"), store.markers })
   end)
 
+  it("invariant 10: keeps no replaced cell while it waits for the clocks", function()
+    local function held(host)
+      collectgarbage()
+      local count = 0
+      for _ in pairs(host.map.disk.recovery.estimates) do
+        count = count + 1
+      end
+      return count
+    end
+    local host = start(written(), 1100)
+    for value = 1, 20 do
+      lab.fill(host.map, 8, value, { ttl = 500 })
+      host.replica:save()
+    end
+    assert.equal(0, held(host))
+    assert.equal(8, held(start(host.disk.stored, 1100)))
+  end)
+
+  it("invariant 4: keeps the cells that seem to expire before it knows the clocks", function()
+    for _, wall in ipairs({ 9000, 1499.5 }) do
+      local host = start(written(), wall)
+      host:run(1)
+      assert.is_false(deadline(host))
+      collectgarbage()
+      hear(host, 1100)
+      assert.same({ 400, 8 }, { deadline(host), host.map.store.size })
+    end
+  end)
+
   it("invariant 4: sends no delta until it knows the clocks", function()
     local host = start(written(), 9000)
     local vector = host.map.store:vector()
