@@ -24,6 +24,7 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field saved table<string, integer> the events in the log
 ---@field had_data? boolean whether the log had changes at the start
 ---@field recovery? hearsay.crdt.map.recovery.Recovery until the cluster's clocks are known
+---@field tied? hearsay.crdt.map.recovery.Recovery after that, while the two medians differ
 ---@field known_offset? number the least offset of the cluster's clocks, by the last record
 ---@field min_offset number of the dates of this life's records, as in hearsay.crdt.map.clocks
 ---@field max_offset number
@@ -138,11 +139,12 @@ local function check_clock(self, clocks)
     return
   end
   local misdating = math.max(self.max_offset - clocks.late, clocks.late - self.min_offset)
-  if self.recovery and self.recovery:correct(clocks.early)
+  local is_tie, recovery = clocks.late - clocks.early > MAX_MISDATING, self.recovery or self.tied
+  if recovery and not (is_tie and self.tied) and recovery:correct(clocks.early)
     or misdating > MAX_MISDATING and self.map.store.deadlines.live > 0 then
     self.must_compact = true
   end
-  self.recovery = nil
+  self.recovery, self.tied = nil, is_tie and recovery or nil
 end
 
 ---@param self hearsay.crdt.map.disk.Disk

@@ -16,6 +16,7 @@ local MIN_AHEAD, MIN_BEHIND = 2, 60
 ---@field store hearsay.crdt.map.store.Store
 ---@field loaded_at number
 ---@field loaded_wall number
+---@field offset? number of the last correction
 ---@field estimates table<hearsay.crdt.map.store.Cell, hearsay.crdt.map.recovery.Moment?> the loaded
 ---   cells that expire. The keys are weak, so a replaced cell takes no memory
 ---@field hidden table<hearsay.crdt.map.store.Cell, true?> those that seem expired, and may return
@@ -91,27 +92,47 @@ function map_recovery.load(store, log, on_record)
   end
 end
 
+-- The seconds by which the cluster's clocks move the deadlines of a record. The others may be the
+-- wrong ones, so they shorten a deadline only if this clock has gone back.
+---@param self hearsay.crdt.map.recovery.Recovery
+---@param moment hearsay.crdt.map.recovery.Moment
+---@param offset number
+---@return number
+local function shift_of(self, moment, offset)
+  local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
+  local may_shorten = moment.lag and self.loaded_wall < moment.wall
+  if shift > MIN_AHEAD or may_shorten and shift < -MIN_BEHIND then
+    return shift
+  end
+  return 0
+end
+
 --- Gives the loaded cells their deadlines by the cluster's clocks, where this node's was wrong.
---- The others may be the wrong ones, so they shorten a deadline only if this clock has gone back.
+--- A second call replaces the first one's correction, but brings no cell back.
 ---@param offset number the cluster's wall clock minus node.now()
 ---@return boolean # whether it has changed one
 function Recovery:correct(offset)
-  local store, has_changed = self.store, false
+  local store, moved = self.store, {}
   for cell, moment in pairs(self.estimates) do
-    local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
-    local may_shorten = moment.lag and self.loaded_wall < moment.wall
+    local shift = shift_of(self, moment, offset)
+    if self.offset then
+      shift = shift - shift_of(self, moment, self.offset)
+    end
     local found = cell.life.cells[cell.number]
-    local is_kept = found == cell or found and self.hidden[cell]
-    if is_kept and (shift > MIN_AHEAD or may_shorten and shift < -MIN_BEHIND) then
+    if shift ~= 0 and (found == cell or found and self.hidden[cell]) then
       local corrected = { life = cell.life, number = cell.number, key = cell.key, kind = cell.kind,
         text = cell.text, time = cell.time, expires_at = cell.expires_at + shift,
         grace = cell.grace }
       store:clear(cell.life, cell.number)
       store:insert(corrected)
-      has_changed = true
+      moved[corrected] = moment
     end
   end
-  return has_changed
+  self.offset, self.hidden = offset, {}
+  for cell, moment in pairs(moved) do
+    self.estimates[cell] = moment
+  end
+  return next(moved) ~= nil
 end
 
 return map_recovery

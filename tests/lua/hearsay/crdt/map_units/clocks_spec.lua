@@ -110,6 +110,26 @@ describe("a map that starts at 1100", function()
     assert.equal(400, deadline(host))
   end)
 
+  it("invariant 4: corrects its deadlines again once a late peer breaks a tie", function()
+    for _, case in ipairs({
+      { own = 1100, first = 5, late = 1100, deadlines = { 500, 400 } },
+      { own = 2000, first = 5, late = 2000, deadlines = { 500, false } },
+      { own = 5, first = 1100, late = 1100, deadlines = { 500, 400 } },
+      { own = 9000, first = 1100, late = 1100, deadlines = { 400, 400 } },
+      { own = 1100, first = 9000, late = 9000, deadlines = { 400, 400 } },
+    }) do
+      local host, deadlines = start(written(), case.own), {}
+      for i, wall in ipairs({ case.first, case.late }) do
+        lab.offer(host, "n" .. i, { wall_ms = math.floor((wall + host.time) * 1000) })
+        host:run(5)
+        collectgarbage()
+        deadlines[i] = deadline(host)
+      end
+      assert.same(case.deadlines, deadlines)
+      assert.is_nil(host.map.disk.tied)
+    end
+  end)
+
   it("invariant 4: loses nothing if all its peers are ahead", function()
     local host = start(written(), 1100)
     hear(host, 9000)
