@@ -33,8 +33,9 @@
 -- it to keep it. Nodes send the time that is left, so no clocks need to agree, and a copy lasts
 -- longer by its message's delay. A durable node measures its downtime by its wall clock. The median
 -- of all clocks then gives time back, up to what was stored, but takes more only if that clock went
--- back. A life that hears no peer trusts its clock, unless that is before the last stored median:
--- its lag counts as downtime for its writes, and after 16 MiB of them its expiries are final.
+-- back. In doubt an entry lives longer: while the clocks are tied, or if a life that heard no peer
+-- wrote it on a clock that had gone back by over 10 s. Otherwise such a life trusts its clock: its
+-- lag counts as downtime for its writes, and after 16 MiB of them its expiries are final.
 --
 -- **Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 -- Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer

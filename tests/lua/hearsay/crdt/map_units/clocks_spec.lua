@@ -291,7 +291,7 @@ describe("a map that restarts after a life with a wrong clock", function()
   end)
 
   it("invariant 4: takes no time from a write whose clock was behind the log's", function()
-    for wall, expected in pairs({ [5] = 500, [1100] = 400 }) do
+    for wall, expected in pairs({ [5] = 500, [970] = 500, [995] = 295, [1100] = 400 }) do
       local host = start(written(), wall)
       host.map:put("k1", 2, { ttl = 500 })
       host.replica:save()
