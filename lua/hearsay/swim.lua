@@ -188,7 +188,7 @@ local function learn_all(self, from, list)
     if is_news(news) then
       local is_doubted = news.state == "dead" and self:state(news.id) ~= "dead"
       learn(self, in_state(news, is_doubted and "suspect" or news.state))
-      if news.id == from and news.metadata ~= news_of(self, from).metadata then
+      if news.id == from and is_newer(news_of(self, from), news) then
         outdated[from] = true
       end
     end

@@ -40,6 +40,18 @@ describe("SWIM", function()
     end
   end
 
+  it("lets a node leave just after a restart, when it does not know its incarnation", function()
+    local nodes = start(7, 1)
+    assert(nodes:ask("n0", { type = "leave" }))
+    nodes:restart("n0")
+    nodes:run(20)
+    nodes:restart("n0")
+    assert(nodes:ask("n0", { type = "leave" }))
+    nodes:kill("n0")
+    nodes:run(30)
+    assert_all(nodes, "n0", "state", "left", "n0")
+  end)
+
   it("tells a node that leaves from one that fails, and takes it back after a restart", function()
     for seed = 1, 5 do
       local nodes = start(6, seed)
