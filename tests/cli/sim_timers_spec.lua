@@ -68,6 +68,24 @@ describe("a search", function()
     assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
   end)
 
+  it("accepts a backoff after a long outage that only compares the clock", function()
+    local found = explore([[local node, values = require "hearsay", require("hearsay.seen").new()
+      node.on("all", function(msg) values:merge(msg.body.values) return { type = "all_ok" } end)
+      node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
+      node.on("read", function() return { type = "read_ok", value = values } end)
+      node.on_init(function()
+        for _, id in ipairs(node.peers) do
+          local failures, retry_at = 0, 0
+          node.every(2, function()
+            if node.now() < retry_at then return end
+            failures = node.rpc(id, { type = "all", values = values }, 1.5) and 0 or failures + 1
+            retry_at = failures > 25 and node.now() + 150 or 0
+          end)
+        end
+      end)]], "-w g-set --seeds 21")
+    assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+  end)
+
   it("calls them lost if no timer brings them, or not in the time that was given", function()
     assert.equal(1, explore(CACHE:format(""), ALONE)["invalid-count"])
     for _, option in ipairs({ "--recovery 60", "--quiet-time 10" }) do

@@ -26,9 +26,10 @@ end
 ---@param run sim.Run whose world is open
 ---@param cause sim.Finding
 ---@param plan sim.Plan
+---@param is_long? boolean whether the run has one of the search's long outages
 ---@return table<string, number>?
 ---@return sim.Row? names a timer that even these do not reach
-function lateness.more_time(run, cause, plan)
+function lateness.more_time(run, cause, plan, is_long)
   local recovery, changes = run.opts.recovery, {}
   if not (recovery and run.opts.engine.is_virtual) or plan.is_challenge then
     return nil
@@ -42,6 +43,10 @@ function lateness.more_time(run, cause, plan)
   local longest = not plan.fixed.recovery and scales.longest(known, seen, timers.MAX)
   local firings = math.max(scales.FIRINGS, #run.opts.nodes) -- each may serve one peer
   local wait = timer and math.min(timers.MAX, firings * timer)
+  local is_fixed = plan.fixed.recovery or plan.fixed["quiet-time"]
+  if is_long and not is_fixed and not plan.traits.has_sockets then
+    wait = math.max(wait or 0, scales.FIRINGS * recovery) -- a backoff may only compare the clock
+  end
   local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
   if wait and (is_stuck or not has_read_once) then
     changes.recovery = recovery + wait + MARGIN

@@ -68,7 +68,8 @@ local function summarize(run)
   outcome.suspects = decision.valid == false and cells.suspects(run) or nil
   outcome.goes_on = #run.opts.nodes == 1 and search and search.node_counts[2] ~= nil or nil
   if search and decision.valid == false then
-    local more_time, remark = lateness.more_time(run, assert(decision.cause), search)
+    local is_long = style and style.may_be_late and run.faults[1] ~= nil
+    local more_time, remark = lateness.more_time(run, assert(decision.cause), search, is_long)
     outcome.more_time = more_time
     lists.append(outcome.verdict.rows, { remark })
   elseif search and search.traits.is_virtual and decision.valid == true then
