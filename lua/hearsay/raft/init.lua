@@ -87,8 +87,8 @@
 -- from damage: rows that `save` numbers, joins or cuts in that order, and a tag that each part
 -- repeats. Sort first, or write parts as `{ users = { alice = 100 } }`.
 --
--- `save` stops the node while its state is encoded. If that takes half of `election`, a state over
--- 2 MB is compared only once per snapshot. For more than a few megabytes, give a `state`, such as a
+-- `save` stops the node while its state is encoded. If that takes half of `election`, the state
+-- is compared only once per snapshot. For more than a few megabytes, give a `state`, such as a
 -- hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it replaces `save`
 -- and `load`, then `add` gets a snapshot of theirs as one part.
 --

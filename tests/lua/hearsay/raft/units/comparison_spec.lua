@@ -120,10 +120,11 @@ describe("a Raft server in a comparison", function()
   end)
 
   it("waits for its next snapshot after a large part has paused it for long", function()
-    local function rests(bytes, seconds)
+    local function rests(bytes, seconds, has_save)
       local host, state = large({ election = 100 })
+      host.server.machine.state.has_one_part = has_save
       function state.parts()
-        local parts = { ("x"):rep(bytes), ("x"):rep(520 << 10) }
+        local parts = { ("x"):rep(bytes), not has_save and ("x"):rep(520 << 10) or nil }
         return function()
           host.time = host.time + seconds
           return table.remove(parts)
@@ -131,6 +132,7 @@ describe("a Raft server in a comparison", function()
       end
       host.node.sleep = function() end
       tell(host, "n1", {})
+      host:run(has_save and 2 * seconds + 1 or 0)
       assert.truthy(own_hash(host))
       tell(host, "n1", { number = 2 })
       local is_resting = not own_hash(host)
@@ -143,6 +145,7 @@ describe("a Raft server in a comparison", function()
     end
     assert.same({ true, false, false },
       { rests(2 << 20, 51), rests(2 << 20, 49), rests(1 << 20, 51) })
+    assert.same({ true, false }, { rests(9, 26, true), rests(9, 24, true) })
   end)
 
   it("invariant 13: reads the state again after the watchdog has ended a reader", function()
