@@ -11,6 +11,7 @@
 -- survive a crash of all nodes. A block is written once, so blocks may differ in size.
 
 local errors = require "hearsay.errors"
+local flow = require "hearsay.flow"
 local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local kafka = require "hearsay.kafka"
@@ -79,6 +80,12 @@ local function cut_block(head)
   return true
 end
 
+-- Whether the head must get shorter before a batch. A compare-and-set carries its records twice.
+local function is_full(head, records)
+  return #head.records >= parameters.block
+    or head.records[1] and 2 * #json.encode(head) + #json.encode(records) > flow.capacity()
+end
+
 -- Appends a batch. Returns the offset of its first record, or nil and an error.
 local function append_batch(records)
   local id, first = ids.counter(), nil
@@ -89,7 +96,7 @@ local function append_batch(records)
       first = last.first
       return nil -- an earlier try has appended it
     end
-    while ok and #head.records >= parameters.block do
+    while ok and is_full(head, records) do
       ok, problem = cut_block(head)
     end
     first = head.base + #head.records
