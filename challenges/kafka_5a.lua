@@ -6,8 +6,9 @@
 -- at the first message that is left.
 --
 -- With `durable` the logs are on disk. Clients see only what is synced, so a kill loses nothing
--- that they have seen, and polls go on while the disk is full. A single node cannot notice that its
--- disk is an old copy: it then gives out the later offsets again.
+-- that they have seen, and polls go on while the disk is full, except for messages that a failed
+-- commit has dropped. A single node cannot notice that its disk is an old copy: it then gives out
+-- the later offsets again.
 
 local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
@@ -52,7 +53,7 @@ kafka.serve {
     for _, key in ipairs(keys) do
       local is_committing = synced_commit[key] and logs:committed(key) ~= synced_commit[key]
       if is_committing and offsets[key] < logs:start(key) then
-        assert(logs:sync()) -- this poll skips what that commit has dropped
+        publish(synced_commit, key, logs:committed(key) or -1) -- this poll skips what that dropped
       end
     end
     return messages

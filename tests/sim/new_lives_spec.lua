@@ -232,6 +232,15 @@ describe("5b", function()
     assert.same(upto(7), messages(nodes, "n0"))
   end)
 
+  it("makes smaller blocks of records that would not fit into a message", function()
+    local nodes = start("kafka_5b", { nodes = 2, max_line = 100000 })
+    for i = 1, 30 do
+      assert(send(nodes, "n0", ("x"):rep(i == 1 and 60000 or 5000)))
+    end
+    assert.equal(30, #messages(nodes, "n1"))
+    assert.is_true(#json.encode((nodes:ask("lin-kv", { type = "read", key = "kafka head" }))) < 6e4)
+  end)
+
   local function store(nodes, body)
     return assert(nodes:ask("lin-kv", body))
   end
@@ -272,6 +281,9 @@ describe("durable 5a", function()
     assert.is_nil((nodes:ask("n0", { type = "poll", offsets = { k = 0 } }))) -- it would skip one
     assert(nodes:ask("n0", { type = "poll", offsets = { k = 1 } }))
     assert.same({}, nodes:ask("n0", { type = "list_committed_offsets", keys = { "k" } }).offsets)
+    nodes.world:disk_rule("n0", "append", "works")
+    assert(nodes:ask("n0", { type = "poll", offsets = { k = 0 } }))
+    assert.equal(0, nodes:ask("n0", { type = "list_committed_offsets", keys = { "k" } }).offsets.k)
   end)
 
   it("drops messages in the sync of their commit, so that no kill comes between", function()
