@@ -145,11 +145,13 @@ local function warn_of_arguments()
   end
 end
 
+local Failures = { __close = table.insert }
+
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 local function start(msg)
   -- A function in C collects the error, since no Lua code runs in a call that the watchdog ends.
   -- The list has room for it, since memory may be short.
-  local failures = setmetatable({ nil }, { __close = table.insert })
+  local failures = setmetatable({ nil }, Failures)
   for _, fn in ipairs(dispatch.on_init) do
     spawn_next(function()
       if not failures[1] then

@@ -1,6 +1,7 @@
 --- Handles `neighbors` where it is meant as `neighbours`, but is another field: in a user's own
 --- policy, or after a script has stored an empty table there.
 
+local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 local spelling = require "hearsay.internal.spelling"
 
@@ -68,13 +69,27 @@ local function read(object, name)
   end
 end
 
+-- Whether a policy's code has both spellings. If its methods have neither, they may call local
+-- functions, so the script's whole file counts.
+---@param spread table
+---@param policy table
+---@return boolean
+local function has_both(spread, policy)
+  local american, british = uses(spread, policy, "neighbors"), uses(spread, policy, "neighbours")
+  if american or british then
+    return american and british
+  end
+  local script = { pcall(dispatch.load_file, arg and arg[0]) }
+  return mentions(script, "neighbors") and mentions(script, "neighbours")
+end
+
 --- Makes a function that copies the neighbours to the spelling that a spread lacks, and keeps that
 --- copy up to date. A policy whose code has both spellings means two things, and gets no copy.
 ---@param spread table
 ---@param policy table a user's own
 ---@return function
 function misspelt.filler(spread, policy)
-  if uses(spread, policy, "neighbors") and uses(spread, policy, "neighbours") then
+  if has_both(spread, policy) then
     return function() end
   end
   local copies = {} -- by field
