@@ -16,6 +16,7 @@
 #include "sim/interrupt.h"
 #include "sim/members/process.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -87,6 +88,8 @@ static natsStatus attach(void **self, void *loop, natsConnection *nats, natsSock
 {
   struct connection *c = loop;
   (void)nats;
+  /* A child's copy of the socket would keep our subscriptions after we have closed it. */
+  (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
   *self = c;
   c->wants_to_write = 0; /* the library takes a write of no bytes for a closed socket */
   c->is_detached = 0;

@@ -134,6 +134,28 @@ describe("the connection to NATS", function()
     assert.matches("SSL", result.err)
   end)
 
+  -- Starts a host behind meddling.mjs. Returns its cluster, the host, and the proxy's process id.
+  local function meddle(name, codes)
+    local cluster, file = machines.cluster(name, { nodes = 1, program = ECHO }), name .. ".out"
+    local pid = lab.spawn(("node tests/live/meddling.mjs %s %s"):format(cluster.server.port, codes),
+      file)
+    local port = lab.await("a port", function() return (sh:read(file) or ""):match("(%d+)\n") end)
+    return cluster, cluster:boot("a", "--nats nats://127.0.0.1:" .. port):said(" runs\n"), pid
+  end
+
+  it("leaves no subscription behind when it gives up a connection", function()
+    if not os.execute("command -v node >/dev/null") then
+      return pending("skipped: there is no Node.js")
+    end
+    local cluster, host, proxy = meddle("behind", "")
+    sh:run("kill -HUP " .. proxy)
+    host:said("the server is gone")
+    cluster:insist("n0", { type = "echo", echo = 0 })
+    for i = 1, 20 do
+      assert.equal(i, cluster:ask("any", { type = "echo", echo = i }).echo)
+    end
+  end)
+
   it("waits for a server at max_connections", function()
     local cluster = machines.cluster("crowded", { nodes = 1, program = ECHO,
       server = "-c " .. sh:write("crowded.conf", "max_connections: 1") })
