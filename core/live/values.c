@@ -44,6 +44,14 @@ static const char *reached_limit(jsErrCode code)
   return strstr(text, "maximum messages exceeded") != NULL ? "the stream's max_msgs" : NULL;
 }
 
+/* Whether another put came first. NATS 2.11 adds codes for one that it is still replicating. */
+static int is_conflict(int code)
+{
+  enum { SAME_ID_IN_FLIGHT = 10158, SAME_KEY_IN_FLIGHT = 10164 };
+  return code == JSStreamWrongLastSequenceErr || code == SAME_ID_IN_FLIGHT ||
+         code == SAME_KEY_IN_FLIGHT;
+}
+
 static int push_put_error(lua_State *L, const char *subject, natsStatus status, jsErrCode code)
 {
   const struct connection *c = check(L);
@@ -119,7 +127,7 @@ int values_put(lua_State *L)
   }
   natsStatus s =
     js_Publish(&done, c->values, subject, value.data, (int)value.length, &options, &code);
-  if (code == JSStreamWrongLastSequenceErr || (s == NATS_OK && done->Duplicate))
+  if (is_conflict((int)code) || (s == NATS_OK && done->Duplicate))
     lua_pushboolean(L, 0);
   else if (s == NATS_OK)
     lua_pushinteger(L, (lua_Integer)done->Sequence);

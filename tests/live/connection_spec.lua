@@ -156,6 +156,15 @@ describe("the connection to NATS", function()
     end
   end)
 
+  it("retries a write after the conflicts that NATS 2.11 reports", function()
+    if not os.execute("command -v node >/dev/null") then
+      return pending("skipped: there is no Node.js")
+    end
+    local cluster = meddle("conflicts", "10158 10164")
+    cluster:insist("lin-tso", { type = "ts" })
+    assert.equal("write_ok", cluster:ask("lin-kv", { type = "write", key = 1, value = 2 }).type)
+  end)
+
   it("waits for a server at max_connections", function()
     local cluster = machines.cluster("crowded", { nodes = 1, program = ECHO,
       server = "-c " .. sh:write("crowded.conf", "max_connections: 1") })
