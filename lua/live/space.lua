@@ -39,12 +39,14 @@ local function quotas_of(account, config)
   local replicas = config.num_replicas
   local tier = account.tiers and account.tiers["R" .. replicas]
   local usage, kind = tier or account, config.storage == "memory" and "memory" or "storage"
+  -- A tier's limit covers the sum of the replicas, except on servers that report reservations.
+  local copies = tier and tier.reserved_storage and 1 or replicas
   local quotas = {}
   local function add(name, setting)
     local max_bytes = usage.limits and usage.limits[setting] or 0
     if max_bytes > 0 then
       table.insert(quotas, { name = name, used_bytes = usage[kind] / replicas,
-        max_bytes = tier and max_bytes or max_bytes / replicas })
+        max_bytes = max_bytes / copies })
     end
   end
   add("the account's storage limit", "max_" .. kind)
