@@ -174,7 +174,10 @@ describe("the connection to NATS", function()
   it("starts on an advertised server if the given one is at max_connections", function()
     local spare = lab.serve("spare", "-js -sd " .. sh:path("spare/js"))
     local full = lab.serve_cluster("full", 2, ("--client_advertise 127.0.0.1:%s -c %s")
-      :format(spare.port, sh:write("full.conf", "max_connections: -1")))[1]
+      :format(spare.port, sh:write("full.conf", "max_connections: 1")))[1]
+    lab.spawn("bash " .. sh:write("occupy.sh", ([[exec 3<>/dev/tcp/127.0.0.1/%s
+      printf 'CONNECT {}\r\n' >&3; exec cat <&3]]):format(full.port)), "occupy.out")
+    lab.await("a client", function() return (sh:read("occupy.out") or ""):find("+OK", 1, true) end)
     machines.cluster("spills", { nodes = 1, program = ECHO, on = full }):boot("a"):said(" runs\n")
   end)
 
