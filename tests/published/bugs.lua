@@ -9,6 +9,7 @@
 --   shrunk    options of `test` that show the bug
 --   cause     words that the story of that run must have
 --   direct    options of `test` with which the bug loses a value, and its control does not
+--   crash     words of the error with which that run ends instead
 --   native    the name of its reproduction without the simulator, see native/run
 local POSTGRES = "challenges/servers/postgres.lua --consistency-models serializable"
 local MARIADB = "tests/published/mariadb.lua --consistency-models snapshot-isolation"
@@ -99,7 +100,10 @@ return {
     control = { version = "3.1.0", explore = application("bank", "knex-3.1.0") } },
   { name = "node-redis subscriber", source = "https://github.com/redis/node-redis/issues/2032",
     version = "4.0.3", explore = application("node_redis", "redis-4.0.3"), shows = "exited",
-    control = { version = "4.7.0", explore = application("node_redis", "redis-4.7.0") } },
+    control = { version = "4.7.0", explore = application("node_redis", "redis-4.7.0") },
+    crash = "Received type string ('pmessage')",
+    direct = [=[--time-limit 3 --latency 100 --latency-dist exact --load '[[1.35,0,"add",1]]'
+      --faults reset:db@1-1.01,pause:app@1.4-2]=] },
 
   -- explore found these. We know of no report.
   { name = "Kysely open transaction", source = "tests/published/native/kysely.js",

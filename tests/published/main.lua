@@ -1,6 +1,6 @@
 -- Runs plain explore on the published bugs of bugs.lua, and prints the cost and the story of each:
 --
---     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
+--     make published [SEEDS=200] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
 -- Exits with status 1 if a bug is missed, or a control fails. QUICK takes only the bugs that name
 -- their style, without shrinking and controls, and also fails if that style gets no seed. It also
@@ -51,7 +51,7 @@ local function explore(bug, seeds)
 end
 
 local function score(bug)
-  local search = explore(bug, setting("SEEDS", 100))
+  local search = explore(bug, setting("SEEDS", 200))
   local failure = search and search.failure
   if search and not failure then
     report("FAIL", "%s: missed", search.text)
@@ -86,13 +86,20 @@ local function try_control(bug)
   end
 end
 
+local function has_symptom(bug, results)
+  if bug.crash then
+    return json.encode(results["verdict-record"]):find(bug.crash, 1, true) ~= nil
+  end
+  return results.workload["lost-count"] == 1
+end
+
 local function try_directly(bug, prefix)
   for _, version in ipairs({ bug, bug.control }) do
     local results = run(prefix, ("./sim test %s %s --strict --store %s/published"):format(
       version.explore, bug.direct:gsub("\n%s*", " "), arg[1]))
     local is_right = results["valid?"] == true
     if version == bug then
-      is_right = results["valid?"] == false and results.workload["lost-count"] == 1
+      is_right = results["valid?"] == false and has_symptom(bug, results)
     end
     report(is_right and "ok" or "FAIL", "%s%s, with given faults: %s", bug.name,
       version == bug and "" or ", control", results["verdict-record"].headline)
