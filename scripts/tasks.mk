@@ -86,7 +86,7 @@ test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEE
 	@$(MAKE) -s all
 	@./node --lua tests/ext4/main.lua
 
-published: ## score explore on published bugs of real servers (SEEDS=200; ONLY=text; SHRINK=no; QUICK=1)
+published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
 	@scripts/deps build test
 	@scripts/deps servers
 	@$(MAKE) -s all $(BUILD)/tests/bench/measure

@@ -6,6 +6,7 @@
 --   shows     a pattern for the verdict line, so that another finding does not count
 --   control   the same with the fix, where one can be had
 --   style     of explore that finds it. CI searches for the bugs that have one
+--   seeds     that its search may take, if over 100
 --   shrunk    options of `test` that show the bug
 --   cause     words that the story of that run must have
 --   direct    options of `test` with which the bug loses a value, and its control does not
@@ -101,7 +102,7 @@ return {
   { name = "node-redis subscriber", source = "https://github.com/redis/node-redis/issues/2032",
     version = "4.0.3", explore = application("node_redis", "redis-4.0.3"), shows = "exited",
     control = { version = "4.7.0", explore = application("node_redis", "redis-4.7.0") },
-    crash = "Received type string ('pmessage')",
+    seeds = 200, crash = "Received type string ('pmessage')",
     direct = [=[--time-limit 3 --latency 100 --latency-dist exact --load '[[1.35,0,"add",1]]'
       --faults reset:db@1-1.01,pause:app@1.4-2]=] },
 

@@ -1,6 +1,6 @@
 -- Runs plain explore on the published bugs of bugs.lua, and prints the cost and the story of each:
 --
---     make published [SEEDS=200] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
+--     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
 -- Exits with status 1 if a bug is missed, or a control fails. QUICK takes only the bugs that name
 -- their style, without shrinking and controls, and also fails if that style gets no seed. It also
@@ -51,7 +51,7 @@ local function explore(bug, seeds)
 end
 
 local function score(bug)
-  local search = explore(bug, setting("SEEDS", 200))
+  local search = explore(bug, setting("SEEDS", bug.seeds or 100))
   local failure = search and search.failure
   if search and not failure then
     report("FAIL", "%s: missed", search.text)
