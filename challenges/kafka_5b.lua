@@ -64,12 +64,14 @@ local function catch_up(head)
   return true
 end
 
--- Moves the head's first records to a block. If that exists already, its size counts.
+-- Moves the head's first records to a block. If that exists already, its size counts. Another
+-- node has mostly written the same one, which a compare-and-set tells in one round trip.
 local function cut_block(head)
   local key = "kafka block " .. head.base
   local block = json.array(table.move(head.records, 1, parameters.block, 1, {}))
-  local ok, err = store:create(key, block)
-  if not ok and err.name == "key_already_exists" then
+  local fits_twice = 2 * #json.encode(block) < flow.capacity()
+  local ok, err = store:cas(key, fits_twice and block or "no block", block, true)
+  if not ok and err.name == "precondition_failed" then
     block, err = store:read(key)
   end
   if err then
