@@ -86,6 +86,23 @@ describe("a search", function()
     assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
   end)
 
+  it("reads again between two runs of a job that refuses requests", function()
+    local found = explore([[local node, values = require "hearsay", require("hearsay.seen").new()
+      local is_busy = false
+      node.on("all", function(msg) values:merge(msg.body.values) end)
+      node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
+      node.on("read", function()
+        return is_busy and { type = "error", code = 11 } or { type = "read_ok", value = values }
+      end)
+      node.on_init(function()
+        node.every(60, function() is_busy = true node.sleep(15) is_busy = false end)
+        node.every(2, function()
+          for _, id in ipairs(node.peers) do node.send(id, { type = "all", values = values }) end
+        end)
+      end)]], "-w g-set --seeds 21")
+    assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+  end)
+
   it("calls them lost if no timer brings them, or not in the time that was given", function()
     assert.equal(1, explore(CACHE:format(""), ALONE)["invalid-count"])
     for _, option in ipairs({ "--recovery 60", "--quiet-time 10" }) do

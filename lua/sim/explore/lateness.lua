@@ -1,6 +1,7 @@
 --- Tells late from lost or stuck. A search repeats such a run with time for the program's slow
 --- timers. If it passes then, the program was only late, and these options are proven to allow it.
 
+local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
@@ -12,6 +13,7 @@ local verdicts = require "sim.show.verdict"
 local lateness = {}
 
 local MARGIN = 20 -- seconds for the work of a timer
+local LEAD = 3 -- seconds by which final reads come before a timer whose work has refused them
 
 -- A stale read of seq-kv is a matter of chance, which time does not change.
 ---@param run sim.Run
@@ -52,7 +54,12 @@ function lateness.more_time(run, cause, plan, is_long)
     changes.recovery = recovery + wait + MARGIN
   end
   if has_read_once and not plan.fixed["quiet-time"] then
-    changes["quiet-time"] = recovery + (wait or 0)
+    local quiet_time = recovery + (wait or 0)
+    if timer and ending.unchecked(run)[1] then
+      local reads_at = math.ceil(run.start_us / 1e6 + run.opts.time_limit + quiet_time)
+      quiet_time = quiet_time + (-LEAD - reads_at) % timer
+    end
+    changes["quiet-time"] = quiet_time
   end
   return next(changes) and changes or nil, longest ~= timer and { label = "Not tried",
     severity = "remark", about = "options", text = ("The nodes are too busy for a wait until their "

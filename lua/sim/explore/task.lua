@@ -5,6 +5,7 @@ local dealer = require "sim.explore.dealer"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local draw = require "sim.explore.draw"
+local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -136,7 +137,7 @@ local function check_whether_it_is_late(run, outcome)
   if not (changes and patient) or patient.verdict.valid ~= true
     or patient.verdict.kind == "degraded" then
     return
-  elseif style and style.may_be_late and run.faults[1] then
+  elseif style and style.may_be_late and (run.faults[1] or ending.unchecked(run)[1]) then
     outcome.verdict, outcome.doubt = patient.verdict, patient.doubt
     outcome.aftermath, outcome.command = patient.aftermath, patient.command
   else
