@@ -14,6 +14,7 @@
 -- could give two writes the same stamp, and nodes would keep different ones. It also counts from
 -- the wall clock at its first write, so its writes beat all writes from before that start. If a
 -- clock was wrong at such a first write, that holds only once the node has heard from the others.
+-- Write defaults in `node.on_init`, before it waits: those count from 0, and lose to other writes.
 -- @module hearsay.registers
 
 local brief = require "hearsay.brief"
@@ -26,6 +27,8 @@ local old_names = require "hearsay.internal.old_names"
 local replica = require "hearsay.crdt.replica"
 
 local UNWRITTEN = {} -- holds the place of a key's first write
+
+local first_time = 0 -- a copy of replica.first_time(), which saves a call for each write
 
 local Registers = {}
 Registers.__index = Registers
@@ -83,8 +86,12 @@ function Registers:write(changes)
   if not changes[1] then
     return json.array()
   end
-  if not self.writer then
-    self.writer, self.clock.time = ids.counter(), math.max(self.clock.time, replica.first_time())
+  self.writer = self.writer or ids.counter()
+  if first_time == 0 then
+    first_time = replica.first_time()
+  end
+  if self.clock.time < first_time then
+    self.clock.time = first_time
   end
   local unit, stamp = json.array(), self.clock:stamp(self.writer)
   for i, change in ipairs(changes) do

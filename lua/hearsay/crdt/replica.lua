@@ -41,10 +41,12 @@ local first_time
 
 --- The logical time above which this life stamps its writes: the wall clock in microseconds at the
 --- first call. Logical clocks tick more slowly than that, so it exceeds the stamps of all earlier
---- writes, also those that the node has not heard of. It is 0 before init.
+--- writes, also those that the node has not heard of. It is 0 until the node has answered init, so
+--- a default that each start writes does not replace a client's value.
 ---@return integer
 function replica.first_time()
-  if not first_time and node_id() then
+  local dispatch = not first_time and package.loaded["hearsay.dispatch"]
+  if dispatch and dispatch.has_answered_init then
     first_time = math.floor(package.loaded.hearsay.wall_time() * 1e6)
   end
   return first_time or 0

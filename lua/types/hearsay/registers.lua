@@ -17,6 +17,7 @@
 ---could give two writes the same stamp, and nodes would keep different ones. It also counts from
 ---the wall clock at its first write, so its writes beat all writes from before that start. If a
 ---clock was wrong at such a first write, that holds only once the node has heard from the others.
+---Write defaults in `node.on_init`, before it waits: those count from 0, and lose to other writes.
 ---@class hearsay.registers
 local registers = {}
 

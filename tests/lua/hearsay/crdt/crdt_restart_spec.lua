@@ -20,6 +20,26 @@ node.on("size", function()
 end)
 ]]
 
+-- Two kinds of register, which get a default at each start. The test carries their states.
+local DEFAULTS = [[
+local node = require "hearsay"
+local one, many = require("hearsay.crdt.lww_register").new(), require("hearsay.registers").new()
+local function set(value)
+  one:set(value)
+  many:write({ { "key", value } })
+end
+node.on_init(function() set("default") end)
+node.on("set", function(msg)
+  set(msg.body.value)
+  return { type = "set_ok", states = { one:state(), many:all() } }
+end)
+node.on("merge", function(msg)
+  one:merge(msg.body.states[1])
+  many:merge(msg.body.states[2])
+  return { type = "merge_ok", values = { one:value(), many:get("key") } }
+end)
+]]
+
 describe("after a restart,", function()
   local sh = shell.open(teardown)
 
@@ -36,6 +56,16 @@ describe("after a restart,", function()
       assert.same(value, nodes:ask(id, { type = "read" }).value)
     end
   end
+
+  it("a register's default loses to an earlier write, and the next write wins", function()
+    local nodes = testing.start(sh:write("node.lua", DEFAULTS), { nodes = 3 })
+    local states = nodes:ask("n0", { type = "set", value = "old" }).states
+    nodes:run(1)
+    nodes:restart({ "n1", "n2" })
+    assert.same({ "old", "old" }, nodes:ask("n1", { type = "merge", states = states }).values)
+    assert(nodes:ask("n2", { type = "set", value = "new" }))
+    assert.same({ "new", "new" }, nodes:ask("n2", { type = "merge", states = states }).values)
+  end)
 
   it("a write to a register beats the earlier ones, of which the node has not heard", function()
     local nodes = start("lww_register", "set(value)")
