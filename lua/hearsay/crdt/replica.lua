@@ -13,6 +13,7 @@ local replica = {
 }
 
 local NAME_BITS = 48
+local TICKS_PER_SECOND = 10000 -- so a time has 14 digits, which is all that cjson encodes
 
 ---@type string?
 local life
@@ -39,15 +40,15 @@ end
 ---@type integer?
 local first_time
 
---- The logical time above which this life stamps its writes: the wall clock in microseconds at the
---- first call. Logical clocks tick more slowly than that, so it exceeds the stamps of all earlier
+--- The logical time above which this life stamps its writes: the wall clock in ticks at the
+--- first call. If logical clocks are slower on average, it exceeds the stamps of all earlier
 --- writes, also those that the node has not heard of. It is 0 until the node has answered init, so
 --- a default that each start writes does not replace a client's value.
 ---@return integer
 function replica.first_time()
   local dispatch = not first_time and package.loaded["hearsay.dispatch"]
   if dispatch and dispatch.has_answered_init then
-    first_time = math.floor(package.loaded.hearsay.wall_time() * 1e6)
+    first_time = math.floor(package.loaded.hearsay.wall_time() * TICKS_PER_SECOND)
   end
   return first_time or 0
 end

@@ -67,6 +67,14 @@ describe("after a restart,", function()
     assert.same({ "new", "new" }, nodes:ask("n2", { type = "merge", states = states }).values)
   end)
 
+  it("a register takes a state that cjson has encoded", function()
+    local nodes = testing.start(sh:write("node.lua", DEFAULTS), { nodes = 1 })
+    local text = require("cjson").encode(nodes:ask("n0", { type = "set", value = "old" }).states)
+    nodes:restart("n0")
+    local states = require("hearsay.json").decode(text)
+    assert.same({ "old", "old" }, nodes:ask("n0", { type = "merge", states = states }).values)
+  end)
+
   it("a write to a register beats the earlier ones, of which the node has not heard", function()
     local nodes = start("lww_register", "set(value)")
     for value = 1, 3 do
