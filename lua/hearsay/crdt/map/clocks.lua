@@ -41,15 +41,22 @@ function Clocks:note(id, wall_ms)
   self.votes[id], self.fell_at[id] = vote, nil
 end
 
---- Takes the medians anew.
+--- Takes the medians anew. It waits for no silent peer if a majority agrees with this node.
 function Clocks:update()
   local votes = { node.wall_time() - node.now() }
+  local agreeing, is_waiting = 1, false
   for _, id in ipairs(node.peers) do
     if self.votes[id] then
       table.insert(votes, self.votes[id])
+      if math.abs(self.votes[id] - votes[1]) <= MAX_FALL then
+        agreeing = agreeing + 1
+      end
     elseif self.votes[id] == nil and node.now() < self.first_heard_at + PATIENCE then
-      return
+      is_waiting = true
     end
+  end
+  if is_waiting and 2 * agreeing <= #node.peers + 1 then
+    return
   end
   table.sort(votes)
   self.early, self.late = votes[(#votes + 1) // 2], votes[#votes // 2 + 1]

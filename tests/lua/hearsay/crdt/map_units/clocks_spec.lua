@@ -70,6 +70,13 @@ describe("a map's wall clocks", function()
     assert.same({ 50, 50 }, { lag(3, { vote }, 2), lag(3, { vote, false }) })
   end)
 
+  it("wait for no silent peer once a majority agrees with this node", function()
+    local same = 1000100
+    assert.same({ 0, 0 }, { lag(3, { same }), lag(5, { same, same }) })
+    assert.is_nil(lag(4, { same }))
+    assert.is_nil(lag(5, { same, 900000 }))
+  end)
+
   it("are in the offers of durable nodes only", function()
     for is_durable, vote in pairs({ [true] = { 1000250 }, [false] = {} }) do
       local host = lab.start({ nodes = 2, is_durable = is_durable })
@@ -82,7 +89,7 @@ describe("a map's wall clocks", function()
   it("wait no longer for a silent peer because another repeats its offer", function()
     local host = lab.start({ nodes = 3, is_durable = true })
     for _ = 1, 2 do
-      lab.offer(host, "n1")
+      lab.offer(host, "n1", { wall_ms = 900000 })
       host:run(1)
     end
     assert.equal(0, host.map._wall_clocks:lag())
