@@ -33,9 +33,9 @@
 -- it to keep it. Nodes send the time that is left, so no clocks need to agree, and a copy lasts
 -- longer by its message's delay. A durable node measures its downtime by its wall clock. The median
 -- of all clocks then gives time back, up to what was stored, but takes more only if that clock went
--- back. In doubt an entry lives longer: while the clocks are tied, or if a life that heard no peer
--- wrote it on a clock that had gone back by over 10 s. Otherwise such a life trusts its clock: its
--- lag counts as downtime for its writes, and after 16 MiB of them its expiries are final.
+-- back by a minute. In doubt an entry lives longer: by the difference of two tied clocks, or by the
+-- downtime, if a life that heard no peer wrote it on a clock that had gone back by 10 s. Otherwise
+-- such a life's lag counts as downtime for its writes. After 16 MiB of them its expiries are final.
 --
 -- **Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 -- Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer

@@ -93,14 +93,14 @@ function map_recovery.load(store, log, on_record)
 end
 
 -- The seconds by which the cluster's clocks move the deadlines of a record. The others may be the
--- wrong ones, so they shorten a deadline only if this clock has gone back.
+-- wrong ones, so they shorten a deadline only if this clock has gone far back.
 ---@param self hearsay.crdt.map.recovery.Recovery
 ---@param moment hearsay.crdt.map.recovery.Moment
 ---@param offset number
 ---@return number
 local function shift_of(self, moment, offset)
   local shift = math.min(moment.wall + (moment.lag or 0) - offset, self.loaded_at) - moment.at
-  local may_shorten = moment.lag and self.loaded_wall < moment.wall
+  local may_shorten = moment.lag and self.loaded_wall < moment.wall - MIN_BEHIND
   if shift > MIN_AHEAD or may_shorten and shift < -MIN_BEHIND then
     return shift
   end

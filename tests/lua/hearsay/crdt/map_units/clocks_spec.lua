@@ -137,6 +137,16 @@ describe("a map that starts at 1100", function()
     end
   end)
 
+  it("invariant 4: loses nothing to peers that were behind, if its clock stepped back", function()
+    local host = start(require("hearsay.log").new(), 1102)
+    hear(host, 5)
+    host.map:put("k1", 1, { ttl = 500 })
+    host.replica:save()
+    host = start(host.disk.stored, 1100)
+    hear(host, 1100)
+    assert.equal(500, deadline(host))
+  end)
+
   it("invariant 4: loses nothing if all its peers are ahead", function()
     local host = start(written(), 1100)
     hear(host, 9000)
