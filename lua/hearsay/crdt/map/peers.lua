@@ -12,6 +12,7 @@ local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
 local NEAR = 2 -- places in the ring of nodes; farther peers are offered others' changes less often
+local LOSSY = 30 -- seconds
 local FIRST_AUDIT_GAP, MAX_AUDIT_GAP = 5, 3600 -- seconds
 local AUDIT_PATIENCE = 20 -- seconds until a peer that has served an audit serves the next too
 
@@ -69,6 +70,12 @@ end
 function map_peers.renew_token(self, peer)
   peer.our_token, peer.offered_at, peer.held = new_token(), -math.huge, {}
   self.pulls:cancel(peer.id)
+end
+
+--- Makes pushes repeat other nodes' changes for a while, since needs would often wait.
+---@param self hearsay.crdt.map.peers.Sync
+function map_peers.note_loss(self)
+  self.lossy_until = node.now() + LOSSY
 end
 
 -- Begins each turn and each message. A lack of memory, tasks or timers may have stopped a transfer

@@ -84,7 +84,7 @@ end
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param list any[]
 function map_receiver.take_pull(self, peer, list)
-  local token, life, checksum, vector, owners, wants_full = table.unpack(list, 1, 6)
+  local token, life, checksum, vector, owners, wants_full, only_pushes = table.unpack(list, 1, 7)
   if math.type(token) ~= "integer" or type(life) ~= "string"
     or not version_vector.check(vector) then
     error(errors.new("malformed_request", self.name .. "_pull: expected a token, a life, a "
@@ -93,6 +93,10 @@ function map_receiver.take_pull(self, peer, list)
   map_peers.catch_up(self)
   take_token(self, peer, token, life, owners)
   take_vector(self, peer, vector, owners)
+  if only_pushes == true then
+    map_peers.note_loss(self)
+    return
+  end
   peer.is_pulling = true
   peer.needs_full = wants_full == true
     or checksum ~= self.store.checksum >> 11 and has_same_events(self.store, vector)

@@ -16,7 +16,6 @@ local RETRY = 1 -- seconds from one offer to the next, while a peer may lack som
 local HEARTBEAT = 5 -- the same, while it lacks nothing
 local BUSY_HEARTBEAT = 20 -- the same, while a far peer gets deltas with needs
 local HOLD = 0.3 -- seconds until a held delta causes a pull
-local LOSSY = 30 -- seconds after that in which pushes repeat changes, since needs would often wait
 local PULL_TIMEOUT = 2 -- seconds without a part of the answer, until the next peer is asked too
 
 local map_sender = {}
@@ -158,11 +157,42 @@ local function stuck_since(peer)
   end
 end
 
--- Pulls from the peer that has waited longest, unless a pull is making progress.
+-- Only the source answers with a delta of any size. Any other peer just repeats its pushes.
+---@param self hearsay.crdt.map.peers.Sync
+---@param peer hearsay.crdt.map.peers.Peer
+---@param sends hearsay.crdt.map.sender.Sends
+local function pull_from(self, peer, sends)
+  if stuck_since(peer) then
+    map_peers.renew_token(self, peer) -- or its answer would build on the held deltas
+    map_peers.note_loss(self)
+  end
+  local token, is_source = peer.our_token, peer == self.source
+  local list = { token, replica.life(), self.store.checksum >> 11, self.store:vector(),
+    self.store:owners(), map_peers.is_audit_due(self, peer) }
+  if not is_source then
+    list[6], list[7] = false, true
+  end
+  local text = json.encode(list, true)
+  table.insert(sends, function()
+    if is_source then
+      self.source_heard_at = node.now()
+    end
+    if peer.our_token == token then
+      self.pulls:send(peer.id, map_transfers.add_list({}, text))
+    end
+  end)
+end
+
+-- Makes the peer that has waited longest the source, unless a pull is making progress.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param sends hearsay.crdt.map.sender.Sends
 local function add_pull(self, sends)
   if self.source and node.now() - self.source_heard_at < PULL_TIMEOUT then
+    for _, peer in ipairs(self.peers) do
+      if peer ~= self.source and stuck_since(peer) then
+        pull_from(self, peer, sends)
+      end
+    end
     return
   end
   local source, earliest = nil, math.huge
@@ -174,20 +204,8 @@ local function add_pull(self, sends)
   end
   self.source = source
   if source then
-    if stuck_since(source) then
-      map_peers.renew_token(self, source) -- or its answer would build on the held deltas
-      self.lossy_until = node.now() + LOSSY
-    end
-    local token = source.our_token
-    local text = json.encode({ token, replica.life(), self.store.checksum >> 11,
-      self.store:vector(), self.store:owners(), map_peers.is_audit_due(self, source) }, true)
+    pull_from(self, source, sends)
     source.has_news_since = nil
-    table.insert(sends, function()
-      self.source_heard_at = node.now()
-      if source.our_token == token then
-        self.pulls:send(source.id, map_transfers.add_list({}, text))
-      end
-    end)
   end
 end
 

@@ -2,7 +2,8 @@
 ---
 ---     NAME_offer   { token, life, digest, at, is_reply,       "pull from me, unless we are equal"
 ---                    owners, wall_ms }
----     NAME_pull    [token, life, checksum, vector, owners, wants_full]      a transfer
+---     NAME_pull    [token, life, checksum, vector, owners, wants_full,      a transfer
+---                    only_pushes]
 ---     NAME         [your token, my token, delta, needs]                     a transfer
 ---
 --- Release 0.10.0 sends no `owners`. Such a peer gets neither `needs` nor chunks.
@@ -14,7 +15,8 @@
 ---
 --- A pushed delta may name the changes of other nodes that it needs (hearsay.crdt.map.needs). The
 --- receiver holds it until they have come, and pulls if that takes long. That is a sign of loss, so
---- it then repeats such changes in its own pushes for a while.
+--- it then repeats such changes in its own pushes for a while. During another pull it sends
+--- `only_pushes`, which asks the peer to do the same.
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"

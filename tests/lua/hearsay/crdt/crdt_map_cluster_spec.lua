@@ -256,6 +256,21 @@ describe("a map in a cluster", function()
     assert.equal(3, call("n5", "get", "effect"))
   end)
 
+  it("gets small changes past a held one while a long pull runs #slow", function()
+    start({ nodes = 6 })
+    nodes.world:uplink("n0", 0, 50000, 0)
+    nodes:ask("n0", { type = "fill", count = 60, value = ("x"):rep(5000) })
+    nodes:run(2)
+    nodes:cut("n1", "n5")
+    for _, id in ipairs({ "n1", "n2", "n3" }) do
+      call(id, "put", id, 1)
+    end
+    nodes:run(0.2)
+    call("n4", "put", "n4", 1)
+    nodes:run(1)
+    assert.same({ "n1", "n2", "n3", "n4" }, call("n5", "keys"))
+  end)
+
   it("invariant 3: does not pass on an expiry of a fast clock #slow", function()
     start({})
     nodes.world:drift("n2", 1.5)

@@ -118,6 +118,18 @@ describe("a map's pushes", function()
     end
   end)
 
+  it("are repeated without needs for a peer that asks only for them, if they are small", function()
+    local host = lab.connected({ nodes = 5 })
+    hear_of(host, "n1@1", "n2@1", "n3@1")
+    host.map:put("k", 1)
+    lab.run(host)
+    lab.pull(host, "n4", {}, { 8, [6] = true, [7] = true })
+    assert.equal(5, #select(2, lab.run(host, nil, "n4"))[1].items[1][3])
+    host.map:put("k", ("x"):rep(9000))
+    lab.pull(host, "n4", {}, { 9, [6] = true, [7] = true })
+    sends("n4 map_offer", host, nil, "n4")
+  end)
+
   it("have neither needs nor chunks for release 0.10.0", function()
     local host = lab.connected({ nodes = 5 })
     lab.module("map.delta").MANY_EVENTS = 1
