@@ -10,6 +10,7 @@ local machine = require "hearsay.machine"
 
 local RESERVE_SHARE, MAX_RESERVE_BYTES = 0.1, 16 << 20
 local REFRESH = 10 -- seconds until we notice a new limit
+local DENIAL_WAIT = 0.2 -- seconds; a request without permission waits for its whole timeout
 
 ---@class live.Limit
 ---@field name string
@@ -20,7 +21,7 @@ local REFRESH = 10 -- seconds until we notice a new limit
 ---@field stream live.Stream
 ---@field limits live.Limit[] as last measured
 ---@field next_refresh number by machine.now
----@field is_account_hidden? boolean we have no permission to ask
+---@field is_account_hidden? boolean we have no permission to ask; nil before the first try
 local Space = {}
 Space.__index = Space
 
@@ -70,12 +71,16 @@ function Space:measure()
     table.insert(limits, { name = "the stream's max_bytes", max_bytes = info.config.max_bytes,
       used_bytes = info.state.bytes })
   end
+  if self.is_account_hidden == nil then
+    local _, _, _, is_denied = self.stream:call("INFO", nil, DENIAL_WAIT)
+    self.is_account_hidden = is_denied == true
+  end
   if not self.is_account_hidden then
     local account, reason, _, is_denied = self.stream:call("INFO")
     if not account and not is_denied then
       return reason
     end
-    self.is_account_hidden = is_denied
+    self.is_account_hidden = is_denied == true
     if account then
       for _, quota in ipairs(quotas_of(account, info.config)) do
         table.insert(limits, quota)

@@ -42,13 +42,14 @@ end
 
 ---@param request string
 ---@param body? table
+---@param seconds? number to wait for the answer
 ---@return table? answer
 ---@return string? why
 ---@return integer? code of JetStream's error
 ---@return boolean? is_denied
-function Stream:call(request, body)
+function Stream:call(request, body, seconds)
   local text, why, is_nobody, is_denied = self.cluster.connection:ask("$JS.API." .. request,
-    body and json.encode(body) or "", TIMEOUT)
+    body and json.encode(body) or "", seconds or TIMEOUT)
   local answer = text and json.decode(text)
   if is_denied then
     return nil, why, nil, true

@@ -23,6 +23,20 @@ describe("the space of a bucket with three replicas", function()
     assert.is_false(has_room(account, 801))
   end)
 
+  it("waits once, and briefly, for an account that it may not see", function()
+    local waits = {}
+    local space = spaces.of({
+      info = function() return { config = {} } end,
+      call = function(_, _, _, seconds)
+        table.insert(waits, seconds or "long")
+        return nil, "denied", nil, true
+      end,
+    })
+    space:measure()
+    space:measure()
+    assert.same({ 0.2 }, waits)
+  end)
+
   it("ignores the limit for one stream on a server that reports an API level", function()
     local account = { storage = 900, limits = { storage_max_stream_bytes = 900 }, api = {} }
     assert.is_false(has_room(account, 1))
