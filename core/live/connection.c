@@ -410,7 +410,7 @@ static void process_event(struct connection *c, void (*process)(natsConnection *
 {
   const int64_t stale_us = c->heard_us + STALL_MS * INT64_C(1000);
   const int64_t earliest_us = system_clock_us(CLOCK_MONOTONIC) + ANSWER_MS * INT64_C(1000);
-  unblock_at(stale_us > earliest_us ? stale_us : earliest_us);
+  unblock_at(stale_us > earliest_us ? stale_us : earliest_us, c->fd);
   process(c->messages);
   unblock_never();
 }

@@ -79,7 +79,7 @@ static int has_hung_up(void)
 static natsStatus connect_in_time(natsOptions *options, natsConnection **connection)
 {
   const int64_t deadline_us = system_clock_us(CLOCK_MONOTONIC) + CONNECT_US;
-  unblock_at(deadline_us);
+  unblock_at(deadline_us, -1);
   const natsStatus s = natsConnection_Connect(connection, options);
   unblock_never();
   if (s != NATS_SSL_ERROR)

@@ -6,10 +6,12 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <sys/ioctl.h>
 
-enum { LOOK_MS = 250 };
+enum { LOOK_MS = 250, PROGRESS_US = 5 * 1000 * 1000 };
 
 static _Atomic int64_t due_us = INT64_MAX;
+static _Atomic int socket_fd = -1;
 static pthread_t watched;
 
 static void do_nothing(int number)
@@ -19,9 +21,17 @@ static void do_nothing(int number)
 
 static void *watch(void *unused)
 {
+  int unsent = 0;
+  int64_t spared_until_us = 0;
   for (;;) {
     (void)poll(NULL, 0, LOOK_MS);
-    if (system_clock_us(CLOCK_MONOTONIC) >= due_us)
+    const int64_t now_us = system_clock_us(CLOCK_MONOTONIC);
+    const int fd = socket_fd, unsent_before = unsent;
+    if (fd < 0 || ioctl(fd, TIOCOUTQ, &unsent) != 0)
+      spared_until_us = 0;
+    else if (unsent != unsent_before)
+      spared_until_us = now_us + PROGRESS_US;
+    if (now_us >= due_us && now_us >= spared_until_us)
       (void)pthread_kill(watched, SIGURG);
   }
   return unused;
@@ -42,12 +52,14 @@ int unblock_start(void)
   return is_started ? pthread_detach(thread) : failure;
 }
 
-void unblock_at(int64_t deadline_us)
+void unblock_at(int64_t deadline_us, int fd)
 {
+  socket_fd = fd;
   due_us = deadline_us;
 }
 
 void unblock_never(void)
 {
   due_us = INT64_MAX;
+  socket_fd = -1;
 }

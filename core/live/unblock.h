@@ -10,8 +10,9 @@
 /* Starts to watch the calling thread, unless that was done before. Returns 0 or an errno. */
 int unblock_start(void);
 
-/* From this time of CLOCK_MONOTONIC on, the thread's blocking system calls fail with EINTR. */
-void unblock_at(int64_t deadline_us);
+/* From this time of CLOCK_MONOTONIC on, the thread's blocking system calls fail with EINTR. On Linux
+ * that is put off while the peer of the socket `fd` keeps taking bytes. -1: no socket. */
+void unblock_at(int64_t deadline_us, int fd);
 
 void unblock_never(void);
 
