@@ -13,7 +13,8 @@ local replica = {
 }
 
 local NAME_BITS = 48
-local TICKS_PER_SECOND = 10000 -- so a time has 14 digits, which is all that cjson encodes
+-- Until 2051 a time has at most 14 digits, which is all that cjson encodes.
+local EPOCH, TICKS_PER_SECOND = 1577836800, 100000 -- the start of 2020
 
 ---@type string?
 local life
@@ -48,7 +49,8 @@ local first_time
 function replica.first_time()
   local dispatch = not first_time and package.loaded["hearsay.dispatch"]
   if dispatch and dispatch.has_answered_init then
-    first_time = math.floor(package.loaded.hearsay.wall_time() * TICKS_PER_SECOND)
+    local seconds = math.max(package.loaded.hearsay.wall_time() - EPOCH, 0)
+    first_time = math.floor(seconds * TICKS_PER_SECOND)
   end
   return first_time or 0
 end

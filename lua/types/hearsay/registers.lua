@@ -16,7 +16,7 @@
 ---Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
 ---could give two writes the same stamp, and nodes would keep different ones. It also counts from
 ---the wall clock at its first write, so its writes beat all writes from before that start. If a
----clock was wrong at such a first write, or the nodes have averaged over 10,000 steps a second
+---clock was wrong at such a first write, or the nodes have averaged over 100,000 steps a second
 ---since, that holds only once the node has heard from the others.
 ---Write defaults in `node.on_init`, before it waits: those count from 0, and lose to other writes.
 ---@class hearsay.registers
