@@ -27,6 +27,7 @@ local CELL = 6 -- items
 local LONG_AGO = -(1 << 42) -- milliseconds
 local MIN_GRACE = 5 -- seconds by which a message may have delayed another node's copy of a cell
 local CHUNK_BYTES, CELL_BYTES = 64 << 10, 32 -- the second is beside a cell's key and text
+local MANY_BYTES = 4 * CHUNK_BYTES -- of keys and texts; a delta with more should have chunks
 local math_type = math.type
 
 --- Returns a chunk by its place, from 1.
@@ -121,6 +122,28 @@ function map_delta.measure(store, vector)
     end
   end
   return events, is_full
+end
+
+--- Whether the delta for a vector should have chunks.
+---@param store hearsay.crdt.map.store.Store
+---@param vector table<string, integer>
+---@return boolean
+function map_delta.is_large(store, vector)
+  if map_delta.measure(store, vector) > map_delta.MANY_EVENTS then
+    return true
+  end
+  local bytes = 0
+  for name, life in pairs(store.lives) do
+    if not life.retired_at then
+      for number = math.min(vector[name] or 0, life.count) + 1, life.count do
+        local cell = life.cells[number]
+        if type(cell) == "table" then
+          bytes = bytes + #cell.key + #cell.text
+        end
+      end
+    end
+  end
+  return bytes > MANY_BYTES
 end
 
 ---@param store hearsay.crdt.map.store.Store

@@ -71,7 +71,7 @@ local function append_record(self, vector, between)
   self.min_offset = math.min(self.min_offset, (lag or 0) - origin)
   self.max_offset = math.max(self.max_offset, (lag or 0) - origin)
   local offsets, bytes, chunked = nil, 0, nil
-  if between or map_delta.measure(store, vector) > map_delta.MANY_EVENTS then
+  if between or map_delta.is_large(store, vector) then
     offsets = json.array()
     chunked = map_delta.chunk(store, vector, origin, function(text)
       table.insert(offsets, self.log:append_chunk(text))

@@ -45,7 +45,7 @@ end
 ---@param sends hearsay.crdt.map.sender.Sends
 local function answer_pull(self, peer, sends)
   local has, items, chunked = assert(peer.has), {}, nil
-  if peer.is_current and map_delta.measure(self.store, has) > map_delta.MANY_EVENTS then
+  if peer.is_current and map_delta.is_large(self.store, has) then
     chunked = map_delta.chunk(self.store, has, 0, function(text)
       map_transfers.add_chunk(items, text)
       node.sleep(0)
