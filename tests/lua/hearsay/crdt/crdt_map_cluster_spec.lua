@@ -258,8 +258,8 @@ describe("a map in a cluster", function()
 
   it("gets small changes past a held one while a long pull runs #slow", function()
     start({ nodes = 6 })
-    nodes.world:uplink("n0", 0, 50000, 0)
-    nodes:ask("n0", { type = "fill", count = 60, value = ("x"):rep(5000) })
+    nodes.world:uplink("n0", 0, 250000, 0)
+    nodes:ask("n0", { type = "fill", count = 300, value = ("x"):rep(5000) })
     nodes:run(2)
     nodes:cut("n1", "n5")
     for _, id in ipairs({ "n1", "n2", "n3" }) do
