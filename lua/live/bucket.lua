@@ -12,7 +12,7 @@
 --
 -- A read may be stale, since a deposed leader can still answer. So every request, even a read, ends
 -- with a write at the revision that it saw, and starts over if the revision has changed. A bucket
--- with one replica has no leaders, so its reads write nothing, and also work when it is full.
+-- with one replica has no leaders, so reading a stored key writes nothing, even when it is full.
 -- @module live.bucket
 
 local errors = require "hearsay.errors"
@@ -263,7 +263,8 @@ function Bucket:update(service, key, change)
       return nil, errors.new("abort", "another key of this store has the same hash")
     end
     local reply, new = change(stored and stored ~= NONE and stored:sub(#prefix + 1) or nil)
-    if not new and self:is_unreplicated() then
+    -- NATS also reports a key as missing when it cannot read its files, so a write confirms that.
+    if stored and not new and self:is_unreplicated() then
       return reply
     elseif new and #prefix + #new > most then
       return nil, errors.new("malformed_request", ("the key and value have %d bytes, and the "
@@ -271,7 +272,7 @@ function Bucket:update(service, key, change)
     end
     local done, reason, is_read_only = self:put(name, new and prefix .. new or stored or NONE,
       revision or 0, stored or NONE)
-    if done then
+    if done or is_read_only and not new then
       return reply
     elseif is_read_only then
       return nil, errors.new("temporarily_unavailable", reason)
