@@ -33,6 +33,15 @@ function spaces.of(stream)
   return setmetatable({ stream = stream, limits = {}, next_refresh = 0 }, Space)
 end
 
+--- Whether the server applies max_stream_bytes to the account's total, as NATS did before 2.12.5.
+---@param config table of the stream, which has the server's version since NATS 2.11
+---@return boolean
+local function limits_total_as_one_stream(config)
+  local version = config.metadata and config.metadata["_nats.ver"] or ""
+  local major, minor, patch = version:match("^(%d+)%.(%d+)%.(%d+)")
+  return not major or ("%03d.%03d.%03d"):format(major, minor, patch) < "002.012.005"
+end
+
 ---@param account table the answer to JetStream's INFO
 ---@param config table of the stream
 ---@return live.Limit[]
@@ -51,8 +60,7 @@ local function quotas_of(account, config)
     end
   end
   add("the account's storage limit", "max_" .. kind)
-  -- Old servers, which report no API level, apply this limit to the account's total.
-  if not (account.api and account.api.level) then
+  if limits_total_as_one_stream(config) then
     add("the account's max_stream_bytes", kind .. "_max_stream_bytes")
   end
   return quotas

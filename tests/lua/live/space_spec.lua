@@ -6,9 +6,10 @@ describe("the space of a bucket with three replicas", function()
   local spaces = dofile("lua/live/space.lua")
   package.loaded["hearsay.machine"] = machine
 
-  local function has_room(account, bytes)
+  local function has_room(account, bytes, version)
+    local config = { num_replicas = 3, metadata = version and { ["_nats.ver"] = version } }
     return not spaces.of({
-      info = function() return { config = { num_replicas = 3 } } end,
+      info = function() return { config = config } end,
       call = function() return account end,
     }):shortage(bytes, 0)
   end
@@ -37,10 +38,13 @@ describe("the space of a bucket with three replicas", function()
     assert.same({ 0.2 }, waits)
   end)
 
-  it("ignores the limit for one stream on a server that reports an API level", function()
+  it("ignores the limit for one stream from NATS 2.12.5 on", function()
     local account = { storage = 900, limits = { storage_max_stream_bytes = 900 }, api = {} }
     assert.is_false(has_room(account, 1))
     account.api.level = 1
-    assert.is_true(has_room(account, 1))
+    assert.is_false(has_room(account, 1, "2.11.17"))
+    assert.is_false(has_room(account, 1, "2.12.4"))
+    assert.is_true(has_room(account, 1, "2.12.5"))
+    assert.is_true(has_room(account, 1, "2.12.10-RC.1"))
   end)
 end)
