@@ -431,12 +431,14 @@ describe("a host of ./live", function()
   it("lets Raft answer thousands of clients at once", function()
     local cluster = machines.cluster("crowd", { program = machines.durable("lin_kv") })
     cluster:boot_all({ "a", "b", "c" })
-    cluster:insist("n0", { type = "write", key = 0, value = 0 })
     local requests = { "SUB _INBOX.* 1\r\n" }
     for i = 1, 4096 do
       local body = json.encode({ type = "write", key = i, value = ("v"):rep(100) })
       requests[i + 1] = ("PUB hearsay.demo.n%d _INBOX.%d %d\r\n%s\r\n"):format(i % 3, i,
         #body, body)
+    end
+    for _, id in ipairs({ "n0", "n1", "n2" }) do -- a node that starts late may cause an election
+      cluster:insist(id, { type = "write", key = 0, value = 0 })
     end
     local replies = cluster:raw(table.concat(requests), "^{", 4096)
     assert.equal(4096, select(2, replies:gsub("\n{", "")))
