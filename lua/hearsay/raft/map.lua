@@ -19,7 +19,7 @@ local json = require "hearsay.json"
 
 local PART_BYTES = 128 << 10
 local ABSENT = {}
-local WEAK = { __mode = "v" }
+local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
 -- Lua resizes a table, and marks it for the collector, in one step. So a large map has many tables.
 local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
 
@@ -27,13 +27,14 @@ local hash = digest.bytes
 
 -- Private fields of a map. Plain names are the script's.
 local TABLES <const> = "hearsay.shards" -- one, or SHARDS
-local UNDOS <const> = "hearsay.undos" -- the latest of each shard, while an iterator needs it
+local UNDOS <const> = "hearsay.undos" -- by shard, while an iterator needs it
 local MASK <const> = "hearsay.mask" -- of the bits of a hash that choose the shard
 local ROOM <const> = "hearsay.room" -- new keys until the only shard is split
 local CHECKSUM <const> = "hearsay.checksum" -- for the simulator. A real node removes it
 
---- The values that were replaced in a shard, from one call of `parts` to the next.
----@alias hearsay.raft.map.Undo { values: table<string, any>?, later: hearsay.raft.map.Undo? }
+--- The values that were replaced in a shard: since the last call of `parts`, and before that for
+--- each iterator that has yet to read the shard.
+---@alias hearsay.raft.map.Undo { latest: table<string, any>, earlier: table<table, any> }
 
 ---@class hearsay.raft.map.Map
 local Map = {}
@@ -94,46 +95,50 @@ function Map:set(key, value)
   if self[CHECKSUM] then
     self[CHECKSUM] = self[CHECKSUM] - share(key_hash, shard[key]) + share(key_hash, value)
   end
-  if undo then
-    undo.values = undo.values or {}
-    if undo.values[key] == nil then
-      undo.values[key] = shard[key] == nil and ABSENT or shard[key]
-    end
+  if undo and undo.latest[key] == nil then
+    undo.latest[key] = shard[key] == nil and ABSENT or shard[key]
   end
   shard[key] = value
 end
 
--- Begins to keep the values that are replaced in a shard.
+---@param old table<string, any> replaced values
+---@param later table<string, any> those that were replaced after them
+local function add_later(old, later)
+  for key, value in pairs(later) do
+    if old[key] == nil then
+      old[key] = value
+    end
+  end
+end
+
+-- Begins to keep the values that are replaced in a shard, for a new iterator.
 ---@param self hearsay.raft.map.Map
 ---@param place integer
+---@param reader table stands for the iterator
 ---@return hearsay.raft.map.Undo
-local function begin_undo(self, place)
-  local undo = self[UNDOS][place] or {}
-  if undo.values then
-    undo.later = {}
-    undo = undo.later
+local function begin_undo(self, place, reader)
+  local undo = self[UNDOS][place] or { latest = {}, earlier = setmetatable({}, WEAK_KEYS) }
+  if next(undo.latest) then
+    for other, old in pairs(undo.earlier) do
+      undo.earlier[other] = old or {}
+      add_later(undo.earlier[other], undo.latest)
+    end
+    undo.latest = {}
   end
-  self[UNDOS][place] = undo
+  self[UNDOS][place], undo.earlier[reader] = undo, false
   return undo
 end
 
--- A copy of a shard as it was when an undo began. A key that came later has the value ABSENT.
+-- A copy of a shard as it was when an iterator began. A key that came later has the value ABSENT.
 ---@param shard table<string, any>
----@param undo hearsay.raft.map.Undo?
+---@param undo hearsay.raft.map.Undo
+---@param reader table
 ---@return table<string, any>
-local function copy_before(shard, undo)
-  local copy, is_undone = {}, {}
-  for key, value in pairs(shard) do
-    copy[key] = value
-  end
-  while undo do
-    for key, value in pairs(undo.values or {}) do
-      if not is_undone[key] then
-        copy[key], is_undone[key] = value, true
-      end
-    end
-    undo = undo.later
-  end
+local function end_undo(shard, undo, reader)
+  local copy = undo.earlier[reader] or {}
+  add_later(copy, undo.latest)
+  add_later(copy, shard)
+  undo.earlier[reader] = nil
   return copy
 end
 
@@ -143,13 +148,13 @@ end
 function Map:parts()
   local shards, undos, place, copy, key = self[TABLES], {}, 1, nil, nil
   for each = 1, #shards do
-    undos[each] = begin_undo(self, each)
+    undos[each] = begin_undo(self, each, undos)
   end
   return function()
     local part, bytes = {}, 0
     while shards[place] and bytes < PART_BYTES do
       if not copy then
-        copy, undos[place] = copy_before(shards[place], undos[place]), nil
+        copy, undos[place] = end_undo(shards[place], undos[place], undos), nil
       end
       local value
       key, value = next(copy, key)

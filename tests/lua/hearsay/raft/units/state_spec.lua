@@ -159,11 +159,22 @@ describe("Raft's map", function()
     assert.same({ a = 1, k1 = true }, (contents(readers[1])))
   end)
 
-  it("keeps nothing more for further iterators while it does not change", function()
-    local map = module("map").new()
-    local first, undo = map:parts(), map["hearsay.undos"][1]
-    map:parts()
-    assert.same({ {} }, { undo, first() })
+  it("keeps only one old value of a key for an iterator that is left unfinished", function()
+    local map, values = module("map").new(), setmetatable({}, { __mode = "v" })
+    map:set("a", 0)
+    local first, second = map:parts(), map:parts()
+    contents(second)
+    local earlier = map["hearsay.undos"][1].earlier
+    local reader, old = next(earlier)
+    assert.same({ false }, { old, (next(earlier, reader)) })
+    for i = 1, 5 do
+      map:set("a", { i })
+      values[i] = map:get("a")
+      contents(map:parts())
+    end
+    collectgarbage()
+    assert.same({ [5] = { 5 } }, values)
+    assert.same({ a = 0 }, first())
   end)
 
   it("has parts of a bounded size, and can be cleared", function()
