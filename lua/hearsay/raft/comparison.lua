@@ -15,7 +15,7 @@ local MIN_INTERVAL = 20 -- seconds
 local BYTES_A_SECOND = 100000 -- of the state, on average. That takes about 1% of a core at most
 local IDLE_FACTOR = 10 -- times the interval, while the servers agree and the log does not grow
 local STEP_BYTES = 512 << 10 -- as in a snapshot
-local LARGE_PART = 2 << 20 -- bytes; a smaller part of a `state` is not the cause of a long pause
+local LARGE_PART = 2 << 20 -- bytes; a smaller part of a map is not the cause of a long pause
 local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.ComparisonName
@@ -92,7 +92,7 @@ end
 ---@param bytes integer of a part
 ---@param seconds number that it took to encode
 local function note_pause(self, bytes, seconds)
-  local may_be_slow = bytes > LARGE_PART or self.server.machine.state.has_one_part
+  local may_be_slow = bytes > LARGE_PART or not self.server.machine.state.is_map
   if may_be_slow and seconds > self.server.timing.election_timeout / 2 then
     self.slow_at = self.server.log.snapshot.index
     node.log("raft: saving %d kB at once took %.1f s, so this node does not compare its state "
@@ -123,7 +123,7 @@ local function hash_state(self)
       sum = sum + machine.state:hash(line)
     end
   end
-  if bytes < STEP_BYTES and machine.state.has_one_part then -- a short result may take long too
+  if bytes < STEP_BYTES and not machine.state.is_map then -- a short result may take long too
     node.after(PAUSE, function() note_pause(self, bytes, node.now() - step_began) end)
   end
   self.bytes = bytes

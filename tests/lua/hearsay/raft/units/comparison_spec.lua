@@ -122,7 +122,7 @@ describe("a Raft server in a comparison", function()
   it("waits for its next snapshot after a large part has paused it for long", function()
     local function rests(bytes, seconds, has_save)
       local host, state = large({ election = 100 })
-      host.server.machine.state.has_one_part = has_save
+      host.server.machine.state.is_map = not has_save
       function state.parts()
         local parts = { ("x"):rep(bytes), not has_save and ("x"):rep(520 << 10) or nil }
         return function()
