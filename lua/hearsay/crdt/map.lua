@@ -105,7 +105,7 @@ local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the n
 ---@class hearsay.crdt.map.Map
 ---@field store hearsay.crdt.map.store.Store
 ---@field node? table nil in plain Lua
----@field name? string of its replica, if the script has chosen one
+---@field _replica? string its name, if the script has chosen one
 ---@field changes? hearsay.crdt.changes.Changes
 ---@field touched string[] the slots that the running change has touched, if there are callbacks
 ---@field olds table<string, string|false> their texts before it
@@ -133,7 +133,7 @@ function map.new(options)
         .. "time. It is now %s", brief(key), KIND_NAMES[store:kind_of(key)])
     end
   end
-  return setmetatable({ store = store, node = node, name = options.replica, touched = {},
+  return setmetatable({ store = store, node = node, _replica = options.replica, touched = {},
     olds = {} }, Map)
 end
 
@@ -289,11 +289,11 @@ end
 ---@param method string
 ---@return string
 local function writer(self, method)
-  if not self.name and not (self.node and rawget(self.node, "id")) then
+  if not self._replica and not (self.node and rawget(self.node, "id")) then
     error(("map.%s: a node can change a map only after init, so use node.on_init. Outside a node, "
       .. "give map.new a replica"):format(method), 3)
   end
-  return self.name or replica.life()
+  return self._replica or replica.life()
 end
 
 -- Another node may have chosen the kind, so this is an error for the client.

@@ -144,6 +144,15 @@ describe("a map", function()
     end
   end)
 
+  it("leaves the field `name` to the script", function()
+    local a, b = new("a"), new("b")
+    a.name, b.name = "shop", "shop"
+    a:put("x", 1)
+    b:put("y", 2)
+    a:merge(b:state())
+    assert.same({ 1, 2 }, { a:get("x"), a:get("y") })
+  end)
+
   it("merges in any order and grouping, and again without a change", function()
     local function merged(...)
       local object = new("reader")
