@@ -32,8 +32,22 @@ assert(parameters.block > 0, "block must be 1, 2, ..")
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
 local logs, known, looked_at = log.new(), 0, -math.huge -- what was read, how much, and when
-local next_block = 0 -- where to go on reading
+local next_block, is_reading, has_read = 0, false, node.condition() -- where to go on reading
 local batch, is_appending, appended = nil, false, node.condition() -- `batch` collects records
+
+-- Reads the next block. A call that comes meanwhile waits for that, and returns no records.
+local function read_block()
+  if is_reading then
+    has_read:wait()
+    return {}
+  end
+  is_reading = true
+  local _ <close> = scope.on_exit(function()
+    is_reading = false
+    has_read:notify()
+  end)
+  return store:read("kafka block " .. next_block)
+end
 
 -- Reads the records that are new here: blocks, then the head's. Returns true, or nil and an error.
 -- A record is {key, message}, or {{key = offset, ..}} for committed offsets.
@@ -42,7 +56,7 @@ local function catch_up(head)
     local base, records, err = head.base, head.records, nil
     if known < base then
       base = next_block
-      records, err = store:read("kafka block " .. base)
+      records, err = read_block()
     end
     if not records then
       return nil, err
@@ -57,8 +71,8 @@ local function catch_up(head)
         end
       end
     end
-    known = base + #records
-    next_block = math.min(known, head.base)
+    known = math.max(known, base + #records)
+    next_block = math.max(next_block, math.min(base + #records, head.base))
   end
   looked_at = node.now()
   return true
@@ -69,8 +83,8 @@ end
 local function cut_block(head)
   local key = "kafka block " .. head.base
   local block = json.array(table.move(head.records, 1, parameters.block, 1, {}))
-  local fits_twice = 2 * #json.encode(block) < flow.capacity()
-  local ok, err = store:cas(key, fits_twice and block or "no block", block, true)
+  local is_small = #json.encode(block) < flow.limit() // 4 -- it travels twice
+  local ok, err = store:cas(key, is_small and block or "no block", block, true)
   if not ok and err.name == "precondition_failed" then
     block, err = store:read(key)
   end
@@ -80,12 +94,6 @@ local function cut_block(head)
   head.base = head.base + #block
   head.records = json.array(table.move(head.records, #block + 1, #head.records, 1, {}))
   return true
-end
-
--- Whether the head must get shorter before a batch. A compare-and-set carries its records twice.
-local function is_full(head, records)
-  return #head.records >= parameters.block
-    or head.records[1] and 2 * #json.encode(head) + #json.encode(records) > flow.capacity()
 end
 
 -- Appends a batch. Returns the offset of its first record, or nil and an error.
@@ -98,7 +106,7 @@ local function append_batch(records)
       first = last.first
       return nil -- an earlier try has appended it
     end
-    while ok and is_full(head, records) do
+    while ok and #head.records >= parameters.block do
       ok, problem = cut_block(head)
     end
     first = head.base + #head.records
@@ -111,15 +119,17 @@ end
 
 -- Appends a record together with all others of a window. Returns its offset, or nil and an error.
 local function append(...)
-  batch = batch or { records = json.array() }
-  local mine, place = batch, #batch.records
-  mine.records[place + 1] = json.array { ... }
+  if not batch or batch.bytes > flow.capacity() // 4 then -- a compare-and-set carries two
+    batch = { records = json.array(), bytes = 0 }
+  end
+  local mine, place, record = batch, #batch.records, json.array { ... }
+  mine.records[place + 1], mine.bytes = record, mine.bytes + #json.encode(record)
   if place == 0 then
     node.sleep(parameters.window)
     while is_appending do
       appended:wait()
     end
-    batch, is_appending = nil, true
+    batch, is_appending = batch ~= mine and batch or nil, true
     local _ <close> = scope.on_exit(function() -- after an error too, or later batches would wait
       if not mine.first and not mine.err then
         mine.err = errors.new("crash", "the batch could not be appended")
