@@ -10,8 +10,8 @@
 -- offsets are given out again; `copies=2` prevents that, if you restore one node at a time. An
 -- empty disk counts as a first start until another node answers, so give a new machine a copy of
 -- any node's kafka.log. Do the same for a damaged log: salvage can leave a gap. What a node takes
--- while another is away must fit in its memory. Otherwise all polls stall, until you restart it
--- with a higher --max-memory.
+-- while another is away must fit in its memory. Otherwise all polls stall, until you restart the
+-- nodes with a higher --max-memory.
 
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
@@ -20,6 +20,7 @@ local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"
+local sorted = require "hearsay.sorted"
 
 local parameters = node.parameters({
   window = 0.11, -- seconds from message to message: longer is cheaper, and polls lag more
@@ -28,8 +29,9 @@ local parameters = node.parameters({
 }, ...)
 
 local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
-local FETCHES, MAX_TIMEOUT = 32, 120 -- keys that it fetches back at a time, and seconds for a reply
-local STABLE = "\0started" -- a key; all disks have had the messages below its committed offset
+local FETCH_KEYS, FETCH_MESSAGES = 200, 5000 -- of one request, and of each key in it
+local MAX_TIMEOUT = 120 -- seconds for its reply
+local STABLE = "\0started" -- a key whose committed offset is `stable`
 
 local logs, box, me -- this node is node.ids[me]
 local place = {} -- by node id, its place in node.ids
@@ -41,7 +43,8 @@ local synced -- `clocks` as the disk has them, and as the other nodes were told
 local waiting = {} -- lists of entries for the other nodes, until the disk has them
 local recovered = 0 -- no message of this node's earlier lives has a later clock
 local heard = {} -- by node id: its clock, once this life has got all that it had
-local lost = {} -- by node id: its summaries of the keys in which this disk has lost messages
+local lost = {} -- by node id: the gaps that it can fill, as JSON, which takes less memory
+local stable -- all disks have had the messages below this offset
 local stable_at_start -- an old copy has the messages below this offset
 local behind -- after a restart: the node that this one waits for
 local changed = node.condition() -- of `copied`, `heard` and `behind`
@@ -70,17 +73,17 @@ local function watermark(of_clocks)
 end
 
 local function raise_stable()
-  local stable = watermark(clocks)
+  local lowest = watermark(clocks)
   for _, id in ipairs(node.peers) do
-    stable = math.min(stable, stored[id] or 0)
+    lowest = math.min(lowest, stored[id] or 0)
   end
-  logs:commit(STABLE, stable)
+  stable = math.max(stable, lowest)
 end
 
 -- This node's own messages from the stable offset up to a clock, and a summary of each key: the
 -- count of its stable messages, each node's last offset among the others, and its committed offset.
 local function own_entries(upto)
-  local entries, stable = {}, logs:committed(STABLE)
+  local entries = {}
   for _, key in ipairs(logs:keys()) do
     local recent, last = logs:entries(key, stable), {}
     for _, pair in ipairs(recent) do
@@ -90,7 +93,7 @@ local function own_entries(upto)
       end
     end
     local summary = { key = key, stable = stable, count = logs:count(key) - #recent, last = last,
-      committed = logs:committed(key) }
+      committed = key ~= STABLE and logs:committed(key) or nil }
     entries[#entries + 1] = json.raw(json.encode(summary)) -- a text takes less memory
   end
   entries[#entries + 1] = { clock = clocks[me], clocks = synced }
@@ -111,6 +114,8 @@ local function insert(key, offset, message)
   if conflict then
     node.log("%s has given out offset %d of %s twice: did it lose its disk?", owner(offset), offset,
       key)
+  elseif is_new then
+    logs:commit(STABLE, stable) -- only with a message, so an idle node needs no room on its disk
   end
   clock = math.max(clock, offset // #clocks)
   return is_new
@@ -125,71 +130,115 @@ local function count_below(key, offset)
   return count
 end
 
--- Whether another node's summary shows stable messages, or ours, that are not in the logs.
-local function has_lost(summary)
-  local key, last = summary.key, summary.last[node.id]
-  if last and not logs:entries(key, last, 1, last + 1)[1] then
-    return true
-  end
-  return summary.count > 0 and count_below(key, summary.stable) < summary.count
+local function has(key, offset)
+  return select(2, logs:read(key, offset, 1, offset + 1)) > 0
 end
 
--- Takes back such messages from an offset on, and passes our recent ones on to the other nodes.
-local function fetch_back(id, summary, from)
-  local key, timeout = summary.key, 5
-  local last = summary.last[node.id] or summary.stable - 1
-  while from and from <= last do
-    behind = id
-    local reply = node.rpc(id, { type = "fetch", key = key, from = from }, timeout)
-    if not reply then
-      timeout = math.min(2 * timeout, MAX_TIMEOUT) -- or the retries alone would fill a slow link
-      node.sleep(1)
-    else
-      from = nil -- unless that node has more
-      for i, pair in ipairs(reply.pairs) do
-        from = pair[1] + 1
-        if pair[1] < summary.stable then
-          insert(key, pair[1], pair[2])
-        elseif owner(pair[1]) == node.id and insert(key, pair[1], pair[2]) then
-          box:add({ key = key, offset = pair[1], message = pair[2] })
-        end
-        if i % 100 == 0 then
-          node.sleep(0)
+-- A gap says that another node has `count` messages of a key below an offset, and our message
+-- `last`. This tells whether some of them are missing here.
+local function is_open(gap)
+  return gap.last and not has(gap.key, gap.last) or logs:count(gap.key) < gap.count
+    or gap.count > 0 and count_below(gap.key, gap.below) < gap.count
+end
+
+local function gap_of(fields)
+  return { key = fields[1], count = fields[2], below = fields[3], last = fields[4] }
+end
+
+local function take_summary(id, summary)
+  local fields = { summary.key, summary.count, summary.stable, summary.last[node.id] }
+  stable = math.max(stable, summary.stable)
+  if is_open(gap_of(fields)) then
+    lost[id] = lost[id] or {}
+    table.insert(lost[id], json.encode(fields))
+  end
+end
+
+node.on("fetch", { offsets = "object" }, function(msg)
+  local offsets = msg.body.offsets
+  local found = kafka.read(logs, offsets, sorted.keys(offsets), FETCH_MESSAGES)
+  if #json.encode(found) > flow.capacity() then -- one long message, which the outbox can split
+    local key, list = next(found)
+    assert(logs:sync())
+    box:add({ key = key, offset = list[1][1], message = list[1][2] })
+    found = { [key] = { { list[1][1] } } }
+  end
+  return { type = "fetch_ok", found = found }
+end)
+
+local function fetch(id, offsets)
+  local timeout = 5
+  while true do
+    local reply = node.rpc(id, { type = "fetch", offsets = offsets }, timeout)
+    if reply then
+      return reply.found
+    end
+    timeout = math.min(2 * timeout, MAX_TIMEOUT) -- or the retries alone would fill a slow link
+    node.sleep(1)
+  end
+end
+
+-- Takes the fetched messages of a gap, and passes our recent ones on to the other nodes. Returns
+-- the offset at which to go on, if there is one.
+local function take_fetched(gap, list)
+  for i, pair in ipairs(list) do
+    local offset, message = pair[1], pair[2]
+    if message == nil then
+      local deadline = node.now() + MAX_TIMEOUT
+      while not has(gap.key, offset) do
+        if not changed:wait(deadline - node.now()) then
+          return offset
         end
       end
+    elseif offset < gap.below then
+      insert(gap.key, offset, message)
+    elseif owner(offset) == node.id and insert(gap.key, offset, message) then
+      box:add({ key = gap.key, offset = offset, message = message })
+    end
+    if i % 100 == 1 then
+      node.sleep(0)
+    end
+  end
+  local from = list[#list][1] + 1
+  return from <= (gap.last or gap.below - 1) and is_open(gap) and from or nil
+end
+
+-- Fetches messages from an offset on, for gaps by key.
+local function fetch_back(id, gaps, from)
+  local offsets = {}
+  for key, gap in pairs(gaps) do
+    offsets[key] = is_open(gap) and from or nil
+    node.sleep(0)
+  end
+  while next(offsets) do
+    local found = fetch(id, offsets)
+    if not next(found) then
+      return
+    end
+    for key, list in pairs(found) do
+      offsets[key] = take_fetched(gaps[key], list)
     end
   end
 end
 
-local function fetch_all_back(id, summaries)
-  local running = FETCHES
-  for _ = 1, FETCHES do
-    node.spawn(function()
-      while summaries[1] do
-        local summary = table.remove(summaries)
-        for _, from in ipairs({ stable_at_start, 0 }) do -- a salvaged log has gaps anywhere
-          if has_lost(summary) then
-            fetch_back(id, summary, from)
-          end
-        end
-        node.sleep(0)
+local function fill_gaps(id, texts)
+  while texts[1] do
+    local gaps, bytes = {}, 0
+    for _ = 1, math.min(#texts, FETCH_KEYS) do
+      local gap = gap_of(json.decode(texts[#texts]))
+      if gaps[gap.key] or bytes > flow.limit() then
+        break
       end
-      running = running - 1
-      changed:notify()
-    end)
-  end
-  while running > 0 do
-    changed:wait()
+      gaps[gap.key], bytes = gap, bytes + #table.remove(texts)
+    end
+    fetch_back(id, gaps, stable_at_start)
+    fetch_back(id, gaps, 0) -- a salvaged log has gaps anywhere
   end
 end
 
-node.on("fetch", { key = "string", from = "natural" }, function(msg)
-  local found = logs:read(msg.body.key, msg.body.from, nil, nil, flow.limit())
-  return { type = "fetch_ok", pairs = found }
-end)
-
 -- The node announces no clock until it has all messages of its earlier lives, so polls wait too.
 local function catch_up()
+  node.set_serving(false, "it has restarted, and must hear from all other nodes")
   box:add({}) -- makes the outbox greet the others at once
   for i, key in ipairs(logs:keys()) do
     clock = math.max(clock, (logs:last(key) or 0) // #clocks)
@@ -205,11 +254,12 @@ local function catch_up()
     clock = math.max(clock, heard[id])
   end
   while next(lost) do
-    local id, summaries = next(lost)
-    lost[id] = nil
-    fetch_all_back(id, summaries)
+    local id, texts = next(lost)
+    behind, lost[id] = id, nil
+    fill_gaps(id, texts)
   end
   behind, recovered = nil, clock
+  node.set_serving(true)
   changed:notify()
   tell({ { clock = clock, clocks = { table.unpack(clocks) } } })
 end
@@ -226,15 +276,15 @@ box = outbox.start {
       elseif entry.committed then
         logs:commit(entry.key, entry.committed)
       end
-      if entry.count and has_lost(entry) then
-        lost[src] = lost[src] or {}
-        table.insert(lost[src], entry)
+      if entry.count then
+        take_summary(src, entry)
       end
       heard[src] = entry.clock or heard[src]
       clocks[from] = math.max(clocks[from], entry.clock or 0)
       copied[src] = entry.clocks and entry.clocks[me] or copied[src]
       stored[src] = entry.clocks and watermark(entry.clocks) or stored[src]
     end
+    raise_stable()
     if lost[src] and not behind then -- its disk was empty
       behind = src
       node.spawn(catch_up)
@@ -254,13 +304,13 @@ node.on_init(function()
   end
   me = place[node.id]
   node.every(1, function()
-    raise_stable()
     if waiting[1] and logs:sync() then -- the disk may have failed, and work again
       tell({})
     end
   end)
   local is_restart = logs:keys()[1] ~= nil
   stable_at_start = logs:commit(STABLE, 0) -- so each copy of the log differs from a new one
+  stable = stable_at_start
   if is_restart then
     behind, recovered = "its disk", math.huge
     catch_up()
@@ -278,7 +328,7 @@ kafka.serve {
     end
     clock = clock + 1
     local upto, offset = clock, clock * #clocks + me - 1
-    logs:insert(key, offset, message)
+    insert(key, offset, message)
     tell({ { clock = upto, key = key, offset = offset, message = message } })
     while copies(upto) < math.min(parameters.copies, #clocks) do
       changed:wait()

@@ -106,6 +106,7 @@ describe("a restored node of durable 5c", function()
     local _, err = send(nodes, "n0", "refused")
     assert.equal(11, err.code)
     assert.matches("must first hear from n1", err.text)
+    assert.matches("must hear from all other nodes", nodes:log("n0")) -- for `live status`
     nodes:restart("n0")
     nodes:heal()
     nodes:run(5)
@@ -199,6 +200,33 @@ describe("durable 5c", function()
     end)
   end
 
+  it("gets back a message that is too long for one reply", function()
+    local nodes = start("variants/kafka_5c_durable", { nodes = 2, max_line = 4000 })
+    local copy, sent = nodes:file("n0", "kafka.log"), { ("x"):rep(5000), 2, 3 }
+    for _, message in ipairs(sent) do
+      assert(send(nodes, "n1", message))
+      nodes:run(2)
+    end
+    nodes:kill("n0")
+    nodes:file("n0", "kafka.log", copy)
+    nodes:start("n0")
+    nodes:run(5)
+    assert.same(sent, messages(nodes, "n0"))
+  end)
+
+  it("serves reads after a restart on a full disk", function()
+    local nodes = start("variants/kafka_5c_durable", { nodes = 2, strict = false })
+    for i = 1, 3 do
+      assert(send(nodes, "n1", i))
+      nodes:run(2)
+    end
+    nodes.world:disk_rule("n0", "append", "full")
+    nodes:restart("n0")
+    nodes:run(5)
+    assert.same(upto(3), messages(nodes, "n0"))
+    assert(nodes:ask("n0", { type = "list_committed_offsets", keys = { "k" } }))
+  end)
+
   it("takes `most` in any notation", function()
     local nodes = start("variants/kafka_5c_durable", { args = { "most=1e3" } })
     assert(send(nodes, "n0", 1))
@@ -232,13 +260,35 @@ describe("5b", function()
     assert.same(upto(7), messages(nodes, "n0"))
   end)
 
-  it("makes smaller blocks of records that would not fit into a message", function()
-    local nodes = start("kafka_5b", { nodes = 2, max_line = 100000 })
-    for i = 1, 30 do
-      assert(send(nodes, "n0", ("x"):rep(i == 1 and 60000 or 5000)))
+  it("splits a burst that would not fit into a message, and keeps its order", function()
+    local nodes = start("kafka_5b", { max_line = 4000, args = { block = 8 } })
+    for i = 1, 600 do
+      nodes.cluster:client():request("n0", { type = "send", key = "k", msg = i }, 20,
+        function() end)
     end
-    assert.equal(30, #messages(nodes, "n1"))
-    assert.is_true(#json.encode((nodes:ask("lin-kv", { type = "read", key = "kafka head" }))) < 6e4)
+    nodes:run(20)
+    assert.same(upto(600), messages(nodes, "n0"))
+    assert.is_true(#nodes:ask("lin-kv", { type = "read", key = "kafka head" }).value.records < 200)
+  end)
+
+  it("reads each block once after a restart, however many clients poll", function()
+    local nodes = start("kafka_5b", { args = { block = 1 } })
+    for i = 1, 50 do
+      assert(send(nodes, "n0", i))
+    end
+    nodes:restart("n0")
+    local reads = 0
+    nodes:journal()
+    for _ = 1, 20 do
+      nodes.cluster:client():request("n0", { type = "poll", offsets = { k = 0 } }, 20,
+        function() end)
+    end
+    nodes:run(5)
+    for _, sent in ipairs(nodes:sent()) do
+      reads = reads + (sent.body.type == "read" and 1 or 0)
+    end
+    assert.equal(20 + 49, reads)
+    assert.same(upto(50), messages(nodes, "n0"))
   end)
 
   local function store(nodes, body)
