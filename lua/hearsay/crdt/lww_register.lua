@@ -8,8 +8,8 @@
 -- replaces. Replicas keep the value with the greatest stamp. Of two concurrent writes one is lost,
 -- the same one everywhere; use an or_set if both matter. Each life of a node counts from the wall
 -- clock. So a write after a restart beats those before it, if the clocks have been roughly right,
--- writes stay under 100,000 a second, and you name no replica. Write a default in `node.on_init`,
--- before it waits: it loses to a value that the node has not seen. All calls are O(1).
+-- writes stay under 100,000 a second, and you name no replica. Give an empty one its default in
+-- `node.on_init`, before it waits: that loses to a value not seen yet. All calls are O(1).
 -- @module hearsay.crdt.lww_register
 
 local changes = require "hearsay.crdt.changes"
