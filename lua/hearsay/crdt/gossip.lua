@@ -55,7 +55,7 @@ function gossip.start(replica, options)
   local class_name = type(class) == "table" and rawget(class, "__name")
   options = take_options("gossip.start", OPTIONS, given)
   if class_name == "hearsay.map" then
-    if replica.name then
+    if replica._replica then
       error("gossip.start: expected a map without the option replica. Nodes and their restarts "
         .. "must not share that name, so the library chooses it", 2)
     end
