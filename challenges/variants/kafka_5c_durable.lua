@@ -238,7 +238,9 @@ end
 
 -- The node announces no clock until it has all messages of its earlier lives, so polls wait too.
 local function catch_up()
-  node.set_serving(false, "it has restarted, and must hear from all other nodes")
+  local notice = node.after(PATIENCE, function()
+    node.set_serving(false, "it has restarted, and must hear from all other nodes")
+  end)
   box:add({}) -- makes the outbox greet the others at once
   for i, key in ipairs(logs:keys()) do
     clock = math.max(clock, (logs:last(key) or 0) // #clocks)
@@ -259,6 +261,7 @@ local function catch_up()
     fill_gaps(id, texts)
   end
   behind, recovered = nil, clock
+  notice:cancel()
   node.set_serving(true)
   changed:notify()
   tell({ { clock = clock, clocks = { table.unpack(clocks) } } })
