@@ -69,6 +69,12 @@ describe("measures", function()
       sh:run("./sim check " .. sh:path("raft/latest")).out)
   end)
 
+  it("of Raft have their maxima in compare, and what --limits names", function()
+    local out = sh:run("./sim compare challenges/lin_kv.lua election=0.3,0.4 --node-count 3 "
+      .. "--time-limit 2 --seeds 1 --limits 'raft commit:p99<1000'").out
+    assert.matches("Raft's measures\n.*raft commit, p99.*raft term, max\n[^\n]* 1\n", out)
+  end)
+
   it("of Raft do not pass a new leader's whole log off as a lag", function()
     local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 8 --faults "
       .. "partition:n0@2-5 --store " .. sh:path("lag"))

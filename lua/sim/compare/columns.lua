@@ -12,6 +12,7 @@ local columns = {}
 ---@field heading string
 ---@field short? string the heading on a narrow terminal
 ---@field first? string the heading if it begins a part of a table
+---@field prefix? string before a name that stands on its own line, without the heading
 ---@field csv? string the heading in CSV
 ---@field text fun(row: table): string
 ---@field is_number? boolean
@@ -112,8 +113,9 @@ function columns.render(rows, list, style)
     lines = align(rows, part, "short")
     for r, line in ipairs(lines) do
       local row = rows[r - 1]
-      local name = row and table.concat(lists.map(names, function(one) return one.text(row) end),
-        "  ")
+      local name = row and table.concat(lists.map(names, function(one)
+        return (one.prefix or "") .. one.text(row)
+      end), "  ")
       lines[r] = (name and cut_start(name, style.width) .. "\n" or "") .. "  " .. line
     end
     return painted(lines, rows, style)

@@ -90,7 +90,7 @@ function labels.columns(rows)
       and (texts[i] .. " "):lower():find("=" .. graph:lower() .. " ", 1, true) ~= nil
   end
   if texts[1] ~= "" or not do_graphs_differ then
-    table.insert(list, { heading = parameter:match("^(.*)=") or "",
+    table.insert(list, { heading = parameter:match("^(.*)=") or "", prefix = parameter,
       text = function(row) return cells[row] end })
   end
   if do_graphs_differ and not are_graphs_named then

@@ -183,10 +183,28 @@ local function mix_tables(rows, names, side, style)
       all_columns(column_of, figures.of_group, of_groups, style), style)
 end
 
+-- The figures of the gauges: those that the goal names, and the maximum of each.
+---@param rows sim.compare.Row[]
+---@param goal sim.compare.Goal
+---@return sim.compare.Figure[]
+local function gauge_figures(rows, goal)
+  local named = lists.append(lists.map(goal.bounds or {}, function(bound) return bound.figure end),
+    { goal.cost })
+  local list = {}
+  for _, name in ipairs(lists.filter(statistics.measure_names(statistics.of_rows(rows)),
+    gauges.has)) do
+    table.insert(list, figures.of_measure(name, "max"))
+    lists.append(list, lists.filter(named, function(figure)
+      return figure.measure == name and figure.key ~= "max"
+    end))
+  end
+  return list
+end
+
 --- The tables that the rows have something for.
 ---@param all sim.compare.Row[]
 ---@param style table `color`, `width`, `ascii`: see cli.terminal
----@param goal {needs_faults: boolean?} whether the user cares about the runs under faults
+---@param goal sim.compare.Goal
 ---@return string
 function means.text(all, style, goal)
   local rows = rows_of.by_name(lists.filter(all, function(row) return row.plain.stats end))
@@ -194,13 +212,19 @@ function means.text(all, style, goal)
     return ""
   end
   local names, texts, seeds = means.names(rows), {}, rows[1].plain.stats.seeds
+  local function lines_of(side)
+    return lists.map(rows, function(row)
+      return { name = names[row], sample = row[side.key].stats }
+    end)
+  end
   for _, side in ipairs(seeds > 1 and SIDES or {}) do
     texts[#texts + 1] = titled(("Means of %s%s, with 95%% confidence intervals"):format(
       format.count(seeds, "seed"), side.title),
-      lists.map(rows, function(row)
-        return { name = names[row], sample = row[side.key].stats }
-      end),
-      all_columns(column_of, figures.all, {}, style), style)
+      lines_of(side), all_columns(column_of, figures.all, {}, style), style)
+  end
+  for _, side in ipairs(SIDES) do
+    texts[#texts + 1] = titled("Raft's measures" .. side.title, lines_of(side),
+      all_columns(column_of, {}, gauge_figures(rows, goal), style), style)
   end
   for _, main in ipairs(means.main_figures(statistics.of_rows(rows))) do
     texts[#texts + 1] = measure_table(main, rows, names, style)

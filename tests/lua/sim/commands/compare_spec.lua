@@ -32,6 +32,16 @@ b.lua  tree4
 ]], compare.render(ROWS, { width = 80, color = true }))
   end)
 
+  it("keeps the name of a parameter on the line of its own", function()
+    local rows = {}
+    for i, row in ipairs(ROWS) do
+      rows[i] = {}
+      for key, value in pairs(row) do rows[i][key] = value end
+      rows[i].script, rows[i].topology = "a.lua window=" .. i, "grid"
+    end
+    assert.matches("\nwindow=2\n", compare.render(rows, { width = 60 }))
+  end)
+
   it("names a row in a terminal only by what varies", function()
     for expected, case in pairs({
       ["window: 1, 2"] = { "x/a.lua k=3 window=1", "x/a.lua k=3 window=2" },
