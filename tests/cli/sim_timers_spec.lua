@@ -79,7 +79,7 @@ describe("a search", function()
           node.every(2, function()
             if node.now() < retry_at then return end
             failures = node.rpc(id, { type = "all", values = values }, 1.5) and 0 or failures + 1
-            retry_at = failures > 25 and node.now() + 150 or 0
+            retry_at = failures > 25 and node.now() + 900 or 0
           end)
         end
       end)]], "-w g-set --seeds 21")
@@ -95,12 +95,26 @@ describe("a search", function()
         return is_busy and { type = "error", code = 11 } or { type = "read_ok", value = values }
       end)
       node.on_init(function()
-        node.every(60, function() is_busy = true node.sleep(15) is_busy = false end)
+        node.spawn(function()
+          while true do
+            node.sleep(60)
+            is_busy = true
+            for _ = 1, 20 do node.sleep(1) end
+            is_busy = false
+          end
+        end)
         node.every(2, function()
           for _, id in ipairs(node.peers) do node.send(id, { type = "all", values = values }) end
         end)
       end)]], "-w g-set --seeds 21")
     assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+  end)
+
+  it("calls no value lost that a decaying node shows later", function()
+    local found = explore(CACHE:format("copy = values:since(0)"):gsub("values:add", [[
+      if #values > 20 and node.random() < 0.7 then return { type = "error", code = 11 } end %0]]),
+      ALONE .. "--rate 20 --time-limit 10")
+    assert.same({ 0, "late" }, { found["invalid-count"], found.doubts[1].kind })
   end)
 
   it("calls them lost if no timer brings them, or not in the time that was given", function()
@@ -144,6 +158,9 @@ describe("a search", function()
     it("finds " .. name, function()
       local found = explore(CALLER:format(table.unpack(gaps)), "--seeds 30")
       assert.equal("slow timers", found.failures[1].style)
+      if name:find("leak") then
+        assert.matches("not pass with %-%-recovery %d+ either", json.encode(found.failures[1]))
+      end
     end)
   end
 end)

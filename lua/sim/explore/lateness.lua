@@ -13,7 +13,6 @@ local verdicts = require "sim.show.verdict"
 local lateness = {}
 
 local MARGIN = 20 -- seconds for the work of a timer
-local LEAD = 3 -- seconds by which final reads come before a timer whose work has refused them
 
 -- A stale read of seq-kv is a matter of chance, which time does not change.
 ---@param run sim.Run
@@ -26,7 +25,7 @@ end
 --- The options that give a failed run more time; nil if that cannot help. A time that the user or a
 --- challenge has set is a demand, and stays.
 ---@param run sim.Run whose world is open
----@param cause sim.Finding
+---@param cause sim.Finding? nil if its verdict is unknown
 ---@param plan sim.Plan
 ---@param is_long? boolean whether the run has one of the search's long outages
 ---@return table<string, number>?
@@ -36,8 +35,9 @@ function lateness.more_time(run, cause, plan, is_long)
   if not (recovery and run.opts.engine.is_virtual) or plan.is_challenge then
     return nil
   end
-  local is_behind, is_stuck = lacks_values(run), cause.code == "stuck"
-  if not (is_stuck or is_behind and finding.refutes_history(cause)) then
+  local is_behind = lacks_values(run)
+  local is_stuck = cause and cause.code == "stuck" or not cause and ending.unchecked(run)[1]
+  if not (is_stuck or is_behind and cause and finding.refutes_history(cause)) then
     return nil
   end
   local known, seen = plan.traits.scales, timers.of(run)
@@ -46,20 +46,16 @@ function lateness.more_time(run, cause, plan, is_long)
   local firings = math.max(scales.FIRINGS, #run.opts.nodes) -- each may serve one peer
   local wait = timer and math.min(timers.MAX, firings * timer)
   local is_fixed = plan.fixed.recovery or plan.fixed["quiet-time"]
-  if is_long and not is_fixed and not plan.traits.has_sockets then
-    wait = math.max(wait or 0, scales.FIRINGS * recovery) -- a backoff may only compare the clock
+  if is_long and not is_fixed then -- a backoff may only compare the clock
+    local choose = plan.traits.has_sockets and math.min or math.max -- probes of servers cost more
+    wait = math.max(wait or 0, choose(math.floor(known.patience), scales.FIRINGS * recovery))
   end
   local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
   if wait and (is_stuck or not has_read_once) then
     changes.recovery = recovery + wait + MARGIN
   end
   if has_read_once and not plan.fixed["quiet-time"] then
-    local quiet_time = recovery + (wait or 0)
-    if timer and ending.unchecked(run)[1] then
-      local reads_at = math.ceil(run.start_us / 1e6 + run.opts.time_limit + quiet_time)
-      quiet_time = quiet_time + (-LEAD - reads_at) % timer
-    end
-    changes["quiet-time"] = quiet_time
+    changes["quiet-time"] = recovery + (wait or 0)
   end
   return next(changes) and changes or nil, longest ~= timer and { label = "Not tried",
     severity = "remark", about = "options", text = ("The nodes are too busy for a wait until their "
@@ -67,14 +63,27 @@ function lateness.more_time(run, cause, plan, is_long)
   } or nil
 end
 
+---@param changes table<string, number>
+---@return string
+local function as_options(changes)
+  return table.concat(lists.map(sorted.keys(changes), function(name)
+    return ("--%s %g"):format(name, changes[name])
+  end), " ")
+end
+
+--- Says how long the search has waited for a run that more time did not help.
+---@param changes table<string, number> of lateness.more_time
+---@return sim.Row
+function lateness.in_vain(changes)
+  return { label = "Waited", severity = "remark", about = "options",
+    text = ("It does not pass with %s either."):format(as_options(changes)) }
+end
+
 --- The verdict of a run that has failed, and then passed with more time.
 ---@param failed sim.Verdict
 ---@param changes table<string, number> of lateness.more_time
 ---@return sim.Verdict
 function lateness.verdict(failed, changes)
-  local options = table.concat(lists.map(sorted.keys(changes), function(name)
-    return ("--%s %g"):format(name, changes[name])
-  end), " ")
   local verdict = verdicts.new("DOUBT", "late", failed.kind == "stuck"
     and "the nodes recover late: they seem stuck, but serve again after a slow timer"
     or "values are late: they seem lost, but later reads show them")
@@ -83,7 +92,7 @@ function lateness.verdict(failed, changes)
   end
   verdict.faults, verdict["checks-off"] = failed.faults, failed["checks-off"]
   verdict.rows[1] = { label = "If intended", severity = "remark", about = "options",
-    text = ("If that is soon enough, add %s."):format(options) }
+    text = ("If that is soon enough, add %s."):format(as_options(changes)) }
   return verdict
 end
 

@@ -5,7 +5,6 @@ local dealer = require "sim.explore.dealer"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local draw = require "sim.explore.draw"
-local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -26,7 +25,7 @@ local verdicts = require "sim.show.verdict"
 ---@field doubt string? why its mark is "!"
 ---@field aftermath sim.Aftermath?
 ---@field suspects sim.Suspect[]? if it is invalid
----@field more_time table<string, number>? it is invalid, and may pass with these options
+---@field more_time table<string, number>? it is not valid, and may pass with these options
 ---@field checker_error string? the checker raised it, which ends the search
 ---@field parting sim.Parting? it is invalid, and a second run of a native program differed
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
@@ -56,6 +55,12 @@ local function vary(opts, seed, plan)
 end
 
 ---@param run sim.Run
+---@return boolean?
+local function has_long_outage(run)
+  return style and style.may_be_late and run.faults[1] ~= nil
+end
+
+---@param run sim.Run
 ---@return sim.Outcome
 local function summarize(run)
   local decision = decide(run.findings, policy.of(run, "search"))
@@ -69,12 +74,14 @@ local function summarize(run)
   outcome.suspects = decision.valid == false and cells.suspects(run) or nil
   outcome.goes_on = #run.opts.nodes == 1 and search and search.node_counts[2] ~= nil or nil
   if search and decision.valid == false then
-    local is_long = style and style.may_be_late and run.faults[1] ~= nil
+    local is_long = has_long_outage(run)
     local more_time, remark = lateness.more_time(run, assert(decision.cause), search, is_long)
     outcome.more_time = more_time
     lists.append(outcome.verdict.rows, { remark })
   elseif search and search.traits.is_virtual and decision.valid == true then
     lists.append(outcome.verdict["checks-off"], { scales.unplanned(search.traits.scales, run) })
+  elseif search and has_long_outage(run) then
+    outcome.more_time = lateness.more_time(run, nil, search, true)
   end
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held
@@ -134,10 +141,14 @@ end
 local function check_whether_it_is_late(run, outcome)
   local changes = outcome.more_time
   local patient = changes and not outcome.parting and outcome_with(run, changes)
-  if not (changes and patient) or patient.verdict.valid ~= true
-    or patient.verdict.kind == "degraded" then
+  if not (changes and patient) then
     return
-  elseif style and style.may_be_late and (run.faults[1] or ending.unchecked(run)[1]) then
+  elseif patient.verdict.valid ~= true
+    or patient.verdict.kind == "degraded" and outcome.verdict.kind == "stuck" then
+    if has_long_outage(run) then
+      table.insert(outcome.verdict.rows, lateness.in_vain(changes))
+    end
+  elseif has_long_outage(run) then
     outcome.verdict, outcome.doubt = patient.verdict, patient.doubt
     outcome.aftermath, outcome.command = patient.aftermath, patient.command
   else
@@ -152,6 +163,8 @@ local function review(run, outcome)
   if outcome.verdict.valid == false then
     check_that_it_repeats(run, outcome)
     check_that_it_needs_faults(run, outcome)
+    check_whether_it_is_late(run, outcome)
+  elseif outcome.more_time then
     check_whether_it_is_late(run, outcome)
   elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway
     and not has_reviewed[outcome.verdict.kind] then

@@ -5,6 +5,7 @@
 local ending = require "sim.diagnosis.ending"
 local format = require "sim.base.format"
 local histories = require "sim.record.history"
+local lists = require "sim.base.lists"
 local mistakes = require "sim.workloads.mistakes"
 local randoms = require "hearsay.random"
 local requests = require "sim.run.requests"
@@ -16,12 +17,9 @@ local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 local MAX_AT_ONCE = 100000 -- final operations at one instant, in a run without latency
 
 ---@param run sim.Driver
-local function perform_all(run)
+---@param workers table[]
+local function perform(run, workers)
   local world = run.world
-  if not run.opts.engine.is_virtual then
-    world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
-  end
-  run:wait(run.opts.quiet_time or QUIET)
   local generate
   generate, run.observe = mistakes.call_generator(run.rules, "final", run.rules.final,
     run.workload_opts, run.history, randoms.stream(run.opts.seed, "final"))
@@ -48,7 +46,7 @@ local function perform_all(run)
     end
   end
   run:await(FINAL_LIMIT + run:longest_operation(), function(done)
-    requests.all(run.workers, function(worker, finish)
+    requests.all(workers, function(worker, finish)
       finishes[worker] = finish
       run.when_free(worker)
     end, done)
@@ -69,15 +67,38 @@ local function are_answered(run, first)
   return not ending.unchecked(run)[1]
 end
 
+-- A load with --idle may end in a slow job, during which a node refuses requests. Without an
+-- answer, a read from the middle of the load would count as that node's last.
+---@param run sim.Driver
+---@param first integer the place in the history of the first final operation
+local function retry_unanswered(run, first)
+  local deadline_us, pause = run:time_us() + run.opts.recovery * 1e6, 0
+  while not are_answered(run, first) and run:time_us() < deadline_us do
+    pause = pause + 1
+    run:wait(pause)
+    local nodes = lists.map(ending.unchecked(run), function(op) return op.node end)
+    perform(run, lists.filter(run.workers, function(worker)
+      return worker == run:worker_at(worker.node) and lists.contains(nodes, worker.node)
+    end))
+  end
+end
+
 ---@param run sim.Driver
 ---@param progress sim.Progress
 ---@return boolean
 local function attempt(run, progress)
-  local first = #run.history + 1
+  local opts, first = run.opts, #run.history + 1
   if progress.is_behind then
     run.round = (run.round or 1) + 1
   end
-  perform_all(run)
+  if not opts.engine.is_virtual then
+    run.world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
+  end
+  run:wait(opts.quiet_time or QUIET)
+  perform(run, run.workers)
+  if opts.idle and opts.recovery and not opts.engine.server and ending.has_majority(run) then
+    retry_unanswered(run, first)
+  end
   progress.is_behind = progress.seconds > 0 and run.rules.is_behind
     and run.rules.is_behind(histories.for_checker(run.history))
   local needs_answers = timeline.struck(run)[1] or run.round
