@@ -6,19 +6,21 @@ local clusters = require "live.cluster"
 local machine = require "hearsay.machine"
 
 local PAUSE = 0.3 -- seconds between two tries
+local TLS_PAUSE = 4 -- the pause grows to this with TLS, where each try parses all authorities
 local REMINDER = 60 -- seconds until the same reason is printed again
 
 local waiting = {}
 
 -- Returns false if this program was asked to end. Messages that come meanwhile are dropped.
 ---@param connection table?
+---@param seconds number
 ---@return boolean
-local function pause(connection)
+local function pause(connection, seconds)
   if not connection then
-    return machine.wait(PAUSE)
+    return machine.wait(seconds)
   end
-  local deadline = machine.now() + PAUSE
-  while connection:wait(PAUSE) do
+  local deadline = machine.now() + seconds
+  while connection:wait(seconds) do
     repeat until not connection:next()
     if machine.now() >= deadline then
       return true
@@ -32,10 +34,11 @@ end
 ---@param connection table? which reconnects meanwhile
 ---@param say fun(text: string)
 ---@param try fun(): T?, string?, boolean? returns a result; or nil, why, and whether to try again
+---@param longest_pause? number seconds, up to which the pause doubles
 ---@return T? result
 ---@return string? why nil if this program was asked to end
-function waiting.retry(connection, say, try)
-  local said, said_at
+function waiting.retry(connection, say, try, longest_pause)
+  local said, said_at, seconds
   repeat
     local result, why, may_retry = try()
     if result or not may_retry then
@@ -44,7 +47,8 @@ function waiting.retry(connection, say, try)
       said, said_at = why, machine.now()
       say("waits for " .. why)
     end
-  until not pause(connection)
+    seconds = seconds and math.min(2 * seconds, longest_pause or PAUSE) or PAUSE
+  until not pause(connection, seconds)
   return nil
 end
 
@@ -55,10 +59,11 @@ end
 ---@return live.Bucket?
 ---@return string? why as for `retry`
 function waiting.for_bucket(opts, say, say_later)
+  local has_tls = opts.ca or opts.nats:lower():find("tls://", 1, true)
   local cluster, reason = waiting.retry(nil, say, function()
     local joined, why, may_retry = clusters.try_to_join(opts)
     return joined, may_retry and "NATS at " .. why or why, may_retry == true
-  end)
+  end, has_tls and TLS_PAUSE or PAUSE)
   if not cluster then
     return nil, reason
   end
