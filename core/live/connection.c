@@ -177,7 +177,6 @@ static natsStatus open_requests(struct connection *c)
     natsConnection_Destroy(requests);
     return s;
   }
-  c->openings++;
   jsCtx_Destroy(c->values);
   natsConnection_Destroy(c->requests);
   c->requests = requests;
@@ -249,6 +248,8 @@ static natsStatus try_next_server(struct connection *c)
   natsStatus s = open_messages(c);
   if (s == NATS_OK)
     s = open_requests(c);
+  if (s == NATS_OK)
+    c->openings++;
   for (int i = 0; i < c->subscription_count && s == NATS_OK; i++)
     s = listen_to(c, &c->subscriptions[i]);
   if (!is_unreachable(s))
@@ -273,9 +274,21 @@ static int has_requests(const struct connection *c)
   return natsConnection_Status(c->requests) == NATS_CONN_STATUS_CONNECTED;
 }
 
+/* The library subscribes to its replies only once, and a server drops a subscription that it no
+ * longer permits. So we replace that half after a denial, of any kind since we see only the last.
+ * The new half subscribes with its first request. Messages keep flowing meanwhile. */
+static void renew_denied_requests(struct connection *c)
+{
+  const char *why = NULL;
+  if (has_requests(c) && natsConnection_GetLastError(c->requests, &why) == NATS_NOT_PERMITTED &&
+      open_requests(c) != NATS_OK)
+    natsConnection_Close(c->requests);
+}
+
 /* Takes one step towards a working connection, so that the owner sees each loss. */
 static void restore(struct connection *c)
 {
+  renew_denied_requests(c);
   if (c->messages != NULL && (c->is_detached || !has_requests(c))) {
     note_trouble(c, c->requests);
     note_trouble(c, c->messages);

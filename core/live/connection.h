@@ -34,7 +34,7 @@ struct connection {
   _Atomic int wants_to_write;
   _Atomic int is_detached; /* the library has closed `messages` */
 
-  int64_t openings; /* of `requests` */
+  int64_t openings; /* of both halves together */
   int64_t heard_us; /* when `messages` last had something to read */
   int failures;     /* tries to connect since the last pause */
   int64_t next_try_us;

@@ -165,6 +165,30 @@ describe("the connection to NATS", function()
     assert.equal("write_ok", cluster:ask("lin-kv", { type = "write", key = 1, value = 2 }).type)
   end)
 
+  it("gets replies again when a revoked permission for them is back", function()
+    local function permit(subjects)
+      return sh:write("revoked.conf", ([[
+        jetstream { store_dir: "%s" }
+        authorization { users = [{ user: client, password: c },
+          { user: host, password: h, permissions: { subscribe: "%s" } }] }
+        no_auth_user: client]]):format(sh:path("revoked/js"), subjects))
+    end
+    local cluster = machines.cluster("revoked", { nodes = 1, program = ECHO,
+      server = "-c " .. permit(">") })
+    local host = cluster:boot("a", "--nats nats://host:h@127.0.0.1:" .. cluster.server.port)
+    host:said(" runs\n")
+    cluster:insist("lin-tso", { type = "ts" })
+    permit("hearsay.>")
+    sh:run("kill -HUP " .. cluster.server.pid)
+    lab.await("a failure", function()
+      return cluster:ask("lin-tso", { type = "ts" }).type == "error"
+    end)
+    permit(">")
+    sh:run("kill -HUP " .. cluster.server.pid)
+    cluster:insist("lin-tso", { type = "ts" })
+    assert.not_matches("the server is gone", host:log())
+  end)
+
   it("waits for a server at max_connections", function()
     local cluster = machines.cluster("crowded", { nodes = 1, program = ECHO,
       server = "-c " .. sh:write("crowded.conf", "max_connections: 1") })
