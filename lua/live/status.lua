@@ -95,6 +95,18 @@ local function differences(nodes, field)
   return parts[2] and table.concat(parts, "; "), values
 end
 
+-- Explains why the services fail, if they say so. A timestamp changes no value. Silence proves
+-- nothing, since we may have access only to the nodes.
+---@param cluster table
+---@param seconds number
+---@return string?
+local function services_problem(cluster, seconds)
+  local text = cluster.connection:ask(cluster:subject("lin-tso"), '{"type":"ts"}', seconds)
+  local answer = text and json.decode(text)
+  return type(answer) == "table" and answer.type == "error"
+    and ("the services fail (%s): check JetStream in the hosts' account"):format(answer.text) or nil
+end
+
 ---@param cluster table
 ---@param seconds number
 ---@return live.Survey
@@ -129,7 +141,10 @@ local function survey(cluster, seconds)
   if sizes then
     table.insert(problems, "--nodes differs: " .. sizes)
   end
-  local store_problem = streams.of(cluster):problem()
+  local store_problem, lacks_jetstream = streams.of(cluster):problem()
+  if lacks_jetstream then
+    store_problem = services_problem(cluster, seconds)
+  end
   if store_problem then
     table.insert(problems, store_problem)
   end

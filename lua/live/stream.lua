@@ -163,11 +163,14 @@ function Stream:probe()
 end
 
 --- Explains why the bucket does not work, for `status`. Creates nothing. A user who may only watch
--- the nodes, or does so from another account, learns nothing about the bucket.
+-- the nodes learns nothing about the bucket.
 ---@return string?
+---@return boolean? lacks_jetstream true if our account has none. The hosts may use another account
 function Stream:problem()
   local info, why, code, is_denied = self:info()
-  if code == NOT_FOUND or code == NOT_IN_ACCOUNT or is_denied then
+  if code == NOT_IN_ACCOUNT then
+    return nil, true
+  elseif code == NOT_FOUND or is_denied then
     return nil
   elseif not info then
     return why

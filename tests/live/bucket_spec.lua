@@ -232,6 +232,24 @@ describe("the bucket of a cluster", function()
     end)
   end)
 
+  it("is not healthy when the hosts' account loses JetStream", function()
+    local function configure(state) -- a reload would forget the flag -js
+      return sh:write("lost.conf", ([[
+        jetstream { store_dir: "%s" }
+        accounts { A { jetstream: %s, users = [{ user: a, password: a }] } }
+        no_auth_user: a]]):format(sh:path("lost/js"), state))
+    end
+    local cluster = machines.cluster("lost", { nodes = 1, program = ECHO,
+      server = "-c " .. configure("enabled") })
+    cluster:boot("a"):said(" runs\n")
+    cluster:insist("lin-tso", { type = "ts" })
+    configure("disabled")
+    sh:run("kill -HUP " .. cluster.server.pid)
+    lab.await("the problem", function()
+      return cluster:live("status").out:find("not healthy:.*the services fail")
+    end)
+  end)
+
   it("names a missing permission", function()
     for _, name in ipairs({ "JS", "KV" }) do
       local cluster = configured("denied" .. name, ([[
