@@ -33,6 +33,7 @@ local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} 
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
 local logs, known, looked_at = log.new(), 0, -math.huge -- what was read, how much, and when
 local next_block, is_reading, has_read = 0, false, node.condition() -- where to go on reading
+local RACE, raced_at = 5, -math.huge -- for so many seconds after one race, more are expected
 local batch, is_appending, appended = nil, false, node.condition() -- `batch` collects records
 
 -- Reads the next block. A call that comes meanwhile waits for that, and returns no records.
@@ -78,14 +79,15 @@ local function catch_up(head)
   return true
 end
 
--- Moves the head's first records to a block. If that exists already, its size counts. Another
--- node has mostly written the same one, which a compare-and-set tells in one round trip.
+-- Moves the head's first records to a block. If that exists already, its size counts. Where nodes
+-- race, it is mostly the same block: a compare-and-set with itself tells that in one round trip.
 local function cut_block(head)
   local key = "kafka block " .. head.base
   local block = json.array(table.move(head.records, 1, parameters.block, 1, {}))
-  local is_small = #json.encode(block) < flow.limit() // 4 -- it travels twice
-  local ok, err = store:cas(key, is_small and block or "no block", block, true)
+  local is_expected = node.now() < raced_at + RACE and 2 * #json.encode(block) < flow.capacity()
+  local ok, err = store:cas(key, is_expected and block or "no block", block, true)
   if not ok and err.name == "precondition_failed" then
+    raced_at = node.now()
     block, err = store:read(key)
   end
   if err then
@@ -119,17 +121,15 @@ end
 
 -- Appends a record together with all others of a window. Returns its offset, or nil and an error.
 local function append(...)
-  if not batch or batch.bytes > flow.capacity() // 4 then -- a compare-and-set carries two
-    batch = { records = json.array(), bytes = 0 }
-  end
-  local mine, place, record = batch, #batch.records, json.array { ... }
-  mine.records[place + 1], mine.bytes = record, mine.bytes + #json.encode(record)
+  batch = batch or { records = json.array() }
+  local mine, place = batch, #batch.records
+  mine.records[place + 1] = json.array { ... }
   if place == 0 then
     node.sleep(parameters.window)
     while is_appending do
       appended:wait()
     end
-    batch, is_appending = batch ~= mine and batch or nil, true
+    batch, is_appending = nil, true
     local _ <close> = scope.on_exit(function() -- after an error too, or later batches would wait
       if not mine.first and not mine.err then
         mine.err = errors.new("crash", "the batch could not be appended")

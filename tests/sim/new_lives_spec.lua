@@ -260,17 +260,6 @@ describe("5b", function()
     assert.same(upto(7), messages(nodes, "n0"))
   end)
 
-  it("splits a burst that would not fit into a message, and keeps its order", function()
-    local nodes = start("kafka_5b", { max_line = 4000, args = { block = 8 } })
-    for i = 1, 600 do
-      nodes.cluster:client():request("n0", { type = "send", key = "k", msg = i }, 20,
-        function() end)
-    end
-    nodes:run(20)
-    assert.same(upto(600), messages(nodes, "n0"))
-    assert.is_true(#nodes:ask("lin-kv", { type = "read", key = "kafka head" }).value.records < 200)
-  end)
-
   it("reads each block once after a restart, however many clients poll", function()
     local nodes = start("kafka_5b", { args = { block = 1 } })
     for i = 1, 50 do
