@@ -20,7 +20,6 @@ local kafka = require "hearsay.kafka"
 local log = require "hearsay.log"
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"
-local sorted = require "hearsay.sorted"
 
 local parameters = node.parameters({
   window = 0.11, -- seconds from message to message: longer is cheaper, and polls lag more
@@ -29,8 +28,7 @@ local parameters = node.parameters({
 }, ...)
 
 local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
-local FETCH_KEYS, FETCH_MESSAGES = 200, 5000 -- of one request, and of each key in it
-local MAX_TIMEOUT = 120 -- seconds for its reply
+local FETCH_KEYS, MIN_TIMEOUT, MAX_TIMEOUT = 200, 5, 120 -- of a request, and seconds for its reply
 local STABLE = "\0started" -- a key whose committed offset is `stable`
 
 local logs, box, me -- this node is node.ids[me]
@@ -155,25 +153,33 @@ local function take_summary(id, summary)
 end
 
 node.on("fetch", { offsets = "object" }, function(msg)
-  local offsets = msg.body.offsets
-  local found = kafka.read(logs, offsets, sorted.keys(offsets), FETCH_MESSAGES)
-  if #json.encode(found) > flow.capacity() then -- one long message, which the outbox can split
-    local key, list = next(found)
-    assert(logs:sync())
-    box:add({ key = key, offset = list[1][1], message = list[1][2] })
-    found = { [key] = { { list[1][1] } } }
+  local found, room = {}, 2 * flow.limit()
+  for key, from in pairs(msg.body.offsets) do
+    local list, count, after, bytes = logs:read(key, from, nil, nil, room)
+    bytes = bytes + #json.encode(key)
+    if bytes > room and next(found) then
+      break
+    elseif count > 0 and bytes > flow.capacity() then -- one message, which the outbox can split
+      assert(logs:sync())
+      box:add({ key = key, offset = after - 1, message = list[1][2] })
+      found[key], room = { { after - 1 } }, 0
+    elseif count > 0 then
+      found[key], room = list, math.max(room - bytes, 0)
+    end
   end
   return { type = "fetch_ok", found = found }
 end)
 
+local timeout = MIN_TIMEOUT -- it follows the link, or the retries alone would fill a slow one
+
 local function fetch(id, offsets)
-  local timeout = 5
   while true do
+    local began = node.now()
     local reply = node.rpc(id, { type = "fetch", offsets = offsets }, timeout)
+    timeout = math.max(MIN_TIMEOUT, math.min(2 * (node.now() - began), MAX_TIMEOUT))
     if reply then
       return reply.found
     end
-    timeout = math.min(2 * timeout, MAX_TIMEOUT) -- or the retries alone would fill a slow link
     node.sleep(1)
   end
 end
