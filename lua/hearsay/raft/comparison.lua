@@ -123,9 +123,7 @@ local function hash_state(self)
       sum = sum + machine.state:hash(line)
     end
   end
-  if bytes < STEP_BYTES and not machine.state.is_map then -- a short result may take long too
-    node.after(PAUSE, function() note_pause(self, bytes, node.now() - step_began) end)
-  end
+  node.after(PAUSE, function() note_pause(self, bytes % STEP_BYTES, node.now() - step_began) end)
   self.bytes = bytes
   return sum
 end
