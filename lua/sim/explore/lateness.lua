@@ -44,7 +44,7 @@ function lateness.more_time(run, cause, plan, is_long)
   local timer = not plan.fixed.recovery and scales.longest(known, seen, known.patience)
   local longest = not plan.fixed.recovery and scales.longest(known, seen, timers.MAX)
   local firings = math.max(scales.FIRINGS, #run.opts.nodes) -- each may serve one peer
-  local wait = timer and math.min(timers.MAX, firings * timer)
+  local wait = timer and math.min(timers.MAX, firings * timer) or nil
   local is_fixed = plan.fixed.recovery or plan.fixed["quiet-time"]
   if is_long and not is_fixed then -- a backoff may only compare the clock
     local choose = plan.traits.has_sockets and math.min or math.max -- probes of servers cost more
