@@ -159,9 +159,7 @@ node.on("fetch", { offsets = "object" }, function(msg)
     bytes = bytes + #json.encode(key)
     if bytes > room and next(found) then
       break
-    elseif count > 0 and bytes > flow.capacity() then -- one message, which the outbox can split
-      assert(logs:sync())
-      box:add({ key = key, offset = after - 1, message = list[1][2] })
+    elseif count > 0 and bytes > flow.capacity() then -- one message, which is fetched in parts
       found[key], room = { { after - 1 } }, 0
     elseif count > 0 then
       found[key], room = list, math.max(room - bytes, 0)
@@ -170,33 +168,44 @@ node.on("fetch", { offsets = "object" }, function(msg)
   return { type = "fetch_ok", found = found }
 end)
 
+node.on("fetch_part", { key = "string", offset = "natural", at = "natural" }, function(msg)
+  local text, at = json.encode((logs:read(msg.body.key, msg.body.offset, 1))), msg.body.at
+  local after = utf8.offset(text, 0, math.min(at + flow.limit(), #text) + 1)
+  return { type = "fetch_part_ok", text = text:sub(at + 1, after - 1) }
+end)
+
 local timeout = MIN_TIMEOUT -- it follows the link, or the retries alone would fill a slow one
 
-local function fetch(id, offsets)
+local function insist(id, body)
   while true do
     local began = node.now()
-    local reply = node.rpc(id, { type = "fetch", offsets = offsets }, timeout)
+    local reply = node.rpc(id, body, timeout)
     timeout = math.max(MIN_TIMEOUT, math.min(2 * (node.now() - began), MAX_TIMEOUT))
     if reply then
-      return reply.found
+      return reply
     end
     node.sleep(1)
   end
 end
 
+local function fetch_in_parts(id, key, offset)
+  local text = ""
+  repeat
+    local part = insist(id, { type = "fetch_part", key = key, offset = offset, at = #text }).text
+    text = text .. part
+  until part == ""
+  return assert(json.decode(text))[1][2]
+end
+
 -- Takes the fetched messages of a gap, and passes our recent ones on to the other nodes. Returns
 -- the offset at which to go on, if there is one.
-local function take_fetched(gap, list)
+local function take_fetched(id, gap, list)
   for i, pair in ipairs(list) do
     local offset, message = pair[1], pair[2]
     if message == nil then
-      local deadline = node.now() + MAX_TIMEOUT
-      while not has(gap.key, offset) do
-        if not changed:wait(deadline - node.now()) then
-          return offset
-        end
-      end
-    elseif offset < gap.below then
+      message = fetch_in_parts(id, gap.key, offset)
+    end
+    if offset < gap.below then
       insert(gap.key, offset, message)
     elseif owner(offset) == node.id and insert(gap.key, offset, message) then
       box:add({ key = gap.key, offset = offset, message = message })
@@ -217,12 +226,12 @@ local function fetch_back(id, gaps, from)
     node.sleep(0)
   end
   while next(offsets) do
-    local found = fetch(id, offsets)
+    local found = insist(id, { type = "fetch", offsets = offsets }).found
     if not next(found) then
       return
     end
     for key, list in pairs(found) do
-      offsets[key] = take_fetched(gaps[key], list)
+      offsets[key] = take_fetched(id, gaps[key], list)
     end
   end
 end

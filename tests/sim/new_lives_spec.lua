@@ -202,7 +202,7 @@ describe("durable 5c", function()
 
   it("gets back a message that is too long for one reply", function()
     local nodes = start("variants/kafka_5c_durable", { nodes = 2, max_line = 4000 })
-    local copy, sent = nodes:file("n0", "kafka.log"), { ("x"):rep(5000), 2, 3 }
+    local copy, sent = nodes:file("n0", "kafka.log"), { ("€\""):rep(2000), 2, 3 }
     for _, message in ipairs(sent) do
       assert(send(nodes, "n1", message))
       nodes:run(2)
