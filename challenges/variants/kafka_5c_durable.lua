@@ -28,7 +28,7 @@ local parameters = node.parameters({
 }, ...)
 
 local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
-local FETCH_KEYS, MIN_TIMEOUT, MAX_TIMEOUT = 200, 5, 120 -- of a request, and seconds for its reply
+local FETCH_KEYS, MIN_TIMEOUT, MAX_TIMEOUT = 200, 1, 120 -- of a request, and seconds for its reply
 local STABLE = "\0started" -- a key whose committed offset is `stable`
 
 local logs, box, me -- this node is node.ids[me]
@@ -153,7 +153,7 @@ local function take_summary(id, summary)
 end
 
 node.on("fetch", { offsets = "object" }, function(msg)
-  local found, room = {}, 2 * flow.limit()
+  local found, room = {}, flow.limit()
   for key, from in pairs(msg.body.offsets) do
     local list, count, after, bytes = logs:read(key, from, nil, nil, room)
     bytes = bytes + #json.encode(key)
@@ -184,7 +184,9 @@ local function insist(id, body)
     if reply then
       return reply
     end
-    node.sleep(1)
+    repeat -- an empty request waits out an outage, so that the time-out stays short
+      node.sleep(parameters.window)
+    until node.rpc(id, { type = "fetch", offsets = {} }, 5)
   end
 end
 
