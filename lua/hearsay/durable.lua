@@ -24,6 +24,7 @@ local replicas = require "hearsay.crdt.replica"
 local KEY = "data"
 local PERIOD = 0.25 -- seconds from one write in the background to the next
 local ENTRY_BYTES = 64 << 10 -- of the values in one entry of a set's log
+local VALUES_AT_ONCE = 100000 -- for one call of on_load, which has the limit on instructions
 local IN_MAIN_PART = "a call in the script's main part, since a later one opens no file"
 
 local durable = {}
@@ -68,6 +69,10 @@ local function load_values(self, on_load)
     for _, value in ipairs(self.logs:entries(KEY, offset, 1)[1][2]) do
       dispatch.next_slice()
       insert_stored(self, value, insert)
+      if on_load and #values - before == VALUES_AT_ONCE then
+        on_load(before)
+        before = #values
+      end
     end
   end
   if on_load then
@@ -82,7 +87,7 @@ end
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It
 ---   must not wait
 ---@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`.
----   It is called once they are in the set, with the version before them
+---   It is called when some are in the set, with the version before them
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load)
   expect.that("durable.set", not node.id, IN_MAIN_PART, file)

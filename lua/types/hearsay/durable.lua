@@ -22,7 +22,7 @@ local durable = {}
 ---@param file string the name of its log
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It must not wait
----@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`. It is called once they are in the set, with the version before them
+---@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`. It is called when some are in the set, with the version before them
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load) end
 
