@@ -143,7 +143,7 @@ local function end_undo(shard, undo, reader)
 end
 
 --- Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
---- table of keys and values.
+--- table of keys and values. Each unfinished iterator keeps the old values of the keys that change.
 ---@return fun(): table<string, any>?
 function Map:parts()
   local shards, undos, place, copy, key = self[TABLES], {}, 1, nil, nil

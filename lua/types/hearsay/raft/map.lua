@@ -35,7 +35,7 @@ function a_map:get(key) end
 function a_map:set(key, value) end
 
 ---Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
----table of keys and values.
+---table of keys and values. Each unfinished iterator keeps the old values of the keys that change.
 ---@return fun(): table<string, any>?
 function a_map:parts() end
 
