@@ -137,6 +137,23 @@ describe("a map that starts at 1100", function()
     end
   end)
 
+  it("invariant 4: corrects its deadlines only once while a tie lasts", function()
+    local host = start(written(), 1100)
+    for _, wall in ipairs({ 5, 1050 }) do
+      lab.offer(host, "n1", { wall_ms = math.floor((wall + host.time) * 1000) })
+      host:run(5)
+      assert.equal(500, deadline(host))
+    end
+  end)
+
+  it("invariant 4: shortens no deadline by less than a minute", function()
+    for wall, expected in pairs({ [1059] = 500, [1061] = 439 }) do
+      local host = start(written(), 5)
+      hear(host, wall)
+      assert.equal(expected, deadline(host))
+    end
+  end)
+
   it("invariant 4: loses nothing to peers that were behind, if its clock stepped back", function()
     local host = start(require("hearsay.log").new(), 1102)
     hear(host, 5)
@@ -181,6 +198,17 @@ describe("a map that starts at 1100", function()
     hear(host, 1000)
     assert.same({ false, false, true },
       { host.map:has("k1"), host.map:has("brief"), host.map:has("k2") })
+  end)
+
+  it("invariant 5: does not bring back what a peer has removed while it seemed expired", function()
+    local stored = written()
+    local state = start(stored, 1100).map:state()
+    local host, peer = start(stored, 9000), lab.replicas("peer")
+    peer:merge(state)
+    peer:remove("k1")
+    host.map:merge(lab.delta(peer, host.map.store:vector()))
+    hear(host, 1100)
+    assert.same({ false, true }, { host.map:has("k1"), host.map:has("k2") })
   end)
 
   it("invariant 3: keeps its stored markers, however far its clock is ahead", function()

@@ -88,6 +88,23 @@ describe("a map's delta", function()
     assert.same({ "y" }, b:keys())
   end)
 
+  it("is large only by the bytes of the cells that it would have", function()
+    local _, deltas, a = start()
+    a:put("long", ("x"):rep(300000))
+    a:put("short", 1)
+    assert.is_true(deltas.is_large(a.store, {}))
+    assert.is_false(deltas.is_large(a.store, { a = 1 }))
+    lab.within(10000, function() assert(not deltas.is_large(a.store, { a = math.maxinteger })) end)
+  end)
+
+  it("is sized without a look at each event of a retired life", function()
+    local _, deltas, a = start()
+    local life = a.store:life("old")
+    life.count, life.retired_at = 10000, 0
+    assert.is_false(deltas.is_large(a.store, {}))
+    lab.within(10000, function() deltas.is_large(a.store, {}) end)
+  end)
+
   it("invariant 1: has the changes that were made between its chunks", function()
     local _, deltas, a, b, c = start()
     c:put("ended", 1)

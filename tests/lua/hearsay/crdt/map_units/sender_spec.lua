@@ -276,6 +276,25 @@ describe("a map's pulls", function()
     sends("n3 map_pull", host, 0.5)
   end)
 
+  it("ask another peer only for its pushes if they are held, and keep the time limit", function()
+    local host = start()
+    sends("n2 map_pull", host)
+    lab.push(host, "n1", { false }, { 0, 0, 0, 1, 0 })
+    local list = sends("n1 map_pull", host, 0.5).items[1]
+    assert.same({ false, true }, { list[6], list[7] })
+    sends("", host, 1.25, "n3")
+    sends("n3 map_pull", host, nil, "n3")
+  end)
+
+  it("do not ask a peer again while it answers, although its push is held", function()
+    local host = lab.connected({ nodes = 4 })
+    lab.push(host, "n1", { false }, { 0, 0, 0, 1, 0 })
+    lab.offer(host, "n1", { digest = 1 })
+    sends("n1 map_pull", host)
+    sends("", host, 1.75)
+    sends("n1 map_pull", host)
+  end)
+
   it("skip a peer that has not taken the last one, or has become equal", function()
     local host = start()
     host.transfers.map_pull.busy.n2 = true
