@@ -42,11 +42,11 @@ local function read_block()
     has_read:wait()
     return {}
   end
-  is_reading = true
   local _ <close> = scope.on_exit(function()
     is_reading = false
     has_read:notify()
   end)
+  is_reading = true -- only now, since making the guard may run out of memory
   return store:read("kafka block " .. next_block)
 end
 
@@ -129,7 +129,7 @@ local function append(...)
     while is_appending do
       appended:wait()
     end
-    batch, is_appending = nil, true
+    batch = nil
     local _ <close> = scope.on_exit(function() -- after an error too, or later batches would wait
       if not mine.first and not mine.err then
         mine.err = errors.new("crash", "the batch could not be appended")
@@ -137,6 +137,7 @@ local function append(...)
       is_appending = false
       appended:notify()
     end)
+    is_appending = true
     mine.first, mine.err = append_batch(mine.records)
   end
   while not mine.first and not mine.err do

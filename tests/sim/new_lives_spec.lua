@@ -271,6 +271,23 @@ describe("5b", function()
     assert.same(upto(7), messages(nodes, "n0"))
   end)
 
+  it("goes on after a lack of memory while it reads blocks #slow", function()
+    for seed = 1, 40 do
+      local nodes = start("kafka_5b", { args = { block = 1 }, seed = seed, strict = false })
+      for i = 1, 20 do
+        assert(send(nodes, "n0", i))
+      end
+      nodes:restart("n0")
+      nodes.world:low_memory("n0", 200)
+      for _ = 1, 10 do
+        nodes:ask("n0", { type = "poll", offsets = { k = 0 } }, 0.2)
+      end
+      nodes.world:low_memory("n0", 0)
+      nodes:run(10)
+      assert.same(upto(20), messages(nodes, "n0"))
+    end
+  end)
+
   it("reads each block once after a restart, however many clients poll", function()
     local nodes = start("kafka_5b", { args = { block = 1 } })
     for i = 1, 50 do

@@ -3,8 +3,8 @@
 
 ---Runs a function when a block ends, also by an error.
 ---
----    is_busy = true
 ---    local _ <close> = scope.on_exit(function() is_busy = false end)
+---    is_busy = true
 ---    send_all() -- may raise
 ---
 ---Use it for each flag that other handlers wait for. Otherwise one error stops them all for good.
