@@ -69,7 +69,7 @@ describe("a search", function()
   end)
 
   it("accepts a backoff after a long outage that only compares the clock", function()
-    local found = explore([[local node, values = require "hearsay", require("hearsay.seen").new()
+    local script = [[local node, values = require "hearsay", require("hearsay.seen").new()
       node.on("all", function(msg) values:merge(msg.body.values) return { type = "all_ok" } end)
       node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
       node.on("read", function() return { type = "read_ok", value = values } end)
@@ -82,8 +82,15 @@ describe("a search", function()
             retry_at = failures > 25 and node.now() + 900 or 0
           end)
         end
-      end)]], "-w g-set --seeds 21")
-    assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+      end)]]
+    local plain = sh:write("plain.lua", [[local workload = {}
+      for key, value in pairs(require "sim.workloads.g_set") do workload[key] = value end
+      workload.is_behind = nil
+      return workload]])
+    for _, workload in ipairs({ "g-set", plain }) do
+      local found = explore(script, "--seeds 21 -w " .. workload)
+      assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+    end
   end)
 
   it("reads again between two runs of a job that refuses requests", function()

@@ -14,12 +14,18 @@ local lateness = {}
 
 local MARGIN = 20 -- seconds for the work of a timer
 
--- A stale read of seq-kv is a matter of chance, which time does not change.
+-- A stale read of seq-kv is a matter of chance, which time does not change. A workload without
+-- `is_behind` cannot tell, so it gets the benefit of the doubt after a long outage.
 ---@param run sim.Run
+---@param is_long? boolean
 ---@return boolean?
-local function lacks_values(run)
-  return not run.stale_reads and lists.find(run.findings, finding.refutes_history)
-    and run.rules.is_behind and run.rules.is_behind(histories.for_checker(run.history))
+local function lacks_values(run, is_long)
+  if run.stale_reads or not lists.find(run.findings, finding.refutes_history) then
+    return false
+  elseif not run.rules.is_behind then
+    return is_long and run.rules.final ~= nil
+  end
+  return run.rules.is_behind(histories.for_checker(run.history))
 end
 
 --- The options that give a failed run more time; nil if that cannot help. A time that the user or a
@@ -35,7 +41,7 @@ function lateness.more_time(run, cause, plan, is_long)
   if not (recovery and run.opts.engine.is_virtual) or plan.is_challenge then
     return nil
   end
-  local is_behind = lacks_values(run)
+  local is_behind = lacks_values(run, is_long)
   local is_stuck = cause and cause.code == "stuck" or not cause and ending.unchecked(run)[1]
   if not (is_stuck or is_behind and cause and finding.refutes_history(cause)) then
     return nil
@@ -51,7 +57,7 @@ function lateness.more_time(run, cause, plan, is_long)
     wait = math.max(wait or 0, choose(math.floor(known.patience), scales.FIRINGS * recovery))
   end
   local has_read_once = is_behind and not run.history[#run.history].round -- as Maelstrom does
-  if wait and (is_stuck or not has_read_once) then
+  if wait and (is_stuck or not has_read_once or run.opts.idle and ending.unchecked(run)[1]) then
     changes.recovery = recovery + wait + MARGIN
   end
   if has_read_once and not plan.fixed["quiet-time"] then
