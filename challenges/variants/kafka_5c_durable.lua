@@ -5,7 +5,7 @@
 -- syncing it. Its disk may be an old copy, though. So after a restart it first hears from all other
 -- nodes, and fetches back the messages that it has lost. Until then it refuses to send.
 -- Cost: the messages of 5c, and a wait for the disk, which sends share. After a restart the nodes
--- send each other again those messages that were not yet on all disks, and count the others.
+-- send each other again what was not yet on all disks at the last write, and count the rest.
 -- Weakness: the logs only grow. An old copy loses the messages that no other node has, and their
 -- offsets are given out again; `copies=2` prevents that, if you restore one node at a time. An
 -- empty disk counts as a first start until another node answers, so give a new machine a copy of

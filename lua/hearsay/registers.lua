@@ -15,7 +15,7 @@
 -- the wall clock at its first write, so its writes beat all writes from before that start. If a
 -- clock was wrong at such a first write, or the nodes have averaged over 100,000 steps a second
 -- since, that holds only once the node has heard from the others.
--- Give empty keys their defaults in `node.on_init`, before it waits: those lose to other writes.
+-- Write defaults in `node.on_init`, before it waits or merges: those lose to other writes.
 -- @module hearsay.registers
 
 local brief = require "hearsay.brief"
