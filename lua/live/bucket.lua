@@ -50,12 +50,33 @@ Bucket.__index = Bucket
 
 local buckets = {}
 
+--- Reads a key as connection:get does. When NATS cannot read its files, it reports a key as missing
+-- and lets a write at revision 0 replace it. So we also look in its index. If it cannot read that
+-- either, the write fails.
+---@param name string
+---@param is_blind? boolean the caller replaces any value. Replicas could disagree on that write
+---@return string? text
+---@return any revision or why the read failed; nil if the key is missing
+function Bucket:get(name, is_blind)
+  local text, revision = self.connection:get(name)
+  if revision or is_blind and self:is_unreplicated() then
+    return text, revision
+  end
+  local is_listed, why = self.stream:lists(name)
+  if not is_listed then
+    return nil, why
+  end
+  text, revision = self.connection:get(name) -- another host may have just created it
+  return text, revision or ("NATS cannot read a key of the bucket %s: check its disk, and its "
+    .. "limit on open files"):format(self.name)
+end
+
 --- Reads the record `format`, or writes it.
 ---@return string? text
 ---@return string? why
 function Bucket:read_format()
   for _ = 1, MOST_CONFLICTS do
-    local text, why = self.connection:get("format")
+    local text, why = self:get("format")
     if text or why then
       return text, why
     end
@@ -246,9 +267,10 @@ end
 ---@param service string
 ---@param key string as JSON
 ---@param change fun(text: string?): table, string? returns the reply, and a new value if it has one
+---@param is_blind? boolean `change` ignores the old value
 ---@return table? reply
 ---@return table? error
-function Bucket:update(service, key, change)
+function Bucket:update(service, key, change, is_blind)
   local why = self:check()
   if why then
     return nil, errors.new("temporarily_unavailable", why)
@@ -256,14 +278,14 @@ function Bucket:update(service, key, change)
   local name, prefix = self:place(service, key)
   local deadline, most = os.time() + MOST_SECONDS, self.connection:max_payload() - HEADROOM
   for _ = 1, MOST_CONFLICTS do
-    local stored, revision = self.connection:get(name)
+    local stored, revision = self:get(name, is_blind)
     if not stored and revision then
       return self:fail("temporarily_unavailable", revision)
     elseif stored and stored ~= NONE and stored:sub(1, #prefix) ~= prefix then
       return nil, errors.new("abort", "another key of this store has the same hash")
     end
     local reply, new = change(stored and stored ~= NONE and stored:sub(#prefix + 1) or nil)
-    -- NATS also reports a key as missing when it cannot read its files, so a write confirms that.
+    -- Only a write confirms that a key is missing; see `get`.
     if stored and not new and self:is_unreplicated() then
       return reply
     elseif new and #prefix + #new > most then

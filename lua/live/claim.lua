@@ -77,7 +77,7 @@ end
 ---@return live.Holder?
 ---@return string? why
 function Claim:holder(id)
-  local name, revision = self.cluster.connection:get("seat." .. id)
+  local name, revision = self.bucket:get("seat." .. id)
   if not name and revision then
     return nil, revision
   elseif not name then

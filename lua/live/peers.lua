@@ -36,7 +36,7 @@ Peers.__index = Peers
 ---@return integer?
 ---@return string? why
 function peers.formed_size(claim, count)
-  local text, why = claim.cluster.connection:get("formed")
+  local text, why = claim.bucket:get("formed")
   if text then
     return math.tointeger(tonumber(text)) or 0
   elseif why then

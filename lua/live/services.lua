@@ -37,7 +37,7 @@ local function answer(bucket, name, body, is_too_much)
     return bucket:update(name, request.key, function(text)
       local reply, cell = kv.apply(request, text and { text = text, value = value.decode(text) })
       return reply, cell and cell.text
-    end)
+    end, body.type == "write")
   end
 end
 

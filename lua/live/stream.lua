@@ -70,6 +70,16 @@ function Stream:info()
   return self:call("STREAM.INFO." .. self.name)
 end
 
+--- Whether the stream's index of subjects has a key. NATS 2.9.15 to 2.10.9 scan all keys for it.
+---@param key string
+---@return boolean?
+---@return string? why
+function Stream:lists(key)
+  local subject = ("$KV.%s.%s"):format(self.bucket, key)
+  local info, why = self:call("STREAM.INFO." .. self.name, { subjects_filter = subject })
+  return info and (info.state.subjects or {})[subject] ~= nil, why
+end
+
 ---@param replicas integer
 ---@return table? info
 ---@return string? why

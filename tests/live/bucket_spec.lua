@@ -120,6 +120,20 @@ describe("the bucket of a cluster", function()
     cluster:insist("lin-kv", { type = "write", key = 1, value = LARGE })
   end)
 
+  it("keeps a key that is read while the server cannot open its files", function()
+    local cluster = configured("unreadable")
+    cluster:boot("a"):said(" runs\n")
+    cluster:insist("lin-kv", { type = "write", key = "kept", value = 7 })
+    local block = sh:path("unreadable/js/jetstream/$G/streams/KV_hearsay-demo/msgs/1.blk")
+    sh:run("sleep 17") -- NATS drops its cache
+    cluster:insist("lin-tso", { type = "ts" }) -- it opens the block, only to append
+    assert(os.rename(block, block .. ".away"))
+    local reply = cluster:ask("lin-kv", { type = "read", key = "kept" })
+    assert(os.rename(block .. ".away", block))
+    assert.not_equal(20, reply.code)
+    assert.equal(7, read(cluster))
+  end)
+
   it("names a full store on three servers", function()
     local cluster = clustered("full3", 3,
       "-c " .. sh:write("full3.conf", "jetstream { max_file_store: 100KB }"))

@@ -55,7 +55,7 @@ end
 
 function Connection:ask(subject, _, seconds)
   if subject:find("^%$JS%.API%.STREAM%.INFO") then
-    return json.encode({ cluster = { name = "fake", leader = "s1" }, config = {
+    return json.encode({ state = {}, cluster = { name = "fake", leader = "s1" }, config = {
       retention = "limits", max_msgs_per_subject = 1, num_replicas = self.world.replicas or 1 } })
   end
   local presence = self.world.presence[subject:match("^hearsay%.demo%.(.*)")]
