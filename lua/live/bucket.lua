@@ -28,6 +28,7 @@ local HEADROOM = 2048 -- bytes of a message that are left for headers, or for a 
 local FIRST_TRIES = 10 -- new servers must elect a leader first
 local PAUSE = 0.3 -- seconds between two tries
 local MOST_CONFLICTS, MOST_SECONDS = 200, 4 -- for one request
+local REMINDER = 60 -- seconds between two log lines about a full store
 local RECORD_BYTES = 200 -- NATS stores at most this with a value, besides the names
 
 -- How much of the reserve of live.space a write must leave. So values stop growing first, and the
@@ -45,6 +46,7 @@ local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 ---@field reconnects? integer of the connection when we last checked the bucket; nil: check it
 ---@field failure? string why the last check failed
 ---@field next_check number seconds
+---@field next_reminder number seconds
 local Bucket = {}
 Bucket.__index = Bucket
 
@@ -147,7 +149,7 @@ end
 function buckets.new(cluster, say)
   local stream = streams.of(cluster)
   return setmetatable({ cluster = cluster, connection = cluster.connection, stream = stream,
-    name = stream.bucket, say = say or function() end, next_check = 0 }, Bucket)
+    name = stream.bucket, say = say or function() end, next_check = 0, next_reminder = 0 }, Bucket)
 end
 
 --- Opens the bucket of a cluster, or creates it.
@@ -226,6 +228,15 @@ function Bucket:fail(kind, why)
   return nil, errors.new(kind, why)
 end
 
+--- Logs that the store is full, unless we just did.
+---@param why string
+function Bucket:report_full(why)
+  if os.time() >= self.next_reminder then
+    self.next_reminder = os.time() + REMINDER
+    self.say("the services cannot write: " .. why)
+  end
+end
+
 --- Writes a key as connection:put does, unless NATS might erase a value for lack of space.
 ---@param name string
 ---@param text string
@@ -243,12 +254,16 @@ function Bucket:put(name, text, revision, old)
   local overhead = RECORD_BYTES + #self.name + 2 * #name -- the subject and a header have the name
   local limit, reason = self.stream.space:shortage(growth + overhead, reserves)
   if limit then
-    return nil, ("the store of the bucket %s is full: raise %s"):format(self.name, limit.name),
-      self:is_unreplicated()
+    reason = ("the store of the bucket %s is full: raise %s"):format(self.name, limit.name)
+    self:report_full(reason)
+    return nil, reason, self:is_unreplicated()
   elseif reason then
     return nil, reason
   end
   local done, why, is_full, may_be_erased = self.connection:put(name, text, revision)
+  if is_full then
+    self:report_full(why)
+  end
   return done, why, is_full and not may_be_erased and self:is_unreplicated()
 end
 

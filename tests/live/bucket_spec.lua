@@ -98,8 +98,9 @@ describe("the bucket of a cluster", function()
 
   it("can be read and reset while the store is full, which status and errors name", function()
     local cluster, options = configured("full", "jetstream { max_file_store: 100KB }")
-    cluster:boot("a", "--allow-faults"):said(" runs\n")
+    local host = cluster:boot("a", "--allow-faults"):said(" runs\n")
     local refusal = fill(cluster)
+    host:said("the services cannot write: " .. FULL)
     assert.equal(11, refusal.code)
     assert.matches("max_file_store", refusal.text)
     assert.equal(7, read(cluster))
@@ -164,6 +165,7 @@ describe("the bucket of a cluster", function()
       end
     end
     assert.matches("is full", cluster:live("status").out)
+    host:said("the services cannot write: " .. FULL .. limit)
     host:signal("INT"):ended()
     cluster:boot("a")
     cluster:insist("n0", { type = "echo", echo = "the host restarts" })

@@ -66,6 +66,18 @@ describe("a bucket", function()
     assert.same({}, read(nil, function() return nil, "full", true end))
   end)
 
+  it("logs a full store once a minute", function()
+    local bucket, now, times = open("6", function() return nil, "full", true end), 0, {}
+    env.os = { time = function() return now end }
+    finally(function() env.os = nil end)
+    bucket.say = function() table.insert(times, now) end
+    for second = 0, 100 do
+      now = second
+      write(bucket)
+    end
+    assert.same({ 0, 60 }, times)
+  end)
+
   it("writes nothing to read a stored key from one replica", function()
     assert.same({ value = "7" }, read("7", error))
   end)
