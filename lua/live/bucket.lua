@@ -309,7 +309,7 @@ function Bucket:update(service, key, change, is_blind)
     end
     local done, reason, is_read_only = self:put(name, new and prefix .. new or stored or NONE,
       revision or 0, stored or NONE)
-    if done or is_read_only and not new then
+    if done then
       return reply
     elseif is_read_only then
       return nil, errors.new("temporarily_unavailable", reason)

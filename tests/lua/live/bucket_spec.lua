@@ -61,9 +61,9 @@ describe("a bucket", function()
     assert.matches("too many open files", failure.text)
   end)
 
-  it("calls a key missing after a write, or if the store is full", function()
+  it("calls a key missing only after a write, even if the store is full", function()
     assert.same({}, read(nil, function() return 1 end))
-    assert.same({}, read(nil, function() return nil, "full", true end))
+    assert.is_nil(read(nil, function() return nil, "full", true end))
   end)
 
   it("logs a full store once a minute", function()
