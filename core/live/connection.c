@@ -280,9 +280,10 @@ static int has_requests(const struct connection *c)
 static void renew_denied_requests(struct connection *c)
 {
   const char *why = NULL;
-  if (has_requests(c) && natsConnection_GetLastError(c->requests, &why) == NATS_NOT_PERMITTED &&
-      open_requests(c) != NATS_OK)
-    natsConnection_Close(c->requests);
+  if (has_requests(c) && natsConnection_GetLastError(c->requests, &why) == NATS_NOT_PERMITTED) {
+    natsConnection_Close(c->requests); /* first, since we may be at max_connections */
+    (void)open_requests(c);
+  }
 }
 
 /* Takes one step towards a working connection, so that the owner sees each loss. */
