@@ -13,7 +13,7 @@ function text_parts.encode(value)
     return text
   end
   local is_long, long_text = pcall(require("hearsay.internal.long_json"), value)
-  return is_long and long_text or error(text, 0)
+  return is_long and long_text:sub(1, -2) or error(text, 0) -- json.raw refuses its newline
 end
 
 --- Returns the part that begins after `offset` bytes. It ends with a whole character, because

@@ -13,3 +13,13 @@ it("the parts of a text are valid strings within the limit, and add up to it", f
     assert.equal(text, joined)
   end
 end)
+
+it("a value has the same text if the first try to encode it fails", function()
+  local encode = json.encode
+  finally(function() json.encode = encode end)
+  function json.encode()
+    json.encode = encode
+    error("not enough memory")
+  end
+  assert.equal("[1,2]", text_parts.encode({ 1, 2 }))
+end)
