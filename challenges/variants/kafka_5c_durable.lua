@@ -28,6 +28,7 @@ local parameters = node.parameters({
 }, ...)
 
 local PATIENCE = 1 -- seconds that a send waits for a restarted node to catch up
+local DEADLINE = 4 -- the same for its copies; Maelstrom ignores a node that answers after 5 s
 local FETCH_KEYS, MIN_TIMEOUT, MAX_TIMEOUT = 200, 1, 120 -- of a request, and seconds for its reply
 local STABLE = "\0started" -- a key whose committed offset is `stable`
 
@@ -339,9 +340,9 @@ end)
 
 kafka.serve {
   send = function(key, message)
-    local deadline = node.now() + PATIENCE
+    local began = node.now()
     while behind do
-      if not changed:wait(deadline - node.now()) and behind then
+      if not changed:wait(began + PATIENCE - node.now()) and behind then
         return nil, errors.new("temporarily_unavailable", ("%s has restarted, and must first hear "
           .. "from %s which offsets it has given out"):format(node.id, behind))
       end
@@ -351,7 +352,9 @@ kafka.serve {
     insert(key, offset, message)
     tell({ { clock = upto, key = key, offset = offset, message = message } })
     while copies(upto) < math.min(parameters.copies, #clocks) do
-      changed:wait()
+      if not changed:wait(began + DEADLINE - node.now()) then
+        return nil, errors.new("timeout", "too few disks have the message so far")
+      end
     end
     return offset
   end,

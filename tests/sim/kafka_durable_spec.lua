@@ -199,6 +199,14 @@ describe("kafka_5c_durable", function()
     assert.equal(16, #(kafka_lab.poll(nodes, "n0", "a")))
   end)
 
+  it("answers before a client gives up, if too few disks have the message", function()
+    local nodes = start({ args = { "copies=2" } })
+    nodes:isolate("n0")
+    local _, err = nodes:ask("n0", { type = "send", key = "a", msg = 1 }, 5)
+    assert.matches("too few disks", err.text)
+    assert.equal(0, err.code)
+  end)
+
   it("answers a send when so many disks have the message", function()
     for copies = 1, 4 do
       local nodes = start({ args = { "copies=" .. copies } })
