@@ -124,6 +124,27 @@ describe("a search", function()
     assert.same({ 0, "late" }, { found["invalid-count"], found.doubts[1].kind })
   end)
 
+  it("cuts off nodes that talk only at a slow timer", function()
+    local found = explore([[local node, values = require "hearsay", require("hearsay.seen").new()
+      local news = {}
+      node.on("news", function(msg) values:merge(msg.body.values) end)
+      node.on("read", function() return { type = "read_ok", value = values } end)
+      node.on("add", function(msg)
+        values:add(msg.body.element)
+        table.insert(news, msg.body.element)
+        return { type = "add_ok" }
+      end)
+      node.on_init(function()
+        node.every(40, function()
+          for _, id in ipairs(news[1] and node.peers or {}) do
+            node.send(id, { type = "news", values = news }) -- only once
+          end
+          news = {}
+        end)
+      end)]], "-w g-set --seeds 30")
+    assert.equal("slow timers", found.failures[1].style)
+  end)
+
   it("calls them lost if no timer brings them, or not in the time that was given", function()
     assert.equal(1, explore(CACHE:format(""), ALONE)["invalid-count"])
     for _, option in ipairs({ "--recovery 60", "--quiet-time 10" }) do

@@ -15,15 +15,14 @@ local lateness = {}
 local MARGIN = 20 -- seconds for the work of a timer
 
 -- A stale read of seq-kv is a matter of chance, which time does not change. A workload without
--- `is_behind` cannot tell, so it gets the benefit of the doubt after a long outage.
+-- `is_behind` cannot tell, so it gets the benefit of the doubt in the runs around slow timers.
 ---@param run sim.Run
----@param is_long? boolean
 ---@return boolean?
-local function lacks_values(run, is_long)
+local function lacks_values(run)
   if run.stale_reads or not lists.find(run.findings, finding.refutes_history) then
     return false
   elseif not run.rules.is_behind then
-    return is_long and run.rules.final ~= nil
+    return run.opts.idle ~= nil and run.rules.final ~= nil
   end
   return run.rules.is_behind(histories.for_checker(run.history))
 end
@@ -41,7 +40,7 @@ function lateness.more_time(run, cause, plan, is_long)
   if not (recovery and run.opts.engine.is_virtual) or plan.is_challenge then
     return nil
   end
-  local is_behind = lacks_values(run, is_long)
+  local is_behind = lacks_values(run)
   local is_stuck = cause and cause.code == "stuck" or not cause and ending.unchecked(run)[1]
   if not (is_stuck or is_behind and cause and finding.refutes_history(cause)) then
     return nil

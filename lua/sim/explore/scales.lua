@@ -11,6 +11,7 @@ local timers = require "sim.run.settle.timers"
 ---@field reach number seconds for which a run can afford to be idle
 ---@field patience number seconds of the longest timer for which a failed run can wait
 ---@field start number seconds from the start of the nodes to the load
+---@field has_traffic boolean? nodes that were silent during the load talk at a slow timer
 ---@field has_end boolean? a program ends at one of its timers, as after `sleep 300`
 
 local scales = {

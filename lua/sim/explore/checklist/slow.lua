@@ -76,6 +76,9 @@ end
 ---@param role sim.RoleTraits
 ---@return string?
 local function fault_for(plan, role)
+  if plan.traits.scales.has_traffic then
+    role = setmetatable({ has_traffic = true }, { __index = role })
+  end
   local is_called = plan.traits.roles[2] and (role.callers or {})[1]
   return lists.find(is_called and { "kill", "partition" } or { "partition" }, function(name)
     return variations.may_strike(plan, role, name)
