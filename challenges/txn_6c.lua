@@ -53,6 +53,11 @@ box = outbox.start {
   snapshot = function() return { values:all() } end, -- one unit: sent in parts, merged whole
 }
 
+-- Stamps count from the wall clock, 100,000 a second, so they exceed those before this start.
+node.on_init(function()
+  values.clock:receive(math.max(math.floor(node.wall_time() * 1e5), 0))
+end)
+
 node.on("txn", { txn = "array" }, function(msg)
   local done, writes = txn.run(msg.body.txn, function(key) return values:get(key) end, { "r", "w" })
   if writes[1] then

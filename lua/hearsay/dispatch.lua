@@ -16,7 +16,6 @@ local dispatch = {
   handlers = {}, -- by message type
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
-  has_answered_init = false,
   give_way = {}, -- by type: a function that moves the library's handler, see hearsay.internal.own
   explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
@@ -166,7 +165,6 @@ local function start(msg)
     if failure then
       active, init_error = {}, "a function given to on_init failed: " .. first_line(failure)
     end
-    dispatch.has_answered_init = true
     node.reply(msg, not failure and { type = "init_ok" }
       or { type = "error", code = CRASH, text = init_error })
   end)

@@ -11,11 +11,9 @@
 -- merged the same ones have the same values. `merge` does not wait, so nobody reads half a unit.
 --
 -- Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
--- could give two writes the same stamp, and nodes would keep different ones. It also counts from
--- the wall clock at its first write, so its writes beat all writes from before that start. If a
--- clock was wrong at such a first write, or the nodes have averaged over 100,000 steps a second
--- since, that holds only once the node has heard from the others.
--- Write defaults in `node.on_init`, before it waits or merges: those lose to other writes.
+-- could give two writes the same stamp, and nodes would keep different ones. Its Lamport clock,
+-- the field `clock`, starts at 0. So an older write may beat a new one until the node has heard
+-- from the others. challenges/txn_6b.lua prevents that: it sets the clock from the wall clock.
 -- @module hearsay.registers
 
 local brief = require "hearsay.brief"
@@ -25,11 +23,8 @@ local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local lamport = require "hearsay.clock.lamport"
 local old_names = require "hearsay.internal.old_names"
-local replica = require "hearsay.crdt.replica"
 
 local UNWRITTEN = {} -- holds the place of a key's first write
-
-local first_time = 0 -- a copy of replica.first_time(), which saves a call for each write
 
 local Registers = {}
 Registers.__index = Registers
@@ -88,12 +83,6 @@ function Registers:write(changes)
     return json.array()
   end
   self.writer = self.writer or ids.counter()
-  if first_time == 0 then
-    first_time = replica.first_time()
-  end
-  if self.clock.time < first_time then
-    self.clock.time = first_time
-  end
   local unit, stamp = json.array(), self.clock:stamp(self.writer)
   for i, change in ipairs(changes) do
     unit[i] = json.array({ change[1], change[2], stamp })

@@ -6,10 +6,8 @@
 --
 -- A write gets a Lamport stamp, [time, replica], that is greater than that of the value which it
 -- replaces. Replicas keep the value with the greatest stamp. Of two concurrent writes one is lost,
--- the same one everywhere; use an or_set if both matter. Each life of a node counts from the wall
--- clock. So a write after a restart beats those before it, if the clocks have been roughly right,
--- writes stay under 100,000 a second, and you name no replica. Give an empty one its default in
--- `node.on_init`, before it waits: that loses to a value not seen yet. All calls are O(1).
+-- the same one everywhere; use an or_set if both matter. A restarted node without a disk has seen
+-- no value until a peer's state arrives, so an older value may beat its write. All calls are O(1).
 -- @module hearsay.crdt.lww_register
 
 local changes = require "hearsay.crdt.changes"
@@ -69,9 +67,6 @@ function Register:set(...)
       .. "may leave out the id", 2)
   end
   local time = self.stamp and self.stamp[1] or 0
-  if replica.is_life(id) then
-    time = math.max(time, replica.first_time())
-  end
   self:take(value, json.array({ time + 1, id }))
 end
 

@@ -13,8 +13,6 @@ local replica = {
 }
 
 local NAME_BITS = 48
--- Until 2051 a time has at most 14 digits, which is all that cjson encodes.
-local EPOCH, TICKS_PER_SECOND = 1577836800, 100000 -- the start of 2020
 
 ---@type string?
 local life
@@ -36,30 +34,6 @@ function replica.life()
     life = ("%s@%x"):format(node.id, bits & (1 << NAME_BITS) - 1)
   end
   return life
-end
-
----@type integer?
-local first_time
-
---- The logical time above which this life stamps its writes: the wall clock in ticks at the
---- first call. If logical clocks are slower on average, it exceeds the stamps of all earlier
---- writes, also those that the node has not heard of. It is 0 until the node has answered init, so
---- a default that each start writes does not replace a client's value.
----@return integer
-function replica.first_time()
-  local dispatch = not first_time and package.loaded["hearsay.dispatch"]
-  if dispatch and dispatch.has_answered_init then
-    local seconds = math.max(package.loaded.hearsay.wall_time() - EPOCH, 0)
-    first_time = math.floor(seconds * TICKS_PER_SECOND)
-  end
-  return first_time or 0
-end
-
---- Whether a name is that of this life.
----@param name string
----@return boolean
-function replica.is_life(name)
-  return name == life
 end
 
 --- The name that a script has given, or else that of this life. Nil before init.

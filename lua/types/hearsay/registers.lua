@@ -14,11 +14,9 @@
 ---merged the same ones have the same values. `merge` does not wait, so nobody reads half a unit.
 ---
 ---Each start of a node stamps its writes with a new name. Otherwise a node that has lost its memory
----could give two writes the same stamp, and nodes would keep different ones. It also counts from
----the wall clock at its first write, so its writes beat all writes from before that start. If a
----clock was wrong at such a first write, or the nodes have averaged over 100,000 steps a second
----since, that holds only once the node has heard from the others.
----Write defaults in `node.on_init`, before it waits or merges: those lose to other writes.
+---could give two writes the same stamp, and nodes would keep different ones. Its Lamport clock,
+---the field `clock`, starts at 0. So an older write may beat a new one until the node has heard
+---from the others. challenges/txn_6b.lua prevents that: it sets the clock from the wall clock.
 ---@class hearsay.registers
 local registers = {}
 

@@ -29,6 +29,10 @@ local function set(value)
   many:write({ { "key", value } })
 end
 node.on_init(function() set("default") end)
+node.on("default", function()
+  set("default")
+  return { type = "default_ok" }
+end)
 node.on("set", function(msg)
   set(msg.body.value)
   return { type = "set_ok", states = { one:state(), many:all() } }
@@ -57,14 +61,15 @@ describe("after a restart,", function()
     end
   end
 
-  it("a register's default loses to an earlier write, and the next write wins", function()
+  it("a register's default loses to earlier writes, also if a handler sets it", function()
     local nodes = testing.start(sh:write("node.lua", DEFAULTS), { nodes = 3 })
+    assert(nodes:ask("n0", { type = "set", value = "older" }))
     local states = nodes:ask("n0", { type = "set", value = "old" }).states
     nodes:run(1)
     nodes:restart({ "n1", "n2" })
     assert.same({ "old", "old" }, nodes:ask("n1", { type = "merge", states = states }).values)
-    assert(nodes:ask("n2", { type = "set", value = "new" }))
-    assert.same({ "new", "new" }, nodes:ask("n2", { type = "merge", states = states }).values)
+    assert(nodes:ask("n2", { type = "default" }))
+    assert.same({ "old", "old" }, nodes:ask("n2", { type = "merge", states = states }).values)
   end)
 
   it("a register takes a state that cjson has encoded", function()
@@ -73,17 +78,6 @@ describe("after a restart,", function()
     nodes:restart("n0")
     local states = require("hearsay.json").decode(text)
     assert.same({ "old", "old" }, nodes:ask("n0", { type = "merge", states = states }).values)
-  end)
-
-  it("a write to a register beats the earlier ones, of which the node has not heard", function()
-    local nodes = start("lww_register", "set(value)")
-    for value = 1, 3 do
-      assert(nodes:ask("n1", { type = "change", value = value }))
-    end
-    nodes:run(10)
-    nodes:restart("n0")
-    assert(nodes:ask("n0", { type = "change", value = "new" }))
-    assert_everywhere(nodes, "new")
   end)
 
   for _, case in ipairs({
