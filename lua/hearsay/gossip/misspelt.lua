@@ -5,6 +5,8 @@ local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 local spelling = require "hearsay.internal.spelling"
 
+local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
+
 local MAX_CLASSES = 5 -- that an object inherits from
 
 local UNUSED = "hearsay: warning the script sets `neighbors` to a list of nodes, but Hearsay keeps "
@@ -69,18 +71,19 @@ local function read(object, name)
   end
 end
 
--- Whether a policy's code has both spellings. If its methods have neither, they may call local
--- functions, so the script's whole file counts.
----@param spread table
+-- Whether the script or the policy's file has both spellings.
 ---@param policy table
 ---@return boolean
-local function has_both(spread, policy)
-  local american, british = uses(spread, policy, "neighbors"), uses(spread, policy, "neighbours")
-  if american or british then
-    return american and british
+local function has_both_in_file(policy)
+  local start = read(policy, "start")
+  local source = type(start) == "function" and getinfo(start, "S").source or ""
+  for _, path in ipairs({ arg and arg[0] or false, source:match("^@(.*)") }) do
+    local file = { pcall(dispatch.load_file, path) }
+    if mentions(file, "neighbors") and mentions(file, "neighbours") then
+      return true
+    end
   end
-  local script = { pcall(dispatch.load_file, arg and arg[0]) }
-  return mentions(script, "neighbors") and mentions(script, "neighbours")
+  return false
 end
 
 --- Makes a function that copies the neighbours to the spelling that a spread lacks, and keeps that
@@ -89,13 +92,17 @@ end
 ---@param policy table a user's own
 ---@return function
 function misspelt.filler(spread, policy)
-  if has_both(spread, policy) then
+  local has_american = uses(spread, policy, "neighbors")
+  local has_british = uses(spread, policy, "neighbours")
+  -- Methods without `neighbors` may call local functions that have it.
+  local may_own = not has_american and has_both_in_file(policy)
+  if has_american and has_british or may_own and not has_british then
     return function() end
   end
   local copies = {} -- by field
   return function()
     local british, american = read(spread, "neighbours"), read(spread, "neighbors")
-    if american == copies.neighbors then
+    if american == copies.neighbors and not may_own then
       copies.neighbors = british
       rawset(spread, "neighbors", british)
     elseif british == copies.neighbours and spelling.is_list_of_nodes(american) then
