@@ -69,7 +69,7 @@ describe("a bucket", function()
   it("logs a full store once a minute", function()
     local bucket, now, times = open("6", function() return nil, "full", true end), 0, {}
     env.os = { time = function() return now end }
-    finally(function() env.os = nil end)
+    local _ <close> = setmetatable({}, { __close = function() env.os = nil end })
     bucket.say = function() table.insert(times, now) end
     for second = 0, 100 do
       now = second
