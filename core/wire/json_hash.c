@@ -108,7 +108,7 @@ static void sample_key(struct key_sample *sample, uint64_t hash)
 static uint64_t of_object(struct walk *w, uint64_t path, struct key_sample *sample)
 {
   struct json_reader *r = &w->reader;
-  struct slice key;
+  struct slice key = {0};
   uint64_t sum = 0;
   (void)json_enter(r);
   while (r->error == NULL && json_next_key(r, &key) == 1) {
