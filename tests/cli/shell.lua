@@ -50,10 +50,22 @@ function shell.write(path, text)
   return path
 end
 
+--- Makes a temporary folder and returns its path. The random part of its name has only these
+-- letters, since ./sim reads a challenge into a name of mktemp's such as "tmp.z60C2eaYmE".
+function shell.new_folder()
+  local folder = shell.output([[
+    letters=$(head -c 4096 /dev/urandom | LC_ALL=C tr -dc bfgjkpqvwz | cut -c 1-10)
+    parent=${TMPDIR:-/tmp}
+    folder=${parent%/}/tmp.$letters
+    mkdir -m 700 "$folder" && echo "$folder"]])
+  assert(folder ~= "", "cannot make a temporary folder")
+  return folder
+end
+
 --- Makes a temporary folder: `sh.folder`. The repository is `sh.root`. With busted's `teardown` the
 -- folder is removed in the end.
 function shell.open(teardown)
-  local sh = setmetatable({ folder = shell.output("mktemp -d"), root = shell.output("pwd") }, Shell)
+  local sh = setmetatable({ folder = shell.new_folder(), root = shell.output("pwd") }, Shell)
   if teardown then
     teardown(function() sh:close() end)
   end

@@ -111,7 +111,7 @@ end
 -- @treturn integer how many blocks of output were compared
 -- @raise with the place and what was printed, where the page shows something else
 function page.run(path, translate, update)
-  local text, folder = shell.read(path), shell.output("mktemp -d")
+  local text, folder = shell.read(path), shell.new_folder()
   local prefix = reader.move_in(path, folder)
   local commands, compared, failure, updated = nil, 0, nil, text
   page.write_borrowed_files(path, text, folder)
