@@ -8,6 +8,7 @@ echo "$1" >>build/made
 case $1 in
 counted) echo "3 passed, 2 failed" && exit 2 ;;
 broken) exit 2 ;;
+named) printf 'FAIL x\n    Failure -> x @ 7\nok   y\n' && exit 2 ;;
 flaky) [ -e build/mended ] || exit 2 ;;
 endless) sleep 100 ;;
 waiting) until [ -e build/awaited ]; do sleep 0.05; done; echo "1 passed, 0 failed" ;;
@@ -162,6 +163,11 @@ describe(".ci/run", function()
     local ran = run(".ci/run")
     assert.equal(1, ran.status)
     assert.matches("\nFAIL b .*\n8 passed, 3 failed\n$", ran.out)
+  end)
+
+  it("names the failed tests again at the end", function()
+    use("a both specs 1 make named\nb both specs 1 make b")
+    assert.matches("\na: FAIL x\na: Failure -> x @ 7\n== all steps", run(".ci/run").out, 1, true)
   end)
 
   it("fails if a step names a lane that does not exist", function()
