@@ -440,9 +440,12 @@ describe("a host of ./live", function()
     for _, id in ipairs({ "n0", "n1", "n2" }) do -- a node that starts late may cause an election
       cluster:insist(id, { type = "write", key = 0, value = 0 })
     end
-    local replies = cluster:raw(table.concat(requests), "^{", 4096)
-    assert.equal(4096, select(2, replies:gsub("\n{", "")))
-    local key = replies:match('_INBOX%.(%d+) [^\n]*\n[^\n]*"write_ok"')
+    -- On a busy machine, all writes of a burst can miss their deadline. Each still gets a reply.
+    local key = lab.await("a successful write in a burst", function()
+      local replies = cluster:raw(table.concat(requests), "^{", 4096)
+      assert.equal(4096, select(2, replies:gsub("\n{", "")))
+      return replies:match('_INBOX%.(%d+) [^\n]*\n[^\n]*"write_ok"')
+    end)
     assert.equal(100, #cluster:insist("n1", { type = "read", key = tonumber(key) }).value)
   end)
 
