@@ -26,7 +26,8 @@ return function(sh)
       end
       os.execute("sleep 0.1")
     end
-    error(what .. " did not happen:\n" .. shell.output("cd " .. sh.folder .. "; tail *.out"))
+    error(what .. " did not happen:\n"
+      .. shell.output("cd " .. sh.folder .. "; tail *.out | cut -c 1-500"))
   end
 
   -- Starts a server, on a free port unless one is given. Returns {url, port, pid}.
