@@ -81,6 +81,7 @@ local function visit_reads(history, elements, by_key)
     end
   end
   local added = 0 -- elements whose add began before the read ended
+  local settled = 0 -- the first elements, which were all known before the read began
   for at, read in ipairs(history) do
     if read.f == "read" and read.outcome == "ok" then
       local ended = read.complete_index
@@ -103,9 +104,14 @@ local function visit_reads(history, elements, by_key)
           is_odd, missing = true, missing + 1
         else
           last_present[place] = at
-          if ended < known_index[place] then
-            known_index[place], elements[place].known = ended, read
-          end
+        end
+      end
+      while settled < added and known_index[settled + 1] < read.invoke_index do
+        settled = settled + 1
+      end
+      for place = settled + 1, added do
+        if ended < known_index[place] and last_present[place] == at then
+          known_index[place], elements[place].known = ended, read
         end
       end
       local place = added
