@@ -78,43 +78,24 @@ local function target_of(opts)
   return (opts.real_time or opts.native or engines.supervised.find()) and "native" or "any"
 end
 
--- The message types of a script that runs as a process, or nil and why it does not load.
-local function handled_types(script)
-  local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), script)
-  local printed, why = system.run(escape.command(command) .. " </dev/null")
-  local list = printed and printed:match(".*: handles ([^\n]*)")
-  return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
-end
-
--- Whether a script handles the requests of another workload, and none of this one's.
----@param script string[]
----@param workload string
----@return boolean
-local function is_for_other_workload(script, workload)
-  local types = handled_types(script) or {}
-  for f in pairs(workloads.get(workload).operations) do
-    if lists.contains(types, workloads.message(workload, f)) then
-      return false
-    end
-  end
-  return workloads.infer(types) ~= nil
-end
-
--- Takes the workload from the name of the program, unless the user gave one. The name of a folder
--- may fit by chance, so a script's handlers overrule it.
+-- Takes the workload from the name of the program, unless the user gave one.
 local function with_workload(opts, notes)
   local name = description.title(opts):gsub("/src/main%.%a+", ""):match("[^/]*/?[^/]*/*$")
   local first, second = table.unpack(opts.workload and {} or names.readings(name))
   if not first then
     return opts
   end
-  local script, is_from_folder = opts.program.script, not names.read(name:match("[^/]*$"))
-  if script and is_from_folder and is_for_other_workload(script, first.workload) then
-    return opts
-  end
   table.insert(notes, ("taking -w %s from the program's name%s"):format(first.workload,
     second and ("; it may also mean -w %s"):format(second.workload) or ""))
   return description.vary(opts, { workload = first.workload })
+end
+
+-- The message types of a script that runs as a process, or nil and why it does not load.
+local function handled_types(script)
+  local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), script)
+  local printed, why = system.run(escape.command(command) .. " </dev/null")
+  local list = printed and printed:match(".*: handles ([^\n]*)")
+  return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
 end
 
 -- Finds a program that is not one of our scripts. Builds it if it is source code, and then the
