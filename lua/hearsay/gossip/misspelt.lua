@@ -71,31 +71,46 @@ local function read(object, name)
   end
 end
 
--- Whether the script or the policy's file has both spellings.
+-- Searches the script and the policy's file.
 ---@param policy table
----@return boolean
-local function has_both_in_file(policy)
-  local start = read(policy, "start")
+---@return boolean has_american whether one of them has `neighbors`
+---@return boolean has_both whether one of them has both spellings
+local function search_files(policy)
+  local start, has_american = read(policy, "start"), false
   local source = type(start) == "function" and getinfo(start, "S").source or ""
   for _, path in ipairs({ arg and arg[0] or false, source:match("^@(.*)") }) do
     local file = { pcall(dispatch.load_file, path) }
-    if mentions(file, "neighbors") and mentions(file, "neighbours") then
-      return true
+    if mentions(file, "neighbors") then
+      has_american = true
+      if mentions(file, "neighbours") then
+        return true, true
+      end
     end
   end
-  return false
+  return has_american, false
+end
+
+---@param value any
+---@return any # a new list if the value is a list with items, and else the value
+local function copy_of(value)
+  local count = type(value) == "table" and rawlen(value) or 0
+  return count > 0 and table.move(value, 1, count, 1, {}) or value
 end
 
 --- Makes a function that copies the neighbours to the spelling that a spread lacks, and keeps that
 --- copy up to date. A policy whose code has both spellings means two things, and gets no copy.
+--- Both fields are one table only if `neighbors` is in the code that was searched. Another module
+--- may use that field for a list of its own, and must not change the neighbours through it.
 ---@param spread table
 ---@param policy table a user's own
 ---@return function
 function misspelt.filler(spread, policy)
   local has_american = uses(spread, policy, "neighbors")
   local has_british = uses(spread, policy, "neighbours")
-  -- Methods without `neighbors` may call local functions that have it.
-  local may_own = not has_american and has_both_in_file(policy)
+  local is_alias, may_own = true, false
+  if not has_american then -- the methods may call local functions that have it
+    is_alias, may_own = search_files(policy)
+  end
   if has_american and has_british or may_own and not has_british then
     return function() end
   end
@@ -103,8 +118,8 @@ function misspelt.filler(spread, policy)
   return function()
     local british, american = read(spread, "neighbours"), read(spread, "neighbors")
     if american == copies.neighbors and not may_own then
-      copies.neighbors = british
-      rawset(spread, "neighbors", british)
+      copies.neighbors = is_alias and british or copy_of(british)
+      rawset(spread, "neighbors", copies.neighbors)
     elseif british == copies.neighbours and spelling.is_list_of_nodes(american) then
       copies.neighbours = american
       rawset(spread, "neighbours", american)
