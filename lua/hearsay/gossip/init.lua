@@ -59,8 +59,8 @@ local gossip = {}
 --   so what the handler of the topology message sets wins. With a built-in policy, `neighbors`
 --   is a second name for it, until you store something there that is no list of nodes. Your own
 --   policy gets the spelling that it lacks at init and at each topology message, unless its
---   methods name both. If only a helper module names `neighbors`, that is a copy of the list. To
---   keep a `neighbors` of your own, set it in `start`
+--   methods name both. It gets `neighbors` only if its methods, its file or the script name that.
+--   To keep a `neighbors` of your own, set it in `start`
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,fn:function) on_change calls `fn(value)` once for each further value,

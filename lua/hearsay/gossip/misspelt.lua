@@ -21,13 +21,15 @@ local has_warned = false
 ---@param name string
 ---@return boolean
 local function mentions(object, name)
+  -- A dumped string follows its size, so a longer text with that word does not match.
+  local dumped = string.char(0x80 | (#name + 1)) .. name
   for _ = 0, MAX_CLASSES do
     if type(object) ~= "table" then
       break
     end
     for key, value in next, object do
       local is_lua, code = pcall(string.dump, value, true)
-      if is_lua and key ~= "take_topology" and code:find(name, 1, true) then -- that one is ours
+      if is_lua and key ~= "take_topology" and code:find(dumped, 1, true) then -- that one is ours
         return true
       end
     end
@@ -90,26 +92,18 @@ local function search_files(policy)
   return has_american, false
 end
 
----@param value any
----@return any # a new list if the value is a list with items, and else the value
-local function copy_of(value)
-  local count = type(value) == "table" and rawlen(value) or 0
-  return count > 0 and table.move(value, 1, count, 1, {}) or value
-end
-
 --- Makes a function that copies the neighbours to the spelling that a spread lacks, and keeps that
 --- copy up to date. A policy whose code has both spellings means two things, and gets no copy.
---- Both fields are one table only if `neighbors` is in the code that was searched. Another module
---- may use that field for a list of its own, and must not change the neighbours through it.
+--- `neighbors` is set only if the searched code has it, since another module may own that field.
 ---@param spread table
 ---@param policy table a user's own
 ---@return function
 function misspelt.filler(spread, policy)
   local has_american = uses(spread, policy, "neighbors")
   local has_british = uses(spread, policy, "neighbours")
-  local is_alias, may_own = true, false
+  local is_wanted, may_own = true, false
   if not has_american then -- the methods may call local functions that have it
-    is_alias, may_own = search_files(policy)
+    is_wanted, may_own = search_files(policy)
   end
   if has_american and has_british or may_own and not has_british then
     return function() end
@@ -117,9 +111,9 @@ function misspelt.filler(spread, policy)
   local copies = {} -- by field
   return function()
     local british, american = read(spread, "neighbours"), read(spread, "neighbors")
-    if american == copies.neighbors and not may_own then
-      copies.neighbors = is_alias and british or copy_of(british)
-      rawset(spread, "neighbors", copies.neighbors)
+    if american == copies.neighbors and is_wanted and not may_own then
+      copies.neighbors = british
+      rawset(spread, "neighbors", british)
     elseif british == copies.neighbours and spelling.is_list_of_nodes(american) then
       copies.neighbours = american
       rawset(spread, "neighbours", american)
