@@ -74,7 +74,7 @@ HOST_TESTS := $(call tests_in,tests/c)
 SIM_TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(call tests_in,tests/c/sim))
 TESTS = $(HOST_TESTS) $(SIM_TESTS)
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
-SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/servers/*' 2>/dev/null))
+SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/supervisor/servers/*' 2>/dev/null))
 SLOW_SPECS = $(shell grep '^tests/' tests/slow.txt 2>/dev/null)
 QUICK_SPECS = $(filter-out $(SLOW_SPECS),$(SPECS))
 
@@ -117,7 +117,7 @@ $(EXECUTABLES): NO_DEBUG_INFO = $(if $(SAN),,-Wl$(comma)-S)
 BUNDLED = $(shell find lua challenges -type f ! -name '.*' ! -name Cargo.lock \
   ! -path 'lua/playground/*' ! -path '*/node_modules/*' | LC_ALL=C sort) $(OTHER_PAGES)
 OTHER_PAGES = README.md .github/CONTRIBUTING.md lua/playground/README.md vendor/README.md \
-  $(sort $(wildcard core/README.md core/*/README.md tests/README.md tests/*/README.md))
+  $(sort $(wildcard core/README.md core/*/README.md tests/README.md tests/*/README.md tests/*/*/README.md))
 
 # A build for another system names one that runs here. Its Lua may differ, so it makes no bytecode.
 EMBED = $(BUILD)/embed

@@ -61,36 +61,36 @@ test-native: ## run a program of each installed language in virtual time, and in
 	@scripts/deps build test
 	@$(MAKE) -s all executables
 	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) ./node --lua scripts/busted.lua \
-	  -o plainTerminal tests/native/languages_spec.lua tests/native/explore_spec.lua
+	  -o plainTerminal tests/supervisor/native/languages_spec.lua tests/supervisor/native/explore_spec.lua
 
 test-servers: ## run real servers and applications in virtual time; it unpacks them into vendor/local
 	@scripts/deps build test drivers
 	@scripts/deps servers
 	@$(MAKE) -s all executables
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
-	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $(wildcard tests/servers/*_spec.lua)
+	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $(wildcard tests/supervisor/servers/*_spec.lua)
 
 test-suites: ## run tests of CPython and Go natively and in a node, and compare (ONLY=text; QUICK=1)
 	@scripts/deps build go
 	@scripts/deps suites
 	@$(MAKE) -s all
-	@. scripts/env && python3 -B tests/suites/main.py
+	@. scripts/env && python3 -B tests/reference/suites/main.py
 
 test-arm64: ## run the supervisor's specs and real servers under emulated arm64 kernels (ONLY=text; QUICK=1)
 	@scripts/deps build arm64 $(if $(QUICK),,go)
 	@$(MAKE) -s $(BUILD)/embed
-	+@tests/arm64/run $(BUILD)
+	+@tests/supervisor/arm64/run $(BUILD)
 
 test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEEDS=30; ONLY=kind)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/ext4/main.lua
+	@./node --lua tests/reference/ext4/main.lua
 
 published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
 	@scripts/deps build test
 	@scripts/deps servers
 	@$(MAKE) -s all $(BUILD)/tests/bench/measure
-	@./node --lua tests/published/main.lua $(BUILD)
+	@./node --lua tests/findings/published/main.lua $(BUILD)
 
 survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync=always (SEEDS=200)
 	@scripts/deps build
@@ -103,7 +103,7 @@ survive-habits: ## explore finds no failure in a correct service with any of its
 	@scripts/deps servers
 	@$(MAKE) -s all
 	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
-	  ./sim explore tests/servers/services/shop.lua habit=$$habit --seeds $(or $(SEEDS),60) || exit; done
+	  ./sim explore tests/supervisor/servers/services/shop.lua habit=$$habit --seeds $(or $(SEEDS),60) || exit; done
 
 test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
 	@scripts/deps build test
@@ -122,7 +122,7 @@ test-threads: ## run the unit tests and the specs of what has threads (for SAN=t
 
 test-checked: ## run the unit tests and the specs of C modules with a Lua that checks itself
 	@[ -e build/checked-lua/lib/liblua5.4.a ] || scripts/checked-lua build/checked-lua
-	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked EXCEPT='^tests/(cli|live|native|sim)/' test-core
+	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked EXCEPT='^tests/(cli|live|sim|supervisor)/' test-core
 
 SECONDS = 60
 
@@ -189,18 +189,18 @@ atlas: ## run every solution without and with faults, and write the tables of th
 planted: ## plant known bugs, and see whether explore finds each (SEEDS=1000; ONLY=text; FACTS=without; QUICK=1)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/planted/main.lua
+	@./node --lua tests/findings/planted/main.lua
 
 libraries: ## build lin-kv nodes on three Raft libraries into build/libraries, and try each
 	@scripts/deps build
 	@scripts/deps libraries || echo "deps: the adapters that need these are skipped"
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/libraries/main.lua
+	@. scripts/env && ./node --lua tests/findings/libraries/main.lua
 
 planted-libraries: ## as planted, with the bugs in those nodes
 	@scripts/deps build libraries
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/planted/main.lua libraries
+	@. scripts/env && ./node --lua tests/findings/planted/main.lua libraries
 
 survive-long: ## survive with over 20,000 seeds in all: explore must find nothing
 	@$(MAKE) -s survive SEEDS=700
@@ -213,7 +213,7 @@ survive: ## explore every right node with the faults it survives (SEEDS=100; TOG
 endure: ## disturb loaded clusters, and see each get back to normal (SEEDS=200 FROM=1 ONLY=text)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/endure/main.lua
+	@./node --lua tests/protocols/endure/main.lua
 
 mutants: export HEARSAY_BUILD = $(BUILD)
 mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
@@ -223,27 +223,27 @@ mutants: ## change each condition, assignment, call and bound of the protocols, 
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
 	@. scripts/env && parser=$$(first_file "share/lua/5.1 share/lua/5.4" luacheck/parser.lua) && \
-	  LUACHECK=$${parser%/luacheck/*} ./node --lua tests/mutants/main.lua
+	  LUACHECK=$${parser%/luacheck/*} ./node --lua tests/protocols/mutants/main.lua
 
 combinations: ## correct nodes under any command, fault, network and engine: nothing is found (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/verdicts/main.lua combinations
+	@. scripts/env && ./node --lua tests/findings/verdicts/main.lua combinations
 
 canaries: ## a program that only one fault breaks: it dies, or the result calls the fault idle (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/verdicts/main.lua canaries
+	@. scripts/env && ./node --lua tests/findings/verdicts/main.lua canaries
 
 saboteurs: ## spoil one kind of reply of each correct node, and see it caught (COUNT=300 SEED=1 ONLY=text)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/verdicts/main.lua saboteurs
+	@. scripts/env && ./node --lua tests/findings/verdicts/main.lua saboteurs
 
 typos: ## misspell each name of some scripts, and score how often the screen names the typo
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/typos/main.lua
+	@./node --lua tests/findings/typos/main.lua
 
 ROUNDS = 100
 
@@ -275,13 +275,13 @@ hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text
 releases: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/releases/main.lua "$(ONLY)"
+	@. scripts/env && ./node --lua tests/promises/releases/main.lua "$(ONLY)"
 
 upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/upgrade/old_tree.lua)) && \
-	  if [ -n "$$old" ] && command -v node >/dev/null; then node tests/upgrade/main.mjs "$$old" "$(ONLY)"; \
+	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/promises/upgrade/old_tree.lua)) && \
+	  if [ -n "$$old" ] && command -v node >/dev/null; then node tests/promises/upgrade/main.mjs "$$old" "$(ONLY)"; \
 	  else echo "no git history or no Node.js: skipped"; fi
 
 twice: ## run the same seeds in other processes, address layouts, threads and builds, and compare

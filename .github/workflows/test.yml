@@ -30,5 +30,5 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - run: scripts/deps build test go readers
       - run: make test ONLY=arm64/processor
-      - run: make test ONLY=tests/native/
+      - run: make test ONLY=tests/supervisor/native/
       - run: make survive-servers SEEDS=5

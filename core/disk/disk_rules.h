@@ -2,10 +2,10 @@
  *
  * The simulator decides (lua/sim/nemesis/disks.lua), and gives each node a list of rules. An engine
  * only classifies a call, looks it up, and reports each sync and any outcome but DISK_WORKS.
- * tests/native/disks_spec.lua runs the same cases on all engines.
+ * tests/supervisor/native/disks_spec.lua runs the same cases on all engines.
  *
- * A rule is two digits, an enum disk_call and an enum disk_outcome, then a pattern of files and a zero
- * byte. A report has the same form, with the path of the file. */
+ * A rule is two digits, an enum disk_call and an enum disk_outcome, then a pattern of files and a
+ * zero byte. A report has the same form, with the path of the file. */
 #ifndef HEARSAY_DISK_DISK_RULES_H
 #define HEARSAY_DISK_DISK_RULES_H
 

@@ -1,7 +1,7 @@
 -- Native programs in virtual time, beside the same run in real time: broadcast on 5 nodes for 10 s.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/native/lab.lua")
+local lab = dofile("tests/supervisor/native/lab.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local native = {}
@@ -34,7 +34,7 @@ end
 
 function native.run(bench)
   local languages = {}
-  for _, language in ipairs(dofile("tests/native/languages.lua")) do
+  for _, language in ipairs(dofile("tests/supervisor/native/languages.lua")) do
     if bench.wants("native " .. language.name) and lab.can(language.has) and not lab.obstacle() then
       languages[#languages + 1] = language
     end

@@ -1,7 +1,7 @@
 -- Real servers in virtual time, beside the same cluster run natively on 127.0.0.1.
 
 local json = require "hearsay.json"
-local lab = dofile("tests/native/lab.lua")
+local lab = dofile("tests/supervisor/native/lab.lua")
 
 local servers = {}
 

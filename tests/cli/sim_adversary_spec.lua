@@ -1,6 +1,6 @@
 -- explore on programs that state no facts: its clock, its stories, and its checkers' patience.
 
-local desk = dofile("tests/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/desk.lua")
 
 local PAXOS = "challenges/examples/caspaxos.lua"
 

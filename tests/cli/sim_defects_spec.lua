@@ -1,7 +1,7 @@
 -- A defect that Maelstrom overlooks has the same mark in every command.
 
 local arguments = require "sim.cli.arguments"
-local desk = dofile("tests/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/desk.lua")
 local json = require "hearsay.json"
 local store_list = require "sim.store.list"
 local watch = require "sim.commands.watch"

@@ -1,4 +1,5 @@
--- ./sim replay --dump for scripts. tests/native and tests/servers have programs and servers.
+-- ./sim replay --dump for scripts. tests/supervisor/native and tests/supervisor/servers have
+-- programs and servers.
 
 local shell = dofile("tests/cli/shell.lua")
 local unchanged = dofile("tests/cli/unchanged.lua")

@@ -1,7 +1,7 @@
 -- One small run on each engine. Their own specs are among the slow ones.
 
 local json = require "hearsay.json"
-local native = dofile("tests/native/lab.lua")
+local native = dofile("tests/supervisor/native/lab.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 describe("each engine", function()

@@ -1,9 +1,9 @@
 -- A run has the same finding in every command, and is told only a cause that it proves.
 
-local desk = dofile("tests/verdicts/desk.lua")
-local diagnoses = dofile("tests/verdicts/diagnoses.lua")
+local desk = dofile("tests/findings/verdicts/desk.lua")
+local diagnoses = dofile("tests/findings/verdicts/diagnoses.lua")
 local json = require "hearsay.json"
-local lab = dofile("tests/native/lab.lua")
+local lab = dofile("tests/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 
 local SCRIPTS = {}

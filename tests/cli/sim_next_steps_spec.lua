@@ -1,4 +1,5 @@
--- Each command that Hearsay prints as a next step runs. tests/servers has those for real servers.
+-- Each command that Hearsay prints as a next step runs. tests/supervisor/servers has those for real
+-- servers.
 
 local next_steps = dofile("tests/cli/next_steps.lua")
 local shell = dofile("tests/cli/shell.lua")

@@ -8,7 +8,7 @@ local shell = dofile("tests/cli/shell.lua")
 local INIT_OK = '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'
 local NODE = "read -r line; echo '" .. INIT_OK .. "'; read -r line\n"
 
-local HAS_SUPERVISOR = not dofile("tests/native/lab.lua").obstacle()
+local HAS_SUPERVISOR = not dofile("tests/supervisor/native/lab.lua").obstacle()
 
 local function has(command)
   return os.execute("command -v " .. command .. " >/dev/null")

@@ -98,7 +98,8 @@ describe("a search", function()
   end)
 
   it("tells a message that a node has sent to itself", function()
-    local story = story_of(sh.root .. "/tests/planted/protocols/coherence.lua bug=late_fill "
+    local story = story_of(sh.root
+      .. "/tests/findings/planted/protocols/coherence.lua bug=late_fill "
       .. "--node-count 1 --concurrency 4 --rate 100 --latency 20 --latency-dist exponential "
       .. "--no-head-of-line --time-limit 5")
     assert.matches("n0 sends fetch[^.]* to n0, which answers fill", story)

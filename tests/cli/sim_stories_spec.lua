@@ -1,6 +1,6 @@
 -- explore and shrink keep to what the user asked for, and to the bug that they found.
 
-local desk = dofile("tests/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/desk.lua")
 
 describe("./sim explore", function()
   local at = desk.open(teardown)

@@ -1,7 +1,7 @@
 -- A result without a failure says what was tried, and no check or fault turns itself off in
 -- silence.
 
-local desk = dofile("tests/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/desk.lua")
 local json = require "hearsay.json"
 
 local FILES = {

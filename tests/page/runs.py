@@ -42,7 +42,7 @@ COMMANDS = {
               '[1.7,1,"write",{"key":1,"value":3}],[1.8,2,"read",{"key":1}]]',
               "--faults", "delay=accept:n1/n2@1.603-1.704,drop=prepare:n1/n2@1.7-1.702,"
               "drop=accept:n1/n0@1.703-1.705,drop=prepare:n2/n1@1.8-1.802"],
-    "roles": ["tests/native/programs/jobs.lua", "--time-limit", "1",
+    "roles": ["tests/supervisor/native/programs/jobs.lua", "--time-limit", "1",
               "--load", '[[0.1,0,"add",7]]'],
     "members": ["--bin", "challenges/membership/swim.lua", "--node-count", "5", "--time-limit", "30",
                 "--faults", "partition:n0+n1@2-12,crash:n2@20-21"],

@@ -1,11 +1,11 @@
 -- The bugs of `make planted` still fit the code, and explore finds a sample of them.
 
 local json = require "hearsay.json"
-local plant = dofile("tests/planted/plant.lua")
+local plant = dofile("tests/findings/planted/plant.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 describe("a planted bug", function()
-  local bugs = dofile("tests/planted/bugs.lua")
+  local bugs = dofile("tests/findings/planted/bugs.lua")
 
   for _, bug in ipairs(bugs) do
     it("fits the code: " .. bug.name, function()

@@ -1,6 +1,6 @@
 -- A limit of the simulator or of the machine is never the fault of the program.
 
-local lab = dofile("tests/native/lab.lua")
+local lab = dofile("tests/supervisor/native/lab.lua")
 local shell = dofile("tests/cli/shell.lua")
 local starvation = require "sim.diagnosis.starvation"
 

@@ -1,4 +1,4 @@
--- Faults of disks in whole runs. tests/native/disks_spec.lua has their rules.
+-- Faults of disks in whole runs. tests/supervisor/native/disks_spec.lua has their rules.
 
 local files = require "sim.nemesis.files"
 local json = require "hearsay.json"

@@ -48,7 +48,7 @@ describe("the files of a run", function()
         for _, field in ipairs(file.fields) do
           expected[field[1]] = true
         end
-        expected.probe = nil -- only servers have it, see tests/servers/services_spec.lua
+        expected.probe = nil -- only servers have it, see tests/supervisor/servers/services_spec.lua
         assert.same(sorted.keys(expected), sorted.keys(fields[file.name]))
       end
     end

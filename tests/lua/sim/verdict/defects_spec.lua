@@ -1,5 +1,5 @@
 -- sim.verdict.detect.defects: what a run proves although Maelstrom accepts it, and near misses.
--- tests/verdicts has many more wrong programs.
+-- tests/findings/verdicts has many more wrong programs.
 
 local bench = dofile("tests/sim/bench.lua")
 local verdicts = require "sim.show.verdict"

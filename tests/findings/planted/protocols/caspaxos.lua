@@ -1,0 +1,1 @@
+../../../../challenges/examples/caspaxos.lua

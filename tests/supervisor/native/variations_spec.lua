@@ -1,0 +1,52 @@
+-- Each dimension of the checklist finds a mistake that plain runs miss, and passes its fix.
+
+local arguments = require "sim.cli.arguments"
+local cells = require "sim.verdict.cells"
+local dealer = require "sim.explore.dealer"
+local draw = require "sim.explore.draw"
+local lab = dofile("tests/supervisor/native/lab.lua")
+local plans = require "sim.explore.plan"
+local runner = require "sim.run.runner"
+local survey = require "sim.explore.survey"
+local task = require "sim.explore.task"
+
+local SERVICE = "tests/findings/planted/service/service.lua"
+
+local CASES = {
+  { mistake = "no-fencing", writes = "leased", cell = "pause of app", value = "at each step" },
+  { mistake = "open-transaction", writes = "transactions", cell = "pause of db", value = "idle" },
+  { mistake = "last-write-wins", cell = "clock of app", value = "each replica" },
+  { mistake = "rotation", cell = "power of db", value = "long load" },
+  { mistake = "rewrite", cell = "starting of db", value = "while starting" },
+}
+
+-- The mark that the run of a case gives its cell; nil if the first 50 seeds lack it.
+local function mark_of(case, mistake)
+  local line = arguments.read({ SERVICE, "writes=" .. (case.writes or "plain"),
+    "mistake=" .. mistake }, "explore")
+  local plan = plans.new(line.run, line)
+  plan.traits = survey.run(plans.surveyed(plan, line.run), nil, function() end)
+  for seed = 1, 50 do
+    local deal = dealer.deal(plan, seed)
+    local item = deal.style.item and deal.style.item(plan, deal.turn)
+    if item and item.column .. " of " .. item.role == case.cell
+      and (item.variation or ""):find(case.value) then
+      local run = assert(runner.run(draw(line.run, seed, plan)))
+      local _ <close> = run.world
+      local outcome = task.summarize(run)
+      return cells.mark_of(outcome.verdict, outcome.aftermath, item.window.name)
+    end
+  end
+end
+
+describe("the checklist of an application", function()
+  if lab.obstacle() then
+    pending(lab.obstacle())
+    return
+  end
+  for _, case in ipairs(CASES) do
+    it(("finds %s in %s (%s)"):format(case.mistake, case.cell, case.value), function()
+      assert.same({ "failed", "passed" }, { mark_of(case, case.mistake), mark_of(case, "none") })
+    end)
+  end
+end)
