@@ -4,6 +4,7 @@ max_line_length = 100
 codes = true
 
 -- Definitions for the editor, which make docs writes: they are never run.
-exclude_files = { "lua/types/**" }
+-- tests/planted is a link.
+exclude_files = { "lua/types/**", "tests/planted/**" }
 
 files["tests/**/*_spec.lua"] = { std = "+busted" }

@@ -16,8 +16,9 @@ CFLAGS = -O2 -g
 WARNINGS = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
   -Wwrite-strings -Wundef -Wconversion -Wformat=2 -Wvla -Wnull-dereference
 
-# In CI a warning is an error, except with sanitizers, which confuse the flow analysis of some.
-WERROR = $(if $(CI),-Werror)
+# In our own CI a warning is an error, except with sanitizers, which confuse the flow analysis of
+# some. .ci/run sets this variable. A user's CI sets only CI, and its compiler may know more warnings.
+WERROR = $(if $(HEARSAY_CI),-Werror)
 ifneq ($(SAN),)
   SANITIZE = -fsanitize=$(SAN) -fno-omit-frame-pointer -fno-sanitize-recover=all
 endif
@@ -74,9 +75,7 @@ HOST_TESTS := $(call tests_in,tests/c)
 SIM_TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(call tests_in,tests/c/sim))
 TESTS = $(HOST_TESTS) $(SIM_TESTS)
 FUZZERS = $(patsubst %.c,$(BUILD)/%,$(wildcard tests/fuzz/*.c))
-SPECS = $(sort $(shell find tests -name '*_spec.lua' ! -path 'tests/supervisor/servers/*' 2>/dev/null))
-SLOW_SPECS = $(shell grep '^tests/' tests/slow.txt 2>/dev/null)
-QUICK_SPECS = $(filter-out $(SLOW_SPECS),$(SPECS))
+SPECS = $(sort $(shell scripts/specs quick slow full | cut -d : -f 1))
 
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
 FAILING_ALLOC = malloc calloc realloc strdup
@@ -230,7 +229,7 @@ demo: ## pass the hardest broadcast challenge; survive partitions
 test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(QUICK_SPECS:%=%:quick))
+	@scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(shell scripts/specs quick))
 
 test-host: ## build and test the host without the simulator
 	@scripts/deps build test

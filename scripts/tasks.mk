@@ -10,19 +10,18 @@
 # These store runs, and do not go through scripts/env, which says why this is set.
 test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
 
-HASH := \#
-PARTLY_SLOW_SPECS = $(shell grep -l '$(HASH)slow' $(QUICK_SPECS))
+TIER = slow full
 
-test-slow: ## run the specs of tests/slow.txt, and the tests with the tag slow (PART=1/4)
+test-slow: ## run the specs that make test leaves out (TIER=slow or full; PART=1/4)
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@scripts/test $(BUILD) $(SLOW_SPECS) $(PARTLY_SLOW_SPECS:%=%:slow)
+	@specs=$$(scripts/specs $(TIER)) && scripts/test $(BUILD) $$specs
 
 test-times: ## list the tests that are too slow for make test, on Linux
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@. scripts/env && for spec in $(QUICK_SPECS); do HEARSAY_BUILD=$(BUILD) LC_ALL=C.UTF-8 ./node --lua \
-	  scripts/busted.lua --helper scripts/test_times.lua --exclude-tags=slow $$spec; done | grep ' s tests/' | sort -rn
+	@. scripts/env && for spec in $$(scripts/specs quick); do HEARSAY_BUILD=$(BUILD) LC_ALL=C.UTF-8 ./node --lua \
+	  scripts/busted.lua --helper scripts/test_times.lua --exclude-tags=slow,full $${spec%:*}; done | grep ' s tests/' | sort -rn
 
 test-c: ## run the unit tests of the C code
 	@scripts/deps build test
@@ -68,7 +67,7 @@ test-servers: ## run real servers and applications in virtual time; it unpacks t
 	@scripts/deps servers
 	@$(MAKE) -s all executables
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
-	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $(wildcard tests/supervisor/servers/*_spec.lua)
+	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $$(scripts/specs servers)
 
 test-suites: ## run tests of CPython and Go natively and in a node, and compare (ONLY=text; QUICK=1)
 	@scripts/deps build go

@@ -1,3 +1,4 @@
+-- #slow
 -- .ci/run, in a repository where make and the installers are stand-ins.
 
 local shell = dofile("tests/cli/shell.lua")

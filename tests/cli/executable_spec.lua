@@ -1,3 +1,4 @@
+-- #slow
 -- The one executable, copied alone into an empty folder.
 
 local built = dofile("tests/cli/built.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- make install: one program, hearsay, that finds the library and the challenges from anywhere. And
 -- make uninstall.
 

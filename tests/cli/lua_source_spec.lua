@@ -1,3 +1,4 @@
+-- #slow
 -- How the build finds its Lua: scripts/libs and scripts/lua-source.
 
 local shell = dofile("tests/cli/shell.lua")

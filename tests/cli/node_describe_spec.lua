@@ -1,3 +1,4 @@
+-- #slow
 -- SIGUSR1 makes ./node describe itself.
 
 local running = dofile("tests/cli/running.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Libraries, C modules and debug hooks in ./node.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- The limits of a node: at each there is an error that names the option that raises it, and the
 -- node serves the next message. tests/c/test_limits.c has each limit in virtual time.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- How ./node is started: from where, by what name, with which options, and with scripts that do not
 -- load.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- explore on programs that state no facts: its clock, its stories, and its checkers' patience.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

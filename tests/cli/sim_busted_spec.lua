@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim test on a user's busted spec.
 
 local shell = dofile("tests/cli/shell.lua")

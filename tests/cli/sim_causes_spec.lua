@@ -1,3 +1,4 @@
+-- #slow
 -- The headline and the first rows of a failure name its cause.
 
 local bench = dofile("tests/sim/bench.lua")

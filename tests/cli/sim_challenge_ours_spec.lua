@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim challenge: our own solutions pass.
 
 local batch = require "sim.batch"

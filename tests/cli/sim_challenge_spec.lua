@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim challenge: whether a program passes, and what to do next.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim check on histories that come without their run.
 
 local shell = dofile("tests/cli/shell.lua")

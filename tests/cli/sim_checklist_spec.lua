@@ -1,3 +1,4 @@
+-- #slow
 -- A search earns its ✔: the checklist, and what else keeps it or a challenge from that mark.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim compare: the figures of several scripts and topologies as a table, CSV, JSON and a page.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- The command console, from a pipe and on a terminal.
 
 local running = dofile("tests/cli/running.lua")

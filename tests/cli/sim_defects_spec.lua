@@ -1,3 +1,4 @@
+-- #slow
 -- A defect that Maelstrom overlooks has the same mark in every command.
 
 local arguments = require "sim.cli.arguments"

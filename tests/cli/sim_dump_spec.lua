@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim replay --dump for scripts. tests/supervisor/native and tests/supervisor/servers have
 -- programs and servers.
 

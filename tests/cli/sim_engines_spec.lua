@@ -1,3 +1,4 @@
+-- #slow
 -- One small run on each engine. Their own specs are among the slow ones.
 
 local json = require "hearsay.json"

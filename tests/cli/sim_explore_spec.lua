@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim explore: the failures that it finds, the commands that repeat them, and the same outcome on
 -- any number of threads.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- The manual in the terminal.
 
 local lists = require "sim.base.lists"

@@ -1,3 +1,4 @@
+-- #slow
 -- Limits, memory that runs out, and output that cannot be written.
 
 local checkers = require "sim.checkers"

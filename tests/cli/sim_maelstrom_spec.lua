@@ -1,3 +1,4 @@
+-- #slow
 -- Command lines and scripts that were written for Maelstrom.
 
 local edn = require "sim.store.edn"

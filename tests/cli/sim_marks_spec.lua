@@ -1,3 +1,4 @@
+-- #slow
 -- A run has the same finding in every command, and is told only a cause that it proves.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The exit status of ./sim explore, and what --merge reads and refuses.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim new: starters, solutions and variants, and the settings for editors.
 
 local challenges = require "sim.options.challenges"

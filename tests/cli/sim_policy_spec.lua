@@ -1,3 +1,4 @@
+-- #slow
 -- Gossip policies of one's own: `new policy`, and each way to name one.
 
 local json = require "hearsay.json"

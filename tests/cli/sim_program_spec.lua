@@ -1,3 +1,4 @@
+-- #slow
 -- Finding, building and starting the programs that people have.
 
 local names = require "sim.program.names"

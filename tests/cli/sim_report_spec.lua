@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim report and ./sim check: the page and the verdict of a run that is stored.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim test and scripts that are wrong: it names the operations that went wrong, where and when.
 
 local shell = dofile("tests/cli/shell.lua")

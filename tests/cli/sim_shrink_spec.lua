@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim shrink: the smallest run that still fails.
 
 local json = require "hearsay.json"

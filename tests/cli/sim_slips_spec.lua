@@ -1,3 +1,4 @@
+-- #slow
 -- What the screen says of the slips in a script.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim: its help, and what it says about command lines that are wrong.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The starters that new writes.
 
 local shell = dofile("tests/cli/shell.lua")

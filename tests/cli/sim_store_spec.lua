@@ -1,3 +1,4 @@
+-- #slow
 -- The files that ./sim test writes. The same seed gives the same files.
 
 local json = require "hearsay.json"

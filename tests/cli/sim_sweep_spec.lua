@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim compare sweeps parameters, and marks the cheapest setting that stays within limits.
 
 local failure = require "sim.base.failure"

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim test: the forms in which it takes a program, its statuses, and what it prints where.
 
 local json = require "hearsay.json"

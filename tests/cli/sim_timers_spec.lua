@@ -1,3 +1,4 @@
+-- #slow
 -- A search follows the slow timers of a program.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- Graphs from files in ./sim test, and the command topology.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- Every command, option, file and link that the docs name must exist.
 
 local claims = dofile("tests/docs/claims.lua")

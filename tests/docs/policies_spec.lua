@@ -1,3 +1,4 @@
+-- #slow
 -- The page on policies shows an edit under watch, which simulator_spec.lua cannot run.
 
 local kinds = require "sim.base.kinds"

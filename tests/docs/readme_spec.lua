@@ -1,3 +1,4 @@
+-- #slow
 -- The README's script runs, and its commands print what it shows, in a terminal of 80 columns. What
 -- else it claims: claims_spec.lua.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- The simulator's pages: the examples of each page in lua/docs print what it shows.
 
 local faults = require "sim.nemesis.faults"

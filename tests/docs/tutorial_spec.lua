@@ -1,3 +1,4 @@
+-- #slow
 -- The tutorial's scripts are run, by its commands, and print what it shows.
 
 local page = dofile("tests/docs/page.lua")

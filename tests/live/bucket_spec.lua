@@ -1,3 +1,4 @@
+-- #slow
 -- Buckets that an operator has made, their replicas, and stores that are full.
 
 local json = require "hearsay.json"

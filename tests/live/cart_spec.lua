@@ -1,3 +1,4 @@
+-- #slow
 -- The commands with which lua/docs/cart.md runs its script over NATS. Its blocks are marked as
 -- text, so that tests/docs does not run them without a server of its own.
 --

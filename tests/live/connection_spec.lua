@@ -1,3 +1,4 @@
+-- #slow
 -- How a host finds a server, secures its connection, and notices that the server is lost.
 
 local shell = dofile("tests/cli/shell.lua")

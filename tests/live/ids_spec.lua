@@ -1,3 +1,4 @@
+-- #slow
 -- Which machine has which id, through reboots, cuts and replacements.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- ./live at the limits of NATS, and with servers that fail.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- ./live with a server of its own. It needs nats-server, and ./live needs the library of NATS.
 
 local json = require "hearsay.json"

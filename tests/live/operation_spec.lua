@@ -1,3 +1,4 @@
+-- #slow
 -- Stopping a host, watching it, and what it outlasts.
 
 local json = require "hearsay.json"

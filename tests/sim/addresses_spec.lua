@@ -1,3 +1,4 @@
+-- #slow
 -- A node's memory addresses are the same in every run of a seed, as far as a script can tell.
 -- tests/sim/addresses.lua reveals them; make twice also tries another compiler.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- Any gossip policy runs on any graph, and a graph counts by its shape.
 
 local policies = require "hearsay.gossip.policies"

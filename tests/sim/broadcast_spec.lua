@@ -1,3 +1,4 @@
+-- #slow
 -- Challenge 3, broadcast: what each script costs, how late values are, and what it survives.
 
 local bench = dofile("tests/sim/bench.lua")

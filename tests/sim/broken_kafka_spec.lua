@@ -1,3 +1,4 @@
+-- #slow
 -- The bench finds the bug of each broken kafka node, and passes correct ones.
 
 local bench = dofile("tests/sim/bench.lua")

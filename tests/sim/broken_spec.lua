@@ -1,3 +1,4 @@
+-- #slow
 -- The bench finds and explains the bug of each broken node within a few seeds, and passes correct
 -- nodes.
 

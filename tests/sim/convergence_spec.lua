@@ -1,3 +1,4 @@
+-- #slow
 -- --converge catches nodes that only seem to replicate.
 
 local bench = dofile("tests/sim/bench.lua")

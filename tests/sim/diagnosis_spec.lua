@@ -1,3 +1,4 @@
+-- #slow
 -- A node that does not answer is told why, with the evidence.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Each form of a script's graph has the same links in each host: under ./sim, in a spec, and as a
 -- process that starts in another folder, as Maelstrom starts it.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- Sends the challenges random JSON bodies. Each must say what it expected, keep running, and keep
 -- its state.
 

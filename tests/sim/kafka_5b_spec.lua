@@ -1,3 +1,4 @@
+-- #slow
 -- Challenge 5b: logs that are kept in lin-kv.
 
 local bench = dofile("tests/sim/bench.lua")

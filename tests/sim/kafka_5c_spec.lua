@@ -1,3 +1,4 @@
+-- #slow
 -- Challenge 5c: replicated logs without coordination, and the variant that has them on disk.
 
 local bench = dofile("tests/sim/bench.lua")

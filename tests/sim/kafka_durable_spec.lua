@@ -1,3 +1,4 @@
+-- #slow
 -- Kafka nodes with their logs on disk: messages that anybody heard of survive a kill of all nodes.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Large clusters share their ids and topology, and long runs share their reads. Neither shows.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Linearizable registers, and transactions over lists: by Raft, and by the service lin-kv.
 
 local bench = dofile("tests/sim/bench.lua")

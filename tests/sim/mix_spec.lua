@@ -1,3 +1,4 @@
+-- #slow
 -- Mixed clusters: which nodes run what, and the figures of each group.
 
 local bench = dofile("tests/sim/bench.lua")

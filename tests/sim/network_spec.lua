@@ -1,3 +1,4 @@
+-- #slow
 -- Networks with regions, bandwidth and loss, and the faults that change who takes part.
 
 local bench = dofile("tests/sim/bench.lua")

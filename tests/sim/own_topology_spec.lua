@@ -1,3 +1,4 @@
+-- #slow
 -- The word `topology` in the scripts of 3d and 3e, and what commands say if --topology is not used.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Rumor mongering and GossipSub follow the laws of their papers.
 
 local bench = dofile("tests/sim/bench.lua")

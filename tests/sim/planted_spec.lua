@@ -1,3 +1,4 @@
+-- #slow
 -- The bugs of `make planted` still fit the code, and explore finds a sample of them.
 
 local json = require "hearsay.json"

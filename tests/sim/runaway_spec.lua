@@ -1,3 +1,4 @@
+-- #slow
 -- An endless loop ends with an error that names the line. Endless messages are called a storm.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The true figures of a run, held against theory and against programs that could fool them.
 
 local bench = dofile("tests/sim/bench.lua")

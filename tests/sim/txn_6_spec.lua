@@ -1,3 +1,4 @@
+-- #slow
 -- Challenges 6a, 6b and 6c and their variants: transactions over registers.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Challenge 2: unique ids, in each of their forms.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The other ways to broadcast: they cost what their headers say, and break where they say so.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The other counters: they cost what their headers say, and break where they say so.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The other ways to make unique ids.
 
 local bench = dofile("tests/sim/bench.lua")

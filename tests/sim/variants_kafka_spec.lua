@@ -1,3 +1,4 @@
+-- #slow
 -- The variants of kafka: valid without faults, and wrong or slow where their headers say so.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Programs in WebAssembly, in virtual time. They need Node.js, and Go 1.21 to build them.
 
 local json = require "hearsay.json"

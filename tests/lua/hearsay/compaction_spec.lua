@@ -1,3 +1,4 @@
+-- #slow
 -- Compaction of logs on disk.
 
 local durable_lab = dofile("tests/lua/hearsay/durable_lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- hearsay.membership: the views stay small, symmetric and connected, and gossip runs over them.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The usual idioms and libraries of Lua work in a node, in the simulator as in a process.
 
 local json = require "hearsay.json"

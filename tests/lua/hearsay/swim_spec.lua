@@ -1,3 +1,4 @@
+-- #slow
 -- hearsay.swim and its workload: it finds crashes, spares the living, and heals.
 
 local bench = dofile("tests/sim/bench.lua")

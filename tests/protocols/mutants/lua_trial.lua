@@ -1,6 +1,6 @@
 -- Runs specs on a changed Lua file within this process, which takes milliseconds. The specs may use
 -- only `describe`, `it`, `before_each` and `assert`, and must read the subject's files with
--- `loadfile` or `dofile`. Tests with the tag #slow are left out.
+-- `loadfile` or `dofile`. Tests with the tag #slow or #full are left out.
 
 local lists = require "hearsay.internal.lists"
 local luassert = require "luassert"
@@ -46,7 +46,7 @@ local function load_spec(path)
     before_each = function(fn) setups = followed_by(setups, fn) end,
     it = function(name, fn)
       local steps = followed_by(setups, fn)
-      if not name:find("#slow") then
+      if not name:find("#slow") and not name:find("#full") then
         table.insert(tests, { name = table.concat(followed_by(names, name), " "), fn = function()
           for _, step in ipairs(steps) do
             step()

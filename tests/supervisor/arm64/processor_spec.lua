@@ -1,3 +1,4 @@
+-- #slow
 -- The instructions of arm64 that tell the time or give random bits.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Real programs and servers on arm64. The runs are short, since they are meant for an emulator.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- What a native program sees in virtual time: its files, its clocks, its ways to wait.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

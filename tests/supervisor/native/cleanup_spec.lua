@@ -1,3 +1,4 @@
+-- #slow
 -- No process of a native program outlives its run.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Faults of a server's disk, in whole runs.
 
 local kinds = require "sim.base.kinds"

@@ -1,3 +1,4 @@
+-- #slow
 -- A faulty disk does the same for scripts, under the supervisor and in WebAssembly.
 
 local clusters = require "sim.run.cluster"

@@ -1,3 +1,4 @@
+-- #slow
 -- explore, shrink and the other commands with native programs.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- What the machine around the supervisor forbids or lacks, and what a run leaves on it.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

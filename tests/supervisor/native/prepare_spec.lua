@@ -1,3 +1,4 @@
+-- #slow
 -- Prepared disks between commands.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

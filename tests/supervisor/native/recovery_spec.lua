@@ -1,3 +1,4 @@
+-- #slow
 -- What a server must do after a fault, and how its exits are judged.
 
 local json = require "hearsay.json"

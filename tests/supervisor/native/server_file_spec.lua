@@ -1,3 +1,4 @@
+-- #slow
 -- Server files: their programs, their clients, and what a user hears of a mistake.
 
 local json = require "hearsay.json"

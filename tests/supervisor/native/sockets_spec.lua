@@ -1,3 +1,4 @@
+-- #slow
 -- The sockets of a server: that they behave as Linux's do, also under faults, and are never real.
 
 local json = require "hearsay.json"

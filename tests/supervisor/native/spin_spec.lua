@@ -1,3 +1,4 @@
+-- #slow
 -- A thread that computes without a system call, while another one could run.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The stories of applications: roles, the witness's value, and the requests that faults strike.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- That a server's run does not depend on the rest of the machine, and says what it does depend on.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #servers
 -- Lua clients against real servers and libraries: the protocols, and the mistakes of a server file.
 
 local json = require "hearsay.json"

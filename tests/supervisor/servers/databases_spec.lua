@@ -1,3 +1,4 @@
+-- #servers
 -- The ready-made roles, with the real servers.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

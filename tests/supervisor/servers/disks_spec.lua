@@ -1,3 +1,4 @@
+-- #servers
 -- Real stores on the simulated disk: their known weaknesses, and nothing else.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

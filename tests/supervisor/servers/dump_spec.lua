@@ -1,3 +1,4 @@
+-- #servers
 -- ./sim replay --dump for Redis and PostgreSQL, read with their tools and with tshark.
 
 local shell = dofile("tests/cli/shell.lua")

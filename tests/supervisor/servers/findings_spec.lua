@@ -1,3 +1,4 @@
+-- #servers
 -- Debian's servers in virtual time: their known weaknesses, and nothing else. The faults are broad,
 -- since any change of a binary moves the moments that a shrunk command aims at.
 

@@ -1,3 +1,4 @@
+-- #servers
 -- Servers that need more of Linux: SIGIO, IP_PKTINFO and asynchronous I/O.
 
 local json = require "hearsay.json"

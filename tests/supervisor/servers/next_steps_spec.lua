@@ -1,3 +1,4 @@
+-- #servers
 -- The next steps that `new` prints for real servers run, see tests/cli/sim_next_steps_spec.lua.
 
 local next_steps = dofile("tests/cli/next_steps.lua")

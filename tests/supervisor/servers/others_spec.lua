@@ -1,3 +1,4 @@
+-- #servers
 -- Two servers for which nothing in the simulator is made: their files follow only the guide.
 
 local shell = dofile("tests/cli/shell.lua")

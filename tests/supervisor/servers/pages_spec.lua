@@ -1,3 +1,4 @@
+-- #servers
 -- The pages of the manual that run real servers.
 
 local manual = require "sim.cli.manual"

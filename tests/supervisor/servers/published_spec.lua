@@ -1,3 +1,4 @@
+-- #servers
 -- The shrunk commands for the published bugs of Debian's servers still show them, and their
 -- stories show the causes.
 

@@ -1,3 +1,4 @@
+-- #servers
 -- Small services on Redis: correct ones with unusual habits, and some with one mistake.
 -- `make survive-habits` searches the correct ones.
 

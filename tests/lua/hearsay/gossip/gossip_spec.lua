@@ -1,3 +1,4 @@
+-- #slow
 -- Each gossip policy: what it costs, how late values are, and which faults it survives.
 
 local gossip_lab = dofile("tests/lua/hearsay/gossip/gossip_lab.lua")

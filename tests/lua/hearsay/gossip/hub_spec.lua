@@ -1,3 +1,4 @@
+-- #slow
 -- The hub policy: leaves send in step with the hub, and another node takes over when it fails.
 
 local gossip_lab = dofile("tests/lua/hearsay/gossip/gossip_lab.lua")

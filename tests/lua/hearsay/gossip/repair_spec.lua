@@ -1,3 +1,4 @@
+-- #slow
 -- What the return of a node costs, and how soon gossip is back to normal. `make endure` tries far
 -- more such cases.
 

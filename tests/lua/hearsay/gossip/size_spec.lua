@@ -1,3 +1,4 @@
+-- #slow
 -- Gossip with much data, long outages, slow links and small transports.
 
 local outage_lab = dofile("tests/lua/hearsay/gossip/outage_lab.lua")

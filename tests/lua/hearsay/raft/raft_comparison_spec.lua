@@ -1,3 +1,4 @@
+-- #slow
 -- Whole clusters that compare their states: with damage, a changed script, and tight limits.
 
 local limits_lab = dofile("tests/lua/hearsay/limits_lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- lin_kv.lua under a load that does not wait for replies: bursts, pauses, distance and slow disks.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- hearsay.raft: groups of nodes that keep one list. tests/sim/lin_kv_spec.lua has more faults, and
 -- tests/sim/broken_raft_spec.lua the rare cases in which a wrong Raft loses entries.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- Large states: hearsay.raft.map, snapshots in the background, and states beyond the longest line.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- sim.checkers.register_search, beside a plain search over all orders.
 
 local model = dofile("tests/lua/sim/checkers/register_model.lua")

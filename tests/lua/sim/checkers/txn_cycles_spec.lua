@@ -1,3 +1,4 @@
+-- #slow
 -- The search for cycles, against one that looks at every cycle there is.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- The evidence of a checker is a witness: those operations alone fail the same checker.
 
 local bench = dofile("tests/sim/bench.lua")

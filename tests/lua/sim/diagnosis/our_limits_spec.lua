@@ -1,3 +1,4 @@
+-- #slow
 -- A limit of the simulator or of the machine is never the fault of the program.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Under the supervisor each node has its own files. A program that shares one is told so.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

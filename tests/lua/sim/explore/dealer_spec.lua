@@ -1,3 +1,4 @@
+-- #slow
 -- Which styles and faults the seeds of a search get, for each set of traits. Nothing runs here.
 
 local checklist = require "sim.explore.checklist"

@@ -1,3 +1,4 @@
+-- #slow
 local lookahead = require "sim.explore.lookahead"
 local options = require "sim.options"
 local shrinker = require "sim.explore.shrinker"

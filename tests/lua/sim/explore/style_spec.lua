@@ -1,3 +1,4 @@
+-- #slow
 -- What ./sim explore learns about a script, and what it draws for a seed.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Faults of single messages, and the adversary that decides on them.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- A run does what its options ask for, or says that it did not.
 
 local bench = dofile("tests/sim/bench.lua")

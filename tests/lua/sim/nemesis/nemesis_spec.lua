@@ -1,3 +1,4 @@
+-- #slow
 -- The nemesis: when faults begin and end, what each does, and that nothing of it remains.
 
 local faults = require "sim.nemesis.faults"

@@ -1,3 +1,4 @@
+-- #slow
 -- --converge: every node is asked for all it has, after the run and beside its figures.
 
 local bench = dofile("tests/sim/bench.lua")

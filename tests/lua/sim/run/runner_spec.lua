@@ -1,3 +1,4 @@
+-- #slow
 -- A run: clients, the load, the outcome of operations, and the final reads.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The files of a run: written, read back, and refused when they are damaged.
 
 local json = require "hearsay.json"
