@@ -44,7 +44,7 @@ function releases.build(commit)
     git archive $commit | tar -x -C $tree
     [ ! -d vendor/local ] || ln -s "$PWD/vendor/local" $tree/vendor/local
     cd $tree
-    unset CI MAKEFLAGS MAKELEVEL SAN POSIX BUILD
+    unset CI HEARSAY_CI MAKEFLAGS MAKELEVEL SAN POSIX BUILD
     scripts/deps build
     make -s CFLAGS=-O1
     touch built
