@@ -1,6 +1,7 @@
 --- The checks that every graph gets: its shape, its ids, one-way links, and separate parts.
 
 local failure = require "hearsay.internal.failure"
+local graph_names = require "hearsay.internal.graph.names"
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
 local sorted = require "hearsay.sorted"
@@ -16,6 +17,23 @@ local NAMED = 8 -- nodes that a message lists
 local function listed(names, max)
   return table.concat(names, ", ", 1, math.min(#names, max))
     .. (#names > max and (" and %d more"):format(#names - max) or "")
+end
+
+-- Whether a value is a list, which may have gaps.
+---@param list any
+---@return boolean
+local function is_list(list)
+  if type(list) ~= "table" then
+    return false
+  elseif json.is_array(list) or list[1] then
+    return true
+  end
+  for place in pairs(list) do
+    if math.type(place) ~= "integer" or place < 1 then
+      return false
+    end
+  end
+  return true
 end
 
 --- Says that a name is none of the ids.
@@ -49,11 +67,11 @@ function checks.cleaned(made, ids, node_of)
   end
   for _, id in ipairs(ids) do
     local list, is_there = given[id] or {}, { [id] = true }
-    if not (json.is_array(list) or type(list) == "table" and (list[1] or not next(list))) then
+    if not is_list(list) then
       failure.raise(("expected the neighbours of %s to be a list of ids"):format(id))
     end
     neighbours[id] = json.array()
-    for _, name in ipairs(list) do
+    for _, name in ipairs(graph_names.of_list(list)) do
       local neighbour = node_of(name)
       if not neighbour then
         failure.raise(("a neighbour of %s: %s"):format(id, checks.unknown(name, ids)))

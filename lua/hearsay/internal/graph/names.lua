@@ -17,6 +17,29 @@ local function in_order(set)
   return list
 end
 
+--- The names in a list of neighbours. It skips nil and false, as in `{ parent, left, right }`.
+---@param list table
+---@return any[]
+function names.of_list(list)
+  local found, count, later = {}, 0, {}
+  for place, name in ipairs(list) do
+    count = place
+    if name then
+      found[#found + 1] = name
+    end
+  end
+  for place, name in pairs(list) do
+    if name and math.type(place) == "integer" and place > count then
+      table.insert(later, place)
+    end
+  end
+  table.sort(later)
+  for _, place in ipairs(later) do
+    table.insert(found, list[place])
+  end
+  return found
+end
+
 --- The names in a table of neighbours, in natural order. The table may be malformed.
 ---@param neighbours table
 ---@return string[]
@@ -30,7 +53,7 @@ function names.of_table(neighbours)
   for name, list in pairs(neighbours) do
     add(name)
     if type(list) == "table" then
-      for _, other in ipairs(list) do
+      for _, other in ipairs(names.of_list(list)) do
         add(other)
       end
     end
