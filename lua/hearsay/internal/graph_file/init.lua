@@ -1,10 +1,12 @@
---- Reads a graph from a text file: an edge list, a matrix or an adjacency list. The content decides
---- which it is, and notes tell the user how it was read.
+--- Reads a graph from a text file: an edge list, a matrix, an adjacency list or JSON. The content
+--- decides which it is, and notes tell the user how it was read.
 
 local adjacency = require "hearsay.internal.graph_file.adjacency"
+local arrows = require "hearsay.internal.graph_file.arrows"
 local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
 local matrix = require "hearsay.internal.graph_file.matrix"
+local message = require "hearsay.internal.graph_file.message"
 local rows_of = require "hearsay.internal.graph_file.rows"
 
 ---@class sim.graph.Edge
@@ -30,7 +32,8 @@ local OTHERS = {
   { "^%s*[%a ]*graph%f[%W][^\n{]*{[^'}]*%-[->]", "Graphviz's DOT" },
   { "%*vertices%s+%d", "Pajek" }, { "^%%%%matrixmarket", "Matrix Market" },
   { "^>>%a+6<<", "graph6" }, { "^leda%.graph", "LEDA" },
-  { "%f[^\n\0]p %a+ %d+ %d+", "DIMACS" }, { "^%s*[{%[]", "JSON, or a printed list" },
+  { "%f[^\n\0]p %a+ %d+ %d+", "DIMACS" },
+  { "^%s*[{%[]", 'JSON of another form than {"n0": ["n1"]}, or a printed list' },
   { '^"?id"?[,;\t]"?label', "a table of nodes, not of edges" },
 }
 
@@ -105,10 +108,14 @@ end
 ---@return sim.graph.File
 function file.parse(content, is_node)
   local text = rows_of.plain(content)
+  local of_json = message.read(text)
+  if of_json then
+    return of_json
+  end
   refuse_others(text)
   local rows = rows_of.read(text)
   failure.need(rows[1], NO_LINKS)
-  local found = read(rows, text, is_node)
+  local found = arrows.read(rows) or read(rows, text, is_node)
   failure.need(found.edges[1], NO_LINKS)
   found.notes[#found.notes + 1] = alike_names(found.edges)
   return found

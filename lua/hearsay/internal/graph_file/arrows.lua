@@ -1,0 +1,64 @@
+--- Reads links that are drawn as arrows.
+---
+---     a -> b          a -- b 20          a -> b, c          a <-> b <-> c
+
+local edge_list = require "hearsay.internal.graph_file.edge_list"
+local lists = require "hearsay.internal.lists"
+
+local ARROWS = { "<?[-=]+>", "%s%-+%s", "→", "↔" }
+
+local arrows = {}
+
+-- The words before, between and after the arrows of a line.
+---@param text string
+---@return string[][]
+local function groups_of(text)
+  text = text:gsub("%s#.*", "")
+  for _, arrow in ipairs(ARROWS) do
+    text = text:gsub(arrow, "\n")
+  end
+  return lists.map(lists.matches(text .. "\n", "([^\n]*)\n"), function(group)
+    return lists.matches(group:gsub(":%s", " "):gsub("(%d) +(m?s)%f[%W]", "%1%2"), '[^%s,;"]+')
+  end)
+end
+
+-- Takes a latency from the end of a line. In "0 -> 1, 2" the last number is a node.
+---@param groups string[][]
+---@param text string
+---@return string?
+local function take_latency(groups, text)
+  local last = groups[#groups]
+  local lists_numbers = groups[1][1]:find("^%d") and text:find(",")
+  if #last == 2 and last[2]:find("^%d") and not lists_numbers then
+    return table.remove(last)
+  end
+  return nil
+end
+
+--- Returns nil unless each row has an arrow, with one node before it.
+---@param rows sim.graph.Row[]
+---@return sim.graph.File?
+function arrows.read(rows)
+  local links = {}
+  for _, row in ipairs(rows) do
+    local groups = groups_of(row.text)
+    if not groups[2] or #groups[1] ~= 1 or row.text:find("[{[]") then
+      return nil
+    end
+    local latency = take_latency(groups, row.text)
+    for i = 2, #groups do
+      if #groups[i - 1] ~= 1 then
+        return nil
+      end
+      for _, to in ipairs(groups[i]) do
+        table.insert(links, { number = row.number, text = row.text, width = 3,
+          cells = { groups[i - 1][1], to, latency } })
+      end
+    end
+  end
+  local found = edge_list.read(links)
+  table.insert(found.notes, 1, "each arrow is a link in both directions")
+  return found
+end
+
+return arrows

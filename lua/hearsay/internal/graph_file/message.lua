@@ -1,0 +1,59 @@
+--- Reads a graph in Maelstrom's JSON: a topology message, its body, or the topology in it.
+---
+---     {"n0": ["n1"], "n1": ["n0"]}
+
+local json = require "hearsay.json"
+local sorted = require "hearsay.sorted"
+
+local message = {}
+
+---@param value any
+---@return boolean
+local function is_object(value)
+  return type(value) == "table" and not json.is_array(value)
+end
+
+---@param text string
+---@return table<string, integer> # the first line that has each string
+local function lines_of_names(text)
+  local lines, number = {}, 0
+  for line in text:gmatch("[^\n]*") do
+    number = number + 1
+    for name in line:gmatch('"([^"]*)"') do
+      lines[name] = lines[name] or number
+    end
+  end
+  return lines
+end
+
+--- Returns nil if the text has another form, or no links.
+---@param text string
+---@return sim.graph.File?
+function message.read(text)
+  local graph = text:find("^%s*{") and json.decode(text)
+  if not graph then
+    return nil
+  end
+  for _, field in ipairs({ "body", "topology" }) do
+    if is_object(graph[field]) then
+      graph = graph[field]
+    end
+  end
+  local nodes, edges, lines = {}, {}, lines_of_names(text)
+  for i, name in ipairs(sorted.keys(graph)) do
+    if not json.is_array(graph[name]) then
+      return nil
+    end
+    nodes[i] = { name = name, line = lines[name] or 1 }
+    for _, other in ipairs(graph[name]) do
+      if type(other) ~= "string" and math.type(other) ~= "integer" then
+        return nil
+      end
+      table.insert(edges, { from = name, to = tostring(other), line = lines[other] or 1 })
+    end
+  end
+  return edges[1] and { nodes = nodes, edges = edges,
+    notes = { "read as Maelstrom's JSON; each link counts in both directions" } }
+end
+
+return message
