@@ -130,7 +130,8 @@ local function of_name(opts)
   local built = reading(name, graph.build, name, ids, opts.seed, net.region_of)
   return { name = name, ids = ids, rows = graph.rows(built.neighbours, ids),
     latencies = built.latencies, regions = net.regions, region_of = net.region_of,
-    why_apart = graph.why_apart(built.neighbours, ids), notes = built.notes }
+    why_apart = graph.why_apart(built.neighbours, ids), notes = built.notes,
+    warning = built.warning }
 end
 
 ---@param folder string
@@ -218,6 +219,12 @@ function topology.main(opts)
   end
   for _, note in ipairs((opts.dot or opts.json) and drawing.notes or {}) do
     io.stderr:write("hearsay: ", drawing.name, ": ", note, "\n")
+  end
+  if drawing.warning then
+    local lines = layout.wrap("hearsay: warning: " .. format.clean(drawing.warning),
+      terminal.columns(2) or math.maxinteger)
+    io.stdout:flush()
+    io.stderr:write(table.concat(lines, "\n"), "\n")
   end
   local why = drawing.why_apart or is_run and graph.why_parted(drawing.rows, drawing.ids)
   if why then

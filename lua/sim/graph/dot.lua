@@ -20,6 +20,7 @@ end
 ---@field regions string[]
 ---@field region_of table<string, string>
 ---@field why_apart? string
+---@field warning? string
 ---@field notes? string[] how its file was read
 
 --- The text of a graph. Regions are clusters, a link with a latency has it as its label, and the

@@ -17,6 +17,8 @@ local own_topology = {
   IGNORED = "ignored topology",
   --- The same when a challenge does not take the latencies of the script's file.
   LATENCIES = "unused latencies",
+  --- The same for a doubtful line in the file of --topology.
+  FILE = "graph file",
 }
 
 --- The graph that the nodes say they use, if it has a name.
@@ -126,7 +128,7 @@ end
 ---@param run sim.Run
 ---@return string[]
 function own_topology.notes(run)
-  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, "node warnings" }
+  local kinds = { own_topology.IGNORED, own_topology.LATENCIES, own_topology.FILE, "node warnings" }
   local notes, policy = lists.map(run.warnings, function(warning)
     return lists.contains(kinds, warning.kind)
       and ("warning: %s: %s"):format(warning.node, warning.text) or nil

@@ -16,6 +16,7 @@ local topology_names = require "hearsay.topology.names"
 ---@field neighbours hearsay.internal.graph.Neighbours
 ---@field latencies sim.graph.Edge[] the links that have a latency of their own
 ---@field notes? string[] how its file was read
+---@field warning? string about a line of its file
 
 ---@class hearsay.internal.graph.Host
 ---@field read fun(path: string): string?, string? the text of a file, or nil and why not
@@ -99,7 +100,8 @@ local function of_text(text, ids)
   for _, id in ipairs(ids) do
     table.sort(rows[id], function(a, b) return places[a] < places[b] end)
   end
-  return { neighbours = of_table(rows, ids).neighbours, latencies = latencies, notes = found.notes }
+  return { neighbours = of_table(rows, ids).neighbours, latencies = latencies, notes = found.notes,
+    warning = found.warning }
 end
 
 --- The name of a built-in graph, in small letters. The functions of hearsay.topology have one too.
@@ -147,14 +149,14 @@ end
 ---@param ids string[]
 ---@param host hearsay.internal.graph.Host
 ---@return hearsay.internal.graph.Graph
----@return string? warning names separate parts and one-way links
+---@return string? warning names a doubtful line, separate parts and one-way links
 function graph.for_script(wanted, ids, host)
   local built = graph.resolve(wanted, ids, host)
   if graph.name_of(wanted) then
     return built
   end
   local both, one_way = checks.both_ways(built.neighbours, ids)
-  local warnings = { checks.why_parted(both, ids) }
+  local warnings = lists.append({ built.warning }, { checks.why_parted(both, ids) })
   if one_way then
     table.insert(warnings, one_way .. "; they count in both directions")
   end

@@ -56,7 +56,7 @@ function arrows.read(rows)
       end
     end
   end
-  local found = edge_list.read(links)
+  local found = edge_list.read(links, { from = 1, to = 2, names = {}, first = 1 })
   table.insert(found.notes, 1, "each arrow is a link in both directions")
   return found
 end

@@ -121,6 +121,29 @@ local function edge_of(row, header)
   return { from = from, to = to, line = row.number, attributes = row.attributes }
 end
 
+-- Many exercises begin a graph with its numbers of nodes and links. Such a line is a valid link
+-- too, so it stays one.
+---@param edges sim.graph.Edge[]
+---@return string?
+local function warning_of_counts(edges)
+  local first = edges[1]
+  if not (edges[2] and first.from:find("^%d+$") and tonumber(first.to) == #edges - 1) then
+    return nil
+  end
+  local is_node, count = {}, 0
+  for i = 2, #edges do
+    for _, name in ipairs({ edges[i].from, edges[i].to }) do
+      count = count + (is_node[name] and 0 or 1)
+      is_node[name] = true
+    end
+  end
+  if count > tonumber(first.from) or first.latency then
+    return nil
+  end
+  return ('line %d: "%s %s" is read as a link. If it counts the nodes and links, delete it')
+    :format(first.line, first.from, first.to)
+end
+
 --- Reads the rows as edges. Raises a failure that names a bad line.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.Header?
@@ -148,7 +171,8 @@ function edge_list.read(rows, header)
   if #names < 3 then
     notes[#notes + 1] = latencies.take(edges, texts_of(3), "the third column")
   end
-  return { nodes = {}, edges = edges, notes = notes }
+  return { nodes = {}, edges = edges, notes = notes,
+    warning = not header and warning_of_counts(edges) or nil }
 end
 
 return edge_list

@@ -20,6 +20,7 @@ local rows_of = require "hearsay.internal.graph_file.rows"
 ---@field nodes { name: string, line: integer }[] those that have a line of their own
 ---@field edges sim.graph.Edge[]
 ---@field notes string[]
+---@field warning? string about a line that may be misread
 
 local NO_LINKS = "it has no links; expected lines such as: n0 n1"
 
